@@ -36,7 +36,7 @@ export function pageHtml({ script, style, data = "", policy, needs }: PageParts)
 <title>eddy</title>
 <style>${rules}</style>
 <script type="text/plain" id="licenses">
-This page holds, besides eddy:
+This page bundles the following third-party software:
 
 ${escaped(licenses)}</script>
 ${data}

@@ -73,7 +73,7 @@ export function chartsOf(state: State, show: () => void): Charts {
     const { title, text, xs, series, clicked } = chart;
     const body = element("div", { class: "plot", role: "img", "aria-label": `${title}. ${text}` });
     if (xs.length === 0) {
-      body.append(element("p", { class: "note", text: "There is none." }));
+      body.append(element("p", { class: "note", text: "No data." }));
     } else {
       const data: uPlot.AlignedData = [[...xs], ...series.map(({ ys }) => [...ys])];
       const plot = new uPlot(optionsOf(state, chart), data, body);
@@ -119,11 +119,11 @@ function latencies(state: State): readonly Chart[] {
   for (const [index, latencyMs] of sorted.entries()) {
     percents.set(latencyMs, ((index + 1) / sorted.length) * 100);
   }
-  const limits = challenge === undefined ? "" : `, and the limits of challenge ${challenge.name}`;
+  const limits = challenge === undefined ? "" : `, with the limits of challenge ${challenge.name}`;
   return [
     {
-      title: "Stable latency of each value",
-      text: "From the acknowledgement until every read shows it. Click a point to see the way of its value.",
+      title: "Stable latency per value",
+      text: "Time from the acknowledgement until every read returns the value. Click a point to trace its value.",
       label: "known at",
       isTime: true,
       unit: "ms",
@@ -140,8 +140,8 @@ function latencies(state: State): readonly Chart[] {
       clicked: (index) => state.follow(findValue(run, itemAt(found, index).text)),
     },
     {
-      title: "Distribution of the latencies",
-      text: `How many of the values that were not lost every read showed within each time${limits}.`,
+      title: "Latency distribution",
+      text: `Cumulative distribution of stable latency, excluding lost values${limits}.`,
       label: "latency",
       isTime: false,
       unit: "%",
@@ -161,8 +161,8 @@ function requests(state: State): readonly Chart[] {
   const kinds = new Set(found.map(({ message }) => message.kind));
   return [
     {
-      title: "Latency of each request",
-      text: "From a client's request until it had the answer. Click a point to see its message.",
+      title: "Request latency",
+      text: "Time from a client's request to the reply. Click a point to show the request.",
       label: "sent at",
       isTime: true,
       unit: "ms",
@@ -175,7 +175,7 @@ function requests(state: State): readonly Chart[] {
             message.kind === kind ? (latencyMs ?? null) : null,
           ),
         })),
-        endless(state, "no answer", found),
+        endless(state, "no reply", found),
       ],
       clicked: (index) => {
         const { message, latencyMs = 0 } = itemAt(found, index);
@@ -216,8 +216,8 @@ function rates(state: State): readonly Chart[] {
   if (series.length === 0) return [];
   return [
     {
-      title: "Messages between nodes",
-      text: "Sent a second, by type.",
+      title: "Server messages",
+      text: "Messages sent between nodes per second, by type.",
       label: "time",
       isTime: true,
       unit: "/s",
@@ -324,8 +324,8 @@ function drawLimits(plot: uPlot, { colours, run }: State): void {
   const { ctx, bbox } = plot;
   const ratio = window.devicePixelRatio || 1;
   const lines = [
-    ["median below", limits.medianLatencyMs, 50],
-    ["longest below", limits.maxLatencyMs, 100],
+    ["p50 limit", limits.medianLatencyMs, 50],
+    ["max limit", limits.maxLatencyMs, 100],
   ] as const;
   ctx.save();
   ctx.strokeStyle = colours.bad;

@@ -16,7 +16,7 @@ export function valueControl(state: State): HTMLElement {
     const given = input.value.trim();
     const value = findValue(state.run, given);
     const isUnknown = value === undefined && given !== "";
-    input.setCustomValidity(isUnknown ? `No message or read has ${short(given)}.` : "");
+    input.setCustomValidity(isUnknown ? `No message or read contains ${short(given)}.` : "");
     if (input.reportValidity()) state.follow(value);
   });
   state.listen(({ view: { followed, told } }, before) => {
@@ -26,14 +26,14 @@ export function valueControl(state: State): HTMLElement {
     input.setCustomValidity("");
   });
   if (record.values.texts.length === 0) return all;
-  const hint = "Only the messages that carried it, and their answers";
+  const hint = "Show only the messages that carried this value, and their replies";
   const stepTo = (text: string, name: string, way: number): HTMLElement =>
-    button(text, { "aria-label": `The way of the ${name} value` }, () =>
+    button(text, { "aria-label": `Trace the ${name} value` }, () =>
       state.follow(neighbour(state, way)),
     );
   return element("div", { class: "group" }, [
     ...(hasJournal ? [all] : []),
-    labelled(hasJournal ? "or" : "Value", input, hint),
+    labelled(hasJournal ? "or trace" : "Trace", input, hint),
     stepTo("‹", "previous", -1),
     stepTo("›", "next", 1),
   ]);
@@ -49,7 +49,7 @@ function neighbour({ run, view }: State, way: number): Value | undefined {
 
 /** What of the diagram is seen at once. */
 export function zoomControl(state: State): HTMLElement {
-  const unfold = button("Unfold clients", { hidden: state.run.clients.length < 2 }, () =>
+  const unfold = button("Expand clients", { hidden: state.run.clients.length < 2 }, () =>
     state.change({ isUnfolded: !state.view.isUnfolded }),
   );
   state.listen(({ view }) => unfold.setAttribute("aria-pressed", `${view.isUnfolded}`));
@@ -63,17 +63,17 @@ export function zoomControl(state: State): HTMLElement {
 }
 
 const LAYOUTS: Readonly<Record<Layout, string>> = {
-  tree: "the tree that they form",
-  grid: "a grid",
-  line: "a line",
-  circle: "a circle",
+  tree: "tree",
+  grid: "grid",
+  line: "line",
+  circle: "circle",
 };
 
 /** The controls that are rarely needed, in a section of their own. */
 export function finerControls(state: State): HTMLElement {
   const layouts = state.layouts.map((name) => [name, LAYOUTS[name]] as const);
   const layout = select(layouts, state.view.layout, (layout) => state.change({ layout }));
-  const even = button("Same room for each event", {}, () =>
+  const even = button("Space events evenly", {}, () =>
     state.change({ isEven: !state.view.isEven }),
   );
   const [from, to] = [secondsInput(), secondsInput()];
@@ -93,9 +93,9 @@ export function finerControls(state: State): HTMLElement {
     if (document.activeElement !== to) to.value = (toMs / 1000).toFixed(digits);
   });
   return element("div", { class: "controls" }, [
-    labelled("Nodes on the map lie in", layout),
+    labelled("Map layout", layout),
     element("div", { class: "group" }, [
-      labelled("Seconds in the diagram, from", from),
+      labelled("Time range in seconds, from", from),
       labelled("to", to),
     ]),
     even,
@@ -109,7 +109,7 @@ function secondsInput(): HTMLInputElement {
 /** The kinds of messages, each with a switch, and the signs of faults. */
 export function legend(state: State): HTMLElement {
   const groups = Map.groupBy(state.run.kinds, ({ isClient }) => isClient);
-  const all = button("Show the messages of all nodes", {}, () => state.change({ only: "" }));
+  const all = button("Show all nodes", {}, () => state.change({ only: "" }));
   state.listen(({ view }) => {
     all.hidden = view.only === "";
   });

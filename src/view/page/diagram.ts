@@ -243,13 +243,13 @@ export function diagram(state: State): HTMLElement {
     drawMoment(state, pen, scene);
     drawNames(state, pen, scene);
     const notes = [
-      events.length > 0 ? "Not to scale: each event takes the same room." : "",
-      stride > 1 ? `One message in ${stride} is drawn. Zoom in for all.` : "",
-      hidden > 1 ? "Scroll in the diagram for more nodes." : "",
+      events.length > 0 ? "Not to scale: events are evenly spaced." : "",
+      stride > 1 ? `Showing 1 in ${stride} messages. Zoom in to see them all.` : "",
+      hidden > 1 ? "Scroll the diagram to see more nodes." : "",
     ];
     note.textContent = notes.join(" ").trim();
     const [from, to] = state.view.range.map(timeText);
-    canvas.ariaLabel = `Space-time diagram, ${from} to ${to}. "What the nodes said" has the same as text.`;
+    canvas.ariaLabel = `Space-time diagram, ${from} to ${to}. The event log lists the same messages as text.`;
   }
 
   function drawPlot(scene: Scene): void {

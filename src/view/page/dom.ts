@@ -88,7 +88,7 @@ export function contextOf(
   if (canvas.height !== high) canvas.height = high;
   canvas.style.height = `${height}px`;
   const context = canvas.getContext("2d");
-  if (context === null) throw new Error("Cannot draw: this browser has no canvas");
+  if (context === null) throw new Error("This browser does not support canvas drawing");
   context.setTransform(ratio, 0, 0, ratio, 0, 0);
   context.clearRect(0, 0, width, height);
   return context;
@@ -105,6 +105,6 @@ export async function copyFrom(
     told(done);
   } catch {
     getSelection()?.selectAllChildren(holder);
-    told("It is selected: copy it with the keys of your system.");
+    told("Clipboard unavailable. The text is selected; press Ctrl+C or ⌘C to copy it.");
   }
 }

@@ -3,15 +3,15 @@
 import { button, element } from "./dom.ts";
 import { type State } from "./state.ts";
 
-const HELP = `Space      play and stop
-← →        from event to event
-↑ ↓        from node to node
-Enter      open the node
-Esc        close it
-+ − 0      zoom, and show the whole run
-Shift ← →  move the diagram
-Home End   to its ends
-?          these keys`;
+const HELP = `Space      play or pause
+← →        previous or next event
+↑ ↓        previous or next node
+Enter      show node details
+Esc        close details
++ − 0      zoom in, zoom out, show the whole run
+Shift ← →  pan the diagram
+Home End   pan to the start or end
+?          show this help`;
 
 const ACTS: Readonly<Record<string, (state: State, root: HTMLElement) => void>> = {
   " ": (state) => state.togglePlaying(),
@@ -48,7 +48,7 @@ function focusNode(root: HTMLElement, way: 1 | -1): void {
 /** Hears the keys of the page until `signal` ends it, and gives the button that lists them. `root` has the viewer. */
 export function listenToKeys(state: State, root: HTMLElement, signal: AbortSignal): HTMLElement {
   const list = element("pre", { class: "keys", popover: "auto", text: HELP });
-  const opener = button("?", { "aria-label": "Keys" }, () => {});
+  const opener = button("?", { "aria-label": "Keyboard shortcuts" }, () => {});
   opener.popoverTargetElement = list;
   document.addEventListener("keydown", pressed, { signal });
   return element("div", { class: "group" }, [opener, list]);

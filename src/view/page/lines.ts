@@ -26,7 +26,7 @@ export function lines(state: State): readonly HTMLElement[] {
   const { run } = state;
   const names = [["", "all nodes"], ...run.nodes.map((name) => [name, name] as const)] as const;
   const who = select(names, state.view.only, (only) => state.change({ only }));
-  who.ariaLabel = "Whose lines";
+  who.ariaLabel = "Filter by node";
   const search = element("input", {
     type: "search",
     placeholder: "Search",
@@ -35,7 +35,7 @@ export function lines(state: State): readonly HTMLElement[] {
   search.addEventListener("input", () => state.change({ search: search.value }));
   const list = element("ol");
   const frame = element("div", { class: "lines frame", tabindex: 0, role: "group" }, [list]);
-  frame.ariaLabel = "Lines in the order of time";
+  frame.ariaLabel = "Events in chronological order";
   let found: readonly Line[] = [];
 
   frame.addEventListener("scroll", draw);

@@ -23,7 +23,7 @@ async function open(): Promise<void> {
     const record = await readRecord();
     header.lastElementChild?.before(element("h1", { text: record.name }));
     document.title = `${record.name} – eddy`;
-    const reading = element("p", { class: "note", text: "Reading the messages …" });
+    const reading = element("p", { class: "note", text: "Loading messages…" });
     main.replaceChildren(element("section", { class: "board" }, [verdictLine(record), reading]));
     await toBeSeen();
     viewer = mountViewer(main, makeRun(record, await readMessages()));
@@ -32,7 +32,7 @@ async function open(): Promise<void> {
       document.documentElement.dataset["ready"] = "true";
     });
   } catch (error) {
-    const text = `This report cannot be shown: ${messageOf(error)}`;
+    const text = `Cannot display this report: ${messageOf(error)}`;
     main.replaceChildren(element("p", { class: "notice", role: "alert", text }));
     throw error;
   }
@@ -48,7 +48,7 @@ function toBeSeen(): Promise<void> {
 /** It was made by the same build as this script, so its form is known. */
 async function readRecord(): Promise<RunRecord> {
   const bytes = bytesIn("record");
-  if (bytes === undefined) throw new Error("it holds no record of a run");
+  if (bytes === undefined) throw new Error("the run record is missing");
   const record: RunRecord = await new Response(bytes).json();
   return record;
 }

@@ -38,7 +38,7 @@ export function toldIn(run: Run): Told | undefined {
     const own = run.messages.filter(
       ({ src, dest }) => name === "" || src === name || dest === name,
     );
-    const text = `The last messages${name && ` of ${name}`}.`;
+    const text = `The last messages${name && ` to and from ${name}`}.`;
     return { text, messages: own.slice(-LAST_MESSAGES) };
   }
   const told = verdict.reasons.map(({ text, operations }, index): Told => {

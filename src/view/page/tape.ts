@@ -22,7 +22,7 @@ export function player(state: State): HTMLElement {
     max: run.endMs,
     step: "any",
     class: "tape",
-    "aria-label": "The moment that is shown",
+    "aria-label": "Playback position",
   });
   slider.addEventListener("input", () => {
     const cursorMs = Number(slider.value);
@@ -114,7 +114,7 @@ export function wholeRun(state: State): readonly HTMLElement[] {
     root,
     element("span", {
       class: "note",
-      text: hasValues ? "Each has a line, yellow once all nodes have it." : "",
+      text: hasValues ? "One row per value; yellow once every node has it." : "",
     }),
   ];
 

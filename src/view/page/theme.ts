@@ -16,7 +16,7 @@ export function themeSwitch(changed: () => void): HTMLElement {
     document.documentElement.style.colorScheme = theme === "system" ? "" : theme;
     made.textContent = `Theme: ${theme}`;
   };
-  const made = button("", { title: "Light, dark, or as the system has it" }, () => {
+  const made = button("", { title: "Switch between the system, light and dark themes" }, () => {
     theme = CHOICES[(CHOICES.indexOf(theme) + 1) % CHOICES.length] ?? "system";
     store(theme);
     apply();

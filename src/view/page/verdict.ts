@@ -38,13 +38,13 @@ export function evidence(run: Run): readonly HTMLElement[] {
   return text === "" ? [] : [element("pre", { class: "last-words", text, tabindex: 0 })];
 }
 
-const HEADS = ["Between nodes", "first of a value", "repeated", "no value"] as const;
+const HEADS = ["Server messages", "new value", "redundant", "no value"] as const;
 
 function usesTable(run: Run): HTMLElement {
   const rows = usesOf(run).map(({ kind, first, repeated, empty }) => {
     const cells = [first, repeated, empty].map((count) => {
       const percent = Math.round((100 * count) / kind.count);
-      return element("td", { text: `${count.toLocaleString("en")} (${percent}\u00a0%)` });
+      return element("td", { text: `${count.toLocaleString("en")} (${percent}%)` });
     });
     const name = `${kind.count.toLocaleString("en")} × ${short(kind.name)}`;
     return element("tr", {}, [element("th", { scope: "row", text: name }), ...cells]);
@@ -56,8 +56,7 @@ function usesTable(run: Run): HTMLElement {
   ]);
 }
 
-const EXPLANATION =
-  "Messages between nodes, in all and per operation, which is a request of a client.";
+const EXPLANATION = "Messages between nodes, in total and per operation (client request).";
 
 const ONE_DIGIT = { minimumFractionDigits: 1, maximumFractionDigits: 1 };
 
@@ -93,8 +92,8 @@ export function verdict(state: State, show: () => void): HTMLElement {
       ...(cycle === undefined ? [] : [cyclePicture(cycle)]),
     ]);
   });
-  return element("section", { class: "verdict", "aria-label": "The verdict in full" }, [
-    element("h2", { text: "The verdict in full" }),
+  return element("section", { class: "verdict", "aria-label": "Results" }, [
+    element("h2", { text: "Results" }),
     ...(text === "" ? [] : [element("p", { text: headline })]),
     ...(items.length > 0 ? [element("ul", { class: "reasons" }, items)] : []),
     ...remarks.map((text) => element("pre", { text, tabindex: 0 })),
@@ -122,7 +121,7 @@ function group(
   show: () => void,
 ): HTMLElement {
   const link = (text: string): HTMLElement =>
-    button(short(text), { class: "link", title: `Show the way of ${short(text)}` }, () => {
+    button(short(text), { class: "link", title: `Trace value ${short(text)}` }, () => {
       state.follow(findValue(state.run, text));
       show();
     });
@@ -152,7 +151,7 @@ function repetition(command: string): HTMLElement {
     });
   });
   return element("div", { class: "repetition" }, [
-    element("span", { text: "Repeat it:" }),
+    element("span", { text: "To reproduce:" }),
     code,
     copy,
     said,

@@ -66,11 +66,11 @@ export function mountViewer(root: HTMLElement, run: Run, options: ViewerOptions 
   const notices = noticesOf(run).map((text) => element("li", { text }));
   root.replaceChildren(
     board,
-    ...section("What the nodes said", map === undefined && !hasValues ? [] : lines(state)),
+    ...section("Event log", map === undefined && !hasValues ? [] : lines(state)),
     verdict(state, show),
-    ...section("A closer look", map === undefined ? [] : [finerControls(state)]),
+    ...section("Display options", map === undefined ? [] : [finerControls(state)]),
     ...section("Charts", wereBroadcast || map !== undefined ? [charts.root] : []),
-    ...section("What is left out", notices.length === 0 ? [] : [element("ul", {}, notices)]),
+    ...section("Missing data", notices.length === 0 ? [] : [element("ul", {}, notices)]),
   );
   state.refresh();
   const close = (): void => {
@@ -81,7 +81,7 @@ export function mountViewer(root: HTMLElement, run: Run, options: ViewerOptions 
   return { state, map, tape, close };
 }
 
-const HINT = "Click a node or a message to read about it.";
+const HINT = "Click a node or a message for details.";
 
 /** The map and the diagram beside each other, under one time. */
 function pictures(

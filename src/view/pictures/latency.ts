@@ -20,12 +20,12 @@ export function latencySvg({ record, faults, endMs }: Run): string {
   const [, quantiles] = record.verdict.rows.find(([name]) => name === "latency") ?? [];
   const isAnyStable = all.some(({ latencyMs }) => latencyMs !== undefined);
   const parts = [
-    text(LEFT, 18, "", "Stable latency of each value"),
+    text(LEFT, 18, "", "Stable latency per value"),
     text(
       LEFT,
       34,
       "small",
-      isAnyStable ? `${quantiles}, from its acknowledgement on` : "No value became stable.",
+      isAnyStable ? `${quantiles}, measured from the acknowledgement` : "No value became stable.",
     ),
   ];
   for (const { kind, colour, detail, startMs, endMs } of faults) {
@@ -59,5 +59,5 @@ export function latencySvg({ record, faults, endMs }: Run): string {
     parts.push(tag("path", { d: crosses, class: "s-bad", "stroke-width": 2, fill: "none" }));
     parts.push(text(RIGHT, 34, "end", "✕ lost"));
   }
-  return picture(WIDTH, HEIGHT, "Stable latency of each value", parts);
+  return picture(WIDTH, HEIGHT, "Stable latency per value", parts);
 }

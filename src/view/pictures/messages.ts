@@ -88,7 +88,7 @@ export function messagesSvg(run: Run, part: Part = {}): string {
   const title =
     value === undefined
       ? "Messages"
-      : `Messages that carried the value ${short(`${value}`)}, and their answers`;
+      : `Messages that carried value ${short(`${value}`)}, and their replies`;
   const cutOff = `The first ${events.length.toLocaleString("en")} of ${total.toLocaleString("en")} events.`;
   const isCutOff = total > events.length;
   return picture(width, height + (isCutOff ? 18 : 0), title, [
@@ -152,7 +152,7 @@ function sceneOf(
 }
 
 function titleOf(message: Message): string {
-  const { src, dest, body = "its body is not in the journal" } = message;
+  const { src, dest, body = "(body not recorded)" } = message;
   return `${src} → ${dest}, ${timesOf(message)}\n${short(body, 300)}`;
 }
 

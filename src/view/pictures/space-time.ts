@@ -104,7 +104,7 @@ export function drawFault(scene: Scene, fault: Fault): void {
   for (const [node, sources] of cuts) {
     pen.globalAlpha = 0.08 + 0.34 * (sources.length / Math.max(1, run.nodes.length - 1));
     scene.titled(
-      () => `${node} does not hear ${sources.join(", ")}`,
+      () => `${node} cannot receive from ${sources.join(", ")}`,
       () => pen.fillRect(from, scene.yOf(node) - laneHeight / 2, width, laneHeight),
     );
   }

@@ -16,7 +16,7 @@ export function labelOf({ type, body }: Message): string {
   if (Array.isArray(txn)) return short(txn.map(microOperation).join(", "));
   // A push of eddy's own nodes may ask for an answer or be one.
   if (type === "push")
-    return `${name}${"ask" in content ? " ask" : ""}${"re" in content ? " answer" : ""}`;
+    return `${name}${"ask" in content ? " sync" : ""}${"re" in content ? " reply" : ""}`;
   const given = CONTENT.map((each) => content[each]).find((each) => each !== undefined);
   const value = from === undefined ? textOf(given) : `${textOf(from)} → ${textOf(to)}`;
   const about = [textOf(key), value].filter((text) => text !== "");

@@ -2,7 +2,7 @@
 export function itemAt<Item>(list: ArrayLike<Item>, index: number): Item {
   const item = list[index];
   if (item !== undefined) return item;
-  throw new RangeError(`There is no item ${index} in a list of ${list.length}`);
+  throw new RangeError(`Index ${index} is out of range for a list of length ${list.length}`);
 }
 
 /** Where a sorted list begins to hold what is wanted: it holds nothing else from there on. */

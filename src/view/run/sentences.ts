@@ -13,7 +13,7 @@ import { plural, short, timeText } from "./words.ts";
 /** How many nodes have a value that is followed or alone, or how much of all values, and which faults are active. */
 export function describeMoment(run: Run, counts: Counts, atMs: number, followed?: Value): string {
   const faults = faultsAt(run, atMs).map((fault) => `${describeFault(fault, run.nodes)}.`);
-  return `${describeValues(run, counts, atMs, followed)} ${faults.join(" ") || "No fault."}`;
+  return `${describeValues(run, counts, atMs, followed)} ${faults.join(" ") || "No active faults."}`;
 }
 
 function describeValues(
@@ -55,13 +55,13 @@ function describeFault(fault: Fault, nodes: readonly string[]): string {
   );
   if (largest === undefined) {
     const most = Math.max(...[...cuts.values()].map(({ size }) => size));
-    return `Each of ${deaf.length} nodes does not hear up to ${most} others (${detail})`;
+    return `${deaf.length} nodes are each cut off from up to ${most} others (${detail})`;
   }
   if (others.length === 0 && deaf.length === nodes.length) {
     const rest = largest.length === 1 ? largest[0] : `the other ${largest.length}`;
-    return `${listed(smallest)} ${is(smallest)} cut from ${rest}`;
+    return `${listed(smallest)} ${is(smallest)} partitioned from ${rest}`;
   }
-  return `${listed(deaf)} ${deaf.length === 1 ? "does" : "do"} not hear some others (${detail})`;
+  return `${listed(deaf)} cannot receive from some of the other nodes (${detail})`;
 }
 
 function is(nodes: readonly string[]): string {
@@ -90,7 +90,7 @@ export function describeNode(run: Run, node: string, atMs: number): readonly str
   return [
     `${node} at ${timeText(atMs)}`,
     ...(record.values.texts.length > 0
-      ? [`has ${valuesText([...held])}`, `lacks ${valuesText(lacked)}`]
+      ? [`has ${valuesText([...held])}`, `missing ${valuesText(lacked)}`]
       : []),
     ...last.map(({ message, timeMs }) => {
       const { src, dest, end, endMs } = message;
@@ -109,7 +109,7 @@ function valuesText(jsons: readonly string[]): string {
 /** "n1 → n2: push, sent at 100 ms, received at 200 ms", and its body below that title. */
 export function describeMessage(message: Message): readonly string[] {
   const { src, dest, type, body } = message;
-  const text = body ?? "Its body has more than 1,000 characters and is not here.";
+  const text = body ?? "The body was not recorded because it exceeds 1,000 characters.";
   // More characters would not be read to their end.
   const shown = short(text, 20_000);
   return [`${src} → ${dest}: ${short(type) || "a message"}, ${timesOf(message)}`, shown];
@@ -130,11 +130,11 @@ export function describeWay(run: Run, value: Value): string {
   const { nodes } = run;
   const name = `value ${short(`${value}`)}`;
   const { broadcastMs, moments } = spreadOf(run, value);
-  if (broadcastMs === undefined) return `No client sent ${name}.`;
-  if (moments.length === 0) return `No node got ${name}.`;
+  if (broadcastMs === undefined) return `No client broadcast ${name}.`;
+  if (moments.length === 0) return `No node received ${name}.`;
   const holders = holdersOf(run, value);
   if (holders.size === nodes.length) {
-    return `V${name.slice(1)} is on ${nodesText(nodes.length, nodes.length)} after ${timeText(spreadMs(run, value) ?? 0)}.`;
+    return `V${name.slice(1)} reached ${nodesText(nodes.length, nodes.length)} in ${timeText(spreadMs(run, value) ?? 0)}.`;
   }
   const named = (some: readonly string[]): string =>
     some.length > NAMED_AT_MOST ? `${some.length} of ${nodes.length} nodes` : listed(some);
@@ -144,9 +144,9 @@ export function describeWay(run: Run, value: Value): string {
   const loss = `${named(killed)} lost ${name} when killed`;
   if (never.length === 0) return `${loss}.`;
   const why = whyNever(run, value, never);
-  if (killed.length > 0) return `${loss}; ${named(never)} never got it${why}.`;
-  if (hadIt.length < never.length) return `Only ${named(hadIt)} got ${name}${why}.`;
-  return `${named(never)} end${never.length === 1 ? "s" : ""} without ${name}${why}.`;
+  if (killed.length > 0) return `${loss}; ${named(never)} never received it${why}.`;
+  if (hadIt.length < never.length) return `Only ${named(hadIt)} received ${name}${why}.`;
+  return `${named(never)} never received ${name}${why}.`;
 }
 
 /** Why these nodes never got a value, behind a colon; empty if the messages do not tell. */
@@ -157,11 +157,11 @@ function whyNever(run: Run, value: Value, nodes: readonly string[]): string {
       !kind.isClient && end === "drop" && nodes.includes(dest) && values.includes(value),
   );
   const isKnown = isUnderstood(run);
-  if (dropped.length === 0) return isKnown ? ": no message carried it on" : "";
+  if (dropped.length === 0) return isKnown ? ": it was never forwarded" : "";
   const missed = nodes.filter((node) => dropped.some(({ dest }) => dest === node));
   const them = dropped.length === 1 ? "the message" : `the ${dropped.length} messages`;
   const were = dropped.length === 1 ? "was" : "were";
-  return `: ${them} to ${listed(missed)} ${were} dropped${isKnown ? ", and no other followed" : ""}`;
+  return `: ${them} to ${listed(missed)} ${were} dropped${isKnown ? ", and the value was not sent again" : ""}`;
 }
 
 /**
@@ -183,19 +183,19 @@ export function noticesOf(run: Run): readonly string[] {
   const notices: readonly (readonly [isTrue: boolean, text: string])[] = [
     [
       !hasJournal,
-      `The space-time diagram, the map and the messages a second need a journal.jsonl that can be read: eddy test writes one, Maelstrom does not.${withValues("Which node had which value is told from the reads alone, so it may be late.")}`,
+      `The space-time diagram, the map and the message rate chart need a readable journal.jsonl, which eddy test writes and Maelstrom does not.${withValues("Arrival times are inferred from reads alone, so a value may have reached a node earlier than shown.")}`,
     ],
     [
       missingEvents > 0,
-      `The journal ends at ${((eventMs.at(-1) ?? 0) / 1000).toFixed(1)} s, after ${plural(eventMs.length, "event")}: what the network did later is not shown.`,
+      `The journal is truncated at ${((eventMs.at(-1) ?? 0) / 1000).toFixed(1)} s, after ${plural(eventMs.length, "event")}. Later messages are not shown.`,
     ],
     [
       without > 0,
-      `The bodies of ${plural(without, "message")} are left out, since they have more than 1,000 characters.${withValues("Which values they carry is unknown, but for reads.")}`,
+      `Bodies over 1,000 characters were not recorded (${plural(without, "message")}).${withValues("The values in them are unknown, except for those returned by reads.")}`,
     ],
     [
       record.shown.isCutOff,
-      `Which value a read was the first to show is kept for the first ${plural(record.shown.value.length, "time")} only.`,
+      `The time at which a node's reads first returned a value is recorded for only the first ${plural(record.shown.value.length, "observation")}.`,
     ],
   ];
   return notices.flatMap(([isTrue, text]) => (isTrue ? [text] : []));
