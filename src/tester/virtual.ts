@@ -93,7 +93,8 @@ export async function simulate(
   if (violation !== undefined && outcome.end !== "complete") throw new Error(violation.message);
   const verdict = judge(outcome.history, { ...test, ...outcome, isDurable: false });
   const { values, operationCount, timeoutCount } = verdict;
-  if (values === undefined) throw new Error(`No values are judged in workload ${test.workload}`);
+  if (values === undefined)
+    throw new Error(`simulate() needs a set workload such as broadcast, not ${test.workload}`);
   const latencies = values.stableLatenciesMs;
   return {
     p50: quantile(latencies, 0.5),

@@ -65,10 +65,13 @@ export function makeClients(clock: Clock, network: Network, incidents: Incidents
       if (Number.isInteger(replied) && Number(replied) > 0 && Number(replied) <= msgId) return;
       const line = excerpt(wireLine(src, name, body));
       unmatched ??= line;
-      const how = replied === undefined ? "without" : `with ${JSON.stringify(replied)} as`;
+      const how =
+        replied === undefined
+          ? "without in_reply_to"
+          : `with in_reply_to ${JSON.stringify(replied)}`;
       const text =
-        `Node ${src} wrote to client ${name} ${how} in_reply_to, but the last request of ${name} ` +
-        `had msg_id ${msgId}. The client ignores such an answer.\n    ${line}`;
+        `Node ${src} replied to client ${name} ${how}, but the client's last request ` +
+        `had msg_id ${msgId}. The reply was ignored.\n    ${line}`;
       incidents.warn("unmatched-answer", src, text);
     });
 
@@ -85,7 +88,7 @@ export function makeClients(clock: Clock, network: Network, incidents: Incidents
           lastAnswer = answer;
           const result = resultOf(answer, `${body["type"]}_ok`, form);
           if (result instanceof Unanswered && result.kind === "malformed") {
-            const text = `Node ${node} answered ${body["type"]} wrongly: ${result.message}.`;
+            const text = `Node ${node} sent a malformed reply to ${body["type"]}: ${result.message}.`;
             incidents.warn(
               "malformed-answer",
               node,
@@ -94,8 +97,9 @@ export function makeClients(clock: Clock, network: Network, incidents: Incidents
           }
           const { type, code } = answer ?? {};
           if (type === "error" && !ERROR_NAMES.has(code) && body["type"] !== "read") {
-            const what = `Node ${node} answered ${body["type"]} with error ${JSON.stringify(code)}`;
-            const hint = "so it may have happened; 22 (precondition-failed) says that it has not";
+            const what = `Node ${node} replied to ${body["type"]} with unknown error code ${JSON.stringify(code)}`;
+            const hint =
+              "so the operation is indeterminate. To report a definite failure, use a code such as 22 (precondition-failed)";
             incidents.warn("unknown-error", node, `${what}, ${hint}.`);
           }
           resolve(result);
@@ -109,22 +113,22 @@ export function makeClients(clock: Clock, network: Network, incidents: Incidents
         const [{ type }, { payload, kind: wanted }, timeoutMs] = last;
         const brought = payload && { [payload]: wanted?.example ?? "…" };
         const right = JSON.stringify({ type: `${type}_ok`, ...brought, in_reply_to: msgId });
-        let [why, came] = [`no answer came within ${timeoutMs / 1000} s`, ""];
+        let [why, came] = [`timed out after ${timeoutMs / 1000} s`, ""];
         if (kind === "error") {
-          why = `it answered with an error, ${message}`;
+          why = `it returned the error ${message}`;
         } else if (kind === "malformed") {
-          why = `it answered wrongly: ${message}`;
+          why = `malformed reply: ${message}`;
           const line = wireLine(node, name, JSON.stringify(lastAnswer));
-          came = `\nIt wrote:\n    ${excerpt(line)}`;
+          came = `\nReceived:\n    ${excerpt(line)}`;
         } else if (unmatched !== undefined) {
-          came = `\nIt wrote this, but in_reply_to is not the msg_id of the request:\n    ${unmatched}`;
+          came = `\nReceived this instead, but its in_reply_to does not match the request's msg_id:\n    ${unmatched}`;
         } else if (written !== undefined) {
           const hint = type === "init" && written.length === 0 ? hintAtStart(timeoutMs) : "";
           came = `\n${describeOutput(written)}${hint}`;
         }
         return (
-          `Node ${node} did not answer ${type} with ${type}_ok: ${why}. eddy expected ` +
-          `${brought ? "a line such as this" : "this line"} on standard output (flush after each ` +
+          `Node ${node} did not reply to ${type} with ${type}_ok: ${why}. Expected ` +
+          `${brought ? "a line like this" : "this line"} on stdout (flush after each ` +
           `line):\n    ${wireLine(node, name, right)}${came}`
         );
       },
@@ -142,7 +146,7 @@ export function makeClients(clock: Clock, network: Network, incidents: Incidents
 function hintAtStart(timeoutMs: number): string {
   const longerSeconds = Math.max(60, (timeoutMs / 1000) * 6);
   return (
-    " Perhaps it does not flush what it prints. Or it is still starting: build it first, or give " +
+    " Check that it flushes stdout. If it is slow to start, build it beforehand or pass " +
     `--init-timeout ${longerSeconds}.`
   );
 }
@@ -228,7 +232,7 @@ export function resultOf(
   form: AnswerForm,
 ): PacketContent | Unanswered {
   if (answer === undefined) {
-    return new Unanswered("timeout", "no answer came", { error: Keyword.of("net-timeout") });
+    return new Unanswered("timeout", "timed out", { error: Keyword.of("net-timeout") });
   }
   if (answer["type"] === "error") {
     const { code, text = null } = answer;
@@ -252,13 +256,13 @@ function whatIsWrong(
   { payload, kind, isOpen }: AnswerForm,
 ): string | undefined {
   if (answer["type"] !== type) {
-    return `its type must be "${type}", but it is ${JSON.stringify(answer["type"])}`;
+    return `type must be "${type}", but is ${JSON.stringify(answer["type"])}`;
   }
   if (isOpen) return undefined;
   const wrongKeys = whatIsWrongWithKeys(answer, payload);
   if (wrongKeys !== undefined) return wrongKeys;
   if (Object.hasOwn(answer, "msg_id") && !Number.isInteger(answer["msg_id"])) {
-    return `msg_id must be an integer, but it is ${JSON.stringify(answer["msg_id"])}`;
+    return `msg_id must be an integer, but is ${JSON.stringify(answer["msg_id"])}`;
   }
   const brought = payload === undefined ? null : answer[payload];
   if (kind === undefined || kind.includes(brought)) return undefined;
@@ -270,10 +274,10 @@ function whatIsWrongWithKeys(answer: PacketContent, payload?: string): string | 
   const allowed = ["type", "in_reply_to", "msg_id", ...(payload === undefined ? [] : [payload])];
   const surplus = Object.keys(answer).find((key) => !allowed.includes(key));
   const isLacking = payload !== undefined && !Object.hasOwn(answer, payload);
-  if (surplus === undefined) return isLacking ? `it lacks the key "${payload}"` : undefined;
-  const also = `allowed are ${allowed.join(", ")}`;
-  if (isLacking) return `it has the key "${surplus}" instead of "${payload}"; ${also}`;
-  return `it has a surplus key, "${surplus}"; ${also}`;
+  if (surplus === undefined) return isLacking ? `missing key "${payload}"` : undefined;
+  const also = `(allowed keys: ${allowed.join(", ")})`;
+  if (isLacking) return `found key "${surplus}" instead of "${payload}" ${also}`;
+  return `unexpected key "${surplus}" ${also}`;
 }
 
 /** What Jepsen notes of the exception that Maelstrom throws at a malformed answer. */

@@ -52,7 +52,7 @@ export function makeGate(context: GateContext): Gate {
           ? incidents.warnings.find(({ kind }) => kind === "rest-of-line")?.message
           : undefined;
       if (second > 0 || pair?.includes("}{")) {
-        const text = `Node ${name} wrote a message into another one: two threads need a lock`;
+        const text = `Node ${name} interleaved two messages on stdout. If several threads write, guard stdout with a lock.`;
         return incidents.violate("bad-line", name, text, line.slice(Math.max(0, second - 40)));
       }
       const isEarly = starting.has(name) && /^\s*\{.*"body"/u.test(line);
@@ -72,14 +72,14 @@ export function makeGate(context: GateContext): Gate {
       incidents.violate(kind, name, text, line);
     } else {
       if (src !== name) {
-        const text = `Node ${name} wrote a message in the name of ${src}: its src should be "${name}".`;
+        const text = `Node ${name} sent a message as ${src}. Set src to "${name}".`;
         incidents.warn("foreign-source", name, text, line);
       }
       network.send(src, dest, body, content);
       if (!isClient(dest) && isStorm()) {
         const text =
-          `Your nodes never fall silent: ${network.counts.servers.messages} messages so far. Pass a value on ` +
-          "only if it is new, answer no answer, and wait before you send again. The last message:";
+          `Message storm: ${network.counts.servers.messages} messages and still growing. Forward a value only ` +
+          "the first time you see it, do not reply to replies, and wait before retrying. Last message:";
         incidents.violate("overload", undefined, text, line);
       }
     }
@@ -89,20 +89,20 @@ export function makeGate(context: GateContext): Gate {
   function whyNotTo(name: string, dest: string): [ViolationKind, string] {
     if (nodes.includes(dest)) {
       const text =
-        `Node ${name} wrote to ${dest} before ${dest} was in the network. Nodes start one by one: ` +
-        "wait for the topology, a client's operation or a message of another node before you send " +
-        "to other nodes. Each of these shows that all nodes are up.";
+        `Node ${name} sent a message to ${dest} before ${dest} had started. Nodes start one at a time. ` +
+        "Before sending to other nodes, wait for the topology, a client request or a message from " +
+        "another node: each means that all nodes are up.";
       return ["too-early", text];
     }
     if (clients.wasOpened(dest)) {
       const text =
-        `Node ${name} answered client ${dest} after the client had left: a client waits 5 s for an ` +
-        "answer, and the client of an init leaves after the first. A real Maelstrom would ignore " +
+        `Node ${name} replied to client ${dest} after it had disconnected. Clients time out after 5 s, ` +
+        "and the client that sends init disconnects after the first reply. Maelstrom would ignore " +
         "this node from now on.";
       return ["late-answer", text];
     }
     const what = isClient(dest) ? "client" : "node";
-    return ["stranger", `Node ${name} wrote to ${JSON.stringify(dest)}: there is no such ${what}.`];
+    return ["stranger", `Node ${name} sent a message to unknown ${what} ${JSON.stringify(dest)}.`];
   }
 
   /** The sender is not in the network. */
@@ -111,7 +111,7 @@ export function makeGate(context: GateContext): Gate {
     if (starting.has(name)) {
       return ["too-early", tooEarly(name, `src is ${given}, but ${right}`)];
     }
-    const text = `Node ${name} wrote a message with src ${given}: there is no such name. Its src ${right}.`;
+    const text = `Node ${name} sent a message with unknown src ${given}. Set src to "${name}".`;
     return ["stranger", text];
   }
 
@@ -127,15 +127,15 @@ export function makeGate(context: GateContext): Gate {
         incidents.violate(
           "no-start",
           name,
-          `Node ${name} never started: ${startError}.\n${details}`,
+          `Node ${name} failed to start: ${startError}.\n${details}`,
         );
         return;
       }
-      const how = signal === null ? `exited with code ${exitCode}` : `was ended by ${signal}`;
-      const when = hasWritten ? "in mid-test" : "before it wrote anything";
+      const how = signal === null ? `exited with code ${exitCode}` : `was killed by ${signal}`;
+      const when = hasWritten ? "during the test" : "before writing any output";
       const again =
         starts.indexOf(name) < starts.lastIndexOf(name)
-          ? " after it was killed and started again: then a node gets init, but no topology"
+          ? ". It had been killed and restarted, and a restarted node receives init but no topology"
           : "";
       incidents.violate("early-exit", name, `Node ${name} ${how} ${when}${again}.\n${details}`);
     },
@@ -157,16 +157,16 @@ const SECOND_MESSAGE = /(?!^)\{\s*"(?:src|dest|body)"\s*:/u;
 /** A node learns its own name, and those of the others, from `init`. */
 function tooEarly(name: string, reason: string): string {
   return (
-    `Node ${name} wrote to another node before it had answered init, and did not know its names yet: ` +
-    `${reason}. Others may write to ${name} as soon as it runs: let their messages wait until init ` +
-    "is done."
+    `Node ${name} sent an invalid message before replying to init: ${reason}. A node learns its ID ` +
+    "from init, but messages from other nodes can arrive earlier. Queue them until init has been " +
+    "handled."
   );
 }
 
 function badLine(name: string, reason: string, isCut: boolean): string {
   const hint = isCut ? " A carriage return ends a line, as in Maelstrom." : "";
   return (
-    `Node ${name} wrote a line on standard output that is not a message: ${reason}. ` +
-    `A message is one line, and logs belong on standard error.${hint}`
+    `Node ${name} wrote a line to stdout that is not a valid message: ${reason}. ` +
+    `Write one JSON message per line, and log to stderr.${hint}`
   );
 }

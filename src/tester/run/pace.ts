@@ -118,23 +118,23 @@ export function describeLag(pace: Pace): string | undefined {
   const causes: string[] = [];
   if (busyFraction >= lateFraction / 4) {
     causes.push(
-      `For ${percent(busyFraction)} of the time every worker was waiting for an answer: the nodes ` +
-        "are slow, silent or down, or the load needs more workers (--concurrency).",
+      `All workers were waiting for replies ${percent(busyFraction)} of the time: either the nodes ` +
+        "are slow or unresponsive, or the test needs more workers (--concurrency).",
     );
   }
   if (lateFraction >= busyFraction / 4) {
     causes.push(
-      `For ${percent(lateFraction)} of the time the tester itself was late, though workers were ` +
-        "free: the machine is too busy for so many nodes or messages.",
+      `The harness was behind schedule ${percent(lateFraction)} of the time despite free workers: ` +
+        "the machine is too busy for this many nodes or messages.",
     );
   }
-  const rates = `${figure(reachedRate)} operations a second began of the ${askedRate} asked for.`;
-  return [`Only ${rates}`, ...causes].join(" ");
+  const rates = `${figure(reachedRate)} operations per second (target ${askedRate}).`;
+  return [`The test reached only ${rates}`, ...causes].join(" ");
 }
 
 /** The line about the rate in the summary. */
 export function paceText({ askedRate, reachedRate }: Pace): string {
-  return `${figure(reachedRate)} operations a second (asked for: ${askedRate})`;
+  return `${figure(reachedRate)}/s, target ${askedRate}/s`;
 }
 
 export function paceToEdn({ askedRate, reachedRate, busyFraction, lateFraction }: Pace): EdnMap {
@@ -147,7 +147,7 @@ export function paceToEdn({ askedRate, reachedRate, busyFraction, lateFraction }
 }
 
 function percent(fraction: number): string {
-  return `${Math.round(fraction * 100)} %`;
+  return `${Math.round(fraction * 100)}%`;
 }
 
 function figure(value: number): string {

@@ -61,10 +61,10 @@ export function makeProgress(options: ProgressOptions, { note, redraw }: Screen)
     const elapsedMs = options.isVirtual ? lastMs : performance.now() - startMs;
     const faults = faultsIn(noted)
       .filter(({ endMs }) => endMs === null)
-      .map(({ kind, detail }) => `${kind} (${detail || "some"})`);
+      .map(({ kind, detail }) => (detail ? `${kind} (${detail})` : kind));
     const counts = `${operationCount} operations  ${messageCount} messages`;
     const seconds = (elapsedMs / 1000).toFixed(1);
-    redraw(`${seconds} s  ${PHASES[now]}  ${counts}  ${faults.join(", ") || "no fault"}`);
+    redraw(`${seconds} s  ${PHASES[now]}  ${counts}  ${faults.join(", ") || "no faults"}`);
     isDrawn = true;
   }
 

@@ -60,7 +60,7 @@ export class Random {
   /** One of a list that is not empty. */
   pick<Item>(items: readonly Item[]): Item {
     const item = items[this.below(items.length)];
-    if (item === undefined) throw new Error("Cannot pick one of an empty list");
+    if (item === undefined) throw new Error("Cannot pick from an empty list");
     return item;
   }
 

@@ -121,7 +121,8 @@ export class VirtualClock implements Clock {
       const isDone = this.#engine.runInTime(() => {
         const endMs = performance.now() + SLICE_MS;
         while (state.isPending && settling === undefined && performance.now() < endMs) {
-          if (!this.step()) throw new Error(`Nothing is left to happen after ${this.#nowMs} ms`);
+          if (!this.step())
+            throw new Error(`Simulation deadlocked at ${this.#nowMs} ms: no timers are pending`);
           settling = this.#engine.settle(looks);
         }
       });

@@ -35,15 +35,15 @@ const KEYS: ReadonlySet<string> = new Set(["id", "src", "dest", "body"]);
 export function parseWire(line: string): WireMessage {
   const first = readFirst(line);
   const { value: envelope, text } = first;
-  if (!isObject(envelope)) throw new BadLine("a message is a JSON object");
+  if (!isObject(envelope)) throw new BadLine("expected a JSON object");
   for (const key of Object.keys(envelope)) {
     if (!KEYS.has(key)) {
-      throw new BadLine(`"${key}" is not a key of a message, which has src, dest and body only`);
+      throw new BadLine(`unexpected key "${key}" (a message has only src, dest and body)`);
     }
   }
   const { src, dest, body } = envelope;
-  if (typeof src !== "string") throw new BadLine(`src must be a node's name, ${butIs(src)}`);
-  if (typeof dest !== "string") throw new BadLine(`dest must be a name, ${butIs(dest)}`);
+  if (typeof src !== "string") throw new BadLine(`src must be a string, ${butIs(src)}`);
+  if (typeof dest !== "string") throw new BadLine(`dest must be a string, ${butIs(dest)}`);
   // Maelstrom replaces the id of a node, but looks at it.
   const hasId = Object.hasOwn(envelope, "id");
   if (hasId && !Number.isInteger(envelope["id"])) {
@@ -64,20 +64,20 @@ function isEmpty(body: unknown): boolean {
 function oddityOf({ rest, hadControls }: FirstValue, body: unknown): Oddity | undefined {
   if (rest !== "") {
     const text =
-      "more than a message on a line. eddy reads the first object and ignores the rest, as " +
-      `Maelstrom does without a word. The rest is:\n    ${excerpt(rest)}`;
-    return { kind: "rest-of-line", text: `${text}\nof the line:` };
+      "extra text after a message. Like Maelstrom, eddy reads the first JSON object on a line and " +
+      `ignores the rest. Ignored text:\n    ${excerpt(rest)}`;
+    return { kind: "rest-of-line", text: `${text}\nFull line:` };
   }
   if (hadControls) {
     const text =
-      "unescaped control characters in a string. That is not JSON; Maelstrom accepts it, but other " +
-      "programs do not:";
+      "unescaped control characters in a string. Maelstrom accepts this, but it is invalid JSON " +
+      "and other parsers reject it:";
     return { kind: "control-character", text };
   }
   if (!isEmpty(body)) return undefined;
   const text =
-    `a message whose body should be an object, ${butIs(body)}. eddy takes it for an ` +
-    "empty object, as Maelstrom does:";
+    `a message whose body should be an object, ${butIs(body)}. Like Maelstrom, eddy treats it as an ` +
+    "empty object:";
   return { kind: "empty-body", text };
 }
 
@@ -87,7 +87,7 @@ export function wireLine(src: string, dest: string, body: string, id?: number): 
 }
 
 function butIs(value: unknown): string {
-  return value === undefined ? "but it is missing" : `but it is ${JSON.stringify(value)}`;
+  return value === undefined ? "but is missing" : `but is ${JSON.stringify(value)}`;
 }
 
 /** Most lines have the keys in this order and no white space: then there is nothing to search. */
@@ -176,7 +176,7 @@ export function readFirst(line: string): FirstValue {
 
 function refuseDepth(text: string): void {
   if (cutBelow(LEVELS_AT_MOST, text) === text) return;
-  throw new BadLine(`it is nested more than ${LEVELS_AT_MOST} levels deep`);
+  throw new BadLine(`JSON nested more than ${LEVELS_AT_MOST} levels deep`);
 }
 
 function readWhole(line: string): FirstValue | undefined {
@@ -190,7 +190,7 @@ function readWhole(line: string): FirstValue | undefined {
 /** The object that a line begins with. */
 function readObject(line: string): FirstValue {
   const start = line.search(/[^ \t\r\n]/u);
-  if (start < 0) throw new BadLine("an empty line is not a message");
+  if (start < 0) throw new BadLine("the line is empty");
   const end = line[start] === "{" ? endOfValue(line, start) : line.length;
   const text = withControlsEscaped(line.slice(start, end));
   try {
@@ -198,7 +198,7 @@ function readObject(line: string): FirstValue {
     const hadControls = text.length > end - start;
     return { value, text, rest: line.slice(end).trim(), hadControls };
   } catch (error) {
-    throw new BadLine(`it is not JSON (${messageOf(error)})`, { cause: error });
+    throw new BadLine(`invalid JSON (${messageOf(error)})`, { cause: error });
   }
 }
 

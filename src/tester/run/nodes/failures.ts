@@ -26,8 +26,8 @@ const PAGE_BYTES = 4096;
 export function whyNoProcesses(platform: NodeJS.Platform): string | undefined {
   if (platform !== "win32") return undefined;
   return (
-    "nodes cannot be processes on Windows, since eddy needs process groups, SIGSTOP and a shell; " +
-    "use WSL, or --virtual"
+    "cannot run nodes as processes on Windows (eddy needs process groups, SIGSTOP and a shell); " +
+    "use WSL or --virtual"
   );
 }
 
@@ -35,22 +35,22 @@ export function whyNoProcesses(platform: NodeJS.Platform): string | undefined {
 export function whyNotExecutable(path: string): string | undefined {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) return `${path} does not exist${hintOfPath(path)}`;
-  if (stats.isDirectory()) return `${path} is a folder; it must be an executable file`;
+  if (stats.isDirectory()) return `${path} is a directory, not an executable file`;
   const [, program] = PROGRAMS.find(([name]) => name.test(path)) ?? [];
   if (program !== undefined && isWithoutInterpreter(path)) {
     return (
-      `${path} is no program by itself. Save these two lines as a file, make it executable with ` +
-      `chmod +x, and name it with --bin, here and in Maelstrom:\n${wrapperOf(`${program} ${quoted(path)}`)}`
+      `${path} has no #! line, so neither eddy nor Maelstrom can run it directly. Save this wrapper ` +
+      `script, make it executable with chmod +x, and pass it to --bin:\n${wrapperOf(`${program} ${quoted(path)}`)}`
     );
   }
   try {
     accessSync(path, constants.X_OK);
   } catch {
     if ((stats.mode & 0o111) === 0) return `${path} is not executable; try: chmod +x '${path}'`;
-    return `${path} may not be run here: its file system is mounted with noexec, or it is somebody else's; copy it elsewhere`;
+    return `${path} cannot be executed: its file system is mounted noexec, or it belongs to another user; copy it elsewhere`;
   }
   if (firstLine(path).endsWith("\r")) {
-    return `${path} has Windows line ends, so the system does not find its interpreter; try: sed -i 's/\\r$//' '${path}'`;
+    return `${path} has Windows line endings, which break its #! line; try: sed -i 's/\\r$//' '${path}'`;
   }
   return whatHidesInterpreter(path);
 }
@@ -77,9 +77,9 @@ export function whatLinkHides(path: string): string | undefined {
   const isOfEnvironment = existsSync(join(dirname(path), "../pyvenv.cfg"));
   if (basename(target) === basename(path) && !isOfEnvironment) return undefined;
   return (
-    `${path} is a link, and a real Maelstrom would run ${target} instead` +
-    `${isOfEnvironment ? ", without the packages of the virtual environment" : ""}. There, give ` +
-    `--bin an executable file of two lines:\n${wrapperOf(quoted(path))}`
+    `${path} is a symlink, and Maelstrom would run its target ${target} instead` +
+    `${isOfEnvironment ? ", without the virtual environment's packages" : ""}. With Maelstrom, pass ` +
+    `this wrapper script to --bin:\n${wrapperOf(quoted(path))}`
   );
 }
 
@@ -97,16 +97,16 @@ function isWithoutInterpreter(path: string): boolean {
 export function explainStartError(path: string, error: unknown): string {
   const code = codeOf(error);
   if (code === "ENOEXEC") {
-    return `${path} is not a program for this system (${process.platform} ${process.arch})`;
+    return `${path} is not a valid executable for this platform (${process.platform} ${process.arch})`;
   }
   if (code === "ENOENT") return whatIsMissing(path);
-  return explainLimit(error) ?? `${path} cannot be run: ${messageOf(error)}`;
+  return explainLimit(error) ?? `${path} cannot be executed: ${messageOf(error)}`;
 }
 
 /** What to do where the system gives no more files or processes; undefined for any other error. */
 export function explainLimit(error: unknown): string | undefined {
   const problem = LIMITS[`${codeOf(error)}`];
-  return problem && `too many ${problem} 65536, or a smaller --node-count`;
+  return problem && `too many ${problem} 65536, or a lower --node-count`;
 }
 
 const LIMITS: Readonly<Record<string, string>> = {
@@ -121,15 +121,15 @@ const LIMITS: Readonly<Record<string, string>> = {
 export function explainExitCode(path: string, exitCode: number | null): string | undefined {
   if (exitCode !== 0 && isWithoutInterpreter(path)) {
     return (
-      `${path} does not begin with #!, so /bin/sh ran it, as in Maelstrom. If it is no shell script, ` +
-      "its first line must name the interpreter, such as #!/usr/bin/env python3"
+      `${path} has no #! line, so it was run by /bin/sh, as in Maelstrom. If it is not a shell script, ` +
+      "add a first line such as #!/usr/bin/env python3"
     );
   }
   const script = firstLine(path);
   const [, interpreter] = FOUND_BY_ENV.exec(script) ?? [];
   if (exitCode !== 127 || interpreter === undefined) return undefined;
   if (Bun.which(interpreter) !== null) return undefined;
-  return `${path} begins with ${script}, but ${interpreter} is not on the PATH`;
+  return `${path} starts with ${script}, but ${interpreter} is not on the PATH`;
 }
 
 /** With other options or with variables env may look elsewhere. */
@@ -145,7 +145,7 @@ function whatIsMissing(path: string): string {
   }
   // An ELF file names its loader near its beginning (PT_INTERP, elf(5)), before any other path.
   const loader = /\/[!-~]{3,}(?=\0)/u.exec(headOf(path, PAGE_BYTES))?.[0] ?? "";
-  return `${path} names a loader that does not exist: ${loader}. It was built for another system; build it on this one, or link it statically`;
+  return `${path} needs a dynamic loader that does not exist: ${loader}. It was built for another system; rebuild it on this one or link it statically`;
 }
 
 /** Editors put a byte order mark before a text. Where the file is in UTF-16, `#!` has zeros around it. */
@@ -153,10 +153,10 @@ function whatHidesInterpreter(path: string): string | undefined {
   const [, mark, space] =
     /^(\xef\xbb\xbf|\xff\xfe|\xfe\xff)?([\s\0]*)#\0?!/.exec(headOf(path)) ?? [];
   if (mark !== undefined) {
-    return `${path} begins with a byte order mark, so the system does not see its #!; save it as UTF-8 without that mark`;
+    return `${path} starts with a byte order mark, which hides its #! line; save it as UTF-8 without a BOM`;
   }
   if (space === undefined || space === "") return undefined;
-  return `${path} has white space before its #!, so the system does not see the #!; remove the white space`;
+  return `${path} has whitespace before its #! line; remove it so that the file starts with #!`;
 }
 
 /** A bare name is a file in the working directory, as in Maelstrom; shells mean the PATH by it. */
@@ -198,7 +198,7 @@ export function describeLog(path: string): string {
   closeSync(file);
   const lines = bytes.toString().split("\n");
   const last = lines.filter((line) => line !== "").slice(-LAST_LINES);
-  return last.length === 0 ? "" : shown(`The end of its stderr, ${path}:`, last);
+  return last.length === 0 ? "" : shown(`Last lines of stderr (${path}):`, last);
 }
 
 /** In a faithful test a node may go on for as long as it likes. */
@@ -224,7 +224,7 @@ export function makeUnheard(path: string): { keep(line: string): void; describe(
     /** The first lines that followed the mistake, for people; empty if none did. */
     describe() {
       const followed = lines.slice(1).filter((line) => line !== "");
-      return followed.length === 0 ? "" : shown(`What it wrote after that, ${path}:`, followed);
+      return followed.length === 0 ? "" : shown(`Output after that line (${path}):`, followed);
     },
   };
 }

@@ -62,8 +62,10 @@ export function makeInProcessCluster(
   clock.stuck = () => {
     const { name, line } = running;
     const what =
-      `Node ${name} is in a loop without an end: for ten seconds it did not return from ` +
-      (line === "" ? "its start or a timer" : `this message:\n    ${excerpt(line)}`);
+      `Node ${name} appears to be in an infinite loop: it did not return within 10 s from ` +
+      (line === ""
+        ? "startup or a timer callback"
+        : `handling this message:\n    ${excerpt(line)}`);
     observer.violated(name, what, "endless-loop");
   };
 

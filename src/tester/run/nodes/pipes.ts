@@ -66,7 +66,7 @@ export class Pipes {
 
 function makeNamedPipes(paths: readonly string[]): void {
   const { success, stderr } = Bun.spawnSync(["mkfifo", ...paths]);
-  if (!success) throw new Error(`Cannot make pipes to a node: ${stderr.toString().trim()}`);
+  if (!success) throw new Error(`Cannot create pipes for a node: ${stderr.toString().trim()}`);
 }
 
 /**

@@ -116,17 +116,17 @@ function startProcess(name: string, options: ProcessOptions, observer: NodeOutpu
   const input = makeInput(pipes.input, {
     closed: () =>
       expectExit(
-        "closed its standard input but still runs. Now it cannot get messages: read standard " +
-          "input to its end, then exit.",
+        "closed stdin but is still running, so it cannot receive messages. Read stdin until EOF, " +
+          "then exit.",
       ),
     full: () =>
       violated(
-        `reads its standard input too slowly, or not at all: ${WAITING_BYTES_AT_MOST >> 20} MiB are waiting`,
+        `is reading stdin too slowly or not at all: ${WAITING_BYTES_AT_MOST >> 20} MiB of messages are queued.`,
       ),
   });
   const output = splitLines(received, (beginning) =>
     violated(
-      `wrote a line of more than ${LINE_BYTES_AT_MOST} bytes. It begins:\n    ${excerpt(beginning)}`,
+      `wrote a line longer than ${LINE_BYTES_AT_MOST} bytes, starting with:\n    ${excerpt(beginning)}`,
     ),
   );
   const lines: string[] = [];
@@ -171,7 +171,7 @@ function startProcess(name: string, options: ProcessOptions, observer: NodeOutpu
       writeSync(log, chunk);
       logLines.push(Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length));
       if (byteCount > logBytesAtMost) {
-        violated(`wrote more than ${logBytesAtMost} bytes to its standard error`);
+        violated(`wrote more than ${logBytesAtMost} bytes to stderr.`);
       }
     }
     closeSync(log);
@@ -185,8 +185,7 @@ function startProcess(name: string, options: ProcessOptions, observer: NodeOutpu
       awaitNewline();
     }
     expectExit(
-      "closed its standard output but still runs. Now it cannot answer: keep standard output " +
-        "open as long as the node runs.",
+      "closed stdout but is still running, so it cannot reply. Keep stdout open until the node exits.",
     );
   }
 
@@ -203,7 +202,8 @@ function startProcess(name: string, options: ProcessOptions, observer: NodeOutpu
     newlineAlarm = after(NEWLINE_AFTER_MS, () => {
       newlineAlarm = after(SECOND_LOOK_MS, () => {
         const { rest } = output;
-        if (isJson(rest)) violated(`wrote a message without a newline:\n    ${excerpt(rest)}`);
+        if (isJson(rest))
+          violated(`wrote a message without a trailing newline:\n    ${excerpt(rest)}`);
       });
     });
   }
@@ -221,13 +221,16 @@ function startProcess(name: string, options: ProcessOptions, observer: NodeOutpu
     const signal = typeof signalCode === "number" ? `signal ${signalCode}` : signalCode;
     if (exitCode === 0 && output.restBytes > 0) {
       const line = excerpt(output.rest);
-      observer.violated(name, `Node ${name} exited after a line without a newline:\n    ${line}`);
+      observer.violated(
+        name,
+        `Node ${name} exited after writing a line without a trailing newline:\n    ${line}`,
+      );
       return;
     }
     const written = lastLines();
     const hasWritten = written.length > 0;
     const startError = hasWritten ? undefined : explainExitCode(command[0], exitCode);
-    const log = describeLog(logPath) || `It wrote nothing to stderr, ${logPath}.`;
+    const log = describeLog(logPath) || `It wrote nothing to stderr (${logPath}).`;
     const details = `${log}\n${describeOutput(written)}`;
     observer.ended(name, { exitCode, signal, hasWritten, startError, details });
   }
@@ -244,7 +247,7 @@ function startProcess(name: string, options: ProcessOptions, observer: NodeOutpu
   /** The last lines of its standard output. */
   function lastLines(): readonly string[] {
     if (output.restBytes === 0) return lines;
-    return [...lines, `${output.rest} (without a newline)`];
+    return [...lines, `${output.rest} (no trailing newline)`];
   }
 
   /** Its output is ignored from now on, including what it has just written. */
