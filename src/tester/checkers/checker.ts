@@ -92,7 +92,7 @@ export interface Anomaly {
 export const NOTHING_TO_JUDGE: Anomaly = {
   type: "empty-transaction-graph",
   toEdn: () => true,
-  tell: () => "no operation depends on another, so there is nothing to judge",
+  tell: () => "no operation depends on another, so there is nothing to check",
 };
 
 /** What became of the values of a set, by Maelstrom's checker and by our own. */

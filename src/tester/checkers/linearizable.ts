@@ -199,7 +199,8 @@ class Search {
   /** Goes on to the answer of an operation, which must have taken effect by then. */
   #complete(operation: RegisterOperation): boolean {
     const completed = this.#pending.get(operation);
-    if (completed === undefined) throw new Error("Cannot complete what was not invoked");
+    if (completed === undefined)
+      throw new Error("Cannot complete an operation that is not pending");
     if (this.isNarrow) {
       const byUse = this.#configurations.toSorted((one, other) => one.usedCount - other.usedCount);
       this.#configurations = byUse.slice(0, NARROW.kept);

@@ -40,17 +40,18 @@ export function callsIn(
   let previousIndex = -1;
   for (const operation of history) {
     const { index, process, type, f } = operation;
-    if (index <= previousIndex) refuse(operation, "The index does not grow");
+    if (index <= previousIndex) refuse(operation, "The :index does not increase");
     previousIndex = index;
     if (typeof process !== "number") continue;
     const invocation = outstanding.get(process);
     if (type === "invoke") {
-      if (invocation !== undefined) refuse(operation, `Process ${process} is busy`);
+      if (invocation !== undefined)
+        refuse(operation, `Process ${process} already has a pending invocation`);
       outstanding.set(process, operation);
     } else if (invocation?.f === f) {
       outstanding.delete(process);
       ended.push({ process, node: nodeOf(process), invocation, completion: operation, type });
-    } else refuse(operation, "A completion without an invocation");
+    } else refuse(operation, "Completion without a matching invocation");
   }
   const unended = Array.from(outstanding, ([process, invocation]): Call => {
     return { process, node: nodeOf(process), invocation, completion: invocation, type: "info" };
@@ -97,7 +98,7 @@ export function nodesText(nodes: readonly NodeName[]): string {
 export function timesOf({ process, invocation, completion, type }: Call): string {
   const start = seconds(invocation.timeNs);
   const times =
-    type === "info" ? `from ${start} s on` : `${start} to ${seconds(completion.timeNs)} s`;
+    type === "info" ? `invoked at ${start} s` : `${start} to ${seconds(completion.timeNs)} s`;
   return `${processText(process)}, ${times}`;
 }
 

@@ -47,7 +47,7 @@ export class NoOperation extends HistoryError {
   override readonly name = "NoOperation";
 
   constructor(form: Edn, what = "") {
-    super(`No operation${what}: ${valueText(form)}`);
+    super(`Not an operation${what}: ${valueText(form)}`);
   }
 }
 
@@ -76,7 +76,7 @@ export function toOperation(form: Edn, position: number): Operation {
   const f = keywordName(map.get("f"));
   const [index, timeNs] = [map.get("index") ?? position, map.get("time") ?? -1];
   if (name === undefined || type === undefined || f === undefined) {
-    throw new NoOperation(form, ", without :process, :type or :f");
+    throw new NoOperation(form, " (missing :process, :type or :f)");
   }
   if (typeof index !== "number" || typeof timeNs !== "number") {
     throw new HistoryError(`:index and :time must be numbers: ${valueText(form)}`);

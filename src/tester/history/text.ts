@@ -49,7 +49,7 @@ export function quoted(text: string): string {
 /** The last lines of what a node wrote. */
 export function describeOutput(written: readonly string[]): string {
   if (written.length === 0) return "It wrote nothing to stdout.";
-  return shown("The end of its stdout:", written);
+  return shown("Last lines of its stdout:", written);
 }
 
 /** Lines below a heading. */
@@ -68,7 +68,7 @@ export function times(amount: number): string {
 
 /** Rounded down, so that a missed goal never reads as if it was met. */
 export function percentBelow(fraction: number): string {
-  return `${(Math.floor(fraction * 1000) / 10).toFixed(1)} %`;
+  return `${(Math.floor(fraction * 1000) / 10).toFixed(1)}%`;
 }
 
 /** What is told of the first few of many, and in the end of all others together. */

@@ -4,7 +4,7 @@
  */
 
 import { EdnList, EdnMap, EdnSet, compare, ednMap } from "../../history/edn.ts";
-import { listed, valueText } from "../../history/text.ts";
+import { count, listed, valueText } from "../../history/text.ts";
 import { type Anomaly } from "../checker.ts";
 import { operationOf } from "../../history/calls.ts";
 import {
@@ -57,7 +57,7 @@ export function* wrongContents(key: string, log: Log): Generator<LogAnomaly> {
       about,
       toEdn: () => ednMap({ key, offset, index, values }),
       tell: () =>
-        `offset ${offset} of key ${valueText(key)} holds different messages: ${listed(parts)}.`,
+        `offset ${offset} of key ${valueText(key)} holds conflicting messages: ${listed(parts)}.`,
     };
   }
   const messages = [...new Set(log.flatMap(({ shownBy }) => [...shownBy.keys()]))];
@@ -74,7 +74,7 @@ export function* wrongContents(key: string, log: Log): Generator<LogAnomaly> {
       size: slots.length,
       about: [message],
       toEdn: () => ednMap({ key, value, count: slots.length, offsets }),
-      tell: () => `${nameOf(message)} is there more than once: ${listed(parts)}.`,
+      tell: () => `${nameOf(message)} is duplicated: ${listed(parts)}.`,
     };
   }
   yield* lostWrites(messages, log);
@@ -110,8 +110,8 @@ function* lostWrites(messages: readonly Message[], log: Log): Generator<LogAnoma
         }),
       tell: () =>
         `${nameOf(message)} was lost: ${by(send)} sent it and got offset ${showingsOf(send)[0]?.offset}, and ` +
-        `${reader === undefined ? "somebody" : by(reader)} polled as far as offset ${log[highest]?.offset}, ` +
-        "but no poll ever showed it.",
+        `${reader === undefined ? "a client" : by(reader)} polled up to offset ${log[highest]?.offset}, ` +
+        "but no poll returned it.",
     };
   }
 }
@@ -135,7 +135,7 @@ export function* wrongReads(operations: readonly KafkaOperation[]): Generator<Lo
           ednMap({ key, value, writer: send && operationOf(send), reader: operationOf(poll) }),
         tell: () => {
           const what = `${by(poll)} polled ${nameOf(message)}`;
-          if (send === undefined) return `${what}, which nobody ever sent.`;
+          if (send === undefined) return `${what}, which was never sent.`;
           const { error } = send.completion;
           const reason = error === undefined ? "" : ` with ${valueText(error)}`;
           return `${what} ${offsetsOf(message)}, although its send by ${by(send)} had failed${reason}.`;
@@ -185,7 +185,7 @@ export function* unseen(
     tell: () => {
       const keys = byKey.map(([key, ofKey]) => {
         const note = ofKey.some(({ isPolled }) => isPolled)
-          ? " (only the last poll of all showed them, and no send succeeded: Jepsen counts that)"
+          ? " (returned only by the very last poll, with no acknowledged send; Jepsen counts that as unseen)"
           : "";
         return `${valuesOf(ofKey)} of key ${valueText(key)}${note}`;
       });
@@ -193,10 +193,10 @@ export function* unseen(
         ({ kind, type, invocation }) => kind === "poll" && type !== "ok" && invocation.isFinal,
       );
       const [first] = silent;
-      if (first === undefined) return `no poll ever showed what was acknowledged: ${listed(keys)}.`;
+      if (first === undefined) return `acknowledged but never polled: ${listed(keys)}.`;
       return (
-        `${silent.length === 1 ? "one" : silent.length} of the last polls got no answer (the first by ` +
-        `${by(first)}), so what came late could not be seen: ${listed(keys)}.`
+        `${count(silent.length, "final poll")} did not succeed (the first by ${by(first)}), ` +
+        `so late messages went unseen: ${listed(keys)}.`
       );
     },
   };

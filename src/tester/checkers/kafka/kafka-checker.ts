@@ -14,7 +14,7 @@ import {
   ednMap,
   type EdnEntry,
 } from "../../history/edn.ts";
-import { valueText, count, few } from "../../history/text.ts";
+import { valueText, few } from "../../history/text.ts";
 import { type Reason, type WorkloadInput, type WorkloadVerdict } from "../checker.ts";
 import { nameOf, unseen, wrongContents, wrongReads, type LogAnomaly } from "./contents.ts";
 import {
@@ -54,10 +54,10 @@ export function judgeKafka({ calls }: WorkloadInput): WorkloadVerdict {
   const sentCount = operations.filter(({ kind, type }) => kind === "send" && type === "ok").length;
   return {
     validity: anomalies.length === 0,
-    proof: `polls showed all that was sent, ${count(sentCount, "message")}, in order`,
+    proof: `every acknowledged message was polled, in order (${sentCount} sent)`,
     breaks,
     reasons: reasonsOf(operations, groups),
-    rows: [["lag", `polls were at most ${Math.ceil(worstLag.lagNs / 1e6)} ms behind the log`]],
+    rows: [["poll lag", `max ${Math.ceil(worstLag.lagNs / 1e6)} ms`]],
     toEdn: () => toEdn(operations, groups, worstLag),
   };
 }
@@ -83,7 +83,7 @@ function reasonsOf(operations: readonly KafkaOperation[], groups: readonly Group
         const text = tell().replace(/^./u, (letter) => letter.toUpperCase());
         return { text, calls: toldWith(about) };
       },
-      (others) => ({ text: `${others.length} more like that, of type :${type}.` }),
+      (others) => ({ text: `${others.length} more of type :${type}.` }),
     );
   });
   return shift === undefined
@@ -117,8 +117,8 @@ function shiftIn(
   return {
     messages: moved.map(({ message }) => message),
     text:
-      `Polls show every message at an offset ${distance < 0n ? `${-distance} lower` : `${distance} higher`} ` +
-      `than its send got. The first is ${nameOf(message)}: ${by(send)} sent it and got offset ${sent}, ` +
+      `Polls return every message at an offset ${distance < 0n ? `${-distance} lower` : `${distance} higher`} ` +
+      `than its send returned. The first is ${nameOf(message)}: ${by(send)} sent it and got offset ${sent}, ` +
       `and ${by(poll)} polled it at offset ${polled}.`,
   };
 }
@@ -126,7 +126,7 @@ function shiftIn(
 function whyMaelstromBreaks(operations: readonly KafkaOperation[]): string | undefined {
   const polls = operations.filter(({ kind }) => kind === "poll");
   if (polls.some((poll) => messagesOf(poll).some(({ send }) => send === undefined))) {
-    return "its checker breaks where a poll shows a message that nobody sent";
+    return "its checker crashes when a poll returns a message that was never sent";
   }
   const reads = polls.filter(({ type }) => type === "ok").flatMap(({ shown }) => shown);
   const isFilled = ({ showings }: (typeof reads)[number]): boolean =>
@@ -135,7 +135,7 @@ function whyMaelstromBreaks(operations: readonly KafkaOperation[]): string | und
   const empty = reads.find(({ key }) => !filled.has(key));
   if (empty === undefined) return undefined;
   const key = valueText(empty.key);
-  return `its checker breaks where polls showed no message of a key from offset 0 on, here of ${key}`;
+  return `its checker crashes when a key is polled but has no message at offset 0 or above (key ${key})`;
 }
 
 /** Examples that Maelstrom shows of a type; all of others. */

@@ -97,7 +97,7 @@ function toKafkaOperation(
 ): KafkaOperation {
   const { f, value } = call.completion;
   const refuse = (): never => {
-    throw new HistoryError(`No operation of the workload kafka: ${toEdnLine(call.completion)}`);
+    throw new HistoryError(`Not a valid kafka operation: ${toEdnLine(call.completion)}`);
   };
   if (f === "crash") return { ...call, kind: f, shown: [], keys: [] };
   const steps = isVector(value) ? value : refuse();

@@ -87,8 +87,8 @@ function wrongStep(logs: Logs, before: Meeting | undefined, after: Meeting): Log
         const at = `at ${seconds(second.invocation.timeNs)} s`;
         const where = first === second ? "in the same poll" : at;
         const next = `message ${valueText(to.value)} ${offsetsOf(to)}`;
-        const wrong = delta > 1 ? `${valuesOf(skipped)} left out` : "offsets must grow";
-        return `${what} ${offsetsOf(from)}, and next, ${where}, ${next}: ${wrong}.`;
+        const wrong = delta > 1 ? `it skipped ${valuesOf(skipped)}` : "offsets must increase";
+        return `${what} ${offsetsOf(from)} and then, ${where}, ${next}: ${wrong}.`;
       },
     },
   ];
@@ -156,8 +156,8 @@ function earlyPolls(poll: KafkaOperation): LogAnomaly[] {
             type: Keyword.of(type),
           }),
         tell: () =>
-          `${by(poll)} polled ${nameOf(message)} before it was sent: the poll ended at ` +
-          `${seconds(poll.completion.timeNs)} s, and the send by ${by(send)} began after that.`,
+          `${by(poll)} polled ${nameOf(message)} before it was sent: the poll completed at ` +
+          `${seconds(poll.completion.timeNs)} s, and the send by ${by(send)} was invoked after that.`,
       },
     ];
   });
@@ -178,7 +178,7 @@ function existence(component: readonly KafkaOperation[]): LogAnomaly {
         scc: new EdnSet(indexes),
       }),
     tell: () =>
-      "as messages were polled before they were sent, each of these operations comes before " +
-      `itself: ${listed(indexes.map(String))}.`,
+      "messages were polled before they were sent, which creates a dependency cycle between " +
+      `operations ${listed(indexes.map(String))}.`,
   };
 }

@@ -48,7 +48,9 @@ export function readsIn(calls: readonly Call[]): { book: ReadBook; reads: readon
   const reads = ok.map(({ node, invocation, completion }) => {
     const { index, value, read = book.keep(node, value) } = completion;
     if (read !== undefined) return { node, invocation, completion, read };
-    throw new HistoryError(`Read ${index} is ok, but its value is no list: ${valueText(value)}`);
+    throw new HistoryError(
+      `Read ${index} is :ok, but its value is not a list: ${valueText(value)}`,
+    );
   });
   return { book, reads };
 }

@@ -53,21 +53,20 @@ export function judgeSet(input: WorkloadInput): WorkloadVerdict {
   };
   // One that was read once and then not again, while its broadcast was in doubt, is no loss either.
   const unread = neverRead.filter(({ lastPresent }) => lastPresent === undefined);
-  const others = [
-    unread.length === 0 ? "" : `; ${unread.length} never read`,
-    lostWithNode.length === 0 ? "" : `; ${lostWithNode.length} gone with killed nodes`,
-  ];
-  const all = count(outcomes.length, "value");
-  const kept = outcomes.length === 1 ? "the value was not lost" : `none of ${all} was lost`;
+  const verb = adds[0]?.invocation.f === "add" ? "added" : "broadcast";
+  const counts = [`${outcomes.length} ${verb}`];
+  if (unread.length > 0) counts.push(`${unread.length} never read`);
+  const excused =
+    lostWithNode.length === 0 ? "" : `, except ${lostWithNode.length} held only by killed nodes`;
   return {
     validity: mergeValidity([setFull.validity, areExtrasValid(values)]),
     // Maelstrom excuses no loss, not even of a value that only killed nodes had.
     maelstromValidity: lostWithNode.length > 0 ? false : setFull.validity,
-    proof: `${kept}${others.join("")}`,
-    reasons: reasonsOf(values).map((text) => ({ text })),
+    proof: `no values lost${excused} (${counts.join(", ")})`,
+    reasons: reasonsOf(values, verb).map((text) => ({ text })),
     doubts: unreadAtEnd(reads, nodes),
-    unknown: "no value became stable, so there is nothing to judge by",
-    stricter: whyItMatters(values),
+    unknown: "no value became stable, so there is nothing to check",
+    stricter: whyItMatters(values, verb),
     values,
     toEdn: () => setFullToEdn(values),
   };
@@ -78,27 +77,24 @@ function unreadAtEnd(reads: readonly Read[], nodes: readonly string[] = []): str
   const last = reads.filter(({ completion }) => completion.isFinal);
   const unread = nodes.filter((name) => !last.some(({ node }) => node === name));
   if (last.length === 0 || unread.length === 0) return [];
-  const who = nodesText(unread);
-  return [`nothing is known of ${who} at the end, as no last read was answered there`];
+  return [`no final read completed on ${nodesText(unread)}, so the final state there is unknown`];
 }
 
 /** Only the worst of what is wrong is explained. */
-function whyItMatters({ phantoms, duplicates }: ValuesVerdict): string {
-  if (phantoms.length > 0) return "clients read values that nobody had broadcast";
-  if (duplicates.length > 0) {
-    return "a read must show each value once, or a client that counts them counts wrong";
-  }
-  return "a client that read a value from a node did not find it there again";
+function whyItMatters({ phantoms, duplicates }: ValuesVerdict, verb: string): string {
+  if (phantoms.length > 0) return `clients read values that were never ${verb}`;
+  if (duplicates.length > 0) return "a read returned the same value more than once";
+  return "a value vanished from a node that had already returned it";
 }
 
-function reasonsOf(values: ValuesVerdict): string[] {
+function reasonsOf(values: ValuesVerdict, verb: string): string[] {
   const { outcomes, lost, phantoms, duplicates, vanished } = values;
   const sent = new Set(elementsOf(outcomes));
   const isText = (value: Edn): boolean => typeof value === "string" && sent.has(Number(value));
   const texts = new Set(phantoms.filter(isText));
   const reasons = [...texts].slice(0, 1).map((text) => {
-    const more = texts.size > 1 ? `, and so with ${texts.size - 1} more` : "";
-    return `reads show ${valueText(text)}, a string; the client sent the number ${Number(text)}${more}`;
+    const more = texts.size > 1 ? ` (and likewise for ${count(texts.size - 1, "more value")})` : "";
+    return `reads returned the string ${valueText(text)}, but the client sent the number ${Number(text)}${more}`;
   });
   // A number that came back as a text is neither lost nor made up.
   const missed = elementsOf(lost).filter((value) => !texts.has(`${value}`));
@@ -106,17 +102,18 @@ function reasonsOf(values: ValuesVerdict): string[] {
   const repeated = duplicates.map(([value]) => value);
   const some = outcomes.length === 1 ? "1 value" : `${missed.length} of ${outcomes.length} values`;
   const wrong: readonly (readonly [values: readonly Edn[], what: string])[] = [
-    [missed, `${some} lost, acknowledged or seen but missing in the last reads`],
-    [unknown, `${count(unknown.length, "value")} read that nobody had broadcast`],
-    [repeated, `${count(repeated.length, "value")} more than once within one read`],
+    [missed, `${some} lost (acknowledged or read, but missing from the final reads)`],
+    [unknown, `${count(unknown.length, "value")} read but never ${verb}`],
+    [repeated, `${count(repeated.length, "value")} duplicated within a single read`],
   ];
   for (const [values, what] of wrong) {
     if (values.length > 0) reasons.push(`${what}: ${ranges(values)}`);
   }
   for (const { element, node } of vanished.slice(0, 1)) {
-    const times = count(vanished.length, "time");
-    const first = `${valueText(element)} from ${nodeText(node)}`;
-    reasons.push(`${times} a value vanished from a node that had shown it, first ${first}`);
+    const more = vanished.length > 1 ? ` (the first of ${vanished.length} such cases)` : "";
+    reasons.push(
+      `value ${valueText(element)} vanished from ${nodeText(node)} after a read had returned it${more}`,
+    );
   }
   return reasons;
 }

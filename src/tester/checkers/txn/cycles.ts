@@ -156,7 +156,7 @@ function explained(graph: Graph, cycle: readonly number[], test: CycleTest): Wit
     const reason = PREFERENCE.find((name) =>
       edges.some(([, edge]) => (edge & REASONS[name]) !== 0),
     );
-    if (reason === undefined) throw new Error("Each step of a cycle is an edge");
+    if (reason === undefined) throw new Error(`No edge from ${source} to ${target} in the cycle`);
     return { reason, source, target };
   });
   return { type: typeOfCycle(steps.map(({ reason }) => reason)), steps: contracted(steps) };
@@ -193,5 +193,5 @@ function typeOfCycle(reasons: readonly Reason[]): CycleType {
   if (rwCount > 1) return isAdjacent ? `G2-item${suffix}` : `G-nonadjacent-item${suffix}`;
   if (reasons.includes("wr")) return `G1c${suffix}`;
   if (reasons.includes("ww")) return `G0${suffix}`;
-  throw new Error(`No cycle has only edges of ${reasons.join(", ")}`);
+  throw new Error(`A cycle cannot consist only of ${reasons.join(", ")} edges`);
 }

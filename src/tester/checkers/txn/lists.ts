@@ -47,7 +47,7 @@ export function analyzeLists(
     const denied = order.values().find((one) => one.askedCount > 0 && !isAppended(one));
     if (denied !== undefined) {
       const append = `the append of ${valueText(denied.value)} to ${keyText(use.key)}`;
-      const why = `the answer to ${append} does not repeat it, so nobody knows what was done`;
+      const why = `the reply omits ${append}, so the outcome of that append is unknown`;
       throw new AmbiguousHistoryError(why);
     }
     addDependencies(versions, graph, false);
@@ -121,7 +121,7 @@ function* incompatibleOrder(key: Edn, lists: readonly List[]): Generator<Anomaly
     type: "incompatible-order",
     toEdn: () => ednMap({ key, values }),
     tell: () =>
-      `${keyText(key)} was read as ${values.map(valueText).join(" and as ")}: neither begins with the other`,
+      `${keyText(key)} was read as ${values.map(valueText).join(" and as ")}: neither is a prefix of the other`,
   };
 }
 
@@ -142,7 +142,7 @@ function* dirtyUpdates(key: Edn, order: Order): Generator<Anomaly> {
 
 function dirtyUpdate(key: Edn, values: List, failed: Transaction, writer: Transaction): Anomaly {
   const [first, last] = [values[0], values.at(-1)].map((value = null) => valueText(value));
-  const text = `in ${keyText(key)}, ${last} was committed on top of ${first}, which failed`;
+  const text = `in ${keyText(key)}, ${last} was committed on top of ${first}, which a failed transaction appended`;
   const txns = [operationOf(failed), new EdnSymbol("..."), operationOf(writer)];
   return {
     type: "dirty-update",
@@ -161,7 +161,7 @@ function* repetitions(transaction: Transaction): Generator<Anomaly> {
       .map(([element, { length }]) => [element, length] as const)
       .filter(([, count]) => count > 1);
     const texts = counts.map(([element, count]) => `${valueText(element)} (${count} times)`);
-    const what = `read ${keyText(key)} with ${texts.join(", ")} in it`;
+    const what = `read duplicate elements in ${keyText(key)}: ${texts.join(", ")}`;
     const duplicates = new EdnMap(counts);
     yield wrongRead("duplicate-elements", { transaction, index }, what, { duplicates });
   }
@@ -178,7 +178,7 @@ function* futureRead(transaction: Transaction): Generator<Anomaly> {
       return isRead(read) && isKey(read, key) && isVector(list) && list.includes(element);
     });
     if (index < 0) continue;
-    const what = `read ${valueText(element)} in ${keyText(key)} before it wrote that itself`;
+    const what = `read ${valueText(element)} in ${keyText(key)} before its own write of that value`;
     yield wrongRead("future-read", { transaction, index }, what, { element });
     return;
   }

@@ -178,7 +178,7 @@ export class ModelError extends Error {
 /** Models by the names that Elle prints, from names with commas, blanks or both between them. */
 export function parseModels(text: string): string[] {
   const names = text.split(/[\s,]+/u).filter((name) => name !== "");
-  if (names.length === 0) throw new ModelError("Name at least one consistency model");
+  if (names.length === 0) throw new ModelError("Expected at least one consistency model");
   return names.map(toModel);
 }
 
@@ -189,7 +189,7 @@ function toModel(text: string): string {
   const known = [...MODELS.keys(), ...Object.keys(OTHER_NAMES)];
   const nearest = known.toSorted((one, other) => likeness(name, other) - likeness(name, one));
   const names = nearest.slice(0, 3).join(", ");
-  throw new ModelError(`Unknown consistency model ${text}; the nearest are ${names}`);
+  throw new ModelError(`Unknown consistency model ${text}; the closest matches are ${names}`);
 }
 
 /** Which part of their pairs of letters two names have in common, from 0 to 1 (Dice). */

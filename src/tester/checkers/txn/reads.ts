@@ -38,7 +38,7 @@ export function* internalRead(transaction: Transaction): Generator<Anomaly> {
     }
     if (isRead(step) && isTrueInClojure(expected) && !fits(value, expected)) {
       const read = `read ${valueText(value)} in ${keyText(key)}`;
-      const what = `${read}, but by what it did before it must be ${valueText(expected)}`;
+      const what = `${read}, but its own earlier operations imply ${valueText(expected)}`;
       yield wrongRead("internal", { transaction, index }, what, { expected });
       return;
     }
@@ -69,14 +69,15 @@ export function* readOfOthers(
   };
   for (const version of shown) {
     const { failed, askedCount, writers } = version;
-    if (failed !== undefined) yield wrong("G1a", version, "which a failed one wrote", failed);
+    if (failed !== undefined)
+      yield wrong("G1a", version, "which a failed transaction wrote", failed);
     else if (findsGarbage && askedCount + writers.length === 0) {
-      yield wrong("garbage-read", version, "which nobody wrote");
+      yield wrong("garbage-read", version, "which was never written");
     }
   }
   const last = shown.at(-1);
   if (last?.overwritten && last.overwritten.in !== access.transaction.completion) {
-    yield wrong("G1b", last, "after which its writer wrote once more", last.overwritten.by);
+    yield wrong("G1b", last, "an intermediate write of another transaction", last.overwritten.by);
   }
 }
 
@@ -99,7 +100,7 @@ export function* lostUpdates({ key, committed }: Versions): Generator<Anomaly> {
       type: "lost-update",
       toEdn: () => ednMap({ key, value, txns: writers.map(operationOf) }),
       calls: writers,
-      tell: () => story(`${read}, and each wrote the next version`, writers.map(describe)),
+      tell: () => story(`${read}, and each then updated it`, writers.map(describe)),
     };
   }
 }

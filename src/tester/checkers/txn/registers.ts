@@ -89,8 +89,8 @@ function cyclicVersions({ key, all }: Versions): Anomaly[] {
       type: "cyclic-versions",
       toEdn: () => ednMap({ key, scc: new EdnSet(values), sources }),
       tell: () =>
-        `transactions read and overwrote ${keyText(key)} so that each of its versions ` +
-        `${values.map(valueText).join(", ")} comes before itself, and no order of versions is used`,
+        `the version order of ${keyText(key)} has a cycle through ${values.map(valueText).join(", ")}, ` +
+        "so writes are not assumed to follow reads",
     };
   });
 }

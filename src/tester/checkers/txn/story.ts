@@ -19,7 +19,7 @@ export function describe(transaction: Transaction): string {
     if (name === "append") return `append ${valueText(value)} to ${keyText(key)}`;
     return `${name === "r" ? "read" : "write"} ${keyText(key)} = ${valueText(value)}`;
   });
-  const fate = { ok: "", fail: ", failed", info: ", outcome unknown" }[transaction.type];
+  const fate = { ok: "", fail: ", failed", info: ", indeterminate" }[transaction.type];
   return `${done.join(", ")} (${timesOf(transaction)}${fate})`;
 }
 
@@ -84,13 +84,13 @@ export function cycleToAnomaly(
           "does-not-contain": new EdnList([]),
           "scc-size": searchedCount,
         }),
-      tell: () => `${searchedCount} transactions are too many to rule out a cycle of G-single-item`,
+      tell: () => `gave up searching ${searchedCount} transactions for a G-single-item cycle`,
     };
   }
   const explained = (): ExplainedStep[] =>
     steps.map(({ reason, ...step }) => {
       const [source, target] = [transactions[step.source], transactions[step.target]];
-      if (!source || !target) throw new Error("No transaction of that number");
+      if (!source || !target) throw new Error("The cycle refers to an unknown transaction");
       const dependency = isOrder(reason) ? undefined : explain(reason, source, target);
       return { reason, source, target, dependency };
     });
@@ -149,16 +149,16 @@ function tellCycle(steps: readonly ExplainedStep[]): string {
   const [first] = steps;
   if (first?.dependency !== undefined && steps.length === 1) {
     const { key, from } = first.dependency;
-    const what = `read ${valueText(from.value)} in ${keyText(key)} before it wrote that itself`;
+    const what = `read ${valueText(from.value)} in ${keyText(key)} before its own write of that value`;
     return story(`a transaction ${what}`, [describe(first.source)]);
   }
   const who = steps.map(({ source }, index) => `T${index + 1} = ${describe(source)}`);
   const why = steps.map((step, index) => {
     const [source, target] = [`T${index + 1}`, `T${((index + 1) % steps.length) + 1}`];
-    const begin = index === steps.length - 1 ? "But" : "Then";
-    return `${begin} ${source} comes before ${target}, because ${reasonText(step, source, target)}.`;
+    const begin = index === steps.length - 1 ? "But " : "";
+    return `${begin}${source} precedes ${target}, because ${reasonText(step, source, target)}.`;
   });
-  return story(`${steps.length} transactions of which each comes before itself`, [...who, ...why]);
+  return story(`dependency cycle between ${steps.length} transactions`, [...who, ...why]);
 }
 
 function reasonText(
@@ -176,11 +176,11 @@ function reasonText(
     const did = before.isRead ? `read ${key} = ${value}` : wrote;
     const later = valueText(after.value);
     // What counts is the order of versions, not of time.
-    const wroteLater = isList ? `appended ${later} to that` : `wrote the later version ${later}`;
+    const wroteLater = isList ? `appended ${later} after that` : `wrote the later version ${later}`;
     return `${first} ${did}, and ${second} ${after.isRead ? "read it" : wroteLater}`;
   }
-  if (reason === "process") return `process ${source.process} ran it first`;
+  if (reason === "process") return `process ${source.process} executed ${first} first`;
   const ns = target.invocation.timeNs - source.completion.timeNs;
   const ago = ns > 0 ? `${(ns / 1e6).toFixed(1)} ms ` : "";
-  return `it had ended ${ago}before ${second} began`;
+  return `${first} completed ${ago}before ${second} was invoked`;
 }

@@ -37,7 +37,7 @@ export function transactionsOf(calls: readonly Call[], write: "append" | "w"): T
   };
   const stepsIn = ({ index, value }: Operation): readonly Step[] => {
     if (isVector(value) && value.every(isStep)) return value;
-    throw new HistoryError(`Operation ${index} is no transaction: ${valueText(value)}`);
+    throw new HistoryError(`Operation ${index} is not a transaction: ${valueText(value)}`);
   };
   return calls.map((call, number) => {
     const [asked, steps] = [stepsIn(call.invocation), stepsIn(call.completion)];
@@ -204,5 +204,5 @@ export class AmbiguousHistoryError extends Error {
 
 export function writtenTwice(key: Edn, { value }: Version): AmbiguousHistoryError {
   const what = `${valueText(value)} was written to key ${valueText(key)} more than once`;
-  return new AmbiguousHistoryError(`${what}, so its reads cannot be told apart`);
+  return new AmbiguousHistoryError(`${what}, so a read of it cannot be traced to one writer`);
 }

@@ -87,7 +87,7 @@ function find(
       );
       if (found !== undefined) return found;
     }
-    throw new Error(`Nothing explains an edge of ${reason}`);
+    throw new Error(`No dependency explains the ${reason} edge`);
   };
   const cycles = graph.isEmpty
     ? [NOTHING_TO_JUDGE]
@@ -125,7 +125,7 @@ export function judgeTransactions(
     return [...stories];
   });
   const isForbidden = validity === false && telling.some(({ type }) => !UNKNOWN_TYPES.has(type));
-  const names = `${models} forbids that; --consistency-models names others`;
+  const names = `these anomalies violate ${models}; use --consistency-models to check a different model`;
   const reasons = told.map(([text, { calls, draw }]) => ({ text, calls, cycle: draw?.() }));
   const wrong = wrongAnswer(transactions);
   // A wrong answer is mostly the cause of what follows.
@@ -133,7 +133,7 @@ export function judgeTransactions(
   return {
     validity,
     assumed: consistencyModels === undefined ? models : undefined,
-    proof: `nothing that ${models} forbids was found`,
+    proof: `no anomalies found under ${models}`,
     unknown: error ?? reasons[0]?.text,
     breaks: whyMaelstromBreaks(write, transactions, anomalies),
     doubts: validity === false ? [] : wrong.map(({ text }) => text),
@@ -153,13 +153,15 @@ function whyMaelstromBreaks(
 ): string | undefined {
   if (write === "append") {
     const isBroken = anomalies.some(({ type }) => type === "garbage-read");
-    return isBroken ? "its checker breaks where a read shows what nobody appended" : undefined;
+    return isBroken
+      ? "its checker crashes when a read returns an element that was never appended"
+      : undefined;
   }
   // A node may make texts of the numbers that it was given.
   const steps = transactions.flatMap(({ asked, steps }) => [...asked, ...steps]);
   const kinds = new Set(steps.map(([, key]) => (isVector(key) ? "vector" : typeof key)));
   if (kinds.size < 2) return undefined;
-  return 'its checker breaks where keys are of several kinds, such as 1 and "1"';
+  return 'its checker crashes when keys have mixed types, such as 1 and "1"';
 }
 
 /** The first answer that does not repeat the operations asked for: nobody knows what was done. */
@@ -172,12 +174,12 @@ function wrongAnswer(transactions: readonly Transaction[]): Reason[] {
     };
     return type === "ok" && !(asked.length === steps.length && asked.every(isSame));
   });
-  const more = wrong.length > 1 ? ` (the first of ${wrong.length} such answers)` : "";
+  const more = wrong.length > 1 ? ` (the first of ${wrong.length} such replies)` : "";
   return wrong.slice(0, 1).map((first) => {
     const [asked, answered] = [first.asked, first.steps].map((steps) => excerpt(jsonText(steps)));
     const text =
-      `${nodeText(first.node)} answered txn wrongly${more}: it must repeat the operations asked for. ` +
-      `Asked: ${asked}. Answered: ${answered} (${timesOf(first)})`;
+      `${nodeText(first.node)} sent a mismatched txn reply${more}: it must echo the requested operations. ` +
+      `Request: ${asked}. Reply: ${answered} (${timesOf(first)})`;
     return { text, calls: [first] };
   });
 }

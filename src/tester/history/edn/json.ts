@@ -29,7 +29,7 @@ export function fromJson(value: unknown): Edn {
   if (typeof value === "bigint" || typeof value === "number") return fromNumber(value);
   if (Array.isArray(value)) return value.map(fromJson);
   if (value instanceof SharedVector) return value;
-  if (typeof value !== "object") throw new TypeError(`A ${typeof value} is no JSON`);
+  if (typeof value !== "object") throw new TypeError(`Not a JSON value: ${typeof value}`);
   if (isRawJson(value)) return numberOf(value.rawJSON) ?? null;
   return new EdnMap(Object.entries(value).map(([key, item]): EdnEntry => [key, fromJson(item)]));
 }

@@ -21,9 +21,9 @@ export class EdnError extends Error {
 /** The one value in a text. Throws EdnError if there is none, or more than one. */
 export function readEdn(text: string): Edn {
   const reader = new Reader(text);
-  if (reader.isAtEnd()) throw reader.error("there is no value");
+  if (reader.isAtEnd()) throw reader.error("the input is empty");
   const value = reader.read();
-  if (!reader.isAtEnd()) throw reader.error("there is more after the first value");
+  if (!reader.isAtEnd()) throw reader.error("unexpected text after the first value");
   return value;
 }
 
@@ -76,7 +76,7 @@ class Reader {
   }
 
   read(): Edn {
-    if (this.isAtEnd()) throw this.error("the text ends where a value should be");
+    if (this.isAtEnd()) throw this.error("unexpected end of input, expected a value");
     const character = this.#text.charAt(this.#offset);
     switch (character) {
       case '"':
@@ -152,7 +152,7 @@ class Reader {
       items.push(this.read());
     }
     this.#offset = start;
-    throw this.error("the text ends inside a collection");
+    throw this.error("unterminated collection");
   }
 
   #readMap(): EdnMap {
