@@ -29,6 +29,9 @@ const ACK_TICKS = 3;
 /** Who has not answered for so many ticks seems to be dead. */
 const DEAD_TICKS = 6;
 
+/** Longest interval between retries. Leaves time to converge in Maelstrom's 10 s recovery period. */
+const MAX_BACKOFF_MS = 7000;
+
 /** Characters of the runs of a push: more than the longest run has, and they fit into a line. */
 const LENGTH_AT_MOST = 2 ** 21;
 
@@ -225,7 +228,18 @@ export class Gossip {
     const isAhead = peer.isAhead(this.logs.total);
     const patienceTicks = ACK_TICKS + Math.ceil(this.#plan.ackDelayMs / this.#tickMs);
     if (peer.silentTicks === 0) return isAhead || peer.unackedTicks > patienceTicks;
-    return (isAhead || peer.mustAck || peer.wantsAcks) && isTimeToTry(peer.silentTicks);
+    return (isAhead || peer.mustAck || peer.wantsAcks) && this.isRetryDue(peer);
+  }
+
+  /**
+   * Exponential backoff: true if an unanswered request should be retried on this tick. Intervals are
+   * powers of two, so a change of interval never skips a retry that both intervals would make.
+   */
+  isRetryDue({ silentTicks }: Peer): boolean {
+    if (silentTicks < 4) return true;
+    const maxTicks = MAX_BACKOFF_MS / this.#tickMs;
+    const intervalTicks = 2 ** Math.floor(Math.log2(clamp(silentTicks / 16, 2, maxTicks)));
+    return (silentTicks - 1) % intervalTicks === 0;
   }
 
   /** Whether a peer has neither answered nor said anything else for a tick: it may be dead. */
@@ -242,12 +256,6 @@ export class Gossip {
   get #tickMs(): number {
     return clamp(this.roundTrip.atMostMs, TICK_AT_LEAST_MS, TICK_AT_MOST_MS);
   }
-}
-
-/** Whether to try again what has been in vain for so many ticks: at first each time, then more and more rarely. */
-export function isTimeToTry(ticks: number): boolean {
-  const pauseTicks = ticks < 4 ? 1 : 2 ** Math.floor(Math.log2(clamp(ticks / 16, 2, 32)));
-  return (ticks - 1) % pauseTicks === 0;
 }
 
 function clamp(value: number, atLeast: number, atMost: number): number {

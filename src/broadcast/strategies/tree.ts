@@ -5,7 +5,7 @@
  */
 
 import { compareNames } from "../../node/names.ts";
-import { Gossip, isTimeToTry } from "../gossip/gossip.ts";
+import { Gossip } from "../gossip/gossip.ts";
 import { type Peer } from "../gossip/peer.ts";
 import { Usual } from "../gossip/usual.ts";
 import { type Timer } from "../../node/timers.ts";
@@ -138,7 +138,7 @@ export const tree = (verbs: Verbs, { flushMs, fanout }: TreeOptions = {}): Gossi
     }
     if (preferred !== undefined && parent !== preferred) {
       if (preferred.silentTicks === 0) gossip.ask(preferred);
-      else if (parent === undefined && isTimeToTry(preferred.silentTicks)) search();
+      else if (parent === undefined && gossip.isRetryDue(preferred)) search();
     }
     const isQuiet = now - flushedMs > QUIET_MS;
     for (const peer of gossip.peers.values()) {
