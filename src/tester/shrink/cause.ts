@@ -43,8 +43,8 @@ function silenceOf(events: Events, node: string): string {
   const last = sent.at(-1);
   if (!unanswered.some(({ content }) => content["type"] === "read") || !first || !last) return "";
   return (
-    `${node} sent nothing more after its ${last.content["type"]} to ${nameOf(last.dest)}. ` +
-    `It never answered the ${first.content["type"]} of a client.`
+    `${node} sent nothing after its ${last.content["type"]} to ${nameOf(last.dest)}. ` +
+    `It never replied to a client's ${first.content["type"]}.`
   );
 }
 
@@ -59,16 +59,16 @@ function causeOfRead(events: Events, { kind, value }: Failure): string {
     ({ src, content }) =>
       (!isClient(src) || ADD_NAMES.has(`${content["type"]}`)) && carries(content, value),
   );
-  const it = `${node} showed ${JSON.stringify(value)}`;
-  if (first === undefined) return `${it}, but no message had told it.`;
+  const it = `${node} returned ${JSON.stringify(value)}`;
+  if (first === undefined) return `${it}, but received no message that contains it.`;
   const source = nameOf(first.src);
   const message = excerpt(first.body);
-  if (kind === "phantom") return `${it} after this message of ${source}:\n    ${message}`;
-  if (second === undefined) return `${it} twice, but was told it once, by ${source}.`;
+  if (kind === "phantom") return `${it} after receiving this from ${source}:\n    ${message}`;
+  if (second === undefined) return `${it} twice, but received it only once, from ${source}.`;
   const other = nameOf(second.src);
-  const sources = source === other ? `twice by ${source}` : `by ${source} and by ${other}`;
+  const sources = source === other ? `twice from ${source}` : `from ${source} and from ${other}`;
   const apartMs = Number((second.timeMs - first.timeMs).toPrecision(2));
-  return `${node} was told ${JSON.stringify(value)} ${sources}, ${apartMs} ms apart.`;
+  return `${node} received ${JSON.stringify(value)} ${sources}, ${apartMs} ms apart.`;
 }
 
 /** Why a node does not show a value in the end that a client told this or another node. */
@@ -86,32 +86,32 @@ function causeOfLoss(events: Events, node: string, value: Json, told: NetworkEve
     const lists = events.flatMap(({ type, src, content }) =>
       type === "send" && src === node && content["type"] === "read_ok" ? [shownIn(content)] : [],
     );
-    const before = lists.some((list) => list.includes(value)) ? ", unlike the one before" : "";
+    const before = lists.some((list) => list.includes(value)) ? " (an earlier read had it)" : "";
     const last = excerpt(JSON.stringify(lists.at(-1)));
-    return `${node} got ${shown} from ${nameOf(kept.src)}, but its last read shows ${last}${before}.`;
+    return `${node} received ${shown} from ${nameOf(kept.src)}, but its final read returned ${last}${before}.`;
   }
   const [forgotten] = got;
   if (forgotten !== undefined) {
-    return `${node} got ${shown} from ${nameOf(forgotten.src)}, forgot it when it was killed, and nobody told it again.`;
+    return `${node} received ${shown} from ${nameOf(forgotten.src)}, lost it when it was killed, and never received it again.`;
   }
   const teller = told.dest;
   const later = lifeOf(heard, teller);
   if (later.includes(told) && !later.some(({ src, dest }) => src === teller && !isClient(dest))) {
     return heard.filter(isReceived(teller, "init")).length > 1
-      ? `${teller} was killed, got no topology after its restart, and told nobody.`
-      : `${teller} got ${shown} from a client, and told nobody.`;
+      ? `${teller} was killed, received no topology after restarting, and sent nothing to its peers.`
+      : `${teller} received ${shown} from a client and never forwarded it.`;
   }
   const sent = toNode.filter(({ type }) => type === "send");
   if (sent.length === 0) {
     const others = carriers.flatMap(({ src, dest }) => (isServer(src) ? dest : []));
     const names = listed([...new Set(others)]);
     // A protocol that writes values in some other way seems to tell nobody.
-    return names && `${names} heard of ${shown}, but nobody told ${node}.`;
+    return names && `${shown} was sent to ${names}, but never to ${node}.`;
   }
   if (toNode.length < 2 * sent.length) return "";
   const senders = listed([...new Set(sent.map(({ src }) => src))]);
-  const those = sent.length === 1 ? "That message was" : "All those messages were";
-  return `${senders} told ${node} ${times(sent.length)} about ${shown}. ${those} lost, and no other followed.`;
+  const those = sent.length === 1 ? "That message was" : "All of those messages were";
+  return `${senders} sent ${shown} to ${node} ${times(sent.length)}. ${those} dropped, with no further retry.`;
 }
 
 function receivedBy(node: string, events: Events): Events {

@@ -17,7 +17,7 @@ export interface Failure {
   readonly value?: Json;
   /** The name of the node that lacks the value. */
   readonly node?: string;
-  /** "n1 ends without value 0" */
+  /** "n1 is missing value 0" */
   readonly text: string;
 }
 
@@ -33,16 +33,16 @@ export function failuresIn(judged: Omit<JudgedRun, "summary">): readonly Failure
     ...callsIn(history, nodes, concurrency)
       .filter(({ completion }) => completion.isFinal && completion.error === NET_TIMEOUT)
       .map(({ node }): Failure => {
-        const text = `${nodeText(node)} did not answer the last read`;
+        const text = `${nodeText(node)} did not reply to the final read`;
         return { kind: "violation", node: nodeText(node), text };
       }),
     ...missing.flatMap(({ node, values }) =>
       values.map((value) =>
-        lacking(node, value, `${nodeText(node)} ends without value ${valueText(value)}`),
+        lacking(node, value, `${nodeText(node)} is missing value ${valueText(value)}`),
       ),
     ),
     ...(verdict.isDurable ? lostWithNode : []).map((value): Failure => {
-      const text = `Value ${valueText(value)} was lost with the nodes that had it`;
+      const text = `Value ${valueText(value)} was lost when every node that had it was killed`;
       return { kind: "missing", value: toJson(value), text };
     }),
     // A run of a scenario has no reads during the load, so that only its last reads can lack the value.
@@ -50,11 +50,11 @@ export function failuresIn(judged: Omit<JudgedRun, "summary">): readonly Failure
       lacking(node, element, `${nodeText(node)} lost value ${valueText(element)}`),
     ),
     ...phantoms.map((value): Failure => {
-      const text = `A read showed value ${valueText(value)}, which nobody had broadcast`;
+      const text = `A read returned value ${valueText(value)}, which was never broadcast`;
       return { kind: "phantom", value: toJson(value), text };
     }),
     ...duplicates.map(([value, count]): Failure => {
-      const text = `A read showed value ${valueText(value)} ${times(count)}`;
+      const text = `A read returned value ${valueText(value)} ${times(count)}`;
       return { kind: "repeated", value: toJson(value), text };
     }),
   ];

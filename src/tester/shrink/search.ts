@@ -48,7 +48,7 @@ interface Search {
 export interface Smallest {
   /** The run, with the short recovery and, if there was time to find it, a seed that makes it invalid. */
   readonly one: Try;
-  /** "n1 ends without value 0" */
+  /** "n1 is missing value 0" */
   readonly headline: string;
   /** Why; empty if the messages do not tell. */
   readonly cause: string;
@@ -178,4 +178,5 @@ function makeRoom(nodesAtOnce: number) {
   };
 }
 
-const OTHER_VALUES = "With other values, such as 7 million, nothing went wrong.";
+const OTHER_VALUES =
+  "The failure depends on the values: it does not occur with values around 7 million.";

@@ -28,6 +28,6 @@ test("who has told a value before it was killed has not told nobody", () => {
     { ...received("n1", "read_ok"), type: "send", src: "n1", dest: "c3" },
   ];
   expect(causeOf(events, { kind: "missing", node: "n1", value: 7001, text: "" })).toBe(
-    "n0 told n1 once about 7001. That message was lost, and no other followed.",
+    "n0 sent 7001 to n1 once. That message was dropped, with no further retry.",
   );
 });

@@ -21,7 +21,7 @@ test("what died with its node counts only for nodes that promise to keep it, and
     });
   };
   expect(failuresOf(false)).toEqual([]);
-  const text = "Value 7 was lost with the nodes that had it";
+  const text = "Value 7 was lost when every node that had it was killed";
   expect(failuresOf(true)).toEqual([{ kind: "missing", value: 7, text }]);
   const run = { ...options, history, values: [7] };
   expect(guessesFor(run).map((plan) => plan.nodes)).toContainEqual(nodes);
