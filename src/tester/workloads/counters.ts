@@ -1,8 +1,8 @@
 /**
- * A counter: a fair coin chooses to add a small number, or to read (Maelstrom's
- * workload/pn_counter.clj and g_counter.clj). At the end each worker reads once, and must read the sum
- * of all adds that were acknowledged and of any of those in doubt. The client does not handle errors, so
- * every operation without a proper answer is in doubt.
+ * The counter workloads (Maelstrom's workload/pn_counter.clj and g_counter.clj). Clients add small
+ * deltas and read, with equal probability. Each worker's final read must equal the sum of all
+ * acknowledged adds plus any subset of the indeterminate ones. Maelstrom's client does not handle
+ * errors, so every operation without a successful reply is indeterminate.
  */
 
 import { INTEGER } from "../run/clients.ts";
@@ -15,7 +15,7 @@ import { type Reason, type WorkloadInput, type WorkloadVerdict } from "../checke
 import { type Invocation } from "../run/runnable-workload.ts";
 import { onceEach, request, type Workload } from "./workload.ts";
 
-/** Adds go from −5 to 4. */
+/** Deltas range from −5 to 4. */
 const LOWEST = -5;
 const DELTAS = 10;
 
@@ -26,7 +26,7 @@ const READ: Invocation = request({
   failsOn: "nothing",
 });
 
-/** A pn-counter without the adds below zero. */
+/** A pn-counter without negative deltas. */
 export const G_COUNTER: Workload = {
   ...counter(0),
   admits: (operation) => counts(operation) && !(Number(operation.value) < 0),
@@ -62,14 +62,14 @@ function add(delta: number): Invocation {
   return request({ f: "add", value: delta, fields: { delta }, failsOn: "nothing" });
 }
 
-/** A read shows a number, not a list. */
+/** Tells a counter's history from a g-set's: both have `add` and `read`, but here reads return numbers. */
 function counts({ f, type, value }: Operation): boolean {
   return f !== "read" || type !== "ok" || typeof value === "number" || typeof value === "bigint";
 }
 
-/** Throws HistoryError if an add has no integer. */
+/** Throws a HistoryError if the value of an add is not an integer. */
 function judgeCounter({ calls, staleReads = [] }: WorkloadInput): WorkloadVerdict {
-  // Adds that never completed are left out, as Maelstrom does.
+  // Like Maelstrom, ignore adds that never completed.
   const adds = calls.filter(
     (call) => call.completion.f === "add" && isEnded(call) && call.type !== "fail",
   );
@@ -84,8 +84,8 @@ function judgeCounter({ calls, staleReads = [] }: WorkloadInput): WorkloadVerdic
     validity,
     proof:
       finalReads.length === 0
-        ? "no final read was answered, so there was nothing to judge"
-        : `${count(finalReads.length, "final read")} showed all that was added`,
+        ? "no final read succeeded, so there was nothing to check"
+        : `${count(finalReads.length, "final read")} returned the expected total`,
     reasons: validity ? [] : reasonsOf(wrong, adds, acceptable, staleReads),
     toEdn: () =>
       ednMap({
@@ -107,12 +107,12 @@ function integerOf(value: Edn): bigint | undefined {
   return typeof value === "number" || typeof value === "bigint" ? BigInt(value) : undefined;
 }
 
-/** The sum of the adds that were acknowledged. */
+/** Sums the acknowledged adds. */
 function sumOf(adds: readonly Call[]): bigint {
   return adds.reduce((sum, add) => (add.type === "ok" ? sum + deltaOf(add) : sum), 0n);
 }
 
-/** The sums that are right: each add in doubt has happened or not. */
+/** Returns every valid total, given that each indeterminate add may or may not have taken effect. */
 function acceptableOf(adds: readonly Call[]): ReadonlySet<bigint> {
   let sums = new Set([sumOf(adds)]);
   for (const add of adds.filter(({ type }) => type === "info")) {
@@ -122,10 +122,10 @@ function acceptableOf(adds: readonly Call[]): ReadonlySet<bigint> {
   return sums;
 }
 
-/** The lowest and the highest of those without a gap between them. */
+/** Merges consecutive totals into inclusive ranges. */
 function rangesIn(sums: ReadonlySet<bigint>): readonly (readonly [low: bigint, high: bigint])[] {
   const ranges: [bigint, bigint][] = [];
-  for (const sum of [...sums].toSorted((one, other) => Number(one - other))) {
+  for (const sum of [...sums].toSorted((a, b) => Number(a - b))) {
     const last = ranges.at(-1);
     if (last?.[1] === sum - 1n) last[1] = sum;
     else ranges.push([sum, sum]);
@@ -133,52 +133,52 @@ function rangesIn(sums: ReadonlySet<bigint>): readonly (readonly [low: bigint, h
   return ranges;
 }
 
-/** The wrong final reads, and what would explain them, in words. */
+/** Explains the incorrect final reads, grouped by the value they returned. */
 function reasonsOf(
   wrong: readonly Call[],
   adds: readonly Call[],
   acceptable: ReadonlySet<bigint>,
   staleReads: readonly StaleRead[],
 ): Reason[] {
-  const sums = rangesIn(acceptable).map(([low, high]) =>
+  const totals = rangesIn(acceptable).map(([low, high]) =>
     low === high ? `${low}` : `${low} to ${high}`,
   );
-  const addsOf = Map.groupBy(adds, ({ node }) => nodeText(node));
+  const addsByNode = Map.groupBy(adds, ({ node }) => nodeText(node));
   const byValue = Map.groupBy(wrong, ({ completion }) => keyOf(completion.value));
-  const told = [...byValue.values()].flatMap((same): Reason[] => {
-    const nodes = [...new Set(same.map(({ node }) => nodeText(node)))];
+  const details = [...byValue.values()].flatMap((reads): Reason[] => {
+    const nodes = [...new Set(reads.map(({ node }) => nodeText(node)))];
     const stale = staleReads.filter(({ node }) => nodes.includes(node));
     return [
       {
-        text: explain(same[0]?.completion.value ?? null, nodes, acceptable, addsOf),
-        calls: same,
+        text: explain(reads[0]?.completion.value ?? null, nodes, acceptable, addsByNode),
+        calls: reads,
       },
       ...stale.map(({ service, node, key, writesBehind }) => {
-        const old = count(writesBehind, "write");
-        const text = `${node}'s last read of key ${key} was answered from a state ${old} old: ${service} may do that`;
+        const lag = count(writesBehind, "write");
+        const text = `${node}'s last read of key ${key} was stale by ${lag}, which ${service} allows`;
         return { text };
       }),
     ];
   });
-  return [{ text: `the counter should be ${listed(sums, "or")} at the end` }, ...told];
+  return [{ text: `expected a final value of ${listed(totals, "or")}` }, ...details];
 }
 
-/** How far a wrong read is from a right sum, and at which nodes the adds are that it seems to lack. */
+/** Describes how far a read is from the nearest valid total, and whose adds it appears to be missing. */
 function explain(
   value: Edn,
   nodes: readonly string[],
   acceptable: ReadonlySet<bigint>,
-  addsOf: ReadonlyMap<string, readonly Call[]>,
+  addsByNode: ReadonlyMap<string, readonly Call[]>,
 ): string {
-  const told = `${nodes.join(", ")} read ${valueText(value)}`;
+  const observed = `${nodes.join(", ")} read ${valueText(value)}`;
   const read = integerOf(value);
-  if (read === undefined) return `${told}, which is not an integer`;
+  if (read === undefined) return `${observed}, which is not an integer`;
   const distances = [...acceptable].map((sum) => Number(sum - read));
-  const [nearest = 0] = distances.toSorted((one, other) => Math.abs(one) - Math.abs(other));
-  const distance = nearest > 0 ? `${nearest} too little` : `${-nearest} too much`;
-  const lacking = nodes.every((node) => read === sumOf(addsOf.get(node) ?? []))
+  const [nearest = 0] = distances.toSorted((a, b) => Math.abs(a) - Math.abs(b));
+  const distance = nearest > 0 ? `${nearest} too low` : `${-nearest} too high`;
+  const missingFrom = nodes.every((node) => read === sumOf(addsByNode.get(node) ?? []))
     ? "other nodes"
-    : [...addsOf].find(([, adds]) => acceptable.has(read + sumOf(adds)))?.[0];
-  const because = lacking === undefined ? "" : `, as if without the adds at ${lacking}`;
-  return `${told}, ${distance}${because}`;
+    : [...addsByNode].find(([, adds]) => acceptable.has(read + sumOf(adds)))?.[0];
+  const hint = missingFrom === undefined ? "" : `, as if the adds at ${missingFrom} were missing`;
+  return `${observed} (${distance})${hint}`;
 }

@@ -1,4 +1,4 @@
-/** Each operation sends one of 128 texts, and a node sends it back (Maelstrom's workload/echo.clj). */
+/** The echo workload (Maelstrom's workload/echo.clj): a node must send back the string it receives. */
 
 import { EdnList, EdnMap, ednMap, fromBody, isEqual, jsonText, type Edn } from "../history/edn.ts";
 import { type Call } from "../history/calls.ts";
@@ -31,27 +31,32 @@ function ask(echo: string): Invocation {
   });
 }
 
-/** An `:ok` must echo its invocation; a `:fail` is an error, an `:info` (a timeout) is not. */
+/** Every `:ok` must echo its request. A `:fail` counts as an error, but an `:info` (a timeout) does not. */
 function judgeEcho({ calls }: WorkloadInput): WorkloadVerdict {
   const wrong = calls
     .filter((call) => call.type !== "info" && !isEchoed(call))
-    .toSorted((one, other) => one.invocation.index - other.invocation.index);
+    .toSorted((a, b) => a.invocation.index - b.invocation.index);
   const validity = wrong.length === 0;
   return {
     validity,
-    proof: "every answer echoed its request",
+    proof: "every reply echoed its request",
     reasons: wrong.slice(0, 1).map((call) => {
-      const [asked, answer] = [call.invocation.value, call.completion.value];
-      // A failed operation has the value that it was invoked with.
-      const received = isEqual(asked, answer) ? "an error" : jsonText(answer);
-      const answers = count(wrong.length, "answer");
-      const text = `${answers} did not echo the request. The first: ${jsonText(asked)} was answered with ${received}`;
+      const sent = call.invocation.value;
+      const reply = call.completion.value;
+      // A failed operation keeps the value it was invoked with.
+      const received = isEqual(sent, reply) ? "an error" : jsonText(reply);
+      const requests = count(wrong.length, "request");
+      const text = `${requests} not echoed correctly. First mismatch: sent ${jsonText(sent)}, received ${received}`;
       return { text, calls: [call] };
     }),
     toEdn: () => {
       const errors = wrong.map(({ invocation, completion }): Edn => {
-        const [asked, answer] = [invocation.value, completion.value];
-        return ["Expected a message with :echo", asked, "But received", answer];
+        return [
+          "Expected a message with :echo",
+          invocation.value,
+          "But received",
+          completion.value,
+        ];
       });
       return ednMap({ "valid?": validity, errors: new EdnList(errors) });
     },

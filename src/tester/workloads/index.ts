@@ -1,4 +1,4 @@
-/** The workloads. A new one is a file, and here a name and a row. */
+/** The workload registry. To add a workload, list it in WORKLOAD_NAMES and WORKLOADS. */
 
 import { HistoryError, isByClient, type Operation } from "../history/history.ts";
 import { G_COUNTER, PN_COUNTER } from "./counters.ts";
@@ -37,33 +37,34 @@ export const WORKLOADS: Readonly<Record<WorkloadName, Workload>> = {
   "txn-rw-register": TXN_RW_REGISTER,
 };
 
-/** The operations that add a value, of all workloads. */
+/** The names of the operations that add a value to a set, across all workloads. */
 export const ADD_NAMES: ReadonlySet<string> = new Set(
   Object.values(WORKLOADS).flatMap(({ adds }) => adds?.f ?? []),
 );
 
 /**
- * Which workload a stored history is of: its operations, their values and `folder`, the name of the folder
- * of the store that it lies in, tell. A history without a client's operation passes for a broadcast. Throws
- * a HistoryError if no workload has such operations, or the one that is given has not.
+ * Infers the workload of a stored history from its operations and their values. If several match,
+ * `directory` (the name of the run's parent directory in the store) breaks the tie. A history with no
+ * client operations is treated as broadcast. Throws a HistoryError if the operations match no workload,
+ * or do not match the `given` one.
  */
 export function recognize(
   operations: readonly Operation[],
-  folder: string,
+  directory: string,
   given?: WorkloadName,
 ): WorkloadName {
-  const own = operations.filter(isByClient);
-  const kinds = new Set(own.map(({ f }) => f));
+  const clientOps = operations.filter(isByClient);
+  const kinds = new Set(clientOps.map(({ f }) => f));
   const names = given === undefined ? WORKLOAD_NAMES : [given];
-  const named = names.filter((name) => kinds.isSubsetOf(new Set(WORKLOADS[name].operations)));
-  const fitting = named.filter((name) => own.every((it) => WORKLOADS[name].admits?.(it) ?? true));
-  // If none fits, the checker of the first says which value makes no sense.
-  const found = fitting.find((name) => name === folder) ?? fitting[0] ?? named[0];
-  if (found !== undefined) return found;
-  const others = names.map((name) => `${name} (${keywords(WORKLOADS[name].operations)})`);
-  throw new HistoryError(
-    `its operations are ${keywords(kinds)}, not those of ${others.join(", ")}`,
+  const candidates = names.filter((name) => kinds.isSubsetOf(new Set(WORKLOADS[name].operations)));
+  const matches = candidates.filter((name) =>
+    clientOps.every((op) => WORKLOADS[name].admits?.(op) ?? true),
   );
+  // If no candidate accepts the values, the first one's checker will report the malformed value.
+  const found = matches.find((name) => name === directory) ?? matches[0] ?? candidates[0];
+  if (found !== undefined) return found;
+  const expected = names.map((name) => `${name} (${keywords(WORKLOADS[name].operations)})`);
+  throw new HistoryError(`its operations (${keywords(kinds)}) do not match ${expected.join(", ")}`);
 }
 
 function keywords(names: Iterable<string>): string {

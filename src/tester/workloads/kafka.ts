@@ -1,6 +1,7 @@
 /**
- * Logs of messages by key (jepsen.tests.kafka, as Maelstrom uses it): clients send messages, choose
- * keys, poll those, and crash now and then. At the end each reads all logs from the beginning.
+ * The Kafka-style log workload (jepsen.tests.kafka, as Maelstrom configures it). Clients send messages,
+ * assign themselves keys, poll those keys and occasionally crash. In the final phase, each client reads
+ * every log from the beginning.
  */
 
 import { isObject } from "../../node/json.ts";
@@ -19,15 +20,15 @@ import {
 import { type DrawnStep, makeSteps } from "./micro-operations.ts";
 import { request, type Workload } from "./workload.ts";
 
-/** Mean time between the crashes of one client, in ms. */
+/** Mean time between crashes of a single client. */
 const CRASH_INTERVAL_MS = 30_000;
-/** Part of the operations that assign keys instead. */
+/** Probability that an assign is inserted before the next operation. */
 const ASSIGN_PROBABILITY = 1 / 64;
-/** Part of the assigns that also take all keys with messages that nobody has polled yet. */
+/** Probability that an assign also includes every key that has unpolled messages. */
 const UNSEEN_PROBABILITY = 1 / 3;
-/** Mean time between the final polls of a client. */
+/** Mean interval between a client's final polls. */
 const FINAL_POLL_MS = 200;
-/** A test whose messages were lost must end, too. */
+/** Bounds the final phase, which would otherwise never end if messages were lost. */
 const FINAL_AT_MOST_MS = 10_000;
 
 const CRASH: Invocation = {
@@ -51,11 +52,11 @@ export const KAFKA: Workload = {
   judge: judgeKafka,
 };
 
-/** What a worker does at the end. */
+/** A worker's progress through the final phase. */
 interface Final {
-  /** What it has yet to poll: by key the highest offset that was known. */
+  /** The offset that the worker has yet to reach for each key: the highest known when the phase began. */
   readonly missing: Map<string, Offset>;
-  /** What comes before the polls. */
+  /** Operations to run before polling. */
   readonly first: Invocation[];
   nextPollMs: number;
 }
@@ -66,13 +67,13 @@ export function makeKafkaGenerator(
 ): Required<Generator> {
   const draw = makeSteps(random, keys);
   let nextCrashMs = 0;
-  /** Drawn before, when an assign came first. */
+  /** The send or poll that was postponed to make way for an assign. */
   let putOff: DrawnStep | undefined;
-  /** By worker. It gets a new client after each operation in doubt. */
+  /** Clients by worker index. A worker gets a new client after an indeterminate operation. */
   const clients = new Map<number, KafkaClient>();
-  /** By key the highest offset that anybody got or polled. */
+  /** The highest offset observed for each key, by a send or a poll. */
   const highest = new Map<string, Offset>();
-  /** By key the highest offset that was sent and, where no poll has reached that, that was polled. */
+  /** The highest sent and polled offsets of each key whose polls have not yet caught up with its sends. */
   const sent = new Map<string, Offset>();
   const polled = new Map<string, Offset>();
   const finals = new Map<number, Final>();
@@ -102,7 +103,7 @@ export function makeKafkaGenerator(
     });
   }
 
-  /** Notes an offset that was sent or polled. */
+  /** Records an offset in `sent` or `polled`, and forgets the key once polls have caught up. */
   function note(offsets: Map<string, Offset>, key: string, offset: Offset): void {
     for (const map of [highest, offsets]) map.set(key, higher(map.get(key) ?? 0, offset));
     if ((polled.get(key) ?? -1) < (sent.get(key) ?? -1)) return;
@@ -126,8 +127,10 @@ export function makeKafkaGenerator(
       if (value === undefined) return pollNext(caller);
       return send(`${key}`, value, (offset) => note(sent, `${key}`, offset));
     },
-    inDoubt: ({ index }) => void clients.delete(index),
-    /** A crash, an assign of all keys, and polls, until all is read that was known at the start. */
+    inDoubt({ index }) {
+      clients.delete(index);
+    },
+    /** Crashes, assigns all keys, then polls until it has seen every offset known at the start. */
     final(caller, nowMs) {
       finalEndMs ??= nowMs + FINAL_AT_MOST_MS;
       const final = finals.getOrInsertComputed(caller.index, () => {
@@ -171,14 +174,14 @@ function poll(pollBy: (ask: Ask) => Promise<Polled>): Invocation {
 }
 
 const OFFSETS: PayloadKind = {
-  name: "an object of offsets, which are integers, by key",
+  name: "an object that maps keys to integer offsets",
   example: { "7": 3 },
   includes: (value) => isObject(value) && Object.values(value).every(INTEGER.includes),
 };
 
-/** Maelstrom's schema takes a null for a list. */
+/** Maelstrom's schema accepts null in place of a list. */
 const MESSAGES: PayloadKind = {
-  name: "an object of lists of [offset, message] by key",
+  name: "an object that maps keys to lists of [offset, message]",
   example: { "7": [[3, 1]] },
   includes: (value) =>
     isObject(value) &&
@@ -192,22 +195,25 @@ function isPair(value: unknown): boolean {
 }
 
 interface Polled {
-  /** As the history has it: `{key [[offset message] …]}`. */
+  /** In the history's format: `{key [[offset message] …]}`. */
   readonly messages: EdnMap;
-  /** The highest offset of each key that brought messages. */
+  /** The highest offset of each key that returned messages. */
   readonly highest: ReadonlyMap<string, Offset>;
 }
 
-/** A client of a log: it knows where it goes on with each key that it polls. */
+/** A consumer that tracks its position in each assigned key. */
 export class KafkaClient {
-  /** By key the offset to poll from. */
+  /** The next offset to poll, by key. */
   #positions: ReadonlyMap<string, Offset>;
 
   constructor(positions: ReadonlyMap<string, Offset> = new Map()) {
     this.#positions = positions;
   }
 
-  /** From the beginning, or from where it was with a key, else from the offset that was committed. */
+  /**
+   * Replaces the assigned keys. With `isSeek`, every key starts from offset 0. Otherwise a key keeps its
+   * current position, or starts from its committed offset if it is newly assigned.
+   */
   async assign(ask: Ask, keys: readonly string[], isSeek: boolean): Promise<void> {
     if (isSeek) {
       this.#positions = new Map(keys.map((key) => [key, 0]));
@@ -222,11 +228,11 @@ export class KafkaClient {
     this.#positions = new Map(positions);
   }
 
-  /** Polls all assigned keys, and commits what came. */
+  /** Polls all assigned keys and commits the offsets received. */
   async poll(ask: Ask): Promise<Polled> {
     const request = { type: "poll", offsets: offsetsToJson(this.#positions) };
     const { msgs } = await ask(request, { payload: "msgs", kind: MESSAGES });
-    const lists = Object.entries<unknown>(Object(msgs));
+    const lists = isObject(msgs) ? Object.entries(msgs) : [];
     const messages = lists.map(([key, list]): EdnEntry => [key, fromJson(list)]);
     const positions = new Map(this.#positions);
     const highest = new Map<string, Offset>();
@@ -246,14 +252,14 @@ export class KafkaClient {
 }
 
 function offsetsOf(value: unknown): ReadonlyMap<string, Offset> {
-  const offsets = Object.entries<unknown>(Object(value));
+  const offsets = isObject(value) ? Object.entries(value) : [];
   return new Map(offsets.map(([key, offset]) => [key, toOffset(offset)]));
 }
 
 function toOffset(value: unknown): Offset {
   const offset = fromJson(value);
   if (typeof offset === "number" || typeof offset === "bigint") return offset;
-  throw new Error("An offset is no integer although the form of the answer was checked");
+  throw new Error("Non-integer offset in a reply that passed validation");
 }
 
 function offsetsToJson(offsets: ReadonlyMap<string, Offset>): { readonly [key: string]: unknown } {

@@ -1,8 +1,8 @@
 /**
- * A key-value store in which each key is linearizable (Maelstrom's workload/lin_kv.clj,
- * jepsen.tests.linearizable-register). A key belongs to a group of workers, two a node: one half of
- * them reads, the other writes and compares. A new key takes its place when too many clients were in
- * doubt about it. In Jepsen only the first group reads; here all do.
+ * The linearizable key-value workload (Maelstrom's workload/lin_kv.clj, jepsen.tests.linearizable-register).
+ * Each key belongs to a group of two workers per node: half of them read, and the rest write and
+ * compare-and-set. A group moves to a new key once too many processes have used the current one, which
+ * bounds the indeterminate operations per key. In Jepsen only the first group reads; here every group does.
  */
 
 import {
@@ -37,7 +37,7 @@ import {
 } from "../run/runnable-workload.ts";
 import { request, type Workload } from "./workload.ts";
 
-/** Values are 0 to 4. */
+/** Register values range from 0 to 4. */
 const VALUES = 5;
 const PROCESSES_PER_KEY = 20;
 const WORKERS_PER_NODE = 2;
@@ -64,7 +64,7 @@ export const LIN_KV: Workload = {
 
 interface Group {
   key: number;
-  /** The processes that have worked on the key. */
+  /** The processes that have operated on the current key. */
   processes: Set<number>;
 }
 
@@ -84,7 +84,7 @@ function makeGenerator(random: Random, { nodes, concurrency }: OperationOptions)
       }
       group.processes.add(process);
       if (index % groupSize < groupSize / 2) return read(group.key);
-      // A write, or twice as often a compare-and-set.
+      // A compare-and-set is twice as likely as a write.
       const isWrite = random.below(3) === 0;
       const draw = (): number => random.below(VALUES);
       return isWrite ? write(group.key, draw()) : cas(group.key, draw(), draw());
@@ -92,7 +92,7 @@ function makeGenerator(random: Random, { nodes, concurrency }: OperationOptions)
   };
 }
 
-/** Keys and values are JSON, as the request has them. */
+/** `read`, `write` and `cas` take their keys and values as JSON, as they appear in the request. */
 function read(key: unknown): Invocation {
   return request({
     f: "read",
@@ -105,48 +105,55 @@ function read(key: unknown): Invocation {
 }
 
 function write(key: unknown, value: unknown): Invocation {
-  const [f, failsOn] = ["write", "definite errors"] as const;
-  return request({ f, value: [key, value].map(fromJson), fields: { key, value }, failsOn });
+  return request({
+    f: "write",
+    value: [key, value].map(fromJson),
+    fields: { key, value },
+    failsOn: "definite errors",
+  });
 }
 
 function cas(key: unknown, from: unknown, to: unknown): Invocation {
-  const [f, failsOn] = ["cas", "definite errors"] as const;
-  const value = [fromJson(key), [from, to].map(fromJson)];
-  return request({ f, value, fields: { key, from, to }, failsOn });
+  return request({
+    f: "cas",
+    value: [fromJson(key), [from, to].map(fromJson)],
+    fields: { key, from, to },
+    failsOn: "definite errors",
+  });
 }
 
-/** A call as the search takes it, which knows only its places in the history. */
+/** A call, extended with the fields that the linearizability checker needs. */
 interface KeyOperation extends Call, RegisterOperation {
   readonly key: Edn;
 }
 
 interface KeyVerdict {
   readonly key: Edn;
-  /** In the order of their requests, without those that surely changed nothing. */
+  /** In invocation order, excluding failed operations and reads that returned nothing. */
   readonly operations: readonly KeyOperation[];
-  /** Writes that failed. */
+  /** Writes and compare-and-sets that definitely failed. */
   readonly failed: readonly KeyOperation[];
   readonly verdict: RegisterVerdict<KeyOperation>;
 }
 
-/** Throws HistoryError where the value of an operation is not `[key value]`. */
+/** Throws a HistoryError if an operation's value is not `[key value]`. */
 function judgeLinKv({ calls }: WorkloadInput): WorkloadVerdict {
   const operations = calls
-    .toSorted((one, other) => one.invocation.index - other.invocation.index)
+    .toSorted((a, b) => a.invocation.index - b.invocation.index)
     .map(toKeyOperation);
   const comparisons = newComparisons();
   const keys = [...Map.groupBy(operations, ({ key }) => keyOf(key)).values()]
-    // The hard ones last, so that these do not use up what the others need.
-    .toSorted((one, other) => countInDoubt(one) - countInDoubt(other))
-    .map((ofKey): KeyVerdict => {
-      // A read without an answer says nothing.
-      const telling = ofKey.filter(({ type, call }) => type === "ok" || call.kind !== "read");
-      const operations = telling.filter(({ type }) => type !== "fail");
-      const failed = telling.filter(({ type }) => type === "fail");
+    // All keys share one search budget. Check the expensive ones last so they cannot starve the rest.
+    .toSorted((a, b) => countInDoubt(a) - countInDoubt(b))
+    .map((keyOps): KeyVerdict => {
+      // A read that did not succeed places no constraint on the register.
+      const relevant = keyOps.filter(({ type, call }) => type === "ok" || call.kind !== "read");
+      const operations = relevant.filter(({ type }) => type !== "fail");
+      const failed = relevant.filter(({ type }) => type === "fail");
       const verdict = judgeRegister(operations, comparisons);
-      return { key: ofKey[0]?.key ?? null, operations, failed, verdict };
+      return { key: keyOps[0]?.key ?? null, operations, failed, verdict };
     })
-    .toSorted((one, other) => compare(one.key, other.key));
+    .toSorted((a, b) => compare(a.key, b.key));
   const validity = mergeValidity(keys.map(({ verdict }) => verdict.validity));
   const givenUp = keys.flatMap(unknownMessage);
   return {
@@ -155,7 +162,7 @@ function judgeLinKv({ calls }: WorkloadInput): WorkloadVerdict {
     unknown: givenUp[0],
     doubts: validity === true ? unmatchedCas(calls) : givenUp,
     reasons: keys.flatMap(failureMessage),
-    // What knossos tells of a key depends on which of its searches was faster.
+    // Knossos races two algorithms and its per-key output depends on the winner, so it is not reproduced.
     toEdn: () =>
       ednMap({
         "valid?": validityToEdn(validity),
@@ -165,7 +172,7 @@ function judgeLinKv({ calls }: WorkloadInput): WorkloadVerdict {
   };
 }
 
-/** For Maelstrom a run is invalid in which no cas was ever ok, also if that was no fault of the nodes. */
+/** Maelstrom reports a run with no successful cas as invalid, even when the nodes are not at fault. */
 function unmatchedCas(calls: readonly Call[]): string[] {
   const all = calls.filter(({ invocation }) => invocation.f === "cas");
   const isUnmatched = all.every(({ completion: { error = null } }) => {
@@ -173,8 +180,8 @@ function unmatchedCas(calls: readonly Call[]): string[] {
   });
   if (all.length === 0 || !isUnmatched) return [];
   return [
-    "the answers themselves are linearizable: no cas happened to find the value that it expected, as " +
-      "may be in a short test. Try a longer one (--time-limit)",
+    "the history is linearizable, but no cas found the value it expected, which can happen by chance " +
+      "in a short test. Try a longer --time-limit",
   ];
 }
 
@@ -199,7 +206,7 @@ function askedBy(operation: Operation): readonly [key: Edn, RegisterCall] {
     if (f === "cas" && isPair(value)) return [key, { kind: f, from: value[0], to: value[1] }];
   }
   throw new HistoryError(
-    `Reads and writes need [key value], a cas [key [from to]]: ${toEdnLine(operation)}`,
+    `Expected [key value] for a read or write, or [key [from to]] for a cas: ${toEdnLine(operation)}`,
   );
 }
 
@@ -221,59 +228,58 @@ function registerToEdn(verdict: RegisterVerdict<Call>): EdnMap {
 function unknownMessage({ key, verdict }: KeyVerdict): string[] {
   if (verdict.validity !== "unknown") return [];
   return [
-    `given up on key ${valueText(key)}: when one of its operations ended ` +
-      `(${timesOf(verdict.operation)}), ${verdict.pendingCount} were pending or in doubt, and these ` +
-      "have too many orders to try them all. Shorter tests, a lower rate or fewer workers help",
+    `gave up on key ${valueText(key)}: ${verdict.pendingCount} operations were pending or indeterminate ` +
+      `at once (${timesOf(verdict.operation)}), which allows too many orderings to search. ` +
+      "Try a shorter test, a lower rate or fewer workers",
   ];
 }
 
-/** The answer that cannot be, what the value was instead, and who had set that. */
+/** Describes the impossible reply, the values the register could have held, and the writes that set them. */
 function failureMessage({ key, operations, failed, verdict }: KeyVerdict): Reason[] {
   if (verdict.validity !== false) return [];
   const { operation: wrong, possible } = verdict;
   const { call, completion } = wrong;
-  const [answer, needed] =
-    call.kind === "cas"
-      ? [`answered that a ${callText(call)} was done`, call.from]
-      : [`answered a read with ${valueText(call.value)}`, call.value];
+  const observed =
+    call.kind === "cas" ? `acknowledged a ${callText(call)}` : `read ${valueText(call.value)}`;
+  const needed = call.kind === "cas" ? call.from : call.value;
   const values = listed(possible.map(valueText), "or");
-  const isExplained = possible.some((one) => isEqual(one, needed));
+  const isExplained = possible.some((value) => isEqual(value, needed));
   const sentences = [
     `key ${valueText(key)} is not linearizable: ` +
-      `${nodeText(wrong.node)} ${answer} (${timesOf(wrong)}).`,
+      `${nodeText(wrong.node)} ${observed} (${timesOf(wrong)}).`,
     isExplained
-      ? `The value may have been ${values} then, but no order explains this cas together with all other answers.`
-      : `But the value can only have been ${values} then.`,
+      ? `The value could have been ${values} at that point, but no ordering is consistent with both this cas and the other replies.`
+      : `At that point the value could only have been ${values}.`,
   ];
   const changes = operations.filter(({ call }) => call.kind !== "read");
-  const past = changes.filter((one) => one !== wrong && one.invoked < completion.index);
-  const setters = possible.flatMap((value) => past.findLast((one) => sets(value, one)) ?? []);
+  const past = changes.filter((op) => op !== wrong && op.invoked < completion.index);
+  const setters = possible.flatMap((value) => past.findLast((op) => sets(value, op)) ?? []);
   if (setters.length > 0) sentences.push(`It was set by ${listed(setters.map(told), "or")}.`);
-  const undone = failed.findLast((one) => one.invoked < completion.index && sets(needed, one));
-  if (!isExplained && undone !== undefined && !changes.some((one) => sets(needed, one))) {
-    const error = valueText(undone.completion.error ?? null);
+  const rejected = failed.findLast((op) => op.invoked < completion.index && sets(needed, op));
+  if (!isExplained && rejected !== undefined && !changes.some((op) => sets(needed, op))) {
+    const error = valueText(rejected.completion.error ?? null);
     sentences.push(
-      `Only a ${told(undone)} would explain it, which failed with ${error}: it must have no effect.`,
+      `Only the ${told(rejected)} could explain it, but that failed with ${error} and must not take effect.`,
     );
   }
-  const meanwhile = past.filter(
-    (one) => !setters.includes(one) && (one.completed ?? Infinity) > wrong.invoked,
+  const concurrent = past.filter(
+    (op) => !setters.includes(op) && (op.completed ?? Infinity) > wrong.invoked,
   );
-  if (meanwhile.length > 0) {
-    sentences.push(`At the same time: ${listed(meanwhile.toReversed().map(told))}.`);
+  if (concurrent.length > 0) {
+    sentences.push(`Concurrent operations: ${listed(concurrent.toReversed().map(told))}.`);
   }
-  const source = past.findLast((one) => sets(needed, one));
+  const source = past.findLast((op) => sets(needed, op));
   return [{ text: sentences.join(" "), calls: [...(source ? [source] : []), ...setters, wrong] }];
 }
 
-/** Whether it leaves that value. */
+/** True if the operation sets the register to `value`. */
 function sets(value: Edn, { call }: KeyOperation): boolean {
   return call.kind !== "read" && isEqual(call.kind === "cas" ? call.to : call.value, value);
 }
 
 function told(operation: KeyOperation): string {
-  const doubt = operation.type === "info" ? ", in doubt" : "";
-  return `${callText(operation.call)} at ${nodeText(operation.node)} (${timesOf(operation)}${doubt})`;
+  const suffix = operation.type === "info" ? ", indeterminate" : "";
+  return `${callText(operation.call)} at ${nodeText(operation.node)} (${timesOf(operation)}${suffix})`;
 }
 
 function callText(call: RegisterCall): string {

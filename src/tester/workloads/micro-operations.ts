@@ -1,7 +1,7 @@
 /**
- * The reads and writes of the workloads of logs and transactions (elle.txn, `wr-txns`): a fair coin
- * chooses between the two, and few keys are busy at a time, the last of them most. A key takes a
- * limited number of writes, the values 1, 2, 3 and so on; then a new one takes its place.
+ * Generates the micro-operations of the log and transaction workloads (`wr-txns` in elle.txn). Reads
+ * and writes are equally likely, and are exponentially distributed over a small pool of active keys.
+ * Writes to a key have the values 1, 2, 3, …; a key that reaches its write limit is replaced by a new one.
  */
 
 import { type Random } from "../run/random.ts";
@@ -9,11 +9,11 @@ import { type KeyOptions } from "../run/runnable-workload.ts";
 
 export interface DrawnStep {
   readonly key: number;
-  /** What is written; undefined for a read. */
+  /** The value to write, or undefined for a read. */
   readonly value: number | undefined;
 }
 
-/** Draws the next read or write each time. */
+/** Returns a function that generates the next read or write on each call. */
 export function makeSteps(
   random: Random,
   { keyCount, maxWritesPerKey }: KeyOptions,

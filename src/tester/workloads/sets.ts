@@ -1,9 +1,9 @@
 /**
- * A set that only grows, of 0, 1, 2 and so on: a fair coin chooses to add the next integer, or to read
- * all (Maelstrom's workload/broadcast.clj and g_set.clj). At the end each worker reads once.
+ * The grow-only set workloads (Maelstrom's workload/broadcast.clj and g_set.clj). Clients add the next
+ * integer or read the whole set, with equal probability. Each worker performs one final read.
  *
- * Two details of g-set differ in the history: errors are named as in the other workloads, where
- * Maelstrom has the text of an exception, and final reads are marked with `:final? true`.
+ * A g-set history differs from Maelstrom's in two details: errors are named as in the other workloads
+ * (Maelstrom records the exception text), and final reads are marked with `:final? true`.
  */
 
 import { fromJson, isIntegers, itemsOf } from "../history/edn.ts";
@@ -24,14 +24,15 @@ export const G_SET: Workload = setOf({
   handlesErrors: false,
 });
 
-/** How the two call what they do. */
+/** The protocol differences between broadcast and g-set. */
 interface Names {
-  /** The operation that adds a value, and the key of the value in its request. */
+  /** The name of the operation that adds a value. */
   readonly adds: string;
+  /** The request field that holds the value to add. */
   readonly key: string;
-  /** The key of the values in the answer to a read. */
+  /** The field of a read reply that holds the values. */
   readonly shownAs: string;
-  /** Whether its client handles errors; else every operation without a proper answer is in doubt. */
+  /** If false, every operation without a successful reply is indeterminate. */
   readonly handlesErrors: boolean;
 }
 
@@ -41,7 +42,7 @@ function setOf({ adds, key, shownAs, handlesErrors }: Names): Workload {
     value: null,
     brings: { payload: shownAs, kind: LIST },
     failsOn: handlesErrors ? "errors and timeouts" : "nothing",
-    // A list of integers is its own EDN: reads are long, and there are many.
+    // Reads are large and frequent, so skip the conversion for integer lists, which are already valid EDN.
     toValue: ({ [shownAs]: list }) => (isIntegers(list) ? list : fromJson(list)),
   });
   const add = (value: number | string): Invocation => {
@@ -51,7 +52,7 @@ function setOf({ adds, key, shownAs, handlesErrors }: Names): Workload {
   return {
     firstSteps: "100ms broadcast 7 at n0",
     operations: [adds, "read"],
-    // A read asks for nothing, and shows a list or, as Maelstrom has it, nil.
+    // A read is invoked with nil and returns a list, or nil, which Maelstrom also accepts.
     admits: ({ f, type, value }) =>
       f !== "read" || value === null || (type === "ok" && itemsOf(value) !== undefined),
     adds: { f: adds, key },

@@ -1,29 +1,29 @@
-/** What a test is asked to do: which workload, how it runs, and what its transactions must satisfy. */
+/** Test options: their defaults and validation. */
 
 import { GROUP_KINDS, PARTITION_KINDS, TARGET_KINDS } from "../run/faults/groups.ts";
 import { formatStep, parseScenario, ScenarioError } from "../run/faults/scenario.ts";
 import { type RunOptions } from "../run/options.ts";
 import { WORKLOAD_NAMES, WORKLOADS, type WorkloadName } from "./index.ts";
 
-/** The names that `--node-count` gives: n0, n1, … */
+/** The node names for `--node-count`: n0, n1, … */
 export function nodeNames(count: number): readonly string[] {
   return Array.from({ length: count }, (_, index) => `n${index}`);
 }
 
 export interface TestOptions extends RunOptions {
   readonly workload: WorkloadName;
-  /** What transactions must satisfy, by Elle's names. */
+  /** The consistency models that transactions must satisfy, using Elle's names. */
   readonly consistencyModels: readonly string[];
-  /** Has no effect: the pauses that it drew are the fault `pause`. */
+  /** @deprecated Ignored. Use the `pause` fault instead. */
   readonly hiccups?: unknown;
 }
 
 const DEFAULT_NODES = ["n1", "n2", "n3", "n4", "n5"] as const;
 
-/** As Jepsen's packet nemesis has it (jepsen.net/all-packet-behaviors: 20 %). */
+/** The default of Jepsen's packet nemesis (jepsen.net/all-packet-behaviors). */
 const PACKET_PROBABILITY = 0.2;
 
-/** Maelstrom's (its core.clj), except for the workload, which is lin-kv there. */
+/** Maelstrom's defaults (core.clj), except that its default workload is lin-kv. */
 export const DEFAULT_OPTIONS: TestOptions = {
   workload: "broadcast",
   nodes: DEFAULT_NODES,
@@ -56,57 +56,55 @@ export const DEFAULT_OPTIONS: TestOptions = {
 };
 
 /**
- * The defaults, changed as given; one worker a node unless it is given. Throws if an option or the
- * workload is unknown, which types do not see in JavaScript.
+ * Fills in the defaults. Concurrency defaults to the workload's minimum. Throws on an unknown option or
+ * workload, because JavaScript callers are not type-checked.
  */
 export function completeOptions(given: Partial<TestOptions>): TestOptions {
   const unknown = Object.keys(given).find((name) => !Object.hasOwn(DEFAULT_OPTIONS, name));
-  if (unknown !== undefined) throw new Error(`There is no option ${unknown}`);
+  if (unknown !== undefined) throw new Error(`Unknown option: ${unknown}`);
   if (given.hiccups !== undefined) {
-    console.warn('The option hiccups has no effect: use faults: ["pause"]');
+    console.warn('The hiccups option has no effect. Use faults: ["pause"] instead.');
   }
   const { workload = DEFAULT_OPTIONS.workload, nodes = DEFAULT_NODES } = given;
-  if (!WORKLOAD_NAMES.includes(workload)) throw new Error(`There is no workload ${workload}`);
+  if (!WORKLOAD_NAMES.includes(workload)) throw new Error(`Unknown workload: ${workload}`);
   return { ...DEFAULT_OPTIONS, concurrency: fewestWorkers(workload, nodes), ...given };
 }
 
-/** One worker a node, or as many as the workload needs. */
+/** One worker per node, unless the workload needs more. */
 function fewestWorkers(workload: WorkloadName, nodes: readonly string[]): number {
   return (WORKLOADS[workload].workersPerNode ?? 1) * nodes.length;
 }
 
-/** Throws an Error that says what is wrong if the options make no sense together. */
+/** Throws if the options are out of range or inconsistent with each other. */
 export function checkOptions(options: TestOptions): void {
   const { workload, nodes, concurrency, nemesisIntervalSeconds } = options;
   const { workersPerNode } = WORKLOADS[workload];
-  if (nodes.length === 0) throw new Error("Cannot test without a node");
-  if (!(concurrency >= 1)) throw new Error(`Cannot test with ${concurrency} workers`);
+  if (nodes.length === 0) throw new Error("A test needs at least one node");
+  if (!(concurrency >= 1)) throw new Error(`Concurrency must be at least 1, got ${concurrency}`);
   if (!(nemesisIntervalSeconds > 0)) {
-    throw new Error(`Cannot start a fault every ${nemesisIntervalSeconds} s`);
+    throw new Error(`The nemesis interval must be positive, got ${nemesisIntervalSeconds} s`);
   }
   const fewest = fewestWorkers(workload, nodes);
   if (workersPerNode !== undefined && concurrency % fewest !== 0) {
     throw new Error(
-      `The workload ${workload} needs ${workersPerNode} workers a node, or a multiple of that: ` +
-        `give --concurrency ${workersPerNode}n, which is ${fewest}, not ${concurrency}`,
+      `The ${workload} workload needs a multiple of ${workersPerNode} workers per node, but concurrency ` +
+        `is ${concurrency}. Use --concurrency ${workersPerNode}n (${fewest} workers)`,
     );
   }
   checkScenario(options);
 }
 
-/** Throws a ScenarioError that says which step makes no sense in a test with these options. */
+/** Throws a ScenarioError naming the first step that is invalid under these options. */
 function checkScenario({ scenario, nodes, timeLimitSeconds, workload }: TestOptions): void {
   for (const [index, step] of scenario.entries()) {
-    const what = `Step ${index + 1} (${formatStep(step)})`;
+    const label = `Step ${index + 1} (${formatStep(step)})`;
     if (!(step.atMs >= 0 && step.atMs <= timeLimitSeconds * 1000)) {
-      throw new ScenarioError(
-        `${what} is not within the load, which ends at ${timeLimitSeconds} s`,
-      );
+      throw new ScenarioError(`${label} is outside the time limit of ${timeLimitSeconds} s`);
     }
     if (step.action === "broadcast" && WORKLOADS[workload].adds === undefined) {
-      throw new ScenarioError(`${what}: nodes of the workload ${workload} take no broadcast`);
+      throw new ScenarioError(`${label}: the ${workload} workload has no broadcast operation`);
     }
   }
-  // One that was not written in the language may name a node that there is not.
+  // A scenario built in code has bypassed the parser, so it may refer to an unknown node.
   parseScenario(scenario.map(formatStep).join(";"), nodes);
 }

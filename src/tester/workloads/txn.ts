@@ -1,6 +1,6 @@
 /**
- * Transactions of reads and writes, on lists or on registers (Maelstrom's
- * workload/txn_list_append.clj and txn_rw_register.clj).
+ * The transactional workloads, over lists and over registers (Maelstrom's workload/txn_list_append.clj
+ * and txn_rw_register.clj).
  */
 
 import { fromJson, isVector, Keyword, type Edn } from "../history/edn.ts";
@@ -10,7 +10,7 @@ import { makeSteps } from "./micro-operations.ts";
 import { type Invocation } from "../run/runnable-workload.ts";
 import { request, type Workload } from "./workload.ts";
 
-/** What an answer brings. */
+/** Describes the expected `txn` field of a reply, for each kind of write. */
 const ANSWERS = {
   append: {
     name: 'a list of ["r", key, list] and ["append", key, element]',
@@ -39,7 +39,7 @@ function transactions(write: keyof typeof ANSWERS, example: string): Workload {
       txn.every((step: unknown) => {
         if (!Array.isArray(step) || step.length !== 3) return false;
         const [f, , value] = step;
-        // A null for a list passes Maelstrom's schema as well.
+        // Maelstrom's schema accepts null in place of a list.
         return f === "r" ? write === "w" || value === null || Array.isArray(value) : f === write;
       }),
   };
@@ -78,7 +78,7 @@ function transactions(write: keyof typeof ANSWERS, example: string): Workload {
   };
 }
 
-/** `["r", 3, [1, 2]]` as the history has it: `[:r 3 [1 2]]`. */
+/** Converts `["r", 3, [1, 2]]` to the history's `[:r 3 [1 2]]`. */
 function toMicroOperation([f, key, value]: readonly unknown[]): Edn {
   return [Keyword.of(`${f}`), fromJson(key), fromJson(value)];
 }

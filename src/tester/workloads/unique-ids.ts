@@ -1,6 +1,6 @@
 /**
- * Each operation asks for an id, which no other may ever get (Maelstrom's workload/unique_ids.clj,
- * jepsen.checker/unique-ids).
+ * The unique-ids workload (Maelstrom's workload/unique_ids.clj, jepsen.checker/unique-ids): every
+ * request must receive a globally unique ID.
  */
 
 import { EdnMap, areComparable, compare, ednMap, keyOf, type Edn } from "../history/edn.ts";
@@ -28,7 +28,7 @@ export const UNIQUE_IDS: Workload = {
   judge: judgeIds,
 };
 
-/** An id that came more than once, and the calls that got it in the order of their answers. */
+/** An ID that was returned more than once, with the calls that received it in completion order. */
 interface Duplicate {
   readonly id: Edn;
   readonly calls: readonly Call[];
@@ -43,7 +43,8 @@ function judgeIds({ calls }: WorkloadInput): WorkloadVerdict {
     .map((same): Duplicate => ({ id: same[0]?.completion.value ?? null, calls: same }));
   const ids = answered.map(({ completion }) => completion.value).filter((id) => id !== null);
   const [first = null, ...others] = ids;
-  let [lowest, highest] = [first, first];
+  let lowest = first;
+  let highest = first;
   let breaks: string | undefined;
   for (const id of others) {
     breaks ??= whyMaelstromBreaks(id, lowest) ?? whyMaelstromBreaks(id, highest);
@@ -52,7 +53,7 @@ function judgeIds({ calls }: WorkloadInput): WorkloadVerdict {
   }
   return {
     validity: duplicates.length === 0,
-    proof: `${count(answered.length, "id")}, none of them twice`,
+    proof: `no duplicates among ${count(answered.length, "ID")}`,
     reasons: reasonsOf(duplicates),
     breaks,
     toEdn: () =>
@@ -67,36 +68,36 @@ function judgeIds({ calls }: WorkloadInput): WorkloadVerdict {
   };
 }
 
-/** Jepsen lists this many duplicates. */
+/** Jepsen lists at most this many duplicates. */
 const LISTED_AT_MOST = 48;
 
-/** The ids that came most often, of those as often the higher, sorted by id. */
+/** Lists the most frequent duplicates, sorted by ID. As in Jepsen, ties in frequency go to the higher ID. */
 function duplicatesToEdn(duplicates: readonly Duplicate[]): EdnMap {
   const listed = duplicates
-    .toSorted((one, other) => other.calls.length - one.calls.length || compare(other.id, one.id))
+    .toSorted((a, b) => b.calls.length - a.calls.length || compare(b.id, a.id))
     .slice(0, LISTED_AT_MOST)
-    .toSorted((one, other) => compare(one.id, other.id));
+    .toSorted((a, b) => compare(a.id, b.id));
   return new EdnMap(listed.map(({ id, calls }) => [id, calls.length]));
 }
 
-/** The duplicates with their requests and nodes, in words, the first that came first. */
+/** Describes the duplicates in order of first appearance, with the nodes that returned them. */
 function reasonsOf(duplicates: readonly Duplicate[]): readonly Reason[] {
   return few<Duplicate, Reason>(
     duplicates,
     ({ id, calls }) => {
-      const answers = calls.map((call) => `by ${nodeText(call.node)} (${timesOf(call)})`);
-      const text = `id ${valueText(id)} was given ${times(calls.length)}: ${listed(answers)}`;
+      const sources = calls.map((call) => `by ${nodeText(call.node)} (${timesOf(call)})`);
+      const text = `ID ${valueText(id)} was returned ${times(calls.length)}: ${listed(sources)}`;
       return { text, calls };
     },
-    (others) => ({ text: `${count(others.length, "more id")} came more than once` }),
+    (others) => ({ text: `${count(others.length, "more duplicated ID")}` }),
   );
 }
 
-/** Undefined if it can compare the two ids. */
+/** Explains why Maelstrom's checker would crash on these two IDs, or returns undefined if it would not. */
 function whyMaelstromBreaks(id: Edn, other: Edn): string | undefined {
   if (areComparable(other, id)) return undefined;
   return (
-    `its checker breaks where it cannot tell whether id ${valueText(other)} or ${valueText(id)} ` +
-    "is lower. Let all ids be numbers, or all strings"
+    `its checker crashes because it cannot compare IDs ${valueText(other)} and ${valueText(id)}. ` +
+    "Use only numbers or only strings as IDs"
   );
 }

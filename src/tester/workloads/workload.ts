@@ -1,6 +1,6 @@
 /**
- * A workload: the operations that clients begin, what each asks of a node, and the verdict on a history
- * of them. It is one file here, a row in index.ts and, where it needs one, a checker in ../checkers.
+ * A workload defines the operations that clients invoke, the requests those send, and how the history is
+ * checked. Each has a file here, an entry in index.ts and, if it needs one, a checker in ../checkers.
  */
 
 import { fromJson, type Edn } from "../history/edn.ts";
@@ -16,28 +16,28 @@ import {
 import { type WorkloadInput, type WorkloadVerdict } from "../checkers/checker.ts";
 
 export interface Workload extends RunnableWorkload {
-  /** What the history calls its operations. */
+  /** The `:f` values that appear in its histories. */
   readonly operations: readonly string[];
-  /** Whether one of these can have such a value; without it any can. */
+  /** True if the operation's value is well formed for this workload. By default any value is. */
   admits?(operation: Operation): boolean;
-  /** The file in src/examples with a node that passes. Without it eddy's own node serves the workload. */
+  /** A passing node in src/examples. Omitted if eddy's own node serves the workload. */
   readonly example?: string;
   /**
-   * What clients do first in the page of somebody's own node, to be seen step by step: a scenario in which
-   * LAST is the last node.
+   * The short scenario that `eddy play` starts with for a user's own node. LAST is a placeholder for the
+   * last node.
    */
   readonly firstSteps?: string;
-  /** Whether nodes can do without a word to each other. */
+  /** True if nodes can pass without communicating with each other. */
   readonly isLocal?: boolean;
-  /** The concurrency must be a multiple of this for each node, and is that by default. */
+  /** The default concurrency per node. The total must be a multiple of this times the node count. */
   readonly workersPerNode?: number;
-  /** Throws HistoryError where an operation of the history makes no sense. */
+  /** Checks a history. Throws a HistoryError if an operation is malformed. */
   judge(input: WorkloadInput): WorkloadVerdict;
 }
 
 /**
- * An operation of one request, whose type is the name of the operation. Its value becomes what the answer
- * brings, or what `toValue` makes of the answer; if that brings nothing, it stays the same.
+ * Builds an operation that sends a single request of type `f`. It completes with `toValue(reply)`, which
+ * defaults to the reply's payload field, or to the invocation's value if the reply has no payload.
  */
 export function request({
   f,
@@ -56,7 +56,7 @@ export function request({
   return { f, value, failsOn, perform };
 }
 
-/** Every worker carries out this one operation at the end. */
+/** Returns a final-phase generator that gives each worker this operation exactly once. */
 export function onceEach(invocation: Invocation): (caller: Caller) => Invocation | undefined {
   const done = new Set<number>();
   return ({ index }) => {
