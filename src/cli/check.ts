@@ -36,45 +36,47 @@ const set = setterOf<CheckSettings>();
 const OPTIONS: readonly Option<CheckSettings>[] = [
   row(
     "-w, --workload NAME",
-    "the workload (default: what the operations and the folder show)",
+    "the workload to check against (default: inferred from the operations and the directory)",
     set("workload", oneOf(WORKLOAD_NAMES)),
   ),
   row(
     "--consistency-models LIST",
-    "what transactions must satisfy, by Elle's names (default: what the test asked for, or " +
-      "strong-serializable)",
+    "consistency models that transactions must satisfy, as named by Elle (default: those of the " +
+      "original test, or strong-serializable)",
     set("consistencyModels", models),
   ),
   row("--availability GOAL", AVAILABILITY_HELP, set("availability", availability)),
   row(
     "--challenge NAME",
-    "the limits of this Gossip Glomers challenge, 3d or 3e",
+    "also check the performance limits of Gossip Glomers challenge 3d or 3e",
     set("challenge", oneOf(CHALLENGES.flatMap(({ name, limits }) => (limits ? name : [])))),
   ),
   row(
     "--concurrency N",
-    "the number of clients (default: what the history shows)",
+    "number of clients (default: inferred from the history)",
     set("concurrency", integer(1)),
   ),
   row("--edn", "print the results as EDN before the summary", set("printsEdn", yes)),
   row(
     "--json",
-    "print one JSON object on standard output, all else on standard error",
+    "print one JSON object on stdout; send all other output to stderr",
     set("isJson", yes),
   ),
 ];
 
 const HELP = `usage: eddy check [options] FILE
 
-Judges a history.edn of a real Maelstrom or of eddy test, or the folder that
-has one, and says the same as the test itself. A run is invalid if a read shows
-a value twice or a value that nobody broadcast, or if a value vanishes. A real
-Maelstrom accepts most of these runs; the first line says so.
+Checks a history recorded by Maelstrom or by eddy test and prints the verdict.
+FILE is a history.edn or a directory that contains one.
+
+eddy is stricter than Maelstrom: a run is invalid if a read returns a duplicate
+value or one that was never broadcast, or if a value disappears. The verdict's
+first line notes when Maelstrom would have accepted the run.
 
 ${helpOn(OPTIONS, 23)}
 
-exit codes: 0 valid, 1 invalid, 2 unknown, 3 there is no history to judge, or
-            the test failed, 64 wrong usage
+exit codes: 0 valid, 1 invalid, 2 unknown, 3 no history or the test failed,
+            64 usage error
 `;
 
 export const checkCommand: Command = makeCommand("check", HELP, OPTIONS, check);
@@ -82,7 +84,7 @@ export const checkCommand: Command = makeCommand("check", HELP, OPTIONS, check);
 async function check(settings: CheckSettings, files: readonly string[]): Promise<number> {
   const [path, ...more] = files;
   if (path === undefined || more.length > 0) {
-    throw new UsageError("it takes one FILE, a history.edn or a folder of the store");
+    throw new UsageError("expected one FILE: a history.edn or a run directory");
   }
   const { printsEdn = false, isJson = false, ...asked } = settings;
   const person = isJson ? errors : output;

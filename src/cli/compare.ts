@@ -27,30 +27,32 @@ const set = setterOf<CompareSettings>();
 const OPTIONS: readonly Option<CompareSettings>[] = [
   row(
     "--strategies LIST",
-    `only these: ${STRATEGY_NAMES.join(", ")}`,
+    `strategies to compare (default: all): ${STRATEGY_NAMES.join(", ")}`,
     set("strategies", someOf(STRATEGY_NAMES)),
   ),
   row(
     "--seed N",
-    "fixes load, faults and latencies (default: 1)",
+    "seed for the workload, faults and latencies (default: 1)",
     set("seed", integer(0, Number.MAX_SAFE_INTEGER)),
   ),
   row(
     "--json",
-    "a list of rows, each an object with its settings and figures, instead of the table",
+    "print a JSON array instead of the table, with the settings and metrics of each run",
     set("isJson", yes),
   ),
 ];
 
 const HELP = `usage: eddy compare [options]
 
-Runs every strategy on the settings of Maelstrom's chapter on broadcast, in
-virtual time, and prints one table. Latencies are in ms, from the
-acknowledgement of a value until every read shows it.
+Runs every strategy in virtual time, using the settings from the broadcast
+chapter of Maelstrom's tutorial, and prints a table. Latencies are stable
+latencies in ms: the time from a value's acknowledgement until every read
+returns it.
 
 ${helpOn(OPTIONS, 21)}
 
-exit codes: 0 done, 3 a run failed, 64 wrong usage, 129, 130 and 143 on signals
+exit codes: 0 success, 3 a run failed, 64 usage error,
+            129, 130 or 143 interrupted by a signal
 `;
 
 export const compareCommand: Command = makeCommand("compare", HELP, OPTIONS, compare);
@@ -124,9 +126,11 @@ async function compare(
       tell(line(strategy === STORM ? `${strategy} *` : strategy, figures));
     }
   }
-  const limits = `${STORM_TIME_LIMIT_SECONDS} s only, and ${STORM_LINE_MS} ms a message`;
+  const limits = `${STORM_TIME_LIMIT_SECONDS} s and costs ${STORM_LINE_MS} ms per message`;
   if (strategies.includes(STORM)) {
-    tell(`\n${wrap(`* ${limits} on a core that up to 25 nodes share`)}`);
+    tell(
+      `\n${wrap(`* ${STORM} runs for only ${limits}, on a simulated core shared by up to 25 nodes`)}`,
+    );
   }
   if (isJson) say(JSON.stringify(rows));
   return ExitCode.valid;

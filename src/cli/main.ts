@@ -1,5 +1,6 @@
 /** The command line: a command by its name, or a node with options. */
 
+import { description } from "../../package.json";
 import { type Command } from "./command.ts";
 import { ExitCode, runInThread } from "./exit.ts";
 import { NODE_OPTIONS, parseNodeArgs } from "./node.ts";
@@ -49,14 +50,14 @@ export async function main(args: readonly string[]): Promise<never> {
 const MAELSTROM_COMMANDS: ReadonlyMap<string, string> = new Map([
   [
     "serve",
-    "open report.html of a test instead. Results are plain files in store/, with links to the " +
-      "latest",
+    "open a run's report.html instead. Results are plain files in store/, and store/latest " +
+      "links to the most recent run",
   ],
-  ["analyze", "use eddy check store/latest, or eddy check with a history.edn of a real Maelstrom"],
+  ["analyze", "use eddy check store/latest, or pass eddy check a history.edn from Maelstrom"],
   [
     "demo",
-    "use eddy compare, which runs every strategy on the settings of Maelstrom's chapter on " +
-      "broadcast, or eddy test --challenge 3d",
+    "use eddy compare, which runs every strategy with the settings from Maelstrom's broadcast " +
+      "tutorial, or eddy test --challenge 3d",
   ],
   [
     "doc",
@@ -67,25 +68,26 @@ const MAELSTROM_COMMANDS: ReadonlyMap<string, string> = new Map([
 
 function refuseCommand(name: string): never {
   const instead = MAELSTROM_COMMANDS.get(name);
-  if (instead === undefined) throw new UsageError(`there is no command ${name}`);
-  throw new UsageError(`${name} is a command of Maelstrom, not of eddy: ${instead}`);
+  if (instead === undefined) throw new UsageError(`unknown command ${name}`);
+  throw new UsageError(`${name} is a Maelstrom command that eddy does not have; ${instead}`);
 }
 
 function help(): string {
-  const title = `eddy ${VERSION}: a broadcast node for Maelstrom, and a Maelstrom to test nodes with`;
-  return `${wrap(title)}
+  return `eddy ${VERSION}
+${wrap(description)}
 
-usage: eddy [options]     be a node: messages on standard input and output
-       eddy test …        test any node as Maelstrom does; eddy test --help
-       eddy check FILE    judge a stored history; eddy check --help
-       eddy report DIR    make a page of a stored run; eddy report --help
-       eddy shrink        make a run that failed as small as it can be
-       eddy play          try your node, or eddy's, in a page; eddy play --help
-       eddy compare       compare all strategies in a table; eddy compare --help
+usage: eddy [options]     run a node on stdin and stdout
+       eddy test          test any node, as Maelstrom does
+       eddy check FILE    check a recorded history
+       eddy report DIR    write an HTML report for a recorded run
+       eddy shrink        reduce a failing run to a minimal one
+       eddy play          explore your node, or eddy's, in the browser
+       eddy compare       compare the broadcast strategies
 
-options of a node
+Run eddy COMMAND --help for the options of a command.
+
+node options:
 ${helpOn(NODE_OPTIONS, 19)}
 
-exit codes: 0 end of input or a signal, 3 input, output or data failed,
-            64 wrong usage`;
+exit codes: 0 end of input or a signal, 3 I/O or storage failure, 64 usage error`;
 }

@@ -27,46 +27,50 @@ const set = setterOf<NodeSettings>(DEFAULTS);
 
 const STRATEGY_LIST = Object.entries(STRATEGIES)
   .map(([name, { summary }]) => {
-    const mark = name === DEFAULT_STRATEGY ? " (the default)" : "";
+    const mark = name === DEFAULT_STRATEGY ? " (default)" : "";
     return `\n${name.padEnd(8)} ${summary}${mark}`;
   })
   .join("");
 
 export const NODE_OPTIONS: readonly Option<NodeSettings>[] = [
-  row("--strategy NAME", `how values are passed on:${STRATEGY_LIST}`, {
+  row("--strategy NAME", `how values are disseminated:${STRATEGY_LIST}`, {
     ...set("strategy", oneOf(STRATEGY_NAMES)),
     default: undefined,
   }),
   row(
     "--flush-ms MS",
-    "tree: how long values wait for each other on their way down (default: the measured round trip)",
+    "tree only: batching window for parent-to-child gossip (default: the measured RTT)",
     set("flushMs", number(0, FLUSH_MS_AT_MOST, "milliseconds")),
   ),
   row(
     "--fanout N",
-    "tree: children of a node (default: all others up to 64 nodes, 32 beyond)",
+    "tree only: children per node (default: all other nodes in clusters of up to 64, otherwise 32)",
     set("fanout", integer(1)),
   ),
-  row("--workload NAME", `the form of read_ok: ${SERVED_WORKLOADS.join(", ")}`, {
-    ...set("workload", oneOf(SERVED_WORKLOADS)),
-    default: "broadcast",
-  }),
+  row(
+    "--workload NAME",
+    `workload to serve, which sets the format of read_ok: ${SERVED_WORKLOADS.join(", ")}`,
+    {
+      ...set("workload", oneOf(SERVED_WORKLOADS)),
+      default: "broadcast",
+    },
+  ),
   row(
     "--data-dir DIR",
-    "keep values in a file in DIR, so that acknowledged values survive a kill",
+    "persist values in DIR, so that acknowledged values survive a crash",
     set("dataFolder", text),
   ),
   row(
     "--run-id ID",
-    "needed with --data-dir: a file of another run is refused",
+    "identifies this run; required with --data-dir. Data from a different run is rejected",
     set("runId", text),
   ),
   row(
     "--log LEVEL",
-    `what is logged on standard error: ${LOG_LEVELS.join(", ")}`,
+    `log level for stderr: ${LOG_LEVELS.join(", ")}`,
     set("logLevel", oneOf(LOG_LEVELS)),
   ),
-  row("-h, --help", "print this"),
+  row("-h, --help", "print this help"),
   row("-V, --version", "print the version", set("isVersion", yes)),
 ];
 
@@ -90,11 +94,11 @@ export function parseNodeArgs(args: readonly string[]): NodeCommand | undefined 
 
 function readData(folder: string | undefined, runId: string | undefined): DataOptions | undefined {
   if (folder === undefined && runId === undefined) return undefined;
-  if (folder === undefined) throw new UsageError("--run-id needs --data-dir");
-  if (folder === "") throw new UsageError("--data-dir must name a folder");
+  if (folder === undefined) throw new UsageError("--run-id requires --data-dir");
+  if (folder === "") throw new UsageError("--data-dir must not be empty");
   if (runId !== undefined && runId !== "") return { folder, runId };
   throw new UsageError(
-    "--data-dir needs a --run-id that is new for each test, or values of an earlier test would come " +
-      'back. Try: --run-id "$(date +%s)"',
+    "--data-dir requires a --run-id that is unique to each test; otherwise values from an earlier " +
+      'test would reappear. Try: --run-id "$(date +%s)"',
   );
 }

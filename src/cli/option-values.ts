@@ -52,14 +52,16 @@ export function number(
   otherwise: string = "",
   isWhole: boolean = false,
 ): Read<number> {
-  const range = most === Infinity ? `from ${least} on` : `from ${least} to ${most}`;
-  const expected = `a ${isWhole ? "whole number" : "number"} ${range}${otherwise}`;
+  const range = most === Infinity ? `>= ${least}` : `from ${least} to ${most}`;
+  const expected = `${isWhole ? "an integer" : "a number"} ${range}${otherwise}`;
   return (option, given) => {
     const value = toNumber(given, unit);
     const isRight = isWhole ? Number.isInteger(value) : Number.isFinite(value);
     if (isRight && value >= least && value <= most) return value;
     // A comma parts thousands for some, and the fraction for others.
-    const hint = /^\d+,\d+/u.test(given) ? ": write 10.5 or 1000" : "";
+    const hint = /^\d+,\d+/u.test(given)
+      ? "; write numbers without commas, as in 10.5 or 1000"
+      : "";
     throw new UsageError(`--${option} must be ${expected}, not "${given}"${hint}`);
   };
 }
@@ -86,7 +88,7 @@ export function someOf<Name extends string>(names: readonly Name[]): Read<readon
 export const list: Read<readonly string[]> = (option, given) => {
   const items = given.split(",").map((item) => item.trim());
   if (items.every((item) => item !== "")) return items;
-  throw new UsageError(`--${option} must be a list such as a,b, not "${given}"`);
+  throw new UsageError(`--${option} must be a comma-separated list such as a,b, not "${given}"`);
 };
 
 /** A text that is not empty. */

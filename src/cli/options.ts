@@ -34,7 +34,7 @@ export function row<Settings>(
   effect: Effect<Settings> = {},
 ): Option<Settings> {
   const [, short, name, value] = /^(?:-(\w), )?--(\S+)(?: (.+))?$/u.exec(heading) ?? [];
-  if (name === undefined) throw new Error(`This is no heading of an option: ${heading}`);
+  if (name === undefined) throw new Error(`Malformed option heading: ${heading}`);
   return { name, short, isFlag: value === undefined, heading, help, ...effect };
 }
 
@@ -84,7 +84,7 @@ export function readOptions<Settings>(
 /** Throws a UsageError if a command that takes only options was given more. */
 export function refuseOthers(others: readonly string[]): void {
   if (others.length > 0) {
-    throw new UsageError(`it takes only options, not "${others.join(" ")}"`);
+    throw new UsageError(`unexpected argument "${others.join(" ")}"`);
   }
 }
 
@@ -124,7 +124,7 @@ export function parseWords(
   for (const token of parseArgs({ ...config, strict: false }).tokens) {
     if (token.kind !== "option" || Object.hasOwn(known, token.name)) continue;
     const hint = hintOn(token.name) ?? namesLike(token.name, options);
-    throw new UsageError(`there is no option ${token.rawName}${hint}`);
+    throw new UsageError(`unknown option ${token.rawName}${hint}`);
   }
   return refusing(String, () => parseArgs(config)).tokens.map((token): Word => {
     const own = args.slice(token.index, token.index + 1);
@@ -139,13 +139,13 @@ function refusePasted(arg: string): void {
   const [, dashes, name = ""] = /^(-?[‐-―−]+-?)(\w[\w-]*)/u.exec(arg) ?? [];
   if (dashes !== undefined) {
     const right = name.length === 1 ? `-${name}` : `--${name}`;
-    throw new UsageError(`"${arg}" begins with a dash that is no hyphen: type ${right}`);
+    throw new UsageError(`"${arg}" starts with a typographic dash; type ${right}`);
   }
   if (/^(?:--[\w-]+=)?[“”„‘’«»]/u.test(arg)) {
-    throw new UsageError(`"${arg}" begins with a quote that no shell knows: type ' or "`);
+    throw new UsageError(`"${arg}" starts with a typographic quote; type ' or " instead`);
   }
   if (/^-[\w-]+\u00a0|\u00a0-/u.test(arg)) {
-    throw new UsageError(`"${arg}" has a no-break space in it: type a plain one`);
+    throw new UsageError(`"${arg}" contains a non-breaking space; type a regular space instead`);
   }
 }
 
@@ -154,7 +154,9 @@ function namesLike(name: string, options: readonly Option<never>[]): string {
   const near = options.filter(
     ({ help, name: known }) => help !== "" && known.startsWith(name.slice(0, 3)),
   );
-  return near.length > 0 ? `; there is ${near.map(({ name }) => `--${name}`).join(", ")}` : "";
+  return near.length > 0
+    ? `; did you mean ${near.map(({ name }) => `--${name}`).join(" or ")}?`
+    : "";
 }
 
 /** By name: what was given, once or several times. A flag is given as the empty text. */

@@ -32,8 +32,8 @@ const secondsInMs: Read<number> = (option, given) =>
   1000 * number(0, Infinity, "seconds")(option, given);
 
 const PAGE: readonly Option<ReportSettings>[] = [
-  row("-o, --output FILE", "the file to write (default: FOLDER/report.html)", set("output", text)),
-  row("--open", "open it in the browser", set("isOpened", yes)),
+  row("-o, --output FILE", "output file (default: DIR/report.html)", set("output", text)),
+  row("--open", "open the report in the browser", set("isOpened", yes)),
 ];
 
 /** In the spelling that the run has. */
@@ -44,16 +44,16 @@ const json: Read<string> = (option, given) =>
   );
 
 const PICTURES: readonly Option<ReportSettings>[] = [
-  row("--svg", "make the pictures; --output is then a folder (default: FOLDER)", set("isSvg", yes)),
+  row("--svg", "write the plots; --output is then a directory (default: DIR)", set("isSvg", yes)),
   row(
     "--from SECONDS",
-    "where messages.svg begins, from the first operation on",
+    "start of the range shown in messages.svg, measured from the first operation",
     set("fromMs", secondsInMs),
   ),
-  row("--to SECONDS", "where it ends", set("toMs", secondsInMs)),
+  row("--to SECONDS", "end of that range", set("toMs", secondsInMs)),
   row(
     "--value VALUE",
-    "only the messages with this value, as JSON, and their answers, as messages-VALUE.svg",
+    "show only messages that carry this JSON value, and their replies; writes messages-VALUE.svg",
     set("value", json),
   ),
 ];
@@ -61,30 +61,30 @@ const PICTURES: readonly Option<ReportSettings>[] = [
 const HISTORY: readonly Option<ReportSettings>[] = [
   row(
     "--history",
-    "write it (default of --output: FOLDER/history-full.edn)",
+    "write the full history (default output: DIR/history-full.edn)",
     set("isHistory", yes),
   ),
 ];
 
-const HELP = `usage: eddy report [options] FOLDER
+const HELP = `usage: eddy report [options] DIR
 
-Makes report.html of a folder of the store, of eddy test or of a real Maelstrom:
-one file that needs no network. A real Maelstrom writes no journal.jsonl; then
-the page has the verdict and the latencies, but no diagram and no map.
+Writes a self-contained report.html for a run recorded by eddy test or by
+Maelstrom. Maelstrom writes no journal.jsonl, so reports of its runs show the
+verdict and latencies but no message diagram or cluster map.
 
 ${helpOn(PAGE, 21)}
 
-With --svg it makes two pictures instead: messages.svg, as Maelstrom draws it,
-with the first 10,000 events but those of init; and latency.svg.
+With --svg, writes two plots instead: latency.svg, and messages.svg, a
+Maelstrom-style diagram of the first 10,000 events, excluding init.
 
 ${helpOn(PICTURES, 21)}
 
-With --history it writes the history in full instead, for Maelstrom's tools, if
-the test ran with --history compact.
+With --history, expands a history recorded with --history compact into the full
+format that Maelstrom's tools read.
 
 ${helpOn(HISTORY, 21)}
 
-exit codes: 0 done, 3 there is no history to show, 64 wrong usage
+exit codes: 0 success, 3 no history found, 64 usage error
 `;
 
 export const reportCommand: Command = makeCommand(
@@ -97,7 +97,7 @@ export const reportCommand: Command = makeCommand(
 async function report(settings: ReportSettings, folders: readonly string[]): Promise<number> {
   const [folder, ...more] = folders;
   if (folder === undefined || more.length > 0) {
-    throw new UsageError("it takes one FOLDER of the store");
+    throw new UsageError("expected one run directory");
   }
   refuseContradictions(settings);
   const { output, isOpened, isSvg, isHistory } = settings;
@@ -126,13 +126,14 @@ async function report(settings: ReportSettings, folders: readonly string[]): Pro
 function refuseContradictions(settings: ReportSettings): void {
   const { isOpened, isSvg, isHistory, fromMs: from, toMs: to, value } = settings;
   if (isSvg && isOpened)
-    throw new UsageError("--open opens the page, but --svg makes only pictures");
-  if (isHistory && (isSvg || isOpened)) throw new UsageError("--history writes only the history");
+    throw new UsageError("--open cannot be combined with --svg, which writes no HTML report");
+  if (isHistory && (isSvg || isOpened))
+    throw new UsageError("--history cannot be combined with --svg or --open");
   const [stray] =
     Object.entries({ from, to, value }).find(([, given]) => given !== undefined) ?? [];
-  if (!isSvg && stray !== undefined) throw new UsageError(`--${stray} needs --svg`);
+  if (!isSvg && stray !== undefined) throw new UsageError(`--${stray} requires --svg`);
   if (from !== undefined && to !== undefined && to < from) {
-    throw new UsageError(`--to ${to / 1000} lies before --from ${from / 1000}`);
+    throw new UsageError(`--to ${to / 1000} is before --from ${from / 1000}`);
   }
 }
 
@@ -157,10 +158,10 @@ function journalIn(folder: string, { judgedWith: { net } }: JudgedRun["run"]): J
     // The journal of a long run says itself how much it lacks.
     const last = new TextDecoder().decode(bytes.subarray(-100));
     if (leftOut <= 0 || last.includes('\n{"event":"truncated"')) return { bytes, logs, leftOut: 0 };
-    note(`${path} is damaged or was cut off, so messages are missing in the pictures.`);
+    note(`${path} is corrupt or truncated, so the diagrams are missing some messages.`);
     return count === 0 ? undefined : { bytes, logs, leftOut };
   } catch (error) {
-    note(`There is no picture of the messages: ${messageOf(error)}`);
+    note(`Cannot draw the message diagram: ${messageOf(error)}`);
     return undefined;
   }
 }
@@ -211,7 +212,7 @@ function drawPictures(
 ): readonly string[] {
   const value = given === undefined ? undefined : findValue(run, given);
   if (given !== undefined && value === undefined) {
-    throw new UsageError(`--value: no message or read of this run has ${given}`);
+    throw new UsageError(`--value: no message or read in this run contains ${given}`);
   }
   const name = given?.replaceAll(/[^\w.\p{L}\p{M}\p{N}\p{So}-]+/gu, "_").slice(0, 50);
   const suffix = name === undefined ? "" : `-${name}`;
@@ -224,9 +225,9 @@ function drawPictures(
   return [
     run.hasJournal
       ? write(`messages${suffix}.svg`, messagesSvg(run, { fromMs, toMs, value }))
-      : "no messages.svg: it is made from journal.jsonl, which only eddy test writes",
+      : "skipped messages.svg: it needs journal.jsonl, which only eddy test writes",
     run.record.values.texts.length > 0
       ? write("latency.svg", latencySvg(run))
-      : "no latency.svg: no value was broadcast",
+      : "skipped latency.svg: no values were broadcast",
   ];
 }

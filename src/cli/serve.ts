@@ -10,11 +10,11 @@ import { makeNode, NODE_DEFAULTS, type NodeOptions } from "../broadcast/make-nod
 /** A line per message costs more than the message, so a node logs only trouble. */
 export const DEFAULT_LOG_LEVEL: LogLevel = "warn";
 
-const GREETING = `This is eddy, a node for Maelstrom. It waits for messages on standard input, one a
-line, until Ctrl+D. To test it, or a node of yours:
+const GREETING = `eddy is running as a Maelstrom node and reading one JSON message per line from
+stdin. Press Ctrl+D to exit. To test this node, or your own:
     eddy test --challenge 3b
     eddy test --challenge 3b --bin ./my-node
-All else: eddy --help
+For more, run: eddy --help
 `;
 
 /** Runs until the input ends or a signal comes. */

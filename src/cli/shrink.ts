@@ -25,22 +25,26 @@ interface ShrinkSettings {
 const set = setterOf<ShrinkSettings>({ seconds: 60 });
 
 const OPTIONS: readonly Option<ShrinkSettings>[] = [
-  row("--time SECONDS", "how long it may take", set("seconds", number(1, Infinity, "seconds"))),
+  row(
+    "--time SECONDS",
+    "time budget for the search",
+    set("seconds", number(1, Infinity, "seconds")),
+  ),
 ];
 
-const HELP = `usage: eddy shrink [options] [FOLDER]
+const HELP = `usage: eddy shrink [options] [DIR]
 
-Takes a run of eddy test that lost or showed wrong values, the latest if no
-FOLDER is given, and looks for the smallest one that fails in the same way: as
-few nodes, values and faults as possible. It prints what is left, step by step,
-what became of the value, and the command that repeats it. Ctrl+C ends the
-search with the smallest run so far.
+Reduces an eddy test run that lost values or read invalid ones to a minimal run
+that fails the same way, with as few nodes, values and faults as possible. DIR
+defaults to the latest run. Prints the remaining steps, what happened to the
+value, and a command that reproduces the failure. Ctrl+C stops the search and
+reports the smallest failing run found so far.
 
 ${helpOn(OPTIONS, 18)}
 
-exit codes: 0 done, or nothing is wrong with the run, 2 no smaller run fails,
-            3 there is no run, or the test failed, 64 wrong usage,
-            129, 130 and 143 on signals
+exit codes: 0 success or nothing to shrink, 2 no smaller run fails,
+            3 no run found or the test failed, 64 usage error,
+            129, 130 or 143 interrupted by a signal
 `;
 
 export const shrinkCommand: Command = makeCommand("shrink", HELP, OPTIONS, shrink);
@@ -50,9 +54,11 @@ async function shrink(
   folders: readonly string[],
 ): Promise<number> {
   const [folder = DEFAULTS.storeFolder, ...more] = folders;
-  if (more.length > 0) throw new UsageError("it takes one FOLDER of the store, or none");
+  if (more.length > 0) throw new UsageError("expected at most one run directory");
   if (folders.length === 0 && !existsSync(folder)) {
-    throw new UsageError(`there is no run in ${folder} here: name its FOLDER, or test first`);
+    throw new UsageError(
+      `no runs found in ${folder}; pass a run directory, or run eddy test first`,
+    );
   }
   dieOfInterrupt();
   const home = process.cwd();
@@ -62,20 +68,20 @@ async function shrink(
     run: { test },
   } = check;
   if (verdict.values === undefined) {
-    throw new UsageError(`only runs of broadcast and g-set shrink, not of ${verdict.workload}`);
+    throw new UsageError(`only broadcast and g-set runs can be shrunk, not ${verdict.workload}`);
   }
   if (test === undefined) {
     throw new UsageError(
-      `${folder} does not say how its test was started, as eddy test notes it today: test again, ` +
-        "and then shrink that run",
+      `${folder} does not record the test's command line; rerun it with eddy test, then shrink ` +
+        "the new run",
     );
   }
   if (failuresIn(check).length === 0) {
-    say("Nothing to shrink: no node lacks a value at the end of this run, and none is wrong.");
+    say("Nothing to shrink: this run ended with no missing or invalid values.");
     return ExitCode.valid;
   }
   if (!existsSync(test.folder)) {
-    throw new UsageError(`the test began in ${test.folder}, which does not exist any more`);
+    throw new UsageError(`the test's working directory, ${test.folder}, no longer exists`);
   }
   // Its program and its files may have been given by paths from there.
   process.chdir(test.folder);
@@ -118,12 +124,12 @@ async function storeRun(
   const again = shellLine(one.run.test?.args.toSpliced(1, 0, ...often) ?? []);
   const { isVirtual, timeLimitSeconds, recoverySeconds } = command;
   const seconds = isVirtual ? 1 : count * Math.ceil(timeLimitSeconds + recoverySeconds);
-  say(`\nRun this again after your fix; it takes ${seconds} s:\n    ${place}${again}`);
+  say(`\nRun this to verify your fix (about ${seconds} s):\n    ${place}${again}`);
   // A picture of a race that was not lost would show nothing.
   if (exitCode === ExitCode.valid) return;
   const below = relative(home, resolve(path));
   const stored = below.startsWith("..") ? resolve(path) : below;
-  say(`\nPicture: ${join(stored, "messages.svg")}\nReport:  ${join(stored, "report.html")}`);
+  say(`\nDiagram: ${join(stored, "messages.svg")}\nReport:  ${join(stored, "report.html")}`);
   const isOwn = command.bin !== undefined || command.shellCommand !== undefined;
   const [, ...args] = one.run.test?.args ?? [];
   // The page runs processes.

@@ -58,7 +58,7 @@ export const note: Stream["say"] = errors.say;
  */
 export const output: Stream = openStream(1, (error) => {
   if (error === undefined) return;
-  note(`eddy: cannot write standard output: ${error.message}`);
+  note(`eddy: cannot write to stdout: ${error.message}`);
   process.exit(ExitCode.failed);
 });
 export const say: Stream["say"] = output.say;
@@ -96,7 +96,7 @@ export function openPage(page: string | URL): void {
   try {
     Bun.spawn(command, { stdio: ["ignore", "ignore", "ignore"] }).unref();
   } catch (error) {
-    const why = codeOf(error) === "ENOENT" ? `there is no ${command[0]} here` : error;
+    const why = codeOf(error) === "ENOENT" ? `${command[0]} is not installed` : error;
     note(`Cannot open ${page}: ${why}`);
   }
 }

@@ -16,7 +16,7 @@ const CHALLENGE_ROWS = CHALLENGES.map(({ name, title, args, limits }) => {
   const set = `${title}: ${args.join(" ")}`;
   if (limits === undefined) return [name, set] as const;
   const { serverMessagesPerOperation, medianLatencyMs, maxLatencyMs } = limits;
-  const below = `< ${serverMessagesPerOperation} msgs/op, median < ${medianLatencyMs}, max < ${maxLatencyMs} ms`;
+  const below = `< ${serverMessagesPerOperation} msgs/op, p50 < ${medianLatencyMs} ms, max < ${maxLatencyMs} ms`;
   return [name, `${set} (${below})`] as const;
 });
 
@@ -26,20 +26,20 @@ const HELP = `usage: eddy test [options] [-- node arguments]
   eddy test --command 'python3 node.py' --node-count 5 --nemesis partition
   eddy test --virtual --time-limit 20 --seed 7 -- --strategy relay
 
-Tests nodes as Maelstrom does, over a network with faults: processes in real
-time, or, with --virtual, nodes in virtual time. Prints the verdict and keeps it
-in store/.
+Runs a Maelstrom test: drives a cluster of nodes with a workload over a faulty
+network, checks the history, prints the verdict and saves the results in store/.
+Nodes run as processes in real time, or deterministically with --virtual.
 
 ${helpOn(FIRST)}
 
-${TOPICS.map(([title, options]) => `${title}\n${helpOn(options)}\n`).join("\n")}
-what --challenge sets; options that are given as well replace it
+${TOPICS.map(([title, options]) => `${title}:\n${helpOn(options)}\n`).join("\n")}
+--challenge presets (explicit options override them):
 ${table(CHALLENGE_ROWS, 7)}
 
-Options of Maelstrom that mean nothing to eddy, such as --no-ssh, are ignored.
+Maelstrom options that do not apply to eddy, such as --no-ssh, are ignored.
 
 exit codes: 0 valid, 1 invalid, 2 unknown, 3 the test or a node failed,
-            64 wrong usage, 129, 130 and 143 on signals
+            64 usage error, 129, 130 or 143 interrupted by a signal
 `;
 
 /** Runs one test after the other, and stops at the first that is not valid. */

@@ -50,17 +50,18 @@ export type Paint = (tone: "good" | "bad" | "doubtful", text: string) => string;
 /** The summary in lines of at most 80 columns, without a newline at the end. */
 export function summaryText(summary: Summary, paint: Paint = (_, text) => text): string {
   const { headline, reasons, doubts, rows } = summary;
+  const width = Math.max(0, ...rows.map(([name]) => name.length));
   return [
     paint(toneOf(summary), wrap(headline)),
     ...[...reasons.map(({ text }) => text), ...doubts].map((text) => beside("  - ", text)),
     "",
-    ...rows.map(([name, text]) => beside(`  ${name.padEnd(12)}`, text)),
+    ...rows.map(([name, text]) => beside(`  ${name.padEnd(width)}  `, text)),
   ].join("\n");
 }
 
 /** What is said below the verdict on a faithful test whose node exited. */
 export const NODE_EXITED =
-  "A node exited before the end, so the test failed, whatever the verdict.";
+  "A node exited prematurely, so the test failed regardless of the verdict.";
 
 function toneOf({ validity, doubts }: Summary): Parameters<Paint>[0] {
   if (validity === false) return "bad";

@@ -27,7 +27,7 @@ const ROOT = join(import.meta.dir, "../..");
 
 if (!existsSync(join(ROOT, "test/releases", packageJson.version, "runs.jsonl"))) {
   console.error(
-    `test/releases lacks the tests of version ${packageJson.version}; its README says how to add it`,
+    `test/releases has no recordings for version ${packageJson.version}; see its README for how to add them`,
   );
   process.exit(1);
 }
@@ -58,7 +58,7 @@ for (const target of TARGETS) {
 }
 writeFileSync(join(archives, "SHA256SUMS"), sums.join(""));
 writePackage(await mainPackage(papers));
-console.log(`${VERSION} is in ${archives} and ${npm}`);
+console.log(`Wrote eddy ${VERSION} to ${archives} and ${npm}`);
 
 function build(target: Target): Uint8Array {
   using work = mkdtempDisposableSync(join(tmpdir(), "eddy-dist-"));

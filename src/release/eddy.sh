@@ -4,7 +4,7 @@
 package=$(realpath "$(dirname "$(realpath "$0")")/../..")
 build() (
 	set -e
-	echo "eddy: this first call builds the executable" >&2
+	echo "eddy: building the executable (first run only)" >&2
 	# Not in place, since Bun runs no macros within node_modules.
 	work=$(mktemp -d)
 	trap 'rm -rf "$work"' EXIT
@@ -14,7 +14,7 @@ build() (
 )
 if ! [ -x "$package/dist/eddy" ]; then
 	if ! mkdir -p "$package/dist" 2>/dev/null || ! [ -w "$package/dist" ]; then
-		echo "eddy: the first call builds the executable, but you may not write $package." >&2
+		echo "eddy: the first run must build the executable, but $package is not writable." >&2
 		echo "Run this once: sudo eddy --version" >&2
 		exit 3
 	fi

@@ -29,8 +29,8 @@ function executablePath(): string {
     return createRequire(import.meta.url).resolve(`${NAME}/${file}`);
   } catch {
     console.error(
-      `eddy: there is no package ${NAME} beside this one. Install the archive of that name as ` +
-        "well, if there is one for this platform.",
+      `eddy: the platform package ${NAME} is not installed. Install its tarball too, if one ` +
+        "exists for this platform.",
     );
     process.exit(3);
   }
@@ -41,7 +41,7 @@ function runAsChild(path: string, args: readonly string[]): void {
   const child = spawn(path, args, { stdio: "inherit" });
   for (const signal of SIGNALS) process.on(signal, () => child.kill(signal));
   child.on("error", (error) => {
-    console.error(`eddy: ${path} cannot be run: ${error.message}`);
+    console.error(`eddy: cannot run ${path}: ${error.message}`);
     process.exit(3);
   });
   child.on("exit", (code, signal) => {

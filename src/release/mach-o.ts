@@ -15,7 +15,7 @@ export function withoutSignature(executable: Uint8Array): Buffer {
   const [commandCount, commandsBytes] = [bytes.readUInt32LE(16), bytes.readUInt32LE(20)];
   const command = HEADER_BYTES + commandsBytes - COMMAND_BYTES;
   if (bytes.readUInt32LE(0) !== MAGIC_64 || bytes.readUInt32LE(command) !== CODE_SIGNATURE) {
-    throw new Error("Cannot remove a signature: the file does not end with one");
+    throw new Error("Cannot strip the code signature: the file does not end with one");
   }
   const end = bytes.readUInt32LE(command + 8);
   bytes.writeUInt32LE(commandCount - 1, 16);

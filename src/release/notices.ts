@@ -13,11 +13,11 @@ export async function makeNotices(): Promise<string> {
   const lgpl = await Bun.file(join(import.meta.dir, "LGPL-2.1.txt")).text();
   const packages = await Promise.all(bundledPackages().map(describePackage));
   return [
-    "An executable of eddy contains, besides eddy itself (LICENSE):\n",
+    "In addition to eddy itself (see LICENSE), the eddy executable contains:\n",
     `- Bun ${bunVersion}, with JavaScriptCore and other libraries\n`,
-    "- in the pages that it writes: the packages at the end of this file\n",
-    "It can be rebuilt with another Bun, and so with another JavaScriptCore: `make build` takes the\n" +
-      "Bun of package.json, and `bun build --compile-executable-path` any other.\n",
+    "- the packages listed at the end of this file, bundled into the HTML pages it generates\n",
+    "You can rebuild it with a different Bun, and therefore a different JavaScriptCore: `make build`\n" +
+      "uses the version in package.json, and `bun build --compile-executable-path` accepts any other.\n",
     section(`Bun ${bunVersion}`),
     withoutFrontMatter(bun),
     section("GNU Lesser General Public License 2.1 (JavaScriptCore, TinyCC)"),

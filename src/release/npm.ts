@@ -33,7 +33,7 @@ export function platformPackage(target: Target, executable: Uint8Array, papers: 
     manifest: {
       name: `${NAME}-${target.name}`,
       version: VERSION,
-      description: `The executable of ${NAME} for ${target.name}; install ${NAME} instead.`,
+      description: `The ${NAME} executable for ${target.name}; install ${NAME} instead.`,
       license,
       os: [target.os],
       cpu: [target.cpu],
@@ -114,7 +114,7 @@ async function bundleLauncher(): Promise<ArchiveFile> {
   const entrypoints = [join(import.meta.dir, "launcher.ts")];
   const { outputs } = await Bun.build({ entrypoints, target: "node", format: "esm" });
   const [launcher] = outputs;
-  if (launcher === undefined) throw new Error("The launcher was bundled to nothing");
+  if (launcher === undefined) throw new Error("Bundling the launcher produced no output");
   return { path: "bin/eddy.js", bytes: await bytesOf(launcher), isExecutable: true };
 }
 

@@ -45,25 +45,26 @@ const HIGHEST_PORT = 65_535;
 export const PAGE_OPTIONS: readonly Option<PageSettings>[] = [
   row(
     "--port N",
-    "listen on this port (default: one that is free)",
+    "port to listen on (default: any free port)",
     set("port", integer(0, HIGHEST_PORT)),
   ),
-  row("--open", "open the page in the browser", set("isOpened", yes)),
+  row("--open", "open the playground in the browser", set("isOpened", yes)),
 ];
 
 /** Besides these it takes those of `eddy test`. */
 export const OWN_OPTIONS: readonly Option<PageSettings>[] = [
-  row("--bin FILE", "your node, an executable file"),
-  row("--command LINE", "your node, as a line for the shell, run in the current folder"),
+  row("--bin FILE", "your node's executable"),
+  row("--command LINE", "shell command that starts your node, run in the current directory"),
   row(
     "--watch PATH",
-    "the file or the folder that you edit (default: FILE, or with --command the current folder)",
-    set("watched", filled("a file or a folder")),
+    "file or directory to watch for changes (default: the --bin file, or the current directory " +
+      "with --command or --build)",
+    set("watched", filled("a file or a directory")),
   ),
   row(
     "--build LINE",
-    "a line for the shell that builds your node, run once each time you save",
-    set("build", filled("a line for the shell, such as 'go build -o node .'")),
+    "shell command that builds your node, run once per save",
+    set("build", filled("a shell command, such as 'go build -o node .'")),
   ),
 ];
 
@@ -148,9 +149,9 @@ function parse(args: readonly string[]) {
     .flatMap((word) => word.args);
   const commandFor = (options: readonly string[]): TestCommand => {
     const command = parseTestArgs([...kept, ...options, ...args.slice(end)]);
-    if (command === undefined) throw new Error("A page does not ask for help");
+    if (command === undefined) throw new Error("Unexpected --help in a playground run");
     if (command.nodes.length <= NODES_AT_MOST) return command;
-    throw new UsageError(`A page runs at most ${NODES_AT_MOST} nodes of your own`);
+    throw new UsageError(`the playground can run at most ${NODES_AT_MOST} instances of your node`);
   };
   const chosen = ofTest.filter(({ name }) => name !== "challenge").flatMap((word) => word.args);
   const first = commandFor([...testArgsOf(FIRST_OF_OWN), ...chosen]);

@@ -95,8 +95,8 @@ export async function shrinkForPage(
 /** What a run waits for, if that takes longer than it usually does. */
 function whatFor(silent: ReadonlySet<string> | undefined, passedMs: number): string | undefined {
   const seconds = Math.floor(passedMs / 1000);
-  if (silent === undefined) return `It is being built: ${seconds} s`;
+  if (silent === undefined) return `Building (${seconds} s)`;
   if (silent.size === 0 || seconds === 0) return undefined;
   const have = silent.size === 1 ? "has" : "have";
-  return `${listed([...silent])} ${have} not answered init for ${seconds} s`;
+  return `${listed([...silent])} ${have} not replied to init after ${seconds} s`;
 }

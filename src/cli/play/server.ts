@@ -76,7 +76,7 @@ function tell(error: unknown, send: Send): void {
   send(`${JSON.stringify(news)}\n`);
 }
 
-const REFUSAL = "Open the address that eddy play printed last: it is new each time.\n";
+const REFUSAL = "Open the URL that eddy play printed most recently; it changes on every start.\n";
 
 /** What stands behind the secret; undefined for a request that is not from the page of this process. */
 function pathFor({ url, headers }: Request, secret: string): string | undefined {

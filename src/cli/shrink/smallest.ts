@@ -54,8 +54,7 @@ export async function shrinkTest(
   let tryCount = 0;
   let isSlow = false;
   const spent = (): string => {
-    const tries = tryCount === 1 ? "1 try" : `${tryCount} tries`;
-    return `${tries}, ${Math.ceil((performance.now() - startMs) / 1000)} s`;
+    return `${count(tryCount, "attempt")}, ${Math.ceil((performance.now() - startMs) / 1000)} s`;
   };
   for (const way of waysToRun(command)) {
     const runner = await makeRunner(way).catch((error: unknown) => {
@@ -73,7 +72,7 @@ export async function shrinkTest(
       signal: timeIsUp,
       async attempt(one, signal) {
         tryCount++;
-        progress(`${spent()}, now with ${count(one.nodes.length, "node")}`);
+        progress(`${spent()}, now trying ${count(one.nodes.length, "node")}`);
         const { judged, events } = await attempt(testOf(way, one), runner, signal);
         const failure = failuresIn(judged).find(({ kind }) => kinds.has(kind));
         return { one, failure, isInvalid: judged.summary.validity !== true, events };
@@ -88,7 +87,11 @@ export async function shrinkTest(
     }
     isSlow ||= smallest === "slow";
   }
-  const why = isSlow ? MAYBE_SLOW : hurry.aborted ? `--time ${5 * seconds} tries more.` : TRIED;
+  const why = isSlow
+    ? MAYBE_SLOW
+    : hurry.aborted
+      ? `Use --time ${5 * seconds} to search for longer.`
+      : TRIED;
   return `No smaller run failed in the same way (${spent()}). ${why}`;
 }
 
@@ -103,11 +106,11 @@ const FAIR_RECOVERY_SECONDS = 10;
 const NODES_AT_ONCE = 10 * navigator.hardwareConcurrency;
 
 const MAYBE_SLOW =
-  `Small ones fail only if they get less than ${FAIR_RECOVERY_SECONDS} s to recover, so the nodes may ` +
-  "be slow, and not wrong.";
+  `Smaller runs fail only when the recovery period is under ${FAIR_RECOVERY_SECONDS} s, so the nodes ` +
+  "may be slow rather than incorrect.";
 
 const TRIED =
-  "Tried were 1 to 5 nodes, one value and several, the faults of the run, and parts of the run itself.";
+  "The search covered 1 to 5 nodes, single and multiple values, the run's faults, and subsets of the original run.";
 
 /** What a person is told of the smallest run. */
 function describe(
@@ -121,9 +124,9 @@ function describe(
   );
   const certainty =
     failedCount < 2
-      ? "There was no time to see whether it fails each time."
+      ? "Time ran out before the failure could be confirmed as reproducible."
       : failedCount < tryCount
-        ? `It failed in ${failedCount} of ${tryCount} tries: it hangs on luck, as a race does.`
+        ? `The failure is flaky (${failedCount} of ${tryCount} attempts), which suggests a race.`
         : "";
   return [
     `${headline}${parting}ith ${count(one.nodes.length, "node")} (${spent}):`,
@@ -169,7 +172,7 @@ function testOf({ repeatArgs, isVirtual, nodeArgs }: TestCommand, one: Try): Tes
 /** The arguments of a test that was run before. */
 export function parseArgs(args: readonly string[]): TestCommand {
   const command = parseTestArgs(args);
-  if (command === undefined) throw new Error("A test does not ask for help");
+  if (command === undefined) throw new Error("Unexpected --help in a recorded command line");
   return command;
 }
 

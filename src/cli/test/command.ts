@@ -43,7 +43,7 @@ const NOT_REPEATED: ReadonlySet<string> = new Set(
 function parse(args: readonly string[]): readonly Word[] {
   return parseWords(args, OPTIONS, (name) =>
     NODE_OPTIONS.some((option) => option.name === name)
-      ? "; it is an option of eddy's own node: give it after --"
+      ? "; it is an option of eddy's built-in node, so pass it after --"
       : undefined,
   );
 }
@@ -62,8 +62,8 @@ function refuseArguments(words: readonly Word[], nodeArgs: readonly string[]): v
   const command = ["test", ...options, ...(hasNode ? [] : program)];
   if (passed.length > 0) command.push("--", ...passed);
   throw new UsageError(
-    `only options may come before --, not ${stray.map(quoted).join(" ")}. ` +
-      `To ${hasNode ? "pass that to the node" : "test that program"}:\n    ${shellLine(command)}`,
+    `unexpected argument before --: ${stray.map(quoted).join(" ")}. ` +
+      `To ${hasNode ? "pass it to the node" : "test that program"}:\n    ${shellLine(command)}`,
   );
 }
 
@@ -92,11 +92,11 @@ function read(given: Given): Draft {
   const [first = ""] = draft.nodes;
   if (draft.nodes.length === 1 && /^\d+$/u.test(first)) {
     draft.notes.push(
-      `the test has one node, called ${first}; for ${first} nodes: --node-count ${first}`,
+      `testing a single node named ${first}; for ${first} nodes, use --node-count ${first}`,
     );
   }
   if (given.has("node-count") && NAMING.some((name) => given.has(name))) {
-    draft.notes.push("the nodes are those of --node-count, not those that were named");
+    draft.notes.push("--node-count overrides the given node names");
   }
   setAll(OPTIONS, given, draft);
   if (!given.has("concurrency")) {
@@ -123,19 +123,19 @@ function readNodes(given: Given): readonly string[] | undefined {
   for (const name of names) {
     // The log of a node has its name: with a dot in front it would be hidden, or a folder.
     if (!/^[\w:-][\w.:-]*$/u.test(name)) {
-      const hint = /\s/u.test(name) ? ": put commas between names" : "";
-      throw new UsageError(`"${name}" cannot be the name of a node${hint}`);
+      const hint = /\s/u.test(name) ? "; separate names with commas" : "";
+      throw new UsageError(`invalid node name "${name}"${hint}`);
     }
     if (isClient(name)) {
       throw new UsageError(
-        `a node cannot be called "${name}": names with a c are those of clients`,
+        `invalid node name "${name}": names starting with c are reserved for clients`,
       );
     }
     if (isService(name)) {
-      throw new UsageError(`a node cannot be called "${name}": that is the name of a service`);
+      throw new UsageError(`invalid node name "${name}": it is reserved for a Maelstrom service`);
     }
   }
-  if (new Set(names).size < names.length) throw new UsageError("--nodes names a node twice");
+  if (new Set(names).size < names.length) throw new UsageError("node names must be unique");
   return names;
 }
 
@@ -147,25 +147,25 @@ function readNodesFile(path: string): readonly string[] {
   );
   const names = text.trim().split(/\s*\n\s*/u);
   if (names[0] !== "") return names;
-  throw new UsageError(`--nodes-file: ${path} names no node; it must have one name on each line`);
+  throw new UsageError(`--nodes-file: ${path} is empty; it must list one node name per line`);
 }
 
 /** Throws a UsageError if options do not go together. */
 function check(draft: Draft): void {
   const { isVirtual, isDurable, bin, shellCommand, testCount, seed } = draft;
   if (shellCommand !== undefined && bin !== undefined) {
-    throw new UsageError("--bin and --command both name the node; give only one of them");
+    throw new UsageError("--bin and --command both specify the node; use only one");
   }
   if (shellCommand !== undefined && isVirtual) {
-    throw new UsageError("--command runs processes; leave out --virtual");
+    throw new UsageError("--command starts real processes; omit --virtual");
   }
   if (isDurable && isVirtual && bin !== undefined) {
     throw new UsageError(
-      "--durable with --virtual is for eddy's own nodes only: a program of --bin gets no disk there",
+      "--durable with --virtual works only for eddy's built-in node: --bin programs have no disk in virtual time",
     );
   }
   if (!draft.hasJitter && !isVirtual) {
-    throw new UsageError("--no-jitter needs --virtual: in real time the machine itself has jitter");
+    throw new UsageError("--no-jitter requires --virtual: real-time runs always have jitter");
   }
   refusing(String, () => checkOptions(draft));
   if (seed > LARGEST_SEED - testCount + 1) {

@@ -51,7 +51,7 @@ function settingsOf(command: TestCommand): StoredRun["settings"] {
   return [
     ["node", command.bin ?? command.shellCommand ?? ["eddy", ...command.nodeArgs].join(" ")],
     ["nodes", `${nodes.length}, topology ${command.topology}`],
-    ["load", `${rate} operations a second for ${timeLimitSeconds} s`],
+    ["load", `${rate} operations per second for ${timeLimitSeconds} s`],
     ["latency", `${latencyMs} ms, ${command.latencyDistribution}`],
     ["nemesis", faults.length === 0 ? "none" : faults.join(", ")],
     ["scenario", scenario.length === 0 ? "none" : formatScenario(scenario)],

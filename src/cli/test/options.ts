@@ -51,7 +51,7 @@ export const availability: Read<AvailabilityGoal> = (option, given) =>
   given === "total" ? given : number(0, 1, "fraction", ' or "total"')(option, given);
 
 export const AVAILABILITY_HELP =
-  "the fraction of the operations that must be ok, such as 0.99; or total";
+  "fraction of operations that must succeed, such as 0.99, or total for all of them";
 
 /** Names of Elle's, such as `snapshot-isolation,read-committed`. */
 export const models: Read<readonly string[]> = (option, given) =>
@@ -66,65 +66,81 @@ const seconds = (least: number): Read<number> => number(least, Infinity, "second
 export const FIRST: readonly Option<Draft>[] = [
   row(
     "--bin FILE",
-    "the node, an executable (default: eddy itself). Its child processes are killed with it, unless " +
-      "they call setsid",
+    "node executable (default: eddy's built-in node). Its child processes are killed with it, " +
+      "unless they call setsid",
     set("bin", filled("the path of an executable file, such as ./my-node")),
   ),
   row(
     "--command LINE",
-    "the node, as a line for the shell, run in the current folder",
-    set("shellCommand", filled("a line for the shell, such as 'go run .'")),
+    "shell command that starts a node, run in the current directory",
+    set("shellCommand", filled("a shell command, such as 'go run .'")),
   ),
   row(
     "--challenge NAME",
-    "a Gossip Glomers challenge with its limits; below is what each sets",
+    "use the settings and limits of a Gossip Glomers challenge (listed below)",
     set("challenge", oneOf(CHALLENGES.map(({ name }) => name))),
   ),
   row(
     "--nemesis LIST",
-    `faults: ${FAULTS.join(", ")} (Maelstrom's release has partition only, its development version ` +
-      "kill and pause as well)",
+    `faults to inject: ${FAULTS.join(", ")}. Released Maelstrom has only partition; its ` +
+      "development version adds kill and pause",
     { ...set("faults", someOf(FAULTS)), isList: true },
   ),
-  row("--time-limit SECONDS", "of load", set("timeLimitSeconds", integer(0, Infinity, "seconds"))),
-  row("--seed N", "fixes load, faults and latencies", {
+  row(
+    "--time-limit SECONDS",
+    "how long to run the workload",
+    set("timeLimitSeconds", integer(0, Infinity, "seconds")),
+  ),
+  row("--seed N", "seed for the workload, faults and latencies", {
     ...set("seed", integer(0, LARGEST_SEED)),
     isNotRepeated: true,
-    default: "drawn",
+    default: "random",
   }),
 ];
 
 /** The options of the nodes; those that name them are read before all others (command.ts). */
 const NODES: readonly Option<Draft>[] = [
-  row("--node-count N", "nodes n0 to n(N-1) (default: five, n1 to n5)"),
-  row("-n, --node NAME", "a node of this name; may be repeated"),
-  row("--nodes LIST", "nodes of these names, such as n1,n2"),
-  row("--nodes-file FILE", "nodes of the names in this file, one on each line"),
+  row("--node-count N", "run N nodes, named n0 to n(N-1) (default: 5 nodes, named n1 to n5)"),
+  row("-n, --node NAME", "add a node with this name; may be repeated"),
+  row("--nodes LIST", "comma-separated node names, such as n1,n2"),
+  row("--nodes-file FILE", "read node names from FILE, one per line"),
   row("--topology NAME", TOPOLOGIES.join(", "), set("topology", oneOf(TOPOLOGIES))),
-  row("--init-timeout SECONDS", "for a node to answer init", set("initTimeoutSeconds", seconds(0))),
+  row(
+    "--init-timeout SECONDS",
+    "how long to wait for init_ok",
+    set("initTimeoutSeconds", seconds(0)),
+  ),
 ];
 
 const LOAD: readonly Option<Draft>[] = [
   row("-w, --workload NAME", WORKLOAD_NAMES.join(", "), set("workload", oneOf(WORKLOAD_NAMES))),
-  row("--rate HZ", "operations a second, all together", set("rate", number(0))),
-  row("--concurrency N", "clients; 2n means two for each node", {
+  row("--rate HZ", "operations per second across all clients", set("rate", number(0))),
+  row("--concurrency N", "number of clients; 2n means two per node", {
     set: setConcurrency,
-    default: "1n, 2n of lin-kv",
+    default: "1n, or 2n for lin-kv",
   }),
-  row("--recovery SECONDS", "from the heal to the final reads", set("recoverySeconds", seconds(0))),
-  row("--key-count N", "keys in use at once, of logs and transactions", set("keyCount", count)),
+  row(
+    "--recovery SECONDS",
+    "recovery period between healing all faults and the final reads",
+    set("recoverySeconds", seconds(0)),
+  ),
+  row(
+    "--key-count N",
+    "number of active keys in the kafka and txn workloads",
+    set("keyCount", count),
+  ),
   row(
     "--max-writes-per-key N",
-    "writes of a key before a new key replaces it",
+    "writes to a key before it is retired",
     set("maxWritesPerKey", integer(1)),
   ),
-  row("--max-txn-length N", "reads and writes of a transaction", set("maxTxnLength", count)),
+  row("--max-txn-length N", "maximum reads and writes per transaction", set("maxTxnLength", count)),
 ];
 
 const NETWORK: readonly Option<Draft>[] = [
   row(
     "--latency MS",
-    "mean, of messages between nodes",
+    "mean latency between nodes",
     set("latencyMs", number(0, Infinity, "milliseconds")),
   ),
   row(
@@ -149,29 +165,29 @@ function tuning(fault: FaultName, effect: Effect<Draft>): Effect<Draft> {
 const NEMESIS: readonly Option<Draft>[] = [
   row(
     "--nemesis-interval S",
-    "mean seconds from a fault's start to its end, and to the next; kill and pause share it",
+    "mean duration of a fault, and of the gap before the next, in seconds; kill and pause share one schedule",
     set("nemesisIntervalSeconds", seconds(SHORTEST_INTERVAL_SECONDS)),
   ),
   row("--partition-kinds LIST", PARTITION_KINDS.join(", "), {
     ...tuning("partition", set("partitionKinds", someOf(PARTITION_KINDS))),
     default: "all",
   }),
-  row("--isolated-node NAME", "the node that partitions of the kind one cut off", {
+  row("--isolated-node NAME", 'node to isolate in partitions of kind "one"', {
     ...tuning("partition", { set: setIsolatedNode }),
     default: "any",
   }),
-  row("--kill-groups LIST", `how many are killed: ${TARGET_KINDS.join(", ")}`, {
+  row("--kill-groups LIST", `how many nodes to kill: ${TARGET_KINDS.join(", ")}`, {
     ...tuning("kill", set("killGroups", someOf(TARGET_KINDS))),
     default: "any of these",
   }),
   row(
     "--pause-groups LIST",
-    "the same for pause",
+    "how many nodes to pause; same values as --kill-groups",
     tuning("pause", set("pauseGroups", someOf(TARGET_KINDS))),
   ),
   row(
     "--one-way-groups LIST",
-    `how many do not hear, or are not heard: ${GROUP_KINDS.join(", ")}`,
+    `how many nodes lose their inbound or outbound links: ${GROUP_KINDS.join(", ")}`,
     {
       ...tuning("one-way", set("oneWayGroups", someOf(GROUP_KINDS))),
       default: "any of these",
@@ -179,12 +195,12 @@ const NEMESIS: readonly Option<Draft>[] = [
   ),
   row(
     "--loss-probability P",
-    "that a message is lost, while the fault lasts",
+    "probability of dropping a message during a loss fault",
     tuning("loss", set("lossProbability", number(0, 1, "fraction"))),
   ),
   row(
     "--duplicate-probability P",
-    "that a message arrives twice, while the fault lasts",
+    "probability of delivering a message twice during a duplicate fault",
     tuning("duplicate", set("duplicateProbability", number(0, 1, "fraction"))),
   ),
 ];
@@ -192,20 +208,21 @@ const NEMESIS: readonly Option<Draft>[] = [
 const SCENARIO: readonly Option<Draft>[] = [
   row(
     "--scenario FILE|TEXT",
-    `steps, a line each, or with semicolons between:
+    `timed steps, separated by newlines or semicolons:
 2s cut n1,n2 from rest; 6s heal
 7s kill n3; 9s restart n3
 3s pause n2; 5s resume n2
 1500ms isolate n4; 4s cut n1 to n2
 2s drop n1 to n2; 3s lose 20%; 3s duplicate 20%
 4s broadcast 1000 at n3; 5s broadcast "text" at n1
-Times count from the start of the load. After cut A to B, what A sends to B is lost; drop loses \
-the next message only; heal ends what the scenario does to the network. If there is a file of that name, eddy reads it`,
+Times are relative to the start of the workload. "cut A to B" drops everything that A sends to B; \
+"drop" drops only the next message; "heal" ends the scenario's network faults. If the argument \
+names a file, the steps are read from it`,
     {
       set(draft, given) {
         draft.scenario = readScenario(given, draft.nodes);
         if (draft.scenario.length > 0) return;
-        draft.notes.push(`--scenario ${quoted(given)} has no step`);
+        draft.notes.push(`--scenario ${quoted(given)} has no steps`);
       },
       isNotRepeated: true,
     },
@@ -214,18 +231,22 @@ the next message only; heal ends what the scenario does to the network. If there
 
 const VERDICT: readonly Option<Draft>[] = [
   row("--availability GOAL", AVAILABILITY_HELP, set("availability", availability)),
-  row("--consistency-models LIST", "what transactions must satisfy, by Elle's names", {
-    set: setModels,
-    default: DEFAULT_OPTIONS.consistencyModels.join(),
-  }),
+  row(
+    "--consistency-models LIST",
+    "consistency models that transactions must satisfy, as named by Elle",
+    {
+      set: setModels,
+      default: DEFAULT_OPTIONS.consistencyModels.join(),
+    },
+  ),
   row(
     "--durable",
-    "a killed node must lose nothing; eddy's own nodes get --data-dir and --run-id",
+    "require that killed nodes lose no data; passes --data-dir and --run-id to the built-in node",
     set("isDurable", yes),
   ),
   row(
     "--faithful",
-    "mute a node that breaks the protocol, as Maelstrom does, and go on",
+    "mute a node that violates the protocol and continue, as Maelstrom does",
     set("isFaithful", yes),
   ),
 ];
@@ -233,66 +254,63 @@ const VERDICT: readonly Option<Draft>[] = [
 const RUN: readonly Option<Draft>[] = [
   row(
     "--virtual",
-    "in virtual time, as fast as possible; a pure function of options and seed. --bin is then a " +
-      "TypeScript or JavaScript file that exports makeNode(host), which eddy calls for each node",
+    "simulate in virtual time, as fast as possible; deterministic for given options and seed. " +
+      "--bin must then be a TypeScript or JavaScript file that exports makeNode(host), which eddy " +
+      "calls for each node",
     set("isVirtual", yes),
   ),
   row(
     "--no-jitter",
-    "in virtual time, without the small delays of a real machine",
+    "with --virtual, do not simulate the small delays of a real machine",
     set("hasJitter", no),
   ),
   row(
     "--test-count N",
-    "run N tests, each with the next seed; stop at the first that is not valid",
+    "run N tests with consecutive seeds, stopping at the first that is not valid",
     { ...set("testCount", integer(1, LARGEST_SEED)), isNotRepeated: true },
   ),
 ];
 
 const RESULTS: readonly Option<Draft>[] = [
+  row("--open", "open the run's report.html in the browser", set("opensReport", yes)),
   row(
-    "--open",
-    "open report.html, which each test leaves with its results",
-    set("opensReport", yes),
+    "--store DIR",
+    "directory for results",
+    set("storeFolder", filled("a directory, such as store")),
   ),
   row(
-    "--store FOLDER",
-    "where the results go",
-    set("storeFolder", filled("a folder, such as store")),
-  ),
-  row(
-    "--history FORM",
-    `${HISTORY_FORMS.join(", ")}: as Maelstrom's; compact, for long runs, with what is new in each ` +
-      "read of a set; or none",
+    "--history FORMAT",
+    "full (Maelstrom's format), compact (for long runs: set reads record only what is new), " +
+      "or none",
     set("historyForm", oneOf(HISTORY_FORMS)),
   ),
   row("--edn", "print the results as EDN before the summary", set("printsEdn", yes)),
   row(
     "--json",
-    "print one JSON object on standard output, with results.json and the run; all else goes to " +
-      "standard error",
+    "print one JSON object on stdout, with the contents of results.json and details of the run; " +
+      "send all other output to stderr",
     set("isJson", yes),
   ),
   row("--verbose", "log operations", set("isVerbose", yes)),
-  row("--log-stderr", "log what nodes write on standard error", set("logsStderr", yes)),
+  row("--log-stderr", "log the nodes' stderr", set("logsStderr", yes)),
   row("--log-net-send", "log messages sent", set("logsNetSend", yes)),
   row("--log-net-recv", "log messages received or dropped", set("logsNetRecv", yes)),
 ];
 
 /** All other options by topic, as help shows them. */
 export const TOPICS: readonly (readonly [title: string, options: readonly Option<Draft>[]])[] = [
-  ["the nodes", NODES],
-  ["the load", LOAD],
-  ["the network", NETWORK],
-  ["the faults of --nemesis", NEMESIS],
-  ["faults at fixed times, with or without --nemesis", SCENARIO],
-  ["the verdict", VERDICT],
-  ["the run", RUN],
-  ["the results", RESULTS],
+  ["nodes", NODES],
+  ["workload", LOAD],
+  ["network", NETWORK],
+  ["random faults (with --nemesis)", NEMESIS],
+  ["scripted faults (with or without --nemesis)", SCENARIO],
+  ["checking", VERDICT],
+  ["execution", RUN],
+  ["output", RESULTS],
 ];
 
 const NO_HICCUPS =
-  "use --nemesis pause, with --nemesis-interval for how long and --pause-groups for how many";
+  "use --nemesis pause, with --nemesis-interval for the duration and --pause-groups for the number of nodes";
 
 /**
  * What a real Maelstrom, or an earlier eddy, has besides (Maelstrom's core.clj, Jepsen's cli.clj).
@@ -314,13 +332,13 @@ const MAELSTROM: readonly Option<Draft>[] = [
   ),
   refused(
     "--leave-db-running",
-    "eddy stops all nodes with the test. The results have their standard error in node-logs/ and " +
+    "eddy always stops the nodes when the test ends. Their stderr is saved in node-logs/, and " +
       "every message in journal.jsonl",
   ),
   refused(
     "--logging-json",
-    "eddy writes no log of the test itself. --json prints the results as JSON, and journal.jsonl in " +
-      "the results has every message",
+    "the harness writes no log of its own. Use --json for the results as JSON; every message " +
+      "is saved in journal.jsonl",
   ),
 ];
 
@@ -334,7 +352,7 @@ export const OPTIONS: readonly Option<Draft>[] = [
 
 function refused(heading: string, why: string): Option<Draft> {
   const set: Effect<Draft>["set"] = (_, _given, name) => {
-    throw new UsageError(`--${name} exists in Maelstrom only: ${why}`);
+    throw new UsageError(`--${name} is a Maelstrom option that eddy does not support: ${why}`);
   };
   return row(heading, "", { set });
 }
@@ -345,8 +363,8 @@ function setConcurrency(draft: Draft, given: string): void {
   draft.concurrency = Number(digits) * (n ? draft.nodes.length : 1);
   if (draft.concurrency >= 1 && draft.concurrency <= LARGEST_COUNT) return;
   throw new UsageError(
-    "--concurrency must be a number of workers such as 10, or a multiple of the nodes such as 2n, " +
-      `${LARGEST_COUNT} at most, not "${given}"`,
+    "--concurrency must be a number of clients such as 10, or a multiple of the node count such " +
+      `as 2n, up to ${LARGEST_COUNT} in total, not "${given}"`,
   );
 }
 
@@ -358,14 +376,14 @@ function setIsolatedNode(draft: Draft, given: string, option: string): void {
 
 function setModels(draft: Draft, given: string, option: string): void {
   if (draft.workload.startsWith("txn-")) draft.consistencyModels = models(option, given);
-  else draft.notes.push(`--${option} has no effect on the workload ${draft.workload}`);
+  else draft.notes.push(`--${option} has no effect on the ${draft.workload} workload`);
 }
 
 /** FILE or TEXT: if there is a file of that name, it is read. Throws a UsageError. */
 function readScenario(given: string, nodes: readonly string[]): Scenario {
   const isFile = existsSync(given);
   const source = isFile ? `--scenario ${given}` : "--scenario";
-  const also = isFile ? "" : ` (there is no file of that name, so it is read as a scenario)`;
+  const also = isFile ? "" : ` (no such file exists, so the argument was parsed as a scenario)`;
   return refusing(
     (message) => `${source}: ${message}${also}`,
     () => parseScenario(isFile ? readText(given) : given, nodes),

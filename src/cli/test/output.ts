@@ -36,7 +36,7 @@ export function tellVerdict({ command, person }: OneTest, path: string, judged: 
   person.say(summaryText(summary, person.paint));
   person.say(`\nResults: ${path}`);
   if (summary.validity === false || summary.doubts.length > 0) {
-    person.say(`Look at: ${join(path, "report.html")}`);
+    person.say(`Report:  ${join(path, "report.html")}`);
   }
   if (failuresIn(judged).length === 0) return;
   const { storeFolder } = command;
@@ -77,7 +77,7 @@ export function tellEnd(
   if (results && isForScripts) person.say(results.line);
 }
 
-const NOT_THE_TIMING = "\n  (the same load and faults, but for the timing of the nodes)";
+const NOT_THE_TIMING = "\n  (same workload and faults; real-time scheduling will differ)";
 
 function incidentJson({ timeMs, ...incident }: Outcome["violations" | "warnings"][number]): object {
   return { ...incident, node: incident.node ?? null, "time-ms": Math.round(timeMs) };

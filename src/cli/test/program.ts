@@ -24,7 +24,7 @@ import {
 /** The names of files that can be a program. */
 const SCRIPT = /\.[cm]?[jt]sx?$/u;
 
-const WHAT_TO_WRITE = `In virtual time a program exports what makes a node:
+const WHAT_TO_WRITE = `To run in virtual time, a program must export a makeNode function:
     import { type Host, Node, StdioHost } from "eddy";
     export function makeNode(host: Host): Node {
       const node = new Node(host);
@@ -32,16 +32,16 @@ const WHAT_TO_WRITE = `In virtual time a program exports what makes a node:
       return node;
     }
     if (import.meta.main) await new StdioHost().run(makeNode);
-Leave out --virtual to test any other program: then it runs as a process`;
+To test any other program as a process, omit --virtual`;
 
 /** Why the file at this path cannot be a program; undefined if it can be. */
 export function whyNotProgram(path: string): string | undefined {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) return `${path} does not exist`;
-  if (stats.isDirectory()) return `${path} is a folder; it must be a file`;
+  if (stats.isDirectory()) return `${path} is a directory, not a file`;
   if (SCRIPT.test(path)) return undefined;
   return (
-    `--virtual runs only TypeScript and JavaScript, and by its name ${path} is neither. Leave out ` +
+    `--virtual runs only TypeScript and JavaScript, and ${path} has neither extension. Omit ` +
     "--virtual to test it as a process"
   );
 }
@@ -53,20 +53,20 @@ export function whyNotProgram(path: string): string | undefined {
 export async function loadProgram(path: string): Promise<(host: Host) => ProgramProcess> {
   // A program without these words might wait for standard input.
   if (!/makeNode|StdioHost/u.test(readFileSync(path, "utf8"))) {
-    throw cannotStart(`${path} has no makeNode`);
+    throw cannotStart(`${path} does not define makeNode`);
   }
   replaceTimers();
   replaceImports();
   const start = (host: Host): ProgramProcess => startIn(host, path, () => loadAfresh(path));
   let isRunning = false;
   if (!engine.runInTime(() => ({ isRunning } = start(new MemoryHost())))) {
-    throw new UsageError(`--bin: ${path} is in a loop without an end before it has made a node`);
+    throw new UsageError(`--bin: ${path} got stuck in an infinite loop before creating a node`);
   }
   if (isRunning) return start;
   // The program cannot be loaded at all, or has to wait for something first.
   const program = await loadOnce(path);
   if (typeof program.makeNode !== "function") throw cannotStart(`${path} does not export makeNode`);
-  note(`eddy test: ${path} has an await outside makeNode, so the nodes share what it keeps there`);
+  note(`eddy test: ${path} uses top-level await, so all nodes share its module-level state`);
   return (host) => startIn(host, path, () => program);
 }
 
@@ -85,7 +85,7 @@ function startIn(host: Host, path: string, load: () => Program): ProgramProcess 
     const node: unknown = makeNode(process);
     if (isGuest(node)) return void process.run(node);
     const shown = Bun.inspect(node, { depth: 0 });
-    throw cannotStart(`makeNode of ${path} returns ${shown}, which is not a node`);
+    throw cannotStart(`makeNode in ${path} returned ${shown}, which is not a node`);
   });
   return process;
 }
@@ -117,7 +117,7 @@ async function loadOnce(path: string): Promise<Program> {
     return await import(path);
   } catch (error) {
     // Inspected, an error of Bun's shows the place in the file, which its text does not.
-    throw new UsageError(`--bin: ${path} cannot be imported:\n${Bun.inspect(error).trimEnd()}`);
+    throw new UsageError(`--bin: cannot import ${path}:\n${Bun.inspect(error).trimEnd()}`);
   }
 }
 

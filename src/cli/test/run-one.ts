@@ -106,7 +106,7 @@ function conclude(
   tellIncidents(one, outcome);
   if (verdict === undefined) {
     tellLogs(person, store.path, violations);
-    person.say(`${summary.headline} Logs and history so far: ${store.path}`);
+    person.say(`${summary.headline} Partial logs and history: ${store.path}`);
     draw(one, store.path, judged);
     return { run: { ...run, exitCode: exitCodeOfSignal ?? exitCodeOf(summary.validity) } };
   }
@@ -137,7 +137,7 @@ function abandon({ run, person }: OneTest, path: string | undefined, error: unkn
   const exitCode = fail("test", error);
   const { headline } = summaryWithoutVerdict("failed");
   if (path !== undefined && existsSync(path))
-    person.say(`${headline} Logs and history so far: ${path}`);
+    person.say(`${headline} Partial logs and history: ${path}`);
   const reason = reasonOf(error);
   return { run: { ...run, end: "failed", exitCode, reason, remarks: [reason] } };
 }

@@ -52,8 +52,8 @@ export async function makeRunner(command: TestCommand): Promise<Runner> {
     // eddy's own node is gossip. Archives have no src.
     const examples = existsSync("src/examples") ? "src/examples" : "examples";
     throw new UsageError(
-      `eddy's own node does not serve ${workload}: name a node with --bin or --command. This one ` +
-        "comes with eddy and passes:\n" +
+      `eddy's built-in node does not support the ${workload} workload; specify a node with --bin ` +
+        "or --command. This bundled example passes:\n" +
         `    ${shellLine(["test", "-w", workload, "--virtual", "--bin", `${examples}/${example}`])}`,
     );
   }
@@ -109,8 +109,8 @@ function processCommandOf(command: TestCommand): readonly [string, ...string[]] 
   const problem = whyNotExecutable(path);
   if (problem !== undefined) {
     const hints = [
-      /\s/u.test(bin) ? `If it is a program with arguments: --command ${quoted(bin)}` : [],
-      whyNotProgram(path) ? [] : "If it exports makeNode, --virtual runs it as it is",
+      /\s/u.test(bin) ? `To run a program with arguments, use --command ${quoted(bin)}` : [],
+      whyNotProgram(path) ? [] : "If it exports makeNode, use --virtual to run it as is",
     ];
     throw new UsageError([`--bin: ${problem}`, ...hints.flat()].join("\n"));
   }
@@ -123,7 +123,7 @@ function ownRunner(command: TestCommand): Runner {
   const { node, logLevel, data } = parseOwnNode(command);
   if (data !== undefined) {
     throw new UsageError(
-      "the node's arguments: --data-dir is for processes; with --virtual, use --durable to give nodes disks",
+      "node arguments: --data-dir works only in real time; with --virtual, use --durable to give the nodes simulated disks",
     );
   }
   return virtualRunner((host) => makeNode(host, node), {
@@ -150,7 +150,7 @@ async function programRunner(path: string, nodeArgs: readonly string[]): Promise
 }
 
 /** A process would log it, but here it is not known which node it was. */
-const UNCAUGHT = "A node did not catch this error. It goes on, as a process would.\n";
+const UNCAUGHT = "Uncaught error in a node; it keeps running, as it would in its own process:\n";
 
 /** Each message may cause the same error again. */
 const UNCAUGHT_AT_MOST = 3;
@@ -193,10 +193,11 @@ function virtualRunner(makeGuest: MakeGuest, guests: Guests): Runner {
 
 function parseOwnNode(command: TestCommand): NodeCommand {
   return refusing(
-    (message) => `the node's arguments: ${message}`,
+    (message) => `node arguments: ${message}`,
     () => {
       const node = parseNodeArgs(ownNodeArgs(command));
-      if (node === undefined) throw new UsageError("--help is for eddy itself: eddy --help");
+      if (node === undefined)
+        throw new UsageError("--help cannot be passed to the node; run eddy --help");
       return node;
     },
   );

@@ -31,7 +31,8 @@ export interface ProgramProcess extends Host, Guest {
 
 /** The process whose program calls `new StdioHost()`. */
 export function runningProcess(): ProgramProcess {
-  if (running === undefined) throw new Error("In virtual time only a node can make a StdioHost");
+  if (running === undefined)
+    throw new Error("In virtual time, only node code can create a StdioHost");
   return running;
 }
 
