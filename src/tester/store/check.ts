@@ -81,7 +81,7 @@ function nameAbove(historyPath: string): string {
   return basename(dirname(dirname(realpathSync(historyPath))));
 }
 
-const STILL_RUNNING = "The test still runs, so there is no verdict yet.";
+const STILL_RUNNING = "The test is still running, so there is no verdict yet.";
 
 function isAlive(pid: number): boolean {
   try {
@@ -120,8 +120,8 @@ function toBrokenInput(path: string, error: unknown): BrokenInput {
 function whatToCheck(path: string, reason: string): string {
   const folder = dirname(path);
   const isBeside = findFile(folder, "history.edn") !== undefined;
-  const right = isBeside ? folder : "history.edn, or the folder of the run";
-  return `it is no history (${reason}). Check ${right}`;
+  const suggestion = isBeside ? folder : "history.edn or the run's directory";
+  return `not a history file (${reason}). Pass ${suggestion} instead`;
 }
 
 function isHistory(path: string): boolean {

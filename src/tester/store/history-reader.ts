@@ -49,9 +49,7 @@ function isWhole(readLine: () => void, number: number): boolean {
     return true;
   } catch (error) {
     if (error instanceof EdnError) return false;
-    if (error instanceof NoOperation) {
-      error.message = error.message.replace("No operation", `$& at line ${number}`);
-    }
+    if (error instanceof NoOperation) error.message = `line ${number}: ${error.message}`;
     throw error;
   }
 }

@@ -30,13 +30,13 @@ export function parseRun(text: string, readResults = (): string => "{}"): Stored
     });
     const run: StoredRun = JSON.parse(text);
     if (run.end !== "complete" && !Object.hasOwn(STOPPED, run.end)) {
-      throw new Error(`its end is ${JSON.stringify(run.end)}`);
+      throw new Error(`unknown end ${JSON.stringify(run.end)}`);
     }
     return "exit-code" in run ? fromFirstForm(text, readResults()) : run;
   } catch (error) {
     throw new UnreadableFile(
-      `its run.json is damaged (${messageOf(error)}), so nobody knows whether the test came to its end; ` +
-        "to judge the history all the same, copy history.edn to another folder",
+      `run.json is corrupt (${messageOf(error)}), so the test may not have finished. ` +
+        "To check the history anyway, copy history.edn to another directory",
     );
   }
 }

@@ -56,12 +56,12 @@ export function findHistory(folder: string, { settings, reason }: KnownRun): str
   const path = findFile(folder, "history.edn");
   if (path !== undefined) return path;
   if (settings?.some(([name, text]) => name === "history" && text === "none")) {
-    throw new HistoryError("the folder holds no history.edn: the test ran with --history none");
+    throw new HistoryError("the directory has no history.edn: the test ran with --history none");
   }
   // A test of eddy writes one whatever its nodes do.
   const isMaelstroms = settings === undefined && reason !== undefined;
-  const why = isMaelstroms ? `, since the test crashed:\n${reason}` : "";
-  throw new HistoryError(`there is no history.edn in the folder${why}`);
+  const why = isMaelstroms ? `, because the test crashed:\n${reason}` : "";
+  throw new HistoryError(`the directory has no history.edn${why}`);
 }
 
 /**
@@ -133,7 +133,7 @@ function readResults(folder: string): EdnMap | UnreadableFile | undefined {
   } catch (error) {
     if (!(error instanceof EdnError)) throw error;
     return new UnreadableFile(
-      `results.edn is damaged (${error.message}); to judge the history without it, check history.edn`,
+      `results.edn is corrupt (${error.message}). To check the history without it, pass history.edn itself`,
     );
   }
 }

@@ -87,9 +87,11 @@ function link(target: string, path: string): string[] {
   } catch (error) {
     rmSync(next, { force: true });
     if (lstatSync(path, { throwIfNoEntry: false })?.isDirectory()) {
-      return [`${path} stays what it is: a folder, perhaps a copy of an older run. Remove it`];
+      return [
+        `Cannot link ${path} to this run: it is a directory, perhaps a copy of an older run. Remove it`,
+      ];
     }
-    return [`Cannot make the link ${path} to this run: ${messageOf(error)}`];
+    return [`Cannot link ${path} to this run: ${messageOf(error)}`];
   }
 }
 
@@ -140,7 +142,7 @@ export function noteOnSize(form: HistoryForm, test: TestOptions): string[] {
   if (bytes <= NOTED_BYTES) return [];
   const size = (bytes / 1e9).toFixed(1);
   return [
-    `This test will write some ${size} GB of history, since each read is written in full. ` +
-      "--history compact writes what is new in each.",
+    `This test will write about ${size} GB of history, because every read is stored in full. ` +
+      "Use --history compact to store only the changes between reads.",
   ];
 }

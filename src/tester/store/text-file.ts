@@ -81,11 +81,13 @@ function formatOf(bytes: Uint8Array, path: string): "gzip" | "zstd" | undefined 
   });
   if (packing === undefined || "format" in packing) return packing?.format;
   const { ending, program } = packing;
-  throw new UnreadableFile(`${basename(path)} is packed (${ending}): unpack it with ${program}`);
+  throw new UnreadableFile(
+    `${basename(path)} is in ${ending} format; extract it first with ${program}`,
+  );
 }
 
 function damaged(path: string): UnreadableFile {
-  return new UnreadableFile(`${basename(path)} is packed, and damaged or cut off`);
+  return new UnreadableFile(`${basename(path)} cannot be decompressed: it is corrupt or truncated`);
 }
 
 export type ReadingProgress = (doneBytes: number, allBytes: number) => void;
@@ -183,7 +185,7 @@ export function writeText(path: string, text: string, flag: "w" | "a" = "w"): vo
     writeFileSync(path, text, { flag });
   } catch (error) {
     const isFull = error instanceof Error && codeOf(error) === "ENOSPC";
-    if (isFull) error.message = `the disk of ${dirname(path)} is full`;
+    if (isFull) error.message = `no space left on the disk that holds ${dirname(path)}`;
     throw error;
   }
 }

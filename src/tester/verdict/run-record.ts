@@ -171,15 +171,15 @@ function suspectsIn(verdict: ValuesVerdict): Suspects[] {
   const repeated = textsOf(verdict.duplicates.map(([value]) => value));
   const stale = verdict.stale.toSorted((one, other) => other.latencyMs - one.latencyMs);
   const groups: readonly (readonly [name: string, explanation: string, values: Set<string>])[] = [
-    ["lost", "acknowledged or seen, but missing in the last reads", lost],
-    ["missing", "in the last read of some node, though stable by Maelstrom's rules", missing],
-    ["gone", "died with the only nodes that had them", textsOf(verdict.lostWithNode)],
-    ["phantom", "read, but nobody had broadcast them", textsOf(verdict.phantoms)],
-    ["duplicate", "more than once within one read", repeated],
-    ["vanished", "missing on a node that had shown them", vanished],
+    ["lost", "acknowledged or read, but missing from the final reads", lost],
+    ["missing", "absent from some node's final read, though stable by Maelstrom's rules", missing],
+    ["lost with node", "held only by nodes that were killed", textsOf(verdict.lostWithNode)],
+    ["phantom", "read but never broadcast", textsOf(verdict.phantoms)],
+    ["duplicate", "returned more than once in a single read", repeated],
+    ["vanished", "returned by a node, then missing from a later read of that node", vanished],
     [
       "stale",
-      "missing in some read after they were known, the slowest first",
+      "missing from a read after being acknowledged or read, slowest first",
       textsOf(elementsOf(stale)),
     ],
     ["never read", "neither lost nor stable", textsOf(elementsOf(verdict.neverRead))],

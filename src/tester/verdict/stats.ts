@@ -180,12 +180,12 @@ const NET_TIMEOUT = Keyword.of("net-timeout");
 
 /** `[:txn-conflict "CAS failed"]` is the code that a node answered with, and its text. */
 function textOf(error: Edn): string {
-  if (error === NET_TIMEOUT) return "no answer in time";
+  if (error === NET_TIMEOUT) return "timeout";
   if (typeof error === "string") {
     // Maelstrom repeats the request and the whole schema before it says what is wrong.
     const [, why = ""] = /This is malformed because:\s*([^]*?)\s*See doc\//u.exec(error) ?? [];
-    const said = error.replace(/^indeterminate: Malformed RPC response/u, "wrong answer");
-    return why === "" ? said : `wrong answer: ${why}`;
+    if (why !== "") return `malformed reply: ${why}`;
+    return error.replace(/^indeterminate: Malformed RPC response/u, "malformed reply");
   }
   return (isVector(error) ? error : [error])
     .filter((item) => item !== null)

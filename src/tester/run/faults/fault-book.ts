@@ -47,7 +47,7 @@ interface Entries
 const ENTRIES: readonly Entries[] = [
   ...FAULTS.map((kind) => ({ ...FAULT_KINDS[kind], kind })),
   ...Object.values(SCENARIO_FAULTS),
-  { startName: DROP, kind: "loss", effect: () => "a message is lost" },
+  { startName: DROP, kind: "loss", effect: () => "a message is dropped" },
 ];
 
 /** What the history says where a scenario did nothing, since there was nothing to do. */
@@ -158,13 +158,13 @@ function hasEffect({ hits, nodes, cuts }: FaultRecord): boolean {
 function wordsOf(value: Edn): string {
   if (value instanceof Keyword) return value.name;
   if (typeof value === "string") return value;
-  if (value instanceof Float) return `${Math.round(value.value * 100)} %`;
+  if (value instanceof Float) return `${Math.round(value.value * 100)}%`;
   if (isVector(value)) return value.map(wordsOf).join(", ");
   return value === null ? "" : writeEdn(value);
 }
 
 export interface FaultSum {
-  readonly name: string;
+  readonly name: FaultName;
   /** How often it began. */
   readonly count: number;
   /** How long it lasted in all; for faults of nodes, how long at least one was hit. */
@@ -188,7 +188,7 @@ export function faultSumsOf(
 }
 
 /** `faults` are in the order of their start. */
-function sumOf(name: string, faults: readonly FaultRecord[], lastMs: number): FaultSum {
+function sumOf(name: FaultName, faults: readonly FaultRecord[], lastMs: number): FaultSum {
   let [durationMs, untilMs] = [0, 0];
   for (const { startMs, endMs } of faults) {
     const end = endMs ?? lastMs;

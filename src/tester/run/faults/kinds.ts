@@ -35,6 +35,8 @@ export interface FaultLook {
 
 /** A kind of fault: what the history calls its start and its end, and how to make one. */
 export interface FaultKind extends FaultLook {
+  /** Names one occurrence in the summary; the plural adds an "s". */
+  readonly noun: string;
   /** What is true while it lasts, such as "20 % of …"; of nodes, what they are. */
   effect(detail: string): string;
   readonly startName: string;
@@ -117,8 +119,9 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
   partition: {
     hits: "links",
     colour: "cut",
-    mark: "cut off",
-    effect: (kind) => `the network is cut (${kind})`,
+    mark: "partition",
+    noun: "partition",
+    effect: (kind) => `the network is partitioned (${kind})`,
     startName: "start-partition",
     stopName: "stop-partition",
     actions: ["cut", "heal"],
@@ -137,7 +140,8 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
   kill: {
     hits: "nodes",
     colour: "bad",
-    mark: "killed, started",
+    mark: "kill and restart",
+    noun: "kill",
     effect: () => "down",
     startName: "kill",
     stopName: "start",
@@ -161,7 +165,8 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
   pause: {
     hits: "nodes",
     colour: "cut",
-    mark: "paused",
+    mark: "pause",
+    noun: "pause",
     effect: () => "paused",
     startName: "pause",
     stopName: "resume",
@@ -187,8 +192,9 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
   "one-way": {
     hits: "links",
     colour: "cut",
-    mark: "cut off",
-    effect: (kind) => `the network is cut in one direction (${kind})`,
+    mark: "partition",
+    noun: "one-way partition",
+    effect: (kind) => `the network is partitioned in one direction (${kind})`,
     startName: "start-one-way",
     stopName: "stop-one-way",
     actions: ["cut", "heal"],
@@ -205,8 +211,9 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
   loss: {
     hits: "messages",
     colour: "loss",
-    mark: "loss",
-    effect: (part) => `${part} of the messages between servers are lost`,
+    mark: "message loss",
+    noun: "loss period",
+    effect: (percent) => `${percent} of server messages are dropped`,
     startName: "start-loss",
     stopName: "stop-loss",
     actions: ["lose", "heal"],
@@ -220,8 +227,9 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
   duplicate: {
     hits: "messages",
     colour: "duplicate",
-    mark: "duplicates",
-    effect: (part) => `${part} of the messages between servers come twice`,
+    mark: "duplication",
+    noun: "duplication period",
+    effect: (percent) => `${percent} of server messages are duplicated`,
     startName: "start-duplicate",
     stopName: "stop-duplicate",
     actions: ["duplicate", "heal"],

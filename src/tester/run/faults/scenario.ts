@@ -115,7 +115,7 @@ const FORMS: readonly Form[] = [
   onNodes("resume"),
   [
     String.raw`broadcast (-?\d+|${TEXT}) at (${NAME})`,
-    'broadcast 1000 at n3 or broadcast "a text" at n3',
+    'broadcast 1000 at n3 or broadcast "a string" at n3',
     ([value = "", node = ""], nodes) => {
       return { action: "broadcast", value: valueIn(value), node: nameIn(node, nodes) };
     },
@@ -133,7 +133,7 @@ function bodyIn(given: string): PacketContent {
   try {
     return JSON.parse(given);
   } catch {
-    throw new ScenarioError(`${given} is not JSON`);
+    throw new ScenarioError(`${given} is not valid JSON`);
   }
 }
 
@@ -165,13 +165,13 @@ function parseStep(step: string, number: number, nodes: readonly string[]): Scen
   const wrong = (why: string): ScenarioError =>
     new ScenarioError(`Step ${number} (${excerpt(step)}): ${why}`);
   const [time, digits, unit] = TIME.exec(step) ?? [];
-  if (time === undefined) throw wrong("a step begins with its time, such as 2s or 1500ms");
+  if (time === undefined) throw wrong("a step must start with a time, such as 2s or 1500ms");
   const words = step.slice(time.length);
   const verb = words.split(/\s/u)[0]?.toLowerCase();
   const forms = FORMS.filter(([pattern]) => pattern.split(" ")[0] === verb);
   if (forms.length === 0) {
     const verbs = new Set(FORMS.map(([pattern]) => pattern.split(" ")[0]));
-    throw wrong(`there is no such action; the actions are ${[...verbs].join(", ")}`);
+    throw wrong(`unknown action; expected one of ${[...verbs].join(", ")}`);
   }
   for (const [pattern, , read] of forms) {
     const parts = new RegExp(`^${pattern.replaceAll(" ", String.raw`\s+`)}$`, "iu").exec(words);
@@ -186,13 +186,15 @@ function parseStep(step: string, number: number, nodes: readonly string[]): Scen
       throw error instanceof ScenarioError ? wrong(error.message) : error;
     }
   }
-  throw wrong(`right would be ${forms.map(([, example]) => example).join(" or ")}`);
+  throw wrong(
+    `invalid syntax; expected a step like ${forms.map(([, example]) => example).join(" or ")}`,
+  );
 }
 
 function namesIn(group: string, nodes: readonly string[]): readonly string[] {
   const names = (group.match(new RegExp(NAME, "gu")) ?? []).map((name) => nameIn(name, nodes));
   const twice = names.find((name, index) => names.includes(name, index + 1));
-  if (twice !== undefined) throw new ScenarioError(`${twice} is named twice`);
+  if (twice !== undefined) throw new ScenarioError(`${twice} is listed twice`);
   return names;
 }
 
@@ -212,7 +214,7 @@ function nameIn(given: string, nodes: readonly string[]): string {
   if (nodes.includes(name)) return name;
   const more = nodes.length - NAMES_AT_MOST;
   const known = nodes.slice(0, NAMES_AT_MOST).join(", ") + (more > 0 ? ` and ${more} more` : "");
-  throw new ScenarioError(`there is no node ${JSON.stringify(name)}; the nodes are ${known}`);
+  throw new ScenarioError(`unknown node ${JSON.stringify(name)}; the nodes are ${known}`);
 }
 
 /** eddy's own node takes no longer ones. */
@@ -220,19 +222,21 @@ const TEXT_LENGTH_AT_MOST = 524_288;
 
 function valueIn(given: string): ScenarioValue {
   if (given.length > TEXT_LENGTH_AT_MOST + 2) {
-    throw new ScenarioError(`a text may have ${TEXT_LENGTH_AT_MOST} characters at most`);
+    throw new ScenarioError(
+      `the string is too long; the limit is ${TEXT_LENGTH_AT_MOST} characters`,
+    );
   }
   if (given.startsWith('"')) return textIn(given);
   // −0 is 0.
   const value = Number(given) || 0;
   if (Number.isSafeInteger(value)) return value;
-  throw new ScenarioError(`${given} is too large: integers end at ${Number.MAX_SAFE_INTEGER}`);
+  throw new ScenarioError(`${given} is out of range; the limit is ±${Number.MAX_SAFE_INTEGER}`);
 }
 
 function probabilityIn(given: string): number {
   const probability = given.endsWith("%") ? Number(given.slice(0, -1)) / 100 : Number(given);
   if (probability <= 1) return probability;
-  throw new ScenarioError(`${given} is more than all messages; write 20% or 0.2`);
+  throw new ScenarioError(`${given} is more than 100%; write a probability such as 20% or 0.2`);
 }
 
 function textIn(given: string): string {

@@ -1,0 +1,167 @@
+/**
+ * The table of metrics in a run's summary:
+ *
+ *     operations       631 ok, 0 failed, 0 indeterminate (101/s, target 100/s)
+ *     server messages  2.27 per operation, 4.79 per broadcast
+ *     stable latency   p50 207 ms, p95 954 ms, p99 1290 ms, max 1409 ms
+ *     faults           2 partitions (2.1 s), 168 messages dropped
+ *     convergence      last stale read 678 ms after a heal, converged by 912 ms
+ */
+
+import { quantile } from "../checkers/sets/set-full.ts";
+import { nodesText } from "../history/calls.ts";
+import { count, excerpt, few, ranges } from "../history/text.ts";
+import { type FaultSum } from "../run/faults/fault-book.ts";
+import { FAULT_KINDS } from "../run/faults/kinds.ts";
+import { type CasCount } from "../run/services.ts";
+import { type LimitVerdict } from "./challenge.ts";
+import { countOf, CRASH, neverOk, type ErrorCount } from "./stats.ts";
+import { type Verdict } from "./verdict.ts";
+
+export type SummaryRow = readonly [label: string, value: string];
+
+/** How each metric that a challenge limits is displayed. */
+const METRICS: Readonly<Record<LimitVerdict["name"], { label: string; unit: string }>> = {
+  "server-msgs-per-op": { label: "messages per operation", unit: "" },
+  "median-latency-ms": { label: "p50 latency", unit: " ms" },
+  "max-latency-ms": { label: "max latency", unit: " ms" },
+};
+
+/** Rows that do not apply to the run are omitted. */
+export function summaryRows(verdict: Verdict): SummaryRow[] {
+  const { work, values, casCounts = [], challenge } = verdict;
+  const rows: SummaryRow[] = [
+    ["operations", describeOperations(verdict)],
+    ["errors", describeErrors(verdict)],
+    ["server messages", describeServerMessages(verdict)],
+    [values ? "stable latency" : "request latency", describeLatency(verdict)],
+    ...(work.rows ?? []),
+    ["cas", casCounts.map(describeCas).join("; ")],
+    ["faults", describeFaults(verdict)],
+    ["convergence", describeConvergence(verdict)],
+    ["lost with node", describeLostWithNode(verdict)],
+    [`challenge ${challenge?.name}`, describePassedChallenge(verdict)],
+  ];
+  return rows.filter(([, value]) => value !== "");
+}
+
+/**
+ * Example: `20 × txn-conflict "CAS failed" (n0)`. Only the most frequent errors are listed, because
+ * every operation may fail with a different text.
+ */
+export function formatErrors(errors: readonly ErrorCount[]): string {
+  return few(
+    errors,
+    (error) => `${error.count} × ${excerpt(error.text)} (${nodesText(error.nodes)})`,
+    (rest) => count(countOf(rest), "other error"),
+  ).join("; ");
+}
+
+/** Example: "p50 latency: 750 ms (must be below 400 ms)". */
+export function formatLimit({ name, actual, limit }: LimitVerdict): string {
+  const { label, unit } = METRICS[name];
+  const measured = actual === undefined ? "not measured" : formatNumber(actual) + unit;
+  return `${label}: ${measured} (must be below ${limit}${unit})`;
+}
+
+function describeOperations({ stats, operationCount, timeoutCount, pace }: Verdict): string {
+  if (operationCount === 0) return "none";
+  const { ok, fail, info } = stats.all;
+  // A deliberate client crash is recorded as :info, but it sends no request to a node.
+  const crashes = stats.byF.find(([f]) => f === CRASH)?.[1].info ?? 0;
+  let text = `${ok} ok, ${fail} failed, ${info - crashes} indeterminate`;
+  if (pace) text += ` (${formatRate(pace.reachedRate)}/s, target ${pace.askedRate}/s)`;
+  if (timeoutCount > 0) text += `; ${timeoutCount} timed out`;
+  if (crashes > 0) text += `; ${count(crashes, "client")} crashed on purpose`;
+  return text;
+}
+
+/** Skips errors reported elsewhere: timeouts, and those of operations that never succeeded. */
+function describeErrors({ stats, errors }: Verdict): string {
+  const neverSucceeded = new Set(neverOk(stats.byF));
+  const unreported = errors.filter(({ f, isTimeout }) => !isTimeout && !neverSucceeded.has(f));
+  return formatErrors(unreported.map((error) => ({ ...error, text: `${error.f}: ${error.text}` })));
+}
+
+function describeServerMessages({ serverMessagesPerOperation, net, values }: Verdict): string {
+  if (net === undefined) return "not counted";
+  if (serverMessagesPerOperation === undefined) return `${net.servers.messages} in total`;
+  const perOperation = formatNumber(serverMessagesPerOperation);
+  const perBroadcast = values?.serverMessagesPerBroadcast;
+  if (perBroadcast === undefined) return `${perOperation} per operation`;
+  return `${perOperation} per operation, ${formatNumber(perBroadcast)} per broadcast`;
+}
+
+/** Stable latency for set workloads, request latency for all others. */
+function describeLatency({ values, answerTimesMs }: Verdict): string {
+  const sorted = values?.stableLatenciesMs ?? answerTimesMs;
+  if (sorted.length === 0) return values ? "no value became stable" : "";
+  const [p50, p95, p99, max] = [0.5, 0.95, 0.99, 1].map((q) => quantile(sorted, q));
+  return `p50 ${p50} ms, p95 ${p95} ms, p99 ${p99} ms, max ${max} ms`;
+}
+
+/** The failure rate measures contention: a node has to retry when another one wins the race. */
+function describeCas(cas: CasCount): string {
+  const failedPercent = Math.round((100 * cas.failedCount) / cas.count);
+  return `${count(cas.count, "request")} to ${cas.service}, ${failedPercent}% failed`;
+}
+
+function describeFaults({ faultSums, faultCounts, nodes }: Verdict): string {
+  if (faultSums === undefined) return "";
+  const parts = faultSums.map((total) => describeFault(total, nodes?.length));
+  if (parts.length === 0) parts.push("none");
+  if (faultCounts !== undefined) {
+    parts.push(`${count(faultCounts.dropped, "message")} dropped`);
+    if (faultCounts.doubled > 0) parts.push(`${faultCounts.doubled} duplicated`);
+  }
+  return parts.join(", ");
+}
+
+/** Example: "2 kills (3.5 s on n0, n2)". Nodes are listed only if the fault spared some. */
+function describeFault(total: FaultSum, clusterSize: number | undefined): string {
+  const faults = count(total.count, FAULT_KINDS[total.name].noun);
+  const seconds = (total.durationMs / 1000).toFixed(1);
+  const isClusterWide = total.nodes.length === 0 || total.nodes.length === clusterSize;
+  if (isClusterWide) return `${faults} (${seconds} s)`;
+  return `${faults} (${seconds} s on ${nodesText(total.nodes)})`;
+}
+
+/**
+ * Reads only sample a node's state, so convergence time is an interval: later than the last stale
+ * read, and no later than the slowest node's first complete read. Reports the worst of all heals.
+ */
+function describeConvergence({ values }: Verdict): string {
+  const heals = values?.heals ?? [];
+  if (heals.length === 0) return "";
+  const unconverged = heals.filter((heal) => heal.atMostMs === undefined).length;
+  if (unconverged > 0) return `not observed after ${unconverged} of ${count(heals.length, "heal")}`;
+  const lastStaleMs = Math.max(...heals.map((heal) => heal.atLeastMs));
+  const convergedMs = Math.max(...heals.map((heal) => heal.atMostMs ?? 0));
+  if (lastStaleMs === 0) return `no stale reads after a heal, converged by ${convergedMs} ms`;
+  return `last stale read ${lastStaleMs} ms after a heal, converged by ${convergedMs} ms`;
+}
+
+function describeLostWithNode({ values }: Verdict): string {
+  const lost = values?.lostWithNode ?? [];
+  if (lost.length === 0) return "";
+  return `${count(lost.length, "value")} held only by killed nodes (lost by Maelstrom's rules): ${ranges(lost)}`;
+}
+
+/** Missed limits are listed among the reasons instead. */
+function describePassedChallenge({ challenge }: Verdict): string {
+  if (challenge?.validity !== true) return "";
+  const metrics = challenge.limits.map(({ name, actual = 0 }) => {
+    const { label, unit } = METRICS[name];
+    return `${formatNumber(actual)}${unit} ${label}`;
+  });
+  return `passed: ${metrics.join(", ")}`;
+}
+
+function formatNumber(value: number): string {
+  return Number.isInteger(value) ? `${value}` : value.toFixed(2);
+}
+
+/** Three significant digits, but never rounded beyond a whole number: 4.85, 48.3, 1012. */
+function formatRate(perSecond: number): number {
+  return perSecond >= 100 ? Math.round(perSecond) : Number(perSecond.toPrecision(3));
+}
