@@ -1,44 +1,42 @@
-/** A real browser for the tests of pages: Debian's chromium, without a window. */
+/** Drives a headless Chromium for the tests of the web UI and the report. */
 
 import { afterAll, afterEach, beforeAll, expect } from "bun:test";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { chromium, type Browser, type Page } from "playwright-core";
+import { findBrowser } from "./find-browser.ts";
 
-const CHROMIUM = "/usr/bin/chromium";
+const BROWSER_PATH = findBrowser();
 const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 
-/** Says so where there is none. */
-export const hasBrowser: boolean = existsSync(CHROMIUM);
-if (!hasBrowser) console.log(`Skipped in a browser: there is no ${CHROMIUM}`);
+export const hasBrowser: boolean = BROWSER_PATH !== undefined;
 
 export function launchBrowser(): Promise<Browser> {
+  if (BROWSER_PATH === undefined) throw new Error("No browser found. Set EDDY_BROWSER.");
   return chromium.launch({
-    executablePath: CHROMIUM,
+    executablePath: BROWSER_PATH,
     args: [
-      "--no-sandbox",
       "--disable-gpu",
       "--disable-quic",
       "--no-first-run",
       "--disable-background-networking",
       "--disable-component-update",
       "--disable-sync",
-      // The first two would load pages of Chromium's own address bar. This list replaces that of
-      // Playwright, whose other names matter here too.
+      // The first two features load Chromium's own address-bar pages. This flag overrides
+      // Playwright's list, so the entries that matter from that list are repeated.
       "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,AimEnabled,PaintHolding",
     ],
   });
 }
 
-/** How a page is seen. */
 export interface Sight {
   readonly viewport?: { readonly width: number; readonly height: number };
   readonly reducedMotion?: "reduce" | "no-preference";
 }
 
 /**
- * One page for all tests of a scope, which load it anew: another one would be another process, and
- * would compile all scripts again. Each test ends by what the page complained of: nothing.
+ * Shares one tab between all tests of a scope, because a new tab is a new process that compiles every
+ * script again. A test fails if the page logs an error or a warning, or makes a network request.
  */
 export function sharedPage(script = ""): (url: string, sight?: Sight) => Promise<Page> {
   let browser: Browser;
@@ -55,7 +53,7 @@ export function sharedPage(script = ""): (url: string, sight?: Sight) => Promise
       if (["error", "warning"].includes(message.type())) troubles.push(message.text());
     });
     page.on("pageerror", (error) => troubles.push(String(error)));
-    // It may ask for nothing but itself and its own blobs.
+    // Pages must work offline: they may load only themselves and their own blobs.
     page.on("request", (request) => {
       const asked = request.url();
       if (asked !== url && !asked.startsWith("blob:")) troubles.push(asked);
@@ -80,7 +78,7 @@ export function sharedPage(script = ""): (url: string, sight?: Sight) => Promise
   };
 }
 
-/** The part of the time that the diagram shows. */
+/** The time range that the diagram shows, in seconds. */
 export async function shownSeconds(page: Page): Promise<readonly [from: number, to: number]> {
   await page.evaluate("new Promise(requestAnimationFrame)");
   const label = await page.locator(".diagram-canvas").getAttribute("aria-label");
@@ -91,7 +89,7 @@ export async function shownSeconds(page: Page): Promise<readonly [from: number, 
   return [from, to];
 }
 
-/** What axe-core calls serious or critical. */
+/** Accessibility violations that axe-core rates serious or critical. */
 export async function seriousFindings(page: Page): Promise<unknown> {
   if (!(await page.evaluate("'axe' in globalThis"))) await page.evaluate(AXE);
   return page.evaluate(

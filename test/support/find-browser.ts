@@ -1,0 +1,36 @@
+/** Locates a Chromium-based browser for the browser tests. */
+
+import { homedir } from "node:os";
+import { join } from "node:path";
+
+const COMMANDS = [
+  "chromium",
+  "chromium-browser",
+  "google-chrome",
+  "google-chrome-stable",
+  "microsoft-edge",
+];
+
+const MACOS_APPS = ["Chromium", "Google Chrome", "Microsoft Edge", "Brave Browser"];
+
+/**
+ * Returns the browser named by EDDY_BROWSER, else the first one on PATH or in a macOS Applications
+ * directory. `EDDY_BROWSER=none` skips the browser tests.
+ */
+export function findBrowser(
+  env: Readonly<Record<string, string | undefined>> = process.env,
+  appDirectories: readonly string[] = ["/Applications", join(homedir(), "Applications")],
+): string | undefined {
+  const which = (command: string): string | null => Bun.which(command, { PATH: env["PATH"] ?? "" });
+  const requested = env["EDDY_BROWSER"];
+  if (requested === "none") return undefined;
+  if (requested) {
+    const path = which(requested);
+    if (path === null) throw new Error(`EDDY_BROWSER is not an executable: ${requested}`);
+    return path;
+  }
+  const apps = appDirectories.flatMap((directory) =>
+    MACOS_APPS.map((app) => join(directory, `${app}.app/Contents/MacOS/${app}`)),
+  );
+  return [...COMMANDS, ...apps].map(which).find((path) => path !== null);
+}
