@@ -1,6 +1,4 @@
-/**
- * The tests that draw what they try, again and again with other seeds: `bun test/properties.ts --seed 17`.
- */
+/** Runs the property-based tests with other seeds: `bun test/properties.ts --seed 17`. */
 
 import { Glob } from "bun";
 import { parseSeedArgs, runSeeds } from "./support/seeds.ts";
@@ -11,7 +9,7 @@ for (const path of new Glob("**/*.test.ts").scanSync(import.meta.dir)) {
   if ((await Bun.file(file).text()).includes("/support/properties.ts")) files.push(file);
 }
 
-await runSeeds("seeds of properties", parseSeedArgs(), (seed) => {
+await runSeeds("property seeds", parseSeedArgs(), (seed) => {
   const { exitCode, stderr } = Bun.spawnSync([process.execPath, "test", ...files], {
     env: { ...process.env, PROPERTIES_SEED: String(seed) },
   });

@@ -1,38 +1,35 @@
 /**
- * `make soak`: everything that is drawn, on all cores, for as long as asked: `HOURS=8 make soak` (a
- * tenth of an hour by default). First what is complete: all schedules of small clusters with two
- * deviations, mistakes in the protocol that must be found, the first thousand drawn clusters, and every
- * history that Elle or Maelstrom judged. Then drawn clusters, schedules with three deviations,
- * histories of transactions and the properties of `make test` in turn, each time with other seeds.
+ * `make soak`: runs the slow and randomized tests on all cores for HOURS hours (default 0.1).
  *
- * The output of each run that fails is kept in `store/soak/`, with the command that repeats it. Ends
- * with a summary, and with exit code 1 if anything failed.
+ * The fixed suites run first. The remaining time rotates through the randomized suites with fresh seeds.
+ * The output of each failure is saved in `store/soak/` with a command that reproduces it. Exits with
+ * code 1 if anything failed.
  */
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 
-/** A part of the soak: a script, which ends by itself. */
-interface Part {
+/** A script that runs to completion. */
+interface Suite {
   readonly name: string;
   readonly args: readonly string[];
 }
 
 const ROOT = join(import.meta.dir, "..");
-const FOLDER = join(ROOT, "store/soak");
+const FAILURE_DIRECTORY = join(ROOT, "store/soak");
 
-/** Then other parts have their turn. */
+/** How long a randomized suite runs before the next one takes over. */
 const SLICE_SECONDS = 120;
 
-/** No part draws so many seeds in a slice. */
-const SEEDS_A_SLICE = 100_000;
+/** More seeds than any suite can run in one slice, so slices never overlap. */
+const SEEDS_PER_SLICE = 100_000;
 
 const hours = Number(process.env["HOURS"] ?? 0.1);
-if (!(hours > 0)) throw new Error(`HOURS must be a number above 0, not ${process.env["HOURS"]}`);
+if (!(hours > 0)) throw new Error(`HOURS must be a positive number, got ${process.env["HOURS"]}`);
 const endMs = performance.now() + hours * 3_600_000;
 
-const complete: Part[] = [
+const fixedSuites: Suite[] = [
   { name: "explorer", args: ["test/explore.ts"] },
   { name: "mutations", args: ["test/explore/mutations.ts"] },
   { name: "simulator", args: ["test/simulator.ts", "--seeds", "1000", "--cores", "1"] },
@@ -44,26 +41,26 @@ const complete: Part[] = [
 
 let slices = 0;
 
-/** Seeds begin beyond those that always run. */
-function nextSlice(leftSeconds: number): Part {
-  const seed = String((slices + 1) * SEEDS_A_SLICE);
+/** Seeds start above those of the fixed suites. */
+function nextSlice(leftSeconds: number): Suite {
+  const seed = String((slices + 1) * SEEDS_PER_SLICE);
   const times = ["--seed", seed, "--seconds", String(Math.min(SLICE_SECONDS, leftSeconds))];
-  const parts: readonly Part[] = [
+  const suites: readonly Suite[] = [
     { name: "simulator", args: ["test/simulator.ts", ...times, "--cores", "1"] },
     { name: "explorer", args: ["test/explore.ts", "--random", ...times] },
     { name: "transactions", args: ["test/transactions.ts", ...times, "--cores", "1"] },
     { name: "properties", args: ["test/properties.ts", ...times, "--cores", "1"] },
   ];
-  const part = parts[slices++ % parts.length];
-  if (part === undefined) throw new Error("There is nothing to run");
-  return part;
+  const suite = suites[slices++ % suites.length];
+  if (suite === undefined) throw new Error("There is nothing to run");
+  return suite;
 }
 
-/** By unit, such as "seeds". */
+/** Totals by unit, such as "seeds". */
 const counts = new Map<string, number>();
 const failures: string[] = [];
 
-async function run({ name, args }: Part): Promise<void> {
+async function run({ name, args }: Suite): Promise<void> {
   const child = Bun.spawn([process.execPath, ...args], {
     cwd: ROOT,
     stdout: "pipe",
@@ -77,8 +74,8 @@ async function run({ name, args }: Part): Promise<void> {
     counts.set(unit, (counts.get(unit) ?? 0) + Number(count));
   }
   if (exitCode === 0) return;
-  mkdirSync(FOLDER, { recursive: true });
-  const file = join(FOLDER, `${name}-${Date.now()}.txt`);
+  mkdirSync(FAILURE_DIRECTORY, { recursive: true });
+  const file = join(FAILURE_DIRECTORY, `${name}-${Date.now()}.txt`);
   writeFileSync(file, `${command}\n${output}${errors}`);
   const repeats = [...output.matchAll(/^repeat: (.*)$/gm)].map(([, repeat]) => repeat);
   failures.push([`${file}:`, ...(repeats.length > 0 ? repeats : [command])].join("\n    "));
@@ -88,7 +85,7 @@ async function work(): Promise<void> {
   for (;;) {
     const leftSeconds = (endMs - performance.now()) / 1000;
     if (leftSeconds <= 0) return;
-    await run(complete.shift() ?? nextSlice(leftSeconds));
+    await run(fixedSuites.shift() ?? nextSlice(leftSeconds));
   }
 }
 

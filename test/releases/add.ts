@@ -1,6 +1,6 @@
 /**
- * `bun test/releases/add.ts`: keeps what users of this version will have, in a folder of its name:
- * stored tests, the values of a node, and the examples. What common/ has already is left out.
+ * `bun test/releases/add.ts` records the current version in a directory of that name: stored runs, a
+ * node's data directory, and the examples. Files that common/ already has are omitted.
  */
 
 import {
@@ -18,12 +18,12 @@ import packageJson from "../../package.json";
 import { init, line } from "../support/messages.ts";
 import { play } from "../support/process.ts";
 import kept from "./common/data/odd/kept.json";
-import { runLine } from "./user.ts";
+import { runLine } from "./workspace.ts";
 
 const LOAD = "--virtual --json --seed 1 --node-count 3 --rate 20 --time-limit 1";
 const FAULTS = "--nemesis partition,kill --kill-groups one --nemesis-interval 0.3 --time-limit 2";
 
-/** The options of each test, by the name of its folder. */
+/** The options of each run, by directory name. */
 const TESTS: Readonly<Record<string, string>> = {
   broadcast: FAULTS,
   "broadcast-invalid": "--scenario '0s cut n0 from rest; 1s heal' -- --strategy relay",
@@ -46,46 +46,48 @@ const work = mkdtempSync(join(tmpdir(), "eddy-release-"));
 try {
   cpSync(join(import.meta.dir, "../../src/examples"), join(work, "programs"), { recursive: true });
   for (const path of new Bun.Glob("programs/*.ts").scanSync(work)) {
-    keep(path, readFileSync(join(work, path), "utf8"));
+    record(path, readFileSync(join(work, path), "utf8"));
   }
   const runs: string[] = [];
   for (const [name, options] of Object.entries(TESTS)) runs.push(await storeTest(name, options));
-  await keepValues();
+  await recordValues();
   writeFileSync(join(release, "runs.jsonl"), runs.join(""));
 } finally {
   rmSync(work, { recursive: true });
 }
 
-/** Returns a line of runs.jsonl: the JSON files of the run. */
+/** Runs a test, records its files, and returns its line of runs.jsonl. */
 async function storeTest(name: string, options: string): Promise<string> {
   const { output } = await runLine(work, `eddy test ${LOAD} ${options}`);
   const latest = (file: string): string => readFileSync(join(work, "store/latest", file), "utf8");
   const files = ["history.edn", "results.edn"];
-  // One is enough for eddy report: that of messages which every version sends.
+  // One journal is enough to test `eddy report`. Use a strategy whose messages never change.
   if (name === "broadcast-invalid") files.push("journal.jsonl");
-  for (const file of files) keep(`store/${name}/${file}`, latest(file));
+  for (const file of files) record(`store/${name}/${file}`, latest(file));
   const run: Record<string, unknown> = { name, "run.json": JSON.parse(latest("run.json")) };
   if (!isCommon(`store/${name}/output.json`, output)) run["output.json"] = JSON.parse(output);
   return `${JSON.stringify(run)}\n`;
 }
 
-function keep(path: string, text: string): void {
+function record(path: string, text: string): void {
   if (isCommon(path, text)) return;
   mkdirSync(dirname(join(release, path)), { recursive: true });
   writeFileSync(join(release, path), text);
 }
 
-/** Whether common/ has the same but for numbers, as those of a run that took another course. */
+/** True if common/ has the same file, ignoring the numbers that vary between runs. */
 function isCommon(path: string, text: string): boolean {
   const common = join(import.meta.dir, "common", path);
-  return existsSync(common) && formOf(readFileSync(common, "utf8")) === formOf(text);
+  return (
+    existsSync(common) && withoutNumbers(readFileSync(common, "utf8")) === withoutNumbers(text)
+  );
 }
 
-function formOf(text: string): string {
+function withoutNumbers(text: string): string {
   return text.replaceAll(/[\d\s.-]+/gu, "");
 }
 
-async function keepValues(): Promise<void> {
+async function recordValues(): Promise<void> {
   const requests = kept.values.map((value, index) => {
     const body = { type: "broadcast", msg_id: index + 2, message: "?" };
     return line("c1", body).replace('"?"', () => value);

@@ -1,16 +1,16 @@
-/** `bun test/releases/soak.ts`: the command lines that are too many for `make test`. */
+/** `bun test/releases/soak.ts` runs the recorded command lines that `make test` has no time for. */
 
 import { rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { find, linesOf, moveIn, runLine } from "./user.ts";
+import { find, readLines, unpackReleases, runLine } from "./workspace.ts";
 
-const folder = moveIn();
+const directory = unpackReleases();
 let count = 0;
 let failed = 0;
 try {
-  for (const file of find(folder, "soak.txt")) {
-    const path = join(folder, file);
-    for (const line of linesOf(path)) {
+  for (const file of find(directory, "soak.txt")) {
+    const path = join(directory, file);
+    for (const line of readLines(path)) {
       const { exitCode, errors } = await runLine(dirname(path), line);
       count++;
       if (exitCode === 0) continue;
@@ -19,7 +19,7 @@ try {
     }
   }
 } finally {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 }
-console.log(`count: ${count} command lines of releases`);
+console.log(`count: ${count} recorded command lines`);
 process.exit(failed > 0 ? 1 : 0);

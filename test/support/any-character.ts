@@ -1,10 +1,10 @@
-/** Text of all kinds for drawn tests. */
+/** A fast-check arbitrary for Unicode text. */
 
 import fc from "./properties.ts";
 
 /**
- * Any character, often one of ASCII; `fc.string({ unit: ANY_CHARACTER })` is any text. fast-check's own
- * "binary" is the same, but first builds a table of all characters: 1.3 s in each test file.
+ * Any code point, biased towards ASCII. Use it as `fc.string({ unit: ANY_CHARACTER })`. fast-check's
+ * "binary" unit is equivalent, but spends 1.3 s per test file building a table of all characters.
  */
 export const ANY_CHARACTER: fc.Arbitrary<string> = fc
   .oneof(fc.nat({ max: 0x7f }), fc.nat({ max: 0xd7ff }), fc.integer({ min: 0xe000, max: 0x10ffff }))

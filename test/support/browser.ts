@@ -38,10 +38,10 @@ export interface Sight {
  * Shares one tab between all tests of a scope, because a new tab is a new process that compiles every
  * script again. A test fails if the page logs an error or a warning, or makes a network request.
  */
-export function sharedPage(script = ""): (url: string, sight?: Sight) => Promise<Page> {
+export function sharedPage(script = ""): (url: string, display?: Sight) => Promise<Page> {
   let browser: Browser;
   let page: Page;
-  let troubles: string[] = [];
+  let problems: string[] = [];
   let url = "";
 
   beforeAll(async () => {
@@ -50,19 +50,19 @@ export function sharedPage(script = ""): (url: string, sight?: Sight) => Promise
     page = await browser.newPage({ permissions });
     await page.addInitScript(script);
     page.on("console", (message) => {
-      if (["error", "warning"].includes(message.type())) troubles.push(message.text());
+      if (["error", "warning"].includes(message.type())) problems.push(message.text());
     });
-    page.on("pageerror", (error) => troubles.push(String(error)));
+    page.on("pageerror", (error) => problems.push(String(error)));
     // Pages must work offline: they may load only themselves and their own blobs.
     page.on("request", (request) => {
-      const asked = request.url();
-      if (asked !== url && !asked.startsWith("blob:")) troubles.push(asked);
+      const requested = request.url();
+      if (requested !== url && !requested.startsWith("blob:")) problems.push(requested);
     });
   });
   afterAll(() => browser.close());
   afterEach(async () => {
-    const found = troubles;
-    troubles = [];
+    const found = problems;
+    problems = [];
     url = "about:blank";
     await page.goto(url);
     expect(found).toEqual([]);

@@ -1,6 +1,6 @@
 /**
- * Does jobs on all cores: each core has a process of the same script, which comes to the same call and
- * there waits for jobs. A job and its result are copied between processes.
+ * A process pool. Each worker runs the same script as the parent, reaches the same call, and waits
+ * there for jobs. Jobs and results are copied over IPC.
  */
 
 import { availableParallelism } from "node:os";
@@ -10,9 +10,9 @@ export const isFirstProcess: boolean = process.send === undefined;
 interface Work<Job, Result> {
   readonly jobs: Iterable<Job>;
   readonly run: (job: Job) => Promise<Result>;
-  /** Called in the first process, in the order in which jobs end. */
+  /** Called in the parent, in completion order. */
   readonly done: (job: Job, result: Result) => void;
-  /** How many; all if undefined. */
+  /** Number of workers. Defaults to one per core. */
   readonly cores?: number | undefined;
 }
 
@@ -20,32 +20,32 @@ export async function onAllCores<Job, Result>(work: Work<Job, Result>): Promise<
   if (!isFirstProcess) return serve(work);
   const jobs = work.jobs[Symbol.iterator]();
   const cores = work.cores ?? availableParallelism();
-  await Promise.all(Array.from({ length: cores }, () => doJobs(jobs, work)));
+  await Promise.all(Array.from({ length: cores }, () => runWorker(jobs, work)));
 }
 
-/** The part of a further process, which is killed when there is nothing left to do. */
+/** The worker side. It never returns: the parent kills the worker when the jobs run out. */
 function serve<Job, Result>({ run }: Work<Job, Result>): Promise<never> {
   process.on("message", async (job: Job) => process.send?.(await run(job)));
   return new Promise(() => {});
 }
 
-async function doJobs<Job, Result>(
+async function runWorker<Job, Result>(
   jobs: Iterator<Job>,
   { done }: Work<Job, Result>,
 ): Promise<void> {
   let job: Job | undefined;
-  let answer = Promise.withResolvers<Result>();
+  let pending = Promise.withResolvers<Result>();
   const child = Bun.spawn([process.execPath, ...process.argv.slice(1)], {
-    ipc: (result: Result) => answer.resolve(result),
-    onExit: () => answer.reject(new Error(`A process ended at the job ${JSON.stringify(job)}`)),
+    ipc: (result: Result) => pending.resolve(result),
+    onExit: () => pending.reject(new Error(`A worker exited during job ${JSON.stringify(job)}`)),
     stdio: ["ignore", "inherit", "inherit"],
   });
   for (let next = jobs.next(); next.done !== true; next = jobs.next()) {
     job = next.value;
-    answer = Promise.withResolvers<Result>();
+    pending = Promise.withResolvers<Result>();
     child.send(job);
-    done(job, await answer.promise);
+    done(job, await pending.promise);
   }
-  answer.promise.catch(() => {});
+  pending.promise.catch(() => {});
   child.kill();
 }

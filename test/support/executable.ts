@@ -1,6 +1,6 @@
-/** The executable under test: built when it is missing or older than its sources. */
+/** The executable under test, built on demand when it is missing or older than its sources. */
 
-import { mkdtempSync, renameSync, rmSync, statSync } from "node:fs";
+import { mkdirSync, mkdtempSync, renameSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { Glob } from "bun";
 import packageJson from "../../package.json";
@@ -10,7 +10,7 @@ const EXECUTABLE = join(ROOT, "dist/eddy");
 
 let isFresh = false;
 
-/** The path of dist/eddy. Throws with the compiler's words if it cannot be built. */
+/** Returns the path of dist/eddy. Throws with the compiler's output if the build fails. */
 export function executable(): string {
   if (!isFresh && isStale()) build();
   isFresh = true;
@@ -19,22 +19,22 @@ export function executable(): string {
 
 function isStale(): boolean {
   const built = statSync(EXECUTABLE, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  const sources = [...new Glob("src/**/*.ts").scanSync(ROOT), "package.json"];
+  const sources = [...new Glob("src/**/*.{ts,tsx,css}").scanSync(ROOT), "package.json"];
   return sources.some((source) => statSync(join(ROOT, source)).mtimeMs > built);
 }
 
-/** Builds beside the place and moves, since several test files may find it stale at once. */
+/** Builds in a temporary directory and renames, because several test files may build at once. */
 function build(): void {
-  const folder = mkdtempSync(join(ROOT, "node_modules/.eddy-"));
+  const directory = mkdtempSync(join(ROOT, "node_modules/.eddy-"));
   try {
-    // Not as a script: that calls bun by its name, which need not be on the PATH, nor this one's name.
+    // `bun run compile` would look up `bun` on PATH, where it may be missing or another version.
     const [, ...args] = packageJson.scripts.compile.split(" ");
-    const command = [process.execPath, ...args, "--outfile", join(folder, "eddy")];
+    const command = [process.execPath, ...args, "--outfile", join(directory, "eddy")];
     const { exitCode, stderr } = Bun.spawnSync(command, { cwd: ROOT });
     if (exitCode !== 0) throw new Error(`Cannot build the executable: ${stderr.toString()}`);
-    Bun.spawnSync(["mkdir", "-p", join(ROOT, "dist")]);
-    renameSync(join(folder, "eddy"), EXECUTABLE);
+    mkdirSync(join(ROOT, "dist"), { recursive: true });
+    renameSync(join(directory, "eddy"), EXECUTABLE);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }

@@ -1,4 +1,4 @@
-/** How long after the end of all faults every node has every value that some node had then. */
+/** Measures convergence: the time from a heal until every node has every value known at the heal. */
 
 import { type BroadcastServer } from "../../src/broadcast/server.ts";
 import { type Value } from "../../src/broadcast/values.ts";
@@ -7,66 +7,67 @@ import { FAULT_KINDS, type FaultName, FAULTS } from "../../src/tester/run/faults
 import { type Operation } from "../../src/tester/history/history.ts";
 import { type RunObserver } from "../../src/tester/run/run-test.ts";
 
-/** The nodes that run, by name. */
+/** The running nodes, by name. */
 export type Servers = ReadonlyMap<string, BroadcastServer>;
 
 interface HealOptions {
-  /** A heal that takes longer is a failure. */
+  /** Slower convergence counts as a failure. */
   readonly withinMs?: number;
-  /** Whether something else than the nemesis does harm at a time. */
+  /** True while a fault that the nemesis does not control is active. */
   readonly isRough?: (timeMs: number) => boolean;
 }
 
 interface HealWatch {
   readonly observer: RunObserver;
-  /** What each heal took that no new fault interrupted. */
+  /** Convergence time of each heal that no new fault interrupted. */
   readonly healsMs: readonly number[];
   readonly failures: () => readonly string[];
 }
 
-/** What the history calls the start and the end of each fault. */
-const BEGINS = new Map(FAULTS.map((fault) => [FAULT_KINDS[fault].startName, fault]));
-const ENDS = new Map(FAULTS.map((fault) => [FAULT_KINDS[fault].stopName, fault]));
+/** Faults by the names of their start and stop operations in the history. */
+const STARTS = new Map(FAULTS.map((fault) => [FAULT_KINDS[fault].startName, fault]));
+const STOPS = new Map(FAULTS.map((fault) => [FAULT_KINDS[fault].stopName, fault]));
 const ALL = Keyword.of("all");
 
 export function watchHeals(servers: Servers, options: HealOptions = {}): HealWatch {
-  const { withinMs = Infinity, isRough = () => false } = options;
+  const { withinMs = Infinity, isRough: isFaulty = () => false } = options;
   const healsMs: number[] = [];
   const failures: string[] = [];
-  const on = new Set<FaultName>();
-  /** When the load began: the origin of the times of operations. */
+  const active = new Set<FaultName>();
+  /** Start of the workload. Operation times are relative to it. */
   let originMs = 0;
   let nowMs = 0;
-  let wasCalm = true;
-  let heal: { readonly atMs: number; readonly lacks: Lacks } | undefined;
+  let wasHealthy = true;
+  let heal: { readonly atMs: number; readonly missing: MissingValues } | undefined;
 
-  const pass = (timeMs: number): void => {
+  const advance = (timeMs: number): void => {
     if (heal !== undefined) {
-      const { atMs, lacks } = heal;
-      lacks.look();
-      if (lacks.isEmpty) healsMs.push(nowMs - atMs);
+      const { atMs, missing } = heal;
+      missing.update();
+      if (missing.isEmpty) healsMs.push(nowMs - atMs);
       else if (timeMs > atMs + withinMs) {
-        const [at, within] = [Math.round(atMs), Math.round(withinMs)];
-        failures.push(`${lacks} at ${at} ms and ${within} ms after a heal`);
+        failures.push(
+          `${missing} ${Math.round(withinMs)} ms after the heal at ${Math.round(atMs)} ms`,
+        );
       }
-      if (lacks.isEmpty || timeMs > atMs + withinMs) heal = undefined;
+      if (missing.isEmpty || timeMs > atMs + withinMs) heal = undefined;
     }
     nowMs = timeMs;
-    const isCalm = on.size === 0 && !isRough(timeMs);
-    if (!isCalm) heal = undefined;
-    else if (!wasCalm) heal = { atMs: timeMs, lacks: new Lacks(servers) };
-    wasCalm = isCalm;
+    const isHealthy = active.size === 0 && !isFaulty(timeMs);
+    if (!isHealthy) heal = undefined;
+    else if (!wasHealthy) heal = { atMs: timeMs, missing: new MissingValues(servers) };
+    wasHealthy = isHealthy;
   };
 
   const operation = ({ process, f, value, timeNs }: Operation): void => {
     if (process === "nemesis") {
-      const begun = BEGINS.get(f);
-      const ended = ENDS.get(f);
-      if (begun !== undefined) on.add(begun);
-      // The first of the two entries for an end says what is to be done.
-      else if (ended !== undefined && value !== null && value !== ALL) on.delete(ended);
+      const started = STARTS.get(f);
+      const stopped = STOPS.get(f);
+      if (started !== undefined) active.add(started);
+      // A stop appears twice in the history: the request, then the result. Wait for the result.
+      else if (stopped !== undefined && value !== null && value !== ALL) active.delete(stopped);
     }
-    pass(originMs + timeNs / 1e6);
+    advance(originMs + timeNs / 1e6);
   };
 
   const observer: RunObserver = {
@@ -75,18 +76,18 @@ export function watchHeals(servers: Servers, options: HealOptions = {}): HealWat
     },
     operation,
     network: (_event, _packet, timeMs) => {
-      // Many messages come at one time, and each look is at all nodes.
-      if (timeMs >= nowMs + 1) pass(timeMs);
+      // Each check scans every node, so do at most one per millisecond.
+      if (timeMs >= nowMs + 1) advance(timeMs);
     },
   };
   return { observer, healsMs, failures: () => failures };
 }
 
-/** What nodes lack of all that some node had at one time, until they have got it. */
-class Lacks {
+/** Tracks the values that each node is still missing, out of those known at construction. */
+class MissingValues {
   readonly #servers: Servers;
   readonly #missing = new Map<string, Set<Value>>();
-  /** How many values each node had when it was looked at last. */
+  /** Each node's value count at the last update. */
   readonly #sizes = new Map<string, number>();
 
   constructor(servers: Servers) {
@@ -94,8 +95,8 @@ class Lacks {
     const known = new Set<Value>();
     for (const { values } of servers.values()) for (const value of values) known.add(value);
     for (const [name, { values }] of servers) {
-      const lacking = known.difference(new Set(values));
-      if (lacking.size > 0) this.#missing.set(name, lacking);
+      const absent = known.difference(new Set(values));
+      if (absent.size > 0) this.#missing.set(name, absent);
     }
   }
 
@@ -103,8 +104,8 @@ class Lacks {
     return this.#missing.size === 0;
   }
 
-  /** Looks at all nodes that lacked something: they take their time for what they are handed. */
-  look(): void {
+  /** Removes the values that have arrived since the last update. */
+  update(): void {
     for (const [name, values] of this.#missing) {
       const held = this.#servers.get(name)?.values;
       if (held === undefined || held.size === this.#sizes.get(name)) continue;

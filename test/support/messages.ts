@@ -1,15 +1,15 @@
-/** Short forms of the messages that tests exchange with a node. */
+/** Builders for the messages that tests exchange with a node. */
 
 import { PROTOCOL } from "../../src/broadcast/gossip/wire.ts";
 
 export const FIVE: readonly string[] = ["n1", "n2", "n3", "n4", "n5"];
 
-/** One line: a message to n1. */
+/** An input line addressed to n1. */
 export function line(src: string, body: object, dest = "n1"): string {
   return JSON.stringify({ src, dest, body });
 }
 
-/** What n1 writes, parsed. */
+/** A parsed message from n1. */
 export function message(dest: string, body: object, src = "n1"): unknown {
   return { src, dest, body };
 }
@@ -22,7 +22,7 @@ export function topology(neighbours: readonly string[], id = "n1"): string {
   return line("c1", { type: "topology", topology: { [id]: neighbours }, msg_id: 1 }, id);
 }
 
-/** What n2 tells n1 in a push. */
+/** A gossip push from n2 to n1. */
 export function push(runs: unknown, more: object = {}): string {
   return line("n2", { type: "push", v: PROTOCOL, runs, total: 0, at: 0, ...more });
 }

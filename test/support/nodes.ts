@@ -1,4 +1,4 @@
-/** Nodes for virtual time whose values a test can look at, without asking them. */
+/** In-process nodes whose values a test can inspect without sending a read. */
 
 import { BroadcastServer } from "../../src/broadcast/server.ts";
 import { type NodeOptions } from "../../src/broadcast/make-node.ts";
@@ -6,21 +6,21 @@ import { STRATEGIES } from "../../src/broadcast/strategies/index.ts";
 import { type Host } from "../../src/node/host.ts";
 import { Node } from "../../src/node/node.ts";
 
-export interface OpenNodes {
+export interface InspectableNodes {
   readonly makeGuest: (host: Host) => Node;
-  /** The latest life of each node, by name, from its `init` on. */
+  /** The latest incarnation of each node, by name. A node appears once it has received `init`. */
   readonly servers: ReadonlyMap<string, BroadcastServer>;
 }
 
-export function openNodes({ strategy, ...options }: NodeOptions): OpenNodes {
+export function openNodes({ strategy, ...options }: NodeOptions): InspectableNodes {
   const servers = new Map<string, BroadcastServer>();
-  const makeGuest = (host: Host): Node => {
+  const makeProgram = (host: Host): Node => {
     const node = new Node(host);
-    const server = new BroadcastServer(node, (verbs) => {
+    const server = new BroadcastServer(node, (context) => {
       servers.set(node.id, server);
-      STRATEGIES[strategy].make(verbs, options);
+      STRATEGIES[strategy].make(context, options);
     });
     return node;
   };
-  return { makeGuest, servers };
+  return { makeGuest: makeProgram, servers };
 }

@@ -1,20 +1,20 @@
-/** A node as a process, for tests: lines in, parsed messages out. */
+/** Runs eddy as a child process. */
 
 import { readFileSync } from "node:fs";
 import { executable } from "./executable.ts";
 
-export interface Played {
+export interface ProcessResult {
   readonly stdout: string;
   readonly stderr: string;
   readonly exitCode: number;
 }
 
-/** Gives a node its whole input at once and waits for its end. */
+/** Runs the executable with this input, and waits for it to exit. */
 export async function play(
   input: string | Uint8Array,
   args: readonly string[] = [],
   options: { readonly cwd?: string; readonly env?: Record<string, string> } = {},
-): Promise<Played> {
+): Promise<ProcessResult> {
   const child = Bun.spawn([executable(), ...args], {
     stdin: typeof input === "string" ? Buffer.from(input) : input,
     stdout: "pipe",
@@ -29,7 +29,7 @@ export async function play(
   return { stdout, stderr, exitCode };
 }
 
-/** Runs a command of eddy to its end. */
+/** Runs an eddy subcommand to completion. */
 export async function runCommand(
   name: "check" | "compare" | "play" | "report" | "shrink" | "test",
   ...args: readonly string[]
@@ -38,34 +38,34 @@ export async function runCommand(
   return { exitCode, output: stdout, errors: stderr };
 }
 
-/** The messages that a node wrote. Throws if a line is not JSON or the last one has no end. */
-export function messagesOf({ stdout }: Played): unknown[] {
+/** Parses a node's stdout. Throws if a line is not JSON or the final newline is missing. */
+export function messagesOf({ stdout }: ProcessResult): unknown[] {
   const lines = stdout.split("\n");
-  if (lines.pop() !== "") throw new Error(`The last line has no end: ${stdout.slice(-200)}`);
+  if (lines.pop() !== "") throw new Error(`Unterminated last line: ${stdout.slice(-200)}`);
   return lines.map((line): unknown => JSON.parse(line));
 }
 
-/** A node that stays, for tests that answer what it says. */
+/** A long-running node, for tests that react to its output. */
 export class Process {
   readonly #child: Bun.Subprocess<"pipe", "pipe", "pipe">;
   readonly pid: number;
   readonly stderr: Promise<string>;
-  /** Its exit code, when all that it wrote was read. */
+  /** Resolves to the exit code once all output has been read. */
   readonly ended: Promise<number>;
 
-  /** Calls `wrote` with each line of its standard output. */
+  /** Calls `onLine` with each line of the node's stdout. */
   constructor(
     args: readonly string[],
-    wrote: (line: string) => void,
+    onLine: (line: string) => void,
     program: string = executable(),
   ) {
     this.#child = Bun.spawn([program, ...args], { stdin: "pipe", stdout: "pipe", stderr: "pipe" });
     this.pid = this.#child.pid;
     this.stderr = this.#child.stderr.text();
-    this.ended = this.#read(wrote).then(() => this.#child.exited);
+    this.ended = this.#read(onLine).then(() => this.#child.exited);
   }
 
-  /** One line or several; what a killed node no longer reads is lost. */
+  /** Writes lines to stdin. Write errors are ignored, since the node may have been killed. */
   write(...lines: readonly string[]): void {
     const { stdin } = this.#child;
     for (const done of [stdin.write(`${lines.join("\n")}\n`), stdin.flush()]) {
@@ -82,25 +82,25 @@ export class Process {
     return this.ended;
   }
 
-  async #read(wrote: (line: string) => void): Promise<void> {
+  async #read(onLine: (line: string) => void): Promise<void> {
     let rest = "";
     for await (const chunk of this.#child.stdout.pipeThrough(new TextDecoderStream())) {
-      // No piece of a long line is looked at twice.
+      // Split each chunk on its own, so that a long line is not rescanned.
       const [first = "", ...others] = chunk.split("\n");
       rest += first;
       for (const next of others) {
-        wrote(rest);
+        onLine(rest);
         rest = next;
       }
     }
   }
 }
 
-/** CPU seconds of a process so far, without its children's, on Linux; undefined if it has ended. */
+/** CPU time of a process, excluding its children, or undefined if it has exited. Linux only. */
 export function cpuSeconds(pid: number): number | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-    // Counted behind the name of the program, which may hold anything.
+    // Count fields from the end of the program name, which may contain spaces.
     const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
     return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
   } catch {
@@ -111,7 +111,7 @@ export function cpuSeconds(pid: number): number | undefined {
 /** USER_HZ, which is 100 on every Linux. */
 const TICKS_PER_SECOND = 100;
 
-/** Resident memory of a process, on Linux. */
+/** Resident set size of a process. Linux only. */
 export function residentMib(pid: number): number {
   const status = readFileSync(`/proc/${pid}/status`, "utf8");
   return Math.round(Number(/VmRSS:\s+(\d+)/u.exec(status)?.[1]) / 1024);

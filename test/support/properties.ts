@@ -1,7 +1,4 @@
-/**
- * fast-check, from the same seed each time, so that tests pass or fail for the source alone.
- * `bun test/properties.ts` tries other seeds.
- */
+/** fast-check with a fixed seed, so tests are deterministic. `bun test/properties.ts` tries others. */
 
 import fc from "fast-check";
 

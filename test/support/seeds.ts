@@ -1,30 +1,30 @@
 /**
- * The command line of everything that a seed draws, on all cores:
+ * The command line shared by the randomized test scripts, which run seeds on all cores:
  *
  *     --seeds 1000                 seeds 1 to 1000
  *     --seed 17                    one seed
- *     --seed 1000 --seconds 60     as many as fit, from 1000 on
- *     --cores 1                    one after the other
+ *     --seed 1000 --seconds 60     as many seeds as fit, starting at 1000
+ *     --cores 1                    one seed at a time
  */
 
 import { relative } from "node:path";
 import { parseArgs } from "node:util";
 import { onAllCores } from "./cores.ts";
 
-export interface Drawn {
-  /** What was drawn, and what came of it, in a line. */
+export interface SeedResult {
+  /** One line describing the generated case and its result. */
   readonly text: string;
-  /** Sentences; none if all is well. */
+  /** Empty if the seed passed. */
   readonly failures: readonly string[];
 }
 
-/** Who waits for a seed that takes longer is told which one it is. */
+/** Seeds that run longer than this are reported while they are still running. */
 const SLOW_SECONDS = 60;
 
-/** By name, as text. That of a flag, which has no value, is "true", or "false" after `--no-`. */
+/** Option values by name. A flag is "true", or "false" when given as `--no-NAME`. */
 export type Settings = Readonly<Record<string, string>>;
 
-/** The options above, with those that the caller names. */
+/** Parses the shared options plus the caller's own. */
 export function parseSeedArgs(
   names: readonly string[] = [],
   flags: readonly string[] = [],
@@ -37,24 +37,25 @@ export function parseSeedArgs(
     },
     allowNegative: true,
   });
-  const wrong = own.find((name) => values[name] !== undefined && !(Number(values[name]) >= 0));
-  if (wrong !== undefined) throw new Error(`--${wrong} is a number, not ${values[wrong]}`);
+  const invalid = own.find((name) => values[name] !== undefined && !(Number(values[name]) >= 0));
+  if (invalid !== undefined)
+    throw new Error(`--${invalid} must be a number, got ${values[invalid]}`);
   return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, String(value)]));
 }
 
-/** The settings as on the command line. */
+/** Formats settings as command-line arguments. */
 export function argsOf(settings: Settings): string {
-  const words = Object.entries(settings).map(([name, value]) =>
+  const args = Object.entries(settings).map(([name, value]) =>
     value === "true" ? `--${name}` : value === "false" ? `--no-${name}` : `--${name} ${value}`,
   );
-  return words.join(" ");
+  return args.join(" ");
 }
 
-/** Exits with 1 if a seed fails. `unit` is what the last line counts. */
+/** Runs the seeds and exits, with code 1 if any failed. `unit` labels the final count. */
 export async function runSeeds(
   unit: string,
   settings: Settings,
-  run: (seed: number) => Drawn | Promise<Drawn>,
+  run: (seed: number) => SeedResult | Promise<SeedResult>,
 ): Promise<never> {
   const { seed, seeds, seconds, cores, ...others } = settings;
   const first = Number(seed ?? 1);
@@ -71,21 +72,21 @@ export async function runSeeds(
       console.log(`slow seed ${each}: ${tookSeconds} s so far`);
     }
   }, SLOW_SECONDS * 1000);
-  await onAllCores<number, Drawn>({
+  await onAllCores<number, SeedResult>({
     jobs: seedsFrom(first, count, endMs, startsMs),
     run: async (each) => {
       try {
         return await run(each);
       } catch (error) {
-        return { text: "it ended with an error", failures: [Bun.inspect(error)] };
+        return { text: "threw an exception", failures: [Bun.inspect(error)] };
       }
     },
     done(each, { text, failures }) {
       done++;
       startsMs.delete(each);
-      const isWell = failures.length === 0;
-      if (!isWell || count === 1) console.log(`${isWell ? "ok  " : "FAIL"} seed ${each}: ${text}`);
-      if (isWell) return;
+      const passed = failures.length === 0;
+      if (!passed || count === 1) console.log(`${passed ? "ok  " : "FAIL"} seed ${each}: ${text}`);
+      if (passed) return;
       failed++;
       for (const failure of failures.slice(0, 10)) console.log(`     ${failure}`);
       const script = relative(process.cwd(), process.argv[1] ?? "");
@@ -98,7 +99,7 @@ export async function runSeeds(
   process.exit(failed > 0 ? 1 : 0);
 }
 
-/** Notes when each seed begins. */
+/** Yields seeds until the count or the deadline is reached, recording when each one starts. */
 function* seedsFrom(
   first: number,
   count: number,

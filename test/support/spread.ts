@@ -1,4 +1,4 @@
-/** How long each value takes from the first node that has it to the last one. */
+/** Measures propagation time: from the first node that has a value to the last. */
 
 import { type Value } from "../../src/broadcast/values.ts";
 import { type Host } from "../../src/node/host.ts";
@@ -6,14 +6,14 @@ import { FAULT_KINDS } from "../../src/tester/run/faults/kinds.ts";
 import { type Scenario } from "../../src/tester/run/faults/scenario.ts";
 import { type RunObserver } from "../../src/tester/run/run-test.ts";
 import { type MakeGuest } from "../../src/tester/run/nodes/in-process.ts";
-import { type OpenNodes } from "./nodes.ts";
+import { type InspectableNodes } from "./nodes.ts";
 
 interface SpreadOptions {
   readonly nodes?: readonly string[];
   readonly scenario?: Scenario | undefined;
   /**
-   * Whether only values count that were told during a partition. The first one does not count: it begins
-   * with the load, when nodes know no latencies.
+   * Count only values broadcast during a partition. The first partition is excluded, because it starts
+   * with the workload, before nodes have any RTT samples.
    */
   readonly isPartitioned?: boolean | undefined;
 }
@@ -21,23 +21,23 @@ interface SpreadOptions {
 interface SpreadWatch {
   readonly makeGuest: MakeGuest;
   readonly observer: RunObserver;
-  /** In ms, sorted: one for each value that all nodes have. */
+  /** Sorted propagation times of the values that reached every node. */
   readonly spreadsMs: () => readonly number[];
 }
 
 export function watchSpread(
-  { makeGuest, servers }: OpenNodes,
+  { makeGuest: makeProgram, servers }: InspectableNodes,
   { nodes = [], scenario = [], isPartitioned = false }: SpreadOptions,
 ): SpreadWatch {
   const names = steadyNodes(nodes, scenario);
   const spreads = new Map<Value, { firstMs: number; lastMs: number; nodeCount: number }>();
   const { startName, stopName } = FAULT_KINDS.partition;
-  let counts = !isPartitioned;
+  let isCounting = !isPartitioned;
 
-  const note = (value: Value, nowMs: number): void => {
+  const record = (value: Value, nowMs: number): void => {
     const spread = spreads.get(value);
     if (spread === undefined) {
-      spreads.set(value, { firstMs: counts ? nowMs : -Infinity, lastMs: nowMs, nodeCount: 1 });
+      spreads.set(value, { firstMs: isCounting ? nowMs : -Infinity, lastMs: nowMs, nodeCount: 1 });
     } else {
       spread.lastMs = nowMs;
       spread.nodeCount++;
@@ -45,24 +45,24 @@ export function watchSpread(
   };
 
   const makeWatched = (host: Host) => {
-    const node = makeGuest(host);
+    const node = makeProgram(host);
     let values: Iterator<Value> | undefined;
     let seen = 0;
-    const look = (): void => {
+    const poll = (): void => {
       const held = servers.get(node.id)?.values;
       if (held === undefined || !names.includes(node.id)) return;
       values ??= held[Symbol.iterator]();
-      // No further: an iterator that has come to its end does not see what is added later.
-      for (; seen < held.size; seen++) note(values.next().value, host.now());
+      // Stop short of the end: an exhausted iterator would not see values added later.
+      for (; seen < held.size; seen++) record(values.next().value, host.now());
     };
     return {
       receive(line: string): void {
         node.receive(line);
-        look();
+        poll();
       },
       wake(): void {
         node.wake();
-        look();
+        poll();
       },
     };
   };
@@ -72,7 +72,7 @@ export function watchSpread(
     observer: {
       operation({ f, timeNs }) {
         if (!isPartitioned || timeNs < 1e9) return;
-        if (f === startName || f === stopName) counts = f === startName;
+        if (f === startName || f === stopName) isCounting = f === startName;
       },
     },
     spreadsMs: () =>
@@ -83,7 +83,7 @@ export function watchSpread(
   };
 }
 
-/** The nodes that a scenario neither kills nor pauses: those can have every value in time. */
+/** The nodes that the scenario never kills or pauses. Only they can receive every value on time. */
 function steadyNodes(names: readonly string[], scenario: Scenario): readonly string[] {
   const hit = new Set(
     scenario.flatMap((step) =>

@@ -1,11 +1,11 @@
-/** `eddy test` as a process, for tests: the executable, which starts three times as fast as its source. */
+/** Runs `eddy test` as a child process. The executable starts three times as fast as the source. */
 
 import { writeFileSync } from "node:fs";
 import { executable } from "./executable.ts";
 
 const MODULE = `${import.meta.dir}/../../src/cli/test.ts`;
 
-/** A script that runs `eddy test` from its source, for tests that put something before it. */
+/** A script that runs `eddy test` from source, for tests that prepend their own set-up. */
 export const SCRIPT: string = `const { testCommand } = await import(${JSON.stringify(MODULE)});
 process.exit(await testCommand(process.argv.slice(2)));`;
 
@@ -14,13 +14,13 @@ export interface Run {
   readonly ended: Promise<{ exitCode: number; output: string; errors: string }>;
 }
 
-/** `eddy test` with these arguments, its store within the folder; or a script in its place. */
-export function startIn(folder: string, args: readonly string[], script?: string): Run {
+/** Starts `eddy test`, or `script` in its place, with its store inside `directory`. */
+export function startIn(directory: string, args: readonly string[], script?: string): Run {
   const [own, nodeArgs] = args.includes("--")
     ? [args.slice(0, args.indexOf("--")), args.slice(args.indexOf("--"))]
     : [args, []];
-  const command = script === undefined ? [executable(), "test"] : scriptIn(folder, script);
-  const child = Bun.spawn([...command, ...own, "--store", `${folder}/store`, ...nodeArgs], {
+  const command = script === undefined ? [executable(), "test"] : scriptIn(directory, script);
+  const child = Bun.spawn([...command, ...own, "--store", `${directory}/store`, ...nodeArgs], {
     stdin: "ignore",
     stdout: "pipe",
     stderr: "pipe",
@@ -31,8 +31,8 @@ export function startIn(folder: string, args: readonly string[], script?: string
   return { process: child, ended };
 }
 
-function scriptIn(folder: string, script: string): string[] {
-  const entry = `${folder}/entry.ts`;
+function scriptIn(directory: string, script: string): string[] {
+  const entry = `${directory}/entry.ts`;
   writeFileSync(entry, script);
   return [process.execPath, entry];
 }

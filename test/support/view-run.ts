@@ -1,4 +1,4 @@
-/** A run in virtual time as the viewer's model gets it, fed from memory. */
+/** Builds the viewer's model from a virtual-time run, without going through the store. */
 
 import { SERVED_WORKLOADS } from "../../src/broadcast/server.ts";
 import { judge } from "../../src/tester/verdict/verdict.ts";

@@ -1,19 +1,19 @@
-/** Waiting for what other processes do. */
+/** Helpers for waiting on other processes. */
 
 import { readFileSync } from "node:fs";
 
-const WAIT_AT_MOST_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 
-/** Throws when it takes longer than anything here may. */
+/** Polls until the condition holds. Throws on timeout. */
 export async function until(isDone: () => boolean): Promise<void> {
-  const deadlineMs = performance.now() + WAIT_AT_MOST_MS;
+  const deadlineMs = performance.now() + TIMEOUT_MS;
   while (!isDone()) {
-    if (performance.now() > deadlineMs) throw new Error("Waited in vain");
+    if (performance.now() > deadlineMs) throw new Error(`Timed out waiting for ${isDone}`);
     await Bun.sleep(5);
   }
 }
 
-/** Whether a process runs. One that has ended may wait for its parent for seconds: it does not. */
+/** True if the process is running. A zombie counts as dead, since it can linger for seconds. */
 export function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);
@@ -23,7 +23,7 @@ export function isAlive(pid: number): boolean {
   }
 }
 
-/** The state follows the name, which is in brackets and may hold anything. */
+/** The state field follows the program name, which is parenthesized and may contain anything. */
 function isZombie(pid: number): boolean {
   const status = readFileSync(`/proc/${pid}/stat`, "utf8");
   return status.slice(status.lastIndexOf(")")).startsWith(") Z");

@@ -1,0 +1,93 @@
+/** Sets up a directory holding every release's recorded files, with the current version installed. */
+
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { executable } from "../support/executable.ts";
+
+const ROOT = join(import.meta.dir, "../..");
+
+/** A data directory's `kept.json`: the values it holds, and how to start a node on it. */
+export interface StoredValues {
+  /** Alternative argument strings. A node started with any of them must recover every value. */
+  readonly args: readonly string[];
+  readonly run: string;
+  readonly nodes: readonly string[];
+  /** JSON source text. */
+  readonly values: readonly string[];
+}
+
+/** A line of `runs.jsonl`: a stored run's name, and its JSON files by file name. */
+interface Run {
+  readonly name: string;
+  readonly [file: string]: unknown;
+}
+
+interface CommandResult {
+  readonly exitCode: number;
+  readonly output: string;
+  readonly errors: string;
+}
+
+/** Creates the directory and returns its path. */
+export function unpackReleases(): string {
+  const directory = mkdtempSync(join(realpathSync(tmpdir()), "eddy-releases-"));
+  cpSync(import.meta.dir, directory, { recursive: true });
+  for (const file of find(directory, "runs.jsonl")) unpack(directory, dirname(file));
+  mkdirSync(join(directory, "node_modules"));
+  symlinkSync(ROOT, join(directory, "node_modules/eddy"));
+  mkdirSync(join(directory, "bin"));
+  // The running binary may be named bun.exe.
+  symlinkSync(process.execPath, join(directory, "bin/bun"));
+  return directory;
+}
+
+/** Adds the shared files from common/ to a release, and writes out its runs' JSON files. */
+function unpack(directory: string, release: string): void {
+  const complete = (path: string): void => {
+    const options = { recursive: true, force: false };
+    cpSync(join(directory, "common", path), join(directory, release, path), options);
+  };
+  complete("programs");
+  complete("data");
+  for (const line of readLines(join(directory, release, "runs.jsonl"))) {
+    const { name, ...files }: Run = JSON.parse(line);
+    complete(`store/${name}`);
+    for (const [file, content] of Object.entries(files)) {
+      const path = join(directory, release, "store", name, file);
+      writeFileSync(path, `${JSON.stringify(content, null, 2)}\n`);
+    }
+  }
+}
+
+/** Matches a glob in every release. The returned paths start with the release's directory. */
+export function find(directory: string, pattern: string): readonly string[] {
+  const files = [...new Bun.Glob(`*/${pattern}`).scanSync(directory)];
+  return files.filter((file) => !file.startsWith("common/")).toSorted();
+}
+
+export function readLines(path: string): readonly string[] {
+  return readFileSync(path, "utf8").trimEnd().split("\n");
+}
+
+/** Runs a shell command line in a release's directory. */
+export async function runLine(directory: string, line: string): Promise<CommandResult> {
+  const searchPath = [dirname(executable()), join(directory, "../bin"), process.env["PATH"]];
+  const child = Bun.spawn(["sh", "-c", line], {
+    cwd: directory,
+    env: { ...process.env, PATH: searchPath.join(":") },
+    stdin: "ignore",
+    stdout: "pipe",
+    stderr: "pipe",
+  });
+  const [output, errors] = await Promise.all([child.stdout.text(), child.stderr.text()]);
+  return { exitCode: await child.exited, output, errors };
+}
