@@ -5,8 +5,8 @@ import { dirname } from "node:path";
 import { codeOf } from "../node/errors.ts";
 import { BrokenInput, CannotStart, explainLimit } from "../tester/system.ts";
 import { ExitCode } from "./exit.ts";
-import { readOptions, type Option } from "./options.ts";
-import { note, say } from "./terminal.ts";
+import { parseOptions, type Option } from "./options.ts";
+import { printErr, printOut } from "./terminal.ts";
 import { UsageError } from "./option-values.ts";
 
 /** Does what the arguments behind its name ask for, and returns the exit code. */
@@ -19,40 +19,40 @@ export function makeCommand<Settings extends object>(
   name: CommandName,
   help: string,
   options: readonly Option<Partial<Settings>>[],
-  run: (settings: Partial<Settings>, others: readonly string[]) => Promise<number>,
+  run: (settings: Partial<Settings>, positionals: readonly string[]) => Promise<number>,
 ): Command {
   return async (args) => {
     try {
       const settings: Partial<Settings> = {};
-      const others = readOptions(args, options, settings);
-      if (others !== undefined) return await run(settings, others);
-      say(help);
+      const positionals = parseOptions(args, options, settings);
+      if (positionals !== undefined) return await run(settings, positionals);
+      printOut(help);
       return ExitCode.valid;
     } catch (error) {
-      return fail(name, error);
+      return reportFailure(name, error);
     }
   };
 }
 
 /** Tells what went wrong and returns the exit code. */
-export function fail(command: CommandName, error: unknown): number {
+export function reportFailure(command: CommandName, error: unknown): number {
   if (error instanceof UsageError) {
-    note(`eddy ${command}: ${error.message}\nTry: eddy ${command} --help`);
+    printErr(`eddy ${command}: ${error.message}\nTry: eddy ${command} --help`);
     return ExitCode.usage;
   }
-  const text = `eddy ${command}: ${reasonOf(error)}`;
-  if (text !== lastText) note(text);
-  lastText = text;
+  const text = `eddy ${command}: ${describeFailure(error)}`;
+  if (text !== lastMessage) printErr(text);
+  lastMessage = text;
   return ExitCode.failed;
 }
 
 /** A full disk fails all that a test still tries to write. */
-let lastText: string | undefined;
+let lastMessage: string | undefined;
 
 /** An error of the system becomes a sentence. Anything else is a mistake in this program. */
-export function reasonOf(error: unknown): string {
+export function describeFailure(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  const missing = missingFile(error) ?? missingFile(error.cause);
+  const missing = findMissingPath(error) ?? findMissingPath(error.cause);
   if (missing !== undefined) return `${missing} does not exist`;
   const isKnown =
     error instanceof BrokenInput || error instanceof CannotStart || "syscall" in error;
@@ -60,7 +60,7 @@ export function reasonOf(error: unknown): string {
 }
 
 /** The file that the system did not find, or the folder of it, if that is what went wrong. */
-function missingFile(error: unknown): string | undefined {
+function findMissingPath(error: unknown): string | undefined {
   const isMissing = error instanceof Error && codeOf(error) === "ENOENT";
   if (!isMissing || !("path" in error) || typeof error.path !== "string") return undefined;
   // A file that should be written can only lack its folder.

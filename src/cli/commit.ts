@@ -7,8 +7,10 @@ import { realpathSync } from "node:fs";
 import { join } from "node:path";
 
 /** Ends with -dirty if files differ from it. Undefined if the folder is no git repository. */
-export function commit(folder: string = join(import.meta.dir, "../..")): string | undefined {
-  const root = realpathSync(folder);
+export function currentCommit(
+  directory: string = join(import.meta.dir, "../.."),
+): string | undefined {
+  const root = realpathSync(directory);
   const git = (...args: readonly string[]): string => {
     const { stdout } = Bun.spawnSync(["git", "-C", root, ...args], { stderr: "ignore" });
     return stdout.toString().trim();

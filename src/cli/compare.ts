@@ -10,11 +10,18 @@ import {
 import { makeNode } from "../broadcast/make-node.ts";
 import { STRATEGY_NAMES, type StrategyName } from "../broadcast/strategies/index.ts";
 import { makeCommand, type Command } from "./command.ts";
-import { ExitCode, listenToSignals } from "./exit.ts";
-import { helpOn, refuseOthers, row, setterOf, yes, type Option } from "./options.ts";
-import { redraw, say } from "./terminal.ts";
+import { ExitCode, abortOnSignal } from "./exit.ts";
+import {
+  formatOptions,
+  rejectPositionals,
+  defineOption,
+  fieldSetter,
+  enable,
+  type Option,
+} from "./options.ts";
+import { redraw, printOut } from "./terminal.ts";
 import { wrap } from "./text.ts";
-import { integer, someOf } from "./option-values.ts";
+import { integer, subsetOf } from "./option-values.ts";
 
 interface CompareSettings {
   strategies?: readonly StrategyName[];
@@ -22,23 +29,23 @@ interface CompareSettings {
   isJson?: boolean;
 }
 
-const set = setterOf<CompareSettings>();
+const set = fieldSetter<CompareSettings>();
 
 const OPTIONS: readonly Option<CompareSettings>[] = [
-  row(
+  defineOption(
     "--strategies LIST",
     `strategies to compare (default: all): ${STRATEGY_NAMES.join(", ")}`,
-    set("strategies", someOf(STRATEGY_NAMES)),
+    set("strategies", subsetOf(STRATEGY_NAMES)),
   ),
-  row(
+  defineOption(
     "--seed N",
     "seed for the workload, faults and latencies (default: 1)",
     set("seed", integer(0, Number.MAX_SAFE_INTEGER)),
   ),
-  row(
+  defineOption(
     "--json",
     "print a JSON array instead of the table, with the settings and metrics of each run",
-    set("isJson", yes),
+    set("isJson", enable),
   ),
 ];
 
@@ -49,7 +56,7 @@ chapter of Maelstrom's tutorial, and prints a table. Latencies are stable
 latencies in ms: the time from a value's acknowledgement until every read
 returns it.
 
-${helpOn(OPTIONS, 21)}
+${formatOptions(OPTIONS, 21)}
 
 exit codes: 0 success, 3 a run failed, 64 usage error,
             129, 130 or 143 interrupted by a signal
@@ -57,23 +64,23 @@ exit codes: 0 success, 3 a run failed, 64 usage error,
 
 export const compareCommand: Command = makeCommand("compare", HELP, OPTIONS, compare);
 
-const FIVE: Partial<TestOptions> = { timeLimitSeconds: 20, rate: 10 };
-const MANY: Partial<TestOptions> = {
+const SMALL_CLUSTER: Partial<TestOptions> = { timeLimitSeconds: 20, rate: 10 };
+const LARGE_CLUSTER: Partial<TestOptions> = {
   nodes: nodeNames(25),
   timeLimitSeconds: 20,
   rate: 100,
   latencyMs: 100,
 };
-const TREE: Partial<TestOptions> = { ...MANY, topology: "tree4" };
+const TREE_CLUSTER: Partial<TestOptions> = { ...LARGE_CLUSTER, topology: "tree4" };
 
-const SETTINGS: readonly (readonly [title: string, options: Partial<TestOptions>])[] = [
-  ["5 nodes, grid, no latency, rate 10", FIVE],
-  ["25 nodes, grid, latency 100, rate 100", MANY],
-  ["… line", { ...MANY, topology: "line" }],
-  ["… tree4", TREE],
-  ["… total", { ...MANY, topology: "total" }],
-  ["… tree4, exponential latency", { ...TREE, latencyDistribution: "exponential" }],
-  ["… tree4, partitions, 60 s", { ...TREE, faults: ["partition"], timeLimitSeconds: 60 }],
+const CONFIGURATIONS: readonly (readonly [title: string, options: Partial<TestOptions>])[] = [
+  ["5 nodes, grid, no latency, rate 10", SMALL_CLUSTER],
+  ["25 nodes, grid, latency 100, rate 100", LARGE_CLUSTER],
+  ["… line", { ...LARGE_CLUSTER, topology: "line" }],
+  ["… tree4", TREE_CLUSTER],
+  ["… total", { ...LARGE_CLUSTER, topology: "total" }],
+  ["… tree4, exponential latency", { ...TREE_CLUSTER, latencyDistribution: "exponential" }],
+  ["… tree4, partitions, 60 s", { ...TREE_CLUSTER, faults: ["partition"], timeLimitSeconds: 60 }],
 ];
 
 /**
@@ -89,7 +96,7 @@ const STORM_TIME_LIMIT_SECONDS = 3;
 const COLUMNS: readonly (readonly [
   name: string,
   title: string,
-  figureIn: (figures: Figures) => number | null,
+  figureIn: (metrics: Figures) => number | null,
 ])[] = [
   ["msgs-per-op", "msgs/op", ({ perOperation }) => perOperation],
   ["msgs-per-broadcast", "msgs/bcast", ({ perBroadcast }) => perBroadcast],
@@ -101,49 +108,49 @@ const COLUMNS: readonly (readonly [
   ["timeout-count", "timed out", ({ timedOut }) => timedOut],
 ];
 
-function latency(name: "p50" | "p95" | "p99" | "max"): (figures: Figures) => number | null {
-  return (figures) => (figures.stableLatenciesMs.length > 0 ? figures[name] : null);
+function latency(name: "p50" | "p95" | "p99" | "max"): (metrics: Figures) => number | null {
+  return (metrics) => (metrics.stableLatenciesMs.length > 0 ? metrics[name] : null);
 }
 
 async function compare(
   { strategies = STRATEGY_NAMES, seed = 1, isJson = false }: CompareSettings,
-  others: readonly string[],
+  positionals: readonly string[],
 ): Promise<number> {
-  refuseOthers(others);
-  const signal = listenToSignals();
-  const tell = isJson ? (): void => {} : say;
+  rejectPositionals(positionals);
+  const signal = abortOnSignal();
+  const printTable = isJson ? (): void => {} : printOut;
   const rows: object[] = [];
-  tell(`Seed ${seed}`);
-  for (const [title, options] of SETTINGS) {
-    tell(`\n${title}\n${line("")}`);
+  printTable(`Seed ${seed}`);
+  for (const [title, options] of CONFIGURATIONS) {
+    printTable(`\n${title}\n${formatRow("")}`);
     for (const strategy of strategies) {
       redraw(`${strategy} on ${title}`);
-      const { settings, figures } = await measure(strategy, { ...options, seed }, signal);
+      const { settings, figures: metrics } = await measure(strategy, { ...options, seed }, signal);
       redraw("");
       if (signal.aborted) return signal.reason;
-      const named = COLUMNS.map(([name, , figureIn]) => [name, figureIn(figures)]);
-      rows.push({ ...settings, ...Object.fromEntries(named) });
-      tell(line(strategy === STORM ? `${strategy} *` : strategy, figures));
+      const entries = COLUMNS.map(([name, , select]) => [name, select(metrics)]);
+      rows.push({ ...settings, ...Object.fromEntries(entries) });
+      printTable(formatRow(strategy === STORM ? `${strategy} *` : strategy, metrics));
     }
   }
   const limits = `${STORM_TIME_LIMIT_SECONDS} s and costs ${STORM_LINE_MS} ms per message`;
   if (strategies.includes(STORM)) {
-    tell(
+    printTable(
       `\n${wrap(`* ${STORM} runs for only ${limits}, on a simulated core shared by up to 25 nodes`)}`,
     );
   }
-  if (isJson) say(JSON.stringify(rows));
+  if (isJson) printOut(JSON.stringify(rows));
   return ExitCode.valid;
 }
 
 /** The settings have the names of the options of `eddy test`. */
 async function measure(strategy: StrategyName, options: Partial<TestOptions>, signal: AbortSignal) {
   const isStorm = strategy === STORM;
-  const shorter = isStorm && { timeLimitSeconds: STORM_TIME_LIMIT_SECONDS };
-  const test = completeOptions({ ...options, ...shorter });
+  const timeLimit = isStorm && { timeLimitSeconds: STORM_TIME_LIMIT_SECONDS };
+  const test = completeOptions({ ...options, ...timeLimit });
   const limits = isStorm && { lineMs: STORM_LINE_MS, stormMessages: Infinity };
   const environment = { signal, ...limits };
-  const figures = await simulate(test, (host) => makeNode(host, { strategy }), environment);
+  const metrics = await simulate(test, (host) => makeNode(host, { strategy }), environment);
   const settings = {
     strategy,
     "node-count": test.nodes.length,
@@ -156,14 +163,14 @@ async function measure(strategy: StrategyName, options: Partial<TestOptions>, si
     seed: test.seed,
     ...(isStorm && { "line-ms": STORM_LINE_MS }),
   };
-  return { settings, figures };
+  return { settings, figures: metrics };
 }
 
 /** A row of the table, or without figures its head. Messages are averages; all else is whole. */
-function line(name: string, figures?: Figures): string {
-  const cells = COLUMNS.map(([key, title, figureIn]) => {
+function formatRow(name: string, metrics?: Figures): string {
+  const cells = COLUMNS.map(([key, title, select]) => {
     const digits = key.startsWith("msgs") ? 2 : 0;
-    const cell = figures === undefined ? title : (figureIn(figures)?.toFixed(digits) ?? "–");
+    const cell = metrics === undefined ? title : (select(metrics)?.toFixed(digits) ?? "–");
     return cell.padStart(Math.max(title.length + 2, 7));
   });
   return `  ${name.padEnd(8)}${cells.join("")}`;

@@ -16,7 +16,7 @@ export const ExitCode = {
 } as const;
 
 /** "none": there is no verdict. */
-export function exitCodeOf(validity: Validity | "none"): number {
+export function exitCodeFor(validity: Validity | "none"): number {
   const { valid, invalid, unknown, failed } = ExitCode;
   return { true: valid, false: invalid, unknown, none: failed }[`${validity}`];
 }
@@ -25,16 +25,16 @@ export function exitCodeOf(validity: Validity | "none"): number {
  * Aborted at the first signal to the process, so that a command can end in order, with the exit code that
  * the signal asks for as its reason. A second signal ends the process at once.
  */
-export function listenToSignals(): AbortSignal {
+export function abortOnSignal(): AbortSignal {
   const controller = new AbortController();
   const { signal } = controller;
-  const heard = ({ data }: MessageEvent): void => {
+  const onForwardedSignal = ({ data }: MessageEvent): void => {
     controller.abort(data);
     postMessage("heard");
   };
-  if (!Bun.isMainThread) addEventListener("message", heard);
+  if (!Bun.isMainThread) addEventListener("message", onForwardedSignal);
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
-    if (name === "SIGHUP" && isHangUpIgnored()) continue;
+    if (name === "SIGHUP" && isSighupIgnored()) continue;
     process.on(name, () => {
       if (signal.aborted) process.exit(signal.reason);
       controller.abort(128 + constants.signals[name]);
@@ -47,21 +47,21 @@ export function listenToSignals(): AbortSignal {
  * Runs the whole command line again in a thread of its own, and returns its exit code. A program under test
  * may never return there. Signals are heard here all the same, and end it if it does not hear them.
  */
-export async function runInThread(): Promise<number> {
-  const thread = new Worker(Bun.main, { argv: process.argv.slice(2) });
-  const signal = listenToSignals();
-  dieOfInterrupt();
+export async function runInWorker(): Promise<number> {
+  const worker = new Worker(Bun.main, { argv: process.argv.slice(2) });
+  const signal = abortOnSignal();
+  reraiseSigintOnExit();
   signal.addEventListener("abort", () => {
-    thread.postMessage(signal.reason, { transfer: [] });
-    const alarm = setTimeout(() => process.exit(signal.reason), 1000);
-    thread.addEventListener("message", () => clearTimeout(alarm));
+    worker.postMessage(signal.reason, { transfer: [] });
+    const timeout = setTimeout(() => process.exit(signal.reason), 1000);
+    worker.addEventListener("message", () => clearTimeout(timeout));
   });
-  const [{ code }] = await once(thread, "close");
+  const [{ code }] = await once(worker, "close");
   return code;
 }
 
 /** Whether nohup started the process. Only Linux tells. */
-function isHangUpIgnored(): boolean {
+function isSighupIgnored(): boolean {
   if (process.platform !== "linux") return false;
   const status = readFileSync("/proc/self/status", "utf8");
   const lastDigit = /^SigIgn:\s*\w*(\w)$/mu.exec(status)?.[1] ?? "0";
@@ -72,7 +72,7 @@ function isHangUpIgnored(): boolean {
  * Lets a process that ends with the exit code of SIGINT die of that signal, after all else. Only then
  * does a shell end the loop in which it runs. Process 1 of a container cannot: it keeps the code.
  */
-export function dieOfInterrupt(): void {
+export function reraiseSigintOnExit(): void {
   process.on("exit", (code) => {
     if (code !== 128 + constants.signals.SIGINT) return;
     process.removeAllListeners("SIGINT");

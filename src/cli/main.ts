@@ -2,11 +2,11 @@
 
 import { description } from "../../package.json";
 import { type Command } from "./command.ts";
-import { ExitCode, runInThread } from "./exit.ts";
+import { ExitCode, runInWorker } from "./exit.ts";
 import { NODE_OPTIONS, parseNodeArgs } from "./node.ts";
-import { helpOn } from "./options.ts";
+import { formatOptions } from "./options.ts";
 import { serve } from "./serve.ts";
-import { note, say } from "./terminal.ts";
+import { printErr, printOut } from "./terminal.ts";
 import { wrap } from "./text.ts";
 import { UsageError } from "./option-values.ts";
 import { VERSION } from "./version.ts";
@@ -29,19 +29,19 @@ export async function main(args: readonly string[]): Promise<never> {
   if (command !== undefined) {
     const hasProgram = rest.includes("--virtual") && rest.some((arg) => /^--bin\b/u.test(arg));
     const runsPrograms = name === "shrink" || (name === "test" && hasProgram);
-    process.exit(await (runsPrograms && Bun.isMainThread ? runInThread() : command(rest)));
+    process.exit(await (runsPrograms && Bun.isMainThread ? runInWorker() : command(rest)));
   }
   try {
-    if (/^[^-]/u.test(name)) refuseCommand(name);
-    const asked = parseNodeArgs(args);
-    if (asked !== undefined && !asked.isVersion) {
-      return await serve(asked.node, asked.logLevel, asked.data);
+    if (/^[^-]/u.test(name)) rejectCommand(name);
+    const parsed = parseNodeArgs(args);
+    if (parsed !== undefined && !parsed.isVersion) {
+      return await serve(parsed.node, parsed.logLevel, parsed.data);
     }
-    say(asked === undefined ? help() : VERSION);
+    printOut(parsed === undefined ? formatHelp() : VERSION);
     process.exit(ExitCode.valid);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    note(`eddy: ${error.message}\nTry: eddy --help`);
+    printErr(`eddy: ${error.message}\nTry: eddy --help`);
     process.exit(ExitCode.usage);
   }
 }
@@ -66,13 +66,13 @@ const MAELSTROM_COMMANDS: ReadonlyMap<string, string> = new Map([
   ],
 ]);
 
-function refuseCommand(name: string): never {
-  const instead = MAELSTROM_COMMANDS.get(name);
-  if (instead === undefined) throw new UsageError(`unknown command ${name}`);
-  throw new UsageError(`${name} is a Maelstrom command that eddy does not have; ${instead}`);
+function rejectCommand(name: string): never {
+  const advice = MAELSTROM_COMMANDS.get(name);
+  if (advice === undefined) throw new UsageError(`unknown command ${name}`);
+  throw new UsageError(`${name} is a Maelstrom command that eddy does not have; ${advice}`);
 }
 
-function help(): string {
+function formatHelp(): string {
   return `eddy ${VERSION}
 ${wrap(description)}
 
@@ -87,7 +87,7 @@ usage: eddy [options]     run a node on stdin and stdout
 Run eddy COMMAND --help for the options of a command.
 
 node options:
-${helpOn(NODE_OPTIONS, 19)}
+${formatOptions(NODE_OPTIONS, 19)}
 
 exit codes: 0 end of input or a signal, 3 I/O or storage failure, 64 usage error`;
 }

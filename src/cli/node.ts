@@ -5,25 +5,32 @@ import { SERVED_WORKLOADS } from "../broadcast/server.ts";
 import { DEFAULT_STRATEGY, STRATEGIES, STRATEGY_NAMES } from "../broadcast/strategies/index.ts";
 import { LOG_LEVELS, type LogLevel } from "../node/host.ts";
 import { type DataOptions } from "../node/stdio/data-file.ts";
-import { readOptions, refuseOthers, row, setterOf, yes, type Option } from "./options.ts";
+import {
+  parseOptions,
+  rejectPositionals,
+  defineOption,
+  fieldSetter,
+  enable,
+  type Option,
+} from "./options.ts";
 import { DEFAULT_LOG_LEVEL } from "./serve.ts";
-import { integer, number, oneOf, text, UsageError } from "./option-values.ts";
+import { integer, number, oneOf, anyString, UsageError } from "./option-values.ts";
 
 /** A window of an hour is a mistake. */
-const FLUSH_MS_AT_MOST = 3_600_000;
+const MAX_FLUSH_MS = 3_600_000;
 
 type Mutable<Fields> = { -readonly [Field in keyof Fields]: Fields[Field] };
 
 interface NodeSettings extends Mutable<NodeOptions> {
   logLevel: LogLevel;
-  dataFolder?: string;
+  dataDir?: string;
   runId?: string;
   isVersion?: boolean;
 }
 
 const DEFAULTS: NodeSettings = { ...NODE_DEFAULTS, logLevel: DEFAULT_LOG_LEVEL };
 
-const set = setterOf<NodeSettings>(DEFAULTS);
+const set = fieldSetter<NodeSettings>(DEFAULTS);
 
 const STRATEGY_LIST = Object.entries(STRATEGIES)
   .map(([name, { summary }]) => {
@@ -33,21 +40,21 @@ const STRATEGY_LIST = Object.entries(STRATEGIES)
   .join("");
 
 export const NODE_OPTIONS: readonly Option<NodeSettings>[] = [
-  row("--strategy NAME", `how values are disseminated:${STRATEGY_LIST}`, {
+  defineOption("--strategy NAME", `how values are disseminated:${STRATEGY_LIST}`, {
     ...set("strategy", oneOf(STRATEGY_NAMES)),
     default: undefined,
   }),
-  row(
+  defineOption(
     "--flush-ms MS",
     "tree only: batching window for parent-to-child gossip (default: the measured RTT)",
-    set("flushMs", number(0, FLUSH_MS_AT_MOST, "milliseconds")),
+    set("flushMs", number(0, MAX_FLUSH_MS, "milliseconds")),
   ),
-  row(
+  defineOption(
     "--fanout N",
     "tree only: children per node (default: all other nodes in clusters of up to 64, otherwise 32)",
     set("fanout", integer(1)),
   ),
-  row(
+  defineOption(
     "--workload NAME",
     `workload to serve, which sets the format of read_ok: ${SERVED_WORKLOADS.join(", ")}`,
     {
@@ -55,23 +62,23 @@ export const NODE_OPTIONS: readonly Option<NodeSettings>[] = [
       default: "broadcast",
     },
   ),
-  row(
+  defineOption(
     "--data-dir DIR",
     "persist values in DIR, so that acknowledged values survive a crash",
-    set("dataFolder", text),
+    set("dataDir", anyString),
   ),
-  row(
+  defineOption(
     "--run-id ID",
     "identifies this run; required with --data-dir. Data from a different run is rejected",
-    set("runId", text),
+    set("runId", anyString),
   ),
-  row(
+  defineOption(
     "--log LEVEL",
     `log level for stderr: ${LOG_LEVELS.join(", ")}`,
     set("logLevel", oneOf(LOG_LEVELS)),
   ),
-  row("-h, --help", "print this help"),
-  row("-V, --version", "print the version", set("isVersion", yes)),
+  defineOption("-h, --help", "print this help"),
+  defineOption("-V, --version", "print the version", set("isVersion", enable)),
 ];
 
 export interface NodeCommand {
@@ -85,14 +92,17 @@ export interface NodeCommand {
 /** Undefined if the arguments ask for help. Throws a UsageError. */
 export function parseNodeArgs(args: readonly string[]): NodeCommand | undefined {
   const settings = { ...DEFAULTS };
-  const others = readOptions(args, NODE_OPTIONS, settings);
-  if (others === undefined) return undefined;
-  refuseOthers(others);
-  const { logLevel, dataFolder, runId, isVersion, ...node } = settings;
-  return { node, logLevel, data: readData(dataFolder, runId), isVersion };
+  const positionals = parseOptions(args, NODE_OPTIONS, settings);
+  if (positionals === undefined) return undefined;
+  rejectPositionals(positionals);
+  const { logLevel, dataDir, runId, isVersion, ...node } = settings;
+  return { node, logLevel, data: parseDataOptions(dataDir, runId), isVersion };
 }
 
-function readData(folder: string | undefined, runId: string | undefined): DataOptions | undefined {
+function parseDataOptions(
+  folder: string | undefined,
+  runId: string | undefined,
+): DataOptions | undefined {
   if (folder === undefined && runId === undefined) return undefined;
   if (folder === undefined) throw new UsageError("--run-id requires --data-dir");
   if (folder === "") throw new UsageError("--data-dir must not be empty");

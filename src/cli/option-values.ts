@@ -8,19 +8,22 @@ export class UsageError extends Error {
 }
 
 /** Makes a UsageError of what `attempt` throws. */
-export function refusing<Value>(toText: (message: string) => string, attempt: () => Value): Value {
+export function asUsageError<Value>(
+  formatMessage: (message: string) => string,
+  action: () => Value,
+): Value {
   try {
-    return attempt();
+    return action();
   } catch (error) {
-    throw new UsageError(toText(messageOf(error)));
+    throw new UsageError(formatMessage(messageOf(error)));
   }
 }
 
 /** What the text of an option means. Throws a UsageError that says what it must be. */
-export type Read<Value> = (option: string, given: string) => Value;
+export type Parser<Value> = (option: string, input: string) => Value;
 
 /** Takes any text. */
-export const text: Read<string> = (_, given) => given;
+export const anyString: Parser<string> = (_, input) => input;
 
 /** By the unit of an option: the units that may stand behind its number, and what each is worth. */
 const UNITS = {
@@ -32,69 +35,69 @@ const UNITS = {
 type Unit = keyof typeof UNITS;
 
 /** NaN if the text is no number. */
-function toNumber(given: string, unit: Unit): number {
-  const [, digits = "", suffix = ""] = /^(.*\d) *([a-z%]+)$/iu.exec(given) ?? [];
-  const [, worth] =
+function parseNumber(input: string, unit: Unit): number {
+  const [, digits = "", suffix = ""] = /^(.*\d) *([a-z%]+)$/iu.exec(input) ?? [];
+  const [, factor] =
     Object.entries(UNITS[unit]).find(([name]) => name === suffix.toLowerCase()) ?? [];
-  if (worth === undefined) return given.trim() === "" ? NaN : Number(given);
-  return Number((Number(digits) * worth).toPrecision(15));
+  if (factor === undefined) return input.trim() === "" ? NaN : Number(input);
+  return Number((Number(digits) * factor).toPrecision(15));
 }
 
-export function integer(least: number, most?: number, unit?: Unit): Read<number> {
-  return number(least, most, unit, "", true);
+export function integer(min: number, max?: number, unit?: Unit): Parser<number> {
+  return number(min, max, unit, "", true);
 }
 
 /** `otherwise` is what else the text may be. */
 export function number(
-  least: number,
-  most: number = Infinity,
+  min: number,
+  max: number = Infinity,
   unit: Unit = "none",
-  otherwise: string = "",
-  isWhole: boolean = false,
-): Read<number> {
-  const range = most === Infinity ? `>= ${least}` : `from ${least} to ${most}`;
-  const expected = `${isWhole ? "an integer" : "a number"} ${range}${otherwise}`;
-  return (option, given) => {
-    const value = toNumber(given, unit);
-    const isRight = isWhole ? Number.isInteger(value) : Number.isFinite(value);
-    if (isRight && value >= least && value <= most) return value;
+  alternative: string = "",
+  isInteger: boolean = false,
+): Parser<number> {
+  const range = max === Infinity ? `>= ${min}` : `from ${min} to ${max}`;
+  const expected = `${isInteger ? "an integer" : "a number"} ${range}${alternative}`;
+  return (option, input) => {
+    const value = parseNumber(input, unit);
+    const isWellFormed = isInteger ? Number.isInteger(value) : Number.isFinite(value);
+    if (isWellFormed && value >= min && value <= max) return value;
     // A comma parts thousands for some, and the fraction for others.
-    const hint = /^\d+,\d+/u.test(given)
+    const hint = /^\d+,\d+/u.test(input)
       ? "; write numbers without commas, as in 10.5 or 1000"
       : "";
-    throw new UsageError(`--${option} must be ${expected}, not "${given}"${hint}`);
+    throw new UsageError(`--${option} must be ${expected}, not "${input}"${hint}`);
   };
 }
 
 /** A name may be given in capitals. */
-export function oneOf<Name extends string>(names: readonly Name[]): Read<Name> {
-  return (option, given) => {
+export function oneOf<Name extends string>(names: readonly Name[]): Parser<Name> {
+  return (option, input) => {
     const known =
-      names.find((name) => name === given) ??
-      names.find((name) => name.toLowerCase() === given.toLowerCase());
+      names.find((name) => name === input) ??
+      names.find((name) => name.toLowerCase() === input.toLowerCase());
     if (known !== undefined) return known;
-    throw new UsageError(`--${option} must be one of ${names.join(", ")}, not "${given}"`);
+    throw new UsageError(`--${option} must be one of ${names.join(", ")}, not "${input}"`);
   };
 }
 
 /** Some of the names, in their order. */
-export function someOf<Name extends string>(names: readonly Name[]): Read<readonly Name[]> {
-  return (option, given) => {
-    const chosen = new Set(list(option, given).map((name) => oneOf(names)(option, name)));
+export function subsetOf<Name extends string>(names: readonly Name[]): Parser<readonly Name[]> {
+  return (option, input) => {
+    const chosen = new Set(commaList(option, input).map((name) => oneOf(names)(option, name)));
     return names.filter((name) => chosen.has(name));
   };
 }
 
-export const list: Read<readonly string[]> = (option, given) => {
-  const items = given.split(",").map((item) => item.trim());
+export const commaList: Parser<readonly string[]> = (option, input) => {
+  const items = input.split(",").map((item) => item.trim());
   if (items.every((item) => item !== "")) return items;
-  throw new UsageError(`--${option} must be a comma-separated list such as a,b, not "${given}"`);
+  throw new UsageError(`--${option} must be a comma-separated list such as a,b, not "${input}"`);
 };
 
 /** A text that is not empty. */
-export function filled(what: string): Read<string> {
-  return (option, given) => {
-    if (given.trim() !== "") return given;
-    throw new UsageError(`--${option} must be ${what}`);
+export function nonBlank(expected: string): Parser<string> {
+  return (option, input) => {
+    if (input.trim() !== "") return input;
+    throw new UsageError(`--${option} must be ${expected}`);
   };
 }

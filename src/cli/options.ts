@@ -4,22 +4,22 @@
  */
 
 import { parseArgs, type ParseArgsConfig } from "node:util";
-import { table } from "./text.ts";
-import { refusing, UsageError, type Read } from "./option-values.ts";
+import { formatTable } from "./text.ts";
+import { asUsageError, UsageError, type Parser } from "./option-values.ts";
 
 /** What an option does. */
-export interface Effect<Settings> {
+export interface OptionBehaviour<Settings> {
   /** Shown by help if it is a text or a number. */
   readonly default?: unknown;
   /** Whether all of several count, and not only the last. */
   readonly isList?: boolean;
   /** Whether the command that repeats a test leaves it out. */
-  readonly isNotRepeated?: boolean;
+  readonly omitFromRepeat?: boolean;
   /** Throws a UsageError. A flag is given as the empty text. */
-  readonly set?: (settings: Settings, given: string, option: string) => void;
+  readonly set?: (settings: Settings, input: string, option: string) => void;
 }
 
-export interface Option<Settings> extends Effect<Settings> {
+export interface Option<Settings> extends OptionBehaviour<Settings> {
   readonly name: string;
   readonly short: string | undefined;
   readonly isFlag: boolean;
@@ -28,40 +28,40 @@ export interface Option<Settings> extends Effect<Settings> {
 }
 
 /** A row of the help, `-w, --workload NAME`, and what it does. Without a text help does not show it. */
-export function row<Settings>(
+export function defineOption<Settings>(
   heading: string,
   help: string,
-  effect: Effect<Settings> = {},
+  behaviour: OptionBehaviour<Settings> = {},
 ): Option<Settings> {
   const [, short, name, value] = /^(?:-(\w), )?--(\S+)(?: (.+))?$/u.exec(heading) ?? [];
   if (name === undefined) throw new Error(`Malformed option heading: ${heading}`);
-  return { name, short, isFlag: value === undefined, heading, help, ...effect };
+  return { name, short, isFlag: value === undefined, heading, help, ...behaviour };
 }
 
 /** Returns what makes the effect of an option that sets one field of the settings. */
-export function setterOf<Settings>(defaults: Partial<Settings> = {}) {
+export function fieldSetter<Settings>(defaults: Partial<Settings> = {}) {
   return <Field extends keyof Settings>(
     field: Field,
-    read: Read<NonNullable<Settings[Field]>>,
-  ): Effect<Settings> => ({
+    parse: Parser<NonNullable<Settings[Field]>>,
+  ): OptionBehaviour<Settings> => ({
     default: defaults[field],
-    set: (settings, given, option) => void (settings[field] = read(option, given)),
+    set: (settings, input, option) => void (settings[field] = parse(option, input)),
   });
 }
 
-export const yes = (): boolean => true;
-export const no = (): boolean => false;
+export const enable = (): boolean => true;
+export const disable = (): boolean => false;
 
 /** The lines of help on these options. */
-export function helpOn(options: readonly Option<never>[], column?: number): string {
-  const shown = options.filter(({ help }) => help !== "");
-  return table(
-    shown.map(({ heading, help, default: value }) => [heading, help + defaultText(value)]),
+export function formatOptions(options: readonly Option<never>[], column?: number): string {
+  const visible = options.filter(({ help }) => help !== "");
+  return formatTable(
+    visible.map(({ heading, help, default: value }) => [heading, help + formatDefault(value)]),
     column,
   );
 }
 
-function defaultText(value: unknown): string {
+function formatDefault(value: unknown): string {
   return typeof value === "string" || typeof value === "number" ? ` (default: ${value})` : "";
 }
 
@@ -69,33 +69,33 @@ function defaultText(value: unknown): string {
  * Sets what the arguments say, and returns those that are no options. Returns undefined, and sets
  * nothing, if they ask for help. Throws a UsageError.
  */
-export function readOptions<Settings>(
+export function parseOptions<Settings>(
   args: readonly string[],
   options: readonly Option<Settings>[],
   settings: Settings,
 ): readonly string[] | undefined {
-  const words = parseWords(args, [...options, HELP_OPTION]);
-  const given = toGiven(words);
-  if (given.has("help")) return undefined;
-  setAll(options, given, settings);
-  return given.get(ARGUMENT) ?? [];
+  const tokens = tokenize(args, [...options, HELP_OPTION]);
+  const values = groupByName(tokens);
+  if (values.has("help")) return undefined;
+  applyOptions(options, values, settings);
+  return values.get(POSITIONAL) ?? [];
 }
 
 /** Throws a UsageError if a command that takes only options was given more. */
-export function refuseOthers(others: readonly string[]): void {
-  if (others.length > 0) {
-    throw new UsageError(`unexpected argument "${others.join(" ")}"`);
+export function rejectPositionals(positionals: readonly string[]): void {
+  if (positionals.length > 0) {
+    throw new UsageError(`unexpected argument "${positionals.join(" ")}"`);
   }
 }
 
 /** Every command has it. */
-export const HELP_OPTION: Option<unknown> = row("-h, --help", "");
+export const HELP_OPTION: Option<unknown> = defineOption("-h, --help", "");
 
 /** The name of what is no option. */
-export const ARGUMENT = "";
+export const POSITIONAL = "";
 
 /** An option with what it was given, or an argument. */
-export interface Word {
+export interface Token {
   readonly name: string;
   /** The empty text for a flag. */
   readonly value: string;
@@ -104,11 +104,11 @@ export interface Word {
 }
 
 /** Throws a UsageError. `hintOn` may say where an option belongs that is not among these. */
-export function parseWords(
+export function tokenize(
   args: readonly string[],
   options: readonly Option<never>[],
-  hintOn: (name: string) => string | undefined = () => undefined,
-): readonly Word[] {
+  hintFor: (name: string) => string | undefined = () => undefined,
+): readonly Token[] {
   const known: NonNullable<ParseArgsConfig["options"]> = Object.fromEntries(
     options.map(({ name, short, isFlag }) => [
       name,
@@ -119,27 +119,27 @@ export function parseWords(
       },
     ]),
   );
-  args.forEach(refusePasted);
+  args.forEach(rejectTypographicCharacters);
   const config = { args: [...args], options: known, allowPositionals: true, tokens: true } as const;
   for (const token of parseArgs({ ...config, strict: false }).tokens) {
     if (token.kind !== "option" || Object.hasOwn(known, token.name)) continue;
-    const hint = hintOn(token.name) ?? namesLike(token.name, options);
+    const hint = hintFor(token.name) ?? suggestOptions(token.name, options);
     throw new UsageError(`unknown option ${token.rawName}${hint}`);
   }
-  return refusing(String, () => parseArgs(config)).tokens.map((token): Word => {
-    const own = args.slice(token.index, token.index + 1);
-    if (token.kind !== "option") return { name: ARGUMENT, value: own.join(), args: own };
+  return asUsageError(String, () => parseArgs(config)).tokens.map((token): Token => {
+    const raw = args.slice(token.index, token.index + 1);
+    if (token.kind !== "option") return { name: POSITIONAL, value: raw.join(), args: raw };
     const { name, value = "", inlineValue, index } = token;
-    return { name, value, args: inlineValue === false ? args.slice(index, index + 2) : own };
+    return { name, value, args: inlineValue === false ? args.slice(index, index + 2) : raw };
   });
 }
 
 /** Dashes, quotes and spaces that pages and word processors put in place of those of the keyboard. */
-function refusePasted(arg: string): void {
+function rejectTypographicCharacters(arg: string): void {
   const [, dashes, name = ""] = /^(-?[‐-―−]+-?)(\w[\w-]*)/u.exec(arg) ?? [];
   if (dashes !== undefined) {
-    const right = name.length === 1 ? `-${name}` : `--${name}`;
-    throw new UsageError(`"${arg}" starts with a typographic dash; type ${right}`);
+    const corrected = name.length === 1 ? `-${name}` : `--${name}`;
+    throw new UsageError(`"${arg}" starts with a typographic dash; type ${corrected}`);
   }
   if (/^(?:--[\w-]+=)?[“”„‘’«»]/u.test(arg)) {
     throw new UsageError(`"${arg}" starts with a typographic quote; type ' or " instead`);
@@ -150,32 +150,32 @@ function refusePasted(arg: string): void {
 }
 
 /** Suggests options that begin alike. */
-function namesLike(name: string, options: readonly Option<never>[]): string {
-  const near = options.filter(
+function suggestOptions(name: string, options: readonly Option<never>[]): string {
+  const similar = options.filter(
     ({ help, name: known }) => help !== "" && known.startsWith(name.slice(0, 3)),
   );
-  return near.length > 0
-    ? `; did you mean ${near.map(({ name }) => `--${name}`).join(" or ")}?`
+  return similar.length > 0
+    ? `; did you mean ${similar.map(({ name }) => `--${name}`).join(" or ")}?`
     : "";
 }
 
 /** By name: what was given, once or several times. A flag is given as the empty text. */
-export type Given = ReadonlyMap<string, readonly string[]>;
+export type OptionValues = ReadonlyMap<string, readonly string[]>;
 
-export function toGiven(words: readonly Word[]): Given {
-  const byName = Map.groupBy(words, ({ name }) => name);
-  return new Map([...byName].map(([name, same]) => [name, same.map(({ value }) => value)]));
+export function groupByName(tokens: readonly Token[]): OptionValues {
+  const byName = Map.groupBy(tokens, ({ name }) => name);
+  return new Map([...byName].map(([name, group]) => [name, group.map(({ value }) => value)]));
 }
 
 /** In the order of the rows: those that come later may look at what earlier ones have set. */
-export function setAll<Settings>(
+export function applyOptions<Settings>(
   options: readonly Option<Settings>[],
-  given: Given,
+  values: OptionValues,
   settings: Settings,
 ): void {
   for (const { name, isList, set } of options) {
-    const texts = given.get(name);
-    const text = isList ? texts?.join(",") : texts?.at(-1);
-    if (text !== undefined) set?.(settings, text, name);
+    const inputs = values.get(name);
+    const input = isList ? inputs?.join(",") : inputs?.at(-1);
+    if (input !== undefined) set?.(settings, input, name);
   }
 }

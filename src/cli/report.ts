@@ -12,14 +12,14 @@ import { latencySvg } from "../view/pictures/latency.ts";
 import { messagesSvg } from "../view/pictures/messages.ts";
 import { makeCommand, type Command } from "./command.ts";
 import { ExitCode } from "./exit.ts";
-import { helpOn, row, setterOf, yes, type Option } from "./options.ts";
-import { note, openPage, say } from "./terminal.ts";
-import { number, refusing, text, UsageError, type Read } from "./option-values.ts";
+import { formatOptions, defineOption, fieldSetter, enable, type Option } from "./options.ts";
+import { printErr, openInBrowser, printOut } from "./terminal.ts";
+import { number, asUsageError, anyString, UsageError, type Parser } from "./option-values.ts";
 import { findValue } from "../view/run/carried-values.ts";
 
 interface ReportSettings {
   output?: string;
-  isOpened?: boolean;
+  opensBrowser?: boolean;
   isSvg?: boolean;
   fromMs?: number;
   toMs?: number;
@@ -27,42 +27,50 @@ interface ReportSettings {
   isHistory?: boolean;
 }
 
-const set = setterOf<ReportSettings>();
-const secondsInMs: Read<number> = (option, given) =>
-  1000 * number(0, Infinity, "seconds")(option, given);
+const set = fieldSetter<ReportSettings>();
+const secondsAsMs: Parser<number> = (option, input) =>
+  1000 * number(0, Infinity, "seconds")(option, input);
 
-const PAGE: readonly Option<ReportSettings>[] = [
-  row("-o, --output FILE", "output file (default: DIR/report.html)", set("output", text)),
-  row("--open", "open the report in the browser", set("isOpened", yes)),
+const REPORT_OPTIONS: readonly Option<ReportSettings>[] = [
+  defineOption(
+    "-o, --output FILE",
+    "output file (default: DIR/report.html)",
+    set("output", anyString),
+  ),
+  defineOption("--open", "open the report in the browser", set("opensBrowser", enable)),
 ];
 
 /** In the spelling that the run has. */
-const json: Read<string> = (option, given) =>
-  refusing(
-    () => `--${option} must be JSON, such as 5 or "text", not ${given}`,
-    () => (given.startsWith('"') ? JSON.stringify(JSON.parse(given)) : given),
+const canonicalJson: Parser<string> = (option, input) =>
+  asUsageError(
+    () => `--${option} must be JSON, such as 5 or "text", not ${input}`,
+    () => (input.startsWith('"') ? JSON.stringify(JSON.parse(input)) : input),
   );
 
-const PICTURES: readonly Option<ReportSettings>[] = [
-  row("--svg", "write the plots; --output is then a directory (default: DIR)", set("isSvg", yes)),
-  row(
+const PLOT_OPTIONS: readonly Option<ReportSettings>[] = [
+  defineOption(
+    "--svg",
+    "write the plots; --output is then a directory (default: DIR)",
+    set("isSvg", enable),
+  ),
+  defineOption(
     "--from SECONDS",
     "start of the range shown in messages.svg, measured from the first operation",
-    set("fromMs", secondsInMs),
+    set("fromMs", secondsAsMs),
   ),
-  row("--to SECONDS", "end of that range", set("toMs", secondsInMs)),
-  row(
+  defineOption("--to SECONDS", "end of that range", set("toMs", secondsAsMs)),
+  defineOption(
     "--value VALUE",
     "show only messages that carry this JSON value, and their replies; writes messages-VALUE.svg",
-    set("value", json),
+    set("value", canonicalJson),
   ),
 ];
 
-const HISTORY: readonly Option<ReportSettings>[] = [
-  row(
+const HISTORY_OPTIONS: readonly Option<ReportSettings>[] = [
+  defineOption(
     "--history",
     "write the full history (default output: DIR/history-full.edn)",
-    set("isHistory", yes),
+    set("isHistory", enable),
   ),
 ];
 
@@ -72,17 +80,17 @@ Writes a self-contained report.html for a run recorded by eddy test or by
 Maelstrom. Maelstrom writes no journal.jsonl, so reports of its runs show the
 verdict and latencies but no message diagram or cluster map.
 
-${helpOn(PAGE, 21)}
+${formatOptions(REPORT_OPTIONS, 21)}
 
 With --svg, writes two plots instead: latency.svg, and messages.svg, a
 Maelstrom-style diagram of the first 10,000 events, excluding init.
 
-${helpOn(PICTURES, 21)}
+${formatOptions(PLOT_OPTIONS, 21)}
 
 With --history, expands a history recorded with --history compact into the full
 format that Maelstrom's tools read.
 
-${helpOn(HISTORY, 21)}
+${formatOptions(HISTORY_OPTIONS, 21)}
 
 exit codes: 0 success, 3 no history found, 64 usage error
 `;
@@ -90,78 +98,82 @@ exit codes: 0 success, 3 no history found, 64 usage error
 export const reportCommand: Command = makeCommand(
   "report",
   HELP,
-  [...PAGE, ...PICTURES, ...HISTORY],
+  [...REPORT_OPTIONS, ...PLOT_OPTIONS, ...HISTORY_OPTIONS],
   report,
 );
 
-async function report(settings: ReportSettings, folders: readonly string[]): Promise<number> {
-  const [folder, ...more] = folders;
-  if (folder === undefined || more.length > 0) {
+async function report(settings: ReportSettings, positionals: readonly string[]): Promise<number> {
+  const [directory, ...extra] = positionals;
+  if (directory === undefined || extra.length > 0) {
     throw new UsageError("expected one run directory");
   }
-  refuseContradictions(settings);
-  const { output, isOpened, isSvg, isHistory } = settings;
-  const check = await checkFile(folder);
-  const home = dirname(check.path);
+  rejectConflicts(settings);
+  const { output, opensBrowser, isSvg, isHistory } = settings;
+  const check = await checkFile(directory);
+  const runDir = dirname(check.path);
   if (isHistory) {
-    const path = output ?? join(home, "history-full.edn");
+    const path = output ?? join(runDir, "history-full.edn");
     writeHistory(path, check.history);
-    say(path);
+    printOut(path);
     return ExitCode.valid;
   }
-  const recorded = recordedIn(home, folder, check);
+  const recording = loadRecording(runDir, directory, check);
   if (isSvg) {
-    drawPictures(runOf(recorded), output ?? home, settings).forEach(say);
+    writePlots(toRun(recording), output ?? runDir, settings).forEach(printOut);
     return ExitCode.valid;
   }
-  const isFile = check.path === folder;
-  const path = output ?? (isFile ? `${folder}.report.html` : join(home, "report.html"));
-  replaceText(path, reportHtml(recorded));
-  say(path);
-  if (isOpened) openPage(path);
+  const isFile = check.path === directory;
+  const path = output ?? (isFile ? `${directory}.report.html` : join(runDir, "report.html"));
+  replaceText(path, reportHtml(recording));
+  printOut(path);
+  if (opensBrowser) openInBrowser(path);
   return ExitCode.valid;
 }
 
 /** Throws a UsageError. */
-function refuseContradictions(settings: ReportSettings): void {
-  const { isOpened, isSvg, isHistory, fromMs: from, toMs: to, value } = settings;
-  if (isSvg && isOpened)
+function rejectConflicts(settings: ReportSettings): void {
+  const { opensBrowser, isSvg, isHistory, fromMs: from, toMs: to, value } = settings;
+  if (isSvg && opensBrowser)
     throw new UsageError("--open cannot be combined with --svg, which writes no HTML report");
-  if (isHistory && (isSvg || isOpened))
+  if (isHistory && (isSvg || opensBrowser))
     throw new UsageError("--history cannot be combined with --svg or --open");
-  const [stray] =
-    Object.entries({ from, to, value }).find(([, given]) => given !== undefined) ?? [];
-  if (!isSvg && stray !== undefined) throw new UsageError(`--${stray} requires --svg`);
+  const [svgOnlyOption] =
+    Object.entries({ from, to, value }).find(([, input]) => input !== undefined) ?? [];
+  if (!isSvg && svgOnlyOption !== undefined)
+    throw new UsageError(`--${svgOnlyOption} requires --svg`);
   if (from !== undefined && to !== undefined && to < from) {
     throw new UsageError(`--to ${to / 1000} is before --from ${from / 1000}`);
   }
 }
 
 /** What a page or a picture is made of. */
-type Recorded = Parameters<typeof reportHtml>[0];
+type Recording = Parameters<typeof reportHtml>[0];
 
 /** The record of a run that is called `name`, with the journal of its folder if there is one. */
-function recordedIn(folder: string, name: string, judged: JudgedRun): Recorded {
-  return { record: recordOf(name, judged), journal: journalIn(folder, judged.run) };
+function loadRecording(directory: string, name: string, checked: JudgedRun): Recording {
+  return { record: recordOf(name, checked), journal: loadJournal(directory, checked.run) };
 }
 
 /** `net` tells how much there was: a file that was cut off, or saved in another form, is not misread. */
-function journalIn(folder: string, { judgedWith: { net } }: JudgedRun["run"]): Journal | undefined {
-  const path = findFile(folder, "journal.jsonl");
+function loadJournal(
+  directory: string,
+  { judgedWith: { net } }: JudgedRun["run"],
+): Journal | undefined {
+  const path = findFile(directory, "journal.jsonl");
   if (path === undefined) return undefined;
   try {
     const bytes = readUtf8(path);
-    const logPath = findFile(folder, "logs.jsonl");
+    const logPath = findFile(directory, "logs.jsonl");
     const logs = logPath === undefined ? undefined : readUtf8(logPath);
     const count = countMessages(bytes);
     const leftOut = net === undefined ? 0 : net.all.sent + net.all.received - count;
     // The journal of a long run says itself how much it lacks.
-    const last = new TextDecoder().decode(bytes.subarray(-100));
-    if (leftOut <= 0 || last.includes('\n{"event":"truncated"')) return { bytes, logs, leftOut: 0 };
-    note(`${path} is corrupt or truncated, so the diagrams are missing some messages.`);
+    const tail = new TextDecoder().decode(bytes.subarray(-100));
+    if (leftOut <= 0 || tail.includes('\n{"event":"truncated"')) return { bytes, logs, leftOut: 0 };
+    printErr(`${path} is corrupt or truncated, so the diagrams are missing some messages.`);
     return count === 0 ? undefined : { bytes, logs, leftOut };
   } catch (error) {
-    note(`Cannot draw the message diagram: ${messageOf(error)}`);
+    printErr(`Cannot draw the message diagram: ${messageOf(error)}`);
     return undefined;
   }
 }
@@ -170,31 +182,31 @@ function journalIn(folder: string, { judgedWith: { net } }: JudgedRun["run"]): J
  * messages.svg shows only the first events, some 200 bytes each. To read all of a long journal for
  * that would keep a person waiting.
  */
-const BEGINNING_BYTES = 4_000_000;
+const JOURNAL_PREFIX_BYTES = 4_000_000;
 
 /** Less is not worth the time that it takes to free it. */
-const LARGE_BYTES = 150e6;
+const GC_THRESHOLD_BYTES = 150e6;
 
 /** After a long run frees what one step has left, its nodes to begin with, for the next one. */
 export function freeMemory(): void {
-  if (process.memoryUsage.rss() > LARGE_BYTES) Bun.gc(true);
+  if (process.memoryUsage.rss() > GC_THRESHOLD_BYTES) Bun.gc(true);
 }
 
 /** Leaves the page and both pictures in the folder of a run. Returns the path of the page. */
-export function drawAll(folder: string, run: JudgedRun): string {
+export function writeReportAndPlots(directory: string, run: JudgedRun): string {
   freeMemory();
-  const recorded = recordedIn(folder, folder, run);
-  const page = join(folder, "report.html");
-  replaceText(page, reportHtml(recorded));
+  const recording = loadRecording(directory, directory, run);
+  const reportPath = join(directory, "report.html");
+  replaceText(reportPath, reportHtml(recording));
   freeMemory();
-  const beginning = recorded.journal && beginningOf(recorded.journal, BEGINNING_BYTES);
+  const prefix = recording.journal && beginningOf(recording.journal, JOURNAL_PREFIX_BYTES);
   // The pictures show no reads, of which a long run has many.
-  const record = { ...recorded.record, shown: NOTHING_SHOWN };
-  drawPictures(runOf({ record, journal: beginning }), folder);
-  return page;
+  const record = { ...recording.record, shown: NOTHING_SHOWN };
+  writePlots(toRun({ record, journal: prefix }), directory);
+  return reportPath;
 }
 
-function runOf({ record, journal }: Recorded): Run {
+function toRun({ record, journal }: Recording): Run {
   if (journal === undefined) return makeRun(record);
   const { logs, bytes, leftOut } = journal;
   const [logged, noted] = [logs, bytes].map((each) => new TextDecoder().decode(each));
@@ -205,20 +217,20 @@ function runOf({ record, journal }: Recorded): Run {
  * Draws both pictures in a folder, which need not exist, and returns their paths, or why there is none.
  * Throws a UsageError if no message carried the value.
  */
-function drawPictures(
+function writePlots(
   run: Run,
-  folder: string,
-  { fromMs, toMs, value: given }: ReportSettings = {},
+  directory: string,
+  { fromMs, toMs, value: input }: ReportSettings = {},
 ): readonly string[] {
-  const value = given === undefined ? undefined : findValue(run, given);
-  if (given !== undefined && value === undefined) {
-    throw new UsageError(`--value: no message or read in this run contains ${given}`);
+  const value = input === undefined ? undefined : findValue(run, input);
+  if (input !== undefined && value === undefined) {
+    throw new UsageError(`--value: no message or read in this run contains ${input}`);
   }
-  const name = given?.replaceAll(/[^\w.\p{L}\p{M}\p{N}\p{So}-]+/gu, "_").slice(0, 50);
+  const name = input?.replaceAll(/[^\w.\p{L}\p{M}\p{N}\p{So}-]+/gu, "_").slice(0, 50);
   const suffix = name === undefined ? "" : `-${name}`;
-  mkdirSync(folder, { recursive: true });
+  mkdirSync(directory, { recursive: true });
   const write = (file: string, content: string): string => {
-    const path = join(folder, file);
+    const path = join(directory, file);
     replaceText(path, content);
     return path;
   };

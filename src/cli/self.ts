@@ -9,9 +9,9 @@ export function nodeCommand(): readonly [path: string, ...args: string[]] {
 }
 
 /** A line that a person can paste into a shell to run eddy with these arguments. */
-export function shellLine(args: readonly string[]): string {
+export function formatCommandLine(args: readonly string[]): string {
   const self = Bun.isStandaloneExecutable
-    ? [nameOf(process.execPath)]
+    ? [shortestInvocation(process.execPath)]
     : ["bun", relative(".", Bun.main)];
   const words = [...self, ...args].map(quoted);
   if (process.platform !== "win32") return words.join(" ");
@@ -20,11 +20,11 @@ export function shellLine(args: readonly string[]): string {
 }
 
 /** The shortest command that runs the executable at this path. */
-function nameOf(path: string): string {
+function shortestInvocation(path: string): string {
   const name = basename(path);
   const found = Bun.which(name);
   if (found !== null && resolve(found) === path) return name;
-  const below = relative(".", path);
-  if (below.startsWith("..")) return path;
-  return below === name ? `./${name}` : below;
+  const relativePath = relative(".", path);
+  if (relativePath.startsWith("..")) return path;
+  return relativePath === name ? `./${name}` : relativePath;
 }

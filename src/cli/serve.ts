@@ -10,7 +10,7 @@ import { makeNode, NODE_DEFAULTS, type NodeOptions } from "../broadcast/make-nod
 /** A line per message costs more than the message, so a node logs only trouble. */
 export const DEFAULT_LOG_LEVEL: LogLevel = "warn";
 
-const GREETING = `eddy is running as a Maelstrom node and reading one JSON message per line from
+const INTERACTIVE_HINT = `eddy is running as a Maelstrom node and reading one JSON message per line from
 stdin. Press Ctrl+D to exit. To test this node, or your own:
     eddy test --challenge 3b
     eddy test --challenge 3b --bin ./my-node
@@ -24,7 +24,7 @@ export async function serve(
   data?: DataOptions,
 ): Promise<never> {
   // A person typed this and would wait in silence.
-  if (isatty(0)) writeSync(2, GREETING);
+  if (isatty(0)) writeSync(2, INTERACTIVE_HINT);
   const openDisk = data && (await import("../node/stdio/data-file.ts")).dataFolder(data);
   return new StdioHost(logLevel, openDisk).run((host) => makeNode(host, options));
 }

@@ -6,14 +6,14 @@ import { addressOf } from "../play/address.ts";
 import { failuresIn, quoted } from "../tester/tester.ts";
 import { checkFile } from "../tester/system.ts";
 import { makeCommand, type Command } from "./command.ts";
-import { dieOfInterrupt, ExitCode, listenToSignals } from "./exit.ts";
+import { reraiseSigintOnExit, ExitCode, abortOnSignal } from "./exit.ts";
 import { parseNodeArgs } from "./node.ts";
-import { helpOn, row, setterOf, type Option } from "./options.ts";
-import { shellLine } from "./self.ts";
-import { parseArgs, shrinkTest, type Shrunk } from "./shrink/smallest.ts";
-import { output, redraw, say, type Stream } from "./terminal.ts";
-import { runOne } from "./test/run-one.ts";
-import { oneTest } from "./test/one-test.ts";
+import { formatOptions, defineOption, fieldSetter, type Option } from "./options.ts";
+import { formatCommandLine } from "./self.ts";
+import { parseRecordedArgs, shrinkTest, type ShrinkResult } from "./shrink/search.ts";
+import { stdout, redraw, printOut, type Stream } from "./terminal.ts";
+import { executeTest } from "./test/execute.ts";
+import { makeInstance } from "./test/instance.ts";
 import { DEFAULTS, type TestCommand } from "./test/settings.ts";
 import { wrap } from "./text.ts";
 import { number, UsageError } from "./option-values.ts";
@@ -22,10 +22,10 @@ interface ShrinkSettings {
   seconds?: number;
 }
 
-const set = setterOf<ShrinkSettings>({ seconds: 60 });
+const set = fieldSetter<ShrinkSettings>({ seconds: 60 });
 
 const OPTIONS: readonly Option<ShrinkSettings>[] = [
-  row(
+  defineOption(
     "--time SECONDS",
     "time budget for the search",
     set("seconds", number(1, Infinity, "seconds")),
@@ -40,7 +40,7 @@ defaults to the latest run. Prints the remaining steps, what happened to the
 value, and a command that reproduces the failure. Ctrl+C stops the search and
 reports the smallest failing run found so far.
 
-${helpOn(OPTIONS, 18)}
+${formatOptions(OPTIONS, 18)}
 
 exit codes: 0 success or nothing to shrink, 2 no smaller run fails,
             3 no run found or the test failed, 64 usage error,
@@ -51,18 +51,18 @@ export const shrinkCommand: Command = makeCommand("shrink", HELP, OPTIONS, shrin
 
 async function shrink(
   { seconds = 60 }: ShrinkSettings,
-  folders: readonly string[],
+  positionals: readonly string[],
 ): Promise<number> {
-  const [folder = DEFAULTS.storeFolder, ...more] = folders;
-  if (more.length > 0) throw new UsageError("expected at most one run directory");
-  if (folders.length === 0 && !existsSync(folder)) {
+  const [directory = DEFAULTS.storeDir, ...extra] = positionals;
+  if (extra.length > 0) throw new UsageError("expected at most one run directory");
+  if (positionals.length === 0 && !existsSync(directory)) {
     throw new UsageError(
-      `no runs found in ${folder}; pass a run directory, or run eddy test first`,
+      `no runs found in ${directory}; pass a run directory, or run eddy test first`,
     );
   }
-  dieOfInterrupt();
-  const home = process.cwd();
-  const check = await checkFile(folder);
+  reraiseSigintOnExit();
+  const originalCwd = process.cwd();
+  const check = await checkFile(directory);
   const {
     verdict,
     run: { test },
@@ -72,12 +72,12 @@ async function shrink(
   }
   if (test === undefined) {
     throw new UsageError(
-      `${folder} does not record the test's command line; rerun it with eddy test, then shrink ` +
+      `${directory} does not record the test's command line; rerun it with eddy test, then shrink ` +
         "the new run",
     );
   }
   if (failuresIn(check).length === 0) {
-    say("Nothing to shrink: this run ended with no missing or invalid values.");
+    printOut("Nothing to shrink: this run ended with no missing or invalid values.");
     return ExitCode.valid;
   }
   if (!existsSync(test.folder)) {
@@ -85,17 +85,17 @@ async function shrink(
   }
   // Its program and its files may have been given by paths from there.
   process.chdir(test.folder);
-  const signal = listenToSignals();
+  const signal = abortOnSignal();
   // The arguments begin with the name of the command.
-  const command = parseArgs(test.args.slice(1));
+  const command = parseRecordedArgs(test.args.slice(1));
   const shrunk = await shrinkTest(command, check, seconds, signal, redraw);
   redraw("");
   if (typeof shrunk === "string") {
-    say(wrap(shrunk));
+    printOut(wrap(shrunk));
     return signal.reason ?? ExitCode.unknown;
   }
-  say(shrunk.paragraphs.map(wrap).join("\n\n"));
-  await storeRun(shrunk, signal, home);
+  printOut(shrunk.paragraphs.map(wrap).join("\n\n"));
+  await storeRun(shrunk, signal, originalCwd);
   return signal.reason ?? ExitCode.valid;
 }
 
@@ -104,47 +104,52 @@ async function shrink(
  * then may need another seed. `home` is where the person is.
  */
 async function storeRun(
-  { command, runner, failedCount, tryCount }: Shrunk,
+  { command, runner, failedCount, tryCount }: ShrinkResult,
   signal: AbortSignal,
-  home: string,
+  originalCwd: string,
 ): Promise<void> {
-  let one = oneTest(command, 1);
+  let instance = makeInstance(command, 1);
   let path = "";
   let exitCode: number = ExitCode.valid;
   let seed = 0;
   while (exitCode === ExitCode.valid && seed < 8 && !signal.aborted) {
-    one = { ...oneTest(command, ++seed), person: NOBODY };
-    exitCode = await runOne(one, runner, signal, (made) => (path = made));
+    instance = { ...makeInstance(command, ++seed), out: SILENT };
+    exitCode = await executeTest(instance, runner, signal, (runDir) => (path = runDir));
   }
   // So many tests nearly always show a race that two of eight have shown.
   const count = failedCount < tryCount || seed > 1 ? 20 : 1;
-  const folder = process.cwd();
-  const place = folder === home ? "" : `cd ${quoted(folder)} && `;
-  const often = count > 1 ? ["--test-count", `${count}`] : [];
-  const again = shellLine(one.run.test?.args.toSpliced(1, 0, ...often) ?? []);
+  const directory = process.cwd();
+  const cdPrefix = directory === originalCwd ? "" : `cd ${quoted(directory)} && `;
+  const countArgs = count > 1 ? ["--test-count", `${count}`] : [];
+  const commandLine = formatCommandLine(
+    instance.run.test?.args.toSpliced(1, 0, ...countArgs) ?? [],
+  );
   const { isVirtual, timeLimitSeconds, recoverySeconds } = command;
   const seconds = isVirtual ? 1 : count * Math.ceil(timeLimitSeconds + recoverySeconds);
-  say(`\nRun this to verify your fix (about ${seconds} s):\n    ${place}${again}`);
+  printOut(`\nRun this to verify your fix (about ${seconds} s):\n    ${cdPrefix}${commandLine}`);
   // A picture of a race that was not lost would show nothing.
   if (exitCode === ExitCode.valid) return;
-  const below = relative(home, resolve(path));
-  const stored = below.startsWith("..") ? resolve(path) : below;
-  say(`\nDiagram: ${join(stored, "messages.svg")}\nReport:  ${join(stored, "report.html")}`);
-  const isOwn = command.bin !== undefined || command.shellCommand !== undefined;
-  const [, ...args] = one.run.test?.args ?? [];
+  const relativePath = relative(originalCwd, resolve(path));
+  const displayPath = relativePath.startsWith("..") ? resolve(path) : relativePath;
+  printOut(
+    `\nDiagram: ${join(displayPath, "messages.svg")}\nReport:  ${join(displayPath, "report.html")}`,
+  );
+  const isUserNode = command.bin !== undefined || command.shellCommand !== undefined;
+  const [, ...args] = instance.run.test?.args ?? [];
   // The page runs processes.
-  const page = isOwn ? args.filter((arg) => arg !== "--virtual") : playAddress(command);
-  if (page.length > 0) say(`Play:    ${place}${shellLine(["play", "--open", ...page])}`);
+  const playArgs = isUserNode ? args.filter((arg) => arg !== "--virtual") : playLinkArgs(command);
+  if (playArgs.length > 0)
+    printOut(`Play:    ${cdPrefix}${formatCommandLine(["play", "--open", ...playArgs])}`);
 }
 
-const NOBODY: Stream = { ...output, say: () => {} };
+const SILENT: Stream = { ...stdout, print: () => {} };
 
 /** The page of `eddy play` shows the same run of eddy's own strategies, if it can: else this is empty. */
-function playAddress(command: TestCommand): readonly string[] {
+function playLinkArgs(command: TestCommand): readonly string[] {
   const { workload, isVirtual, isDurable, bin, nodes, scenario, nodeArgs } = command;
   if (workload !== "broadcast" || !isVirtual || bin !== undefined) return [];
   const node = parseNodeArgs(nodeArgs)?.node;
   if (node === undefined) return [];
-  const changed = { nodeCount: nodes.length, hasDisks: isDurable, steps: scenario };
-  return [`#${addressOf({ ...command, ...changed, ...node })}`];
+  const overrides = { nodeCount: nodes.length, hasDisks: isDurable, steps: scenario };
+  return [`#${addressOf({ ...command, ...overrides, ...node })}`];
 }

@@ -17,19 +17,19 @@ export interface Stream {
    * Prints a line, or several. Names and texts of others could clear a terminal, or call it by another
    * name: there all is escaped but colours. Programs get it whole.
    */
-  say(this: void, text: string): void;
+  print(this: void, text: string): void;
   /** Adds colours for a terminal, unless somebody asked for none (https://no-color.org). */
   readonly paint: Paint;
 }
 
-function openStream(fd: number, lost: (error?: Error) => void): Stream {
-  const stream = makeOutput(fd, lost);
+function openStream(fd: number, onClosed: (error?: Error) => void): Stream {
+  const stream = makeOutput(fd, onClosed);
   const isTerminal = isatty(fd);
   const isPlain = !isTerminal || isDumb() || (process.env["NO_COLOR"] ?? "") !== "";
   return {
     isTerminal,
-    say(text) {
-      stream.write(isTerminal ? printable(text).replaceAll(PAINT, "\u001b") : text);
+    print(text) {
+      stream.write(isTerminal ? printable(text).replaceAll(ESCAPED_COLOUR, "\u001b") : text);
       stream.flush();
     },
     // Node's own check would look at its standard output only.
@@ -38,10 +38,10 @@ function openStream(fd: number, lost: (error?: Error) => void): Stream {
   };
 }
 
-const COLOURS = { good: "green", bad: "red", doubtful: "yellow" } as const;
+const COLOURS = { success: "green", failure: "red", warning: "yellow" } as const;
 
 /** What begins and ends them, as `printable` shows it. */
-const PAINT = /\\u001b(?=\[3[1239]m)/gu;
+const ESCAPED_COLOUR = /\\u001b(?=\[3[1239]m)/gu;
 
 /** Whether the terminal cannot draw over a line, as in editors. */
 function isDumb(): boolean {
@@ -49,23 +49,23 @@ function isDumb(): boolean {
 }
 
 /** For the person who watches. */
-export const errors: Stream = openStream(2, () => {});
-export const note: Stream["say"] = errors.say;
+export const stderr: Stream = openStream(2, () => {});
+export const printErr: Stream["print"] = stderr.print;
 
 /**
  * For results. A reader that stops, as in `eddy test | head`, misses something, but the exit code stays
  * true. A result that cannot be written, as on a full disk, is lost, so the command has failed.
  */
-export const output: Stream = openStream(1, (error) => {
+export const stdout: Stream = openStream(1, (error) => {
   if (error === undefined) return;
-  note(`eddy: cannot write to stdout: ${error.message}`);
+  printErr(`eddy: cannot write to stdout: ${error.message}`);
   process.exit(ExitCode.failed);
 });
-export const say: Stream["say"] = output.say;
+export const printOut: Stream["print"] = stdout.print;
 
 /** Whether `redraw` has something to draw on; without it does nothing. */
 export function canRedraw(): boolean {
-  return errors.isTerminal && !isDumb();
+  return stderr.isTerminal && !isDumb();
 }
 
 /** Writes in place of what stands on the terminal's last line; the empty text clears it. */
@@ -84,19 +84,19 @@ export function redraw(text: string): void {
  * What opens a file or an address in the browser. No shell does: `cmd` would run what follows an & in
  * somebody's link. An address has no spaces, so Windows hands it on without quotes.
  */
-export function openerOf(page: string | URL, platform: string): string[] {
-  if (platform !== "win32") return [platform === "darwin" ? "open" : "xdg-open", `${page}`];
-  const address = page instanceof URL ? page : pathToFileURL(page);
-  return ["rundll32", "url.dll,FileProtocolHandler", address.href];
+export function openCommand(target: string | URL, platform: string): string[] {
+  if (platform !== "win32") return [platform === "darwin" ? "open" : "xdg-open", `${target}`];
+  const url = target instanceof URL ? target : pathToFileURL(target);
+  return ["rundll32", "url.dll,FileProtocolHandler", url.href];
 }
 
 /** Opens a page in the person's browser. Where that cannot be done it says so, and nothing fails. */
-export function openPage(page: string | URL): void {
-  const command = openerOf(page, process.platform);
+export function openInBrowser(target: string | URL): void {
+  const command = openCommand(target, process.platform);
   try {
     Bun.spawn(command, { stdio: ["ignore", "ignore", "ignore"] }).unref();
   } catch (error) {
-    const why = codeOf(error) === "ENOENT" ? `${command[0]} is not installed` : error;
-    note(`Cannot open ${page}: ${why}`);
+    const reason = codeOf(error) === "ENOENT" ? `${command[0]} is not installed` : error;
+    printErr(`Cannot open ${target}: ${reason}`);
   }
 }

@@ -1,23 +1,23 @@
 /** `eddy test`: a Maelstrom test of any node, or of eddy's own in virtual time. */
 
 import { CHALLENGES } from "../tester/tester.ts";
-import { fail, type Command } from "./command.ts";
-import { dieOfInterrupt, ExitCode, listenToSignals } from "./exit.ts";
-import { helpOn } from "./options.ts";
-import { note, say } from "./terminal.ts";
+import { reportFailure, type Command } from "./command.ts";
+import { reraiseSigintOnExit, ExitCode, abortOnSignal } from "./exit.ts";
+import { formatOptions } from "./options.ts";
+import { printErr, printOut } from "./terminal.ts";
 import { parseTestArgs } from "./test/command.ts";
-import { oneTest } from "./test/one-test.ts";
-import { FIRST, TOPICS } from "./test/options.ts";
-import { runOne } from "./test/run-one.ts";
+import { makeInstance } from "./test/instance.ts";
+import { COMMON_OPTIONS, SECTIONS } from "./test/options.ts";
+import { executeTest } from "./test/execute.ts";
 import { makeRunner } from "./test/runner.ts";
-import { table } from "./text.ts";
+import { formatTable } from "./text.ts";
 
 const CHALLENGE_ROWS = CHALLENGES.map(({ name, title, args, limits }) => {
-  const set = `${title}: ${args.join(" ")}`;
-  if (limits === undefined) return [name, set] as const;
+  const preset = `${title}: ${args.join(" ")}`;
+  if (limits === undefined) return [name, preset] as const;
   const { serverMessagesPerOperation, medianLatencyMs, maxLatencyMs } = limits;
-  const below = `< ${serverMessagesPerOperation} msgs/op, p50 < ${medianLatencyMs} ms, max < ${maxLatencyMs} ms`;
-  return [name, `${set} (${below})`] as const;
+  const targets = `< ${serverMessagesPerOperation} msgs/op, p50 < ${medianLatencyMs} ms, max < ${maxLatencyMs} ms`;
+  return [name, `${preset} (${targets})`] as const;
 });
 
 const HELP = `usage: eddy test [options] [-- node arguments]
@@ -30,11 +30,11 @@ Runs a Maelstrom test: drives a cluster of nodes with a workload over a faulty
 network, checks the history, prints the verdict and saves the results in store/.
 Nodes run as processes in real time, or deterministically with --virtual.
 
-${helpOn(FIRST)}
+${formatOptions(COMMON_OPTIONS)}
 
-${TOPICS.map(([title, options]) => `${title}:\n${helpOn(options)}\n`).join("\n")}
+${SECTIONS.map(([title, options]) => `${title}:\n${formatOptions(options)}\n`).join("\n")}
 --challenge presets (explicit options override them):
-${table(CHALLENGE_ROWS, 7)}
+${formatTable(CHALLENGE_ROWS, 7)}
 
 Maelstrom options that do not apply to eddy, such as --no-ssh, are ignored.
 
@@ -47,19 +47,19 @@ export const testCommand: Command = async (args) => {
   try {
     const command = parseTestArgs(args);
     if (command === undefined) {
-      say(HELP);
+      printOut(HELP);
       return ExitCode.valid;
     }
     const runner = await makeRunner(command);
-    for (const text of command.notes) note(`eddy test: ${text}`);
-    const signal = listenToSignals();
-    dieOfInterrupt();
+    for (const text of command.notes) printErr(`eddy test: ${text}`);
+    const signal = abortOnSignal();
+    reraiseSigintOnExit();
     let exitCode: number = ExitCode.valid;
-    for (let count = 1; count <= command.testCount && exitCode === ExitCode.valid; count++) {
-      exitCode = await runOne(oneTest(command, count), runner, signal);
+    for (let index = 1; index <= command.testCount && exitCode === ExitCode.valid; index++) {
+      exitCode = await executeTest(makeInstance(command, index), runner, signal);
     }
     return exitCode;
   } catch (error) {
-    return fail("test", error);
+    return reportFailure("test", error);
   }
 };

@@ -8,7 +8,7 @@ const COLUMNS = 80;
 const NO_BREAK = "\u00a0";
 
 /** The text beside a heading, all its lines below each other. A word that is too long has its own. */
-export function beside(heading: string, text: string): string {
+export function hangingIndent(heading: string, text: string): string {
   const lines = text.split("\n").map((line) => {
     // An item such as `relay   flood, but …` goes on below its text.
     const [item = ""] = /^\S+ {2,}/u.exec(line) ?? [];
@@ -26,12 +26,12 @@ export function beside(heading: string, text: string): string {
 export function wrap(text: string): string {
   return text
     .split("\n")
-    .map((line) => (line.startsWith(" ") ? line : beside("", line)))
+    .map((line) => (line.startsWith(" ") ? line : hangingIndent("", line)))
     .join("\n");
 }
 
 /** A list of names, each with a text beside it, or below it where the name is long. */
-export function table(
+export function formatTable(
   rows: readonly (readonly [name: string, text: string])[],
   column = 27,
 ): string {
@@ -39,23 +39,23 @@ export function table(
     .map(([name, text]) => {
       const isShort = name.length + 4 <= column;
       const heading = isShort ? `  ${name}`.padEnd(column) : " ".repeat(column);
-      return `${isShort ? "" : `  ${name}\n`}${beside(heading, text)}`;
+      return `${isShort ? "" : `  ${name}\n`}${hangingIndent(heading, text)}`;
     })
     .join("\n");
 }
 
 /** Gives a text a colour, or leaves it as it is. */
-export type Paint = (tone: "good" | "bad" | "doubtful", text: string) => string;
+export type Paint = (tone: "success" | "failure" | "warning", text: string) => string;
 
 /** The summary in lines of at most 80 columns, without a newline at the end. */
 export function summaryText(summary: Summary, paint: Paint = (_, text) => text): string {
   const { headline, reasons, doubts, rows } = summary;
   const width = Math.max(0, ...rows.map(([name]) => name.length));
   return [
-    paint(toneOf(summary), wrap(headline)),
-    ...[...reasons.map(({ text }) => text), ...doubts].map((text) => beside("  - ", text)),
+    paint(toneFor(summary), wrap(headline)),
+    ...[...reasons.map(({ text }) => text), ...doubts].map((text) => hangingIndent("  - ", text)),
     "",
-    ...rows.map(([name, text]) => beside(`  ${name.padEnd(width)}  `, text)),
+    ...rows.map(([name, text]) => hangingIndent(`  ${name.padEnd(width)}  `, text)),
   ].join("\n");
 }
 
@@ -63,7 +63,7 @@ export function summaryText(summary: Summary, paint: Paint = (_, text) => text):
 export const NODE_EXITED =
   "A node exited prematurely, so the test failed regardless of the verdict.";
 
-function toneOf({ validity, doubts }: Summary): Parameters<Paint>[0] {
-  if (validity === false) return "bad";
-  return validity === true && doubts.length === 0 ? "good" : "doubtful";
+function toneFor({ validity, doubts }: Summary): Parameters<Paint>[0] {
+  if (validity === false) return "failure";
+  return validity === true && doubts.length === 0 ? "success" : "warning";
 }

@@ -14,8 +14,8 @@ export interface ArchiveFile {
 }
 
 /** 1 January 2000, in zip by the clock on the wall. npm's archives have a fixed time as well. */
-const TIME_S = 946_684_800;
-const ZIP_TIME = "2000-01-01T00:00:00";
+const MTIME_SECONDS = 946_684_800;
+const ZIP_MTIME = "2000-01-01T00:00:00";
 
 /** The system whose modes an archive of zip has. */
 const UNIX = 3;
@@ -45,14 +45,14 @@ function tarHeader({ path, bytes, isExecutable = false }: ArchiveFile): Uint8Arr
   header.write("0000000\0", 108);
   header.write("0000000\0", 116);
   header.write(`${octal(bytes.length, 11)}\0`, 124);
-  header.write(`${octal(TIME_S, 11)}\0`, 136);
+  header.write(`${octal(MTIME_SECONDS, 11)}\0`, 136);
   // The sum counts itself as spaces.
   header.write("        ", 148);
   header.write("0", 156);
   header.write("ustar", 257);
   header.write("00", 263);
-  const sum = header.reduce((total, byte) => total + byte, 0);
-  header.write(`${octal(sum, 6)}\0 `, 148);
+  const checksum = header.reduce((total, byte) => total + byte, 0);
+  header.write(`${octal(checksum, 6)}\0 `, 148);
   return header;
 }
 
@@ -65,5 +65,5 @@ export function zip(files: readonly ArchiveFile[]): Uint8Array {
     path,
     [bytes, { os: UNIX, attrs: (0o100000 | (isExecutable ? 0o755 : 0o644)) << 16 }],
   ]);
-  return zipSync(Object.fromEntries(entries), { level: 6, mtime: ZIP_TIME });
+  return zipSync(Object.fromEntries(entries), { level: 6, mtime: ZIP_MTIME });
 }

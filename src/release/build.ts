@@ -38,30 +38,32 @@ export function executableName({ os }: Target): string {
  * Installs Bun for all platforms within `folder` and returns the folder of the packages. Bun checks
  * what it downloads against the hashes of the lock file.
  */
-export function installRuntimes(folder: string): string {
-  mkdirSync(folder, { recursive: true });
+export function installRuntimes(directory: string): string {
+  mkdirSync(directory, { recursive: true });
   for (const file of ["package.json", "bun.lock"]) {
-    cpSync(join(import.meta.dir, "runtimes", file), join(folder, file));
+    cpSync(join(import.meta.dir, "runtimes", file), join(directory, file));
   }
-  run(["install", "--frozen-lockfile", "--os=*", "--cpu=*", "--libc=*"], folder);
-  return join(folder, "node_modules/@oven");
+  runBun(["install", "--frozen-lockfile", "--os=*", "--cpu=*", "--libc=*"], directory);
+  return join(directory, "node_modules/@oven");
 }
 
 /** Compiles eddy for `target` into `folder` and returns the executable's path. */
-export function compile(target: Target, runtimes: string, folder: string): string {
+export function compile(target: Target, runtimes: string, directory: string): string {
   const name = executableName(target);
-  const path = join(folder, name);
+  const path = join(directory, name);
   const runtime = join(runtimes, target.runtime, "bin", target.os === "win32" ? "bun.exe" : "bun");
-  mkdirSync(folder, { recursive: true });
+  mkdirSync(directory, { recursive: true });
   const [, ...options] = packageJson.scripts.compile.split(" ");
-  const cross = [`--target=bun-${target.name}`, `--compile-executable-path=${runtime}`];
-  run([...options, ...cross, "--outfile", path], ROOT);
+  const crossOptions = [`--target=bun-${target.name}`, `--compile-executable-path=${runtime}`];
+  runBun([...options, ...crossOptions, "--outfile", path], ROOT);
   return path;
 }
 
 /** Runs Bun with these arguments. Throws with its words if it fails. */
-function run(args: readonly string[], folder: string): void {
-  const { exitCode, stderr, stdout } = Bun.spawnSync([process.execPath, ...args], { cwd: folder });
+function runBun(args: readonly string[], directory: string): void {
+  const { exitCode, stderr, stdout } = Bun.spawnSync([process.execPath, ...args], {
+    cwd: directory,
+  });
   if (exitCode === 0) return;
   throw new Error(`bun ${args.join(" ")} failed:\n${stdout.toString()}${stderr.toString()}`);
 }

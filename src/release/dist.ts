@@ -19,8 +19,8 @@ import packageJson from "../../package.json";
 import { VERSION } from "../cli/version.ts";
 import { type ArchiveFile, tarGz, zip } from "./archive.ts";
 import { compile, installRuntimes, executableName, type Target, TARGETS } from "./build.ts";
-import { withoutSignature } from "./mach-o.ts";
-import { examples, libraryOfArchive, mainPackage, platformPackage, type Package } from "./npm.ts";
+import { stripSignature } from "./mach-o.ts";
+import { examples, vendoredLibrary, mainPackage, platformPackage, type Package } from "./npm.ts";
 import { makeNotices } from "./notices.ts";
 
 const ROOT = join(import.meta.dir, "../..");
@@ -32,53 +32,53 @@ if (!existsSync(join(ROOT, "test/releases", packageJson.version, "runs.jsonl")))
   process.exit(1);
 }
 
-const folder = resolve(process.argv[2] ?? join(ROOT, "dist"));
-const archives = join(folder, "archives");
-const npm = join(folder, "npm");
+const outputDir = resolve(process.argv[2] ?? join(ROOT, "dist"));
+const archives = join(outputDir, "archives");
+const npm = join(outputDir, "npm");
 
-const runtimes = installRuntimes(join(folder, "runtimes"));
-const papers: readonly ArchiveFile[] = [
+const runtimes = installRuntimes(join(outputDir, "runtimes"));
+const documents: readonly ArchiveFile[] = [
   { path: "LICENSE", bytes: readFileSync(join(ROOT, "LICENSE")) },
   { path: "NOTICES", bytes: Buffer.from(await makeNotices()) },
   { path: "README.md", bytes: readFileSync(join(ROOT, "README.md")) },
 ];
-for (const place of [archives, npm]) {
-  rmSync(place, { recursive: true, force: true });
-  mkdirSync(place, { recursive: true });
+for (const directory of [archives, npm]) {
+  rmSync(directory, { recursive: true, force: true });
+  mkdirSync(directory, { recursive: true });
 }
 
-const library = await libraryOfArchive();
-const sums: string[] = [];
+const library = await vendoredLibrary();
+const checksums: string[] = [];
 for (const target of TARGETS) {
   const executable = build(target);
   const archive = packArchive(target, executable);
-  writePackage(platformPackage(target, executable, papers));
+  writePackage(platformPackage(target, executable, documents));
   const { size } = Bun.file(join(archives, archive));
   console.log(`${archive.padEnd(40)} ${(size / 2 ** 20).toFixed(1)} MiB`);
 }
-writeFileSync(join(archives, "SHA256SUMS"), sums.join(""));
-writePackage(await mainPackage(papers));
+writeFileSync(join(archives, "SHA256SUMS"), checksums.join(""));
+writePackage(await mainPackage(documents));
 console.log(`Wrote eddy ${VERSION} to ${archives} and ${npm}`);
 
 function build(target: Target): Uint8Array {
   using work = mkdtempDisposableSync(join(tmpdir(), "eddy-dist-"));
   const compiled = readFileSync(compile(target, runtimes, work.path));
-  return target.name === "darwin-x64" ? withoutSignature(compiled) : compiled;
+  return target.name === "darwin-x64" ? stripSignature(compiled) : compiled;
 }
 
 /** Returns the archive's name. */
 function packArchive(target: Target, executable: Uint8Array): string {
   const name = `eddy-${packageJson.version}-${target.name}`;
   const file = { path: executableName(target), bytes: executable, isExecutable: true };
-  const files = [file, ...papers, ...examples(), ...library].map((one) => ({
-    ...one,
-    path: `${name}/${one.path}`,
+  const files = [file, ...documents, ...examples(), ...library].map((entry) => ({
+    ...entry,
+    path: `${name}/${entry.path}`,
   }));
   const isZip = target.os === "win32";
   const archive = `${name}.${isZip ? "zip" : "tar.gz"}`;
   const bytes = isZip ? zip(files) : tarGz(files);
   writeFileSync(join(archives, archive), bytes);
-  sums.push(`${new Bun.CryptoHasher("sha256").update(bytes).digest("hex")}  ${archive}\n`);
+  checksums.push(`${new Bun.CryptoHasher("sha256").update(bytes).digest("hex")}  ${archive}\n`);
   return archive;
 }
 

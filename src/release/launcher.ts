@@ -8,7 +8,7 @@ import { spawn } from "node:child_process";
 import { createRequire } from "node:module";
 import { constants } from "node:os";
 
-const NAME = executablePackage();
+const PLATFORM_PACKAGE = executablePackage();
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 function executablePackage(): string {
@@ -26,10 +26,10 @@ function isMusl(): boolean {
 function executablePath(): string {
   const file = process.platform === "win32" ? "eddy.exe" : "eddy";
   try {
-    return createRequire(import.meta.url).resolve(`${NAME}/${file}`);
+    return createRequire(import.meta.url).resolve(`${PLATFORM_PACKAGE}/${file}`);
   } catch {
     console.error(
-      `eddy: the platform package ${NAME} is not installed. Install its tarball too, if one ` +
+      `eddy: the platform package ${PLATFORM_PACKAGE} is not installed. Install its tarball too, if one ` +
         "exists for this platform.",
     );
     process.exit(3);

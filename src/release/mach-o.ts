@@ -10,7 +10,7 @@ const CODE_SIGNATURE = 0x1d;
 const COMMAND_BYTES = 16;
 
 /** The same bytes as from `codesign_allocate -r`: the signature is what comes last, and so is its command. */
-export function withoutSignature(executable: Uint8Array): Buffer {
+export function stripSignature(executable: Uint8Array): Buffer {
   const bytes = Buffer.from(executable);
   const [commandCount, commandsBytes] = [bytes.readUInt32LE(16), bytes.readUInt32LE(20)];
   const command = HEADER_BYTES + commandsBytes - COMMAND_BYTES;

@@ -27,9 +27,9 @@ export async function makeNotices(): Promise<string> {
 }
 
 async function describePackage(name: string): Promise<string> {
-  const folder = join(ROOT, "node_modules", name);
-  const { version } = await Bun.file(join(folder, "package.json")).json();
-  return `${section(`${name} ${version}`)}\n${await Bun.file(join(folder, "LICENSE")).text()}`;
+  const directory = join(ROOT, "node_modules", name);
+  const { version } = await Bun.file(join(directory, "package.json")).json();
+  return `${section(`${name} ${version}`)}\n${await Bun.file(join(directory, "LICENSE")).text()}`;
 }
 
 function section(title: string): string {

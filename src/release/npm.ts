@@ -17,7 +17,7 @@ const ENTRIES = ["index", "testing"] as const;
 const { name: NAME, version: VERSION, license, description } = packageJson;
 
 /** Papers that each package has, such as the license. */
-type Papers = readonly ArchiveFile[];
+type Documents = readonly ArchiveFile[];
 
 /** The files of a package, as npm packs them. */
 export interface Package {
@@ -27,7 +27,11 @@ export interface Package {
 }
 
 /** The package that holds the executable of one platform. */
-export function platformPackage(target: Target, executable: Uint8Array, papers: Papers): Package {
+export function platformPackage(
+  target: Target,
+  executable: Uint8Array,
+  documents: Documents,
+): Package {
   const file = executableName(target);
   return pack({
     manifest: {
@@ -41,12 +45,12 @@ export function platformPackage(target: Target, executable: Uint8Array, papers: 
       preferUnplugged: true,
       files: [file],
     },
-    files: [{ path: file, bytes: executable, isExecutable: true }, ...papers],
+    files: [{ path: file, bytes: executable, isExecutable: true }, ...documents],
   });
 }
 
 /** The package that users install: the library and the command. */
-export async function mainPackage(papers: Papers): Promise<Package> {
+export async function mainPackage(documents: Documents): Promise<Package> {
   return pack({
     manifest: {
       name: NAME,
@@ -60,7 +64,7 @@ export async function mainPackage(papers: Papers): Promise<Package> {
       files: ["bin", "lib", "examples", "NOTICES"],
       engines: { bun: `>=${packageJson.packageManager.split("@")[1]}` },
     },
-    files: [await bundleLauncher(), ...(await library()), ...examples(), ...papers],
+    files: [await bundleLauncher(), ...(await library()), ...examples(), ...documents],
   });
 }
 
@@ -68,7 +72,7 @@ export async function mainPackage(papers: Papers): Promise<Package> {
  * The library where an unpacked archive has it. Without it Bun would ask the registry for a package
  * called eddy when it runs an example, whoever has that name there.
  */
-export async function libraryOfArchive(): Promise<readonly ArchiveFile[]> {
+export async function vendoredLibrary(): Promise<readonly ArchiveFile[]> {
   const manifest = { name: NAME, version: VERSION, type: "module", exports: EXPORTS };
   const files = [
     { path: "package.json", bytes: Buffer.from(JSON.stringify(manifest)) },
@@ -79,11 +83,11 @@ export async function libraryOfArchive(): Promise<readonly ArchiveFile[]> {
 
 /** The examples, which archives and the npm package bring: something to run at once. */
 export function examples(): readonly ArchiveFile[] {
-  const folder = join(SOURCES, "examples");
-  return readdirSync(folder)
+  const directory = join(SOURCES, "examples");
+  return readdirSync(directory)
     .toSorted()
     .map((name) => {
-      const path = join(folder, name);
+      const path = join(directory, name);
       const isExecutable = (statSync(path).mode & 0o111) !== 0;
       return { path: `examples/${name}`, bytes: readFileSync(path), isExecutable };
     });
@@ -115,7 +119,7 @@ async function bundleLauncher(): Promise<ArchiveFile> {
   const { outputs } = await Bun.build({ entrypoints, target: "node", format: "esm" });
   const [launcher] = outputs;
   if (launcher === undefined) throw new Error("Bundling the launcher produced no output");
-  return { path: "bin/eddy.js", bytes: await bytesOf(launcher), isExecutable: true };
+  return { path: "bin/eddy.js", bytes: await readBytes(launcher), isExecutable: true };
 }
 
 async function library(): Promise<readonly ArchiveFile[]> {
@@ -132,26 +136,26 @@ async function bundleLibrary(): Promise<readonly ArchiveFile[]> {
   return Promise.all(
     outputs.map(async (output) => ({
       path: `lib/${normalize(output.path)}`,
-      bytes: await bytesOf(output),
+      bytes: await readBytes(output),
     })),
   );
 }
 
 /** What the bundler makes has no `bytes`, whatever its type says. */
-async function bytesOf(output: Blob): Promise<Uint8Array> {
+async function readBytes(output: Blob): Promise<Uint8Array> {
   return new Uint8Array(await output.arrayBuffer());
 }
 
 /** The types of the entries and of the files that they name, in the folders of the sources. */
 function declarations(): readonly ArchiveFile[] {
   const files = new Map<string, string>();
-  const waiting = ENTRIES.map((entry) => `${entry}.ts`);
-  for (let source = waiting.pop(); source !== undefined; source = waiting.pop()) {
+  const pending = ENTRIES.map((entry) => `${entry}.ts`);
+  for (let source = pending.pop(); source !== undefined; source = pending.pop()) {
     if (files.has(source)) continue;
-    const text = declarationOf(source);
+    const text = emitDeclaration(source);
     files.set(source, text);
     for (const [, name = ""] of text.matchAll(RELATIVE_IMPORT)) {
-      waiting.push(normalize(join(source, "..", `${name}.ts`)));
+      pending.push(normalize(join(source, "..", `${name}.ts`)));
     }
   }
   return [...files].toSorted().map(([source, text]) => ({
@@ -162,7 +166,7 @@ function declarations(): readonly ArchiveFile[] {
 
 const RELATIVE_IMPORT = /"(\.{1,2}\/[^"]+)\.ts"/gu;
 
-function declarationOf(source: string): string {
+function emitDeclaration(source: string): string {
   const text = readFileSync(join(SOURCES, source), "utf8");
   const { code, errors } = isolatedDeclarationSync(source, text);
   const [error] = errors;

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { mkdirSync, writeFileSync } from "node:fs";
-import { commit } from "../../src/cli/commit.ts";
+import { currentCommit } from "../../src/cli/commit.ts";
 import { emptyFolder } from "../support/folder.ts";
 
 const folder = emptyFolder();
@@ -20,15 +20,15 @@ test("the commit of a repository is its ten digits, and dirty when a file differ
   const digits = git("rev-parse", "--short=10", "HEAD");
   expect(digits).toMatch(/^[0-9a-f]{10}$/);
   git("tag", "v1.2.3");
-  expect(commit(folder)).toBe(digits);
+  expect(currentCommit(folder)).toBe(digits);
   writeFileSync(`${folder}/file`, "two");
-  expect(commit(folder)).toBe(`${digits}-dirty`);
+  expect(currentCommit(folder)).toBe(`${digits}-dirty`);
 });
 
 test("there is none outside of a repository, nor in a folder of somebody else's", () => {
-  expect(commit(folder)).toBeUndefined();
+  expect(currentCommit(folder)).toBeUndefined();
   git("init", "--quiet");
-  expect(commit(folder)).toBeUndefined();
+  expect(currentCommit(folder)).toBeUndefined();
   mkdirSync(`${folder}/inner`);
-  expect(commit(`${folder}/inner`)).toBeUndefined();
+  expect(currentCommit(`${folder}/inner`)).toBeUndefined();
 });

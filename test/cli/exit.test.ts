@@ -8,8 +8,8 @@ import { until } from "../support/waiting.ts";
 const folder = emptyFolder();
 
 test("a second signal ends a command at once", async () => {
-  const script = `import { listenToSignals } from "${join(import.meta.dir, "../../src/cli/exit.ts")}";
-    listenToSignals();
+  const script = `import { abortOnSignal } from "${join(import.meta.dir, "../../src/cli/exit.ts")}";
+    abortOnSignal();
     for (const ms of [1, 100]) setTimeout(() => process.kill(process.pid, "SIGTERM"), ms);
     setTimeout(() => process.exit(0), 5000);`;
   expect(await Bun.spawn([process.execPath, "-e", script]).exited).toBe(143);

@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from "bun:test";
-import { shellLine } from "../../src/cli/self.ts";
+import { formatCommandLine } from "../../src/cli/self.ts";
 
 const { platform } = process;
 afterEach(() => void Object.defineProperty(process, "platform", { value: platform }));
@@ -9,5 +9,5 @@ test.each([
   ["win32", `"#a=1&b=2" '"x" y'`],
 ])("a line to paste has the quotes of the shells of %s", (system, expected) => {
   Object.defineProperty(process, "platform", { value: system });
-  expect(shellLine(["play", "#a=1&b=2", '"x" y'])).toEndWith(` play ${expected}`);
+  expect(formatCommandLine(["play", "#a=1&b=2", '"x" y'])).toEndWith(` play ${expected}`);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { openerOf } from "../../src/cli/terminal.ts";
+import { openCommand } from "../../src/cli/terminal.ts";
 import { executable } from "../support/executable.ts";
 import { sharedFolder } from "../support/folder.ts";
 import { INVALID, VALID } from "../support/said.ts";
@@ -45,13 +45,13 @@ const YELLOW = "\u001b[33m";
 test("a page is opened without a shell, which would run what follows an & in a link", () => {
   const link = new URL("http://127.0.0.1:9/#strategy=relay&nodes=2");
   const windows = ["rundll32", "url.dll,FileProtocolHandler"];
-  expect(openerOf(link, "win32")).toEqual([...windows, link.href]);
-  expect(openerOf("/a b&c/report.html", "win32")).toEqual([
+  expect(openCommand(link, "win32")).toEqual([...windows, link.href]);
+  expect(openCommand("/a b&c/report.html", "win32")).toEqual([
     ...windows,
     "file:///a%20b&c/report.html",
   ]);
-  expect(openerOf(link, "darwin")).toEqual(["open", link.href]);
-  expect(openerOf("a b&c/report.html", "linux")).toEqual(["xdg-open", "a b&c/report.html"]);
+  expect(openCommand(link, "darwin")).toEqual(["open", link.href]);
+  expect(openCommand("a b&c/report.html", "linux")).toEqual(["xdg-open", "a b&c/report.html"]);
 });
 
 describe("on a terminal", () => {

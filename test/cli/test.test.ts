@@ -11,7 +11,7 @@ import {
 import { relative } from "node:path";
 import { checkFile } from "../../src/tester/store/check.ts";
 import { summaryText } from "../../src/cli/text.ts";
-import { exitCodeOf } from "../../src/cli/exit.ts";
+import { exitCodeFor } from "../../src/cli/exit.ts";
 import { prettyEdn, writeEdn } from "../../src/tester/history/edn.ts";
 import { readHistory } from "../tester/verdict/histories.ts";
 import { executable } from "../support/executable.ts";
@@ -176,7 +176,7 @@ describe("a test in virtual time", () => {
       / :challenge \{:valid\? false,\n {13}:name "3d",[^]*:valid\? false\}\n$/,
     );
     const check = await checkFile(`${folder}/store/latest`);
-    expect(exitCodeOf(check.summary.validity)).toBe(1);
+    expect(exitCodeFor(check.summary.validity)).toBe(1);
     expect(`${prettyEdn(resultsOf(check.verdict))}\n`).toBe(
       readFileSync(`${folder}/store/latest/results.edn`, "utf8"),
     );

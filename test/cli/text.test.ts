@@ -1,15 +1,15 @@
 import { describe, expect, test } from "bun:test";
-import { beside, table, wrap } from "../../src/cli/text.ts";
+import { hangingIndent, formatTable, wrap } from "../../src/cli/text.ts";
 
 const WORDS = "word ".repeat(20).trim();
 
 describe("80 columns", () => {
   test("a text stands beside its heading, its further lines below it", () => {
-    expect(beside("  latency     ", WORDS)).toBe(
+    expect(hangingIndent("  latency     ", WORDS)).toBe(
       `  latency     ${"word ".repeat(13).trim()}\n              ${"word ".repeat(7).trim()}`,
     );
-    expect(beside("a ", "short")).toBe("a short");
-    expect(beside("", "")).toBe("");
+    expect(hangingIndent("a ", "short")).toBe("a short");
+    expect(hangingIndent("", "")).toBe("");
   });
 
   test("a line may have all 80 of them, and a longer word has one of its own", () => {
@@ -30,13 +30,13 @@ describe("80 columns", () => {
 
   test("a table has a long name on a line of its own", () => {
     expect(
-      table(
+      formatTable(
         [
           ["-a", WORDS],
           ["--a-long-name", "text"],
         ],
         12,
       ),
-    ).toBe(`${beside("  -a        ", WORDS)}\n  --a-long-name\n            text`);
+    ).toBe(`${hangingIndent("  -a        ", WORDS)}\n  --a-long-name\n            text`);
   });
 });

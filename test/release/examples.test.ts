@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { tarGz } from "../../src/release/archive.ts";
-import { examples, libraryOfArchive } from "../../src/release/npm.ts";
+import { examples, vendoredLibrary } from "../../src/release/npm.ts";
 import { emptyFolder } from "../support/folder.ts";
 import { INIT_OK, init } from "../support/messages.ts";
 
@@ -17,7 +17,7 @@ test("an example of an archive runs under Bun, and no registry is asked for eddy
       return new Response("{}", { status: 404 });
     },
   });
-  writeFileSync(`${folder}/archive`, tarGz([...examples(), ...(await libraryOfArchive())]));
+  writeFileSync(`${folder}/archive`, tarGz([...examples(), ...(await vendoredLibrary())]));
   Bun.spawnSync(["tar", "-xzf", "archive"], { cwd: folder });
   const url = `http://127.0.0.1:${registry.port}`;
   const child = Bun.spawn([process.execPath, "examples/g-set.ts"], {

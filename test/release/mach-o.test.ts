@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { withoutSignature } from "../../src/release/mach-o.ts";
+import { stripSignature } from "../../src/release/mach-o.ts";
 
 const CODE_BYTES = 8192;
 const SIGNATURE_BYTES = 16;
@@ -20,7 +20,7 @@ function machO(): Buffer {
 
 test("a macOS executable loses its signature, with the command for it", () => {
   const signed = machO();
-  const bare = withoutSignature(signed);
+  const bare = stripSignature(signed);
   expect([bare.readUInt32LE(16), bare.readUInt32LE(20)]).toEqual([1, 72]);
   expect(bare.readBigUInt64LE(32 + 48)).toBe(BigInt(CODE_BYTES - 4096));
   expect(bare.subarray(32 + 72, 32 + 72 + 16)).toEqual(Buffer.alloc(16));
@@ -28,7 +28,7 @@ test("a macOS executable loses its signature, with the command for it", () => {
 });
 
 test("what has no signature at its end is refused", () => {
-  for (const file of [Buffer.alloc(64), withoutSignature(machO())]) {
-    expect(() => withoutSignature(file)).toThrow("the file does not end with one");
+  for (const file of [Buffer.alloc(64), stripSignature(machO())]) {
+    expect(() => stripSignature(file)).toThrow("the file does not end with one");
   }
 });

@@ -12,36 +12,43 @@ import {
 } from "../../tester/tester.ts";
 import { readText } from "../../tester/system.ts";
 import { NODE_OPTIONS } from "../node.ts";
-import { ARGUMENT, parseWords, setAll, toGiven, type Given, type Word } from "../options.ts";
-import { shellLine } from "../self.ts";
-import { list, refusing, UsageError } from "../option-values.ts";
-import { count, LARGEST_SEED, OPTIONS } from "./options.ts";
+import {
+  POSITIONAL,
+  tokenize,
+  applyOptions,
+  groupByName,
+  type OptionValues,
+  type Token,
+} from "../options.ts";
+import { formatCommandLine } from "../self.ts";
+import { commaList, asUsageError, UsageError } from "../option-values.ts";
+import { boundedCount, MAX_SEED, OPTIONS } from "./options.ts";
 import { DEFAULTS, type Draft, type TestCommand } from "./settings.ts";
 
 /** Undefined if the command line asks for help. Throws a UsageError. */
 export function parseTestArgs(args: readonly string[]): TestCommand | undefined {
   const end = [...args, "--"].indexOf("--");
-  const words = parse(args.slice(0, end));
+  const tokens = tokenizeTestArgs(args.slice(0, end));
   const nodeArgs = args.slice(end + 1);
-  const given = toGiven(words);
-  if (given.has("help")) return undefined;
-  refuseArguments(words, nodeArgs);
-  const draft = read(withChallenge(given));
-  check(draft);
+  const values = groupByName(tokens);
+  if (values.has("help")) return undefined;
+  rejectStrayArguments(tokens, nodeArgs);
+  const draft = buildDraft(withChallenge(values));
+  validate(draft);
   // The text itself, since its file may change.
   const scenario = draft.scenario.length > 0 ? ["--scenario", formatScenario(draft.scenario)] : [];
-  const repeated = words.filter(({ name }) => !NOT_REPEATED.has(name));
-  const repeatArgs = [...repeated.flatMap((word) => word.args), ...scenario];
+  const repeated = tokens.filter(({ name }) => !OMITTED_FROM_REPEAT.has(name));
+  const repeatArgs = [...repeated.flatMap((token) => token.args), ...scenario];
   return { ...draft, nodeArgs, repeatArgs };
 }
 
 /** A repetition has its own seed, and the scenario itself instead of the name of its file. */
-const NOT_REPEATED: ReadonlySet<string> = new Set(
-  OPTIONS.filter(({ isNotRepeated }) => isNotRepeated).map(({ name }) => name),
+const OMITTED_FROM_REPEAT: ReadonlySet<string> = new Set(
+  OPTIONS.filter(({ omitFromRepeat: isNotRepeated }) => isNotRepeated).map(({ name }) => name),
 );
 
-function parse(args: readonly string[]): readonly Word[] {
-  return parseWords(args, OPTIONS, (name) =>
+function tokenizeTestArgs(args: readonly string[]): readonly Token[] {
+  return tokenize(args, OPTIONS, (name) =>
     NODE_OPTIONS.some((option) => option.name === name)
       ? "; it is an option of eddy's built-in node, so pass it after --"
       : undefined,
@@ -52,36 +59,36 @@ function parse(args: readonly string[]): readonly Word[] {
  * Maelstrom passes them to the node. Here arguments of the node must follow `--`, so that a
  * mistyped option of the test is noticed.
  */
-function refuseArguments(words: readonly Word[], nodeArgs: readonly string[]): void {
-  const stray = toGiven(words).get(ARGUMENT) ?? [];
+function rejectStrayArguments(tokens: readonly Token[], nodeArgs: readonly string[]): void {
+  const stray = groupByName(tokens).get(POSITIONAL) ?? [];
   if (stray.length === 0) return;
-  const options = words.filter(({ name }) => name !== ARGUMENT).flatMap(({ args }) => args);
-  const hasNode = words.some(({ name }) => name === "bin" || name === "command");
+  const options = tokens.filter(({ name }) => name !== POSITIONAL).flatMap(({ args }) => args);
+  const hasNode = tokens.some(({ name }) => name === "bin" || name === "command");
   const program = stray.length === 1 ? ["--bin", ...stray] : ["--command", stray.join(" ")];
   const passed = hasNode ? [...stray, ...nodeArgs] : nodeArgs;
   const command = ["test", ...options, ...(hasNode ? [] : program)];
   if (passed.length > 0) command.push("--", ...passed);
   throw new UsageError(
     `unexpected argument before --: ${stray.map(quoted).join(" ")}. ` +
-      `To ${hasNode ? "pass it to the node" : "test that program"}:\n    ${shellLine(command)}`,
+      `To ${hasNode ? "pass it to the node" : "test that program"}:\n    ${formatCommandLine(command)}`,
   );
 }
 
 /** The options that name nodes. */
-const NAMING = ["node", "nodes", "nodes-file"] as const;
+const NODE_NAME_OPTIONS = ["node", "nodes", "nodes-file"] as const;
 
 /** Given options replace those of the challenge; names of nodes replace their number. */
-function withChallenge(given: Given): Given {
-  const named = given.get("challenge")?.at(-1)?.toLowerCase();
-  const args = CHALLENGES.find(({ name }) => name === named)?.args;
-  const set = new Map(toGiven(parse(args ?? [])));
-  if (NAMING.some((name) => given.has(name))) set.delete("node-count");
-  return new Map([...set, ...given]);
+function withChallenge(values: OptionValues): OptionValues {
+  const challengeName = values.get("challenge")?.at(-1)?.toLowerCase();
+  const args = CHALLENGES.find(({ name }) => name === challengeName)?.args;
+  const preset = new Map(groupByName(tokenizeTestArgs(args ?? [])));
+  if (NODE_NAME_OPTIONS.some((name) => values.has(name))) preset.delete("node-count");
+  return new Map([...preset, ...values]);
 }
 
 /** Throws a UsageError. */
-function read(given: Given): Draft {
-  const nodes = readNodes(given);
+function buildDraft(values: OptionValues): Draft {
+  const nodes = readNodes(values);
   const draft: Draft = {
     ...DEFAULTS,
     ...(nodes && { nodes }),
@@ -95,11 +102,11 @@ function read(given: Given): Draft {
       `testing a single node named ${first}; for ${first} nodes, use --node-count ${first}`,
     );
   }
-  if (given.has("node-count") && NAMING.some((name) => given.has(name))) {
+  if (values.has("node-count") && NODE_NAME_OPTIONS.some((name) => values.has(name))) {
     draft.notes.push("--node-count overrides the given node names");
   }
-  setAll(OPTIONS, given, draft);
-  if (!given.has("concurrency")) {
+  applyOptions(OPTIONS, values, draft);
+  if (!values.has("concurrency")) {
     const { workload, nodes } = draft;
     draft.concurrency = completeOptions({ workload, nodes }).concurrency;
   }
@@ -107,17 +114,17 @@ function read(given: Given): Draft {
 }
 
 /** Undefined if none are given. Throws a UsageError. */
-function readNodes(given: Given): readonly string[] | undefined {
+function readNodes(values: OptionValues): readonly string[] | undefined {
   const [size, listed, file] = ["node-count", "nodes", "nodes-file"].map((name) =>
-    given.get(name)?.at(-1),
+    values.get(name)?.at(-1),
   );
   // As in Maelstrom the number wins over names.
-  if (size !== undefined) return nodeNames(count("node-count", size));
+  if (size !== undefined) return nodeNames(boundedCount("node-count", size));
   // In Maelstrom's order: it decides who is a neighbour of whom.
   const names = [
     ...(file === undefined ? [] : readNodesFile(file)),
-    ...(listed === undefined ? [] : list("nodes", listed)),
-    ...(given.get("node") ?? []),
+    ...(listed === undefined ? [] : commaList("nodes", listed)),
+    ...(values.get("node") ?? []),
   ];
   if (names.length === 0) return undefined;
   for (const name of names) {
@@ -141,7 +148,7 @@ function readNodes(given: Given): readonly string[] | undefined {
 
 /** A name a line. */
 function readNodesFile(path: string): readonly string[] {
-  const text = refusing(
+  const text = asUsageError(
     (message) => `--nodes-file: ${message}`,
     () => readText(path),
   );
@@ -151,7 +158,7 @@ function readNodesFile(path: string): readonly string[] {
 }
 
 /** Throws a UsageError if options do not go together. */
-function check(draft: Draft): void {
+function validate(draft: Draft): void {
   const { isVirtual, isDurable, bin, shellCommand, testCount, seed } = draft;
   if (shellCommand !== undefined && bin !== undefined) {
     throw new UsageError("--bin and --command both specify the node; use only one");
@@ -167,10 +174,10 @@ function check(draft: Draft): void {
   if (!draft.hasJitter && !isVirtual) {
     throw new UsageError("--no-jitter requires --virtual: real-time runs always have jitter");
   }
-  refusing(String, () => checkOptions(draft));
-  if (seed > LARGEST_SEED - testCount + 1) {
+  asUsageError(String, () => checkOptions(draft));
+  if (seed > MAX_SEED - testCount + 1) {
     throw new UsageError(
-      `--test-count ${testCount} from seed ${seed} would need seeds above ${LARGEST_SEED}`,
+      `--test-count ${testCount} from seed ${seed} would need seeds above ${MAX_SEED}`,
     );
   }
 }

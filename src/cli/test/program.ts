@@ -11,7 +11,7 @@ import { type Guest, type Host } from "../../node/host.ts";
 import * as testing from "../../testing.ts";
 import { engine } from "../../tester/system.ts";
 import { MemoryHost } from "../../testing/memory-host.ts";
-import { note } from "../terminal.ts";
+import { printErr } from "../terminal.ts";
 import { UsageError } from "../option-values.ts";
 import {
   makeProcess,
@@ -22,9 +22,9 @@ import {
 } from "./virtual-process.ts";
 
 /** The names of files that can be a program. */
-const SCRIPT = /\.[cm]?[jt]sx?$/u;
+const SCRIPT_EXTENSION = /\.[cm]?[jt]sx?$/u;
 
-const WHAT_TO_WRITE = `To run in virtual time, a program must export a makeNode function:
+const PROGRAM_TEMPLATE = `To run in virtual time, a program must export a makeNode function:
     import { type Host, Node, StdioHost } from "eddy";
     export function makeNode(host: Host): Node {
       const node = new Node(host);
@@ -35,11 +35,11 @@ const WHAT_TO_WRITE = `To run in virtual time, a program must export a makeNode 
 To test any other program as a process, omit --virtual`;
 
 /** Why the file at this path cannot be a program; undefined if it can be. */
-export function whyNotProgram(path: string): string | undefined {
+export function findProgramProblem(path: string): string | undefined {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) return `${path} does not exist`;
   if (stats.isDirectory()) return `${path} is a directory, not a file`;
-  if (SCRIPT.test(path)) return undefined;
+  if (SCRIPT_EXTENSION.test(path)) return undefined;
   return (
     `--virtual runs only TypeScript and JavaScript, and ${path} has neither extension. Omit ` +
     "--virtual to test it as a process"
@@ -57,25 +57,25 @@ export async function loadProgram(path: string): Promise<(host: Host) => Program
   }
   replaceTimers();
   replaceImports();
-  const start = (host: Host): ProgramProcess => startIn(host, path, () => loadAfresh(path));
+  const start = (host: Host): ProgramProcess => startProgram(host, path, () => loadIsolated(path));
   let isRunning = false;
   if (!engine.runInTime(() => ({ isRunning } = start(new MemoryHost())))) {
     throw new UsageError(`--bin: ${path} got stuck in an infinite loop before creating a node`);
   }
   if (isRunning) return start;
   // The program cannot be loaded at all, or has to wait for something first.
-  const program = await loadOnce(path);
+  const program = await loadShared(path);
   if (typeof program.makeNode !== "function") throw cannotStart(`${path} does not export makeNode`);
-  note(`eddy test: ${path} uses top-level await, so all nodes share its module-level state`);
-  return (host) => startIn(host, path, () => program);
+  printErr(`eddy test: ${path} uses top-level await, so all nodes share its module-level state`);
+  return (host) => startProgram(host, path, () => program);
 }
 
-interface Program {
+interface ProgramModule {
   readonly makeNode?: unknown;
 }
 
 /** The program exports makeNode, or runs its node itself, as on standard input and output. */
-function startIn(host: Host, path: string, load: () => Program): ProgramProcess {
+function startProgram(host: Host, path: string, load: () => ProgramModule): ProgramProcess {
   const process = makeProcess(host);
   runIn(process, () => {
     const { makeNode } = load();
@@ -83,7 +83,7 @@ function startIn(host: Host, path: string, load: () => Program): ProgramProcess 
     drainMicrotasks();
     if (process.isRunning || typeof makeNode !== "function") return;
     const node: unknown = makeNode(process);
-    if (isGuest(node)) return void process.run(node);
+    if (isNodeProgram(node)) return void process.run(node);
     const shown = Bun.inspect(node, { depth: 0 });
     throw cannotStart(`makeNode in ${path} returned ${shown}, which is not a node`);
   });
@@ -91,7 +91,7 @@ function startIn(host: Host, path: string, load: () => Program): ProgramProcess 
 }
 
 /** Marks the module that is the main one of its process. */
-const MAIN = "main";
+const MAIN_QUERY = "main";
 
 let loadCount = 0;
 const loaded = new Set<string>();
@@ -100,19 +100,19 @@ const loaded = new Set<string>();
  * Each process has modules of its own, so that nodes share nothing, and a killed one forgets. A main
  * module that waits for the end of its node cannot be required, but has started the node by then.
  */
-function loadAfresh(path: string): Program {
+function loadIsolated(path: string): ProgramModule {
   for (const module of loaded) delete require.cache[module];
-  const known = new Set(Object.keys(require.cache));
+  const cached = new Set(Object.keys(require.cache));
   try {
-    return require(`${path}?${MAIN}${loadCount++}`);
+    return require(`${path}?${MAIN_QUERY}${loadCount++}`);
   } catch {
     return {};
   } finally {
-    for (const module of Object.keys(require.cache)) if (!known.has(module)) loaded.add(module);
+    for (const module of Object.keys(require.cache)) if (!cached.has(module)) loaded.add(module);
   }
 }
 
-async function loadOnce(path: string): Promise<Program> {
+async function loadShared(path: string): Promise<ProgramModule> {
   try {
     return await import(path);
   } catch (error) {
@@ -130,7 +130,7 @@ function replaceImports(): void {
   Bun.plugin({
     name: "eddy",
     setup(build) {
-      build.onLoad({ filter: new RegExp(`\\?${MAIN}\\d+$`, "u") }, ({ path }) => {
+      build.onLoad({ filter: new RegExp(`\\?${MAIN_QUERY}\\d+$`, "u") }, ({ path }) => {
         const [file = ""] = path.split("?");
         const contents = readFileSync(file, "utf8").replaceAll("import.meta.main", "true");
         return { contents, loader: file.endsWith("x") ? "tsx" : "ts" };
@@ -141,10 +141,10 @@ function replaceImports(): void {
   });
 }
 
-function cannotStart(why: string): UsageError {
-  return new UsageError(`--bin: ${why}.\n${WHAT_TO_WRITE}`);
+function cannotStart(reason: string): UsageError {
+  return new UsageError(`--bin: ${reason}.\n${PROGRAM_TEMPLATE}`);
 }
 
-function isGuest(node: unknown): node is Guest {
+function isNodeProgram(node: unknown): node is Guest {
   return typeof node === "object" && node !== null && "receive" in node && "wake" in node;
 }

@@ -17,7 +17,7 @@ const COMMAND_DEFAULTS = {
   /** The name of the one whose limits count. */
   challenge: undefined as string | undefined,
   /** The folder that takes the results of all runs. */
-  storeFolder: "store",
+  storeDir: "store",
   historyForm: "full" as HistoryForm,
   /** Whether standard output is for one JSON object only. */
   isJson: false,

@@ -24,7 +24,7 @@ export function runIn(process: ProgramProcess, work: () => void): void {
 export interface ProgramProcess extends Host, Guest {
   readonly isRunning: boolean;
   /** Runs a guest as StdioHost does. No program sees the end of its process, so this never resolves. */
-  run(given: Guest | ((host: Host) => Guest)): Promise<never>;
+  run(source: Guest | ((host: Host) => Guest)): Promise<never>;
   /** Sets one of the timers that the program knows as setTimeout and setInterval. */
   setTimer(delayMs: number, periodMs: number, callback: () => void): Timer;
 }
@@ -38,9 +38,9 @@ export function runningProcess(): ProgramProcess {
 
 export function makeProcess(host: Host): ProgramProcess {
   const timers = new Timers();
-  let guest: Guest | undefined;
-  let guestWakeMs = Infinity;
-  const askToWake = (): void => host.wakeAt(Math.min(timers.next, guestWakeMs));
+  let program: Guest | undefined;
+  let programWakeMs = Infinity;
+  const scheduleWake = (): void => host.wakeAt(Math.min(timers.next, programWakeMs));
 
   const process: ProgramProcess = {
     logLevel: host.logLevel,
@@ -54,30 +54,30 @@ export function makeProcess(host: Host): ProgramProcess {
     log: (level, text) => host.log(level, text),
     openDisk: (...args) => host.openDisk?.(...args),
     wakeAt(timeMs) {
-      guestWakeMs = timeMs;
-      askToWake();
+      programWakeMs = timeMs;
+      scheduleWake();
     },
     setTimer(delayMs, periodMs, callback) {
       const timer = timers.set(host.now() + delayMs, periodMs, callback);
-      askToWake();
+      scheduleWake();
       return timer;
     },
     get isRunning() {
-      return guest !== undefined;
+      return program !== undefined;
     },
-    run(given) {
-      guest = typeof given === "function" ? given(process) : given;
+    run(source) {
+      program = typeof source === "function" ? source(process) : source;
       return new Promise(() => {});
     },
-    receive: (line) => runIn(process, () => guest?.receive(line)),
+    receive: (line) => runIn(process, () => program?.receive(line)),
     wake() {
       runIn(process, () => {
         timers.run(host.now(), (error) => host.log("error", `timer: ${describe(error)}`));
-        if (host.now() >= guestWakeMs) {
-          guestWakeMs = Infinity;
-          guest?.wake();
+        if (host.now() >= programWakeMs) {
+          programWakeMs = Infinity;
+          program?.wake();
         }
-        askToWake();
+        scheduleWake();
       });
     },
   };
@@ -87,7 +87,7 @@ export function makeProcess(host: Host): ProgramProcess {
 /** Gives programs timers of virtual time under the names that the machine has for its own. */
 export function replaceTimers(): void {
   const { setTimeout, setInterval, clearTimeout } = globalThis;
-  const setting = (set: typeof setTimeout | typeof setInterval, isPeriodic: boolean) => {
+  const virtualise = (set: typeof setTimeout | typeof setInterval, isPeriodic: boolean) => {
     return (
       callback: (...args: unknown[]) => void,
       delay?: number,
@@ -105,8 +105,8 @@ export function replaceTimers(): void {
     else clearTimeout(timer);
   };
   Object.assign(globalThis, {
-    setTimeout: setting(setTimeout, false),
-    setInterval: setting(setInterval, true),
+    setTimeout: virtualise(setTimeout, false),
+    setInterval: virtualise(setInterval, true),
     clearTimeout: clear,
     clearInterval: clear,
   });

@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { DEFAULT_OPTIONS } from "../../../src/tester/workloads/test-options.ts";
 import { UsageError } from "../../../src/cli/option-values.ts";
-import { shellLine } from "../../../src/cli/self.ts";
+import { formatCommandLine } from "../../../src/cli/self.ts";
 import { type TestCommand } from "../../../src/cli/test/settings.ts";
 import { parseTestArgs } from "../../../src/cli/test/command.ts";
 import { sharedFolder } from "../../support/folder.ts";
@@ -37,7 +37,7 @@ describe("without options", () => {
       availability: undefined,
       isDurable: false,
       challenge: undefined,
-      storeFolder: "store",
+      storeDir: "store",
       historyForm: "full",
       opensReport: false,
       isJson: false,
@@ -275,7 +275,7 @@ describe("arguments of a node", () => {
     const args = (given.match(/'[^']*'|\S+/gu) ?? []).map((word) => word.replaceAll("'", ""));
     const text =
       `only options may come before --, not ${named}. To pass that to the node:\n` +
-      `    ${shellLine(["test"])} ${right}`;
+      `    ${formatCommandLine(["test"])} ${right}`;
     expect(() => parseTestArgs(args)).toThrow(new UsageError(text));
   });
 
@@ -284,7 +284,7 @@ describe("arguments of a node", () => {
     ["python3 node.py", "--command 'python3 node.py'"],
   ])("are a node without --bin if no other is given: %s", (given, right) => {
     expect(() => parseTestArgs(given.split(" "))).toThrow(
-      `To test that program:\n    ${shellLine(["test"])} ${right}`,
+      `To test that program:\n    ${formatCommandLine(["test"])} ${right}`,
     );
   });
 });

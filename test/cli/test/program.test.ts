@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { loadProgram, whyNotProgram } from "../../../src/cli/test/program.ts";
+import { loadProgram, findProgramProblem } from "../../../src/cli/test/program.ts";
 import { MemoryHost } from "../../../src/testing/memory-host.ts";
 import { INIT_OK, init, line, message } from "../../support/messages.ts";
 
@@ -123,12 +123,12 @@ test.each([
 });
 
 test("a file that is not there, a folder, and another language are refused", () => {
-  expect(whyNotProgram(`${folder}/gone.ts`)).toBe(`${folder}/gone.ts does not exist`);
-  expect(whyNotProgram(folder)).toBe(`${folder} is a folder; it must be a file`);
-  expect(whyNotProgram(write("node.py", ""))).toContain(
+  expect(findProgramProblem(`${folder}/gone.ts`)).toBe(`${folder}/gone.ts does not exist`);
+  expect(findProgramProblem(folder)).toBe(`${folder} is a folder; it must be a file`);
+  expect(findProgramProblem(write("node.py", ""))).toContain(
     "Leave out --virtual to test it as a process",
   );
   for (const name of ["a.ts", "a.mts", "a.js", "a.cjs", "a.tsx"]) {
-    expect(whyNotProgram(write(name, ""))).toBeUndefined();
+    expect(findProgramProblem(write(name, ""))).toBeUndefined();
   }
 });

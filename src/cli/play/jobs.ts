@@ -6,30 +6,30 @@ import { join } from "node:path";
 import { type OwnNews } from "../../play/own.ts";
 import { listed, recordOf, type JudgedRun } from "../../tester/tester.ts";
 import { makeJournal } from "../../tester/system.ts";
-import { shrinkTest } from "../shrink/smallest.ts";
-import { judgedRunOf, oneTest } from "../test/one-test.ts";
+import { shrinkTest } from "../shrink/search.ts";
+import { checkOutcome, makeInstance } from "../test/instance.ts";
 import { makeRunner } from "../test/runner.ts";
 import { type TestCommand } from "../test/settings.ts";
 import { type Send } from "./server.ts";
 
-export interface Judged {
+export interface FinishedRun {
   readonly command: TestCommand;
-  readonly judged: JudgedRun;
+  readonly checked: JudgedRun;
 }
 
 /** How often the page hears how far the run is. */
-const TELL_MS = 100;
+const PROGRESS_INTERVAL_MS = 100;
 
 /** Sends lines of text: the journal, how far it is, and the record. Returns what came of it. */
-export async function runForPage(
+export async function streamRun(
   makeCommand: () => Promise<TestCommand>,
   name: string,
   send: Send,
   signal: AbortSignal,
-): Promise<Judged> {
+): Promise<FinishedRun> {
   let lines = "";
   const add = (line: string): void => void (lines += `${line}\n`);
-  const addNews = (news: OwnNews): void => add(JSON.stringify(news));
+  const addUpdate = (update: OwnNews): void => add(JSON.stringify(update));
   const flush = (): void => {
     if (lines !== "") send(lines);
     lines = "";
@@ -37,38 +37,41 @@ export async function runForPage(
   const file = { add, flush };
   const journal = makeJournal(file, file);
   const startMs = performance.now();
-  let loadMs = Infinity;
+  let loadStartMs = Infinity;
   /** The nodes that have not answered `init` yet; undefined while they are built. */
-  let silent: Set<string> | undefined;
+  let awaitingInit: Set<string> | undefined;
   const timer = setInterval(() => {
-    const passedMs = performance.now() - startMs;
-    addNews({ reachedMs: Math.max(0, passedMs - loadMs), waits: whatFor(silent, passedMs) });
+    const elapsedMs = performance.now() - startMs;
+    addUpdate({
+      reachedMs: Math.max(0, elapsedMs - loadStartMs),
+      waits: describeWait(awaitingInit, elapsedMs),
+    });
     flush();
-  }, TELL_MS);
+  }, PROGRESS_INTERVAL_MS);
   try {
     const command = await makeCommand();
-    silent = new Set(command.nodes);
-    using folder = mkdtempDisposableSync(join(tmpdir(), "eddy-play-"));
+    awaitingInit = new Set(command.nodes);
+    using directory = mkdtempDisposableSync(join(tmpdir(), "eddy-play-"));
     const runner = await makeRunner(command);
     const outcome = await runner.run(command, {
-      folder: folder.path,
+      directory: directory.path,
       signal,
       logged: journal.log,
       observer: {
-        phase: (phase, timeMs) => void (phase === "load" && (loadMs = timeMs)),
+        phase: (phase, timeMs) => void (phase === "load" && (loadStartMs = timeMs)),
         network(event, packet, timeMs) {
-          if (packet.content["type"] === "init_ok") silent?.delete(packet.src);
+          if (packet.content["type"] === "init_ok") awaitingInit?.delete(packet.src);
           journal.note(event, packet, timeMs);
         },
       },
     });
     journal.blame(outcome.violations);
     journal.close();
-    const judged = judgedRunOf(oneTest(command, 1), outcome);
-    const record = JSON.stringify({ record: recordOf(name, judged) });
+    const checked = checkOutcome(makeInstance(command, 1), outcome);
+    const record = JSON.stringify({ record: recordOf(name, checked) });
     // The logs are gone with their folder.
     add(record.replaceAll(/, [^,]*\/node-logs\/\w+\.log/gu, ""));
-    return { command, judged };
+    return { command, checked };
   } finally {
     clearInterval(timer);
     flush();
@@ -79,24 +82,27 @@ export async function runForPage(
 const SHRINK_SECONDS = 40;
 
 /** Sends the address of the smallest run that fails as this one, and what `eddy shrink` says is its cause. */
-export async function shrinkForPage(
-  { command, judged }: Judged,
-  addressOf: (command: TestCommand) => string,
+export async function streamShrink(
+  { command, checked }: FinishedRun,
+  toAddress: (command: TestCommand) => string,
   send: Send,
   signal: AbortSignal,
 ): Promise<void> {
-  const tell = (news: OwnNews): void => send(`${JSON.stringify(news)}\n`);
-  const progress = (waits: string): void => tell({ reachedMs: 0, waits });
-  const found = await shrinkTest(command, judged, SHRINK_SECONDS, signal, progress);
-  if (typeof found === "string") return tell({ problem: found });
-  tell({ smallest: { address: addressOf(found.command), cause: found.cause } });
+  const sendUpdate = (update: OwnNews): void => send(`${JSON.stringify(update)}\n`);
+  const progress = (waits: string): void => sendUpdate({ reachedMs: 0, waits });
+  const found = await shrinkTest(command, checked, SHRINK_SECONDS, signal, progress);
+  if (typeof found === "string") return sendUpdate({ problem: found });
+  sendUpdate({ smallest: { address: toAddress(found.command), cause: found.cause } });
 }
 
 /** What a run waits for, if that takes longer than it usually does. */
-function whatFor(silent: ReadonlySet<string> | undefined, passedMs: number): string | undefined {
-  const seconds = Math.floor(passedMs / 1000);
-  if (silent === undefined) return `Building (${seconds} s)`;
-  if (silent.size === 0 || seconds === 0) return undefined;
-  const have = silent.size === 1 ? "has" : "have";
-  return `${listed([...silent])} ${have} not replied to init after ${seconds} s`;
+function describeWait(
+  awaitingInit: ReadonlySet<string> | undefined,
+  elapsedMs: number,
+): string | undefined {
+  const seconds = Math.floor(elapsedMs / 1000);
+  if (awaitingInit === undefined) return `Building (${seconds} s)`;
+  if (awaitingInit.size === 0 || seconds === 0) return undefined;
+  const have = awaitingInit.size === 1 ? "has" : "have";
+  return `${listed([...awaitingInit])} ${have} not replied to init after ${seconds} s`;
 }

@@ -12,41 +12,41 @@ import {
 } from "../../tester/tester.ts";
 import { type Results } from "../../tester/system.ts";
 import { ExitCode } from "../exit.ts";
-import { shellLine } from "../self.ts";
-import { errors, output, type Stream } from "../terminal.ts";
+import { formatCommandLine } from "../self.ts";
+import { stderr, stdout, type Stream } from "../terminal.ts";
 import { type TestCommand } from "./settings.ts";
 
 /** One of the tests that a command asks for, and where it is told about. */
-export interface OneTest {
+export interface TestInstance {
   /** With the seed of this test. */
   readonly command: TestCommand;
   /** From 1. */
-  readonly count: number;
+  readonly index: number;
   /** What run.json says from the first moment on, whatever may end the test. */
   readonly run: StoredRun;
   /** Where a person is told: with --json standard output is not for people. */
-  readonly person: Stream;
+  readonly out: Stream;
 }
 
-export function oneTest(first: TestCommand, count: number): OneTest {
-  const command = { ...first, seed: first.seed + count - 1 };
+export function makeInstance(first: TestCommand, index: number): TestInstance {
+  const command = { ...first, seed: first.seed + index - 1 };
   const { repeatArgs, nodeArgs, challenge, isJson } = command;
-  const own = nodeArgs.length > 0 ? ["--", ...nodeArgs] : [];
-  const args = ["test", ...repeatArgs, "--seed", `${command.seed}`, ...own];
+  const nodePart = nodeArgs.length > 0 ? ["--", ...nodeArgs] : [];
+  const args = ["test", ...repeatArgs, "--seed", `${command.seed}`, ...nodePart];
   const run: StoredRun = {
     end: "running",
     exitCode: ExitCode.failed,
-    judgedWith: judgeOptionsOf(command),
+    judgedWith: checkerOptions(command),
     challenge,
-    settings: settingsOf(command),
+    settings: describeSettings(command),
     remarks: [],
-    repeat: shellLine(args),
+    repeat: formatCommandLine(args),
     test: { args, folder: process.cwd() },
   };
-  return { command, count, run, person: isJson ? errors : output };
+  return { command, index, run, out: isJson ? stderr : stdout };
 }
 
-function settingsOf(command: TestCommand): StoredRun["settings"] {
+function describeSettings(command: TestCommand): StoredRun["settings"] {
   const { nodes, rate, timeLimitSeconds, latencyMs, faults, scenario } = command;
   return [
     ["node", command.bin ?? command.shellCommand ?? ["eddy", ...command.nodeArgs].join(" ")],
@@ -62,33 +62,33 @@ function settingsOf(command: TestCommand): StoredRun["settings"] {
 }
 
 /** What a verdict needs besides the history; the outcome adds what was counted. */
-function judgeOptionsOf(command: TestCommand, outcome: Partial<Outcome> = {}): JudgeOptions {
+function checkerOptions(command: TestCommand, outcome: Partial<Outcome> = {}): JudgeOptions {
   const { workload, nodes, concurrency, consistencyModels, availability, isDurable } = command;
-  const asked = { workload, nodes, concurrency, consistencyModels, availability, isDurable };
+  const requested = { workload, nodes, concurrency, consistencyModels, availability, isDurable };
   const { net, faultCounts, pace, staleReads, casCounts } = outcome;
-  return { ...asked, net, faultCounts, pace, staleReads, casCounts };
+  return { ...requested, net, faultCounts, pace, staleReads, casCounts };
 }
 
 /** What run.json says of the test in the end, and the results if there is a verdict. */
-export interface TestEnd {
+export interface TestResult {
   readonly run: StoredRun;
   readonly results?: Results;
 }
 
 /** What came of a test, with a verdict if it came to its end. */
-export function judgedRunOf(
-  { command, run: begun }: OneTest,
+export function checkOutcome(
+  { command, run: initial }: TestInstance,
   outcome: Outcome,
 ): JudgedRun & { readonly run: StoredRun } {
   const { end, violations, history } = outcome;
-  const known = {
+  const observed = {
     end,
     reason: violations[0]?.message,
     remarks: remarksOn(outcome),
     originMs: outcome.originMs,
   };
-  const judgedWith = judgeOptionsOf(command, outcome);
-  const run = { ...begun, ...known, judgedWith };
+  const judgedWith = checkerOptions(command, outcome);
+  const run = { ...initial, ...observed, judgedWith };
   if (end !== "complete") return { run, history, summary: summaryWithoutVerdict(end) };
   return { ...judgeRun(history, { ...run, judgedWith }), run };
 }

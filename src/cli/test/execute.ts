@@ -3,48 +3,48 @@
 import { existsSync } from "node:fs";
 import { summaryWithoutVerdict, type JudgedRun, type Outcome } from "../../tester/tester.ts";
 import { formatResults, makeProgress, noteOnSize, Store } from "../../tester/system.ts";
-import { fail, reasonOf } from "../command.ts";
-import { ExitCode, exitCodeOf } from "../exit.ts";
-import { drawAll, freeMemory } from "../report.ts";
-import { canRedraw, note, openPage, redraw } from "../terminal.ts";
+import { reportFailure, describeFailure } from "../command.ts";
+import { ExitCode, exitCodeFor } from "../exit.ts";
+import { writeReportAndPlots, freeMemory } from "../report.ts";
+import { canRedraw, printErr, openInBrowser, redraw } from "../terminal.ts";
 import { NODE_EXITED } from "../text.ts";
-import { judgedRunOf, type OneTest, type TestEnd } from "./one-test.ts";
-import { tellEnd, tellIncidents, tellLogs, tellVerdict } from "./output.ts";
+import { checkOutcome, type TestInstance, type TestResult } from "./instance.ts";
+import { printFooter, printIncidents, printLogs, printVerdict } from "./output.ts";
 import { type Runner } from "./runner.ts";
 
 /**
  * Runs one test, tells what happened, stores the results, and returns the exit code. `stored` hears
  * where they are.
  */
-export async function runOne(
-  one: OneTest,
+export async function executeTest(
+  instance: TestInstance,
   runner: Runner,
   signal: AbortSignal,
-  stored: (path: string) => void = () => {},
+  onStoreCreated: (path: string) => void = () => {},
 ): Promise<number> {
-  const { command, run, person } = one;
-  const { storeFolder, workload, historyForm } = command;
-  person.say(`Seed ${command.seed}`);
+  const { command, run, out } = instance;
+  const { storeDir, workload, historyForm } = command;
+  out.print(`Seed ${command.seed}`);
   let store: Store | undefined;
   let outcome: Outcome | undefined;
-  let end: TestEnd;
+  let result: TestResult;
   try {
-    store = new Store(storeFolder, workload, new Date(), historyForm);
+    store = new Store(storeDir, workload, new Date(), historyForm);
     store.writeRun({ ...run, pid: process.pid });
-    stored(store.path);
+    onStoreCreated(store.path);
     const notes = [...store.notes, ...noteOnSize(historyForm, command)];
-    for (const text of notes) note(`eddy test: ${text}`);
-    outcome = await watch(one, store, runner, signal);
-    end = conclude(one, store, outcome, signal.reason);
+    for (const text of notes) printErr(`eddy test: ${text}`);
+    outcome = await runAndRecord(instance, store, runner, signal);
+    result = conclude(instance, store, outcome, signal.reason);
   } catch (error) {
-    end = abandon(one, store?.path, error);
+    result = abandon(instance, store?.path, error);
   }
-  return finish(one, end, store, outcome);
+  return finish(instance, result, store, outcome);
 }
 
 /** Runs the nodes and the load, and shows and notes what happens. */
-async function watch(
-  { command }: OneTest,
+async function runAndRecord(
+  { command }: TestInstance,
   { path, history, journal }: Store,
   runner: Runner,
   signal: AbortSignal,
@@ -52,16 +52,16 @@ async function watch(
   const { isVerbose, logsStderr } = command;
   const progress = makeProgress(
     { ...command, isTerminal: canRedraw() && !isVerbose },
-    { note, redraw },
+    { note: printErr, redraw },
   );
   const crash = Promise.withResolvers<never>();
   // An error of the tester ends the test, and so the nodes, instead of going on with half a tester.
-  const uncaught = runner.uncaught ?? crash.reject;
+  const uncaught = runner.onUncaught ?? crash.reject;
   process.on("uncaughtException", uncaught);
   process.on("unhandledRejection", uncaught);
   try {
     const outcome = runner.run(command, {
-      folder: path,
+      directory: path,
       logged(name, line, timeMs) {
         journal.log(name, line, timeMs);
         if (logsStderr) progress.log(`${name}\t${line}`);
@@ -79,9 +79,9 @@ async function watch(
         },
       },
     });
-    const ended = await Promise.race([outcome, crash.promise]);
-    journal.blame(ended.violations);
-    return ended;
+    const finished = await Promise.race([outcome, crash.promise]);
+    journal.blame(finished.violations);
+    return finished;
   } finally {
     process.off("uncaughtException", uncaught);
     process.off("unhandledRejection", uncaught);
@@ -93,68 +93,68 @@ async function watch(
 
 /** Judges what came of a test, tells it, and leaves a page and two pictures. */
 function conclude(
-  one: OneTest,
+  instance: TestInstance,
   store: Store,
   outcome: Outcome,
-  exitCodeOfSignal: number | undefined,
-): TestEnd {
-  const { command, person } = one;
+  signalExitCode: number | undefined,
+): TestResult {
+  const { command, out } = instance;
   const { violations } = outcome;
   freeMemory();
-  const judged = judgedRunOf(one, outcome);
-  const { run, verdict, summary } = judged;
-  tellIncidents(one, outcome);
+  const checked = checkOutcome(instance, outcome);
+  const { run, verdict, summary } = checked;
+  printIncidents(instance, outcome);
   if (verdict === undefined) {
-    tellLogs(person, store.path, violations);
-    person.say(`${summary.headline} Partial logs and history: ${store.path}`);
-    draw(one, store.path, judged);
-    return { run: { ...run, exitCode: exitCodeOfSignal ?? exitCodeOf(summary.validity) } };
+    printLogs(out, store.path, violations);
+    out.print(`${summary.headline} Partial logs and history: ${store.path}`);
+    writeReport(instance, store.path, checked);
+    return { run: { ...run, exitCode: signalExitCode ?? exitCodeFor(summary.validity) } };
   }
   const results = formatResults(verdict);
   store.writeResults(results);
-  if (command.printsEdn) person.say(`${results.edn}\n`);
-  tellVerdict(one, store.path, judged);
+  if (command.printsEdn) out.print(`${results.edn}\n`);
+  printVerdict(instance, store.path, checked);
   // A real Maelstrom has no results at all then; here they are shown, but they are not the end.
-  const isExited = violations.some(({ kind }) => kind === "early-exit");
-  if (isExited) person.say(NODE_EXITED);
-  draw(one, store.path, judged);
-  const exitCode = isExited ? ExitCode.failed : exitCodeOf(summary.validity);
+  const hasExitedEarly = violations.some(({ kind }) => kind === "early-exit");
+  if (hasExitedEarly) out.print(NODE_EXITED);
+  writeReport(instance, store.path, checked);
+  const exitCode = hasExitedEarly ? ExitCode.failed : exitCodeFor(summary.validity);
   return { run: { ...run, exitCode }, results };
 }
 
 /** Where page and pictures cannot be made the verdict stands. */
-function draw({ command }: OneTest, path: string, judged: JudgedRun): void {
+function writeReport({ command }: TestInstance, path: string, checked: JudgedRun): void {
   try {
-    const page = drawAll(path, judged);
-    if (command.opensReport) openPage(page);
+    const reportPath = writeReportAndPlots(path, checked);
+    if (command.opensReport) openInBrowser(reportPath);
   } catch (error) {
-    fail("test", error);
+    reportFailure("test", error);
   }
 }
 
 /** The tester itself failed: tells why, and where to find what is left. */
-function abandon({ run, person }: OneTest, path: string | undefined, error: unknown): TestEnd {
-  const exitCode = fail("test", error);
+function abandon({ run, out }: TestInstance, path: string | undefined, error: unknown): TestResult {
+  const exitCode = reportFailure("test", error);
   const { headline } = summaryWithoutVerdict("failed");
   if (path !== undefined && existsSync(path))
-    person.say(`${headline} Partial logs and history: ${path}`);
-  const reason = reasonOf(error);
+    out.print(`${headline} Partial logs and history: ${path}`);
+  const reason = describeFailure(error);
   return { run: { ...run, end: "failed", exitCode, reason, remarks: [reason] } };
 }
 
 /** Keeps how a test ended, tells it, and returns the exit code. */
 function finish(
-  one: OneTest,
-  end: TestEnd,
+  instance: TestInstance,
+  result: TestResult,
   store: Store | undefined,
   outcome: Outcome | undefined,
 ): number {
   try {
-    store?.writeRun(end.run);
+    store?.writeRun(result.run);
   } catch (error) {
     // The exit code stands without it.
-    fail("test", error);
+    reportFailure("test", error);
   }
-  tellEnd(one, end, store?.path, outcome);
-  return end.run.exitCode;
+  printFooter(instance, result, store?.path, outcome);
+  return result.run.exitCode;
 }

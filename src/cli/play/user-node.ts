@@ -1,0 +1,213 @@
+/** `eddy play --bin FILE`: somebody's own node in the page, which runs again each time they save it. */
+
+import { basename, resolve } from "node:path";
+import { addressOf, readAddress } from "../../play/address.ts";
+import { OWN, SETTINGS, testArgsOf, type Experiment } from "../../play/experiment.ts";
+import { FIRST_OF_OWN, firstSteps, type OwnNode } from "../../play/own.ts";
+import { playHtml } from "../../play/play-page.ts";
+import { CHALLENGES } from "../../tester/tester.ts";
+import { ExitCode, abortOnSignal } from "../exit.ts";
+import {
+  POSITIONAL,
+  tokenize,
+  rejectPositionals,
+  defineOption,
+  applyOptions,
+  fieldSetter,
+  groupByName,
+  enable,
+  type Option,
+} from "../options.ts";
+import { formatCommandLine } from "../self.ts";
+import { openInBrowser, printOut } from "../terminal.ts";
+import { parseTestArgs } from "../test/command.ts";
+import { OPTIONS as TEST_OPTIONS } from "../test/options.ts";
+import { makeRunner } from "../test/runner.ts";
+import { type TestCommand } from "../test/settings.ts";
+import { nonBlank, integer, UsageError } from "../option-values.ts";
+import { streamRun, streamShrink, type FinishedRun } from "./jobs.ts";
+import { startServer } from "./server.ts";
+import { makeBuilder, watchSources } from "./watch.ts";
+
+export interface ServerSettings {
+  port?: number;
+  opensBrowser?: boolean;
+  /** What somebody edits. */
+  watchPath?: string;
+  /** A line for the shell that builds it. */
+  build?: string;
+}
+
+const set = fieldSetter<ServerSettings>();
+
+const MAX_PORT = 65_535;
+
+export const SERVER_OPTIONS: readonly Option<ServerSettings>[] = [
+  defineOption(
+    "--port N",
+    "port to listen on (default: any free port)",
+    set("port", integer(0, MAX_PORT)),
+  ),
+  defineOption("--open", "open the playground in the browser", set("opensBrowser", enable)),
+];
+
+/** Besides these it takes those of `eddy test`. */
+export const USER_NODE_OPTIONS: readonly Option<ServerSettings>[] = [
+  defineOption("--bin FILE", "your node's executable"),
+  defineOption(
+    "--command LINE",
+    "shell command that starts your node, run in the current directory",
+  ),
+  defineOption(
+    "--watch PATH",
+    "file or directory to watch for changes (default: the --bin file, or the current directory " +
+      "with --command or --build)",
+    set("watchPath", nonBlank("a file or a directory")),
+  ),
+  defineOption(
+    "--build LINE",
+    "shell command that builds your node, run once per save",
+    set("build", nonBlank("a shell command, such as 'go build -o node .'")),
+  ),
+];
+
+/** What the page chooses for each run. */
+const EXPERIMENT_OPTION_NAMES: ReadonlySet<string> = new Set([
+  ...Object.values(SETTINGS).map(({ option }) => option.slice("--".length)),
+  "scenario",
+  "node",
+  "nodes",
+  "nodes-file",
+  "challenge",
+]);
+
+const PLAY_OPTION_NAMES: ReadonlySet<string> = new Set(["port", "open", "watch", "build"]);
+
+const MAX_NODES = 25;
+
+/** Whether the arguments name a node. */
+export function specifiesUserNode(args: readonly string[]): boolean {
+  const options = args.slice(0, [...args, "--"].indexOf("--"));
+  return options.some((arg) => /^--(?:bin|command)\b/u.test(arg));
+}
+
+/** Serves the page until a signal comes. */
+export async function playUserNode(args: readonly string[], help: string): Promise<number> {
+  const parsed = parse(args);
+  if (parsed === undefined) {
+    printOut(help);
+    return ExitCode.valid;
+  }
+  const { settings, first, own, commandOf } = parsed;
+  const { port = 0, opensBrowser, build: buildCommand, watchPath } = settings;
+  // What is wrong with the file is said at once, unless it has yet to be built.
+  if (buildCommand === undefined) await makeRunner(first);
+  const signal = abortOnSignal();
+  const build = makeBuilder(buildCommand);
+  let latestBuild = build();
+  /** The runs that were invalid, by the address of their experiment: a page may show any of them. */
+  const failedRuns = new Map<string, FinishedRun>();
+  const server = startServer({
+    port,
+    html: playHtml(own),
+    jobs: {
+      async run(address, send, signal) {
+        const done = latestBuild;
+        const command = (): Promise<TestCommand> => done.then(() => commandOf(address));
+        const result = await streamRun(command, own.name, send, signal);
+        if (result.checked.summary.validity === false) failedRuns.set(address, result);
+      },
+      async smallest(address, send, signal) {
+        const run = failedRuns.get(address);
+        if (run !== undefined) await streamShrink(run, toAddress, send, signal);
+      },
+    },
+  });
+  watchSources(resolve(watchPath ?? ((buildCommand === undefined && first.bin) || ".")), () => {
+    latestBuild = build();
+    server.saved();
+  });
+  printOut(server.url);
+  if (opensBrowser) openInBrowser(server.url);
+  await new Promise((done) => signal.addEventListener("abort", done));
+  await server.close();
+  return signal.reason;
+}
+
+/** Undefined if the arguments ask for help. Throws a UsageError. */
+function parse(args: readonly string[]) {
+  const end = [...args, "--"].indexOf("--");
+  const tokens = tokenize(args.slice(0, end), [
+    ...TEST_OPTIONS,
+    ...SERVER_OPTIONS,
+    ...USER_NODE_OPTIONS,
+  ]);
+  const values = groupByName(tokens);
+  if (values.has("help")) return undefined;
+  rejectPositionals(values.get(POSITIONAL) ?? []);
+  const settings: ServerSettings = {};
+  applyOptions([...SERVER_OPTIONS, ...USER_NODE_OPTIONS], values, settings);
+  const goalName = values.get("challenge")?.at(-1)?.toLowerCase();
+  const challenge = CHALLENGES.find(({ name }) => name === goalName);
+  const testTokens = tokens.filter(({ name }) => !PLAY_OPTION_NAMES.has(name));
+  // A challenge says more than how large its run is: the workload, and what the verdict asks for.
+  const fixedArgs = [...tokenize(challenge?.args ?? [], TEST_OPTIONS), ...testTokens]
+    .filter(({ name }) => !EXPERIMENT_OPTION_NAMES.has(name))
+    .flatMap((token) => token.args);
+  const commandFor = (options: readonly string[]): TestCommand => {
+    const command = parseTestArgs([...fixedArgs, ...options, ...args.slice(end)]);
+    if (command === undefined) throw new Error("Unexpected --help in a playground run");
+    if (command.nodes.length <= MAX_NODES) return command;
+    throw new UsageError(`the playground can run at most ${MAX_NODES} instances of your node`);
+  };
+  const userArgs = testTokens
+    .filter(({ name }) => name !== "challenge")
+    .flatMap((token) => token.args);
+  const first = commandFor([...testArgsOf(FIRST_OF_OWN), ...userArgs]);
+  // Whoever chooses the load needs no requests of ours.
+  const hasCustomLoad = values.has("rate") || values.has("scenario");
+  const steps = hasCustomLoad ? first.scenario : firstSteps(first.workload, first.nodes);
+  const fullChallenge = goalName && commandFor(["--challenge", goalName, "--seed", "1"]);
+  const goal = fullChallenge ? { name: goalName, address: toAddress(fullChallenge) } : undefined;
+  const { bin, shellCommand = "", workload } = first;
+  const own: OwnNode = {
+    // Of `node src/node.js` people know the file.
+    name: bin
+      ? basename(bin)
+      : (shellCommand.match(/[^\s/"']+\.\w+(?=["']|\s|$)/gu)?.at(-1) ?? shellCommand),
+    workload,
+    address: addressOf({ ...toExperiment(first), steps }),
+    goal,
+    eddy: formatCommandLine([]),
+  };
+  return {
+    settings,
+    first,
+    own,
+    /** The test that runs the experiment of an address. */
+    commandOf(address: string): TestCommand {
+      const { experiment, problems } = readAddress(address);
+      if (problems[0] !== undefined) throw new UsageError(problems[0]);
+      const limits = goal?.address === address ? ["--challenge", goal.name] : [];
+      // A line of one node does not even tell it that it has no neighbours, and many nodes crash.
+      const topology = experiment.nodeCount === 1 ? "grid" : experiment.topology;
+      return commandFor([...limits, ...testArgsOf({ ...experiment, topology })]);
+    },
+  };
+}
+
+function toAddress(command: TestCommand): string {
+  return addressOf(toExperiment(command));
+}
+
+/** The experiment that a test is. */
+function toExperiment(command: TestCommand): Experiment {
+  const { nodes, isDurable, scenario } = command;
+  return {
+    ...command,
+    strategy: OWN,
+    nodeCount: nodes.length,
+    hasDisks: isDurable,
+    steps: scenario,
+  };
+}
