@@ -1,10 +1,10 @@
 /**
- * An experiment as the fragment of an address, so that a link shows somebody else the same run:
+ * Encodes an experiment as a URL fragment, so that a shared link reproduces the same run:
  *
  *     #strategy=relay&versus=retry&nodes=25&…&steps=2s+cut+n1,n2+from+rest;+6s+heal
  *
- * A link says the same whatever the defaults become, since it has all settings. Reading takes what
- * makes sense, and tells what does not.
+ * Links spell out every setting, so they survive changes to the defaults. Parsing is lenient: it keeps the
+ * valid parameters and reports the rest.
  */
 
 import { formatScenario, nodeNames, parseScenario, ScenarioError } from "../tester/tester.ts";
@@ -19,19 +19,19 @@ import {
 } from "./experiment.ts";
 import { LESSONS, type Lesson } from "./lessons.ts";
 
-/** Where somebody is within the page, besides the experiment. */
+/** The UI state that a link carries in addition to the experiment. */
 interface Place {
   readonly lesson?: Lesson | undefined;
-  /** The moment that is shown. */
+  /** The playback position. */
   readonly atMs?: number | undefined;
 }
 
 const LESSON = choice(LESSONS.map(({ name }) => name));
 
-/** The longest load and the longest recovery. */
+/** The upper bound is the maximum time limit plus the maximum recovery period. */
 const AT = number(0, 360_000);
 
-/** The experiment, and where one is. Without the number sign. */
+/** Formats the experiment, lesson and playback position as a fragment, without the leading `#`. */
 export function pageAddressOf(experiment: Experiment, { lesson, atMs }: Place): string {
   return [
     ...(lesson === undefined ? [] : [`lesson=${lesson.name}`]),
@@ -40,7 +40,7 @@ export function pageAddressOf(experiment: Experiment, { lesson, atMs }: Place): 
   ].join("&");
 }
 
-/** Equal for equal experiments. Without the number sign. */
+/** Formats a fragment without the leading `#`. The result is canonical, so it can be used to test equality. */
 export function addressOf(experiment: Experiment): string {
   const { steps } = experiment;
   const pairs = textsOf(experiment).map(([{ key }, text]) => [key, text] as const);
@@ -49,7 +49,7 @@ export function addressOf(experiment: Experiment): string {
     .join("&");
 }
 
-/** Readable: only what would end a value or an address is escaped. */
+/** Percent-encodes a value, but keeps spaces, commas and semicolons readable. */
 function readable(text: string): string {
   return encodeURIComponent(text)
     .replaceAll("%20", "+")
@@ -59,13 +59,16 @@ function readable(text: string): string {
 
 interface Address extends Place {
   readonly experiment: Experiment;
-  /** What made no sense, each a sentence. */
+  /** An error message for each invalid parameter. */
   readonly problems: readonly string[];
 }
 
-/** What is not given, or makes no sense, is as in the first experiment; a lesson alone is its own. */
+/**
+ * Parses a fragment. Missing or invalid settings take their default values, except that a fragment with
+ * only a lesson selects that lesson's experiment.
+ */
 export function readAddress(fragment: string): Address {
-  // Plus signs are spaces, as in the address that a form makes.
+  // URLSearchParams decodes plus signs as spaces.
   const given = new Map(new URLSearchParams(fragment.replace(/^#/u, "")));
   const problems: string[] = [];
 
@@ -89,12 +92,13 @@ export function readAddress(fragment: string): Address {
   const steps = given.get("steps");
   given.delete("steps");
   try {
-    if (steps)
+    if (steps) {
       experiment = { ...experiment, steps: parseScenario(steps, nodeNames(experiment.nodeCount)) };
+    }
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
-    problems.push(`The steps are left out. ${error.message}.`);
+    problems.push(`The steps were ignored. ${error.message}.`);
   }
-  for (const key of given.keys()) problems.push(`${key} is no part of an address.`);
+  for (const key of given.keys()) problems.push(`Unknown parameter "${key}".`);
   return { experiment, lesson, atMs, problems };
 }

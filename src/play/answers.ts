@@ -1,4 +1,4 @@
-/** What the lessons measure in a run, and the words for it. */
+/** Measures the answers to the lessons' questions, and grades guesses against them. */
 
 import { figuresOf } from "../view/run/figures.ts";
 import { type Run } from "../view/run/run.ts";
@@ -7,12 +7,12 @@ import { findValue } from "../view/run/carried-values.ts";
 import { holdersOf } from "../view/run/way.ts";
 
 export interface Answer {
-  /** What the guess is held against. */
+  /** The correct answer, to compare with the guess. */
   readonly value: number | string;
   readonly text: string;
 }
 
-/** How many of the values that were broadcast some node does not have in the end. */
+/** Counts the broadcast values that are missing from at least one node at the end of the run. */
 export function missingIn(run: Run): number {
   const { texts } = run.record.values;
   return texts.filter((text) => holdersOfValue(run, text) < run.nodes.length).length;
@@ -21,32 +21,34 @@ export function missingIn(run: Run): number {
 export function missingText(run: Run): string {
   const missing = missingIn(run);
   const values = plural(run.record.values.texts.length, "value");
-  if (missing === 0) return `All ${values} reached all nodes.`;
-  return `${missing} of ${values} never reached some nodes.`;
+  if (missing === 0) return `All ${values} reached every node.`;
+  return `${missing} of ${values} did not reach every node.`;
 }
 
-/** How many nodes have a value in the end. */
+/** Counts the nodes that have a value at the end of the run. */
 export function holdersOfValue(run: Run, value: string): number {
   return holdersOf(run, findValue(run, value)).size;
 }
 
-/** "12.3 messages per operation, a median latency of 100 ms and a longest of 200 ms" */
+/** For example, "12.3 messages per operation, median latency 100 ms, max 200 ms". */
 export function costText(run: Run): string {
   const { perOperation = 0, medianLatencyMs = 0, longestLatencyMs = 0 } = figuresOf(run);
   return (
-    `${perOperation.toFixed(1)} messages per operation, a median latency of ${timeText(medianLatencyMs)} and a ` +
-    `longest of ${timeText(longestLatencyMs)}`
+    `${perOperation.toFixed(1)} messages per operation, ` +
+    `median latency ${timeText(medianLatencyMs)}, max ${timeText(longestLatencyMs)}`
   );
 }
 
-/** A guess is as good as right if it is off by no more than this fraction. */
+/** A guess within this relative error counts as close enough. */
 const NEAR = 0.05;
 
-/** What is said of a guess. */
+/** Returns the feedback to show for a guess. */
 export function gradeOf(guess: number | string, value: number | string, unit: string): string {
-  if (guess === value) return "Right.";
-  if (typeof guess !== "number" || typeof value !== "number") return `Not so: "${guess}".`;
-  const said = `Your guess, ${guess.toLocaleString("en")}${unit}, is`;
-  if (Math.abs(guess - value) <= Math.abs(value) * NEAR) return `${said} as good as right.`;
-  return `${said} too ${guess < value ? "low" : "high"}.`;
+  if (guess === value) return "Correct.";
+  if (typeof guess !== "number" || typeof value !== "number") {
+    return `Not quite. You guessed "${guess}".`;
+  }
+  const prefix = `Your guess of ${guess.toLocaleString("en")}${unit} is`;
+  if (Math.abs(guess - value) <= Math.abs(value) * NEAR) return `${prefix} close enough.`;
+  return `${prefix} too ${guess < value ? "low" : "high"}.`;
 }

@@ -1,6 +1,6 @@
 /**
- * An experiment: everything that a run in the page depends on. It is a value; each change makes
- * another one. Its address, the form and the command that repeats it follow from the table of settings.
+ * An experiment is an immutable description of a run in the web UI. The SETTINGS table drives its URL
+ * encoding, the settings form and the equivalent `eddy test` command.
  */
 
 import {
@@ -19,15 +19,15 @@ export interface Experiment extends Settings {
   readonly steps: Scenario;
 }
 
-/** In the place of a strategy: somebody's own node, which runs as processes. */
+/** The pseudo-strategy that selects the user's own node, which runs as real processes. */
 export const OWN = "own";
 
 interface Settings {
   readonly strategy: StrategyName | typeof OWN;
-  /** Only tree has these two. Without them it chooses itself. */
+  /** `flushMs` and `fanout` apply only to `tree`, which tunes them automatically if they are unset. */
   readonly flushMs?: number | undefined;
   readonly fanout?: number | undefined;
-  /** What is run beside it, on the same load and faults. */
+  /** A second strategy to run side by side, under the same load and faults. */
   readonly versus?: StrategyName | undefined;
   readonly versusFlushMs?: number | undefined;
   readonly versusFanout?: number | undefined;
@@ -38,15 +38,15 @@ interface Settings {
   readonly rate: number;
   readonly timeLimitSeconds: number;
   readonly recoverySeconds: number;
-  /** Whether each node has a disk, which outlives it. */
+  /** Gives each node a disk that survives a kill. */
   readonly hasDisks: boolean;
   readonly seed: number;
-  /** Drawn from the seed, besides the steps. */
+  /** Faults injected at random, in addition to the scripted steps. */
   readonly faults: readonly FaultName[];
   readonly nemesisIntervalSeconds: number;
 }
 
-/** Small enough to see every message, and long enough to break something. */
+/** Small enough to follow every message, and long enough to inject a fault. */
 export const FIRST_EXPERIMENT: Experiment = {
   strategy: "flood",
   nodeCount: 9,
@@ -63,44 +63,44 @@ export const FIRST_EXPERIMENT: Experiment = {
   steps: [],
 };
 
-/** The experiments that are run: one with each strategy. */
+/** Splits an experiment into one experiment per strategy being compared. */
 export function contendersOf(experiment: Experiment): readonly Experiment[] {
   const { versus, versusFlushMs, versusFanout, ...first } = experiment;
   if (versus === undefined) return [first];
   return [first, { ...first, strategy: versus, flushMs: versusFlushMs, fanout: versusFanout }];
 }
 
-/** How a value is written as a text, and what a form offers for it. */
+/** Describes how to parse a value from a string, and which form control edits it. */
 export interface Notation<Value> {
-  /** Undefined if the text makes no sense; then it must be what `expected` says. */
+  /** Returns undefined if the string is invalid. */
   readonly read: (text: string) => Value | undefined;
+  /** Describes the valid strings, for error messages. */
   readonly expected: string;
-  /** The attributes of the field of a number. */
+  /** Attributes for a number input. */
   readonly limits?: { readonly min: number; readonly max: number; readonly step: 1 | "any" };
-  /** What one chooses from. */
+  /** Options for a select or a group of checkboxes. */
   readonly choices?: readonly (readonly [text: string, label: string])[];
 }
 
 interface Extras {
-  /** Stands behind the field. */
+  /** Shown after the field. */
   readonly unit?: string;
   readonly hint?: string;
-  /** Stands in a field that may be left empty. */
+  /** Shown while the field is empty. A field with a placeholder is optional. */
   readonly placeholder?: string;
-  /** Whether it means something beside these others; without it always. */
+  /** True if the setting applies, given the other settings. By default it always does. */
   readonly isUsed?: (others: Partial<Settings>) => boolean;
 }
 
 export interface Setting<Value> extends Notation<Value>, Extras {
+  /** The URL parameter. Shared links depend on it, so it must never change. */
   readonly key: string;
+  /** The command-line flag of `eddy test`, or of the node under test. */
   readonly option: string;
+  /** The label of the form field. */
   readonly label: string;
 }
 
-/**
- * A setting by its names: `key` in an address, which stays what it is since people have links; `option` of
- * `eddy test`, or of the node that it tests; and the label of its field.
- */
 function row<Value>(
   key: string,
   option: string,
@@ -116,7 +116,7 @@ const FIRST_STRATEGY: Notation<Settings["strategy"]> = {
   ...STRATEGY,
   read: (text) => (text === OWN ? OWN : STRATEGY.read(text)),
 };
-const VERSUS = { ...STRATEGY, choices: [["", "nothing"] as const, ...STRATEGY.choices] };
+const VERSUS = { ...STRATEGY, choices: [["", "none"] as const, ...STRATEGY.choices] };
 
 const FLUSH_MS = number(0, 60_000);
 const FANOUT = wholeNumber(1, 200);
@@ -126,44 +126,42 @@ const OF_OTHER_TREE: Extras = { placeholder: "auto", isUsed: ({ versus }) => ver
 const DISKS: Notation<boolean> = {
   read: (text) => ({ yes: true, no: false })[text],
   expected: "yes or no",
-  choices: [["yes", "each node has a disk, which a kill does not erase"]],
+  choices: [["yes", "Give each node a disk that survives a kill"]],
 };
 
 type Table = { readonly [Name in keyof Settings]-?: Setting<NonNullable<Settings[Name]>> };
 
-/** Numbers are as `eddy test` has them, and no more than a page can show. */
+/** Units match those of `eddy test`. The upper limits keep runs small enough to display. */
 export const SETTINGS: Table = {
   strategy: row("strategy", "--strategy", "Strategy", FIRST_STRATEGY),
-  flushMs: row("flush", "--flush-ms", "waits", FLUSH_MS, { unit: "ms", ...OF_TREE }),
-  fanout: row("fanout", "--fanout", "children", FANOUT, OF_TREE),
+  flushMs: row("flush", "--flush-ms", "Batch window", FLUSH_MS, { unit: "ms", ...OF_TREE }),
+  fanout: row("fanout", "--fanout", "Fanout", FANOUT, OF_TREE),
   versus: row("versus", "--strategy", "Compare with", VERSUS),
-  versusFlushMs: row("versus-flush", "--flush-ms", "waits", FLUSH_MS, {
+  versusFlushMs: row("versus-flush", "--flush-ms", "Batch window", FLUSH_MS, {
     unit: "ms",
     ...OF_OTHER_TREE,
   }),
-  versusFanout: row("versus-fanout", "--fanout", "children", FANOUT, OF_OTHER_TREE),
+  versusFanout: row("versus-fanout", "--fanout", "Fanout", FANOUT, OF_OTHER_TREE),
   nodeCount: row("nodes", "--node-count", "Nodes", wholeNumber(1, 200)),
   topology: row("topology", "--topology", "Topology", choice(TOPOLOGIES), {
-    hint: "Who is whose neighbour; direct and tree ignore it",
+    hint: "Which nodes are neighbours. The direct and tree strategies ignore it",
   }),
-  latencyMs: row("latency", "--latency", "A message takes", number(0, 10_000), { unit: "ms" }),
+  latencyMs: row("latency", "--latency", "Network latency", number(0, 10_000), { unit: "ms" }),
   latencyDistribution: row(
     "distribution",
     "--latency-dist",
     "Distribution",
     choice(LATENCY_DISTRIBUTIONS),
-    { hint: "How the times that messages take differ" },
+    { hint: "How latency varies from message to message" },
   ),
-  rate: row("rate", "--rate", "Rate", number(0, 1000), { unit: "operations a second" }),
-  timeLimitSeconds: row("time", "--time-limit", "Load", wholeNumber(1, 300), { unit: "s" }),
+  rate: row("rate", "--rate", "Rate", number(0, 1000), { unit: "operations per second" }),
+  timeLimitSeconds: row("time", "--time-limit", "Time limit", wholeNumber(1, 300), { unit: "s" }),
   recoverySeconds: row("recovery", "--recovery", "Recovery", number(0, 60), {
-    unit: "s after it, without faults",
+    unit: "s without faults",
   }),
   hasDisks: row("disks", "--durable", "", DISKS),
-  seed: row("seed", "--seed", "Seed", wholeNumber(0, Number.MAX_SAFE_INTEGER), {
-    unit: "of all that is random",
-  }),
-  faults: row("faults", "--nemesis", "Faults drawn from the seed", some(FAULTS)),
+  seed: row("seed", "--seed", "Random seed", wholeNumber(0, Number.MAX_SAFE_INTEGER)),
+  faults: row("faults", "--nemesis", "Random faults", some(FAULTS)),
   nemesisIntervalSeconds: row("interval", "--nemesis-interval", "every", number(0.1, 60), {
     unit: "s on average",
     isUsed: ({ faults = [] }) => faults.length > 0,
@@ -205,11 +203,11 @@ function some<Name extends string>(names: readonly Name[]): Notation<readonly Na
       const known = names.filter((name) => given.includes(name));
       return known.length === given.length ? known : undefined;
     },
-    expected: `some of ${names.join(", ")}`,
+    expected: `a comma-separated list of ${names.join(", ")}`,
   };
 }
 
-/** What is set and means something, as texts. */
+/** Pairs each setting that is set and applicable with its value as a string. */
 export function textsOf(
   values: Partial<Settings>,
 ): readonly (readonly [Setting<unknown>, string])[] {
@@ -221,12 +219,12 @@ export function textsOf(
   });
 }
 
-/** The arguments with which eddy repeats the run of a strategy in a terminal. */
+/** Returns the eddy arguments that reproduce a contender's run on the command line. */
 export function argsOf(contender: Experiment): readonly string[] {
   return ["test", "--virtual", ...testArgsOf(contender), "--", ...optionsOf(contender, true)];
 }
 
-/** The options of `eddy test` that say what is done to the nodes, whichever they are. */
+/** Returns the `eddy test` options for the cluster, load and faults, omitting the node's own options. */
 export function testArgsOf({ steps, ...contender }: Experiment): readonly string[] {
   const scenario = steps.length === 0 ? [] : ["--scenario", formatScenario(steps)];
   return [...optionsOf(contender, false), ...scenario];
@@ -246,12 +244,12 @@ function optionsOf(values: Partial<Settings>, isOfNode: boolean): readonly strin
     );
 }
 
-/** "tree, waits 500 ms" */
+/** Returns a display name such as "tree, 500 ms window". */
 export function nameOf({ strategy, flushMs, fanout }: Experiment): string {
   if (strategy !== "tree") return strategy;
   const options = [
-    ...(flushMs === undefined ? [] : [`waits ${flushMs} ms`]),
-    ...(fanout === undefined ? [] : [`${fanout} children`]),
+    ...(flushMs === undefined ? [] : [`${flushMs} ms window`]),
+    ...(fanout === undefined ? [] : [`fanout ${fanout}`]),
   ];
   return [strategy, ...options].join(", ");
 }

@@ -1,6 +1,6 @@
 /**
- * The lessons, in the order of Maelstrom's chapter on broadcast and beyond. Each has a question, and
- * its answer is measured: no number in an answer stands in the text.
+ * The lessons, which follow and extend the broadcast chapter of Maelstrom's guide. Each asks a question
+ * whose answer is measured from the run, never hard-coded.
  */
 
 import { figuresOf } from "../view/run/figures.ts";
@@ -13,24 +13,24 @@ import { plural, timeText } from "../view/run/words.ts";
 import { findValue } from "../view/run/carried-values.ts";
 
 export interface Lesson {
-  /** In the address of the page. */
+  /** Identifies the lesson in shared links. */
   readonly name: string;
   readonly title: string;
-  /** What is going on, in plain words: a paragraph each. */
+  /** The introduction, one string per paragraph. */
   readonly text: readonly string[];
   readonly question: string;
-  /** A number with this unit, or one of these. */
+  /** The form of the guess: a number with a unit, or multiple choice. */
   readonly guess: { readonly unit: string } | { readonly choices: readonly string[] };
   readonly experiment: Experiment;
-  /** The value whose way is shown, as JSON. */
+  /** The value to trace, as JSON. */
   readonly follows?: string;
-  /** The name of the one whose limits are drawn into the chart of the latencies. */
+  /** The challenge whose limits the latency chart should show. */
   readonly challenge?: string;
-  /** From the run of its first contender, and that of the other, which is the same if there is none. */
+  /** Computes the answer from the contenders' runs. With a single contender, `other` is the same as `run`. */
   readonly measure: (run: Run, other: Run) => Answer;
-  /** Why it is so. True of the run of the lesson, and said once the answer is there. */
+  /** Explains the result of the unmodified experiment. Shown together with the answer. */
   readonly why: string;
-  /** What to do next, and what to look for. What is to be chosen stands between asterisks. */
+  /** A follow-up exercise. Text between asterisks is shown in bold. */
   readonly task: string;
   readonly link: { readonly text: string; readonly url: string };
 }
@@ -38,20 +38,19 @@ export interface Lesson {
 const CHAPTER = "https://github.com/jepsen-io/maelstrom/blob/main/doc/03-broadcast";
 
 function chapter(text: string, place: string): Lesson["link"] {
-  const guide = "the guide of Maelstrom, which tests such nodes";
-  return { text: `Read on in ${guide}: ${text}`, url: `${CHAPTER}/${place}` };
+  return { text: `Further reading in the Maelstrom guide: ${text}`, url: `${CHAPTER}/${place}` };
 }
 
 const LATE = "They arrive, but late";
 const LOST = "Some nodes never get them";
-const IN_TIME = "They arrive as if nothing had happened";
-const BACK = "Yes, on all nodes";
-const DEAD = "No, it died with its node";
+const IN_TIME = "They arrive on time";
+const BACK = "Yes, on every node";
+const DEAD = "No, it is lost";
 
-/** The value that a step broadcasts where the lesson follows one. */
+/** The value broadcast by the lessons that trace a single value. */
 export const VALUE = 1000;
 
-/** One value at n0, and nothing else. Lessons play at a tenth of the speed, so they are short. */
+/** A single broadcast at n0 with no other load. Kept short because lessons play at one tenth speed. */
 const ONE_VALUE: Experiment = {
   ...FIRST_EXPERIMENT,
   nodeCount: 5,
@@ -61,7 +60,7 @@ const ONE_VALUE: Experiment = {
   steps: [{ atMs: 100, action: "broadcast", value: VALUE, node: "n0" }],
 };
 
-/** The first three nodes of a grid of nine are its first row. */
+/** Partitions the first row of a 3×3 grid from the rest. */
 const PARTITION: Experiment = {
   ...FIRST_EXPERIMENT,
   strategy: "relay",
@@ -73,13 +72,13 @@ const PARTITION: Experiment = {
   ],
 };
 
-/** How far the value got that a step broadcasts; nothing if that step was removed. */
+/** Describes how far VALUE spread. Empty if the user removed the step that broadcasts it. */
 function wayOfValue(run: Run): string {
   const value = findValue(run, `${VALUE}`);
   return value === undefined ? "" : describeWay(run, value);
 }
 
-/** What it takes until one value is everywhere. */
+/** Measures the number of messages it took to spread VALUE. */
 function measureMessages(run: Run): Answer {
   const { serverMessages } = figuresOf(run);
   return {
@@ -93,12 +92,12 @@ export const LESSONS: readonly Lesson[] = [
     name: "alone",
     title: "No communication",
     text: [
-      "A cluster is a few servers, called nodes. A client gives a value to one node: it broadcasts " +
-        "the value. In the end a client that asks any node should be shown all values.",
-      "Here are five nodes. Each keeps what its own clients give it, and talks to nobody. Three " +
-        "clients broadcast one value each, to three different nodes.",
+      "A cluster is a group of servers, called nodes. A client broadcasts a value by sending it to any " +
+        "one node. Eventually, a read from any node should return every value.",
+      "These five nodes store the values they receive from clients, but never talk to each other. Three " +
+        "clients each broadcast one value, to three different nodes.",
     ],
-    question: "How many of the three values are on all five nodes in the end?",
+    question: "How many of the three values end up on all five nodes?",
     guess: { unit: "values" },
     experiment: {
       ...ONE_VALUE,
@@ -113,137 +112,139 @@ export const LESSONS: readonly Lesson[] = [
     measure: (run) => {
       const { values } = figuresOf(run);
       const everywhere = values - missingIn(run);
-      return { value: everywhere, text: `${everywhere} of ${values} values are on all nodes.` };
+      return { value: everywhere, text: `${everywhere} of ${values} values reached every node.` };
     },
     why:
-      "Each value is where its client left it. In the end other nodes are asked, and do not know it: " +
-      "it is lost, and the verdict in the top line says Invalid.",
+      "Each value stays on the node that received it. The final reads from the other nodes do not return " +
+      "it, so it counts as lost and the verdict at the top is Invalid.",
     task:
-      "Open Settings and choose the strategy *flood*. Look at the map: now lines join the nodes, and " +
-      "the verdict says Valid.",
+      "Open Settings and choose the *flood* strategy. The map now shows links between the nodes, and the " +
+      "verdict changes to Valid.",
     link: chapter("broadcast and read", "01-broadcast.md#broadcast-and-read"),
   },
   {
     name: "storm",
-    title: "The storm",
+    title: "A message storm",
     text: [
-      "So nodes must talk. On the map a line joins two nodes that are neighbours. The simplest rule: " +
-        "whatever a node hears, it tells all its neighbours, always.",
-      "One client broadcasts one value, 1000, to n0. A message takes 100 ms from node to node.",
+      "So the nodes have to communicate. On the map, a link joins each pair of neighbours. The simplest " +
+        "rule is to forward every value you receive to all of your neighbours.",
+      "A client broadcasts a single value, 1000, to n0. Each message takes 100 ms to arrive.",
     ],
-    question: "How many messages do the five nodes send each other within one second?",
+    question: "How many messages do the five nodes send each other in one second?",
     guess: { unit: "messages" },
     experiment: { ...ONE_VALUE, strategy: "storm", recoverySeconds: 0 },
     measure: measureMessages,
     why:
-      "Nothing in the rule ever stops: each message that arrives causes more of them. The run ends with " +
-      "many still on their way. A number in a dot says how many messages it stands for.",
+      "The rule has no stopping condition: every message triggers more messages, and many are still in " +
+      "flight when the run ends. A number inside a dot shows how many messages it represents.",
     task:
-      "Open Settings and let a message take 200 ms, so that there is time for half as many rounds. Look " +
-      "at the number of messages in the top line: it is far less than half, since each round multiplies.",
+      "Open Settings and raise the network latency to 200 ms, which halves the number of rounds. The " +
+      "message count at the top falls by far more than half, because it grows exponentially with each round.",
     link: chapter("tell your neighbours", "01-broadcast.md#tell-your-friends-tell-your-neighbors"),
   },
   {
     name: "flood",
-    title: "Flood: only what is new",
+    title: "Flooding",
     text: [
-      "The cure is one question that a node asks itself: did I know this value already? Only a value " +
-        "that is new to it is told to all its neighbours.",
-      "Five lines join the five nodes here. One client broadcasts the value 1000 to n0.",
+      "The fix is deduplication. A node forwards a value to its neighbours only the first time it sees " +
+        "that value, and ignores it after that.",
+      "These five nodes are joined by five links. A client broadcasts the value 1000 to n0.",
     ],
-    question: "Five nodes in a grid, one value: how many messages between the nodes?",
+    question: "How many messages does it take to flood one value through this grid?",
     guess: { unit: "messages" },
     experiment: ONE_VALUE,
     measure: measureMessages,
-    why: "Each node tells each of its neighbours once, so each of the five lines carries the value in both directions.",
+    why: "Each node sends the value to each neighbour once, so all five links carry it in both directions.",
     task:
-      "Find an arrow in the diagram that goes back to where the value came from: that message is " +
-      "wasted. Then click n4 on the map and broadcast another value there: it costs as much again.",
+      "Find an arrow in the diagram that carries the value back to the node it came from. That message is " +
+      "wasted. Then click n4 on the map and broadcast another value there: the message count doubles.",
     link: chapter("tell your neighbours", "01-broadcast.md#tell-your-friends-tell-your-neighbors"),
   },
   {
     name: "relay",
-    title: "Not back to the sender",
+    title: "Skipping the sender",
     text: [
-      "Whoever told me a value already has it. So a node need not tell it back: it tells all its " +
-        "neighbours but the one that the value came from. This rule is called relay here.",
-      "The same grid, the same value at n0.",
+      "The node that sent you a value already has it, so there is no need to send it back. The relay " +
+        "strategy forwards a new value to every neighbour except the sender.",
+      "The grid is the same, and the value again starts at n0.",
     ],
-    question: "How many messages are left?",
+    question: "How many messages does it take now?",
     guess: { unit: "messages" },
     experiment: { ...ONE_VALUE, strategy: "relay" },
     measure: measureMessages,
-    why: "Four nodes have to hear of the value, so four messages are the least. The others reach nodes that know it already, since they are told from two sides.",
+    why:
+      "Four nodes need the value, so the minimum is four messages. The extra ones reach nodes that have " +
+      "already received it by another path.",
     task:
-      "The topology says who is whose neighbour. Open Settings and choose the topology *line*. Look at the " +
-      "number of messages: it is the least there can be, but the value takes longer to the last node.",
+      "The topology determines which nodes are neighbours. Open Settings and choose the *line* topology. " +
+      "The message count drops to the minimum, but the value takes longer to reach the last node.",
     link: chapter("how many messages?", "02-performance.md#how-many-messages"),
   },
   {
     name: "partition",
-    title: "What a partition loses",
+    title: "Network partitions",
     text: [
-      "Networks fail. A partition cuts the nodes into groups that cannot hear each other: what is " +
-        "sent across the cut is dropped. Red crosses in the diagram mark such messages.",
-      "Nine nodes relay. From 2 s to 5 s the first row, n0 to n2, is cut off. Then the network is " +
-        "whole again and stays so.",
+      "Networks fail. A partition splits the nodes into groups that cannot reach each other, and any " +
+        "message sent across it is dropped. The diagram marks dropped messages with red crosses.",
+      "Nine nodes use the relay strategy. The first row, n0 to n2, is cut off from the rest at 2 s. The " +
+        "partition heals at 5 s.",
     ],
-    question: "What becomes of values that are broadcast during the cut?",
+    question: "What happens to values that are broadcast during the partition?",
     guess: { choices: [IN_TIME, LATE, LOST] },
     experiment: PARTITION,
     follows: "4",
     measure: (run) => {
       const { lost = 0 } = figuresOf(run);
-      const verdict = lost > 0 ? ` The verdict calls ${lost} of them lost.` : "";
+      const verdict = lost > 0 ? ` The checker reports ${lost} of them as lost.` : "";
       return { value: fateOf(run), text: `${missingText(run)}${verdict}` };
     },
     why:
-      "Relay sends a value once and never asks whether it came. What the cut drops is not sent again when " +
-      "the network is whole. The verdict follows Maelstrom's rule, which calls a value lost only if the " +
-      "last client who reads does not find it.",
+      "Relay sends each value once and never checks that it arrived, so dropped messages are not resent " +
+      "after the partition heals. The checker follows Maelstrom's rule, which counts a value as lost only " +
+      "if the last read does not return it.",
     task:
-      "Press *All messages*. Drag the time below the map to 3 s, and draw a line between the first and the " +
-      "second column of nodes: another cut. Look at the top line: more values are lost now. Then open " +
-      "Settings and press *Remove all steps*: nothing is lost.",
+      "Click *All messages* and drag the slider below the map to 3 s. Draw a line between the first and " +
+      "second columns of nodes to add another partition: more values are lost. Then open Settings and " +
+      "click *Remove all steps*: nothing is lost.",
     link: chapter("dealing with failure", "02-performance.md#dealing-with-failure"),
   },
   {
     name: "retry",
-    title: "Retry, and what it costs",
+    title: "The cost of retries",
     text: [
-      "A node that wants to be sure asks for an answer. It sends a value to a neighbour again, every " +
-        "second, until the neighbour has answered. An answer is a message too.",
-      "The same cut of the same cluster twice, side by side: retry, and relay, which sends a value once.",
+      "To be sure that a value arrives, a node needs an acknowledgement. The retry strategy resends each " +
+        "value once per second until the neighbour acknowledges it. Acknowledgements count as messages too.",
+      "Here retry runs side by side with relay, on the same cluster and with the same partition.",
     ],
-    question: "Retry loses nothing. How many messages does it send for each message of relay?",
+    question: "Retry loses nothing. How many times as many messages as relay does it send?",
     guess: { unit: "times as many" },
     experiment: { ...PARTITION, strategy: "retry", versus: "relay" },
     measure: (retry, relay) => {
-      const [one, other] = [figuresOf(retry), figuresOf(relay)];
-      const ratio = Number((one.serverMessages / other.serverMessages).toFixed(1));
-      const sent = `${plural(one.serverMessages, "message")} to ${other.serverMessages.toLocaleString("en")}`;
+      const retryMessages = figuresOf(retry).serverMessages;
+      const relayMessages = figuresOf(relay).serverMessages;
+      const ratio = Number((retryMessages / relayMessages).toFixed(1));
+      const sent = `${plural(retryMessages, "message")} versus ${relayMessages.toLocaleString("en")}`;
       const missing = `Retry: ${missingText(retry)} Relay: ${missingText(relay)}`;
       return { value: ratio, text: `${sent}, ${ratio} times as many. ${missing}` };
     },
-    why: "Each message has an answer now, and during the cut the same values are sent again every second.",
+    why: "Every message is now acknowledged, and during the partition the same values are resent every second.",
     task:
-      "Open Settings, change the second step from 5s heal to 7s heal, and press *Run these steps*. Look at " +
-      "the table: the longer the cut, the more messages retry sends.",
+      "Open Settings, change the second step from *5s heal* to *7s heal*, and click *Run these steps*. The " +
+      "table shows that the longer the partition lasts, the more messages retry sends.",
     link: chapter("dealing with failure", "02-performance.md#dealing-with-failure"),
   },
   {
     name: "latency",
-    title: "Latency and messages",
+    title: "Latency versus messages",
     text: [
-      "Twenty-five nodes stand in a line, and relay. A value costs the least number of messages, 24. " +
-        "But it goes from hand to hand, and that takes time. A value's latency is the time until the last " +
-        "read that does not show it.",
-      "Gossip Glomers is a set of such puzzles. An operation is a request of a client: a broadcast or a " +
-        "read. Challenge 3d allows 30 messages per operation. Half of the values must have a latency " +
-        "below 400 ms (the median), and none may have more than 600 ms.",
+      "Twenty-five nodes in a line use the relay strategy. Each value takes the minimum of 24 messages, " +
+        "but it travels one hop at a time. The latency of a value is the time from its broadcast until " +
+        "the last read that does not return it.",
+      "Gossip Glomers is a series of distributed systems challenges. Challenge 3d allows 30 messages per " +
+        "operation (a client's broadcast or read), a median latency of 400 ms and a maximum latency of 600 ms.",
     ],
     question:
-      "From one node to the next takes 100 ms. How long does a value from n0 take to the last of the 25 nodes?",
+      "Each hop takes 100 ms. How long does a value take to travel from n0 to the far end of the line?",
     guess: { unit: "ms" },
     experiment: {
       ...FIRST_EXPERIMENT,
@@ -259,27 +260,26 @@ export const LESSONS: readonly Lesson[] = [
     challenge: "3d",
     measure: (run) => ({
       value: spreadMs(run, findValue(run, `${VALUE}`)) ?? 0,
-      text: `${wayOfValue(run)} All of the load: ${costText(run)}.`,
+      text: `${wayOfValue(run)} Over the whole run: ${costText(run)}.`,
     }),
     why:
-      "A value from one end to the other is handed on 24 times. The line is cheap, and slow. The longest " +
-      "latency is a little less: nobody happened to read from the last node just before the value came.",
+      "It takes 24 hops to get from one end to the other, so a line is cheap but slow. The maximum latency " +
+      "is slightly lower because no client happened to read from the last node just before the value arrived.",
     task:
-      "Open Settings and try the topologies *grid*, *tree4* and *total*. Look at what is measured with " +
-      "your change, here: only one of the three meets 3d.",
+      "Open Settings and try the *grid*, *tree4* and *total* topologies. The new measurements appear here. " +
+      "Only one of the three passes challenge 3d.",
     link: { text: "Gossip Glomers, challenge 3d", url: "https://fly.io/dist-sys/3d/" },
   },
   {
     name: "batching",
     title: "Batching",
     text: [
-      "A message may carry many values. A node that waits a little before it passes values on has " +
-        "more of them to put into one message.",
-      "The strategy tree pushes values up to one node, the root, and from there down to all. Twice the " +
-        "same load on 25 nodes: once the root waits half a second before it passes values on, once it does " +
-        "not wait.",
+      "One message can carry many values. If a node waits briefly before forwarding, it can collect " +
+        "several values into a single batch.",
+      "The tree strategy sends values up to a root node, which sends them down to all the others. Here 25 " +
+        "nodes handle the same load twice: once with a 500 ms batch window at the root, and once with none.",
     ],
-    question: "How many percent of the messages does waiting save?",
+    question: "What percentage of the messages does batching save?",
     guess: { unit: "%" },
     experiment: {
       ...FIRST_EXPERIMENT,
@@ -293,29 +293,30 @@ export const LESSONS: readonly Lesson[] = [
       recoverySeconds: 3,
     },
     challenge: "3e",
-    measure: (waiting, hasty) => {
-      const [one, other] = [figuresOf(waiting), figuresOf(hasty)];
-      const saved = Math.round((1 - one.serverMessages / other.serverMessages) * 100);
+    measure: (batched, unbatched) => {
+      const ratio = figuresOf(batched).serverMessages / figuresOf(unbatched).serverMessages;
+      const saved = Math.round((1 - ratio) * 100);
       return {
         value: saved,
-        text: `${saved} %. Waiting: ${costText(waiting)}. Not waiting: ${costText(hasty)}.`,
+        text: `${saved}%. With batching: ${costText(batched)}. Without: ${costText(unbatched)}.`,
       };
     },
-    why: "The messages that are saved are paid for with time: a value waits once, at the root.",
+    why: "Batching trades latency for fewer messages. Each value waits once, at the root.",
     task:
-      "Open Settings and let the first tree wait 100 ms, then 1000 ms. Look at the table. " +
-      "Challenge 3e allows 20 messages per operation, a median latency of 1 s, and 2 s for the longest: " +
-      "each of these waits meets it.",
+      "Open Settings, set the first tree's batch window to 100 ms and then to 1000 ms, and watch the table. " +
+      "Challenge 3e allows 20 messages per operation, a median latency of 1 s and a maximum of 2 s. Both " +
+      "settings pass.",
     link: { text: "Gossip Glomers, challenge 3e", url: "https://fly.io/dist-sys/3e/" },
   },
   {
     name: "root",
-    title: "A tree that loses its root",
+    title: "Losing the root",
     text: [
-      "A tree needs few messages, but each of its links is the only one. In this cluster n0, in the middle, is the root " +
-        "of thirteen nodes. At 3 s it is killed, at 9 s it is started again with an empty memory.",
+      "A tree needs few messages, but it has no redundant links. In this cluster of thirteen nodes the " +
+        "root is n0, in the middle. It is killed at 3 s and restarts at 9 s with no memory of earlier values.",
     ],
-    question: "What becomes of values that are broadcast to the other nodes meanwhile?",
+    question:
+      "What happens to values that are broadcast to the other nodes while the root is down?",
     guess: { choices: [IN_TIME, LATE, LOST] },
     experiment: {
       ...FIRST_EXPERIMENT,
@@ -331,27 +332,27 @@ export const LESSONS: readonly Lesson[] = [
     },
     measure: (run) => {
       const longest = timeText(figuresOf(run).longestLatencyMs ?? 0);
-      const text = `${missingText(run)} The longest latency is ${longest}.`;
+      const text = `${missingText(run)} The maximum latency is ${longest}.`;
       return { value: fateOf(run), text };
     },
     why:
-      "The children of the root notice that it is silent, take another node for their parent, and tell each " +
-      "other what they lack. Nothing is lost, but values that met the gap were late.",
+      "The root's children detect that it has stopped responding, choose a new parent and exchange the " +
+      "values they are missing. Nothing is lost, but values broadcast during the failover are delayed.",
     task:
-      "Drag the time to 6.5 s, click n1 on the map, which has three children, and kill it as well. They find " +
-      "another way to the rest: only a value that was sent to n1 itself is missing.",
+      "Drag the slider to 6.5 s, click n1 on the map and kill it too. Its three children find another route " +
+      "to the rest of the cluster. The only missing value is one that a client sent to n1 while it was down.",
     link: chapter("dealing with failure", "02-performance.md#dealing-with-failure"),
   },
   {
     name: "disk",
-    title: "Killed without a disk",
+    title: "Crashes and durability",
     text: [
-      "A node that is killed forgets what it had in memory. Usually that costs nothing: the others have " +
-        "it too. But n4 is cut off at 1 s. At 1.5 s it gets a value and acknowledges it: it tells the " +
-        "client that it has it. At 2 s it is killed, at 3 s started again, and at 4 s the network is whole.",
-      "In this first run the nodes have no disk.",
+      "A node that is killed loses everything it had in memory. That is usually harmless, because other " +
+        "nodes have copies. Here, though, n4 is isolated at 1 s and acknowledges a client's value at 1.5 s. " +
+        "It is killed at 2 s and restarts at 3 s. The network heals at 4 s.",
+      "In this first run, the nodes have no disks.",
     ],
-    question: "Is the value there in the end?",
+    question: "Does the value survive?",
     guess: { choices: [BACK, DEAD] },
     experiment: {
       ...FIRST_EXPERIMENT,
@@ -372,20 +373,23 @@ export const LESSONS: readonly Lesson[] = [
     measure: (run) => {
       const holders = holdersOfValue(run, `${VALUE}`);
       const nodes = run.nodes.length;
-      const text = `In the end ${holders} of ${nodes} nodes ${holders === 1 ? "has" : "have"} it.`;
+      const text = `At the end, ${holders} of ${nodes} nodes ${holders === 1 ? "has" : "have"} it.`;
       return { value: holders === nodes ? BACK : DEAD, text };
     },
-    why: "The only node that had the value forgot it. The verdict excuses this, since no protocol can save in memory what nobody else has heard. A node with a disk writes a value before it acknowledges it.",
+    why:
+      "The only copy was in n4's memory. The verdict is still Valid, because no in-memory protocol could " +
+      "have saved a value that never left the node. A node with a disk persists each value before " +
+      "acknowledging it.",
     task:
-      "Open Settings and give each node a disk. Look at the thick line of n4 in the diagram: its disk keeps " +
-      "the value, which spreads when the network is whole.",
+      "Open Settings and give each node a disk. The thick line for n4 in the diagram shows that it keeps " +
+      "the value through the crash. The value spreads once the network heals.",
     link: { text: "Gossip Glomers, challenge 3c", url: "https://fly.io/dist-sys/3c/" },
   },
 ];
 
 const TOO_LATE_MS = 1000;
 
-/** What became of the values as a whole. */
+/** Picks the multiple-choice answer that describes what happened to the run's values. */
 function fateOf(run: Run): string {
   const { longestLatencyMs = 0 } = figuresOf(run);
   if (missingIn(run) > 0) return LOST;

@@ -1,4 +1,4 @@
-/** Somebody's own node in the page of `eddy play --bin`: what the page knows of it, and how it hears of a run. */
+/** Support for `eddy play --bin`: describes the user's own node, and streams its runs from the server. */
 
 import {
   parseScenario,
@@ -10,20 +10,20 @@ import {
 import { addressOf } from "./address.ts";
 import { FIRST_EXPERIMENT, OWN, type Experiment } from "./experiment.ts";
 
-/** What stands in the page. */
+/** The description of the user's node that the server embeds in the page. */
 export interface OwnNode {
-  /** The name of its file, or the line that runs it. */
+  /** Its file name, or the command that runs it. */
   readonly name: string;
   readonly workload: WorkloadName;
-  /** The address of what is run first. */
+  /** The URL fragment of the initial experiment. */
   readonly address: string;
-  /** The challenge that it is to meet, and the address of its whole run. */
+  /** The challenge it should pass, with the URL fragment of the full challenge run. */
   readonly goal?: { readonly name: string; readonly address: string } | undefined;
-  /** How a person runs eddy. */
+  /** The command that the user runs eddy with. */
   readonly eddy: string;
 }
 
-/** There is time for nodes that compare what they have each second. */
+/** The initial experiment for a user's node. It lasts long enough for nodes that sync once per second. */
 export const FIRST_OF_OWN: Experiment = {
   ...FIRST_EXPERIMENT,
   strategy: OWN,
@@ -39,29 +39,31 @@ export function firstSteps(workload: WorkloadName, nodes: readonly string[]): Sc
   return parseScenario(firstSteps.replace("LAST", nodes.at(-1) ?? ""), nodes);
 }
 
-/** What the server tells of what it does with an experiment, a line of JSON each. */
+/** A progress update or result, which the server sends as one line of JSON. */
 export interface OwnNews {
-  /** How far a run is, since the start of the load. */
+  /** Progress of the run, measured from the start of the workload. */
   readonly reachedMs?: number;
-  /** What somebody waits for, if that is worth a word. */
+  /** A status message, if the server is waiting on something slow. */
   readonly waits?: string | undefined;
-  /** In the end what came out, or the address of the smallest run that fails and its cause, or why there is neither. */
+  /** The result of a finished run. */
   readonly record?: RunRecord;
+  /** The result of shrinking: the URL fragment of the minimal failing run, and why it fails. */
   readonly smallest?: { readonly address: string; readonly cause: string };
+  /** An error message, sent instead of a result. */
   readonly problem?: string;
 }
 
-export const ENDED = "eddy has ended, so your node does not run any more. Start eddy play again.";
+export const ENDED = "Lost the connection to eddy. Restart eddy play to run your node again.";
 
 /**
- * Asks the server to do something with an experiment. `noted` hears the lines of the journal. It just ends where
- * the server has ended, and where `signal` ends it.
+ * Posts an experiment to the server and yields its updates. Journal lines are passed to `onJournalLine`
+ * instead. Ends without an error if the connection is lost or `signal` aborts.
  */
 export async function* newsFrom(
   url: string,
   experiment: Experiment,
   signal: AbortSignal | null = null,
-  noted: (line: string) => void = () => {},
+  onJournalLine: (line: string) => void = () => {},
 ): AsyncGenerator<OwnNews> {
   let rest = "";
   try {
@@ -70,11 +72,11 @@ export async function* newsFrom(
       const lines = (rest + text).split("\n");
       rest = lines.pop() ?? "";
       for (const line of lines) {
-        if (line.startsWith('{"time":')) noted(`${line}\n`);
+        if (line.startsWith('{"time":')) onJournalLine(`${line}\n`);
         else yield JSON.parse(line);
       }
     }
   } catch {
-    // The connection was lost, or ended.
+    // The connection was lost or aborted. The caller sees the stream end without a result.
   }
 }

@@ -1,4 +1,4 @@
-/** Runs a test in virtual time, and gives what the viewer shows of it. */
+/** Runs an experiment in virtual time and builds the model that the viewer displays. */
 
 import {
   summaryOf,
@@ -20,26 +20,26 @@ import { messageReader } from "../view/run/messages.ts";
 import { makeRun, type Run } from "../view/run/run.ts";
 import { OWN, type Experiment } from "./experiment.ts";
 
-/** Some seconds of computing. 25 nodes with retry, 20 s at rate 100 have 240,000; a storm has any number. */
+/** A few seconds of CPU time. For scale, 25 `retry` nodes produce 240,000 events in 20 s at rate 100. */
 const EVENTS_AT_MOST = 500_000;
 
-/** How many events there are between two reports of how far a run is: some hundredths of a second. */
+/** Reports progress every few tens of milliseconds of CPU time. */
 const EVENTS_A_REPORT = 5000;
 
 interface PlayOptions {
-  /** A run of more events than a page can show is stopped. */
+  /** Stops the run after this many network events. A message storm would otherwise exhaust memory. */
   readonly eventsAtMost?: number;
-  /** Hears now and then how far the run is, in virtual time. */
+  /** Called periodically with the virtual time reached so far. */
   readonly reached?: (timeMs: number) => void;
-  /** The name of the one whose limits are drawn into the chart of latencies. */
+  /** The challenge whose limits the latency chart should show. */
   readonly challenge?: string | undefined;
 }
 
-/** Runs the first strategy of an experiment. Rejects if the options make no sense. */
+/** Runs the experiment's first strategy. Rejects if the options are invalid. */
 export async function play(experiment: Experiment, options: PlayOptions = {}): Promise<Run> {
   const { eventsAtMost = EVENTS_AT_MOST, reached, challenge } = options;
   const { strategy, flushMs, fanout, hasDisks } = experiment;
-  if (strategy === OWN) throw new Error("A node of your own needs eddy play --bin");
+  if (strategy === OWN) throw new Error("Running your own node requires eddy play --bin");
   const test = testOf(experiment);
   const reader = messageReader();
   const keepsBody = makeBodyFilter();
@@ -48,7 +48,7 @@ export async function play(experiment: Experiment, options: PlayOptions = {}): P
   const network: NetworkObserver = (event, packet, timeMs) => {
     const { id, src, dest, body, content } = packet;
     const isKept = event === "send" && keepsBody(packet);
-    // One literal: spreading another into it takes V8 a hundred times as long, 1.6 µs.
+    // Keep this a single literal: an object spread is 100 times slower in V8 (1.6 µs per event).
     reader.note({
       timeMs: journalTimeOf(timeMs),
       event,
@@ -84,13 +84,13 @@ export async function play(experiment: Experiment, options: PlayOptions = {}): P
     return makeRun(recordOf(strategy, { run, history, verdict, summary }), reader);
   }
   const tooLong =
-    `The test was stopped after ${(durationMs / 1000).toFixed(1)} s, so there is no verdict: ` +
-    "it has more messages than a page can show.";
+    `No verdict: the test was stopped after ${(durationMs / 1000).toFixed(1)} s ` +
+    "because it produced too many messages to display.";
   const summary = summaryWithoutVerdict(end, end === "aborted" ? tooLong : undefined);
   return makeRun(recordOf(strategy, { run, history, summary }), reader);
 }
 
-/** The test that `eddy test` runs with what `argsOf` gives. */
+/** Converts an experiment to the test options that `eddy test` would parse from its command line. */
 export function testOf(contender: Experiment): TestOptions {
   const { topology, latencyMs, latencyDistribution, rate, timeLimitSeconds, seed } = contender;
   const { nodeCount, recoverySeconds, faults, nemesisIntervalSeconds, steps } = contender;

@@ -1,4 +1,4 @@
-/** Steps that are added by hand: what can be done to a node at a moment, and what a line cuts. */
+/** Builds the scenario steps that the user adds interactively: node actions, dropped messages and partitions. */
 
 import { formatStep, type Scenario, type ScenarioAction } from "../tester/tester.ts";
 import { type Message } from "../view/run/messages.ts";
@@ -6,30 +6,30 @@ import { type Point } from "../view/page/map-layout.ts";
 import { type Run } from "../view/run/run.ts";
 import { type Experiment } from "./experiment.ts";
 
-/** Behind the steps of the same time. */
+/** Merges in new steps by time. A new step goes after any existing steps with the same time. */
 export function withSteps(steps: Scenario, added: Scenario): Scenario {
-  return [...steps, ...added].toSorted((one, other) => one.atMs - other.atMs);
+  return [...steps, ...added].toSorted((a, b) => a.atMs - b.atMs);
 }
 
-/** A step a line, to be edited. */
+/** Formats one step per line, for the editor. */
 export function linesOf(steps: Scenario): string {
   return steps.map(formatStep).join("\n");
 }
 
-/** The whole millisecond at which a step is to happen, so that all that was seen stays as it was. */
+/** Rounds the playback position up to a whole millisecond, so a new step cannot alter events already shown. */
 export function stepTimeOf(cursorMs: number): number {
   return Math.max(0, Math.ceil(cursorMs));
 }
 
-/** What holds of a node at a moment. */
+/** The state of a node and the network at the playback position. */
 interface Condition {
   readonly isKilled: boolean;
   readonly isPaused: boolean;
-  /** Whether a step can heal the network. */
+  /** True if there is a network fault that a `heal` step would end. */
   readonly isHurt: boolean;
 }
 
-/** Whether these steps hurt the network. Faults that are drawn from the seed end by themselves only. */
+/** True if a scripted network fault is active at `atMs`. Random faults are ignored: a step cannot heal them. */
 export function isHurtAt(steps: Scenario, atMs: number): boolean {
   const last = steps.findLast((step) => step.atMs <= atMs && ON_NETWORK.has(step.action));
   return last !== undefined && last.action !== "heal";
@@ -44,7 +44,7 @@ const ON_NETWORK: ReadonlySet<ScenarioAction["action"]> = new Set([
   "heal",
 ]);
 
-/** What can be done then, with the words for it. */
+/** Lists the actions available for a node, with their button labels. */
 export function actionsFor(
   node: string,
   { isKilled, isPaused, isHurt }: Condition,
@@ -62,41 +62,41 @@ export function actionsFor(
 }
 
 /**
- * Loses a message of a run, which is named by its number among those alike: processes do not repeat to the
- * millisecond. Nothing for one that was lost anyway, that a client sent or got, or that was not sent during
- * the load.
+ * Returns a step that drops the message. The step selects it by its position among messages of the same
+ * type on the same link, because real-time runs are not deterministic. Returns no step if the message was
+ * already lost, involves a client, or was sent outside the time limit.
  */
 export function dropOf({ messages, nodes }: Run, message: Message, endMs: number): Scenario {
   const { index, src, dest, type, sendMs, end } = message;
-  const isBetween = nodes.includes(src) && nodes.includes(dest);
-  if (end !== "recv" || !isBetween || sendMs <= 0 || sendMs > endMs) return [];
-  const alike = messages.filter((other) => {
+  const isBetweenNodes = nodes.includes(src) && nodes.includes(dest);
+  if (end !== "recv" || !isBetweenNodes || sendMs <= 0 || sendMs > endMs) return [];
+  const similar = messages.filter((other) => {
     const isBefore = other.index <= index && other.sendMs > 0;
     return isBefore && other.src === src && other.dest === dest && other.type === type;
   });
-  return [{ atMs: 0, action: "drop", src, dest, picked: { type, count: alike.length } }];
+  return [{ atMs: 0, action: "drop", src, dest, picked: { type, count: similar.length } }];
 }
 
 export type Ask = Extract<Scenario[number], { action: "ask" }>;
 
-/** What came back for a request that a step has sent. */
+/** Describes the reply to the request that an `ask` step sent. */
 export function answerTo({ messages }: Run, { atMs, node, body }: Ask): string {
-  // The clock of a run is exact to the message with which it begins.
-  const asked = messages.find(({ dest, type, sendMs }) => {
+  // Allow 1 ms of slack, because the run's clock is aligned to its first message.
+  const sent = messages.find(({ dest, type, sendMs }) => {
     return dest === node && type === body["type"] && sendMs >= atMs - 1;
   });
-  const answer = messages.find(({ request }) => request === asked?.index);
-  return answer === undefined ? `${node} did not answer.` : `${node} answered ${answer.body}`;
+  const reply = messages.find(({ request }) => request === sent?.index);
+  return reply === undefined ? `${node} did not reply.` : `${node} replied ${reply.body}`;
 }
 
-/** For how long a correct node may wait until it sends again what was lost. */
+/** The time a correct node is allowed for resending lost messages. */
 const REPAIR_SECONDS = 3;
 
-/** The experiment with a load that lasts until a moment, and a recovery in which nodes can repair all. */
+/** Extends the time limit to include `atMs`, and the recovery period so that the nodes can converge. */
 export function withTimeFor(experiment: Experiment, atMs: number): Experiment {
   const { timeLimitSeconds, recoverySeconds, latencyMs, nodeCount, steps } = experiment;
-  const isHurt = steps.some(({ action }) => action !== "broadcast" && action !== "ask");
-  const repairSeconds = (isHurt ? REPAIR_SECONDS : 1) + (latencyMs * nodeCount) / 1000;
+  const hasFaults = steps.some(({ action }) => action !== "broadcast" && action !== "ask");
+  const repairSeconds = (hasFaults ? REPAIR_SECONDS : 1) + (latencyMs * nodeCount) / 1000;
   return {
     ...experiment,
     timeLimitSeconds: Math.max(timeLimitSeconds, Math.ceil((atMs + 1) / 1000)),
@@ -104,7 +104,7 @@ export function withTimeFor(experiment: Experiment, atMs: number): Experiment {
   };
 }
 
-/** A value that neither the load, which counts from 0, nor a step broadcasts: a round one at first. */
+/** Suggests an unused value to broadcast, starting at a power of ten above all of the workload's values. */
 export function nextValue({ rate, timeLimitSeconds, steps }: Experiment): number {
   const first = 10 ** Math.max(3, Math.ceil(Math.log10(rate * timeLimitSeconds + 1)));
   const known = steps.map((step) =>
@@ -116,8 +116,8 @@ export function nextValue({ rate, timeLimitSeconds, steps }: Experiment): number
 type CutAction = Extract<ScenarioAction, { action: "cut" }>;
 
 /**
- * What a line through two points cuts: the nodes on the side that has fewer from the rest. Undefined
- * if all are on one side.
+ * Returns the partition made by the line through two points: the smaller side is cut off from the rest.
+ * Returns undefined if all nodes are on the same side.
  */
 export function cutBy(
   from: Point,

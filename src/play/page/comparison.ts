@@ -1,4 +1,4 @@
-/** The figures of runs beside each other, and which of them are better. */
+/** The table that compares the metrics of two runs and marks the better one in each column. */
 
 import { element } from "../../view/page/dom.ts";
 import { figuresOf, type RunFigures } from "../../view/run/figures.ts";
@@ -6,8 +6,8 @@ import { type Run } from "../../view/run/run.ts";
 import { timeText } from "../../view/run/words.ts";
 import { missingIn } from "../answers.ts";
 
-/** The less the better. */
-type Column = readonly [name: string, figure: keyof RunFigures, text: (figure: number) => string];
+/** Lower is better in every column. */
+type Column = readonly [name: string, metric: keyof RunFigures, format: (value: number) => string];
 
 const COLUMNS: readonly Column[] = [
   ["Values lost", "lost", String],
@@ -18,30 +18,30 @@ const COLUMNS: readonly Column[] = [
     (sent) => sent.toLocaleString("en", { maximumFractionDigits: 1, minimumFractionDigits: 1 }),
   ],
   ["Median latency", "medianLatencyMs", timeText],
-  ["Longest latency", "longestLatencyMs", timeText],
+  ["Max latency", "longestLatencyMs", timeText],
 ];
 
 export function comparison(names: readonly string[], runs: readonly Run[]): HTMLElement {
-  const figures = runs.map(figuresOf);
+  const metrics = runs.map(figuresOf);
   const missing = runs.map(missingIn);
-  const heads = ["", ...COLUMNS.map(([name]) => name)].map((text) =>
+  const headers = ["", ...COLUMNS.map(([name]) => name)].map((text) =>
     element("th", { scope: "col", text }),
   );
   const rows = names.map((text, index) => {
-    const cells = COLUMNS.map(([, name, textOf]) => {
-      const all = figures.map((each) => each[name] ?? Infinity);
-      const figure = figures[index]?.[name];
-      const text = figure === undefined ? "–" : textOf(figure);
-      // A run after which a node lacks values is better in nothing.
-      const isLeast = figure === Math.min(...all) && new Set(all).size > 1;
-      const isBetter = isLeast && missing[index] === 0;
+    const cells = COLUMNS.map(([, metric, format]) => {
+      const all = metrics.map((each) => each[metric] ?? Infinity);
+      const value = metrics[index]?.[metric];
+      const text = value === undefined ? "–" : format(value);
+      const isLowest = value === Math.min(...all) && new Set(all).size > 1;
+      // A run that failed to deliver every value never wins a column.
+      const isBetter = isLowest && missing[index] === 0;
       return element("td", isBetter ? { class: "is-better", text: `${text} ✓ better` } : { text });
     });
     return element("tr", {}, [element("th", { scope: "row", text }), ...cells]);
   });
-  return element("section", { class: "comparison", "aria-label": "Side by side" }, [
+  return element("section", { class: "comparison", "aria-label": "Comparison" }, [
     element("table", {}, [
-      element("thead", {}, [element("tr", {}, heads)]),
+      element("thead", {}, [element("tr", {}, headers)]),
       element("tbody", {}, rows),
     ]),
   ]);

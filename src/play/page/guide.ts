@@ -1,50 +1,53 @@
-/** The text of a lesson beside the run: a question, a guess, the measured answer, and what to try. */
+/** The lesson panel: shows a question, takes a guess, then reveals the measured answer and an exercise. */
 
 import { type Run } from "../../view/run/run.ts";
 import { button, element, select } from "../../view/page/dom.ts";
 import { gradeOf, type Answer } from "../answers.ts";
 import { LESSONS, type Lesson } from "../lessons.ts";
 
-/** What can be seen, each with what it is. */
-type Signs = readonly (readonly [sign: string, meaning: string])[];
+/** Terms with their definitions. Each pair reads as one sentence. */
+type Signs = readonly (readonly [term: string, definition: string])[];
 
 const PICTURES: Signs = [
-  ["Circles", "are nodes: programs, each on a machine of its own."],
-  ["Dots", "are messages on their way."],
-  ["Arrows", "in the diagram are the same messages. Time goes from left to right."],
-  ["Rings", "close when a node has all values. A cut gives each side its colour."],
+  ["Circles", "are nodes. Each is a program running on its own machine."],
+  ["Dots", "are messages in flight."],
+  ["Arrows", "in the diagram are the same messages. Time runs from left to right."],
+  ["Rings", "fill up as a node receives values. Each side of a partition has its own colour."],
 ];
 
-/** These can wait until somebody asks. */
+/** Listed after the lessons, because a newcomer does not need them right away. */
 const FIGURES: Signs = [
   [
     "The top line",
-    "says how the nodes gossip, such as flood, and the verdict: valid if no value was lost.",
+    "shows the gossip strategy, such as flood, and the verdict: Valid if no value was lost.",
   ],
-  ["An operation", "is a request of a client: a broadcast or a read."],
-  ["Latency", "is the time until the last read that does not show a value: 0 ms if all show it."],
+  ["An operation", "is a client request: a broadcast or a read."],
+  [
+    "Latency",
+    "is the time from a broadcast until the last read that misses its value, or 0 ms if none does.",
+  ],
 ];
 
 interface GuideOptions {
-  /** Sources by the names of strategies. */
+  /** The source code of each strategy, by name. */
   readonly code: Readonly<Record<string, string>>;
-  /** Undefined for what stands before the lessons. */
+  /** Called when the user selects a lesson, or with undefined for the introduction. */
   readonly chosen: (lesson: Lesson | undefined) => void;
-  /** The guess was made, so the run may be shown. */
+  /** Called once the user has guessed, so that the run can be revealed. */
   readonly guessed: () => void;
 }
 
 interface Guide {
   readonly root: HTMLElement;
-  /** The answer is hidden as long as a lesson waits for a guess. */
+  /** Shows a lesson or the introduction. With `isWaiting`, the answer stays hidden until the user guesses. */
   show(lesson: Lesson | undefined, isWaiting: boolean): void;
-  /** What came out; `isOwn` if the experiment was changed since. */
-  measured(run: Run, other: Run, isOwn: boolean): void;
+  /** Shows the answer for these runs. `isModified` is true if the user has changed the lesson's experiment. */
+  measured(run: Run, other: Run, isModified: boolean): void;
 }
 
 export function makeGuide({ code, chosen, guessed }: GuideOptions): Guide {
   const titles = LESSONS.map(({ name, title }, index) => [name, `${index + 1}. ${title}`] as const);
-  const choice = select([["", "What you see"], ...titles], "", (name) =>
+  const choice = select([["", "Introduction"], ...titles], "", (name) =>
     chosen(LESSONS.find((each) => each.name === name)),
   );
   choice.setAttribute("aria-label", "Lesson");
@@ -68,7 +71,7 @@ export function makeGuide({ code, chosen, guessed }: GuideOptions): Guide {
     measuredWithChange = undefined;
     choice.value = lesson?.name ?? "";
     next.textContent = lesson === LESSONS.at(-1) ? "Done" : "Next";
-    next.title = nextOf(lesson)?.title ?? "Break a run of your own";
+    next.title = nextOf(lesson)?.title ?? "Experiment on your own";
     const attributes = { class: "answer", "aria-live": "polite", tabindex: -1 };
     answer = element("div", { ...attributes, hidden: isWaiting });
     program = element("details");
@@ -98,12 +101,12 @@ export function makeGuide({ code, chosen, guessed }: GuideOptions): Guide {
 
   function showProgram(strategy: string): void {
     program.replaceChildren(
-      element("summary", { text: `How these nodes are programmed: ${strategy}` }),
+      element("summary", { text: `Source code of the ${strategy} strategy` }),
       element("pre", { text: (code[strategy] ?? "").trim(), tabindex: 0 }),
     );
   }
 
-  /** Where the run was never the lesson's, there is only what to try. */
+  /** A link to a modified experiment never runs the original, so `measured` may be undefined. */
   function showAnswer(): void {
     if (lesson === undefined) return;
     const parts: HTMLElement[] = [];
@@ -111,7 +114,7 @@ export function makeGuide({ code, chosen, guessed }: GuideOptions): Guide {
       parts.push(heading("With your change"), paragraph(measuredWithChange.text));
     }
     if (measured !== undefined) {
-      parts.push(heading(measuredWithChange ? "Without your change" : "Measured in this run"));
+      parts.push(heading(measuredWithChange ? "Without your change" : "Result"));
       if (guess !== undefined) {
         const unit = "unit" in lesson.guess ? ` ${lesson.guess.unit}` : "";
         const text = gradeOf(guess, measured.value, unit);
@@ -128,14 +131,14 @@ export function makeGuide({ code, chosen, guessed }: GuideOptions): Guide {
   return {
     root,
     show,
-    measured: (run, other, isOwn) => {
+    measured: (run, other, isModified) => {
       if (lesson === undefined) return;
-      const found = lesson.measure(run, other);
-      measuredWithChange = isOwn ? found : undefined;
-      if (!isOwn) measured = found;
+      const result = lesson.measure(run, other);
+      measuredWithChange = isModified ? result : undefined;
+      if (!isModified) measured = result;
       showProgram(run.record.name);
       showAnswer();
-      // After the guess it is what is read next.
+      // When the answer is first revealed, move the focus to it for keyboard and screen reader users.
       if (!answer.hidden) return;
       answer.hidden = false;
       answer.focus();
@@ -143,29 +146,28 @@ export function makeGuide({ code, chosen, guessed }: GuideOptions): Guide {
   };
 }
 
-/** The first lesson follows what stands before them, and that follows the last one. */
+/** Cycles through the lessons. Undefined is the introduction, which comes first and follows the last lesson. */
 function nextOf(lesson: Lesson | undefined): Lesson | undefined {
   return LESSONS[lesson === undefined ? 0 : LESSONS.indexOf(lesson) + 1];
 }
 
-/** What stands before the lessons. */
 function introduction(chosen: GuideOptions["chosen"]): readonly HTMLElement[] {
   const items = LESSONS.map((lesson) =>
     element("li", {}, [button(lesson.title, { class: "link" }, () => chosen(lesson))]),
   );
   return [
     paragraph(
-      "A client gives a value to one node. That node tells others, and they tell others, until " +
-        "all have it: this is gossip.",
+      "A client sends a value to one node. That node forwards it to others, which forward it in turn " +
+        "until every node has it. This is called gossip.",
     ),
     list(PICTURES),
-    paragraph("Try to break it, or learn it in ten short lessons:"),
+    paragraph("Try to break it, or work through ten short lessons:"),
     element("ol", {}, items),
     list(FIGURES),
   ];
 }
 
-/** A number, or a button for each choice. */
+/** Builds a number input, or one button per choice for a multiple-choice question. */
 function guessForm(guess: Lesson["guess"], made: (guess: number | string) => void): HTMLElement {
   if ("choices" in guess) {
     const buttons = guess.choices.map((text) => button(text, {}, () => made(text)));
@@ -195,13 +197,13 @@ function heading(text: string): HTMLElement {
 }
 
 function list(signs: Signs): HTMLElement {
-  const items = signs.map(([sign, meaning]) =>
-    element("li", {}, [element("strong", { text: sign }), new Text(` ${meaning}`)]),
+  const items = signs.map(([term, definition]) =>
+    element("li", {}, [element("strong", { text: term }), new Text(` ${definition}`)]),
   );
   return element("ul", {}, items);
 }
 
-/** What stands between asterisks is bold. */
+/** Renders text between asterisks in bold. */
 function paragraph(text: string): HTMLElement {
   const parts = text
     .split("*")

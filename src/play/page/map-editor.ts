@@ -1,4 +1,4 @@
-/** What makes a map one to play with: what can be done to nodes and messages, and a line that cuts the network. */
+/** Makes the cluster map interactive: adds actions for nodes and messages, and drag-to-partition. */
 
 import { type Scenario, type ScenarioAction, type ScenarioValue } from "../../tester/tester.ts";
 import { messageOf } from "../../node/errors.ts";
@@ -11,28 +11,29 @@ import { type State } from "../../view/page/state.ts";
 import { actionsFor, cutBy, dropOf, isHurtAt, stepTimeOf } from "../steps.ts";
 
 interface EditorOptions {
-  /** What is done already. */
+  /** The existing steps. */
   readonly steps: Scenario;
-  /** The end of the load: what is added later happens right before it, or there if the load can be longer. */
+  /** The time limit. A step added later than this is moved back to it. */
   readonly endMs: number;
+  /** True if the time limit is extended automatically to fit new steps. */
   readonly canBeLonger: boolean;
-  /** What the panel of a node offers to broadcast; undefined if nodes take no values. */
+  /** The suggested value to broadcast, or undefined if the workload has no broadcast operation. */
   readonly value: number | undefined;
-  /** Steps are to be added, which act at this moment, on a node if one was chosen for them. */
+  /** Called with new steps, the time they take effect, and the node they were chosen for, if any. */
   readonly added: (steps: Scenario, atMs: number, node?: string) => void;
-  /** Tells why something cannot be done. */
+  /** Called with the reason when an edit is rejected. */
   readonly refused: (text: string) => void;
 }
 
-/** A shorter line is a click with a shaky hand. */
+/** A drag shorter than this is treated as a click. */
 const SHORTEST_LINE_PX = 12;
 
-/** When a step happens that is added now. */
+/** Returns the time for a step added at the current playback position. */
 function stepMs({ view }: State, { endMs, canBeLonger }: EditorOptions): number {
   return Math.min(stepTimeOf(view.cursorMs), canBeLonger ? endMs : endMs - 1);
 }
 
-/** What the panel of a node or a message offers. */
+/** Builds the action controls for the details panel of the selected node or message. */
 export function actionsIn(options: EditorOptions): Actions {
   const { steps, endMs, canBeLonger, value, added, refused } = options;
   return (state) => {
@@ -40,10 +41,10 @@ export function actionsIn(options: EditorOptions): Actions {
     const { opened: node, selected } = view;
     if (selected !== undefined) {
       const drop = dropOf(run, selected, canBeLonger ? Infinity : endMs);
-      const dropIt = (): void => added(drop, selected.sendMs);
-      return drop.length === 0 ? [] : [button("Drop this message", {}, dropIt)];
+      const onDrop = (): void => added(drop, selected.sendMs);
+      return drop.length === 0 ? [] : [button("Drop this message", {}, onDrop)];
     }
-    // Services never fail.
+    // Faults cannot be injected into services.
     if (node === undefined || !run.nodes.includes(node)) return [];
     const atMs = stepMs(state, options);
     const { killed, paused } = hearingAt(run, atMs);
@@ -56,37 +57,37 @@ export function actionsIn(options: EditorOptions): Actions {
     const actions = actionsFor(node, condition).map(([text, action]) =>
       button(text, {}, () => choose(action)),
     );
-    const form = (
+    const actionForm = (
       label: string,
-      given: string | number,
-      text: string,
-      actionOf: (given: string) => ScenarioAction,
+      initial: string | number,
+      submitText: string,
+      parseAction: (text: string) => ScenarioAction,
     ): HTMLElement => {
-      const input = element("input", { type: "text", value: given, "aria-label": label });
-      const submit = element("button", { type: "submit", text });
-      const made = element("form", { class: "group" }, [input, submit]);
-      made.addEventListener("submit", (event) => {
+      const input = element("input", { type: "text", value: initial, "aria-label": label });
+      const submit = element("button", { type: "submit", text: submitText });
+      const form = element("form", { class: "group" }, [input, submit]);
+      form.addEventListener("submit", (event) => {
         event.preventDefault();
         try {
-          choose(actionOf(input.value));
+          choose(parseAction(input.value));
         } catch (error) {
           refused(messageOf(error));
         }
       });
-      return made;
+      return form;
     };
     return [
       element("div", { class: "group" }, actions),
       ...(value === undefined
         ? []
         : [
-            form("Value to broadcast", value, "Broadcast here", (text) => {
+            actionForm("Value to broadcast", value, "Broadcast here", (text) => {
               return { action: "broadcast", value: valueOf(text), node };
             }),
           ]),
       ...(canBeLonger
         ? [
-            form("Body of a request", '{"type":"read"}', "Send", (text) => {
+            actionForm("Request body", '{"type":"read"}', "Send", (text) => {
               return { action: "ask", node, body: JSON.parse(text) };
             }),
           ]
@@ -95,14 +96,14 @@ export function actionsIn(options: EditorOptions): Actions {
   };
 }
 
-/** Lets one draw a line across the map, which cuts the network. */
+/** Lets the user partition the network by dragging a line across the map. */
 export function addCuts(state: State, map: ClusterMap, options: EditorOptions): void {
   const { nodes } = state.run;
   const { frame } = map;
   const line = svgElement("line");
-  /** Where the pointer was pressed. */
+  /** The start of the current drag. */
   let lineFrom: Point | undefined;
-  /** Whether the last press drew a line: then it was no click on what lay under it. */
+  /** True if the last press became a drag, in which case the click that follows it is suppressed. */
   let wasLine = false;
 
   frame.classList.add("is-editable");
@@ -122,13 +123,13 @@ export function addCuts(state: State, map: ClusterMap, options: EditorOptions): 
     const action = cutBy(from, pointIn(frame, event), nodes, map.points);
     const atMs = stepMs(state, options);
     if (action !== undefined) options.added([{ atMs, ...action }], atMs);
-    else options.refused("All nodes are on one side of that line, so it cuts nothing.");
+    else options.refused("All nodes are on the same side of that line. Draw it between nodes.");
   });
   frame.addEventListener("pointercancel", endLine);
   const isOfLine = (event: MouseEvent): boolean => wasLine && event.detail > 0;
   frame.addEventListener("click", (event) => isOfLine(event) && event.stopPropagation(), true);
 
-  /** Marks the nodes that the line would cut off. */
+  /** Draws the line and highlights the nodes it would cut off. */
   function drawLine(event: PointerEvent, from: Point): void {
     const to = pointIn(frame, event);
     if (!wasLine) {
@@ -156,7 +157,7 @@ export function addCuts(state: State, map: ClusterMap, options: EditorOptions): 
   }
 }
 
-/** An integer, or else a text. */
+/** Parses the text as an integer if it is one, and otherwise keeps it as a string. */
 function valueOf(text: string): ScenarioValue {
   const number = Number(text);
   return /^-?\d+$/u.test(text) && Number.isSafeInteger(number) ? number || 0 : text;

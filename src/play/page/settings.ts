@@ -1,6 +1,6 @@
 /**
- * The form of an experiment, and below it the steps as text. Its fields have the names that an address
- * has for them, so that it is read as one.
+ * The settings form and the step editor. Form fields are named after their URL parameters, so the form is
+ * parsed by the same code as a shared link.
  */
 
 import { nodeNames, parseScenario, ScenarioError } from "../../tester/tester.ts";
@@ -10,7 +10,7 @@ import { OWN, SETTINGS, textsOf, type Experiment, type Setting } from "../experi
 import { type OwnNode } from "../own.ts";
 import { linesOf } from "../steps.ts";
 
-/** Short enough to be read out. */
+/** Random seeds stay below this, so that they are easy to read out. */
 const SEEDS = 10_000;
 
 interface Editor {
@@ -18,10 +18,13 @@ interface Editor {
   show(experiment: Experiment): void;
 }
 
-/** `changed` gets the experiment with a field changed. Strategies of eddy serve only broadcasts. */
+/**
+ * Builds the form, which calls `changed` with the updated experiment after each edit. The strategy fields
+ * are hidden for workloads other than broadcast, which eddy's strategies do not support.
+ */
 export function settingsForm(changed: (experiment: Experiment) => void, own?: OwnNode): Editor {
   let experiment: Experiment;
-  const another = button("Another", { title: "The same test with other draws" }, () =>
+  const another = button("New seed", { title: "Run the same test with a different seed" }, () =>
     changed({ ...experiment, seed: Math.floor(Math.random() * SEEDS) }),
   );
   const { strategy, flushMs, fanout, versus, versusFlushMs, versusFanout, ...test } = SETTINGS;
@@ -35,7 +38,7 @@ export function settingsForm(changed: (experiment: Experiment) => void, own?: Ow
     ...Object.values(others).map(field),
     ...checks(hasDisks),
     element("div", { class: "group" }, [field(seed), another]),
-    element("fieldset", { class: "drawn controls" }, [
+    element("fieldset", { class: "random-faults controls" }, [
       element("legend", { text: faults.label }),
       ...checks(faults),
       field(nemesisIntervalSeconds),
@@ -46,7 +49,7 @@ export function settingsForm(changed: (experiment: Experiment) => void, own?: Ow
     if (root.reportValidity()) changed(read());
   });
 
-  /** A field that means nothing now is disabled, and so not to be seen. */
+  /** Fills in the form. Fields that do not apply are disabled, and the stylesheet hides them. */
   function show(next: Experiment): void {
     experiment = next;
     const texts = new Map(textsOf(next).map(([{ key }, text]) => [key, text]));
@@ -70,15 +73,15 @@ export function settingsForm(changed: (experiment: Experiment) => void, own?: Ow
   return { root, show };
 }
 
-/** The browser tells what is no number in the range. */
+/** Builds a number input or a select. Range checks are left to the browser's form validation. */
 function field(setting: Setting<unknown>): HTMLElement {
   const { key, label, unit = "", hint, placeholder, limits, choices = [] } = setting;
   const attributes = { type: "number", name: key, placeholder, required: !placeholder, ...limits };
   const options = choices.map(([value, text]) => element("option", { value, text }));
   const control = limits ? element("input", attributes) : element("select", { name: key }, options);
-  const made = labelled(label, control, hint);
-  made.append(unit);
-  return made;
+  const wrapper = labelled(label, control, hint);
+  wrapper.append(unit);
+  return wrapper;
 }
 
 function checks({ key, choices = [] }: Setting<unknown>): readonly HTMLElement[] {
@@ -89,10 +92,10 @@ function checks({ key, choices = [] }: Setting<unknown>): readonly HTMLElement[]
 }
 
 const STEPS_NOTE =
-  "What is done at which time of the load. A click on a node of the map adds a step, and so does a " +
-  "line that you draw across it.";
+  "Steps are scripted faults and requests, each at a given time. You can also add one by clicking a " +
+  "node on the map or by drawing a line across it.";
 
-/** The steps as text, one a line, which can be edited. */
+/** Builds a text editor for the steps, one per line. */
 export function stepsEditor(changed: (experiment: Experiment) => void): Editor {
   let experiment: Experiment;
   const text = element("textarea", {
@@ -100,7 +103,7 @@ export function stepsEditor(changed: (experiment: Experiment) => void): Editor {
     spellcheck: "false",
     autocomplete: "off",
     placeholder: "2s cut n1,n2 from rest",
-    "aria-label": "Steps, one a line",
+    "aria-label": "Steps, one per line",
     "aria-describedby": "steps-problem",
   });
   const problem = element("p", { id: "steps-problem", class: "problem", role: "alert" });
@@ -129,9 +132,9 @@ export function stepsEditor(changed: (experiment: Experiment) => void): Editor {
     }
   }
 
-  function tell(wrong: string): void {
-    problem.textContent = wrong;
-    text.setAttribute("aria-invalid", `${wrong !== ""}`);
+  function tell(message: string): void {
+    problem.textContent = message;
+    text.setAttribute("aria-invalid", `${message !== ""}`);
   }
 
   return {

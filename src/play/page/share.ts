@@ -1,4 +1,4 @@
-/** Takes a run elsewhere: as a link, or as the command that repeats it in a terminal. */
+/** The Share panel: offers a link to the run, and the command that reproduces it in a terminal. */
 
 import { quoted } from "../../tester/tester.ts";
 import { button, copyFrom, element } from "../../view/page/dom.ts";
@@ -6,11 +6,12 @@ import { type Run } from "../../view/run/run.ts";
 import { argsOf, type Experiment } from "../experiment.ts";
 
 const IN_A_TERMINAL =
-  "eddy test --virtual runs the same nodes, the same network and the same checker in virtual time, so " +
-  "it ends within a second. --scenario holds the steps that you drew on the map. The verdict is this " +
-  "page's, and the journal that it stores holds the same messages, byte for byte.";
+  "eddy test --virtual runs the same nodes, network and checker in virtual time, so it finishes within " +
+  "a second. Your steps are passed in --scenario. The run is deterministic: it gives the same verdict, " +
+  "and its journal contains the same messages, byte for byte.";
 
-const IN_PROCESSES = "The first opens this page again, the second runs the same test without it.";
+const IN_PROCESSES =
+  "The first command reopens this page. The second runs the same test without the browser.";
 
 interface Share {
   readonly parts: readonly HTMLElement[];
@@ -18,8 +19,8 @@ interface Share {
 }
 
 /**
- * `linkOf` gives the address of what is shown now. `eddy` is how a person runs that, where the page shows a node
- * of theirs: a link to it would lead nobody else anywhere.
+ * `linkOf` returns the URL of the current view. `eddy` is the command that the user runs eddy with, and is
+ * set only when the page runs their own node. No link is offered then, since it would not work for others.
  */
 export function share(
   linkOf: () => string,
@@ -28,25 +29,29 @@ export function share(
 ): Share {
   const commands = element("div", { class: "commands" });
   const link = element("code", { tabindex: 0 });
-  const copy = button("Copy link", { title: "It shows somebody else the same moment" }, () => {
+  const copy = button("Copy link", { title: "Opens this run at the current position" }, () => {
     link.textContent = linkOf();
-    void copyFrom(link, "The link is copied: it holds the lesson, your steps and the time.", told);
+    void copyFrom(
+      link,
+      "Link copied. It includes the lesson, your steps and the playback position.",
+      told,
+    );
   });
 
-  function commandOf(what: string, words: readonly string[]): readonly HTMLElement[] {
-    // A line ends between two arguments, and not within a name of one.
-    const spans = words.flatMap((text) => [element("span", { text }), new Text(" ")]);
+  function commandOf(labelSuffix: string, args: readonly string[]): readonly HTMLElement[] {
+    // One span per argument, so that lines wrap between arguments and not at their hyphens.
+    const spans = args.flatMap((text) => [element("span", { text }), new Text(" ")]);
     const command = element("code", { tabindex: 0 }, spans);
-    const copy = button(`Copy command${what}`, {}, () => {
-      void copyFrom(command, "The command is copied: paste it into a terminal.", told);
+    const copy = button(`Copy command${labelSuffix}`, {}, () => {
+      void copyFrom(command, "Command copied. Paste it into a terminal.", told);
     });
     return [copy, command];
   }
 
   return {
     parts: [
-      ...(eddy ? [] : [element("h3", { text: "A link to this moment" }), copy, link]),
-      element("h3", { text: "Open in a terminal" }),
+      ...(eddy ? [] : [element("h3", { text: "Link to this run" }), copy, link]),
+      element("h3", { text: "Run in a terminal" }),
       element("p", { class: "note", text: eddy ? IN_PROCESSES : IN_A_TERMINAL }),
       commands,
     ],
@@ -57,12 +62,12 @@ export function share(
         if (repeat !== undefined) {
           const options = repeat.slice(`${eddy} test `.length).split(/ (?=-)/u);
           return [
-            ...commandOf(" for the page", [`${eddy} play --open`, ...options]),
+            ...commandOf(" for this page", [`${eddy} play --open`, ...options]),
             ...commandOf("", [`${eddy} test`, ...options]),
           ];
         }
-        const of = contenders.length > 1 ? ` of ${contender.strategy}` : "";
-        return commandOf(of, ["eddy", ...argsOf(contender)].map(quoted));
+        const suffix = contenders.length > 1 ? ` for ${contender.strategy}` : "";
+        return commandOf(suffix, ["eddy", ...argsOf(contender)].map(quoted));
       });
       commands.replaceChildren(...parts);
     },
