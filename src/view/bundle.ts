@@ -1,6 +1,6 @@
 /**
- * The scripts and styles of the pages, bundled for a browser. It is called as a macro, so that the executable
- * holds the result, and nothing of this is done when it runs.
+ * Bundles the web UI's scripts and styles for the browser. These functions are imported as Bun macros, so they run
+ * at build time and the executable contains only their results.
  */
 
 import { readFileSync } from "node:fs";
@@ -19,7 +19,7 @@ export function reportBundle(): Bundle {
 
 interface PlayBundle extends Bundle {
   readonly worker: string;
-  /** The source of each strategy, for readers, by its name. */
+  /** Source code of each strategy by name, for display. */
   readonly code: Readonly<Record<string, string>>;
 }
 
@@ -36,13 +36,13 @@ function sourceOf(strategy: string): string {
   return readFileSync(join(import.meta.dir, `../broadcast/strategies/${strategy}.ts`), "utf8");
 }
 
-/** The licences of the packages in the pages, which have to go wherever a page goes. */
+/** Licence texts of the bundled packages, which must be distributed with every page. */
 export function packageLicenses(): string {
   const together = Map.groupBy(bundledPackages(), licenseOf);
   return [...together].map(([text, group]) => `${group.join(", ")}:\n\n${text}\n`).join("\n");
 }
 
-/** The bundler says of each piece where it is from, unless it minifies. */
+/** Names of the bundled packages, taken from the source path comments in an unminified bundle. */
 export function bundledPackages(): readonly string[] {
   const pages = ["page/report-script.ts", "../play/page/app.ts"].map((path) => bundled(path));
   const names = pages.join("\n").matchAll(/^\/\/ .*\bnode_modules\/([^/]+)/gmu);
@@ -53,7 +53,7 @@ function licenseOf(name: string): string {
   return readFileSync(join(import.meta.dir, "../../node_modules", name, "LICENSE"), "utf8").trim();
 }
 
-/** Throws with what the bundler says if it cannot. */
+/** Bundles an entry point. Throws with the bundler's error output on failure. */
 function bundled(path: string, ...options: readonly string[]): string {
   const page = join(import.meta.dir, path);
   const command = [process.execPath, "build", "--target=browser", ...options, page];

@@ -1,6 +1,6 @@
 /**
- * A page as one file that needs no network. Nothing in it can run but its own script, nor can anything
- * else style it: the content security policy admits both by their hashes.
+ * Builds a self-contained HTML page that works offline. Its content security policy allows only the page's own
+ * script and stylesheet, identified by their hashes.
  */
 
 import { packageLicenses } from "./bundle.ts" with { type: "macro" };
@@ -10,11 +10,11 @@ const licenses = packageLicenses();
 interface PageParts {
   readonly script: string;
   readonly style: string;
-  /** Elements before the body, as markup. */
+  /** Markup for data blocks, placed before the body. */
   readonly data?: string;
-  /** More of the policy, such as "worker-src blob:". */
+  /** Additional content security policy directive, such as "worker-src blob:". */
   readonly policy?: string;
-  /** Shown until the script fills the page, and so for good where it cannot run. */
+  /** Fallback text that the script replaces. It stays visible if the script cannot run. */
   readonly needs: string;
 }
 
@@ -48,7 +48,7 @@ ${data}
 `;
 }
 
-/** Text for within an element, which `</` would end. In a string of JavaScript the backslash means nothing. */
+/** Escapes `</`, which would close the enclosing element. JavaScript strings ignore the added backslash. */
 export function escaped(text: string): string {
   return text.replaceAll("</", String.raw`<\/`);
 }

@@ -1,8 +1,8 @@
-/** The colours of pages and pictures, and which of them each kind of message has. */
+/** The colour palette shared by the web UI and the SVG files, and the colour of each message kind. */
 
 /**
- * Each colour for light and for dark. The kinds of messages have Okabe and Ito's colours, which the
- * colour-blind can tell apart, darkened where white would swallow them.
+ * Each colour as a [light theme, dark theme] pair. Message kinds use the colour-blind-safe Okabe–Ito palette,
+ * darkened where needed for contrast on white.
  */
 export const PALETTE = {
   background: ["#f6f7f9", "#11151c"],
@@ -29,7 +29,6 @@ export const PALETTE = {
 
 export type ColourName = keyof typeof PALETTE;
 
-/** For each colour what is made of it. */
 export function mapPalette(
   make: (pair: readonly [light: string, dark: string], name: string) => string,
 ): Record<ColourName, string> {
@@ -37,13 +36,13 @@ export function mapPalette(
   return Object.fromEntries(entries);
 }
 
-/** The palette as variables of a style sheet. */
+/** The palette as CSS custom properties. */
 export function variablesOfPalette(): string {
   const rules = mapPalette(([light, dark], name) => `--${name}: light-dark(${light}, ${dark});`);
   return `:root { ${Object.values(rules).join(" ")} }`;
 }
 
-/** The messages of eddy's own nodes and of clients look the same in each report. */
+/** Fixed colours for common message kinds, so that they look the same in every report. */
 const KNOWN: ReadonlyMap<string, ColourName> = new Map([
   ["node push", "kind-0"],
   ["node broadcast", "kind-0"],
@@ -58,7 +57,7 @@ const KNOWN: ReadonlyMap<string, ColourName> = new Map([
 
 const FREE = ["kind-0", "kind-1", "kind-2", "kind-3", "kind-4", "kind-5", "kind-6"] as const;
 
-/** Kinds without a colour of their own get those that are free, in the order in which they came. */
+/** Assigns each kind its fixed colour, or else the next unused one in order of first appearance. */
 export function colourKinds(kinds: readonly { readonly id: string; colour: ColourName }[]): void {
   const taken = new Set(kinds.map(({ id }) => KNOWN.get(id)));
   const free = FREE.filter((colour) => !taken.has(colour));

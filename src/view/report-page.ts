@@ -1,7 +1,7 @@
 /**
- * report.html: one file that holds a run and the page that shows it. It needs no network and no
- * server, and nothing of what a node wrote can run in it: the data is compressed text, and the
- * content security policy admits this script and this style only, by their hashes.
+ * Builds report.html: a single offline file containing a run and the viewer. Node output cannot execute in it,
+ * because the data is embedded as compressed base64 and the content security policy allows only the viewer's own
+ * script and stylesheet.
  */
 
 import { gzipSync } from "node:zlib";
@@ -10,14 +10,13 @@ import { pageHtml } from "./html.ts";
 import { beginningOf, type Journal } from "./run/journal.ts";
 import { type RunRecord } from "../tester/tester.ts";
 
-/** Only the beginning of a longer journal is in the page. This much makes a file of some 20 MB. */
+/** Longer journals are truncated. This limit keeps the report to about 20 MB. */
 const JOURNAL_BYTES_AT_MOST = 200_000_000;
 
 const { script, style } = reportBundle();
 
 interface ReportData {
   readonly record: RunRecord;
-  /** Undefined if there is none. */
   readonly journal: Journal | undefined;
 }
 
@@ -31,7 +30,7 @@ export function reportHtml({ record, journal }: ReportData): string {
   return pageHtml({ script, style, data, needs: "This report needs JavaScript." });
 }
 
-/** A block of data, which a browser neither runs nor shows. Base64 holds no markup. */
+/** Embeds bytes in a script element that browsers neither run nor display. Base64 needs no escaping. */
 function holder(id: string, bytes: Uint8Array, leftOut = 0): string {
   const text = Buffer.from(gzipSync(bytes, { level: 3 })).toString("base64");
   const type = "application/octet-stream";

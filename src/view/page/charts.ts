@@ -1,4 +1,4 @@
-/** The charts: latencies of values or of requests, and messages a second. */
+/** Charts of stable latency, request latency and message rate. */
 
 import uPlot from "uplot";
 import { latenciesOf, requestsOf } from "../run/figures.ts";
@@ -11,21 +11,20 @@ import { type State } from "./state.ts";
 
 const HEIGHT = 240;
 
-/** What is shown before and after a request that one goes to. */
+/** Time shown on either side of a request when jumping to it. */
 const MARGIN_MS = 200;
 
 interface Chart {
   readonly title: string;
   readonly text: string;
-  /** The name of the x axis. */
+  /** Label of the x axis. */
   readonly label: string;
-  /** Whether that axis is the time of the run: then faults are shaded. */
+  /** True if the x axis is run time, in which case faults are shaded. */
   readonly isTime: boolean;
   readonly unit: string;
-  /** The values of the x axis. */
   readonly xs: readonly number[];
   readonly series: readonly Series[];
-  /** A point was clicked, by its index in the data. */
+  /** Called with the data index of a clicked point. */
   readonly clicked?: (index: number) => void;
 }
 
@@ -38,15 +37,15 @@ interface Series {
 
 interface Charts {
   readonly root: HTMLElement;
-  /** The charts listen to the window, and would do so without end. */
+  /** Destroys the plots, which would otherwise leak their window listeners. */
   close(): void;
 }
 
-/** `show` brings the diagram into sight. */
+/** `scrollToDiagram` is called after a click on a point changes the view. */
 export function chartsOf(state: State, show: () => void): Charts {
   const root = element("div", { class: "charts" });
   let plots: uPlot[] = [];
-  // Their colours are those of the theme, with which they are made anew.
+  // `before` is undefined on the first render and after a theme change. Rebuild with the current colours.
   state.listen((_, before) => {
     if (before !== undefined) return;
     close();
@@ -95,7 +94,7 @@ export function chartsOf(state: State, show: () => void): Charts {
   }
 }
 
-/** Points above all others, for what has no latency. */
+/** A series that plots items with no latency (lost or unanswered) above all other points. */
 function endless(
   { colours }: State,
   label: string,
@@ -114,7 +113,7 @@ function latencies(state: State): readonly Chart[] {
   const sorted = found
     .flatMap(({ latencyMs }) => latencyMs ?? [])
     .toSorted((one, other) => one - other);
-  // Each latency, and the percentage of values that have at most that one. It begins at 0 ms.
+  // Cumulative distribution, starting at 0 ms: latency → percentage of values at or below it.
   const percents = new Map(sorted.length === 0 ? [] : [[0, 0]]);
   for (const [index, latencyMs] of sorted.entries()) {
     percents.set(latencyMs, ((index + 1) / sorted.length) * 100);
@@ -153,7 +152,7 @@ function latencies(state: State): readonly Chart[] {
   ];
 }
 
-/** In a run without values: how long each request of a client took. */
+/** Client request latencies, for workloads that do not broadcast values. */
 function requests(state: State): readonly Chart[] {
   const { run } = state;
   const found = run.record.values.texts.length > 0 ? [] : requestsOf(run);
@@ -191,12 +190,12 @@ function lookOf({ colours }: State, { name, colour }: Kind): Pick<Series, "label
   return { label: name, colour: colours[colour] };
 }
 
-/** As many intervals as a chart can show apart. */
+/** More buckets than this would be too narrow to distinguish. */
 const INTERVALS_AT_MOST = 150;
 
 const STEPS_MS = [10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 60_000, 600_000] as const;
 
-/** Messages between nodes, sent a second, by kind. */
+/** Server messages sent per second, by kind. */
 function rates(state: State): readonly Chart[] {
   const { messages, kinds, eventMs, startMs, endMs } = state.run;
   const lastMs = eventMs.at(-1) ?? endMs;
@@ -248,7 +247,7 @@ function optionsOf(state: State, { label, isTime, unit, series }: Chart): uPlot.
     },
     cursor: {
       points: { size: 7 },
-      // A drag chooses what the diagram shows, and the chart stays. A shorter one is a shaky click.
+      // Dragging sets the diagram's range without zooming the chart. Drags under 4 px count as clicks.
       drag: { x: isTime, y: false, setScale: false, dist: 4 },
       focus: { prox: 24 },
     },
@@ -300,7 +299,7 @@ function showSelected(plot: uPlot, state: State): void {
   plot.setSelect({ left: 0, top: 0, width: 0, height: 0 }, false);
 }
 
-/** Behind a chart over time: when there was a fault. */
+/** Shades the periods with active faults in the background of a time chart. */
 function shadeFaults(plot: uPlot, { run, colours }: State): void {
   const { ctx, bbox } = plot;
   ctx.save();
@@ -317,7 +316,7 @@ function shadeFaults(plot: uPlot, { run, colours }: State): void {
   ctx.restore();
 }
 
-/** The limits of a challenge, as lines with their names. */
+/** Draws the challenge's latency limits as labelled, dashed lines. */
 function drawLimits(plot: uPlot, { colours, run }: State): void {
   const limits = run.record.challenge;
   if (limits === undefined) return;

@@ -1,4 +1,4 @@
-/** The controls around the pictures: which value, which part of the time, which messages. */
+/** Controls for choosing the traced value, the time range and the visible messages. */
 
 import { type Layout } from "../run/cluster.ts";
 import { type Kind } from "../run/messages.ts";
@@ -7,7 +7,7 @@ import { plural, short } from "../run/words.ts";
 import { button, element, labelled, select } from "./dom.ts";
 import { type State } from "./state.ts";
 
-/** Chooses a value whose way is shown, if there are any, or all messages. */
+/** Switches between tracing one value and showing all messages. */
 export function valueControl(state: State): HTMLElement {
   const { hasJournal, record } = state.run;
   const all = button("All messages", {}, () => state.follow(undefined));
@@ -39,7 +39,7 @@ export function valueControl(state: State): HTMLElement {
   ]);
 }
 
-/** The value that was broadcast next, or before; from none, the first or the last. */
+/** The next or previous value in broadcast order. If none is traced yet, the first or last. */
 function neighbour({ run, view }: State, way: number): Value | undefined {
   const { texts } = run.record.values;
   const none = way > 0 ? -1 : texts.length;
@@ -47,7 +47,7 @@ function neighbour({ run, view }: State, way: number): Value | undefined {
   return findValue(run, texts[Math.min(texts.length - 1, Math.max(0, index + way))] ?? "");
 }
 
-/** What of the diagram is seen at once. */
+/** Zoom buttons, and the toggle that gives each client its own lane. */
 export function zoomControl(state: State): HTMLElement {
   const unfold = button("Expand clients", { hidden: state.run.clients.length < 2 }, () =>
     state.change({ isUnfolded: !state.view.isUnfolded }),
@@ -69,7 +69,7 @@ const LAYOUTS: Readonly<Record<Layout, string>> = {
   circle: "circle",
 };
 
-/** The controls that are rarely needed, in a section of their own. */
+/** Rarely used controls, shown in their own section. */
 export function finerControls(state: State): HTMLElement {
   const layouts = state.layouts.map((name) => [name, LAYOUTS[name]] as const);
   const layout = select(layouts, state.view.layout, (layout) => state.change({ layout }));
@@ -88,7 +88,7 @@ export function finerControls(state: State): HTMLElement {
     if (before?.range === view.range) return;
     const [fromMs, toMs] = view.range;
     const digits = toMs - fromMs < 100 ? 5 : 3;
-    // What somebody types in stays.
+    // Do not overwrite a field while the user is editing it.
     if (document.activeElement !== from) from.value = (fromMs / 1000).toFixed(digits);
     if (document.activeElement !== to) to.value = (toMs / 1000).toFixed(digits);
   });
@@ -106,7 +106,7 @@ function secondsInput(): HTMLInputElement {
   return element("input", { type: "number", step: "any" });
 }
 
-/** The kinds of messages, each with a switch, and the signs of faults. */
+/** The legend: a toggle for each message kind, and the fault symbols. */
 export function legend(state: State): HTMLElement {
   const groups = Map.groupBy(state.run.kinds, ({ isClient }) => isClient);
   const all = button("Show all nodes", {}, () => state.change({ only: "" }));
@@ -138,7 +138,7 @@ function chip(state: State, { id, name, colour, count }: Kind): HTMLElement {
   return made;
 }
 
-/** The signs of the faults and drops that this run has. */
+/** Legend entries for the faults and drops that occur in this run. */
 function marks({ run }: State): HTMLElement {
   const signs = new Map<string, readonly [kind: string, colour: string]>(
     run.faults.map(({ mark, kind, colour }) => [mark, [kind, colour]]),

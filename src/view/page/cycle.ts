@@ -1,18 +1,17 @@
 /**
- * A cycle of transactions, beside its story: a lane for each client, in it its transactions as boxes
- * in time, and from each an arrow to the next, which it comes before. Only the order of the times
- * counts, so that a short transaction has room for its name, too.
+ * Draws a dependency cycle. Each client has a lane with its transactions as boxes, and an arrow leads from each
+ * transaction to the one that must follow it. The x axis shows event order rather than time, so that even a short
+ * transaction is wide enough for its label.
  */
 
 import { type Cycle, processText } from "../../tester/tester.ts";
 import { svgElement } from "./dom.ts";
 
 const WIDTH = 360;
-/** The width of the names of the lanes. */
 const NAMES = 62;
 const LANE = 84;
 const BOX = 24;
-/** How far an arrow bends, so that one and its opposite are two. */
+/** Arrows curve by this much so that opposite ones do not overlap. */
 const BEND = 30;
 
 interface Box {
@@ -45,14 +44,14 @@ export function cyclePicture(cycle: Cycle): SVGSVGElement {
   return svgElement("svg", { ...picture, "aria-hidden": "true" }, [
     svgElement("marker", marker, [head]),
     ...names,
-    // Texts come last, above all arrows.
+    // Sorting by tag name puts <text> last, so labels are painted over the arrows.
     ...parts.toSorted((one, other) => one.tagName.localeCompare(other.tagName)),
   ]);
 }
 
 /**
- * Down on the left and up on the right, so that one and its opposite are two; within a lane in an arc
- * above it.
+ * Downward arrows curve to the left and upward arrows to the right, so they do not overlap. An arrow within one
+ * lane arcs above it.
  */
 function arrow(source: Box, target: Box, reason: string): Element[] {
   const side = Math.sign(target.y - source.y);
@@ -62,7 +61,7 @@ function arrow(source: Box, target: Box, reason: string): Element[] {
   const bendX = (fromX + toX) / 2 - side * BEND;
   const bendY = (fromY + toY) / 2 - (side === 0 ? BEND : 0);
   const d = `M${fromX} ${fromY}Q${bendX} ${bendY} ${toX} ${toY}`;
-  // A third of the way, where the reason of the opposite arrow is not.
+  // Put the label a third of the way along the curve, clear of the opposite arrow's label.
   const [x, y] = [(4 * fromX + 4 * bendX + toX) / 9, (4 * fromY + 4 * bendY + toY) / 9];
   const within = Math.min(x, WIDTH - 3.2 * reason.length);
   return [svgElement("path", { d, "marker-end": "url(#cycle-head)" }), label(within, y, reason)];

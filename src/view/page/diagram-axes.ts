@@ -1,11 +1,11 @@
-/** Around the plot of the diagram: the axis, the moment that is shown, and the names of the nodes. */
+/** Draws the diagram's time axis, playback cursor and lane labels. */
 
 import { type ScaleLinear } from "d3-scale";
 import { type Scene } from "../pictures/space-time.ts";
 import { timeText } from "../run/words.ts";
 import { type State } from "./state.ts";
 
-/** Lines at times, wherever there is room for another one. */
+/** Draws grid lines and time labels, skipping those that would overlap. */
 export function drawAxis(
   pen: CanvasRenderingContext2D,
   { colours, left, right, top, bottom }: Scene,
@@ -31,7 +31,7 @@ export function drawAxis(
   pen.stroke();
 }
 
-/** The moment that the map shows. */
+/** Draws the playback cursor, which marks the time shown on the map. */
 export function drawMoment(state: State, pen: CanvasRenderingContext2D, scene: Scene): void {
   const { colours, left, right, top, bottom } = scene;
   const { cursorMs } = state.view;
@@ -57,7 +57,7 @@ export function drawNames(state: State, pen: CanvasRenderingContext2D, scene: Sc
   const size = laneHeight < 18 ? 10 : 12;
   pen.textAlign = "right";
   pen.textBaseline = "middle";
-  // Where there is no room for all, those that are chosen push others aside.
+  // Draw the filtered and hovered nodes first, so their labels win when space is short.
   const isChosen = (label: string): boolean => label === only || label === pointed;
   const taken: number[] = [];
   for (const label of [...labels.filter(isChosen), ...labels]) {

@@ -1,4 +1,4 @@
-/** The space-time diagram on its canvas, and what can be done in it: zoom, move, point, select. */
+/** The interactive space-time diagram: rendering, zooming, panning, hovering and selection. */
 
 import { scaleLinear, type ScaleLinear } from "d3-scale";
 import { isServer } from "../../node/services.ts";
@@ -25,27 +25,27 @@ import { type State } from "./state.ts";
 const AXIS_HEIGHT = 26;
 const RIGHT_MARGIN = 10;
 
-/** The greatest and the least height of a lane, in pixels: a hundred nodes are in sight at once. */
+/** Lanes can shrink enough for 100 nodes to fit without scrolling. */
 const HIGH = 100;
 const LOW = 2.5;
 
-/** More arrows than this in one frame are a blur, and slow. */
+/** More arrows than this per frame are unreadable and slow to draw. */
 const ARROWS_AT_MOST = 3000;
 
-/** Beyond this many, heads are clutter, and beyond that many so are labels. */
+/** Arrowheads and labels are omitted beyond these counts, to reduce clutter. */
 const HEADS_AT_MOST = 1200;
 const LABELS_AT_MOST = 60;
 
-/** Arrows of messages that take less time than this are upright, unless each event has the same room. */
+/** With shorter hops, arrows would be vertical, so events are spaced evenly instead. */
 const HOP_MS = 1;
 
-/** More messages have no room for that. */
+/** Automatic even spacing applies only up to this many messages. */
 const EVEN_AT_MOST = 100;
 
-/** How far from the moment that is shown, or from a node's line, it is still meant. */
+/** Maximum distance from the cursor or a lane that still counts as a hit. */
 const REACH = 7;
 
-/** A shorter pull is a click with a shaky hand. */
+/** Shorter drags count as clicks. */
 const SHORTEST = 3;
 
 export function diagram(state: State): HTMLElement {

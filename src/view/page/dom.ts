@@ -1,10 +1,10 @@
-/** Makes elements. All text goes in as text: what a node broadcast is shown, and never run. */
+/** DOM helpers. Strings are always inserted as text, never as markup, so node output cannot execute. */
 
 import { printable } from "../../tester/tester.ts";
 
 type Tag = keyof HTMLElementTagNameMap;
 
-/** Attributes by their names; `text` is the content, `true` an attribute without a value. */
+/** `text` sets the text content. `true` sets a boolean attribute; `false` and undefined omit it. */
 type Attributes = Readonly<Record<string, string | number | boolean | undefined>>;
 
 export function element<Name extends Tag>(
@@ -32,7 +32,7 @@ export function button(
   return made;
 }
 
-/** A control with its name. */
+/** Wraps a control in a label. */
 export function labelled(text: string, control: HTMLElement, hint?: string): HTMLElement {
   return element("label", { class: "labelled", title: hint }, [element("span", { text }), control]);
 }
@@ -65,17 +65,17 @@ export function svgElement<Name extends keyof SVGElementTagNameMap>(
   return made;
 }
 
-/** An eddy, as a path in a square of 24. */
+/** A spiral, as an SVG path in a 24 × 24 box. */
 const LOGO = "M12 12c0-2 3-2 3 1s-4 5-7 3-3-8 1-10 10 0 11 5-2 10-7 11";
 
-/** The name of a page, behind the logo. */
+/** The logo followed by the page's name. */
 export function brand(name: string): HTMLElement {
   const attributes = { viewBox: "0 0 24 24", class: "icon", "aria-hidden": "true" };
   const icon = svgElement("svg", attributes, [svgElement("path", { d: LOGO })]);
   return element("div", { class: "brand" }, [icon, element("span", { text: name })]);
 }
 
-/** The canvas's context, its size set to that of its element in device pixels. */
+/** Sizes a canvas for the device pixel ratio, clears it, and returns a context that draws in CSS pixels. */
 export function contextOf(
   canvas: HTMLCanvasElement,
   width: number,
@@ -83,7 +83,7 @@ export function contextOf(
 ): CanvasRenderingContext2D {
   const ratio = window.devicePixelRatio || 1;
   const [wide, high] = [Math.round(width * ratio), Math.round(height * ratio)];
-  // Setting them, even to the same, clears the canvas and costs a new bitmap.
+  // Assigning a size reallocates the bitmap even if the size is unchanged.
   if (canvas.width !== wide) canvas.width = wide;
   if (canvas.height !== high) canvas.height = high;
   canvas.style.height = `${height}px`;
@@ -94,7 +94,7 @@ export function contextOf(
   return context;
 }
 
-/** Copies a text that stands on the page, and tells how it went. Where a page may not copy, it selects the text. */
+/** Copies an element's text and reports the outcome. If the clipboard is unavailable, selects the text instead. */
 export async function copyFrom(
   holder: HTMLElement,
   done: string,

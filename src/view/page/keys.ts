@@ -1,4 +1,4 @@
-/** What can be done by keyboard, wherever no control has the focus. */
+/** Keyboard shortcuts, active unless a form control has focus. */
 
 import { button, element } from "./dom.ts";
 import { type State } from "./state.ts";
@@ -30,13 +30,13 @@ const ACTS: Readonly<Record<string, (state: State, root: HTMLElement) => void>> 
   End: (state) => pan(state, 1e9),
 };
 
-/** Moves the diagram by this part of what it shows. */
+/** Pans the diagram by a fraction of the visible range. */
 function pan(state: State, fraction: number): void {
   const [from, to] = state.view.range;
   state.pan((to - from) * fraction);
 }
 
-/** To the next node on the map or the previous one; the first follows the last. */
+/** Focuses the next or previous node on the map, wrapping around. */
 function focusNode(root: HTMLElement, way: 1 | -1): void {
   const nodes = [...root.querySelectorAll<HTMLElement>(".map-node")];
   const index = nodes.findIndex((node) => node === document.activeElement);
@@ -45,7 +45,7 @@ function focusNode(root: HTMLElement, way: 1 | -1): void {
     ?.focus({ preventScroll: true });
 }
 
-/** Hears the keys of the page until `signal` ends it, and gives the button that lists them. `root` has the viewer. */
+/** Handles shortcuts for the viewer in `root` until `signal` aborts. Returns the help button. */
 export function listenToKeys(state: State, root: HTMLElement, signal: AbortSignal): HTMLElement {
   const list = element("pre", { class: "keys", popover: "auto", text: HELP });
   const opener = button("?", { "aria-label": "Keyboard shortcuts" }, () => {});
@@ -56,7 +56,7 @@ export function listenToKeys(state: State, root: HTMLElement, signal: AbortSigna
   function pressed(event: KeyboardEvent): void {
     const { key, target, shiftKey, ctrlKey, metaKey, altKey } = event;
     if (ctrlKey || metaKey || altKey || !(target instanceof Element)) return;
-    // Of two runs beside each other the first one hears what is pressed elsewhere.
+    // With two viewers side by side, keys go to the focused one, or to the first if neither has focus.
     if (!root.contains(target.closest(".board") ?? document.querySelector(".board"))) return;
     if (target.closest(`input, select, textarea${key === " " ? ", button, summary" : ""}`)) return;
     if (key === "?") list.togglePopover();

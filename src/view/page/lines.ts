@@ -1,6 +1,6 @@
 /**
- * All that the nodes said, in the order of time: messages as they wrote them, and their standard error. Between them
- * stands when each node had the value that is followed.
+ * The event log: message bodies and node stderr in chronological order, interleaved with the points at which each
+ * node gained or lost the traced value.
  */
 
 import { firstWhere } from "../run/lists.ts";
@@ -14,12 +14,12 @@ interface Line {
   readonly timeMs: number;
   readonly who: string;
   readonly text: string;
-  /** What it is, and how a message ended: "log", "drop". */
+  /** CSS class for the entry type or the message's outcome, such as "log" or "drop". */
   readonly kind: string;
   readonly message?: Message;
 }
 
-/** The height of a line, in pixels: only those in sight are drawn, since a run may have a million. */
+/** Rows have a fixed height so that only the visible ones need rendering. A run can have a million. */
 const HEIGHT = 22;
 
 export function lines(state: State): readonly HTMLElement[] {
@@ -51,7 +51,7 @@ export function lines(state: State): readonly HTMLElement[] {
   });
   return [element("div", { class: "group" }, [who, search]), frame];
 
-  /** The last line up to the moment that is shown. */
+  /** Index of the last entry at or before the playback cursor. */
   function now(): number {
     return firstWhere(found, ({ timeMs }) => timeMs > state.view.cursorMs) - 1;
   }

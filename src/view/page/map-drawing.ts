@@ -1,4 +1,4 @@
-/** The map of one moment: nodes, their links and cuts, and the messages under way. */
+/** Draws one frame of the cluster map: nodes, links, partitions and messages in flight. */
 
 import { cross } from "../pictures/space-time.ts";
 import { hearingAt, isPair, type Counts, type Parents } from "../run/cluster.ts";
@@ -12,33 +12,33 @@ import { type State } from "./state.ts";
 
 interface MapScene {
   readonly context: CanvasRenderingContext2D;
-  /** The middle of each node, in pixels. */
+  /** Centre of each node, in pixels. */
   readonly points: readonly Point[];
   readonly radius: number;
   readonly parents: Parents;
   readonly counts: Counts;
-  /** For how long what happened at an instant stays to be seen. */
+  /** How long a delivery or drop takes to fade out, in run time. */
   readonly afterglowMs: number;
 }
 
-/** A message as it is seen on the map. */
+/** The position of a message in flight. */
 export interface Dot extends Point {
   readonly message: Message;
 }
 
-/** Dots of one link that are nearer to each other than this, in pixels, hide each other. */
+/** Dots on the same link that are closer than this are merged. */
 const CROWD = 18;
 
-/** Dots beyond this many are a cloud. */
+/** More dots than this are unreadable. */
 const DOTS_AT_MOST = 1500;
 
-/** Links beyond this many are a net, and drawn the fainter the more there are. */
+/** Beyond this many links, they are drawn progressively fainter. */
 const LINKS_TO_FOLLOW = 60;
 
-/** Beyond this many only those of the node that is pointed at are drawn. */
+/** Beyond this many links, only those of the hovered node are drawn. */
 const LINKS_AT_MOST = 400;
 
-/** How much longer than other arrivals a client stays to be seen: what it brings is read. */
+/** Client requests fade this many times more slowly than other messages, to leave time to read their labels. */
 const CLIENT_AFTERGLOWS = 8;
 
 /** Returns the messages that are under way. */

@@ -1,4 +1,4 @@
-/** Where the nodes lie on the map, in a square from −1 to 1. */
+/** Node positions for the cluster map. Both coordinates range from −1 to 1. */
 
 import { hierarchy, tree } from "d3-hierarchy";
 
@@ -7,12 +7,12 @@ export interface Point {
   readonly y: number;
 }
 
-/** Nodes in a circle, clockwise from the top. */
+/** Places nodes in a circle, clockwise from the top. */
 export function circle(count: number): Point[] {
   return Array.from({ length: count }, (_, node) => at((node / count) * 2 * Math.PI, 1));
 }
 
-/** Nodes row by row, on the square of Maelstrom's grid. */
+/** Places nodes row by row, matching Maelstrom's grid topology. */
 export function square(count: number): Point[] {
   const side = Math.ceil(Math.sqrt(count));
   const rows = Math.ceil(count / side);
@@ -22,7 +22,7 @@ export function square(count: number): Point[] {
   }));
 }
 
-/** Nodes row by row, every second row backwards, so that neighbours in a line lie beside each other. */
+/** Like the grid, but with every other row reversed so that consecutive nodes are adjacent. */
 export function winding(count: number): Point[] {
   const side = Math.ceil(Math.sqrt(count));
   return square(count).map(({ x, y }, node) => ({
@@ -36,8 +36,8 @@ function between(index: number, among: number): number {
 }
 
 /**
- * The root in the middle, its children around it, and so on. Of several roots the one with the most children is in
- * the middle, and the others are around it: a killed node, or the root of a tree that is not joined yet.
+ * Places the root in the centre and each level of the tree on a ring around it. If there are several roots (killed
+ * nodes, or subtrees that have not joined yet), the one with the most children takes the centre.
  */
 export function radialTree(
   nodes: readonly string[],
@@ -61,7 +61,7 @@ export function radialTree(
   return nodes.map((node) => points.get(node) ?? { x: 0, y: 0 });
 }
 
-/** Whether a node is above itself: for a moment nodes may take each other for their parents. */
+/** True if a node is its own ancestor, which can happen briefly while the tree is being repaired. */
 function isInLoop(node: string, parents: ReadonlyMap<string, string | undefined>): boolean {
   let next = parents.get(node);
   for (let steps = 0; next !== undefined && steps < parents.size; steps++) {

@@ -1,6 +1,6 @@
 /**
- * The panel beside what is pointed at: a message with its body, or a node with what it has, what it lacks and its
- * last messages. A click keeps it, while the time may move on.
+ * The details panel for a hovered message or node. Clicking pins the panel, which then keeps updating as playback
+ * advances.
  */
 
 import { describeMessage, describeNode } from "../run/sentences.ts";
@@ -8,16 +8,15 @@ import { button, element } from "./dom.ts";
 import { type Point } from "./map-layout.ts";
 import { type State } from "./state.ts";
 
-/** What can be done at this moment to the node or the message that was clicked. */
+/** Returns the action buttons for the pinned node or message at the current time. */
 export type Actions = (state: State) => readonly HTMLElement[];
 
-/** How far from the pointer it is. */
 const AWAY_PX = 14;
 
-/** More lines would hide the pictures from whoever only passes by. */
+/** An unpinned panel is kept short so that it does not cover the map or diagram. */
 const LINES_AT_A_GLANCE = 2;
 
-/** It stays within `room`, which holds the pictures. `signal` ends it. */
+/** Adds the panel to `container` and keeps it within its bounds. `signal` removes the document-level listener. */
 export function addPanel(
   state: State,
   room: HTMLElement,
@@ -31,7 +30,7 @@ export function addPanel(
   const attributes = { class: "panel", role: "group", "aria-label": "Details", tabindex: -1 };
   const root = element("div", attributes, [close, title, text, actions]);
   room.append(root);
-  /** Undefined if the keyboard was used last. */
+  /** Undefined if the last input came from the keyboard. */
   let pointer: Point | undefined;
   room.addEventListener("pointermove", ({ clientX: x, clientY: y }) => (pointer = { x, y }));
   document.addEventListener("keydown", () => (pointer = undefined), { signal });
@@ -42,7 +41,7 @@ export function addPanel(
     const node = opened ?? (message === undefined ? pointed : undefined);
     root.hidden = message === undefined && node === undefined;
     root.classList.toggle("is-kept", isKept);
-    // While it plays, the lines change too often to be read out.
+    // During playback the text changes too often for a screen reader.
     text.setAttribute("aria-live", isPlaying ? "off" : "polite");
     if (root.hidden) return;
     const [first = "", ...lines] =
@@ -57,7 +56,7 @@ export function addPanel(
     if (opened !== undefined && before?.opened !== opened) root.focus({ preventScroll: true });
   });
 
-  /** Beside the pointer, or what has the focus. */
+  /** Positions the panel next to the pointer, or next to the focused element. */
   function place(): void {
     const focus = document.activeElement?.getBoundingClientRect();
     const { x, y } = pointer ?? { x: focus?.right ?? 0, y: focus?.bottom ?? 0 };

@@ -1,4 +1,4 @@
-/** The script of report.html: the verdict at once, and the pictures once the journal is read. */
+/** Entry point of report.html. Shows the verdict immediately, and the full viewer once the journal is parsed. */
 
 import { messageOf } from "../../node/errors.ts";
 import { type RunRecord } from "../../tester/tester.ts";
@@ -38,14 +38,14 @@ async function open(): Promise<void> {
   }
 }
 
-/** Ends once the browser had time to draw, which a page in the background does not do. */
+/** Gives the browser time to paint. Uses a timer because background tabs get no animation frames. */
 function toBeSeen(): Promise<void> {
   return new Promise((done) => {
     setTimeout(done, 50);
   });
 }
 
-/** It was made by the same build as this script, so its form is known. */
+/** The record needs no validation, because it was written by the same build as this script. */
 async function readRecord(): Promise<RunRecord> {
   const bytes = bytesIn("record");
   if (bytes === undefined) throw new Error("the run record is missing");
@@ -53,7 +53,7 @@ async function readRecord(): Promise<RunRecord> {
   return record;
 }
 
-/** Piece by piece: the text of a long run would take some hundred megabytes. */
+/** Streams the journal, since a long run's text can take hundreds of megabytes. */
 async function readMessages(): Promise<MessageReader | undefined> {
   const leftOut = Number(document.getElementById("journal")?.dataset["leftOut"] ?? 0);
   const [logs, events] = ["logs", "journal"].map((id) =>
@@ -62,13 +62,13 @@ async function readMessages(): Promise<MessageReader | undefined> {
   if (events === undefined) return undefined;
   const journal = journalReader(leftOut);
   for await (const text of logs ?? []) journal.take(text);
-  // They may end in half a line.
+  // The logs may end in the middle of a line.
   journal.take("\n");
   for await (const text of events) journal.take(text);
   return journal.finish();
 }
 
-/** What the element with this id holds, compressed and as base64; undefined if there is none. */
+/** Decodes the gzipped base64 data block with this ID. Returns undefined if there is none. */
 function bytesIn(id: string): ReadableStream<Uint8Array<ArrayBuffer>> | undefined {
   const holder = document.getElementById(id);
   if (holder === null) return undefined;

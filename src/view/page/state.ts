@@ -1,4 +1,4 @@
-/** The state of a viewer. Its parts hear of each change, once a frame. */
+/** Viewer state. Listeners are notified of changes at most once per animation frame. */
 
 import { type Colours } from "../pictures/space-time.ts";
 import {
@@ -26,33 +26,32 @@ import { type Value } from "../run/carried-values.ts";
 import { coloursNow } from "./theme.ts";
 
 export interface View extends Wanted, Selected {
-  /** The part of the time that the diagram shows. */
+  /** The time range shown in the diagram. */
   readonly range: Range;
-  /** The moment that the map shows. */
+  /** The playback cursor: the time shown on the map. */
   readonly cursorMs: number;
   readonly selected: Message | undefined;
   readonly hovered: Message | undefined;
-  /** The node that is pointed at, in whichever picture. */
+  /** The node under the pointer, in either the map or the diagram. */
   readonly pointed: string | undefined;
-  /** The node whose panel is open. */
+  /** The node whose details panel is pinned. */
   readonly opened: string | undefined;
-  /** What is looked for in the list of all lines. */
+  /** The event log's search text. */
   readonly search: string;
-  /** Whether each client has a line of its own in the diagram. */
+  /** True if each client has its own lane in the diagram. */
   readonly isUnfolded: boolean;
-  /** Whether each event in the diagram has the same room, even where time tells them apart. */
+  /** True to space the diagram's events evenly, even when their times are far enough apart. */
   readonly isEven: boolean;
-  /** How the map arranges the nodes. */
   readonly layout: Layout;
   readonly isPlaying: boolean;
-  /** How many times as fast as usual the run is played. */
+  /** Playback speed multiplier. */
   readonly speed: number;
 }
 
-/** What the selection of messages depends on. */
+/** Changing any of these fields recomputes the message selection. */
 const SELECTING = ["hiddenKinds", "only", "followed", "told"] as const;
 
-/** The least that the diagram shows. */
+/** Limits how far the diagram can zoom in. */
 const NARROWEST_MS = 0.05;
 
 type Changed = (state: State, before: View | undefined) => void;
@@ -61,19 +60,19 @@ export class State {
   readonly run: Run;
   readonly countsAt: (atMs: number) => Counts;
   readonly links: readonly Link[];
-  /** The layouts of the map that make sense for this run, the best first. */
+  /** The map layouts that suit this run, best first. */
   readonly layouts: readonly Layout[];
-  /** Changes with the theme. */
+  /** Updated when the theme changes. */
   colours: Colours = coloursNow();
   #view: View;
-  /** The view that parts were last told of. */
+  /** The view that listeners last rendered. */
   #shown: View | undefined;
-  /** The state of the run beside this one. */
+  /** The other viewer in a side-by-side comparison. */
   #beside: State | undefined;
   readonly #listeners: Changed[] = [];
   #isScheduled = false;
 
-  /** `before` is what another run showed: its view is kept as far as this run has the same. */
+  /** `before` is the previous run's state. Its view settings carry over where they apply to this run. */
   constructor(run: Run, before?: State) {
     this.run = run;
     this.countsAt = countsOf(run);
@@ -110,7 +109,7 @@ export class State {
     }
   }
 
-  /** What somebody chose for the run before, if that suits this one. */
+  /** The layout the user chose for the previous run, if it also suits this one. */
   #keptLayout(before: State | undefined): Layout | undefined {
     const layout = before?.view.layout;
     const isChosen = layout !== before?.layouts[0];
@@ -125,7 +124,7 @@ export class State {
     this.#listeners.push(changed);
   }
 
-  /** From now on two runs beside each other show one moment, one part of the time and one value. */
+  /** Keeps the cursor, time range and traced value in sync with another viewer from now on. */
   showWith(other: State): void {
     this.#beside = other;
     other.#beside = this;
@@ -144,7 +143,7 @@ export class State {
     other.#change({ cursorMs, range, followed: other.#known(followed) });
   }
 
-  /** The value if this run has it. */
+  /** Returns the value if it occurs in this run. */
   #known(value: Value | undefined): Value | undefined {
     return value !== undefined && this.run.values.has(value) ? value : undefined;
   }
@@ -152,7 +151,7 @@ export class State {
   #change(change: Partial<View>): void {
     const before = this.#view;
     const view = { ...before, ...change };
-    // Pointers move more often than what they point at changes.
+    // Skip no-op updates, which most pointer moves are.
     const known = Object.values(before);
     if (Object.values(view).every((value, index) => value === known[index])) return;
     const isSelected = SELECTING.every((name) => view[name] === before[name]);
@@ -160,7 +159,7 @@ export class State {
     this.refresh();
   }
 
-  /** Tells everybody once the browser is about to draw. */
+  /** Schedules a call to every listener on the next animation frame. */
   refresh(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
@@ -172,7 +171,7 @@ export class State {
     });
   }
 
-  /** After a change of the theme: everything is redrawn. */
+  /** Redraws everything after a theme change. */
   recolour(): void {
     this.colours = coloursNow();
     this.#shown = undefined;
@@ -183,7 +182,7 @@ export class State {
     return [this.run.startMs, this.run.endMs];
   }
 
-  /** Shows this part of the time, as far as there is one. */
+  /** Shows a time range, clamped to the run. */
   showRange(from: number, to: number): void {
     const [first, last] = this.whole;
     const width = Math.min(Math.max(to - from, NARROWEST_MS), last - first);
@@ -191,7 +190,7 @@ export class State {
     this.change({ range: [start, start + width] });
   }
 
-  /** Shows `factor` times as much. One time stays where it is: the middle, if none is given. */
+  /** Scales the visible range by `factor` around `timeMs`, by default its centre. */
   zoom(factor: number, timeMs?: number): void {
     const [from, to] = this.#view.range;
     const centre = timeMs ?? (from + to) / 2;
@@ -203,7 +202,7 @@ export class State {
     this.showRange(from + distanceMs, to + distanceMs);
   }
 
-  /** To another moment. The diagram goes along when it leaves what is shown. */
+  /** Moves the cursor, and pans the diagram if that takes the cursor out of view. */
   moveTo(cursorMs: number): void {
     const [from, to] = this.#view.range;
     const isShown = (timeMs: number): boolean => timeMs >= from && timeMs <= to;
@@ -212,7 +211,7 @@ export class State {
     if (wasShown && !isShown(cursorMs)) this.#showFromMoment([from, to]);
   }
 
-  /** Shows as much as a range, from the moment that is shown. */
+  /** Shows a range of the same width that starts just before the cursor. */
   #showFromMoment([from, to]: Range): void {
     const start = this.#view.cursorMs - (to - from) * 0.1;
     this.showRange(start, start + to - from);
@@ -222,20 +221,20 @@ export class State {
     return this.#view.cursorMs >= this.run.endMs;
   }
 
-  /** What is played: the way of a value or some operations where only these are shown, or else the whole load. */
+  /** The range that playback covers: the pinned messages, the traced value, or else the whole workload. */
   get #played(): Range {
     const { run } = this;
     const { followed, told, selection } = this.#view;
     if (told !== undefined) {
       const [firstMs, lastMs] = spanOf(told);
-      // What stopped the test came after these.
+      // If the run was aborted, include the error, which comes after these messages.
       return [firstMs, run.record.stopped === undefined ? lastMs : run.endMs];
     }
     if (followed !== undefined) return wayRange(run, selection, followed);
     return [Math.max(0, run.startMs), run.endMs];
   }
 
-  /** Plays on, or from right before the beginning if all was played. */
+  /** Resumes playback, or restarts it from just before the beginning if it has finished. */
   play(): void {
     const [firstMs, lastMs] = this.#played;
     if (this.#view.cursorMs >= lastMs) this.moveTo(Math.max(this.run.startMs, firstMs - 1));
@@ -247,7 +246,7 @@ export class State {
     else this.play();
   }
 
-  /** Goes on as far as is played in this time. */
+  /** Advances playback by `elapsedMs` of wall-clock time. */
   advance(passedMs: number): void {
     const { cursorMs, speed } = this.#view;
     const [, lastMs] = this.#played;
@@ -256,17 +255,17 @@ export class State {
     if (nextMs >= lastMs) this.change({ isPlaying: false });
   }
 
-  /** Opens the panel of a node. What can be done to it is done at the moment that is shown, so that stays. */
+  /** Pins a node's details panel. Pauses playback, because the panel's actions apply at the cursor. */
   open(node: string): void {
     this.change({ opened: node, selected: undefined, isPlaying: false });
   }
 
-  /** Closes the panel of a node or a message. */
+  /** Closes the details panel. */
   close(): void {
     this.change({ opened: undefined, selected: undefined, pointed: undefined });
   }
 
-  /** To the next event of the messages that are shown, or the previous one, and selects its message. */
+  /** Moves to the next or previous event among the visible messages, and selects its message. */
   step(way: 1 | -1): void {
     const { selection, cursorMs } = this.#view;
     const events = selection.flatMap((message) => [
@@ -281,7 +280,7 @@ export class State {
     this.moveTo(next.timeMs);
   }
 
-  /** Shows the whole way of a value, every message that carried it included; undefined: everything again. */
+  /** Traces a value by showing only the messages that carried it. Pass undefined to show all messages again. */
   follow(followed: Value | undefined): void {
     this.#showOnly({ followed, told: undefined });
   }
@@ -300,9 +299,9 @@ export class State {
       return;
     }
     const [firstMs, lastMs] = this.#played;
-    // Nobody may have got the value.
+    // The range is empty if no node received the value.
     if (firstMs > lastMs) return;
-    // The end shows who has the value, and who never got it.
+    // Jump to the end, where the map shows which nodes received the value.
     this.change({ cursorMs: lastMs });
     const around = (lastMs - firstMs) * 0.1 + 1;
     this.showRange(firstMs - around, lastMs + around);

@@ -1,4 +1,4 @@
-/** What a page opens on: what went wrong, if anything did. */
+/** Chooses what the viewer focuses on when it opens: the failure, if there was one. */
 
 import { type RunRecord } from "../../tester/tester.ts";
 import { areTooMany } from "../run/figures.ts";
@@ -11,10 +11,10 @@ import { sentence } from "../run/words.ts";
 import { button, element } from "./dom.ts";
 import { type State } from "./state.ts";
 
-/** What is wrong with a value, though Maelstrom may call the run valid. */
+/** Suspect categories that indicate a real problem, even if Maelstrom would call the run valid. */
 const WRONG: ReadonlySet<string> = new Set(["lost", "missing", "phantom", "duplicate", "vanished"]);
 
-/** The JSON of the first value that went wrong, if there is one. */
+/** The JSON text of the first anomalous value, if there is one. */
 export function wrongValueIn({ verdict }: RunRecord): string | undefined {
   return verdict.suspects.find(({ name }) => WRONG.has(name))?.values[0];
 }
@@ -24,12 +24,12 @@ interface Told {
   readonly messages: readonly Message[];
 }
 
-/** As many of the last messages of a node as have room for their labels. */
+/** Few enough messages that all of their labels fit in the diagram. */
 const LAST_MESSAGES = 20;
 
 /**
- * The messages of a node before it stopped the test, or the first reason of an invalid run that names operations.
- * What the first line of the page says is left out.
+ * The messages behind a failure: the last ones of the node that aborted the run, or else those of the first verdict
+ * reason that cites operations. The text omits the line already shown next to the verdict.
  */
 export function toldIn(run: Run): Told | undefined {
   const { stopped, verdict } = run.record;
@@ -48,7 +48,7 @@ export function toldIn(run: Run): Told | undefined {
   return told.find(({ messages }) => messages.length > 0);
 }
 
-/** What became of the value that is followed, or what the operations show; else, as a link, what went wrong. */
+/** A caption for the traced value or pinned messages. While all messages are shown, it links to the failure instead. */
 export function storyText(state: State): HTMLElement {
   const { run } = state;
   const wrong = findValue(run, wrongValueIn(run.record) ?? "");
@@ -68,7 +68,10 @@ export function storyText(state: State): HTMLElement {
   return made;
 }
 
-/** Shows the last messages before the test was stopped, or a value that went wrong, or operations, or else any value. */
+/**
+ * Sets the initial view. An aborted run shows its last messages. Any other run traces an anomalous value, the slowest
+ * value or a typical one, and falls back to the failing operations if it has no values.
+ */
 export function showStory(state: State): void {
   const { run } = state;
   const { stopped, verdict, values } = run.record;

@@ -1,4 +1,4 @@
-/** The tape: play, the moment that is shown, and below it the whole run with its faults and its values. */
+/** Playback controls, and the overview strip that shows the whole run's faults and values. */
 
 import { scaleLinear } from "d3-scale";
 import { itemAt } from "../run/lists.ts";
@@ -8,10 +8,10 @@ import { short, timeText } from "../run/words.ts";
 import { button, contextOf, element, labelled, select } from "./dom.ts";
 import { type State } from "./state.ts";
 
-/** How many times as fast as a hop a second. */
+/** Playback speeds, in hops per second. */
 const SPEEDS = [0.25, 0.5, 1, 2, 5, 10, 50] as const;
 
-/** Play, a slider of time, and the speed. */
+/** The play button, time slider and speed selector. */
 export function player(state: State): HTMLElement {
   const { run } = state;
   let lastMs = 0;
@@ -50,7 +50,7 @@ export function player(state: State): HTMLElement {
 
   function advance(nowMs: number): void {
     if (!state.view.isPlaying) return;
-    // A page in the background gets no frames: it does not jump when it comes back.
+    // Background tabs get no frames. Cap the step so that playback does not jump on return.
     state.advance(Math.min(250, Math.max(0, nowMs - lastMs)));
     lastMs = nowMs;
     requestAnimationFrame(advance);
@@ -60,27 +60,27 @@ export function player(state: State): HTMLElement {
 const HEIGHT = 44;
 const FAULT_HEIGHT = 6;
 
-/** A shorter drag is a click with a shaky hand. */
+/** Shorter drags count as clicks. */
 const SHORTEST = 3;
 
 /**
- * The whole run: its faults above a line for each value, or else above its messages. A drag chooses what the
- * diagram shows, a click the value or the moment.
+ * The overview strip: faults along the top, above one row per value or, without values, a histogram of messages.
+ * Dragging sets the diagram's range. Clicking traces a value, or moves the cursor if there are none.
  */
 export function wholeRun(state: State): readonly HTMLElement[] {
   const { run } = state;
   const { nodes, messages, faults, startMs, endMs } = run;
-  /** In the order of their broadcasts: the first is at the bottom, as on any axis. */
+  /** In broadcast order, drawn from the bottom up. */
   const values = run.record.values.texts.map(valueOfText);
   const hasValues = values.length > 0;
-  // Who cannot drag has the slider, and the keys of the diagram.
+  // Hidden from screen readers: the slider and keyboard shortcuts offer the same controls.
   const canvas = element("canvas", { "aria-hidden": "true" });
   const shown = element("div", { class: "shown-part", hidden: !run.hasJournal });
   const now = element("div", { class: "now-line" });
   const root = element("div", { class: "whole frame" }, [canvas, shown, now]);
   const percent = scaleLinear([startMs, endMs], [0, 100]);
   let x = percent;
-  /** Where a drag began; undefined when there is none. */
+  /** The x coordinate where the current drag started, if any. */
   let dragFrom: number | undefined;
 
   root.addEventListener("pointerdown", ({ pointerId, offsetX }) => {
@@ -102,7 +102,7 @@ export function wholeRun(state: State): readonly HTMLElement[] {
     dragFrom = undefined;
   });
   state.listen(({ view }, before) => {
-    // Its colours are those of the theme.
+    // Redraw only on the first render and after a theme change.
     if (before === undefined) draw();
     const [from, to] = view.range;
     shown.style.inset = `0 ${100 - percent(to)}% 0 ${percent(from)}%`;
@@ -153,7 +153,7 @@ export function wholeRun(state: State): readonly HTMLElement[] {
     }
   }
 
-  /** As bars that are two pixels wide. */
+  /** Draws a histogram of send times with 2 px bars. */
   function drawMessages(pen: CanvasRenderingContext2D): void {
     const bars = Map.groupBy(messages, ({ sendMs }) => Math.floor(x(sendMs) / 2));
     const most = Math.max(...[...bars.values()].map(({ length }) => length));
@@ -163,7 +163,7 @@ export function wholeRun(state: State): readonly HTMLElement[] {
     }
   }
 
-  /** Each from its broadcast on, the brighter the more nodes have it. Where there is no room, some share a line. */
+  /** Draws a row per value, starting at its broadcast and brightening as nodes gain it. Values share rows if needed. */
   function drawValues(pen: CanvasRenderingContext2D, width: number): void {
     const high = HEIGHT - FAULT_HEIGHT;
     const perRow = Math.ceil(values.length / high);
@@ -188,5 +188,5 @@ export function wholeRun(state: State): readonly HTMLElement[] {
   }
 }
 
-/** From few nodes to all: dark to bright, in colours that the colour-blind see as others do. */
+/** Maps the fraction of nodes that hold a value to a colour-blind-safe scale from dark to bright. */
 const brightness = scaleLinear<string>([0, 0.5, 1], ["#00204d", "#7c7b78", "#ffe945"]);

@@ -1,4 +1,4 @@
-/** Light or dark, as the system has it or as the switch says, and the colours that a canvas has then. */
+/** Light and dark theme selection, and the matching colours for canvas drawing. */
 
 import { mapPalette } from "../palette.ts";
 import { type Colours } from "../pictures/space-time.ts";
@@ -9,7 +9,7 @@ type Theme = (typeof CHOICES)[number];
 
 const KEY = "eddy-theme";
 
-/** A button that goes round the themes; `changed` hears of each change, the system's included. */
+/** A button that cycles through the themes. `onChange` is also called when the system theme changes. */
 export function themeSwitch(changed: () => void): HTMLElement {
   let theme = stored();
   const apply = (): void => {
@@ -29,7 +29,7 @@ export function themeSwitch(changed: () => void): HTMLElement {
 
 const SYSTEM = matchMedia("(prefers-color-scheme: dark)");
 
-/** Whether somebody wants nothing to move by itself. */
+/** Matches if the user has asked for less animation. */
 export const STILL: MediaQueryList = matchMedia("(prefers-reduced-motion: reduce)");
 
 function isDark(): boolean {
@@ -37,7 +37,7 @@ function isDark(): boolean {
   return colorScheme === "" ? SYSTEM.matches : colorScheme === "dark";
 }
 
-/** A page from the file system may have no storage. */
+/** Storage may be unavailable on file:// pages. */
 function stored(): Theme {
   try {
     return CHOICES.find((theme) => theme === localStorage.getItem(KEY)) ?? "system";
@@ -50,11 +50,11 @@ function store(theme: Theme): void {
   try {
     localStorage.setItem(KEY, theme);
   } catch {
-    // The choice then lasts as long as the page.
+    // Without storage, the choice lasts until the page is closed.
   }
 }
 
-/** The colours that a canvas has now. */
+/** The palette resolved for the current theme. */
 export function coloursNow(): Colours {
   const theme = isDark() ? 1 : 0;
   return { ...mapPalette((pair) => pair[theme]), font: getComputedStyle(document.body).fontFamily };

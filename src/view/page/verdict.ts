@@ -1,4 +1,4 @@
-/** The verdict: a line above the pictures, and below them all that the terminal says as well. */
+/** The verdict: a one-line summary above the diagram, and the full results below it. */
 
 import { type RunRecord, type Suspects } from "../../tester/tester.ts";
 import { areTooMany, figuresOf, usesOf } from "../run/figures.ts";
@@ -11,7 +11,7 @@ import { type State } from "./state.ts";
 import { wrongValueIn } from "./story.ts";
 import { findValue } from "../run/carried-values.ts";
 
-/** `name` is what runs, where a page has several to choose from. */
+/** `name` identifies the node program on pages that offer several. */
 export function verdictLine(record: RunRecord, run?: Run, name?: string): HTMLElement {
   const { validity, title } = record.verdict;
   const isDoubtful = validity === "valid" && wrongValueIn(record) !== undefined;
@@ -23,14 +23,14 @@ export function verdictLine(record: RunRecord, run?: Run, name?: string): HTMLEl
   ]);
 }
 
-/** The first line says why there is no verdict, or why the run is invalid, or what it has proved. */
+/** The first line of the abort error, the first failure reason, or the success message. */
 function causeOf({ stopped, verdict }: RunRecord): string {
   const [reason] = verdict.reasons;
   const [line = ""] = (stopped ?? reason?.text ?? verdict.text).split("\n");
   return sentence(line);
 }
 
-/** What is read first, beside the diagram: the last words of a node, or what too many messages were good for. */
+/** Key evidence to show next to the diagram: a breakdown of excess messages, or a failed node's final log lines. */
 export function evidence(run: Run): readonly HTMLElement[] {
   if (areTooMany(run)) return [usesTable(run)];
   const [, ...lines] = run.record.stopped?.split("\n") ?? [];
@@ -60,7 +60,7 @@ const EXPLANATION = "Messages between nodes, in total and per operation (client 
 
 const ONE_DIGIT = { minimumFractionDigits: 1, maximumFractionDigits: 1 };
 
-/** How much the nodes told each other, where that is known. */
+/** Server message counts. Omitted for a single node, or if the journal is missing or truncated. */
 function messageFigures(run: Run): readonly HTMLElement[] {
   if (!run.hasJournal || run.missingEvents > 0 || run.nodes.length === 1) return [];
   const { serverMessages, perOperation } = figuresOf(run);
@@ -76,7 +76,7 @@ function messageFigures(run: Run): readonly HTMLElement[] {
   );
 }
 
-/** What is wrong, the figures, and the values that are worth a look. `show` brings the pictures into sight. */
+/** The full results: failure reasons, metrics and suspect values. */
 export function verdict(state: State, show: () => void): HTMLElement {
   const { record } = state.run;
   const { headline, text, reasons, rows, remarks, suspects } = record.verdict;
@@ -106,7 +106,7 @@ export function verdict(state: State, show: () => void): HTMLElement {
 function definitions(rows: readonly (readonly [string, string])[]): HTMLElement {
   const items = rows.flatMap(([name, text]) => [
     element("dt", { text: name }),
-    // The steps of a scenario can have any length.
+    // A scenario can be arbitrarily long.
     element("dd", { text: short(text, 1000) }),
   ]);
   return element("dl", {}, items);
@@ -141,7 +141,7 @@ function group(
   ]);
 }
 
-/** The command that repeats the test, with its seed. */
+/** The command that reproduces the run, with a copy button. */
 function repetition(command: string): HTMLElement {
   const code = element("code", { text: command, tabindex: 0 });
   const said = element("span", { class: "note", role: "status" });

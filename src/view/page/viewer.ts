@@ -1,7 +1,4 @@
-/**
- * The viewer: a run as a page of parts that belong together. Whoever has a run can mount it, be it
- * read from files or just made in this process.
- */
+/** Assembles the viewer for a run. Used by both report.html and `eddy play`. */
 
 import { type Run } from "../run/run.ts";
 import { noticesOf } from "../run/sentences.ts";
@@ -22,26 +19,26 @@ export interface Viewer {
   readonly state: State;
   /** Undefined without a journal. */
   readonly map: ClusterMap | undefined;
-  /** Play, and the moment that is shown; two runs beside each other share one. */
+  /** Playback controls. Side-by-side viewers share one set. */
   readonly tape: HTMLElement;
-  /** To be called before another one takes its place. */
+  /** Releases listeners. Call this before replacing the viewer. */
   close(): void;
 }
 
 interface ViewerOptions {
-  /** What runs, where a page has several to choose from. */
+  /** Identifies the node program on pages that offer several. */
   readonly name?: string;
-  /** What else can be done in the pictures, to be told below them. */
+  /** Extra usage hint shown below the map and diagram. */
   readonly hint?: string;
-  /** What can be done to what was clicked. */
+  /** Action buttons for the details panel. */
   readonly actions?: Actions | undefined;
-  /** What was shown before: goes on with it, as far as this run has it as well. */
+  /** The previous viewer's state, whose view settings carry over. */
   readonly before?: State | undefined;
 }
 
 /**
- * Fills `root`; what was in it is removed. The verdict as a line and the pictures come first and fill the
- * window; whatever is read and not seen comes below.
+ * Replaces the contents of `root` with a viewer. The verdict, map and diagram fill the window, and the detailed
+ * sections follow below.
  */
 export function mountViewer(root: HTMLElement, run: Run, options: ViewerOptions = {}): Viewer {
   const state = new State(run, options.before);
@@ -83,7 +80,7 @@ export function mountViewer(root: HTMLElement, run: Run, options: ViewerOptions 
 
 const HINT = "Click a node or a message for details.";
 
-/** The map and the diagram beside each other, under one time. */
+/** The map and the diagram side by side, with shared playback controls. */
 function pictures(
   state: State,
   map: ClusterMap,
@@ -108,13 +105,13 @@ function pictures(
   ]);
   const words = evidence(run);
   map.root.prepend(...words);
-  // Where nodes talk to nobody but clients, and have no values, it would say nothing.
+  // Hide the map if it would show nothing: no links between nodes, no values and no evidence.
   map.root.hidden = links.length + run.record.values.texts.length + words.length === 0;
   addPanel(state, made, signal, actions);
   return made;
 }
 
-/** None without content. */
+/** A titled section, omitted if it has no content. */
 function section(title: string, content: readonly HTMLElement[]): readonly HTMLElement[] {
   if (content.length === 0) return [];
   const heading = element("h2", { text: title });

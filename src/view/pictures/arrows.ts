@@ -1,14 +1,14 @@
-/** The arrows of a space-time diagram. */
+/** Draws and hit-tests the message arrows of a space-time diagram. */
 
 import { itemAt } from "../run/lists.ts";
 import { labelOf } from "../run/labels.ts";
 import { type Message } from "../run/messages.ts";
 import { cross, type Pen, type Scene } from "./space-time.ts";
 
-/** A message as it is drawn. */
+/** A message with its endpoints in pixels. */
 export interface Arrow {
   readonly message: Message;
-  /** Whether it ends where the network delivered or dropped the message once more. */
+  /** True for an extra copy of a duplicated message. */
   readonly isCopy: boolean;
   readonly end: Message["end"];
   readonly x1: number;
@@ -17,10 +17,10 @@ export interface Arrow {
   readonly y2: number;
 }
 
-/** A message that never arrived is a short line. */
+/** Size of the stub drawn for a message that was still in flight when the run ended. */
 const STUB = 12;
 
-/** The arrows of those messages that touch the plot. */
+/** Lays out the messages as arrows, omitting those outside the plot. */
 export function arrowsOf(scene: Scene, wanted: readonly Message[]): readonly Arrow[] {
   const arrows = wanted.flatMap((message) => {
     const { src, dest, sendMs, sendAt } = message;
@@ -42,7 +42,7 @@ interface ArrowStyle {
   readonly hasLabels: boolean;
 }
 
-/** All arrows that look alike are one path: a page draws thousands of them in each frame. */
+/** Batches arrows of the same style into one path, because a frame can contain thousands. */
 export function drawArrows(scene: Scene, arrows: readonly Arrow[], style: ArrowStyle): void {
   const { pen, colours } = scene;
   pen.lineWidth = style.hasHeads ? 1.4 : 1;
@@ -68,7 +68,7 @@ export function drawArrows(scene: Scene, arrows: readonly Arrow[], style: ArrowS
   if (style.hasLabels) drawLabels(scene, arrows);
 }
 
-/** Draws one of the arrows in the colour of texts, above the others. */
+/** Redraws one arrow on top of the others, thicker and in the text colour. */
 export function markArrow({ pen, colours }: Scene, arrow: Arrow): void {
   pen.strokeStyle = colours.text;
   pen.fillStyle = colours.text;
@@ -96,7 +96,7 @@ function head(pen: Pen, { x1, y1, x2, y2 }: Arrow, size: number): void {
   pen.closePath();
 }
 
-/** A cross where the network dropped a message. */
+/** Marks each dropped message with a cross. */
 function drawDrops({ pen, colours }: Scene, arrows: readonly Arrow[]): void {
   const dropped = arrows.filter(({ end }) => end === "drop");
   if (dropped.length === 0) return;
@@ -107,13 +107,12 @@ function drawDrops({ pen, colours }: Scene, arrows: readonly Arrow[]): void {
   pen.stroke();
 }
 
-/** Pixels that a character of a label takes, nearly. */
+/** Approximate width of one label character. */
 const CHARACTER = 5.2;
 
-/** The height of a label, in pixels. */
 const LABEL_HEIGHT = 11;
 
-/** Along each arrow, where there is room. Nearer to the sender, since arrows spread from there. */
+/** Labels each arrow that has space for it. Labels sit slightly towards the sender. */
 function drawLabels({ pen, colours }: Scene, arrows: readonly Arrow[]): void {
   pen.font = `10px ${colours.font}`;
   pen.textAlign = "center";
@@ -135,17 +134,17 @@ function drawLabels({ pen, colours }: Scene, arrows: readonly Arrow[]): void {
     taken.push({ x, y, width });
     pen.save();
     pen.translate(x, y);
-    // Time never runs backwards, so that this is never upside down.
+    // Arrows always point forward in time, so the text is never upside down.
     pen.rotate(Math.atan2(dy, dx));
     pen.fillText(label, 0, -3);
     pen.restore();
   }
 }
 
-/** How far from an arrow it is still meant. */
+/** Maximum distance from an arrow that still counts as a hit. */
 const REACH = 8;
 
-/** The message whose arrow is next to a point, undefined if none is near. */
+/** The message whose arrow is nearest to a point, if any is within `HIT_RADIUS_PX`. */
 export function messageAt(arrows: readonly Arrow[], x: number, y: number): Message | undefined {
   let nearest: Message | undefined;
   let least = REACH;

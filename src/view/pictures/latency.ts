@@ -1,4 +1,4 @@
-/** latency.svg: the stable latency of each value over time, with the faults shaded. */
+/** Renders latency.svg: each value's stable latency over time, with faults shaded. */
 
 import { scaleLinear } from "d3-scale";
 import { latenciesOf } from "../run/figures.ts";
@@ -47,7 +47,7 @@ export function latencySvg({ record, faults, endMs }: Run): string {
   let crosses = "";
   for (const { atMs, latencyMs } of all) {
     const across = x(atMs / 1000);
-    // A line without length, whose round ends are a dot: a third of the bytes of a circle.
+    // A zero-length line with round caps draws a dot in a third of the bytes of a <circle>.
     if (latencyMs !== undefined) dots += `M${coordinate(across)} ${coordinate(y(latencyMs))}h0`;
     else crosses += `M${coordinate(across - 4)} ${TOP + 2}l8 8m0 -8l-8 8`;
   }

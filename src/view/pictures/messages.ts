@@ -1,6 +1,6 @@
 /**
- * messages.svg: a Lamport diagram as Maelstrom draws it, each node a line from top to bottom, each
- * event of the network a step down, whatever time lies between two of them.
+ * Renders messages.svg, a Lamport diagram in Maelstrom's style. Each node is a vertical line, and each network
+ * event moves one step down regardless of the time elapsed.
  */
 
 import { mapPalette } from "../palette.ts";
@@ -23,20 +23,20 @@ import {
 } from "./space-time.ts";
 import { hint, picture, svgPen, tag, text } from "./svg.ts";
 
-/** Maelstrom's messages.svg has as many. Browsers take their time for more. */
+/** The same limit as Maelstrom's messages.svg. Browsers render larger files slowly. */
 const EVENTS_AT_MOST = 10_000;
 
-/** Beyond this many events the labels of arrows would lie on top of each other. */
+/** With more events than this, arrow labels would overlap. */
 const LABELLED_EVENTS_AT_MOST = 300;
 
-/** More clients than this are one line. */
+/** With more clients than this, they share one lane. */
 const CLIENTS_AT_MOST = 5;
 
 interface Part {
-  /** Since the first operation. */
+  /** Time range, relative to the first operation. */
   readonly fromMs?: number | undefined;
   readonly toMs?: number | undefined;
-  /** Shows only the messages that carried this value, and their answers. */
+  /** Show only the messages that carried this value, and their replies. */
   readonly value?: Value | undefined;
   readonly eventsAtMost?: number | undefined;
 }
@@ -78,7 +78,7 @@ export function messagesSvg(run: Run, part: Part = {}): string {
   drawGains(scene, moments);
 
   const [width, height] = [scene.bottom + RIGHT, scene.right + FOOT];
-  // An arrow that goes on beyond the range ends at its edge.
+  // A nested <svg> clips arrows that extend beyond the range.
   const plot = {
     y: TOP,
     width,
@@ -100,12 +100,12 @@ export function messagesSvg(run: Run, part: Part = {}): string {
   ]);
 }
 
-/** When it was sent and when it ended, as indices among all events. */
+/** Indices of a message's send, recv and drop events. */
 function eventsOf({ sendAt, endAt, copies }: Message): readonly number[] {
   return [sendAt, endAt, ...copies.map((copy) => copy.endAt)].filter((at) => at >= 0);
 }
 
-/** Each event a step further; what lies outside the range lies as many steps away as there are events. */
+/** Spaces the shown events one step apart. Events outside the range are extrapolated at one step per event. */
 function sceneOf(
   run: Run,
   events: readonly number[],
@@ -129,7 +129,7 @@ function sceneOf(
     ...lanes,
     pen: svgPen(parts),
     run,
-    // The reader's theme decides.
+    // Pass colour names through; the stylesheet resolves them for the current theme.
     colours: { ...mapPalette((_, name) => name), font: "" },
     left: TOP,
     right: TOP + (events.length + 1) * step,
@@ -156,7 +156,7 @@ function titleOf(message: Message): string {
   return `${src} → ${dest}, ${timesOf(message)}\n${short(body, 300)}`;
 }
 
-/** The times at the left, wherever there is another one and room for it. */
+/** Time labels for the left margin, skipping repeats and labels that would overlap. */
 function times(scene: Scene, events: readonly number[]): string[] {
   const found: string[] = [];
   let lastY = -Infinity;
@@ -171,7 +171,7 @@ function times(scene: Scene, events: readonly number[]): string[] {
   return found;
 }
 
-/** The kinds of messages that are shown, with their colours. */
+/** A legend with the colour of each message kind shown. */
 function legend(run: Run, shown: readonly Message[], y: number): string[] {
   const used = new Set(shown.map(({ kind }) => kind));
   let x = LEFT;

@@ -1,6 +1,6 @@
 /**
- * The space-time diagram, on a page as in messages.svg: the lines of the nodes with their gaps, the faults
- * behind them, and when each node had a value. Time runs to the right; messages.svg turns that down.
+ * Space-time diagram drawing shared by the web UI and messages.svg: node lanes, faults, and when each node held the
+ * traced value. Time runs along the x axis; the SVG pen transposes the axes so that it runs downwards.
  */
 
 import { isClient } from "../../node/message.ts";
@@ -8,9 +8,9 @@ import { isServer } from "../../node/services.ts";
 import { type ColourName } from "../palette.ts";
 import { type Fault, type Moment, type Run } from "../run/run.ts";
 
-/** The part of a canvas that the diagram is drawn with: `svgPen` writes SVG by the same calls. */
+/** The subset of the canvas 2D API that the diagram uses. `SvgPen` implements it to produce SVG. */
 export interface Pen {
-  /** A colour. Unknown, since a canvas would also give back a gradient. */
+  /** Always a colour, but typed as unknown because a canvas also allows gradients here. */
   strokeStyle: unknown;
   fillStyle: unknown;
   globalAlpha: number;
@@ -22,7 +22,7 @@ export interface Pen {
   moveTo(x: number, y: number): void;
   lineTo(x: number, y: number): void;
   closePath(): void;
-  /** Only whole circles are drawn. */
+  /** Only full circles need to be supported. */
   arc(x: number, y: number, radius: number, from: number, to: number): void;
   setLineDash(lengths: number[]): void;
   stroke(): void;
@@ -43,31 +43,30 @@ export interface Scene extends Lanes {
   readonly pen: Pen;
   readonly run: Run;
   readonly colours: Colours;
-  /** The plot, in pixels. */
+  /** Plot bounds in pixels. */
   readonly left: number;
   readonly right: number;
   readonly top: number;
   readonly bottom: number;
-  /** The pixel of an event, by its time or by its index among all events. */
+  /** The x coordinate of an event. Implementations may use either its time or its index. */
   readonly xOf: (timeMs: number, at: number) => number;
   readonly xOfTime: (timeMs: number) => number;
-  /** Draws something that can be asked what it is, where the medium can answer. */
+  /** Attaches a tooltip to whatever `draw` draws, if the output format supports it. */
   readonly titled: (title: () => string, draw: () => void) => void;
 }
 
-/** A line for each name that takes part. */
+/** The diagram's lanes: one per client, node or service. */
 export interface Lanes {
   readonly labels: readonly string[];
-  /** The height of one lane. */
   readonly laneHeight: number;
-  /** The pixel in the middle of the lane of a name. */
+  /** The y coordinate of the centre of a participant's lane. */
   readonly yOf: (name: string) => number;
 }
 
-/** The label of the lane that has all clients. */
+/** Label of the lane that all clients share when collapsed. */
 export const CLIENTS = "clients";
 
-/** One lane for all clients or one for each of these; then the nodes, and the services last. */
+/** Lays out lanes for the clients, then the nodes, then the services. Pass `[CLIENTS]` to collapse the clients. */
 export function lanesOf(
   { nodes, services }: Run,
   clients: readonly string[],
@@ -84,7 +83,7 @@ export function lanesOf(
   return { labels, laneHeight, yOf };
 }
 
-/** Shades each node that a fault cuts off, the more the less it hears, or all where messages get lost. */
+/** Shades a fault: the whole plot for message faults, or each partitioned node's lane, darker the more peers it has lost. */
 export function drawFault(scene: Scene, fault: Fault): void {
   const { pen, colours, run, left, right, top, bottom, laneHeight } = scene;
   const { hits, colour, effect, cuts } = fault;
@@ -111,7 +110,7 @@ export function drawFault(scene: Scene, fault: Fault): void {
   pen.globalAlpha = 1;
 }
 
-/** While a node is down it has no line, while it stands still a dotted one. */
+/** Draws a lane's line, with a gap while the node is down and dots while it is paused. */
 export function drawLane(scene: Scene, label: string): void {
   const { pen, colours, run, left, right } = scene;
   const y = Math.round(scene.yOf(label)) + 0.5;
@@ -122,7 +121,7 @@ export function drawLane(scene: Scene, label: string): void {
     if (!nodes.includes(label)) continue;
     const isKill = kind !== "pause";
     const gap = scene.xOfTime(startMs);
-    // One that never goes on has no end.
+    // A node that never recovers gets no resume marker.
     const end = endMs < run.endMs ? scene.xOfTime(endMs) : Infinity;
     if (end < left || gap > right) continue;
     segment(pen, from, gap, y);
@@ -137,7 +136,7 @@ export function drawLane(scene: Scene, label: string): void {
   segment(pen, from, right, y);
 }
 
-/** A cross for a kill, two bars for a pause; a triangle where the node goes on. */
+/** Marks a kill with a cross, a pause with two bars, and a restart or resume with a triangle. */
 function drawGapEnds(
   { pen, colours, left, right }: Scene,
   isKill: boolean,
@@ -183,7 +182,7 @@ export function cross(pen: Pen, x: number, y: number, size: number): void {
   pen.lineTo(x - size, y + size);
 }
 
-/** A thick line while a node has the value that is followed. */
+/** Draws a thick line while a node holds the traced value. */
 export function drawHoldings(scene: Scene, moments: readonly Moment[]): void {
   const { pen, colours, right, laneHeight } = scene;
   const since = new Map<string, number>();
@@ -201,7 +200,7 @@ export function drawHoldings(scene: Scene, moments: readonly Moment[]): void {
   for (const [node, from] of since) segment(pen, from, right, scene.yOf(node));
 }
 
-/** A dot where a node got the value that is followed. */
+/** Draws a dot where a node gains the traced value. */
 export function drawGains(scene: Scene, moments: readonly Moment[]): void {
   const { pen, colours, left, right, laneHeight } = scene;
   const radius = Math.min(4.5, laneHeight * 0.6);

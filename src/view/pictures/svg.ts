@@ -1,6 +1,6 @@
 /**
- * Writing SVG as text. Numbers have one decimal, so that the same run gives the same bytes
- * everywhere; texts are escaped, since nodes may have said anything.
+ * Helpers for generating SVG. Coordinates are rounded to one decimal so that output is identical across platforms.
+ * All text is escaped, because it can come from the nodes under test.
  */
 
 import { mapPalette, PALETTE } from "../palette.ts";
@@ -9,7 +9,7 @@ import { type Pen } from "./space-time.ts";
 
 type Attributes = Readonly<Record<string, string | number>>;
 
-/** An element around text that is markup already. */
+/** Builds an element. `content` is inserted as markup, without escaping. */
 export function tag(name: string, attributes: Attributes, content = ""): string {
   const list = Object.entries(attributes)
     .map(
@@ -23,13 +23,13 @@ export function text(x: number, y: number, style: string, content: string): stri
   return tag("text", { x, y, class: style }, xml(content));
 }
 
-/** A text that shows when its element is pointed at. */
+/** A <title> element, which browsers show on hover. */
 export function hint(content: string): string {
   return tag("title", {}, xml(content));
 }
 
 export function coordinate(value: number): string {
-  // Adding 0 makes 0 of −0.
+  // Adding 0 normalises −0 to 0.
   return `${Math.round(value * 10) / 10 + 0}`;
 }
 
@@ -40,7 +40,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   '"': "&quot;",
 };
 
-/** XML has no way to write most control characters, nor half a surrogate pair. */
+/** Escapes markup, and replaces what XML cannot represent: most control characters and lone surrogates. */
 function xml(content: string): string {
   return printable(content)
     .replaceAll(/[\uFFFE\uFFFF]/gu, "\uFFFD")
@@ -125,7 +125,7 @@ text{font:12px ui-sans-serif,system-ui,sans-serif}
 .middle{text-anchor:middle}
 .on{font-size:10px;text-anchor:middle}`;
 
-/** Classes and not variables, which some programs that show SVG do not know. */
+/** Uses classes because some SVG renderers do not support CSS custom properties. */
 function rulesOf(theme: 0 | 1): string {
   const rules = mapPalette(
     (pair, name) => `.s-${name}{stroke:${pair[theme]}}.f-${name}{fill:${pair[theme]}}`,
@@ -134,7 +134,7 @@ function rulesOf(theme: 0 | 1): string {
   return `text{fill:${plain}}.small,.end,.middle{fill:${faint}}${Object.values(rules).join("")}`;
 }
 
-/** A whole picture. It follows the theme of the reader. */
+/** Wraps content in a complete SVG document that follows the system's light or dark theme. */
 export function picture(
   width: number,
   height: number,

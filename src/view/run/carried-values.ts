@@ -1,23 +1,23 @@
-/** Broadcast values, and which of them a message carries. */
+/** Represents broadcast values and extracts them from message bodies. */
 
-/** An integer, or else the JSON of a value: nearly all are integers, which are compared faster than texts. */
+/** A safe integer, or the JSON text of any other value. Most values are integers, which compare faster than strings. */
 export type Value = number | string;
 
-/** A message's body, as it was parsed. */
+/** A parsed message body. */
 export type Body = { readonly [key: string]: unknown };
 
-/** The value that has this JSON. */
+/** Converts JSON text to a `Value`. */
 export function valueOfText(text: string): Value {
   const integer = Number(text);
   return Number.isSafeInteger(integer) && `${integer}` === text ? integer : text;
 }
 
-/** The value that came out of `JSON.parse`. */
+/** Converts the result of `JSON.parse` to a `Value`. */
 export function valueOfJson(json: unknown): Value {
   return Number.isSafeInteger(json) ? Number(json) : JSON.stringify(json);
 }
 
-/** The value that has this JSON; undefined if no message or read of the run has it. */
+/** Looks up a value by its JSON text. Returns undefined if it does not occur in the run. */
 export function findValue(
   { values }: { readonly values: ReadonlyMap<Value, unknown> },
   text: string,
@@ -26,15 +26,15 @@ export function findValue(
   return values.has(value) ? value : undefined;
 }
 
-/** Keys under which clients put a value: of the workloads broadcast and g-set. */
+/** Body keys that hold a single value in the broadcast and g-set workloads. */
 const SINGLES = ["message", "element"] as const;
 
-/** Keys under which nodes in any language put a list of values. */
+/** Body keys that node implementations commonly use for a list of values. */
 const LISTS = ["messages", "values", "value"] as const;
 
 /**
- * The values that a message carries: its `message` or `element`, the lists `messages`, `values` and `value`, and the
- * `runs` of eddy's own messages. The last item of a run is its list of values; there a text holds JSON.
+ * Extracts the values in a message body, from the keys above and from the `runs` of eddy's gossip protocol. Each
+ * entry of `runs` ends with a list of values, in which strings contain JSON text.
  */
 export function valuesIn(body: Body): readonly Value[] {
   const found: Value[] = [];

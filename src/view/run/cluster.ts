@@ -1,23 +1,23 @@
-/** The cluster: what each node has, hears and takes for its parent at a moment, and who talks to whom. */
+/** Cluster state at a point in time (value counts, partitions, tree parents) and the links between nodes. */
 
 import { grid } from "../../node/topology.ts";
 import { firstWhere } from "./lists.ts";
 import { type Fault, type Run } from "./run.ts";
 
 export interface Counts {
-  /** The values that clients had broadcast. */
+  /** Number of values broadcast so far. */
   readonly broadcast: number;
-  /** How many of them each node has. */
+  /** Number of those values that each node holds. */
   readonly onNode: ReadonlyMap<string, number>;
 }
 
-/** Counts values at any moment. A long run has a million changes, so they are sorted only once. */
+/** Returns a function that counts values at any time. A long run has a million changes, so they are sorted once up front. */
 export function countsOf({ nodes, values }: Run): (atMs: number) => Counts {
   const broadcasts: number[] = [];
   const gains = new Map(nodes.map((node) => [node, [] as number[]]));
   const losses = new Map(nodes.map((node) => [node, [] as number[]]));
   for (const { broadcastMs, moments } of values.values()) {
-    // With others a node could have too many.
+    // Skip values that no client broadcast, or a node's count could exceed the total.
     if (broadcastMs === undefined) continue;
     broadcasts.push(broadcastMs);
     for (const { node, timeMs, isGain } of moments) {
@@ -41,17 +41,16 @@ export function countsOf({ nodes, values }: Run): (atMs: number) => Counts {
 
 export function faultsAt({ faults, endMs: lastMs }: Run, timeMs: number): readonly Fault[] {
   return faults.filter(
-    // What lasts until the end of the run is there at its end as well.
+    // A fault that is never healed is still active at the final instant.
     ({ startMs, endMs }) => startMs <= timeMs && (timeMs < endMs || endMs === lastMs),
   );
 }
 
-/** By node the nodes that it does not hear. */
+/** Maps each node to the senders it cannot receive from. */
 type Cuts = ReadonlyMap<string, ReadonlySet<string>>;
 
 interface Hearing {
   readonly cuts: Cuts;
-  /** Nodes that are down, and nodes that stand still. */
   readonly killed: ReadonlySet<string>;
   readonly paused: ReadonlySet<string>;
   readonly groups: readonly (readonly string[])[];
@@ -80,7 +79,7 @@ export function cutsOf(faults: readonly Fault[]): Cuts {
   return cuts;
 }
 
-/** Whether one of two names has the other in its set. */
+/** True if the relation holds between `a` and `b` in either direction. */
 export function isPair(
   sets: ReadonlyMap<string, ReadonlySet<string>>,
   one: string,
@@ -89,13 +88,13 @@ export function isPair(
   return sets.get(one)?.has(other) === true || sets.get(other)?.has(one) === true;
 }
 
-/** Within a group all nodes can talk both ways, also through others. */
+/** Splits the nodes into connected components, counting only links that work in both directions. */
 export function groupsOf(nodes: readonly string[], cuts: Cuts): readonly (readonly string[])[] {
   const groups: string[][] = [];
   const left = new Set(nodes);
   for (const first of left) {
     const group = new Set([first]);
-    // It grows while it is walked through.
+    // Breadth-first search: iterating a Set also visits the items added along the way.
     for (const node of group) {
       for (const other of left) {
         if (isPair(cuts, node, other)) continue;
@@ -108,7 +107,7 @@ export function groupsOf(nodes: readonly string[], cuts: Cuts): readonly (readon
   return groups;
 }
 
-/** Two nodes that exchanged messages, or a node and a service, in the order of the test. */
+/** Two nodes, or a node and a service, that exchanged messages. Ordered as in the run's node list. */
 export type Link = readonly [one: string, other: string];
 
 export function linksOf({ messages, nodes, services }: Run): readonly Link[] {
@@ -122,12 +121,12 @@ export function linksOf({ messages, nodes, services }: Run): readonly Link[] {
   );
 }
 
-/** By node its parent in a tree, if it has one. */
+/** Maps each node to its parent in the broadcast tree, if it has one. */
 export type Parents = ReadonlyMap<string, string | undefined>;
 
 /**
- * The parents of nodes in a tree, as they tell them or else as their links show. Before a node first tells its
- * place it has the same one.
+ * Each node's parent at the given time, taken from the protocol's messages or, failing that, from the links. A
+ * node's first known parent also applies to earlier times.
  */
 export function parentsAt({ places }: Run, links: readonly Link[], atMs: number): Parents {
   if (!isTold(places)) return new Map(links.map(([one, other]) => [other, one]));
@@ -142,10 +141,10 @@ function isTold(places: Run["places"]): boolean {
   return places.some(({ parent }) => parent !== undefined);
 }
 
-/** How nodes lie on a map: as the tree that they form, as Maelstrom's grid, as a line, or in a circle. */
+/** Arrangement of the nodes on the map. "grid" matches Maelstrom's grid topology. */
 export type Layout = "tree" | "grid" | "line" | "circle";
 
-/** The layouts that make sense for a run, the best first. Services lie in the middle of a circle. */
+/** The layouts that suit a run, best first. Services go in the centre of the circle, so they rule out the others. */
 export function layoutsOf(
   { nodes, places, services }: Run,
   links: readonly Link[],
@@ -154,7 +153,7 @@ export function layoutsOf(
   const beside = grid(nodes);
   const isGrid = links.every(([one, other]) => beside.get(one)?.includes(other));
   const isLine = links.every(([one, other]) => nodes.indexOf(other) === nodes.indexOf(one) + 1);
-  // Each node but the first has one neighbour before it.
+  // In a tree, every node but the root has exactly one link to an earlier node.
   const children = new Set(links.map(([, other]) => other));
   const isTree = links.length === children.size && links.length === nodes.length - 1;
   const found = new Set<Layout>(isTold(places) ? ["tree"] : []);

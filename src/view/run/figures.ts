@@ -1,4 +1,4 @@
-/** The figures of a run, to be compared with those of another, and the requests of its clients. */
+/** Metrics derived from a run: message counts, stable latencies and request latencies. */
 
 import { type RunRecord } from "../../tester/tester.ts";
 import { itemAt } from "./lists.ts";
@@ -6,13 +6,14 @@ import { isRequest, type Kind, type Message } from "./messages.ts";
 import { type Run } from "./run.ts";
 
 export interface RunFigures {
-  /** Values that clients broadcast, and those that are lost: undefined without a verdict. */
+  /** Number of values broadcast. */
   readonly values: number;
+  /** Number of values lost; undefined if the run has no verdict. */
   readonly lost: number | undefined;
   readonly serverMessages: number;
-  /** Messages between nodes for each request of a client but init and topology; undefined without any. */
+  /** Server messages per client request, excluding init and topology; undefined if there were no requests. */
   readonly perOperation: number | undefined;
-  /** Stable latencies, without those of lost values; undefined if there are none. */
+  /** Stable latencies, excluding lost values; undefined if no value became stable. */
   readonly medianLatencyMs: number | undefined;
   readonly longestLatencyMs: number | undefined;
 }
@@ -30,7 +31,7 @@ export function figuresOf(run: Run): RunFigures {
     lost: verdict.validity === "none" ? undefined : fates.filter((fate) => fate === "lost").length,
     serverMessages,
     perOperation: operations === 0 ? undefined : serverMessages / operations,
-    // Maelstrom takes the larger of the two in the middle.
+    // Like Maelstrom, use the upper median when the count is even.
     medianLatencyMs: sorted[sorted.length >> 1],
     longestLatencyMs: sorted.at(-1),
   };
@@ -38,11 +39,11 @@ export function figuresOf(run: Run): RunFigures {
 
 interface Request {
   readonly message: Message;
-  /** Undefined if no answer ever reached the client. */
+  /** Undefined if the client never received a reply. */
   readonly latencyMs: number | undefined;
 }
 
-/** The requests of clients in the order of sending, without those that set up the nodes. */
+/** Client requests in send order, excluding init and topology. */
 export function requestsOf({ messages }: Run): readonly Request[] {
   const answeredMs = new Map<number, number>();
   for (const { request, endMs } of messages) if (endMs < Infinity) answeredMs.set(request, endMs);
@@ -54,9 +55,9 @@ export function requestsOf({ messages }: Run): readonly Request[] {
 
 interface ValueLatency {
   readonly text: string;
-  /** When it was first acknowledged, or shown by a read; or else when it was broadcast. */
+  /** When the value was first acknowledged or read, falling back to when it was broadcast. */
   readonly atMs: number;
-  /** Undefined for a lost one. */
+  /** Undefined if the value was lost. */
   readonly latencyMs: number | undefined;
 }
 
@@ -70,14 +71,14 @@ export function latenciesOf({ values }: RunRecord): readonly ValueLatency[] {
   });
 }
 
-/** What the messages of a kind between nodes were good for: this is what people tune. */
+/** Server messages of one kind, counted by how useful they were. Helps with tuning a protocol. */
 interface Uses {
   readonly kind: Kind;
-  /** Brought a node a value that it did not have. */
+  /** Delivered a value that was new to the receiver. */
   readonly first: number;
-  /** Had only values that the node had already, or were dropped. */
+  /** Carried only values the receiver already had, or were dropped. */
   readonly repeated: number;
-  /** Answers and questions, without a value. */
+  /** Carried no values, such as acknowledgements and sync requests. */
   readonly empty: number;
 }
 
@@ -96,7 +97,7 @@ export function usesOf({ messages, kinds, values }: Run): readonly Uses[] {
     });
 }
 
-/** Whether a challenge allows fewer messages than there were. */
+/** True if the run breaks its challenge's limit on messages per operation. */
 export function areTooMany(run: Run): boolean {
   const { challenge } = run.record;
   const { perOperation = 0 } = figuresOf(run);

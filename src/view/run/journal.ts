@@ -1,4 +1,4 @@
-/** The lines of a journal.jsonl, of which a page or a picture can hold only so many. */
+/** Parses journal.jsonl, and truncates journals that are too large to display. */
 
 import { isObject } from "../../node/json.ts";
 import { EVENT_TYPES, messageReader, type MessageReader } from "./messages.ts";
@@ -7,13 +7,13 @@ const [LINE_FEED, BRACE, COLON, QUOTE, S, R] = [10, 123, 58, 34, 115, 114];
 
 export interface Journal {
   readonly bytes: Uint8Array;
-  /** More lines: what the nodes logged. */
+  /** The nodes' log output, also as JSON lines. */
   readonly logs?: Uint8Array | undefined;
-  /** The number of lines that are not in `bytes`. */
+  /** Number of lines omitted from `bytes`. */
   readonly leftOut: number;
 }
 
-/** The first lines of a journal, as many as there is room for. */
+/** Truncates a journal to the complete lines that fit in `maxBytes`. */
 export function beginningOf(journal: Journal, bytesAtMost: number): Journal {
   let { bytes, logs, leftOut } = journal;
   if (bytes.length <= bytesAtMost) return journal;
@@ -24,7 +24,7 @@ export function beginningOf(journal: Journal, bytesAtMost: number): Journal {
   return { bytes: bytes.subarray(0, end), logs, leftOut };
 }
 
-/** Counts lines like `{"time":1.5,"event":"send"`, or with recv. Texts of them could take 100 MB. */
+/** Counts send and recv lines, such as `{"time":1.5,"event":"send",…`. Scans bytes to avoid decoding 100 MB of text. */
 export function countMessages(bytes: Uint8Array): number {
   let count = 0;
   for (let at = 0, next = 0; next >= 0; at = next + 1) {
@@ -36,12 +36,12 @@ export function countMessages(bytes: Uint8Array): number {
 }
 
 interface JournalReader {
-  /** Takes the next piece, which may end within a line. */
+  /** Parses the next chunk, which may end in the middle of a line. */
   take(text: string): void;
   finish(): MessageReader;
 }
 
-/** Reads a journal piece by piece. A broken line is passed over. `leftOut` lines are not in the text. */
+/** Creates a streaming parser that skips malformed lines. `omittedLines` counts lines already truncated from the input. */
 export function journalReader(leftOut = 0): JournalReader {
   const reader = messageReader();
   let rest = "";
@@ -65,7 +65,7 @@ export function readJournal(text: string, leftOut = 0): MessageReader {
   return reader.finish();
 }
 
-/** An event that ends a message. Half of the lines are such, and need no `JSON.parse`. */
+/** Fast path for recv and drop events. They make up half of all lines and do not need `JSON.parse`. */
 const END = /^\{"time":([\d.]+),"event":"(recv|drop)","id":(\d+),.*\}$/u;
 
 function readLine(line: string, reader: MessageReader): void {
@@ -79,7 +79,7 @@ function readLine(line: string, reader: MessageReader): void {
   const { event: name, time, id, src, dest, type, body, missing, node, text: logged } = fields;
   if (name === "truncated" && typeof missing === "number") reader.leaveOut(missing);
   if (typeof node === "string" && typeof logged === "string" && typeof time === "number") {
-    // A node may colour what it logs.
+    // Strip ANSI colour codes.
     const plain = logged.replaceAll(/\p{Cc}\[[\d;]*m/gu, "");
     reader.log({ timeMs: time, node, text: plain, isWrong: name === "wrong" });
   }
@@ -87,18 +87,18 @@ function readLine(line: string, reader: MessageReader): void {
   if (event === undefined || typeof time !== "number" || typeof id !== "number") return;
   if (typeof src !== "string" || typeof dest !== "string") return;
   const kept = isObject(body) ? body : undefined;
-  // A part of the line would keep the text of the whole journal in memory; a part of a new text does not.
+  // Force a copy: a substring would keep the whole journal text alive.
   const text = kept && ` ${bodyText(line)}`.slice(1);
-  // One literal: spreading another into it takes V8 a hundred times as long, 1.6 µs.
+  // Keep this a single literal: with a spread, V8 takes 1.6 µs per line, about 100 times as long.
   reader.note({ timeMs: time, event, id, src, dest, type, body: kept, text });
 }
 
-/** The spelling that `JSON.parse` forgets. No key before this one can hold it: quotes are escaped. */
+/** The body exactly as the node wrote it. `"body":` cannot match inside an earlier string, where quotes are escaped. */
 function bodyText(line: string): string {
   return line.slice(line.indexOf('"body":') + '"body":'.length, -1);
 }
 
-/** A run that was cut off may leave half a line. */
+/** Returns undefined for invalid JSON, such as the partial last line of an interrupted run. */
 function parse(line: string): unknown {
   try {
     return JSON.parse(line);

@@ -1,4 +1,4 @@
-/** What a network did, event by event, and the messages that come of it. */
+/** Reconstructs messages from the network's send, recv and drop events. */
 
 import { isClient } from "../../node/message.ts";
 import { type RunRecord } from "../../tester/tester.ts";
@@ -8,75 +8,75 @@ import { valuesIn, type Body, type Value } from "./carried-values.ts";
 export const EVENT_TYPES = ["send", "recv", "drop"] as const;
 
 export interface NetworkEvent {
-  /** Since the start of the test. */
+  /** Time since the start of the test. */
   readonly timeMs: number;
   readonly event: (typeof EVENT_TYPES)[number];
-  /** The number of the message, which all its events share. */
+  /** Message ID, shared by all events of one message. */
   readonly id: number;
   readonly src: string;
   readonly dest: string;
-  /** The type in the body. Between servers anything is legal, also none. */
+  /** The body's `type`. Messages between servers may use any JSON value here, or omit it. */
   readonly type: unknown;
-  /** The body of a send if it was kept, parsed and as it was written. */
+  /** The body, parsed and as raw text. Present only on send events whose body was recorded. */
   readonly body?: Body | undefined;
   readonly text?: string | undefined;
 }
 
 export interface Message {
-  /** How many were sent before. */
+  /** Position in send order. */
   readonly index: number;
   readonly src: string;
   readonly dest: string;
   readonly kind: Kind;
-  /** The type as it was sent, with its `_ok`; empty if it has none. */
+  /** The type as sent, including any `_ok` suffix; empty if there is none. */
   readonly type: string;
-  /** The JSON of its body; undefined if that was not kept. */
+  /** The body's JSON text; undefined if it was not recorded. */
   readonly body: string | undefined;
   readonly values: readonly Value[];
-  /** The index of the message that this one answers, by `in_reply_to`; −1 if it answers none that is known. */
+  /** Index of the message this one replies to, matched by `in_reply_to`; −1 if there is none. */
   readonly request: number;
   readonly sendMs: number;
-  /** The index of its sending among all events of the network. */
+  /** Index of the send event among all network events. */
   readonly sendAt: number;
-  /** How it ended; undefined if it was under way to the last. */
+  /** Undefined if the message was still in flight when the run ended. */
   readonly end: "recv" | "drop" | undefined;
-  /** Infinity if it never ended. */
+  /** When it was received or dropped; Infinity if neither happened. */
   readonly endMs: number;
-  /** −1 if it never ended. */
+  /** Index of the recv or drop event; −1 if there is none. */
   readonly endAt: number;
-  /** The network can double a message: how those ended that came after the first. */
+  /** Outcomes of any extra copies, if the network duplicated the message. */
   readonly copies: readonly Pick<Message, "end" | "endAt">[];
 }
 
-/** Whether a client asks for something else than to come up. */
+/** True for client requests other than init and topology. */
 export function isRequest({ src, type }: Message): boolean {
   return isClient(src) && type !== "init" && type !== "topology";
 }
 
-/** The ids of the kinds that every node has at its start, and that nobody looks for. */
+/** IDs of the setup message kinds, which appear in every run and are rarely of interest. */
 export const SETUP_KINDS: readonly string[] = ["client init", "client topology"];
 
-/** Messages that look alike: those of one type and its answers, apart for clients and servers. */
+/** A message type together with its replies. Client and server messages are separate kinds. */
 export interface Kind {
-  /** The type, and whether it is a client's: the same in each run. */
+  /** Identifier that is stable across runs, such as "client read" or "node push". */
   readonly id: string;
-  /** "push", "broadcast": the type, without `_ok`. */
+  /** The type without its `_ok` suffix. */
   readonly name: string;
-  /** Whether a client is at either end. */
+  /** True if the sender or receiver is a client. */
   readonly isClient: boolean;
   readonly colour: ColourName;
-  /** How many messages are of it. */
+  /** Number of messages of this kind. */
   readonly count: number;
 }
 
-/** From some time on a node has this parent in a tree, or none. */
+/** A node's parent in the broadcast tree changed; an undefined parent means it has none. */
 interface TreePlace {
   readonly timeMs: number;
   readonly node: string;
   readonly parent?: string | undefined;
 }
 
-/** A line that a node wrote on standard error, or what the test says that it did wrong. */
+/** A line from a node's stderr, or a violation that the harness reported for the node. */
 export interface LogLine {
   readonly isWrong: boolean;
   readonly timeMs: number;
@@ -84,37 +84,40 @@ export interface LogLine {
   readonly text: string;
 }
 
-/** What is known of the network of a run, and of what its nodes logged. */
+/** A run's network traffic and node logs. */
 export interface Network {
-  /** In the order of sending: hundreds of thousands. */
+  /** In send order. There can be hundreds of thousands. */
   readonly messages: readonly Message[];
   readonly kinds: readonly Kind[];
-  /** The message of each event, and the time. */
+  /** Parallel arrays giving the message and time of each event. */
   readonly events: readonly Message[];
   readonly eventMs: Float64Array;
-  /** Events that are not here. */
+  /** Number of events lost to journal truncation. */
   readonly missingEvents: number;
-  /** For how long any message was under way at most. */
+  /** The longest time any message spent in flight. */
   readonly longestMs: number;
-  /** What nodes tell of their places in a tree, in the order of time. */
+  /** In chronological order. */
   readonly places: readonly TreePlace[];
-  /** In the order of time. */
+  /** In chronological order. */
   readonly logs: readonly LogLine[];
 }
 
-/** Takes the events of a run, one after the other. */
+/** Builds a `Network` from a run's events, which must arrive in order. */
 export interface MessageReader {
   note(event: NetworkEvent): void;
-  /** Notes that a message was received or dropped. */
+  /** Records that a message was received or dropped. */
   end(id: number, end: "recv" | "drop", timeMs: number): void;
   log(line: LogLine): void;
-  /** Counts events that are not in the journal. */
+  /** Adds to the count of events missing from the journal. */
   leaveOut(count: number): void;
-  /** All of it, on the clock of the history: that began at `originMs`, or else its first operation at this time. */
+  /**
+   * Returns the result with times shifted to the history's clock, which starts at `originMs`. If that is unknown,
+   * the first client request is aligned with `firstOperationMs`.
+   */
   finish(clock?: Pick<RunRecord, "originMs" | "firstOperationMs">): Network;
 }
 
-/** Most messages carry no value and have no copy. A list for each would take its time. */
+/** Shared by the many messages without values or copies, to avoid an allocation each. */
 const NOTHING: readonly never[] = [];
 
 type Open<Type> = { -readonly [Key in keyof Type]: Type[Key] };
@@ -251,7 +254,7 @@ export function messageReader(): MessageReader {
   }
 }
 
-/** A type that is no string is shown as its JSON. */
+/** Non-string types are displayed as JSON. */
 function typeName(type: unknown): string {
   if (typeof type === "string") return type;
   return type === null || type === undefined ? "" : JSON.stringify(type);

@@ -1,6 +1,6 @@
 /**
- * A run as the viewer shows it: its record and, if there is one, its journal, on one clock. It is made from the
- * files of a store folder, or from what was just run in this process.
+ * The viewer's model of a run: its record and optional journal, merged onto one clock. It is built either from a
+ * store directory or from a run that just finished in this process.
  */
 
 import { isClient } from "../../node/message.ts";
@@ -13,51 +13,51 @@ import { valueOfText, type Value } from "./carried-values.ts";
 
 export interface Run extends Omit<Network, "events"> {
   readonly record: RunRecord;
-  /** Whether there is one: without it no messages are known. */
+  /** Without a journal, `messages` is empty. */
   readonly hasJournal: boolean;
-  /** In the order of the test. */
+  /** In the order the harness created them. */
   readonly nodes: readonly string[];
   readonly clients: readonly string[];
-  /** The services that some message came from or went to. */
+  /** Services that sent or received at least one message. */
   readonly services: readonly string[];
   readonly faults: readonly Fault[];
   readonly values: ReadonlyMap<Value, Spread>;
-  /** Times are since the first operation, as everywhere here. */
+  /** All times in the viewer are relative to the first operation. */
   readonly startMs: number;
   readonly endMs: number;
 }
 
 export interface Fault extends Omit<FaultRecord, "kind"> {
-  /** "stop" is no fault of the test, but the end of a node that exited or broke a rule. */
+  /** "stop" is not an injected fault: it marks a node that exited or violated the protocol. */
   readonly kind: FaultRecord["kind"] | "stop";
   readonly endMs: number;
 }
 
-/** How a value spread. */
+/** How one value propagated through the cluster. */
 export interface Spread {
   /** Undefined if no client broadcast it. */
   readonly broadcastMs: number | undefined;
-  /** In the order of time. */
+  /** In chronological order. */
   readonly moments: readonly Moment[];
 }
 
-/** A node got a value, or lost it with its memory. */
+/** A node gained a value, or lost it when it was killed. */
 export interface Moment {
   readonly node: string;
   readonly timeMs: number;
-  /** The index of this moment among the events of the network. */
+  /** Index of the corresponding network event. */
   readonly at: number;
   readonly isGain: boolean;
 }
 
-/** `journal` has read what the network did. */
+/** `journal`, if given, must already have received all of the run's events. */
 export function makeRun(record: RunRecord, journal?: MessageReader): Run {
   const { events, ...network } = (journal ?? messageReader()).finish(record);
   const { messages, eventMs, places, logs } = network;
   const names = new Set<string>();
   for (const { src, dest } of messages) names.add(src).add(dest);
   const nodes = record.nodes ?? nodesOf(names, record);
-  // What ended the run is to be seen as well.
+  // Extend just past the last log line, so that an error that ended the run is visible.
   const endMs = Math.max(
     record.lastOperationMs,
     eventMs.at(-1) ?? 0,
@@ -68,7 +68,7 @@ export function makeRun(record: RunRecord, journal?: MessageReader): Run {
     .flatMap((kill) => kill.nodes.map((node) => ({ timeMs: kill.startMs, node })));
   return {
     ...network,
-    // A killed node has no place until it tells one again.
+    // A killed node has no parent until its messages reveal a new one.
     places: [...places, ...kills].toSorted(byTime),
     record,
     hasJournal: journal !== undefined,
@@ -100,7 +100,7 @@ function stopsIn(logs: Network["logs"]): readonly (Omit<Fault, "endMs"> & { endM
   }));
 }
 
-/** The names of the nodes as the network or else the reads show them. */
+/** Infers node names from the messages or, failing that, from the workers that performed reads. */
 function nodesOf(names: ReadonlySet<string>, { shown }: RunRecord): readonly string[] {
   const named = [...names].filter(isServer);
   if (named.length > 0) return named.toSorted(compareNames);
@@ -108,7 +108,7 @@ function nodesOf(names: ReadonlySet<string>, { shown }: RunRecord): readonly str
   return Array.from({ length: workers }, (_, worker) => `worker ${worker}`);
 }
 
-/** A read showed a value on a node; or, without a value, a kill took all that it had. */
+/** A read returned `value` from a node. Without `value`, the node was killed and lost everything. */
 interface Sign {
   readonly timeMs: number;
   readonly node: string;
@@ -120,8 +120,8 @@ function byTime(one: Sign, other: Sign): number {
 }
 
 /**
- * Which node had which value, and from when on. A node has what it sent, what it received, and what a read of
- * it showed. Where a protocol is unknown to values.ts, only the reads tell, and those may be late.
+ * Determines when each node gained or lost each value. A node holds every value it has sent, received or returned
+ * from a read. If `valuesIn` does not recognise the protocol, only reads count, so gains may appear late.
  */
 function spreadsOf(
   { values, shown }: RunRecord,

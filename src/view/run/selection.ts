@@ -1,4 +1,4 @@
-/** What of a run is shown: which messages, and which part of its time. */
+/** Chooses which messages and which time range to display, and paces playback. */
 
 import { firstWhere } from "./lists.ts";
 import { type OperationRecord } from "../../tester/tester.ts";
@@ -8,21 +8,21 @@ import { type Value } from "./carried-values.ts";
 import { messagesWith, spreadOf, wayAmong } from "./way.ts";
 
 export interface Wanted {
-  /** The ids of kinds. */
+  /** IDs of the message kinds to hide. */
   readonly hiddenKinds: ReadonlySet<string>;
-  /** The node that is at an end of each message; empty: any. */
+  /** Show only messages to or from this node; empty for all nodes. */
   readonly only: string;
-  /** Shows only its way, through every kind. */
+  /** Show only messages that carried this value, ignoring `hiddenKinds`. */
   readonly followed: Value | undefined;
-  /** Shows only these messages, of the operations that a verdict names. */
+  /** Show exactly these messages, such as those of the operations a verdict cites. */
   readonly told: readonly Message[] | undefined;
 }
 
-/** The messages that are to be seen. */
+/** The messages that pass a filter. */
 export interface Selected {
-  /** In the order of sending. */
+  /** In send order. */
   readonly selection: readonly Message[];
-  /** How long one of them usually takes. */
+  /** Their median time in flight. */
   readonly hopMs: number;
 }
 
@@ -38,10 +38,9 @@ export function selectMessages(run: Run, { hiddenKinds, only, followed, told }: 
   return { selection, hopMs: hopMsOf(selection) };
 }
 
-/** A part of the time. */
 export type Range = readonly [fromMs: number, toMs: number];
 
-/** The selected messages that may touch a part of the time: none that does is left out. */
+/** Selected messages that may overlap a time range. Can include extra messages, but never misses one. */
 export function messagesNear(
   { longestMs }: Run,
   selection: readonly Message[],
@@ -53,10 +52,10 @@ export function messagesNear(
   );
 }
 
-/** An arrow of one hop is then wide enough to see where it leads. */
+/** Width of the initial range in hops, chosen so that a one-hop arrow has a visible slope. */
 const HOPS_AT_FIRST = 25;
 
-/** As much from the first operation on as can be told apart: 30 to 400 messages. */
+/** The initial time range: it starts at the first operation and covers 30 to 400 messages. */
 export function firstRange({ startMs, endMs }: Run, { selection, hopMs }: Selected): Range {
   const fromMs = Math.max(startMs, -0.5);
   const first = firstWhere(selection, ({ sendMs }) => sendMs >= fromMs);
@@ -64,7 +63,7 @@ export function firstRange({ startMs, endMs }: Run, { selection, hopMs }: Select
   return [fromMs, Math.min(sentMs(400), Math.max(sentMs(30), HOPS_AT_FIRST * hopMs))];
 }
 
-/** From the first of some messages, and some other times, to the end of the last. */
+/** The smallest range that contains the given messages and `extraTimes`. */
 export function spanOf(messages: readonly Message[], others: readonly number[] = []): Range {
   const times = messages.flatMap(({ sendMs, end, endMs }) =>
     end === undefined ? [sendMs] : [sendMs, endMs],
@@ -72,10 +71,10 @@ export function spanOf(messages: readonly Message[], others: readonly number[] =
   return [Math.min(...times, ...others), Math.max(...times, ...others)];
 }
 
-/** How far the request of an operation may be from its time in the history, in old runs. */
+/** Maximum offset between a request's journal time and its history time, in runs from older releases. */
 const CLOCKS_APART_MS = 50;
 
-/** The requests and answers of operations that a verdict names: by node and time, since nothing else tells. */
+/** Finds the requests and replies of the given operations. They share no ID, so match on node, type and time. */
 export function messagesOf(
   { messages }: Run,
   operations: readonly OperationRecord[],
@@ -91,21 +90,21 @@ export function messagesOf(
   return messages.filter(({ index, request }) => requests.has(index) || requests.has(request));
 }
 
-/** More carriers say nothing new of a way: a node may send a value again and again until the run ends. */
+/** Limits the messages considered for a trace, because a node may resend a value until the run ends. */
 const CARRIERS_AT_MOST = 400;
 
-/** When a value was on its way. The selection has the messages that carried it. */
+/** The time range over which a value propagated. `selection` must hold the messages that carried it. */
 export function wayRange(run: Run, selection: readonly Message[], value: Value): Range {
   const { moments } = spreadOf(run, value);
   const carriers = wayAmong(run, value, selection.slice(0, CARRIERS_AT_MOST));
   return spanOf(carriers, [
     ...moments.map(({ timeMs }) => timeMs),
-    // Where a kill took it for good, the rest shows that it does not come back.
+    // If the value was last lost to a kill, show the rest of the run: it never comes back.
     ...(moments.at(-1)?.isGain === false ? [run.endMs] : []),
   ]);
 }
 
-/** The median of those that arrive, between servers if there are any. */
+/** Median time in flight of delivered messages, using only server messages if there are any. */
 function hopMsOf(messages: readonly Message[]): number {
   const received = messages.filter(({ end }) => end === "recv");
   const between = received.filter(({ kind }) => !kind.isClient);
@@ -115,18 +114,18 @@ function hopMsOf(messages: readonly Message[]): number {
   return delays.toSorted((one, other) => one - other)[delays.length >> 1] ?? 0;
 }
 
-/** A hop is played for a second: slow enough for the eye to follow. */
+/** Playback time for one hop, slow enough to follow by eye. */
 const HOP_PLAYED_MS = 1000;
 
-/** In virtual time a message may take none. */
+/** Lower bound on a hop, because messages can be instantaneous in virtual time. */
 const SHORTEST_HOP_MS = 0.01;
 
-/** Where nothing is under way, the next message comes within some tenths of a second. */
+/** Time constant for fast-forwarding while no message is in flight. */
 const QUIET_PLAYED_MS = 100;
 
 /**
- * How far a run is played in this time. It goes at a steady pace from hop to hop; what lasts longer, such as
- * a pause between two messages, is passed the faster the longer it is.
+ * Returns the run time reached after `elapsedMs` of playback. Playback normally advances one hop per second, and
+ * speeds up in proportion to the distance to the next event, so long idle periods pass quickly.
  */
 export function playedUntil(
   run: Run,
@@ -147,10 +146,10 @@ export function playedUntil(
   return fromMs + Math.max(steadyMs, (nextMs - fromMs) * Math.min(1, passedMs / lastedMs));
 }
 
-/** The kinds of messages that every run has and nobody looks for, unless there is nothing else. */
+/** Message kinds to hide by default: setup messages and polling reads, unless that would hide everything. */
 export function hiddenAtFirst({ kinds, record }: Run): ReadonlySet<string> {
   const hidden = [...SETUP_KINDS];
-  // In a workload that adds no values a read is as good as any operation.
+  // Reads are background noise only in workloads that broadcast values.
   if (record.values.texts.length > 0) hidden.push("client read");
   return new Set(kinds.every(({ id }) => hidden.includes(id)) ? [] : hidden);
 }

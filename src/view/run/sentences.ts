@@ -1,4 +1,4 @@
-/** The sentences on a run: on a moment, a node, a message and a value, and on what a page leaves out. */
+/** Plain-text descriptions of the cluster, nodes, messages and values, and notices about missing data. */
 
 import { fromJson, listed, ranges } from "../../tester/tester.ts";
 import { cutsOf, faultsAt, groupsOf, type Counts } from "./cluster.ts";
@@ -10,7 +10,7 @@ import { findValue, type Value } from "./carried-values.ts";
 import { heldBy, holdersOf, spreadMs, spreadOf } from "./way.ts";
 import { plural, short, timeText } from "./words.ts";
 
-/** How many nodes have a value that is followed or alone, or how much of all values, and which faults are active. */
+/** Describes the cluster at `atMs`: how far the traced value (or all values) has spread, and the active faults. */
 export function describeMoment(run: Run, counts: Counts, atMs: number, followed?: Value): string {
   const faults = faultsAt(run, atMs).map((fault) => `${describeFault(fault, run.nodes)}.`);
   return `${describeValues(run, counts, atMs, followed)} ${faults.join(" ") || "No active faults."}`;
@@ -68,10 +68,10 @@ function is(nodes: readonly string[]): string {
   return nodes.length === 1 ? "is" : "are";
 }
 
-/** As many of the last messages of a node as one reads at a glance. */
+/** Number of recent messages listed in a node's details. */
 const LAST_MESSAGES = 6;
 
-/** What a node has and what it lacks at a time, and its last messages: a line each, below a title. */
+/** Describes a node at `atMs`. Returns a title, then lines for its values, missing values and recent messages. */
 export function describeNode(run: Run, node: string, atMs: number): readonly string[] {
   const { record, messages } = run;
   const held = new Set(heldBy(run, node, atMs));
@@ -101,16 +101,16 @@ export function describeNode(run: Run, node: string, atMs: number): readonly str
   ];
 }
 
-/** "0–4, 7" */
+/** Formats values as ranges: "0–4, 7". */
 function valuesText(jsons: readonly string[]): string {
   return ranges(jsons.map((json) => fromJson(JSON.parse(json)))) || "nothing";
 }
 
-/** "n1 → n2: push, sent at 100 ms, received at 200 ms", and its body below that title. */
+/** Returns a title, such as "n1 → n2: push, sent at 100 ms, received at 200 ms", followed by the body. */
 export function describeMessage(message: Message): readonly string[] {
   const { src, dest, type, body } = message;
   const text = body ?? "The body was not recorded because it exceeds 1,000 characters.";
-  // More characters would not be read to their end.
+  // Truncate very long bodies.
   const shown = short(text, 20_000);
   return [`${src} → ${dest}: ${short(type) || "a message"}, ${timesOf(message)}`, shown];
 }
@@ -122,10 +122,10 @@ export function timesOf({ sendMs, end, endMs }: Message): string {
   return `${sent}, ${end === "drop" ? "dropped" : "received"} at ${timeText(endMs)}`;
 }
 
-/** More nodes than this are counted. */
+/** Larger groups of nodes are counted instead of listed. */
 const NAMED_AT_MOST = 8;
 
-/** How far a value got: in the end on all nodes, or else which lack it, and why, as far as the messages tell. */
+/** Describes how far a value got: all nodes, or else which ones missed it and, if the journal shows it, why. */
 export function describeWay(run: Run, value: Value): string {
   const { nodes } = run;
   const name = `value ${short(`${value}`)}`;
@@ -149,7 +149,7 @@ export function describeWay(run: Run, value: Value): string {
   return `${named(never)} never received ${name}${why}.`;
 }
 
-/** Why these nodes never got a value, behind a colon; empty if the messages do not tell. */
+/** A clause such as ": it was never forwarded" that explains why `nodes` missed a value; empty if the cause is unknown. */
 function whyNever(run: Run, value: Value, nodes: readonly string[]): string {
   if (!run.hasJournal || run.missingEvents > 0) return "";
   const dropped = run.messages.filter(
@@ -165,8 +165,8 @@ function whyNever(run: Run, value: Value, nodes: readonly string[]): string {
 }
 
 /**
- * Whether it is known of all messages between nodes which values they carry. Bodies may be missing, and a
- * kind that never carries any may have them under a key of its own.
+ * True if the values in every server message are known. They are not if a body was omitted, or if some kind never
+ * appears to carry values, since it may use a key that `valuesIn` does not recognise.
  */
 function isUnderstood({ messages }: Run): boolean {
   const between = messages.filter(({ kind }) => !kind.isClient);

@@ -1,4 +1,4 @@
-/** The way of one value: the messages that carried it, and when each node had it. */
+/** Traces a single value: the messages that carried it and when each node held it. */
 
 import { type Message } from "./messages.ts";
 import { type Run, type Spread } from "./run.ts";
@@ -6,12 +6,12 @@ import { type Value } from "./carried-values.ts";
 
 const NOWHERE: Spread = { broadcastMs: undefined, moments: [] };
 
-/** How a value spread, if it is one of the run. */
+/** How a value propagated; empty if the value does not occur in the run. */
 export function spreadOf({ values }: Run, value: Value | undefined): Spread {
   return (value !== undefined && values.get(value)) || NOWHERE;
 }
 
-/** The nodes that have a value at a time, or else in the end. */
+/** The nodes that hold a value at `atMs`, by default at the end of the run. */
 export function holdersOf(
   run: Run,
   value: Value | undefined,
@@ -26,7 +26,7 @@ export function holdersOf(
   return holders;
 }
 
-/** From the broadcast of a value until all nodes have it; undefined if they never do. */
+/** Time from a value's broadcast until every node holds it; undefined if that never happens. */
 export function spreadMs(run: Run, value: Value | undefined): number | undefined {
   const { broadcastMs = NaN, moments } = spreadOf(run, value);
   let holders = 0;
@@ -38,8 +38,8 @@ export function spreadMs(run: Run, value: Value | undefined): number | undefined
 }
 
 /**
- * The messages that carried a value, and the answers to them, in the order of sending. Answers to
- * clients' reads are left out: from some moment on all of them carry it.
+ * The messages that carried a value, and their replies, in send order. Replies to client reads are excluded,
+ * because eventually all of them contain the value.
  */
 export function messagesWith({ messages }: Run, value: Value): readonly Message[] {
   const carriers = new Set<number>();
@@ -50,8 +50,8 @@ export function messagesWith({ messages }: Run, value: Value): readonly Message[
 }
 
 /**
- * Which of these messages, sorted, belong to the way of a value. Once all nodes have it, what repeats it after
- * a pause longer than the way took is another exchange. As long as a node lacks it each may tell why.
+ * Drops late retransmissions from a value's messages, which must be in send order. Once every node holds the value,
+ * a gap longer than the propagation time ends the trace. If a node never got it, all messages are kept as evidence.
  */
 export function wayAmong(run: Run, value: Value, messages: readonly Message[]): readonly Message[] {
   const spread = spreadMs(run, value);
@@ -65,7 +65,7 @@ export function wayAmong(run: Run, value: Value, messages: readonly Message[]): 
   return end < 0 ? messages : messages.slice(0, end);
 }
 
-/** The JSON of each value that a node has at a time. */
+/** The JSON text of each value that a node holds at `atMs`. */
 export function heldBy({ values }: Run, node: string, atMs: number): readonly string[] {
   const held = [...values].filter(([, { moments }]) => {
     const last = moments.findLast((moment) => moment.node === node && moment.timeMs <= atMs);
