@@ -19,7 +19,8 @@ interface PageParts {
 }
 
 export function pageHtml({ script, style, data = "", policy, needs }: PageParts): string {
-  const [program, rules] = [escaped(script), escaped(style)];
+  const program = escaped(script);
+  const rules = escaped(style);
   const whole = [
     "default-src 'none'",
     `script-src '${hashOf(program)}'`,

@@ -76,10 +76,12 @@ export function finerControls(state: State): HTMLElement {
   const even = button("Space events evenly", {}, () =>
     state.change({ isEven: !state.view.isEven }),
   );
-  const [from, to] = [secondsInput(), secondsInput()];
+  const from = secondsInput();
+  const to = secondsInput();
   for (const input of [from, to]) {
     input.addEventListener("change", () => {
-      const [fromMs, toMs] = [from.valueAsNumber * 1000, to.valueAsNumber * 1000];
+      const fromMs = from.valueAsNumber * 1000;
+      const toMs = to.valueAsNumber * 1000;
       if (toMs > fromMs) state.showRange(fromMs, toMs);
     });
   }

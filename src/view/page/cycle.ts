@@ -56,13 +56,16 @@ export function cyclePicture(cycle: Cycle): SVGSVGElement {
 function arrow(source: Box, target: Box, reason: string): Element[] {
   const side = Math.sign(target.y - source.y);
   const fraction = 0.5 - side / 6;
-  const [fromX, toX] = [source.x + fraction * source.width, target.x + fraction * target.width];
-  const [fromY, toY] = [source.y + (side > 0 ? BOX : 0), target.y + (side < 0 ? BOX : 0)];
+  const fromX = source.x + fraction * source.width;
+  const toX = target.x + fraction * target.width;
+  const fromY = source.y + (side > 0 ? BOX : 0);
+  const toY = target.y + (side < 0 ? BOX : 0);
   const bendX = (fromX + toX) / 2 - side * BEND;
   const bendY = (fromY + toY) / 2 - (side === 0 ? BEND : 0);
   const d = `M${fromX} ${fromY}Q${bendX} ${bendY} ${toX} ${toY}`;
   // Put the label a third of the way along the curve, clear of the opposite arrow's label.
-  const [x, y] = [(4 * fromX + 4 * bendX + toX) / 9, (4 * fromY + 4 * bendY + toY) / 9];
+  const x = (4 * fromX + 4 * bendX + toX) / 9;
+  const y = (4 * fromY + 4 * bendY + toY) / 9;
   const within = Math.min(x, WIDTH - 3.2 * reason.length);
   return [svgElement("path", { d, "marker-end": "url(#cycle-head)" }), label(within, y, reason)];
 }

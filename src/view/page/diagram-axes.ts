@@ -21,7 +21,8 @@ export function drawAxis(
   pen.beginPath();
   let last = { place: -Infinity, text: "" };
   for (const tick of stops.length > 0 ? stops : x.ticks((right - left) / 110)) {
-    const [place, text] = [Math.round(x(tick)) + 0.5, timeText(tick)];
+    const place = Math.round(x(tick)) + 0.5;
+    const text = timeText(tick);
     if (place - last.place < 70 || text === last.text) continue;
     last = { place, text };
     pen.moveTo(place, top - 4);

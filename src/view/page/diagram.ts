@@ -48,244 +48,278 @@ const REACH = 7;
 /** Shorter drags count as clicks. */
 const SHORTEST = 3;
 
-export function diagram(state: State): HTMLElement {
-  const { run } = state;
-  const canvas = element("canvas", { role: "img", class: "diagram-canvas" });
-  const spacer = element("div");
-  const frame = element("div", { class: "diagram-frame frame" }, [canvas, spacer]);
-  const note = element("p", { class: "note" });
-  const root = element("div", { class: "diagram" }, [frame, note]);
-  /** What was drawn last. */
-  let lanes = lanesNow();
-  let arrows: readonly Arrow[] = [];
-  let x = scaleLinear();
-  /** Whether a press drags the moment that is shown. */
-  let isDragging = false;
-  /** Whether the last press moved the axis: then it was no click. */
-  let wasPull = false;
-  /** The x of each pointer that is down. */
-  const held = new Map<number, number>();
+/** The x coordinates of the plot's edges. Lane labels are drawn to the left of it. */
+interface PlotEdges {
+  readonly left: number;
+  readonly right: number;
+}
 
-  canvas.addEventListener("pointerdown", (event) => {
+interface MessageSample {
+  readonly messages: readonly Message[];
+  /** The sample contains one in this many messages. */
+  readonly stride: number;
+}
+
+export class Diagram {
+  readonly #state: State;
+  readonly #canvas = element("canvas", { role: "img", class: "diagram-canvas" });
+  /** Makes the frame scrollable when the lanes do not fit. */
+  readonly #spacer = element("div");
+  readonly #frame = element("div", { class: "diagram-frame frame" }, [this.#canvas, this.#spacer]);
+  readonly #note = element("p", { class: "note" });
+  readonly root: HTMLElement = element("div", { class: "diagram" }, [this.#frame, this.#note]);
+
+  // Layout of the most recent frame, kept for hit testing.
+  #lanes: Lanes;
+  #arrows: readonly Arrow[] = [];
+  #timeScale = scaleLinear();
+
+  #isScrubbing = false;
+  /** True if the last press panned or zoomed, so the click that follows must be ignored. */
+  #wasDragged = false;
+  /** The x coordinate of each pressed pointer, by pointer ID. */
+  readonly #pressedPointers = new Map<number, number>();
+
+  constructor(state: State) {
+    this.#state = state;
+    this.#lanes = this.#layOutLanes();
+    const canvas = this.#canvas;
+    canvas.addEventListener("pointerdown", (event) => this.#onPointerDown(event));
+    canvas.addEventListener("pointermove", (event) => this.#onPointerMove(event));
+    canvas.addEventListener("pointerup", (event) => this.#onPointerUp(event));
+    canvas.addEventListener("pointercancel", (event) => this.#onPointerUp(event));
+    canvas.addEventListener("pointerleave", () =>
+      state.change({ hovered: undefined, pointed: undefined }),
+    );
+    canvas.addEventListener("click", (event) => this.#onClick(event));
+    canvas.addEventListener("dblclick", ({ offsetX }) => this.#zoomAt(offsetX, 0.4));
+    canvas.addEventListener("wheel", (event) => this.#onWheel(event), { passive: false });
+    this.#frame.addEventListener("scroll", () => state.refresh());
+    state.listen(() => this.#draw());
+    new ResizeObserver(() => state.refresh()).observe(this.#frame);
+  }
+
+  #onPointerDown(event: PointerEvent): void {
     if (event.button !== 0) return;
-    canvas.setPointerCapture(event.pointerId);
-    wasPull = false;
-    isDragging = isAtMoment(event);
-    if (isDragging) state.change({ isPlaying: false });
-    else held.set(event.pointerId, event.offsetX);
-  });
-  canvas.addEventListener("pointermove", (event) => {
-    if (isDragging) dragTo(event);
-    else if (held.has(event.pointerId)) pull(event);
-    else point(event);
-  });
-  for (const end of ["pointerup", "pointercancel"] as const) {
-    canvas.addEventListener(end, ({ pointerId }) => {
-      isDragging = false;
-      held.delete(pointerId);
-    });
-  }
-  canvas.addEventListener("pointerleave", () =>
-    state.change({ hovered: undefined, pointed: undefined }),
-  );
-  canvas.addEventListener("click", clicked);
-  canvas.addEventListener("dblclick", ({ offsetX }) => state.zoom(0.4, x.invert(offsetX)));
-  canvas.addEventListener("wheel", wheel, { passive: false });
-  frame.addEventListener("scroll", () => state.refresh());
-  state.listen(draw);
-  new ResizeObserver(() => state.refresh()).observe(frame);
-  return root;
-
-  function lanesNow(): Lanes {
-    const clients = state.view.isUnfolded || run.clients.length === 0 ? run.clients : [CLIENTS];
-    const height = frame.clientHeight - AXIS_HEIGHT - 4;
-    return lanesOf(run, clients, AXIS_HEIGHT - frame.scrollTop, (count) =>
-      Math.max(LOW, Math.min(HIGH, height / count)),
-    );
+    this.#canvas.setPointerCapture(event.pointerId);
+    this.#wasDragged = false;
+    this.#isScrubbing = this.#canScrubAt(event);
+    if (this.#isScrubbing) this.#state.change({ isPlaying: false });
+    else this.#pressedPointers.set(event.pointerId, event.offsetX);
   }
 
-  function edges(): { readonly left: number; readonly right: number } {
-    const longest = Math.max(...lanes.labels.map(({ length }) => length));
-    const left = Math.min(90, 22 + longest * 6);
-    return { left, right: Math.max(left + 50, frame.clientWidth - RIGHT_MARGIN) };
+  #onPointerMove(event: PointerEvent): void {
+    if (this.#isScrubbing) this.#scrubTo(event);
+    else if (this.#pressedPointers.has(event.pointerId)) this.#drag(event);
+    else this.#hover(event);
   }
 
-  /** From a time to a pixel. Each of these events has the same room. */
-  function scaleOf(events: readonly number[]): ScaleLinear<number, number> {
-    const { left, right } = edges();
-    const [from, to] = state.view.range;
-    const times = [from, ...events.map((at) => itemAt(run.eventMs, at)), to];
-    const step = (right - left) / (times.length - 1);
-    return scaleLinear(
-      times,
-      times.map((_, index) => left + index * step),
-    );
+  #onPointerUp({ pointerId }: PointerEvent): void {
+    this.#isScrubbing = false;
+    this.#pressedPointers.delete(pointerId);
   }
 
-  /** The events in sight, if time cannot tell them apart, or if somebody wants them so. */
-  function evenEvents(messages: readonly Message[]): readonly number[] {
-    const { hopMs, range, isEven } = state.view;
-    if (!isEven && (hopMs >= HOP_MS || messages.length > EVEN_AT_MOST)) return [];
-    const events = new Set(messages.flatMap(({ sendAt, endAt }) => [sendAt, endAt]));
-    return [...events]
-      .filter((at) => {
-        const timeMs = run.eventMs[at] ?? Infinity;
-        return timeMs >= range[0] && timeMs <= range[1];
-      })
-      .toSorted((one, other) => one - other);
-  }
-
-  /** At the moment that is shown, or at the axis, which both drag it. */
-  function isAtMoment({ offsetX, offsetY }: MouseEvent): boolean {
-    const { left, right } = edges();
-    if (offsetX < left || offsetX > right) return false;
-    return offsetY < AXIS_HEIGHT || Math.abs(offsetX - x(state.view.cursorMs)) <= REACH;
-  }
-
-  /** Moves along the time with one pointer. With two it stretches it: what is under the other one stays there. */
-  function pull({ pointerId, offsetX }: PointerEvent): void {
-    const before = held.get(pointerId) ?? 0;
-    if (!wasPull && Math.abs(offsetX - before) < SHORTEST) return;
-    wasPull = true;
-    held.set(pointerId, offsetX);
-    const other = [...held].find(([id]) => id !== pointerId)?.[1];
-    if (other === undefined) pan(before - offsetX);
-    else {
-      const factor = Math.abs(before - other) / Math.max(1, Math.abs(offsetX - other));
-      state.zoom(factor, x.invert(other));
+  #onClick(event: MouseEvent): void {
+    if (this.#wasDragged) return;
+    if (event.offsetX < this.#edges().left) {
+      const node = this.#nodeAt(event);
+      if (node !== undefined) this.#state.open(node);
+    } else if (this.#canScrubAt(event)) {
+      this.#scrubTo(event);
+    } else {
+      const selected = messageAt(this.#arrows, event.offsetX, event.offsetY);
+      if (selected === undefined) this.#scrubTo(event);
+      this.#state.change({ selected, opened: undefined });
     }
   }
 
-  function pan(pixels: number): void {
-    const { left, right } = edges();
-    const [from, to] = state.view.range;
-    state.pan((pixels * (to - from)) / (right - left));
-  }
-
-  function dragTo({ offsetX }: MouseEvent): void {
-    const { left, right } = edges();
-    state.change({ cursorMs: x.invert(Math.min(right, Math.max(left, offsetX))) });
-  }
-
-  function point(event: PointerEvent): void {
-    const isMoment = isAtMoment(event);
-    const hovered = isMoment ? undefined : messageAt(arrows, event.offsetX, event.offsetY);
-    const pointed = hovered === undefined ? nodeAt(event) : undefined;
-    const isLink = hovered !== undefined || (pointed !== undefined && event.offsetX < edges().left);
-    canvas.style.cursor = isMoment ? "ew-resize" : isLink ? "pointer" : "";
-    state.change({ hovered, pointed });
-  }
-
-  /** The node whose line is under the pointer, or whose name is. */
-  function nodeAt({ offsetX, offsetY }: MouseEvent): string | undefined {
-    const half = lanes.laneHeight / 2;
-    const reach = offsetX < edges().left ? half : Math.min(REACH, half);
-    return lanes.labels.find(
-      (label) => isServer(label) && Math.abs(lanes.yOf(label) - offsetY) <= reach,
-    );
-  }
-
-  /** Sideways the wheel moves along the axis, with Ctrl it zooms. Alone it scrolls, as everywhere. */
-  function wheel(event: WheelEvent): void {
+  /** Horizontal scrolling pans and Ctrl+wheel zooms. Plain vertical scrolling is left to the browser. */
+  #onWheel(event: WheelEvent): void {
     const { shiftKey, ctrlKey, metaKey, deltaX, deltaY, deltaMode, offsetX } = event;
     const isZoom = ctrlKey || metaKey;
     if (!isZoom && !shiftKey && Math.abs(deltaX) <= Math.abs(deltaY)) return;
     event.preventDefault();
-    if (isZoom) state.zoom(2 ** (deltaY * (deltaMode === 1 ? 0.05 : 0.004)), x.invert(offsetX));
-    else pan(deltaX || deltaY);
+    const sensitivity = deltaMode === WheelEvent.DOM_DELTA_LINE ? 0.05 : 0.004;
+    if (isZoom) this.#zoomAt(offsetX, 2 ** (deltaY * sensitivity));
+    else this.#pan(deltaX || deltaY);
   }
 
-  function clicked(event: MouseEvent): void {
-    if (wasPull) return;
-    if (event.offsetX < edges().left) {
-      const node = nodeAt(event);
-      if (node !== undefined) state.open(node);
-    } else if (isAtMoment(event)) {
-      dragTo(event);
+  /** One pointer pans. Two pointers pinch-zoom around the one that did not move. */
+  #drag({ pointerId, offsetX }: PointerEvent): void {
+    const previousX = this.#pressedPointers.get(pointerId) ?? 0;
+    if (!this.#wasDragged && Math.abs(offsetX - previousX) < SHORTEST) return;
+    this.#wasDragged = true;
+    this.#pressedPointers.set(pointerId, offsetX);
+    const anchorX = [...this.#pressedPointers].find(([id]) => id !== pointerId)?.[1];
+    if (anchorX === undefined) {
+      this.#pan(previousX - offsetX);
     } else {
-      const selected = messageAt(arrows, event.offsetX, event.offsetY);
-      if (selected === undefined) dragTo(event);
-      state.change({ selected, opened: undefined });
+      const factor = Math.abs(previousX - anchorX) / Math.max(1, Math.abs(offsetX - anchorX));
+      this.#zoomAt(anchorX, factor);
     }
   }
 
-  function draw(): void {
-    const height = frame.clientHeight;
+  #pan(pixels: number): void {
+    const { left, right } = this.#edges();
+    const [from, to] = this.#state.view.range;
+    this.#state.pan((pixels * (to - from)) / (right - left));
+  }
+
+  #zoomAt(x: number, factor: number): void {
+    this.#state.zoom(factor, this.#timeScale.invert(x));
+  }
+
+  #scrubTo({ offsetX }: MouseEvent): void {
+    const { left, right } = this.#edges();
+    const x = Math.min(right, Math.max(left, offsetX));
+    this.#state.change({ cursorMs: this.#timeScale.invert(x) });
+  }
+
+  #hover(event: PointerEvent): void {
+    const canScrub = this.#canScrubAt(event);
+    const hovered = canScrub ? undefined : messageAt(this.#arrows, event.offsetX, event.offsetY);
+    const pointed = hovered === undefined ? this.#nodeAt(event) : undefined;
+    const isOverLabel = pointed !== undefined && event.offsetX < this.#edges().left;
+    const isClickable = hovered !== undefined || isOverLabel;
+    this.#canvas.style.cursor = canScrub ? "ew-resize" : isClickable ? "pointer" : "";
+    this.#state.change({ hovered, pointed });
+  }
+
+  /** True over the playback cursor or the time axis, either of which can be dragged to move the cursor. */
+  #canScrubAt({ offsetX, offsetY }: MouseEvent): boolean {
+    const { left, right } = this.#edges();
+    if (offsetX < left || offsetX > right) return false;
+    const cursorX = this.#timeScale(this.#state.view.cursorMs);
+    return offsetY < AXIS_HEIGHT || Math.abs(offsetX - cursorX) <= REACH;
+  }
+
+  /** The node whose line or label is under the pointer. */
+  #nodeAt({ offsetX, offsetY }: MouseEvent): string | undefined {
+    const { labels, laneHeight, yOf } = this.#lanes;
+    const halfLane = laneHeight / 2;
+    const maxDistance = offsetX < this.#edges().left ? halfLane : Math.min(REACH, halfLane);
+    return labels.find((label) => isServer(label) && Math.abs(yOf(label) - offsetY) <= maxDistance);
+  }
+
+  #layOutLanes(): Lanes {
+    const { run, view } = this.#state;
+    const clients = view.isUnfolded || run.clients.length === 0 ? run.clients : [CLIENTS];
+    const height = this.#frame.clientHeight - AXIS_HEIGHT - 4;
+    return lanesOf(run, clients, AXIS_HEIGHT - this.#frame.scrollTop, (count) =>
+      Math.max(LOW, Math.min(HIGH, height / count)),
+    );
+  }
+
+  #edges(): PlotEdges {
+    const longestLabel = Math.max(...this.#lanes.labels.map(({ length }) => length));
+    const left = Math.min(90, 22 + longestLabel * 6);
+    return { left, right: Math.max(left + 50, this.#frame.clientWidth - RIGHT_MARGIN) };
+  }
+
+  /** The messages in the visible range, downsampled if there are too many to draw. */
+  #sampleMessages(): MessageSample {
+    const { run, view } = this.#state;
+    const messages = messagesNear(run, view.selection, view.range);
+    // Sampling by global index with a power-of-two stride keeps the sample stable while panning and zooming.
+    const stride = 2 ** Math.max(0, Math.ceil(Math.log2(messages.length / ARROWS_AT_MOST)));
+    return { messages: messages.filter(({ index }) => index % stride === 0), stride };
+  }
+
+  /** Indices of the visible events if they should be spaced evenly; empty if the axis is to scale. */
+  #evenlySpacedEvents(messages: readonly Message[]): readonly number[] {
+    const { run, view } = this.#state;
+    if (!view.isEven && (view.hopMs >= HOP_MS || messages.length > EVEN_AT_MOST)) return [];
+    const [fromMs, toMs] = view.range;
+    const events = new Set(messages.flatMap(({ sendAt, endAt }) => [sendAt, endAt]));
+    return [...events]
+      .filter((at) => {
+        const timeMs = run.eventMs[at] ?? Infinity;
+        return timeMs >= fromMs && timeMs <= toMs;
+      })
+      .toSorted((one, other) => one - other);
+  }
+
+  /** A piecewise linear scale from time to x that puts `events` at equal intervals. */
+  #makeTimeScale(events: readonly number[]): ScaleLinear<number, number> {
+    const { run, view } = this.#state;
+    const { left, right } = this.#edges();
+    const [from, to] = view.range;
+    const times = [from, ...events.map((at) => itemAt(run.eventMs, at)), to];
+    const step = (right - left) / (times.length - 1);
+    const xs = times.map((_, index) => left + index * step);
+    return scaleLinear(times, xs);
+  }
+
+  #draw(): void {
+    const state = this.#state;
+    const height = this.#frame.clientHeight;
     if (height === 0) return;
-    lanes = lanesNow();
-    const hidden = lanes.labels.length * lanes.laneHeight + AXIS_HEIGHT + 4 - height;
-    spacer.style.height = `${Math.max(0, hidden)}px`;
-    const { messages, stride } = shownMessages();
-    const events = evenEvents(messages);
-    x = scaleOf(events);
-    const places = new Map(events.map((at, index) => [at, itemAt(x.range(), index + 1)]));
-    const pen = contextOf(canvas, frame.clientWidth, height);
+    const lanes = this.#layOutLanes();
+    this.#lanes = lanes;
+    const overflow = lanes.labels.length * lanes.laneHeight + AXIS_HEIGHT + 4 - height;
+    this.#spacer.style.height = `${Math.max(0, overflow)}px`;
+    const { messages, stride } = this.#sampleMessages();
+    const events = this.#evenlySpacedEvents(messages);
+    const timeScale = this.#makeTimeScale(events);
+    this.#timeScale = timeScale;
+    const eventXs = new Map(events.map((at, index) => [at, itemAt(timeScale.range(), index + 1)]));
+    const pen = contextOf(this.#canvas, this.#frame.clientWidth, height);
     const scene: Scene = {
       ...lanes,
-      ...edges(),
+      ...this.#edges(),
       pen,
-      run,
+      run: state.run,
       colours: state.colours,
       top: AXIS_HEIGHT,
       bottom: height - 2,
-      xOf: (timeMs, at) => places.get(at) ?? x(timeMs),
-      xOfTime: x,
-      titled: (_, drawIt) => drawIt(),
+      xOf: (timeMs, at) => eventXs.get(at) ?? timeScale(timeMs),
+      xOfTime: timeScale,
+      titled: (_, draw) => draw(),
     };
-    arrows = arrowsOf(scene, messages);
-    drawAxis(pen, scene, x);
+    this.#arrows = arrowsOf(scene, messages);
+    drawAxis(pen, scene, timeScale);
     pen.save();
     pen.beginPath();
     pen.rect(scene.left, scene.top, scene.right - scene.left, scene.bottom - scene.top);
     pen.clip();
-    drawPlot(scene);
+    this.#drawPlot(scene);
     pen.restore();
     drawMoment(state, pen, scene);
     drawNames(state, pen, scene);
     const notes = [
       events.length > 0 ? "Not to scale: events are evenly spaced." : "",
       stride > 1 ? `Showing 1 in ${stride} messages. Zoom in to see them all.` : "",
-      hidden > 1 ? "Scroll the diagram to see more nodes." : "",
+      overflow > 1 ? "Scroll the diagram to see more nodes." : "",
     ];
-    note.textContent = notes.join(" ").trim();
+    this.#note.textContent = notes.join(" ").trim();
     const [from, to] = state.view.range.map(timeText);
-    canvas.ariaLabel = `Space-time diagram, ${from} to ${to}. The event log lists the same messages as text.`;
+    this.#canvas.ariaLabel = `Space-time diagram, ${from} to ${to}. The event log lists the same messages as text.`;
   }
 
-  function drawPlot(scene: Scene): void {
-    const { followed, selected, hovered } = state.view;
-    const { moments } = spreadOf(run, followed);
-    drawPointed(scene);
+  #drawPlot(scene: Scene): void {
+    const { run, view } = this.#state;
+    const arrows = this.#arrows;
+    const { moments } = spreadOf(run, view.followed);
+    if (view.pointed !== undefined) highlightLane(scene, view.pointed);
     for (const fault of run.faults) drawFault(scene, fault);
-    for (const label of lanes.labels) drawLane(scene, label);
+    for (const label of scene.labels) drawLane(scene, label);
     drawHoldings(scene, moments);
     drawArrows(scene, arrows, {
       hasHeads: arrows.length <= HEADS_AT_MOST,
       hasLabels: arrows.length <= LABELS_AT_MOST,
     });
     for (const arrow of arrows) {
-      if (arrow.message === selected || arrow.message === hovered) markArrow(scene, arrow);
+      if (arrow.message === view.selected || arrow.message === view.hovered)
+        markArrow(scene, arrow);
     }
     drawGains(scene, moments);
   }
+}
 
-  /** The messages in sight, or one in `stride` where there are too many. */
-  function shownMessages(): { readonly messages: readonly Message[]; readonly stride: number } {
-    const { selection, range } = state.view;
-    const messages = messagesNear(run, selection, range);
-    // A power of two, and the same messages whatever else is in sight: they stay while the axis moves.
-    const stride = 2 ** Math.max(0, Math.ceil(Math.log2(messages.length / ARROWS_AT_MOST)));
-    return { messages: messages.filter(({ index }) => index % stride === 0), stride };
-  }
-
-  /** A band behind the line of the node that is pointed at. */
-  function drawPointed({ pen, colours, left, right, yOf, laneHeight }: Scene): void {
-    const { pointed } = state.view;
-    if (pointed === undefined) return;
-    const height = Math.min(laneHeight, 26);
-    pen.globalAlpha = 0.16;
-    pen.fillStyle = colours.accent;
-    pen.fillRect(left, yOf(pointed) - height / 2, right - left, height);
-    pen.globalAlpha = 1;
-  }
+function highlightLane({ pen, colours, left, right, yOf, laneHeight }: Scene, node: string): void {
+  const height = Math.min(laneHeight, 26);
+  pen.globalAlpha = 0.16;
+  pen.fillStyle = colours.accent;
+  pen.fillRect(left, yOf(node) - height / 2, right - left, height);
+  pen.globalAlpha = 1;
 }

@@ -82,7 +82,8 @@ export function contextOf(
   height: number,
 ): CanvasRenderingContext2D {
   const ratio = window.devicePixelRatio || 1;
-  const [wide, high] = [Math.round(width * ratio), Math.round(height * ratio)];
+  const wide = Math.round(width * ratio);
+  const high = Math.round(height * ratio);
   // Assigning a size reallocates the bitmap even if the size is unchanged.
   if (canvas.width !== wide) canvas.width = wide;
   if (canvas.height !== high) canvas.height = high;

@@ -40,9 +40,9 @@ function pan(state: State, fraction: number): void {
 function focusNode(root: HTMLElement, way: 1 | -1): void {
   const nodes = [...root.querySelectorAll<HTMLElement>(".map-node")];
   const index = nodes.findIndex((node) => node === document.activeElement);
-  nodes
-    .at((Math.max(index, way < 0 ? 0 : -1) + way) % nodes.length)
-    ?.focus({ preventScroll: true });
+  const firstOrLast = way > 0 ? 0 : -1;
+  const next = index < 0 ? firstOrLast : (index + way) % nodes.length;
+  nodes.at(next)?.focus({ preventScroll: true });
 }
 
 /** Handles shortcuts for the viewer in `root` until `signal` aborts. Returns the help button. */

@@ -1,7 +1,7 @@
 /** Draws one frame of the cluster map: nodes, links, partitions and messages in flight. */
 
 import { cross } from "../pictures/space-time.ts";
-import { hearingAt, isPair, type Counts, type Parents } from "../run/cluster.ts";
+import { hearingAt, isPair, type Counts, type Hearing, type Parents } from "../run/cluster.ts";
 import { itemAt } from "../run/lists.ts";
 import { type Message } from "../run/messages.ts";
 import { messagesNear } from "../run/selection.ts";
@@ -41,54 +41,75 @@ const LINKS_AT_MOST = 400;
 /** Client requests fade this many times more slowly than other messages, to leave time to read their labels. */
 const CLIENT_AFTERGLOWS = 8;
 
-/** Returns the messages that are under way. */
-export function drawMap(
-  { run, view, links, colours }: State,
-  { context, points, radius, parents, counts, afterglowMs }: MapScene,
-): readonly Dot[] {
-  const { cursorMs, selection, pointed, hovered, selected } = view;
-  const names = [...run.nodes, ...run.services];
-  const pointOf = new Map(names.map((name, index) => [name, itemAt(points, index)]));
-  const { cuts, killed, paused, groups } = hearingAt(run, cursorMs);
-  const holders = holdersOf(run, view.followed, cursorMs);
-  const marked = hovered ?? selected;
+/** Smaller nodes are drawn without text. */
+const MIN_LABELLED_RADIUS = 9;
 
-  drawLinks();
-  // The way of the message that is pointed at, be it under way or not.
-  context.strokeStyle = colours.text;
-  context.lineWidth = 2;
-  drawLine(marked?.src, marked?.dest);
-  const dots = drawMessages();
-  for (const [index, group] of groups.entries()) {
-    // Nodes that can talk to each other have one colour.
-    const colour = index === 0 ? colours.good : index % 2 === 1 ? colours.cut : colours.bad;
-    for (const node of group) drawNode(node, colour);
+/** Paints a single frame. Create a new one for each frame. */
+export class MapPainter {
+  readonly #state: State;
+  readonly #scene: MapScene;
+  readonly #positions: ReadonlyMap<string, Point>;
+  readonly #status: Hearing;
+  /** The nodes that hold the traced value. */
+  readonly #holders: ReadonlySet<string>;
+
+  constructor(state: State, scene: MapScene) {
+    const { run, view } = state;
+    const names = [...run.nodes, ...run.services];
+    this.#state = state;
+    this.#scene = scene;
+    this.#positions = new Map(names.map((name, index) => [name, itemAt(scene.points, index)]));
+    this.#status = hearingAt(run, view.cursorMs);
+    this.#holders = holdersOf(run, view.followed, view.cursorMs);
   }
-  for (const service of run.services) drawNode(service, colours.muted);
-  for (const crowd of crowdsOf(dots)) drawDots(crowd);
-  drawClients();
-  return dots;
 
-  /** A tree has its links of this moment; any other map has a link where two nodes ever talk. Cut links are red. */
-  function drawLinks(): void {
+  /** Paints the map and returns the messages in flight, for hit testing. */
+  paint(): readonly Dot[] {
+    const { run, view, colours } = this.#state;
+    const { context } = this.#scene;
+    this.#drawLinks();
+    // Highlight the link of the hovered or selected message, even if it is not in flight.
+    const highlighted = view.hovered ?? view.selected;
+    context.strokeStyle = colours.text;
+    context.lineWidth = 2;
+    if (highlighted !== undefined) this.#drawLine(highlighted.src, highlighted.dest);
+    const dots = this.#drawTrails();
+    for (const [index, group] of this.#status.groups.entries()) {
+      // Nodes on the same side of a partition share a colour.
+      const colour = index === 0 ? colours.good : index % 2 === 1 ? colours.cut : colours.bad;
+      for (const node of group) this.#drawNode(node, colour);
+    }
+    for (const service of run.services) this.#drawNode(service, colours.muted);
+    for (const group of groupNearbyDots(dots)) this.#drawDotGroup(group);
+    this.#drawClients();
+    return dots;
+  }
+
+  /** The tree layout shows the current parent links; the others show every link the run uses. Cut links are red. */
+  #drawLinks(): void {
+    const { view, links, colours } = this.#state;
+    const { context, parents } = this.#scene;
     const isTree = view.layout === "tree";
-    const isNet = !isTree && links.length > LINKS_TO_FOLLOW;
+    const isDense = !isTree && links.length > LINKS_TO_FOLLOW;
     context.lineWidth = 1.5;
-    for (const [one, other = ""] of isTree ? parents : links) {
-      const isPointed = one === pointed || other === pointed;
-      if (isNet && !isPointed && links.length > LINKS_AT_MOST) continue;
-      context.globalAlpha = isNet && !isPointed ? LINKS_TO_FOLLOW / links.length : 1;
-      const isCut = isPair(cuts, one, other);
+    for (const [one, other] of isTree ? parents : links) {
+      if (other === undefined) continue;
+      const isFaded = isDense && one !== view.pointed && other !== view.pointed;
+      if (isFaded && links.length > LINKS_AT_MOST) continue;
+      context.globalAlpha = isFaded ? LINKS_TO_FOLLOW / links.length : 1;
+      const isCut = isPair(this.#status.cuts, one, other);
       context.strokeStyle = isCut ? colours.bad : colours.line;
       context.setLineDash(isCut ? [4, 4] : []);
-      drawLine(one, other);
+      this.#drawLine(one, other);
     }
     context.setLineDash([]);
     context.globalAlpha = 1;
   }
 
-  function drawLine(one = "", other = ""): void {
-    const [from, to] = [pointOf.get(one), pointOf.get(other)];
+  #drawLine(src: string, dest: string): void {
+    const { context } = this.#scene;
+    const from = this.#positions.get(src);
+    const to = this.#positions.get(dest);
     if (from === undefined || to === undefined) return;
     context.beginPath();
     context.moveTo(from.x, from.y);
@@ -97,33 +118,38 @@ export function drawMap(
   }
 
   /**
-   * Draws how messages ended a moment ago, and returns those that are under way. Of the way that is followed all
-   * stay that brought the value to a node, or would have brought it to one that still lacks it.
+   * Draws a fading trail for each message that was just delivered or dropped, and returns those still in flight.
+   * While tracing a value, a trail does not fade if its message first delivered the value, or was dropped on its
+   * way to a node that is still missing it.
    */
-  function drawMessages(): readonly Dot[] {
-    const found: Dot[] = [];
+  #drawTrails(): readonly Dot[] {
+    const { run, view, colours } = this.#state;
+    const { context, afterglowMs } = this.#scene;
+    const { cursorMs } = view;
+    const isTracing = view.followed !== undefined;
+    const inFlight: Dot[] = [];
     const gains = new Set(spreadOf(run, view.followed).moments.map(({ at }) => at));
-    const keptMs = view.followed === undefined ? afterglowMs : Infinity;
-    const near = messagesNear(run, selection, [cursorMs - keptMs, cursorMs]);
-    for (const message of near.slice(-DOTS_AT_MOST)) {
+    const lookbackMs = isTracing ? Infinity : afterglowMs;
+    const recent = messagesNear(run, view.selection, [cursorMs - lookbackMs, cursorMs]);
+    for (const message of recent.slice(-DOTS_AT_MOST)) {
       const { src, dest, kind, sendMs, endMs, endAt, end } = message;
-      const since = cursorMs - endMs;
-      const [from, to] = [pointOf.get(src), pointOf.get(dest)];
+      const from = this.#positions.get(src);
+      const to = this.#positions.get(dest);
       if (from === undefined || to === undefined) continue;
-      if (since < 0) {
-        // What never arrives stays on its way.
-        const fraction = endMs === Infinity ? 0.3 : (cursorMs - sendMs) / (endMs - sendMs);
-        found.push({ ...outside(from, to, fraction), message });
+      const ageMs = cursorMs - endMs;
+      if (ageMs < 0) {
+        // A message that never arrives is parked partway along its link.
+        const progress = endMs === Infinity ? 0.3 : (cursorMs - sendMs) / (endMs - sendMs);
+        inFlight.push({ ...this.#pointAlongLink(from, to, progress), message });
         continue;
       }
-      // The way that it took, fading; with a cross where it was dropped.
-      const isKept = end === "drop" ? !holders.has(dest) : gains.has(endAt);
-      const fraction = view.followed !== undefined && isKept ? 0 : since / afterglowMs;
-      if (fraction >= 1) continue;
-      context.globalAlpha = 0.7 * (1 - fraction);
+      const isDecisive = end === "drop" ? !this.#holders.has(dest) : gains.has(endAt);
+      const fade = isTracing && isDecisive ? 0 : ageMs / afterglowMs;
+      if (fade >= 1) continue;
+      context.globalAlpha = 0.7 * (1 - fade);
       context.strokeStyle = end === "drop" ? colours.bad : colours[kind.colour];
       context.lineWidth = 2;
-      drawLine(src, dest);
+      this.#drawLine(src, dest);
       if (end !== "drop") continue;
       const { x, y } = between(from, to, 0.8);
       context.beginPath();
@@ -131,132 +157,144 @@ export function drawMap(
       context.stroke();
     }
     context.globalAlpha = 1;
-    return found;
+    return inFlight;
   }
 
-  /** From the edge of one node to that of the other, so that no dot hides a name. */
-  function outside(one: Point, other: Point, fraction: number): Point {
-    const distance = Math.hypot(other.x - one.x, other.y - one.y);
-    const covered = Math.min(0.4, (radius + 2) / distance);
-    return between(one, other, covered + fraction * (1 - 2 * covered));
+  /** Interpolates between the edges of two nodes, so that a dot never covers a node's label. */
+  #pointAlongLink(from: Point, to: Point, progress: number): Point {
+    const distance = Math.hypot(to.x - from.x, to.y - from.y);
+    const inset = Math.min(0.4, (this.#scene.radius + 2) / distance);
+    return between(from, to, inset + progress * (1 - 2 * inset));
   }
 
-  /** A crowd is one dot, with their number. */
-  function drawDots(crowd: readonly Dot[]): void {
-    const { x, y, message } = itemAt(crowd, 0);
-    const isMarked = crowd.some((dot) => dot.message === selected || dot.message === hovered);
-    const isCounted = crowd.length > 1 && radius >= 9;
-    const size = Math.max(2.5, radius / 3.4, isCounted ? 7 + Math.log2(crowd.length) : 0);
+  /** Draws overlapping dots as a single dot with a count. */
+  #drawDotGroup(group: readonly Dot[]): void {
+    const { view, colours } = this.#state;
+    const { context, radius } = this.#scene;
+    const { x, y, message } = itemAt(group, 0);
+    const isHighlighted = group.some(
+      (dot) => dot.message === view.selected || dot.message === view.hovered,
+    );
+    const showsCount = group.length > 1 && radius >= MIN_LABELLED_RADIUS;
+    const size = Math.max(2.5, radius / 3.4, showsCount ? 7 + Math.log2(group.length) : 0);
     context.fillStyle = colours[message.kind.colour];
     context.beginPath();
-    context.arc(x, y, size + (isMarked ? 2.5 : 0), 0, 2 * Math.PI);
+    context.arc(x, y, size + (isHighlighted ? 2.5 : 0), 0, 2 * Math.PI);
     context.fill();
-    context.lineWidth = isMarked ? 2.5 : 1;
-    context.strokeStyle = isMarked ? colours.text : colours.surface;
+    context.lineWidth = isHighlighted ? 2.5 : 1;
+    context.strokeStyle = isHighlighted ? colours.text : colours.surface;
     context.stroke();
-    if (!isCounted) return;
+    if (!showsCount) return;
     context.fillStyle = colours.surface;
     context.font = `600 10px ${colours.font}`;
-    context.fillText(`${crowd.length}`, x, y);
+    context.fillText(`${group.length}`, x, y);
   }
 
-  /** Clients whose requests reached a node a moment ago. */
-  function drawClients(): void {
-    const shownMs = afterglowMs * CLIENT_AFTERGLOWS;
-    for (const message of messagesNear(run, selection, [cursorMs - shownMs, cursorMs])) {
-      const since = cursorMs - message.endMs;
-      const node = pointOf.get(message.dest);
-      const isFromNode = pointOf.has(message.src);
-      if (node === undefined || isFromNode || since < 0 || since > shownMs) continue;
-      drawClient(message, node, since / shownMs);
+  /** Draws the clients whose requests have just reached a node. */
+  #drawClients(): void {
+    const { run, view } = this.#state;
+    const { cursorMs, selection } = view;
+    const visibleMs = this.#scene.afterglowMs * CLIENT_AFTERGLOWS;
+    for (const message of messagesNear(run, selection, [cursorMs - visibleMs, cursorMs])) {
+      const ageMs = cursorMs - message.endMs;
+      const node = this.#positions.get(message.dest);
+      const isFromNode = this.#positions.has(message.src);
+      if (node === undefined || isFromNode || ageMs < 0 || ageMs > visibleMs) continue;
+      this.#drawClient(message, node, ageMs / visibleMs);
     }
   }
 
-  /** A client beside a node, with the value that it brings. */
-  function drawClient({ kind, values }: Message, node: Point, fraction: number): void {
+  /** Draws a client next to a node, labelled with the value it broadcast. */
+  #drawClient({ kind, values }: Message, node: Point, fade: number): void {
+    const { colours } = this.#state;
+    const { context, points, radius } = this.#scene;
     const text = values.length > 0 ? `client: ${short(`${values[0]}`)}` : "client";
-    // Towards the middle of the map there is room, and links are rarely diagonal.
-    const middle = between(itemAt(points, 0), itemAt(points, points.length - 1), 0.5);
-    // One pixel decides for the node in the very middle, whose place is rounded.
-    const [right, down] = [node.x > middle.x + 1 ? -1 : 1, node.y > middle.y + 1 ? -1 : 1];
-    const [x, y] = [node.x + right * (radius + 8), node.y + down * (radius + 8)];
-    context.globalAlpha = Math.min(1, 3 * (1 - fraction));
+    // Offset diagonally towards the centre of the map, where there is space and few links run.
+    const centre = between(itemAt(points, 0), itemAt(points, points.length - 1), 0.5);
+    // The 1 px tolerance stops rounding errors from flipping the direction for a node at the centre.
+    const directionX = node.x > centre.x + 1 ? -1 : 1;
+    const directionY = node.y > centre.y + 1 ? -1 : 1;
+    const x = node.x + directionX * (radius + 8);
+    const y = node.y + directionY * (radius + 8);
+    context.globalAlpha = Math.min(1, 3 * (1 - fade));
     context.strokeStyle = colours[kind.colour];
     context.lineWidth = 3;
     context.beginPath();
     context.moveTo(x, y);
-    context.lineTo(node.x + right * radius * 0.72, node.y + down * radius * 0.72);
+    context.lineTo(node.x + directionX * radius * 0.72, node.y + directionY * radius * 0.72);
     context.stroke();
     context.fillStyle = colours[kind.colour];
     context.fillRect(x - 4, y - 4, 8, 8);
-    if (radius >= 9) {
+    if (radius >= MIN_LABELLED_RADIUS) {
       context.font = `600 11px ${colours.font}`;
-      context.textAlign = right > 0 ? "left" : "right";
+      context.textAlign = directionX > 0 ? "left" : "right";
       context.textBaseline = "middle";
       context.strokeStyle = colours.surface;
-      context.strokeText(text, x + right * 8, y);
-      context.fillText(text, x + right * 8, y);
+      context.strokeText(text, x + directionX * 8, y);
+      context.fillText(text, x + directionX * 8, y);
     }
     context.globalAlpha = 1;
   }
 
-  function drawNode(node: string, colour: string): void {
-    const { x, y } = pointOf.get(node) ?? { x: 0, y: 0 };
-    const isDown = killed.has(node);
-    const hasValue = holders.has(node);
-    const { broadcast, onNode } = counts;
-    const fraction = Math.min(1, (onNode.get(node) ?? 0) / Math.max(1, broadcast));
+  #drawNode(node: string, ringColour: string): void {
+    const { run, view, colours } = this.#state;
+    const { context, radius, counts } = this.#scene;
+    const { x, y } = this.#positions.get(node) ?? { x: 0, y: 0 };
+    const isDown = this.#status.killed.has(node);
+    const isPaused = this.#status.paused.has(node);
+    const hasValue = this.#holders.has(node);
+    const fraction = Math.min(1, (counts.onNode.get(node) ?? 0) / Math.max(1, counts.broadcast));
     context.beginPath();
     context.arc(x, y, radius, 0, 2 * Math.PI);
-    const plain = run.services.includes(node) ? colours.line : colours.surface;
-    context.fillStyle = hasValue ? colours.good : plain;
+    const background = run.services.includes(node) ? colours.line : colours.surface;
+    context.fillStyle = hasValue ? colours.good : background;
     context.fill();
     context.lineWidth = 1.5;
     context.strokeStyle = isDown ? colours.bad : colours.line;
     if (isDown) context.setLineDash([3, 3]);
     context.stroke();
     context.setLineDash([]);
-    // Where one value is followed, only that one counts.
+    // A progress ring shows the share of all values that the node holds, unless one value is being traced.
     if (fraction > 0 && !isDown && view.followed === undefined) {
-      context.strokeStyle = colour;
+      context.strokeStyle = ringColour;
       context.lineWidth = Math.max(2, radius / 5);
       context.beginPath();
       context.arc(x, y, radius, -Math.PI / 2, -Math.PI / 2 + fraction * 2 * Math.PI);
       context.stroke();
     }
-    if (node === pointed) {
+    if (node === view.pointed) {
       context.strokeStyle = colours.text;
       context.lineWidth = 2.5;
       context.beginPath();
       context.arc(x, y, radius + 4, 0, 2 * Math.PI);
       context.stroke();
     }
-    if (radius < 9) return;
+    if (radius < MIN_LABELLED_RADIUS) return;
     context.fillStyle = hasValue ? colours.surface : isDown ? colours.bad : colours.text;
     context.font = `600 ${Math.round(Math.min(12, radius * 0.72))}px ${colours.font}`;
     context.textAlign = "center";
     context.textBaseline = "middle";
     context.fillText(node, x, y, radius * 1.7);
     context.fillStyle = isDown ? colours.bad : colours.text;
-    context.fillText(isDown ? "✕" : paused.has(node) ? "‖" : "", x + radius, y - radius);
+    context.fillText(isDown ? "✕" : isPaused ? "‖" : "", x + radius, y - radius);
   }
 }
 
-function between(one: Point, other: Point, fraction: number): Point {
-  return { x: one.x + (other.x - one.x) * fraction, y: one.y + (other.y - one.y) * fraction };
+function between(from: Point, to: Point, fraction: number): Point {
+  return { x: from.x + (to.x - from.x) * fraction, y: from.y + (to.y - from.y) * fraction };
 }
 
-/** Groups the dots of each link that are near each other. */
-function crowdsOf(dots: readonly Dot[]): readonly (readonly Dot[])[] {
-  const crowds: Dot[][] = [];
+/** Groups the dots that overlap on the same link. */
+function groupNearbyDots(dots: readonly Dot[]): readonly (readonly Dot[])[] {
+  const groups: Dot[][] = [];
   for (const dot of dots) {
     const { src, dest } = dot.message;
-    const crowd = crowds.findLast(([first]) => {
+    const group = groups.findLast(([first]) => {
       const isSameLink = first?.message.src === src && first.message.dest === dest;
       return isSameLink && Math.hypot(dot.x - first.x, dot.y - first.y) < CROWD;
     });
-    if (crowd === undefined) crowds.push([dot]);
-    else crowd.push(dot);
+    if (group === undefined) groups.push([dot]);
+    else group.push(dot);
   }
-  return crowds;
+  return groups;
 }

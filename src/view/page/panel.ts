@@ -32,8 +32,13 @@ export function addPanel(
   room.append(root);
   /** Undefined if the last input came from the keyboard. */
   let pointer: Point | undefined;
-  room.addEventListener("pointermove", ({ clientX: x, clientY: y }) => (pointer = { x, y }));
-  document.addEventListener("keydown", () => (pointer = undefined), { signal });
+  room.addEventListener("pointermove", ({ clientX, clientY }) => {
+    pointer = { x: clientX, y: clientY };
+  });
+  const forgetPointer = (): void => {
+    pointer = undefined;
+  };
+  document.addEventListener("keydown", forgetPointer, { signal });
   state.listen(({ run, view }, before) => {
     const { opened, selected, hovered, pointed, cursorMs, isPlaying } = view;
     const isKept = opened !== undefined || selected !== undefined;

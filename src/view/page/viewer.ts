@@ -4,7 +4,7 @@ import { type Run } from "../run/run.ts";
 import { noticesOf } from "../run/sentences.ts";
 import { chartsOf } from "./charts.ts";
 import { finerControls, legend, valueControl, zoomControl } from "./controls.ts";
-import { diagram } from "./diagram.ts";
+import { Diagram } from "./diagram.ts";
 import { element } from "./dom.ts";
 import { lines } from "./lines.ts";
 import { clusterMap, type ClusterMap } from "./map.ts";
@@ -49,15 +49,12 @@ export function mountViewer(root: HTMLElement, run: Run, options: ViewerOptions 
   const hasValues = wereBroadcast && run.nodes.length > 0;
   const board = element("section", { class: "board", "aria-label": "Map and diagram" }, [
     verdictLine(run.record, run, options.name),
-    ...(hasValues || toldIn(run) !== undefined
-      ? [element("div", { class: "controls" }, [storyText(state), valueControl(state)])]
-      : []),
-    ...(map !== undefined
-      ? [pictures(state, map, tape, options, root, ended.signal)]
-      : hasValues
-        ? [element("div", { class: "strip" }, wholeRun(state))]
-        : []),
   ]);
+  if (hasValues || toldIn(run) !== undefined) {
+    board.append(element("div", { class: "controls" }, [storyText(state), valueControl(state)]));
+  }
+  if (map !== undefined) board.append(pictures(state, map, tape, options, root, ended.signal));
+  else if (hasValues) board.append(element("div", { class: "strip" }, wholeRun(state)));
   const show = (): void => board.scrollIntoView({ behavior: "smooth", block: "start" });
   const charts = chartsOf(state, show);
   const notices = noticesOf(run).map((text) => element("li", { text }));
@@ -93,7 +90,7 @@ function pictures(
   const made = element("div", { class: "pair" }, [
     map.root,
     element("div", { class: "diagram-side" }, [
-      diagram(state),
+      new Diagram(state).root,
       element("div", { class: "controls" }, [
         legend(state),
         zoomControl(state),

@@ -25,12 +25,12 @@ export function arrowsOf(scene: Scene, wanted: readonly Message[]): readonly Arr
   const arrows = wanted.flatMap((message) => {
     const { src, dest, sendMs, sendAt } = message;
     const x1 = scene.xOf(sendMs, sendAt);
-    const [y1, target] = [scene.yOf(src), scene.yOf(dest)];
+    const y1 = scene.yOf(src);
+    const destY = scene.yOf(dest);
     return [message, ...message.copies].map(({ end, endAt }, index): Arrow => {
-      const [x2, y2] =
-        end === undefined
-          ? [x1 + STUB, y1 + Math.sign(target - y1) * STUB]
-          : [scene.xOf(itemAt(scene.run.eventMs, endAt), endAt), target];
+      const isStub = end === undefined;
+      const x2 = isStub ? x1 + STUB : scene.xOf(itemAt(scene.run.eventMs, endAt), endAt);
+      const y2 = isStub ? y1 + Math.sign(destY - y1) * STUB : destY;
       return { message, isCopy: index > 0, end, x1, y1, x2, y2 };
     });
   });
@@ -89,7 +89,8 @@ function line(pen: Pen, { x1, y1, x2, y2 }: Arrow): void {
 function head(pen: Pen, { x1, y1, x2, y2 }: Arrow, size: number): void {
   const length = Math.hypot(x2 - x1, y2 - y1);
   if (length < size) return;
-  const [dx, dy] = [((x2 - x1) / length) * size, ((y2 - y1) / length) * size];
+  const dx = ((x2 - x1) / length) * size;
+  const dy = ((y2 - y1) / length) * size;
   pen.moveTo(x2, y2);
   pen.lineTo(x2 - dx - dy * 0.42, y2 - dy + dx * 0.42);
   pen.lineTo(x2 - dx + dy * 0.42, y2 - dy - dx * 0.42);
@@ -120,14 +121,18 @@ function drawLabels({ pen, colours }: Scene, arrows: readonly Arrow[]): void {
   pen.fillStyle = colours.text;
   const taken: { readonly x: number; readonly y: number; readonly width: number }[] = [];
   for (const { message, x1, y1, x2, y2 } of arrows) {
-    const [dx, dy] = [x2 - x1, y2 - y1];
-    const [x, y] = [x1 + dx * 0.42, y1 + dy * 0.42];
+    const dx = x2 - x1;
+    const dy = y2 - y1;
+    const x = x1 + dx * 0.42;
+    const y = y1 + dy * 0.42;
     const label = labelOf(message);
-    const [length, width] = [Math.hypot(dx, dy), label.length * CHARACTER];
+    const length = Math.hypot(dx, dy);
+    const width = label.length * CHARACTER;
     const isFree = taken.every((other) => {
-      const [away, down] = [other.x - x, other.y - y];
-      const along = Math.abs(away * dx + down * dy) / length;
-      const across = Math.abs(away * dy - down * dx) / length;
+      const offsetX = other.x - x;
+      const offsetY = other.y - y;
+      const along = Math.abs(offsetX * dx + offsetY * dy) / length;
+      const across = Math.abs(offsetX * dy - offsetY * dx) / length;
       return along > (width + other.width) / 2 || across > LABEL_HEIGHT;
     });
     if (!isFree || length < width + 14) continue;
@@ -150,15 +155,19 @@ export function messageAt(arrows: readonly Arrow[], x: number, y: number): Messa
   let least = REACH;
   for (const arrow of arrows) {
     const distance = distanceTo(arrow, x, y);
-    if (distance < least) [least, nearest] = [distance, arrow.message];
+    if (distance < least) {
+      least = distance;
+      nearest = arrow.message;
+    }
   }
   return nearest;
 }
 
 function distanceTo({ x1, y1, x2, y2 }: Arrow, x: number, y: number): number {
-  const [dx, dy] = [x2 - x1, y2 - y1];
-  const length = dx * dx + dy * dy;
-  const fraction = length === 0 ? 0 : ((x - x1) * dx + (y - y1) * dy) / length;
-  const near = Math.min(1, Math.max(0, fraction));
-  return Math.hypot(x - x1 - near * dx, y - y1 - near * dy);
+  const dx = x2 - x1;
+  const dy = y2 - y1;
+  const lengthSquared = dx * dx + dy * dy;
+  const projection = lengthSquared === 0 ? 0 : ((x - x1) * dx + (y - y1) * dy) / lengthSquared;
+  const clamped = Math.min(1, Math.max(0, projection));
+  return Math.hypot(x - x1 - clamped * dx, y - y1 - clamped * dy);
 }

@@ -17,7 +17,7 @@ export function latencySvg({ record, faults, endMs }: Run): string {
   const longest = all.reduce((most, { latencyMs = 0 }) => Math.max(most, latencyMs), 1);
   const x = scaleLinear([0, endMs / 1000], [LEFT, RIGHT]);
   const y = scaleLinear([0, longest], [BOTTOM, TOP + 14]).nice();
-  const [, quantiles] = record.verdict.rows.find(([name]) => name === "latency") ?? [];
+  const [, quantiles] = record.verdict.rows.find(([name]) => name === "stable latency") ?? [];
   const isAnyStable = all.some(({ latencyMs }) => latencyMs !== undefined);
   const parts = [
     text(LEFT, 18, "", "Stable latency per value"),

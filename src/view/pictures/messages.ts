@@ -21,7 +21,7 @@ import {
   lanesOf,
   type Scene,
 } from "./space-time.ts";
-import { hint, picture, svgPen, tag, text } from "./svg.ts";
+import { hint, picture, SvgPen, tag, text } from "./svg.ts";
 
 /** The same limit as Maelstrom's messages.svg. Browsers render larger files slowly. */
 const EVENTS_AT_MOST = 10_000;
@@ -77,7 +77,8 @@ export function messagesSvg(run: Run, part: Part = {}): string {
   }
   drawGains(scene, moments);
 
-  const [width, height] = [scene.bottom + RIGHT, scene.right + FOOT];
+  const width = scene.bottom + RIGHT;
+  const height = scene.right + FOOT;
   // A nested <svg> clips arrows that extend beyond the range.
   const plot = {
     y: TOP,
@@ -119,7 +120,8 @@ function sceneOf(
     count > 12 ? 64 : 110,
   );
   const step = events.length > 400 ? 10 : 15;
-  const [first = 0, last = 0] = [events[0], events.at(-1)];
+  const first = events[0] ?? 0;
+  const last = events.at(-1) ?? 0;
   const xOf = (_: number, at: number): number => {
     if (at < first) return TOP + (at - first + 1) * step;
     if (at > last) return TOP + (events.length + at - last) * step;
@@ -127,7 +129,7 @@ function sceneOf(
   };
   return {
     ...lanes,
-    pen: svgPen(parts),
+    pen: new SvgPen(parts),
     run,
     // Pass colour names through; the stylesheet resolves them for the current theme.
     colours: { ...mapPalette((_, name) => name), font: "" },
@@ -136,12 +138,10 @@ function sceneOf(
     top: LEFT,
     bottom: LEFT + lanes.labels.length * lanes.laneHeight,
     xOf,
-    xOfTime: (timeMs) =>
-      xOf(
-        timeMs,
-        firstWhere(run.eventMs, (eachMs) => eachMs >= timeMs),
-      ) -
-      step / 2,
+    xOfTime(timeMs) {
+      const nextEvent = firstWhere(run.eventMs, (eventMs) => eventMs >= timeMs);
+      return xOf(timeMs, nextEvent) - step / 2;
+    },
     titled(title, draw) {
       const before = parts.length;
       draw();
@@ -166,7 +166,8 @@ function times(scene: Scene, events: readonly number[]): string[] {
     const shown = timeText(itemAt(scene.run.eventMs, at));
     if (shown === lastText || y - lastY < 14) continue;
     found.push(text(LEFT - 12, y + 4, "end", shown));
-    [lastY, lastText] = [y, shown];
+    lastY = y;
+    lastText = shown;
   }
   return found;
 }

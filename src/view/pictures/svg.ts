@@ -48,73 +48,102 @@ function xml(content: string): string {
 }
 
 /**
- * A pen that writes SVG into `parts`, and turns the picture so that time runs down. Its colours are names of
- * the palette: the reader's theme decides.
+ * A pen that appends SVG elements to `parts`, swapping x and y so that time runs downwards. Its colours are palette
+ * names, which become CSS classes so that they follow the theme.
  */
-export function svgPen(parts: string[]): Pen {
-  let path = "";
-  let dashes = "";
-  /** Where and how a text stands. */
-  let [textX, textY, angle] = [0, 0, 0];
-  const opacity = (): Attributes => (pen.globalAlpha < 1 ? { opacity: pen.globalAlpha } : {});
-  const pen: Pen = {
-    strokeStyle: "",
-    fillStyle: "",
-    globalAlpha: 1,
-    lineWidth: 1,
-    font: "",
-    textAlign: "",
-    textBaseline: "",
-    beginPath() {
-      path = "";
-    },
-    moveTo(x, y) {
-      path += `M${coordinate(y)} ${coordinate(x)}`;
-    },
-    lineTo(x, y) {
-      path += `L${coordinate(y)} ${coordinate(x)}`;
-    },
-    closePath() {
-      path += "z";
-    },
-    arc(x, y, radius) {
-      const half = `a${radius} ${radius} 0 1 0 `;
-      path += `M${coordinate(y - radius)} ${coordinate(x)}${half}${2 * radius} 0${half}${-2 * radius} 0z`;
-    },
-    setLineDash(lengths) {
-      dashes = lengths.join(" ");
-    },
-    stroke() {
-      const style = { "stroke-width": pen.lineWidth, ...opacity() };
-      const dashed = dashes === "" ? {} : { "stroke-dasharray": dashes };
-      if (path !== "") {
-        parts.push(tag("path", { d: path, class: `s-${pen.strokeStyle}`, ...style, ...dashed }));
-      }
-    },
-    fill() {
-      if (path !== "") {
-        parts.push(tag("path", { d: path, class: `f-${pen.fillStyle}`, ...opacity() }));
-      }
-    },
-    fillRect(x, y, width, height) {
-      const size = { x: y, y: x, width: height, height: width };
-      parts.push(tag("rect", { ...size, class: `f-${pen.fillStyle}`, ...opacity() }));
-    },
-    save() {},
-    translate(x, y) {
-      [textX, textY] = [y, x];
-    },
-    rotate(radians) {
-      const degrees = 90 - (radians * 180) / Math.PI;
-      angle = degrees > 90 ? degrees - 180 : degrees;
-    },
-    fillText(content, x, y) {
-      const turned = `translate(${coordinate(textX)} ${coordinate(textY)}) rotate(${coordinate(angle)})`;
-      parts.push(tag("g", { transform: turned }, text(x, y, "on", content)));
-    },
-    restore() {},
-  };
-  return pen;
+export class SvgPen implements Pen {
+  strokeStyle: unknown = "";
+  fillStyle: unknown = "";
+  globalAlpha: number = 1;
+  lineWidth: number = 1;
+  font: string = "";
+  textAlign: string = "";
+  textBaseline: string = "";
+  readonly #parts: string[];
+  #path = "";
+  #dashes = "";
+  /** The transform for the next text. It does not apply to shapes. */
+  #textX = 0;
+  #textY = 0;
+  #textDegrees = 0;
+
+  constructor(parts: string[]) {
+    this.#parts = parts;
+  }
+
+  beginPath(): void {
+    this.#path = "";
+  }
+
+  moveTo(x: number, y: number): void {
+    this.#path += `M${coordinate(y)} ${coordinate(x)}`;
+  }
+
+  lineTo(x: number, y: number): void {
+    this.#path += `L${coordinate(y)} ${coordinate(x)}`;
+  }
+
+  closePath(): void {
+    this.#path += "z";
+  }
+
+  arc(x: number, y: number, radius: number): void {
+    const semicircle = `a${radius} ${radius} 0 1 0 `;
+    this.#path += `M${coordinate(y - radius)} ${coordinate(x)}`;
+    this.#path += `${semicircle}${2 * radius} 0${semicircle}${-2 * radius} 0z`;
+  }
+
+  setLineDash(lengths: number[]): void {
+    this.#dashes = lengths.join(" ");
+  }
+
+  stroke(): void {
+    if (this.#path === "") return;
+    const attributes = {
+      d: this.#path,
+      class: `s-${this.strokeStyle}`,
+      "stroke-width": this.lineWidth,
+      ...this.#opacity(),
+      ...(this.#dashes !== "" && { "stroke-dasharray": this.#dashes }),
+    };
+    this.#parts.push(tag("path", attributes));
+  }
+
+  fill(): void {
+    if (this.#path === "") return;
+    const attributes = { d: this.#path, class: `f-${this.fillStyle}`, ...this.#opacity() };
+    this.#parts.push(tag("path", attributes));
+  }
+
+  fillRect(x: number, y: number, width: number, height: number): void {
+    const bounds = { x: y, y: x, width: height, height: width };
+    this.#parts.push(tag("rect", { ...bounds, class: `f-${this.fillStyle}`, ...this.#opacity() }));
+  }
+
+  // Every label sets its own transform, so there is no state to save or restore.
+  save(): void {}
+
+  restore(): void {}
+
+  translate(x: number, y: number): void {
+    this.#textX = y;
+    this.#textY = x;
+  }
+
+  rotate(radians: number): void {
+    const degrees = 90 - (radians * 180) / Math.PI;
+    this.#textDegrees = degrees > 90 ? degrees - 180 : degrees;
+  }
+
+  fillText(content: string, x: number, y: number): void {
+    const translation = `translate(${coordinate(this.#textX)} ${coordinate(this.#textY)})`;
+    const transform = `${translation} rotate(${coordinate(this.#textDegrees)})`;
+    this.#parts.push(tag("g", { transform }, text(x, y, "on", content)));
+  }
+
+  #opacity(): Attributes {
+    return this.globalAlpha < 1 ? { opacity: this.globalAlpha } : {};
+  }
 }
 
 const TEXTS = `path{fill:none}
@@ -130,7 +159,8 @@ function rulesOf(theme: 0 | 1): string {
   const rules = mapPalette(
     (pair, name) => `.s-${name}{stroke:${pair[theme]}}.f-${name}{fill:${pair[theme]}}`,
   );
-  const [plain, faint] = [PALETTE.text[theme], PALETTE.muted[theme]];
+  const plain = PALETTE.text[theme];
+  const faint = PALETTE.muted[theme];
   return `text{fill:${plain}}.small,.end,.middle{fill:${faint}}${Object.values(rules).join("")}`;
 }
 

@@ -49,7 +49,7 @@ export function faultsAt({ faults, endMs: lastMs }: Run, timeMs: number): readon
 /** Maps each node to the senders it cannot receive from. */
 type Cuts = ReadonlyMap<string, ReadonlySet<string>>;
 
-interface Hearing {
+export interface Hearing {
   readonly cuts: Cuts;
   readonly killed: ReadonlySet<string>;
   readonly paused: ReadonlySet<string>;

@@ -3,7 +3,12 @@
 import { isObject } from "../../node/json.ts";
 import { EVENT_TYPES, messageReader, type MessageReader } from "./messages.ts";
 
-const [LINE_FEED, BRACE, COLON, QUOTE, S, R] = [10, 123, 58, 34, 115, 114];
+const LINE_FEED = "\n".charCodeAt(0);
+const OPEN_BRACE = "{".charCodeAt(0);
+const COLON = ":".charCodeAt(0);
+const QUOTE = '"'.charCodeAt(0);
+const SEND_INITIAL = "s".charCodeAt(0);
+const RECV_INITIAL = "r".charCodeAt(0);
 
 export interface Journal {
   readonly bytes: Uint8Array;
@@ -15,11 +20,12 @@ export interface Journal {
 
 /** Truncates a journal to the complete lines that fit in `maxBytes`. */
 export function beginningOf(journal: Journal, bytesAtMost: number): Journal {
-  let { bytes, logs, leftOut } = journal;
+  const { bytes, logs } = journal;
   if (bytes.length <= bytesAtMost) return journal;
   const end = bytes.lastIndexOf(LINE_FEED, bytesAtMost) + 1;
-  for (let at = bytes.indexOf(LINE_FEED, end); at >= 0; leftOut++) {
-    at = bytes.indexOf(LINE_FEED, at + 1);
+  let leftOut = journal.leftOut;
+  for (let at = bytes.indexOf(LINE_FEED, end); at >= 0; at = bytes.indexOf(LINE_FEED, at + 1)) {
+    leftOut++;
   }
   return { bytes: bytes.subarray(0, end), logs, leftOut };
 }
@@ -29,8 +35,9 @@ export function countMessages(bytes: Uint8Array): number {
   let count = 0;
   for (let at = 0, next = 0; next >= 0; at = next + 1) {
     next = bytes.indexOf(LINE_FEED, at);
-    const event = bytes[bytes.indexOf(QUOTE, bytes.indexOf(COLON, at + '{"time":'.length)) + 1];
-    if (bytes[at] === BRACE && (event === S || event === R)) count++;
+    // The event name starts at the first quote after the second colon.
+    const initial = bytes[bytes.indexOf(QUOTE, bytes.indexOf(COLON, at + '{"time":'.length)) + 1];
+    if (bytes[at] === OPEN_BRACE && (initial === SEND_INITIAL || initial === RECV_INITIAL)) count++;
   }
   return count;
 }

@@ -123,97 +123,39 @@ const NOTHING: readonly never[] = [];
 type Open<Type> = { -readonly [Key in keyof Type]: Type[Key] };
 
 export function messageReader(): MessageReader {
-  const messages: Open<Message>[] = [];
-  const messageOfId: Open<Message>[] = [];
-  /** The indices of messages that want an answer, by their sender and then by their `msg_id`. */
-  const requests = new Map<string, number[]>();
-  const kinds: Open<Kind>[] = [];
-  const events: Message[] = [];
-  const eventMs: number[] = [];
-  let longestMs = 0;
-  const places: Open<TreePlace>[] = [];
-  const logs: Open<LogLine>[] = [];
-  /** The parents that nodes told last. */
-  const parents = new Map<string, string | undefined>();
-  let isTree = false;
-  let missingEvents = 0;
-  /** When a client first asked for something else than to come up. */
-  let firstMs: number | undefined;
+  return new NetworkBuilder();
+}
 
-  return {
-    note(event) {
-      if (event.event === "send") send(event);
-      else end(event.id, event.event, event.timeMs);
-    },
-    end,
-    log: (line) => void logs.push(line),
-    leaveOut(count) {
-      missingEvents += count;
-    },
-    finish({ originMs, firstOperationMs = 0 } = {}) {
-      const shiftMs =
-        originMs === undefined ? firstOperationMs - (firstMs ?? firstOperationMs) : -originMs;
-      for (const message of messages) {
-        message.sendMs += shiftMs;
-        message.endMs += shiftMs;
-      }
-      for (const each of [...places, ...logs]) each.timeMs += shiftMs;
-      colourKinds(kinds);
-      return {
-        messages,
-        kinds,
-        events,
-        eventMs: new Float64Array(eventMs).map((timeMs) => timeMs + shiftMs),
-        missingEvents,
-        longestMs,
-        // Nodes that ask all others to acknowledge, as those of `direct` do, form no tree.
-        places: isTree ? places : [],
-        logs,
-      };
-    },
-  };
+class NetworkBuilder implements MessageReader {
+  readonly #messages: Open<Message>[] = [];
+  readonly #messagesById: Open<Message>[] = [];
+  /** Indices of the messages that expect a reply, by sender and then by `msg_id`. */
+  readonly #requests = new Map<string, number[]>();
+  readonly #kinds: Open<Kind>[] = [];
+  readonly #events: Message[] = [];
+  readonly #eventMs: number[] = [];
+  readonly #logs: Open<LogLine>[] = [];
+  readonly #parentChanges: Open<TreePlace>[] = [];
+  /** Each node's most recently seen parent. */
+  readonly #parents = new Map<string, string | undefined>();
+  #isTree = false;
+  #maxFlightMs = 0;
+  #missingEvents = 0;
+  /** Time of the first client request other than init and topology. */
+  #firstRequestMs: number | undefined;
 
-  function send({ timeMs, id, src, dest, type: given, body, text }: NetworkEvent): void {
-    const type = typeName(given);
-    const { msg_id: msgId, in_reply_to: replied } = body ?? {};
-    const message: Message = {
-      index: messages.length,
-      src,
-      dest,
-      kind: kindOf(type, isClient(src) || isClient(dest)),
-      type,
-      body: text,
-      values: body === undefined ? NOTHING : valuesIn(body),
-      request: typeof replied === "number" ? (requests.get(dest)?.[replied] ?? -1) : -1,
-      sendMs: timeMs,
-      sendAt: events.length,
-      end: undefined,
-      endMs: Infinity,
-      endAt: -1,
-      copies: NOTHING,
-    };
-    messages.push(message);
-    messageOfId[id] = message;
-    events.push(message);
-    eventMs.push(timeMs);
-    if (typeof msgId === "number") {
-      const own = requests.get(src) ?? [];
-      own[msgId] = message.index;
-      requests.set(src, own);
-    }
-    if (isRequest(message)) firstMs ??= timeMs;
-    // A node that comes up again tells its place anew.
-    if (type === "init") parents.delete(dest);
-    if (body !== undefined) readPlace(message, body);
+  note(event: NetworkEvent): void {
+    if (event.event === "send") this.#addSend(event);
+    else this.end(event.id, event.event, event.timeMs);
   }
 
-  function end(id: number, end: "recv" | "drop", endMs: number): void {
-    const message = messageOfId[id];
-    // A journal that begins in the middle has ends of what it does not know.
+  end(id: number, end: "recv" | "drop", endMs: number): void {
+    const message = this.#messagesById[id];
+    // The send event is missing if the journal starts partway through a run.
     if (message === undefined) return;
-    const endAt = events.push(message) - 1;
-    eventMs.push(endMs);
-    longestMs = Math.max(longestMs, endMs - message.sendMs);
+    const endAt = this.#events.push(message) - 1;
+    this.#eventMs.push(endMs);
+    this.#maxFlightMs = Math.max(this.#maxFlightMs, endMs - message.sendMs);
     if (message.end !== undefined) {
       message.copies = [...message.copies, { end, endAt }];
       return;
@@ -223,34 +165,99 @@ export function messageReader(): MessageReader {
     message.endAt = endAt;
   }
 
-  /** Counts a message among those of its kind. An answer is of the kind of its request. */
-  function kindOf(type: string, isClient: boolean): Kind {
+  log(line: LogLine): void {
+    this.#logs.push(line);
+  }
+
+  leaveOut(count: number): void {
+    this.#missingEvents += count;
+  }
+
+  finish(clock?: Pick<RunRecord, "originMs" | "firstOperationMs">): Network {
+    const { originMs, firstOperationMs = 0 } = clock ?? {};
+    const firstRequestMs = this.#firstRequestMs ?? firstOperationMs;
+    const shiftMs = originMs === undefined ? firstOperationMs - firstRequestMs : -originMs;
+    for (const message of this.#messages) {
+      message.sendMs += shiftMs;
+      message.endMs += shiftMs;
+    }
+    for (const entry of [...this.#parentChanges, ...this.#logs]) entry.timeMs += shiftMs;
+    colourKinds(this.#kinds);
+    return {
+      messages: this.#messages,
+      kinds: this.#kinds,
+      events: this.#events,
+      eventMs: new Float64Array(this.#eventMs).map((timeMs) => timeMs + shiftMs),
+      missingEvents: this.#missingEvents,
+      longestMs: this.#maxFlightMs,
+      // If every push requests an ack, as with the `direct` strategy, there is no tree.
+      places: this.#isTree ? this.#parentChanges : [],
+      logs: this.#logs,
+    };
+  }
+
+  #addSend({ timeMs, id, src, dest, type: rawType, body, text }: NetworkEvent): void {
+    const type = typeName(rawType);
+    const { msg_id: msgId, in_reply_to: inReplyTo } = body ?? {};
+    const message: Message = {
+      index: this.#messages.length,
+      src,
+      dest,
+      kind: this.#countKind(type, isClient(src) || isClient(dest)),
+      type,
+      body: text,
+      values: body === undefined ? NOTHING : valuesIn(body),
+      request: typeof inReplyTo === "number" ? (this.#requests.get(dest)?.[inReplyTo] ?? -1) : -1,
+      sendMs: timeMs,
+      sendAt: this.#events.length,
+      end: undefined,
+      endMs: Infinity,
+      endAt: -1,
+      copies: NOTHING,
+    };
+    this.#messages.push(message);
+    this.#messagesById[id] = message;
+    this.#events.push(message);
+    this.#eventMs.push(timeMs);
+    if (typeof msgId === "number") {
+      const requests = this.#requests.get(src) ?? [];
+      requests[msgId] = message.index;
+      this.#requests.set(src, requests);
+    }
+    if (isRequest(message)) this.#firstRequestMs ??= timeMs;
+    // Forget a restarted node's parent, so that rejoining the same one is recorded as a change.
+    if (type === "init") this.#parents.delete(dest);
+    if (body !== undefined) this.#inferParent(message, body);
+  }
+
+  /** Finds or creates a message's kind and increments its count. A reply has the same kind as its request. */
+  #countKind(type: string, isClient: boolean): Kind {
     const name = type.replace(/_ok$/u, "") || "(no type)";
-    let kind = kinds.find((known) => known.name === name && known.isClient === isClient);
+    let kind = this.#kinds.find((known) => known.name === name && known.isClient === isClient);
     if (kind === undefined) {
       const id = `${isClient ? "client" : "node"} ${name}`;
       kind = { id, name, isClient, colour: "muted", count: 0 };
-      kinds.push(kind);
+      this.#kinds.push(kind);
     }
     kind.count++;
     return kind;
   }
 
   /**
-   * The parent of a sender in eddy's tree is whom it asks to acknowledge what it sends or, in older runs, the
-   * second of the `path` that leads from the sender up to the root.
+   * Infers the sender's parent in eddy's `tree` strategy, where a node requests acks only from its parent. Older
+   * releases instead sent a `path` from the sender to the root, whose second entry is the parent.
    */
-  function readPlace({ src, dest, sendMs }: Message, { path, ack, runs }: Body): void {
+  #inferParent({ src, dest, sendMs }: Message, { path, ack, runs }: Body): void {
     if (path === undefined && runs === undefined) return;
-    isTree ||= ack !== true;
-    const before = parents.get(src);
-    // Whoever treats its parent as a child has become the root.
-    let parent = before === dest ? undefined : before;
+    this.#isTree ||= ack !== true;
+    const previous = this.#parents.get(src);
+    // A node that pushes to its former parent without requesting an ack has become the root.
+    let parent = previous === dest ? undefined : previous;
     if (ack === true) parent = dest;
-    else if (Array.isArray(path)) parent = path[0] === src ? path[1] : before;
-    if (parent === before) return;
-    parents.set(src, parent);
-    places.push({ timeMs: sendMs, node: src, parent });
+    else if (Array.isArray(path)) parent = path[0] === src ? path[1] : previous;
+    if (parent === previous) return;
+    this.#parents.set(src, parent);
+    this.#parentChanges.push({ timeMs: sendMs, node: src, parent });
   }
 }
 

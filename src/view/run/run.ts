@@ -75,9 +75,10 @@ export function makeRun(record: RunRecord, journal?: MessageReader): Run {
     nodes,
     clients: [...names].filter(isClient).toSorted(compareNames),
     services: SERVICE_NAMES.filter((name) => names.has(name)),
-    faults: [...record.faults, ...stopsIn(logs)].map((fault) => {
-      return { ...fault, endMs: fault.endMs ?? endMs };
-    }),
+    faults: [...record.faults, ...stopsIn(logs)].map((fault) => ({
+      ...fault,
+      endMs: fault.endMs ?? endMs,
+    })),
     values: spreadsOf(record, { events, eventMs }, nodes, record.isDurable === true ? [] : kills),
     startMs: Math.min(0, eventMs[0] ?? 0),
     endMs,

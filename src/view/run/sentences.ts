@@ -8,7 +8,7 @@ import { SETUP_KINDS, type Message } from "./messages.ts";
 import { type Fault, type Run } from "./run.ts";
 import { findValue, type Value } from "./carried-values.ts";
 import { heldBy, holdersOf, spreadMs, spreadOf } from "./way.ts";
-import { plural, short, timeText } from "./words.ts";
+import { plural, sentence, short, timeText } from "./words.ts";
 
 /** Describes the cluster at `atMs`: how far the traced value (or all values) has spread, and the active faults. */
 export function describeMoment(run: Run, counts: Counts, atMs: number, followed?: Value): string {
@@ -33,7 +33,8 @@ function describeValues(
   const sent = `${plural(broadcast, "value")} broadcast by ${time}.`;
   if (broadcast === 0) return sent;
   const counts = [...onNode.values()];
-  const [least, most] = [Math.min(...counts), Math.max(...counts)];
+  const least = Math.min(...counts);
+  const most = Math.max(...counts);
   if (least >= broadcast) return `${sent} They are on ${nodesText(onNode.size, onNode.size)}.`;
   return `${sent} Each node has ${least === most ? least : `${least} to ${most}`} of them.`;
 }
@@ -41,7 +42,8 @@ function describeValues(
 /** "3 of 5 nodes", "all 5 nodes", "both nodes", "the node" */
 function nodesText(count: number, all: number): string {
   if (count < all) return `${count} of ${plural(all, "node")}`;
-  return ["the node", "both nodes"][all - 1] ?? `all ${all} nodes`;
+  if (all === 1) return "the node";
+  return all === 2 ? "both nodes" : `all ${all} nodes`;
 }
 
 function describeFault(fault: Fault, nodes: readonly string[]): string {
@@ -134,7 +136,8 @@ export function describeWay(run: Run, value: Value): string {
   if (moments.length === 0) return `No node received ${name}.`;
   const holders = holdersOf(run, value);
   if (holders.size === nodes.length) {
-    return `V${name.slice(1)} reached ${nodesText(nodes.length, nodes.length)} in ${timeText(spreadMs(run, value) ?? 0)}.`;
+    const elapsed = timeText(spreadMs(run, value) ?? 0);
+    return sentence(`${name} reached ${nodesText(nodes.length, nodes.length)} in ${elapsed}.`);
   }
   const named = (some: readonly string[]): string =>
     some.length > NAMED_AT_MOST ? `${some.length} of ${nodes.length} nodes` : listed(some);
@@ -159,9 +162,10 @@ function whyNever(run: Run, value: Value, nodes: readonly string[]): string {
   const isKnown = isUnderstood(run);
   if (dropped.length === 0) return isKnown ? ": it was never forwarded" : "";
   const missed = nodes.filter((node) => dropped.some(({ dest }) => dest === node));
-  const them = dropped.length === 1 ? "the message" : `the ${dropped.length} messages`;
-  const were = dropped.length === 1 ? "was" : "were";
-  return `: ${them} to ${listed(missed)} ${were} dropped${isKnown ? ", and the value was not sent again" : ""}`;
+  const subject = dropped.length === 1 ? "the message" : `the ${dropped.length} messages`;
+  const verb = dropped.length === 1 ? "was" : "were";
+  const retries = isKnown ? ", and the value was not sent again" : "";
+  return `: ${subject} to ${listed(missed)} ${verb} dropped${retries}`;
 }
 
 /**
@@ -176,27 +180,37 @@ function isUnderstood({ messages }: Run): boolean {
   return between.every(({ body, kind }) => body !== undefined && carrying.has(kind));
 }
 
+/** Explains which parts of the run are missing from the report, and why. */
 export function noticesOf(run: Run): readonly string[] {
   const { record, messages, eventMs, missingEvents, hasJournal } = run;
-  const withValues = (text: string): string => (record.values.texts.length > 0 ? ` ${text}` : "");
-  const without = messages.filter(({ body }) => body === undefined).length;
-  const notices: readonly (readonly [isTrue: boolean, text: string])[] = [
-    [
-      !hasJournal,
-      `The space-time diagram, the map and the message rate chart need a readable journal.jsonl, which eddy test writes and Maelstrom does not.${withValues("Arrival times are inferred from reads alone, so a value may have reached a node earlier than shown.")}`,
-    ],
-    [
-      missingEvents > 0,
-      `The journal is truncated at ${((eventMs.at(-1) ?? 0) / 1000).toFixed(1)} s, after ${plural(eventMs.length, "event")}. Later messages are not shown.`,
-    ],
-    [
-      without > 0,
-      `Bodies over 1,000 characters were not recorded (${plural(without, "message")}).${withValues("The values in them are unknown, except for those returned by reads.")}`,
-    ],
-    [
-      record.shown.isCutOff,
-      `The time at which a node's reads first returned a value is recorded for only the first ${plural(record.shown.value.length, "observation")}.`,
-    ],
-  ];
-  return notices.flatMap(([isTrue, text]) => (isTrue ? [text] : []));
+  const hasValues = record.values.texts.length > 0;
+  const notices: string[] = [];
+  if (!hasJournal) {
+    const notice =
+      "The space-time diagram, the map and the message rate chart need a readable journal.jsonl, " +
+      "which eddy test writes and Maelstrom does not.";
+    const caveat =
+      "Arrival times are inferred from reads alone, so a value may have reached a node earlier than shown.";
+    notices.push(hasValues ? `${notice} ${caveat}` : notice);
+  }
+  if (missingEvents > 0) {
+    const seconds = ((eventMs.at(-1) ?? 0) / 1000).toFixed(1);
+    const events = plural(eventMs.length, "event");
+    notices.push(
+      `The journal is truncated at ${seconds} s, after ${events}. Later messages are not shown.`,
+    );
+  }
+  const omittedBodies = messages.filter(({ body }) => body === undefined).length;
+  if (omittedBodies > 0) {
+    const notice = `Bodies over 1,000 characters were not recorded (${plural(omittedBodies, "message")}).`;
+    const caveat = "The values in them are unknown, except for those returned by reads.";
+    notices.push(hasValues ? `${notice} ${caveat}` : notice);
+  }
+  if (record.shown.isCutOff) {
+    const observations = plural(record.shown.value.length, "observation");
+    notices.push(
+      `The time at which a node's reads first returned a value is recorded for only the first ${observations}.`,
+    );
+  }
+  return notices;
 }
