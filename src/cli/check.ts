@@ -1,4 +1,4 @@
-/** `eddy check FILE`: the verdict on a stored history, of a real Maelstrom or of our own. */
+/** `eddy check FILE`: checks a history recorded by Maelstrom or by `eddy test`. */
 
 import {
   CHALLENGES,
@@ -113,7 +113,7 @@ async function check(settings: CheckSettings, files: readonly string[]): Promise
 
 const REDRAW_INTERVAL_MS = 200;
 
-/** On a terminal one line that says how far a long history was read; undefined elsewhere. */
+/** Returns a callback that shows a progress line while a history loads, or undefined off a terminal. */
 function makeReadProgress(): ReadingProgress | undefined {
   if (!canRedraw()) return undefined;
   let lastRedrawMs = performance.now();
@@ -127,7 +127,7 @@ function makeReadProgress(): ReadingProgress | undefined {
   };
 }
 
-/** Tells the verdict and returns the exit code. */
+/** Prints the verdict and returns the exit code. */
 function printVerdict(check: Check, out: Stream, printsEdn: boolean): number {
   const { run, summary, verdict } = check;
   if (run.end !== "complete") {

@@ -1,4 +1,4 @@
-/** What all commands share: options and help, and what they say where they fail. */
+/** Plumbing shared by all commands: option parsing, `--help` and error reporting. */
 
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
@@ -9,12 +9,12 @@ import { parseOptions, type Option } from "./options.ts";
 import { printErr, printOut } from "./terminal.ts";
 import { UsageError } from "./option-values.ts";
 
-/** Does what the arguments behind its name ask for, and returns the exit code. */
+/** Runs a command with the arguments that follow its name, and returns the exit code. */
 export type Command = (args: readonly string[]) => Promise<number>;
 
 type CommandName = "check" | "compare" | "play" | "report" | "shrink" | "test";
 
-/** A command that `run` carries out, with the settings that were given and the arguments that are no options. */
+/** Builds a command that parses its options, handles `--help`, and reports any error from `run`. */
 export function makeCommand<Settings extends object>(
   name: CommandName,
   help: string,
@@ -34,7 +34,7 @@ export function makeCommand<Settings extends object>(
   };
 }
 
-/** Tells what went wrong and returns the exit code. */
+/** Prints the error to stderr and returns the matching exit code. */
 export function reportFailure(command: CommandName, error: unknown): number {
   if (error instanceof UsageError) {
     printErr(`eddy ${command}: ${error.message}\nTry: eddy ${command} --help`);
@@ -46,10 +46,10 @@ export function reportFailure(command: CommandName, error: unknown): number {
   return ExitCode.failed;
 }
 
-/** A full disk fails all that a test still tries to write. */
+/** Suppresses repeats: on a full disk, every remaining write of a test fails with the same error. */
 let lastMessage: string | undefined;
 
-/** An error of the system becomes a sentence. Anything else is a mistake in this program. */
+/** Expected errors (bad input, failed system calls) get a message. Anything else is a bug and gets a stack trace. */
 export function describeFailure(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const missing = findMissingPath(error) ?? findMissingPath(error.cause);
@@ -59,10 +59,10 @@ export function describeFailure(error: unknown): string {
   return isKnown ? (explainLimit(error) ?? error.message) : (error.stack ?? error.message);
 }
 
-/** The file that the system did not find, or the folder of it, if that is what went wrong. */
+/** For an ENOENT error, returns the missing path: the parent directory if that is absent, else the file. */
 function findMissingPath(error: unknown): string | undefined {
   const isMissing = error instanceof Error && codeOf(error) === "ENOENT";
   if (!isMissing || !("path" in error) || typeof error.path !== "string") return undefined;
-  // A file that should be written can only lack its folder.
+  // A write can fail with ENOENT only because of the directory, so check that first.
   return [dirname(error.path), error.path].find((path) => !existsSync(path));
 }

@@ -1,12 +1,12 @@
 /**
- * The commit that an executable is built from. It is called as a macro, so that the executable holds
- * the result, and nothing of this is done when it runs.
+ * Identifies the git commit being built. Imported as a Bun macro, so the result is inlined at build
+ * time and the executable never runs git.
  */
 
 import { realpathSync } from "node:fs";
 import { join } from "node:path";
 
-/** Ends with -dirty if files differ from it. Undefined if the folder is no git repository. */
+/** Returns the short hash, suffixed with -dirty if there are local changes. Undefined outside a repository root. */
 export function currentCommit(
   directory: string = join(import.meta.dir, "../.."),
 ): string | undefined {
@@ -16,7 +16,7 @@ export function currentCommit(
     return stdout.toString().trim();
   };
   if (Bun.which("git") === null) return undefined;
-  // The sources may lie within somebody else's repository.
+  // The sources may be vendored inside another project's repository.
   if (git("rev-parse", "--show-toplevel") !== root) return undefined;
   const described = git("describe", "--always", "--dirty", "--abbrev=10", "--exclude=*");
   return described === "" ? undefined : described;

@@ -1,4 +1,4 @@
-/** `eddy compare`: every strategy on the settings of Maelstrom's chapter 3, as one table. */
+/** `eddy compare`: benchmarks every strategy with the settings from chapter 3 of Maelstrom's tutorial. */
 
 import {
   completeOptions,
@@ -84,19 +84,18 @@ const CONFIGURATIONS: readonly (readonly [title: string, options: Partial<TestOp
 ];
 
 /**
- * `storm` never falls silent, so each message keeps a core, which up to 25 nodes share, busy for ten
- * milliseconds, and the load is short. Even so its queues grow, and requests time out behind them,
- * as in the chapter.
+ * `storm` never quiesces, so its runs are kept short, and each message costs 10 ms on a simulated core
+ * shared by up to 25 nodes. Its queues still grow until client requests time out, as in the tutorial.
  */
 const STORM: StrategyName = "storm";
 const STORM_LINE_MS = 10;
 const STORM_TIME_LIMIT_SECONDS = 3;
 
-/** What a figure is called in --json and in the table. Latencies are null if no value became stable. */
+/** Each metric's JSON key and column title. Latencies are null if no value became stable. */
 const COLUMNS: readonly (readonly [
   name: string,
   title: string,
-  figureIn: (metrics: Figures) => number | null,
+  select: (metrics: Figures) => number | null,
 ])[] = [
   ["msgs-per-op", "msgs/op", ({ perOperation }) => perOperation],
   ["msgs-per-broadcast", "msgs/bcast", ({ perBroadcast }) => perBroadcast],
@@ -143,7 +142,7 @@ async function compare(
   return ExitCode.valid;
 }
 
-/** The settings have the names of the options of `eddy test`. */
+/** Simulates one strategy. The returned settings are keyed by their `eddy test` option names. */
 async function measure(strategy: StrategyName, options: Partial<TestOptions>, signal: AbortSignal) {
   const isStorm = strategy === STORM;
   const timeLimit = isStorm && { timeLimitSeconds: STORM_TIME_LIMIT_SECONDS };
@@ -166,7 +165,7 @@ async function measure(strategy: StrategyName, options: Partial<TestOptions>, si
   return { settings, figures: metrics };
 }
 
-/** A row of the table, or without figures its head. Messages are averages; all else is whole. */
+/** Formats a table row, or the header if there are no metrics. Only the message averages have decimals. */
 function formatRow(name: string, metrics?: Figures): string {
   const cells = COLUMNS.map(([key, title, select]) => {
     const digits = key.startsWith("msgs") ? 2 : 0;

@@ -1,36 +1,36 @@
-/** How a command ends: by itself with an exit code, or by a signal. */
+/** Exit codes and signal handling. */
 
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { constants } from "node:os";
 import { type Validity } from "../tester/tester.ts";
 
-/** How a command ends. A signal ends it with 128 and the signal's number. */
+/** A command interrupted by a signal exits with 128 plus the signal number instead. */
 export const ExitCode = {
   valid: 0,
   invalid: 1,
   unknown: 2,
   failed: 3,
-  /** EX_USAGE of sysexits.h. */
+  /** EX_USAGE from sysexits.h. */
   usage: 64,
 } as const;
 
-/** "none": there is no verdict. */
+/** "none" means that the run produced no verdict. */
 export function exitCodeFor(validity: Validity | "none"): number {
   const { valid, invalid, unknown, failed } = ExitCode;
   return { true: valid, false: invalid, unknown, none: failed }[`${validity}`];
 }
 
 /**
- * Aborted at the first signal to the process, so that a command can end in order, with the exit code that
- * the signal asks for as its reason. A second signal ends the process at once.
+ * Returns an AbortSignal that fires on the first SIGINT, SIGTERM or SIGHUP, so that a command can shut
+ * down gracefully. Its reason is the exit code to use. A second signal exits immediately.
  */
 export function abortOnSignal(): AbortSignal {
   const controller = new AbortController();
   const { signal } = controller;
   const onForwardedSignal = ({ data }: MessageEvent): void => {
     controller.abort(data);
-    postMessage("heard");
+    postMessage("ack");
   };
   if (!Bun.isMainThread) addEventListener("message", onForwardedSignal);
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
@@ -44,8 +44,9 @@ export function abortOnSignal(): AbortSignal {
 }
 
 /**
- * Runs the whole command line again in a thread of its own, and returns its exit code. A program under test
- * may never return there. Signals are heard here all the same, and end it if it does not hear them.
+ * Reruns the command line in a worker and returns its exit code. A program under test can block the
+ * worker forever, so the main thread receives signals, forwards them, and exits if the worker does not
+ * acknowledge within a second.
  */
 export async function runInWorker(): Promise<number> {
   const worker = new Worker(Bun.main, { argv: process.argv.slice(2) });
@@ -60,7 +61,7 @@ export async function runInWorker(): Promise<number> {
   return code;
 }
 
-/** Whether nohup started the process. Only Linux tells. */
+/** True if the process inherited an ignored SIGHUP, as under nohup. Detectable only on Linux. */
 function isSighupIgnored(): boolean {
   if (process.platform !== "linux") return false;
   const status = readFileSync("/proc/self/status", "utf8");
@@ -69,8 +70,8 @@ function isSighupIgnored(): boolean {
 }
 
 /**
- * Lets a process that ends with the exit code of SIGINT die of that signal, after all else. Only then
- * does a shell end the loop in which it runs. Process 1 of a container cannot: it keeps the code.
+ * Re-raises SIGINT when the process exits with code 130, because a shell aborts a loop only if its child
+ * actually died of the signal. PID 1 in a container cannot be killed this way and just exits with 130.
  */
 export function reraiseSigintOnExit(): void {
   process.on("exit", (code) => {

@@ -1,4 +1,4 @@
-/** The command line: a command by its name, or a node with options. */
+/** Command-line entry point: dispatches to a command, or runs a node if none is given. */
 
 import { description } from "../../package.json";
 import { type Command } from "./command.ts";
@@ -11,7 +11,7 @@ import { wrap } from "./text.ts";
 import { UsageError } from "./option-values.ts";
 import { VERSION } from "./version.ts";
 
-/** Commands by name, each loaded only when it is asked for: a node needs none. */
+/** Commands are imported lazily so that they add nothing to a node's start-up time. */
 const COMMANDS: ReadonlyMap<string, Command> = new Map([
   ["test", async (args) => (await import("./test.ts")).testCommand(args)],
   ["check", async (args) => (await import("./check.ts")).checkCommand(args)],
@@ -21,7 +21,7 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map([
   ["compare", async (args) => (await import("./compare.ts")).compareCommand(args)],
 ]);
 
-/** Does what `args`, the arguments after the executable's name, ask for, and ends the process. */
+/** Runs the command line and exits. `args` excludes the executable's name. */
 export async function main(args: readonly string[]): Promise<never> {
   const [name = "", ...rest] = args;
   if (name === "help") return main([...rest.slice(0, 1), "--help"]);
@@ -46,7 +46,7 @@ export async function main(args: readonly string[]): Promise<never> {
   }
 }
 
-/** Maelstrom's commands other than `test`, and what to do instead. */
+/** Maelstrom commands that eddy lacks, each with the closest alternative. */
 const MAELSTROM_COMMANDS: ReadonlyMap<string, string> = new Map([
   [
     "serve",

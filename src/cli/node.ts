@@ -1,4 +1,4 @@
-/** The options of a node, given to the executable itself or behind the `--` of `eddy test`. */
+/** Options of the built-in node, passed directly to `eddy` or after the `--` of `eddy test`. */
 
 import { NODE_DEFAULTS, type NodeOptions } from "../broadcast/make-node.ts";
 import { SERVED_WORKLOADS } from "../broadcast/server.ts";
@@ -16,7 +16,7 @@ import {
 import { DEFAULT_LOG_LEVEL } from "./serve.ts";
 import { integer, number, oneOf, anyString, UsageError } from "./option-values.ts";
 
-/** A window of an hour is a mistake. */
+/** A batching window of more than an hour is almost certainly a typo. */
 const MAX_FLUSH_MS = 3_600_000;
 
 type Mutable<Fields> = { -readonly [Field in keyof Fields]: Fields[Field] };
@@ -84,12 +84,12 @@ export const NODE_OPTIONS: readonly Option<NodeSettings>[] = [
 export interface NodeCommand {
   readonly node: NodeOptions;
   readonly logLevel: LogLevel;
-  /** Where values outlive the process, if they do. */
+  /** Durable storage; undefined keeps values in memory only. */
   readonly data: DataOptions | undefined;
   readonly isVersion: boolean | undefined;
 }
 
-/** Undefined if the arguments ask for help. Throws a UsageError. */
+/** Returns undefined for `--help`. Throws a UsageError on invalid arguments. */
 export function parseNodeArgs(args: readonly string[]): NodeCommand | undefined {
   const settings = { ...DEFAULTS };
   const positionals = parseOptions(args, NODE_OPTIONS, settings);

@@ -1,13 +1,13 @@
-/** The values of options: text becomes a typed value here, or an error that says what it must be. */
+/** Parsers that turn an option's argument into a typed value, or throw a UsageError. */
 
 import { messageOf } from "../node/errors.ts";
 
-/** A command line that cannot be followed; the text says which option, and what it must be. */
+/** An invalid command line. The message names the option and what it accepts. */
 export class UsageError extends Error {
   override readonly name = "UsageError";
 }
 
-/** Makes a UsageError of what `attempt` throws. */
+/** Runs `action` and rethrows any error as a UsageError. */
 export function asUsageError<Value>(
   formatMessage: (message: string) => string,
   action: () => Value,
@@ -19,13 +19,12 @@ export function asUsageError<Value>(
   }
 }
 
-/** What the text of an option means. Throws a UsageError that says what it must be. */
+/** Parses the argument of `--option`. Throws a UsageError that describes the expected form. */
 export type Parser<Value> = (option: string, input: string) => Value;
 
-/** Takes any text. */
 export const anyString: Parser<string> = (_, input) => input;
 
-/** By the unit of an option: the units that may stand behind its number, and what each is worth. */
+/** For each base unit, the accepted suffixes and their conversion factors. */
 const UNITS = {
   none: {},
   seconds: { ms: 0.001, s: 1, m: 60 },
@@ -34,7 +33,7 @@ const UNITS = {
 } as const;
 type Unit = keyof typeof UNITS;
 
-/** NaN if the text is no number. */
+/** Parses a number with an optional unit suffix. Returns NaN if the input is malformed. */
 function parseNumber(input: string, unit: Unit): number {
   const [, digits = "", suffix = ""] = /^(.*\d) *([a-z%]+)$/iu.exec(input) ?? [];
   const [, factor] =
@@ -47,7 +46,7 @@ export function integer(min: number, max?: number, unit?: Unit): Parser<number> 
   return number(min, max, unit, "", true);
 }
 
-/** `otherwise` is what else the text may be. */
+/** `alternative` extends the error message with other accepted input, such as ` or "total"`. */
 export function number(
   min: number,
   max: number = Infinity,
@@ -61,7 +60,7 @@ export function number(
     const value = parseNumber(input, unit);
     const isWellFormed = isInteger ? Number.isInteger(value) : Number.isFinite(value);
     if (isWellFormed && value >= min && value <= max) return value;
-    // A comma parts thousands for some, and the fraction for others.
+    // A comma is ambiguous: a thousands separator in some locales, a decimal point in others.
     const hint = /^\d+,\d+/u.test(input)
       ? "; write numbers without commas, as in 10.5 or 1000"
       : "";
@@ -69,7 +68,7 @@ export function number(
   };
 }
 
-/** A name may be given in capitals. */
+/** Accepts one of `names`, ignoring case. */
 export function oneOf<Name extends string>(names: readonly Name[]): Parser<Name> {
   return (option, input) => {
     const known =
@@ -80,7 +79,7 @@ export function oneOf<Name extends string>(names: readonly Name[]): Parser<Name>
   };
 }
 
-/** Some of the names, in their order. */
+/** Accepts a comma-separated subset of `names`, and returns it in the order of `names`. */
 export function subsetOf<Name extends string>(names: readonly Name[]): Parser<readonly Name[]> {
   return (option, input) => {
     const chosen = new Set(commaList(option, input).map((name) => oneOf(names)(option, name)));
@@ -94,7 +93,7 @@ export const commaList: Parser<readonly string[]> = (option, input) => {
   throw new UsageError(`--${option} must be a comma-separated list such as a,b, not "${input}"`);
 };
 
-/** A text that is not empty. */
+/** Accepts any non-blank string. `expected` completes the error message "--option must be …". */
 export function nonBlank(expected: string): Parser<string> {
   return (option, input) => {
     if (input.trim() !== "") return input;

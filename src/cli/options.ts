@@ -1,21 +1,20 @@
 /**
- * The options of all commands: a row each, which says how help shows it, what its text means and what
- * it sets. Parsing, help and messages follow from the rows.
+ * Declarative command-line options. Each option is defined once, with its help text and its parser;
+ * argument parsing, `--help` and error messages are all derived from those definitions.
  */
 
 import { parseArgs, type ParseArgsConfig } from "node:util";
 import { formatTable } from "./text.ts";
 import { asUsageError, UsageError, type Parser } from "./option-values.ts";
 
-/** What an option does. */
 export interface OptionBehaviour<Settings> {
-  /** Shown by help if it is a text or a number. */
+  /** Appended to the help text if it is a string or a number. */
   readonly default?: unknown;
-  /** Whether all of several count, and not only the last. */
+  /** If true, repeated occurrences accumulate. Otherwise the last one wins. */
   readonly isList?: boolean;
-  /** Whether the command that repeats a test leaves it out. */
+  /** If true, the option is left out of the printed command that reproduces a test. */
   readonly omitFromRepeat?: boolean;
-  /** Throws a UsageError. A flag is given as the empty text. */
+  /** Applies the option. `input` is "" for a flag. Throws a UsageError on invalid input. */
   readonly set?: (settings: Settings, input: string, option: string) => void;
 }
 
@@ -27,7 +26,7 @@ export interface Option<Settings> extends OptionBehaviour<Settings> {
   readonly help: string;
 }
 
-/** A row of the help, `-w, --workload NAME`, and what it does. Without a text help does not show it. */
+/** Defines an option from its help heading, such as `-w, --workload NAME`. An empty `help` hides it. */
 export function defineOption<Settings>(
   heading: string,
   help: string,
@@ -38,7 +37,7 @@ export function defineOption<Settings>(
   return { name, short, isFlag: value === undefined, heading, help, ...behaviour };
 }
 
-/** Returns what makes the effect of an option that sets one field of the settings. */
+/** Returns a helper for defining options that parse their argument into a single field of `Settings`. */
 export function fieldSetter<Settings>(defaults: Partial<Settings> = {}) {
   return <Field extends keyof Settings>(
     field: Field,
@@ -52,7 +51,7 @@ export function fieldSetter<Settings>(defaults: Partial<Settings> = {}) {
 export const enable = (): boolean => true;
 export const disable = (): boolean => false;
 
-/** The lines of help on these options. */
+/** Formats the visible options for `--help`, with descriptions starting at `column`. */
 export function formatOptions(options: readonly Option<never>[], column?: number): string {
   const visible = options.filter(({ help }) => help !== "");
   return formatTable(
@@ -66,8 +65,8 @@ function formatDefault(value: unknown): string {
 }
 
 /**
- * Sets what the arguments say, and returns those that are no options. Returns undefined, and sets
- * nothing, if they ask for help. Throws a UsageError.
+ * Applies `args` to `settings` and returns the positional arguments. For `--help`, returns undefined and
+ * leaves `settings` untouched. Throws a UsageError on invalid arguments.
  */
 export function parseOptions<Settings>(
   args: readonly string[],
@@ -81,29 +80,29 @@ export function parseOptions<Settings>(
   return values.get(POSITIONAL) ?? [];
 }
 
-/** Throws a UsageError if a command that takes only options was given more. */
+/** Throws a UsageError if there are any positional arguments. */
 export function rejectPositionals(positionals: readonly string[]): void {
   if (positionals.length > 0) {
     throw new UsageError(`unexpected argument "${positionals.join(" ")}"`);
   }
 }
 
-/** Every command has it. */
+/** Accepted by every command. */
 export const HELP_OPTION: Option<unknown> = defineOption("-h, --help", "");
 
-/** The name of what is no option. */
+/** The token name of a positional argument. */
 export const POSITIONAL = "";
 
-/** An option with what it was given, or an argument. */
+/** An option with its value, or a positional argument. */
 export interface Token {
   readonly name: string;
-  /** The empty text for a flag. */
+  /** Empty for a flag. */
   readonly value: string;
-  /** The arguments that made it, as they were typed. */
+  /** The original arguments, exactly as typed. */
   readonly args: readonly string[];
 }
 
-/** Throws a UsageError. `hintOn` may say where an option belongs that is not among these. */
+/** Splits `args` into tokens. An unknown option throws a UsageError, with a hint from `hintFor` if it has one. */
 export function tokenize(
   args: readonly string[],
   options: readonly Option<never>[],
@@ -134,7 +133,7 @@ export function tokenize(
   });
 }
 
-/** Dashes, quotes and spaces that pages and word processors put in place of those of the keyboard. */
+/** Catches the dashes, quotes and spaces that web pages and word processors substitute in pasted commands. */
 function rejectTypographicCharacters(arg: string): void {
   const [, dashes, name = ""] = /^(-?[‐-―−]+-?)(\w[\w-]*)/u.exec(arg) ?? [];
   if (dashes !== undefined) {
@@ -149,7 +148,7 @@ function rejectTypographicCharacters(arg: string): void {
   }
 }
 
-/** Suggests options that begin alike. */
+/** Suggests visible options that share the first three characters with `name`. */
 function suggestOptions(name: string, options: readonly Option<never>[]): string {
   const similar = options.filter(
     ({ help, name: known }) => help !== "" && known.startsWith(name.slice(0, 3)),
@@ -159,7 +158,7 @@ function suggestOptions(name: string, options: readonly Option<never>[]): string
     : "";
 }
 
-/** By name: what was given, once or several times. A flag is given as the empty text. */
+/** Every value given for each option, in order. A flag's value is "". */
 export type OptionValues = ReadonlyMap<string, readonly string[]>;
 
 export function groupByName(tokens: readonly Token[]): OptionValues {
@@ -167,7 +166,7 @@ export function groupByName(tokens: readonly Token[]): OptionValues {
   return new Map([...byName].map(([name, group]) => [name, group.map(({ value }) => value)]));
 }
 
-/** In the order of the rows: those that come later may look at what earlier ones have set. */
+/** Applies options in definition order, so an option may depend on those defined before it. */
 export function applyOptions<Settings>(
   options: readonly Option<Settings>[],
   values: OptionValues,

@@ -1,4 +1,4 @@
-/** `eddy report FOLDER`: a stored run as a page to look at. */
+/** `eddy report DIR`: renders a recorded run as an HTML report or as SVG plots. */
 
 import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -40,7 +40,7 @@ const REPORT_OPTIONS: readonly Option<ReportSettings>[] = [
   defineOption("--open", "open the report in the browser", set("opensBrowser", enable)),
 ];
 
-/** In the spelling that the run has. */
+/** Normalises the escapes in a JSON string so that it matches the spelling in the journal. */
 const canonicalJson: Parser<string> = (option, input) =>
   asUsageError(
     () => `--${option} must be JSON, such as 5 or "text", not ${input}`,
@@ -130,7 +130,6 @@ async function report(settings: ReportSettings, positionals: readonly string[]):
   return ExitCode.valid;
 }
 
-/** Throws a UsageError. */
 function rejectConflicts(settings: ReportSettings): void {
   const { opensBrowser, isSvg, isHistory, fromMs: from, toMs: to, value } = settings;
   if (isSvg && opensBrowser)
@@ -146,15 +145,15 @@ function rejectConflicts(settings: ReportSettings): void {
   }
 }
 
-/** What a page or a picture is made of. */
+/** The input for reports and plots. */
 type Recording = Parameters<typeof reportHtml>[0];
 
-/** The record of a run that is called `name`, with the journal of its folder if there is one. */
+/** Builds the record of a run titled `name`, and loads its journal if the directory has one. */
 function loadRecording(directory: string, name: string, checked: JudgedRun): Recording {
   return { record: recordOf(name, checked), journal: loadJournal(directory, checked.run) };
 }
 
-/** `net` tells how much there was: a file that was cut off, or saved in another form, is not misread. */
+/** Loads the journal. Comparing it with the run's message counts detects truncated or reformatted files. */
 function loadJournal(
   directory: string,
   { judgedWith: { net } }: JudgedRun["run"],
@@ -167,7 +166,7 @@ function loadJournal(
     const logs = logPath === undefined ? undefined : readUtf8(logPath);
     const count = countMessages(bytes);
     const leftOut = net === undefined ? 0 : net.all.sent + net.all.received - count;
-    // The journal of a long run says itself how much it lacks.
+    // A journal that reached its size limit ends with a marker that gives the number of omitted events.
     const tail = new TextDecoder().decode(bytes.subarray(-100));
     if (leftOut <= 0 || tail.includes('\n{"event":"truncated"')) return { bytes, logs, leftOut: 0 };
     printErr(`${path} is corrupt or truncated, so the diagrams are missing some messages.`);
@@ -179,20 +178,20 @@ function loadJournal(
 }
 
 /**
- * messages.svg shows only the first events, some 200 bytes each. To read all of a long journal for
- * that would keep a person waiting.
+ * messages.svg shows only the first events, at about 200 bytes each, so there is no need to parse all of
+ * a long journal.
  */
 const JOURNAL_PREFIX_BYTES = 4_000_000;
 
-/** Less is not worth the time that it takes to free it. */
+/** Below this resident size, a forced collection costs more time than the memory is worth. */
 const GC_THRESHOLD_BYTES = 150e6;
 
-/** After a long run frees what one step has left, its nodes to begin with, for the next one. */
+/** Forces a collection between the phases of a long run, so that one phase's garbage does not add to the next's peak. */
 export function freeMemory(): void {
   if (process.memoryUsage.rss() > GC_THRESHOLD_BYTES) Bun.gc(true);
 }
 
-/** Leaves the page and both pictures in the folder of a run. Returns the path of the page. */
+/** Writes report.html and both plots into a run directory. Returns the report's path. */
 export function writeReportAndPlots(directory: string, run: JudgedRun): string {
   freeMemory();
   const recording = loadRecording(directory, directory, run);
@@ -200,7 +199,7 @@ export function writeReportAndPlots(directory: string, run: JudgedRun): string {
   replaceText(reportPath, reportHtml(recording));
   freeMemory();
   const prefix = recording.journal && beginningOf(recording.journal, JOURNAL_PREFIX_BYTES);
-  // The pictures show no reads, of which a long run has many.
+  // The plots do not show reads, and a long run has many.
   const record = { ...recording.record, shown: NOTHING_SHOWN };
   writePlots(toRun({ record, journal: prefix }), directory);
   return reportPath;
@@ -214,8 +213,8 @@ function toRun({ record, journal }: Recording): Run {
 }
 
 /**
- * Draws both pictures in a folder, which need not exist, and returns their paths, or why there is none.
- * Throws a UsageError if no message carried the value.
+ * Writes both plots, creating the directory if needed. Returns one line per plot: its path, or the reason
+ * it was skipped. Throws a UsageError if `--value` does not occur in the run.
  */
 function writePlots(
   run: Run,

@@ -1,25 +1,25 @@
-/** How this executable is run: as a node by the tester, and again by a person. */
+/** Command lines that invoke this executable, for spawning nodes and for showing to the user. */
 
 import { basename, relative, resolve } from "node:path";
 import { quoted } from "../tester/tester.ts";
 
-/** The command that makes a node of eddy itself: the executable, or Bun with the script. */
+/** The command that starts the built-in node: the compiled executable, or Bun with the entry script. */
 export function nodeCommand(): readonly [path: string, ...args: string[]] {
   return Bun.isStandaloneExecutable ? [process.execPath] : [process.execPath, Bun.main];
 }
 
-/** A line that a person can paste into a shell to run eddy with these arguments. */
+/** Formats an eddy invocation that can be pasted into a shell. */
 export function formatCommandLine(args: readonly string[]): string {
   const self = Bun.isStandaloneExecutable
     ? [shortestInvocation(process.execPath)]
     : ["bun", relative(".", Bun.main)];
   const words = [...self, ...args].map(quoted);
   if (process.platform !== "win32") return words.join(" ");
-  // PowerShell has both quotes, cmd only these.
+  // PowerShell accepts both kinds of quote, but cmd accepts only double quotes.
   return words.map((word) => word.replace(/^'([^'"]*)'$/u, '"$1"')).join(" ");
 }
 
-/** The shortest command that runs the executable at this path. */
+/** Prefers the bare name if PATH resolves to it, then a path below the working directory, then the absolute path. */
 function shortestInvocation(path: string): string {
   const name = basename(path);
   const found = Bun.which(name);

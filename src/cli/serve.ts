@@ -1,4 +1,4 @@
-/** `eddy` without a command: a node on standard input and output. */
+/** `eddy` without a command: runs a node on stdin and stdout. */
 
 import { writeSync } from "node:fs";
 import { isatty } from "node:tty";
@@ -7,7 +7,7 @@ import { StdioHost } from "../node/stdio/host.ts";
 import { type DataOptions } from "../node/stdio/data-file.ts";
 import { makeNode, NODE_DEFAULTS, type NodeOptions } from "../broadcast/make-node.ts";
 
-/** A line per message costs more than the message, so a node logs only trouble. */
+/** Logging a message costs more than handling it, so by default a node logs only problems. */
 export const DEFAULT_LOG_LEVEL: LogLevel = "warn";
 
 const INTERACTIVE_HINT = `eddy is running as a Maelstrom node and reading one JSON message per line from
@@ -17,13 +17,13 @@ stdin. Press Ctrl+D to exit. To test this node, or your own:
 For more, run: eddy --help
 `;
 
-/** Runs until the input ends or a signal comes. */
+/** Runs until end of input or a signal. */
 export async function serve(
   options: NodeOptions = NODE_DEFAULTS,
   logLevel: LogLevel = DEFAULT_LOG_LEVEL,
   data?: DataOptions,
 ): Promise<never> {
-  // A person typed this and would wait in silence.
+  // Without a hint, an interactive user would see a program that appears to hang.
   if (isatty(0)) writeSync(2, INTERACTIVE_HINT);
   const openDisk = data && (await import("../node/stdio/data-file.ts")).dataFolder(data);
   return new StdioHost(logLevel, openDisk).run((host) => makeNode(host, options));

@@ -1,4 +1,4 @@
-/** `eddy shrink`: the smallest run that fails as a stored one did. */
+/** `eddy shrink`: reduces a recorded failing run to a minimal one that fails the same way. */
 
 import { existsSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
@@ -83,10 +83,10 @@ async function shrink(
   if (!existsSync(test.folder)) {
     throw new UsageError(`the test's working directory, ${test.folder}, no longer exists`);
   }
-  // Its program and its files may have been given by paths from there.
+  // The recorded arguments may contain relative paths.
   process.chdir(test.folder);
   const signal = abortOnSignal();
-  // The arguments begin with the name of the command.
+  // The first recorded argument is the command name.
   const command = parseRecordedArgs(test.args.slice(1));
   const shrunk = await shrinkTest(command, check, seconds, signal, redraw);
   redraw("");
@@ -100,8 +100,8 @@ async function shrink(
 }
 
 /**
- * Leaves the smallest run in the store as any test, and tells how to see it again. What fails only now and
- * then may need another seed. `home` is where the person is.
+ * Reruns the minimal test so that it is saved in the store like any other, then prints how to reproduce
+ * and inspect it. A flaky failure may take several seeds. Printed paths are relative to `originalCwd`.
  */
 async function storeRun(
   { command, runner, failedCount, tryCount }: ShrinkResult,
@@ -116,7 +116,7 @@ async function storeRun(
     instance = { ...makeInstance(command, ++seed), out: SILENT };
     exitCode = await executeTest(instance, runner, signal, (runDir) => (path = runDir));
   }
-  // So many tests nearly always show a race that two of eight have shown.
+  // Twenty runs almost always expose a race that failed two attempts out of eight.
   const count = failedCount < tryCount || seed > 1 ? 20 : 1;
   const directory = process.cwd();
   const cdPrefix = directory === originalCwd ? "" : `cd ${quoted(directory)} && `;
@@ -127,7 +127,7 @@ async function storeRun(
   const { isVirtual, timeLimitSeconds, recoverySeconds } = command;
   const seconds = isVirtual ? 1 : count * Math.ceil(timeLimitSeconds + recoverySeconds);
   printOut(`\nRun this to verify your fix (about ${seconds} s):\n    ${cdPrefix}${commandLine}`);
-  // A picture of a race that was not lost would show nothing.
+  // The race did not recur, so the stored run has nothing to show.
   if (exitCode === ExitCode.valid) return;
   const relativePath = relative(originalCwd, resolve(path));
   const displayPath = relativePath.startsWith("..") ? resolve(path) : relativePath;
@@ -136,7 +136,7 @@ async function storeRun(
   );
   const isUserNode = command.bin !== undefined || command.shellCommand !== undefined;
   const [, ...args] = instance.run.test?.args ?? [];
-  // The page runs processes.
+  // The playground always runs a user's node as real processes.
   const playArgs = isUserNode ? args.filter((arg) => arg !== "--virtual") : playLinkArgs(command);
   if (playArgs.length > 0)
     printOut(`Play:    ${cdPrefix}${formatCommandLine(["play", "--open", ...playArgs])}`);
@@ -144,7 +144,7 @@ async function storeRun(
 
 const SILENT: Stream = { ...stdout, print: () => {} };
 
-/** The page of `eddy play` shows the same run of eddy's own strategies, if it can: else this is empty. */
+/** Returns the `eddy play` link that replays a run of the built-in node, or [] if the playground cannot replay it. */
 function playLinkArgs(command: TestCommand): readonly string[] {
   const { workload, isVirtual, isDurable, bin, nodes, scenario, nodeArgs } = command;
   if (workload !== "broadcast" || !isVirtual || bin !== undefined) return [];

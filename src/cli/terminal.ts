@@ -1,4 +1,4 @@
-/** Where a command writes: results on standard output, everything else on standard error. */
+/** Terminal output. Results go to stdout and diagnostics to stderr. */
 
 import { writeSync } from "node:fs";
 import { isatty } from "node:tty";
@@ -10,15 +10,14 @@ import { printable } from "../tester/tester.ts";
 import { ExitCode } from "./exit.ts";
 import { type Paint } from "./text.ts";
 
-/** Standard output or standard error. */
 export interface Stream {
   readonly isTerminal: boolean;
   /**
-   * Prints a line, or several. Names and texts of others could clear a terminal, or call it by another
-   * name: there all is escaped but colours. Programs get it whole.
+   * Prints the text and a newline. Untrusted names and values could clear or retitle a terminal, so on
+   * a terminal every control sequence except our colours is escaped. Pipes and files get the text as is.
    */
   print(this: void, text: string): void;
-  /** Adds colours for a terminal, unless somebody asked for none (https://no-color.org). */
+  /** Colours text on a terminal, unless NO_COLOR is set (https://no-color.org). */
   readonly paint: Paint;
 }
 
@@ -32,7 +31,7 @@ function openStream(fd: number, onClosed: (error?: Error) => void): Stream {
       stream.write(isTerminal ? printable(text).replaceAll(ESCAPED_COLOUR, "\u001b") : text);
       stream.flush();
     },
-    // Node's own check would look at its standard output only.
+    // styleText's own check only considers stdout.
     paint: (tone, text) =>
       isPlain ? text : styleText(COLOURS[tone], text, { validateStream: false }),
   };
@@ -40,21 +39,20 @@ function openStream(fd: number, onClosed: (error?: Error) => void): Stream {
 
 const COLOURS = { success: "green", failure: "red", warning: "yellow" } as const;
 
-/** What begins and ends them, as `printable` shows it. */
+/** Matches the ESC of our colour codes after `printable` has escaped it. */
 const ESCAPED_COLOUR = /\\u001b(?=\[3[1239]m)/gu;
 
-/** Whether the terminal cannot draw over a line, as in editors. */
+/** Dumb terminals, such as those embedded in editors, cannot redraw a line. */
 function isDumb(): boolean {
   return process.env["TERM"] === "dumb";
 }
 
-/** For the person who watches. */
 export const stderr: Stream = openStream(2, () => {});
 export const printErr: Stream["print"] = stderr.print;
 
 /**
- * For results. A reader that stops, as in `eddy test | head`, misses something, but the exit code stays
- * true. A result that cannot be written, as on a full disk, is lost, so the command has failed.
+ * A closed pipe, as in `eddy test | head`, is ignored so that the exit code still reflects the verdict.
+ * Any other write error, such as a full disk, loses the result and fails the command.
  */
 export const stdout: Stream = openStream(1, (error) => {
   if (error === undefined) return;
@@ -63,26 +61,27 @@ export const stdout: Stream = openStream(1, (error) => {
 });
 export const printOut: Stream["print"] = stdout.print;
 
-/** Whether `redraw` has something to draw on; without it does nothing. */
+/** True if stderr can show a status line. Otherwise `redraw` does nothing. */
 export function canRedraw(): boolean {
   return stderr.isTerminal && !isDumb();
 }
 
-/** Writes in place of what stands on the terminal's last line; the empty text clears it. */
+/** Replaces the status line on stderr. An empty string clears it. */
 export function redraw(text: string): void {
   if (!canRedraw()) return;
-  // A line that the terminal breaks cannot be drawn over.
+  // Truncate, because a wrapped line cannot be erased.
   const { columns = 80 } = process.stderr;
   try {
     writeSync(2, `\r\u001b[K${text.slice(0, columns - 1)}`);
   } catch {
-    // The next drawing will do.
+    // Best effort: the next redraw replaces the line anyway.
   }
 }
 
 /**
- * What opens a file or an address in the browser. No shell does: `cmd` would run what follows an & in
- * somebody's link. An address has no spaces, so Windows hands it on without quotes.
+ * Returns the command that opens a file or URL in the browser. It avoids the shell, because `cmd` would
+ * execute whatever follows an & in a shared link. On Windows, paths become URLs: those contain no spaces,
+ * so they are passed on unquoted.
  */
 export function openCommand(target: string | URL, platform: string): string[] {
   if (platform !== "win32") return [platform === "darwin" ? "open" : "xdg-open", `${target}`];
@@ -90,7 +89,7 @@ export function openCommand(target: string | URL, platform: string): string[] {
   return ["rundll32", "url.dll,FileProtocolHandler", url.href];
 }
 
-/** Opens a page in the person's browser. Where that cannot be done it says so, and nothing fails. */
+/** Opens a file or URL in the browser. Failure prints a warning and does not affect the exit code. */
 export function openInBrowser(target: string | URL): void {
   const command = openCommand(target, process.platform);
   try {

@@ -1,4 +1,4 @@
-/** `eddy test`: a Maelstrom test of any node, or of eddy's own in virtual time. */
+/** `eddy test`: runs a Maelstrom test against any node, in real or virtual time. */
 
 import { CHALLENGES } from "../tester/tester.ts";
 import { reportFailure, type Command } from "./command.ts";
@@ -42,7 +42,7 @@ exit codes: 0 valid, 1 invalid, 2 unknown, 3 the test or a node failed,
             64 usage error, 129, 130 or 143 interrupted by a signal
 `;
 
-/** Runs one test after the other, and stops at the first that is not valid. */
+/** Runs `--test-count` tests in sequence, stopping at the first that is not valid. */
 export const testCommand: Command = async (args) => {
   try {
     const command = parseTestArgs(args);

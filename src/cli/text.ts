@@ -1,18 +1,18 @@
-/** Text for a terminal of 80 columns: lists, and the last lines that a run prints. */
+/** Text layout for an 80-column terminal: wrapping, two-column tables and the run summary. */
 
 import { type Summary } from "../tester/tester.ts";
 
 const COLUMNS = 80;
 
-/** Stands for a space at which no line ends. */
+/** Temporarily replaces spaces at which a line must not break. */
 const NO_BREAK = "\u00a0";
 
-/** The text beside a heading, all its lines below each other. A word that is too long has its own. */
+/** Wraps `text` to the right of `heading`, aligning continuation lines. An overlong word gets its own line. */
 export function hangingIndent(heading: string, text: string): string {
   const lines = text.split("\n").map((line) => {
-    // An item such as `relay   flood, but …` goes on below its text.
+    // A nested item such as `relay   flood, but …` gets a hanging indent of its own.
     const [item = ""] = /^\S+ {2,}/u.exec(line) ?? [];
-    // A figure and its unit belong together.
+    // Keep a number on the same line as its unit.
     const words = line.slice(item.length).replaceAll(/(?<=\d) (?=(?:ms|s)\b|%)/gu, NO_BREAK);
     const wrapped = Bun.wrapAnsi(words, COLUMNS - heading.length - item.length);
     return (
@@ -22,7 +22,7 @@ export function hangingIndent(heading: string, text: string): string {
   return heading + lines.join("\n").replaceAll("\n", `\n${" ".repeat(heading.length)}`);
 }
 
-/** Lines that are indented, such as messages of nodes, stay as they are. */
+/** Wraps text to 80 columns. Indented lines, such as quoted node output, are left alone. */
 export function wrap(text: string): string {
   return text
     .split("\n")
@@ -30,7 +30,7 @@ export function wrap(text: string): string {
     .join("\n");
 }
 
-/** A list of names, each with a text beside it, or below it where the name is long. */
+/** Formats a two-column table whose text starts at `column`. A name that does not fit gets its own line. */
 export function formatTable(
   rows: readonly (readonly [name: string, text: string])[],
   column = 27,
@@ -44,10 +44,10 @@ export function formatTable(
     .join("\n");
 }
 
-/** Gives a text a colour, or leaves it as it is. */
+/** Colours the text, or returns it unchanged if colour is off. */
 export type Paint = (tone: "success" | "failure" | "warning", text: string) => string;
 
-/** The summary in lines of at most 80 columns, without a newline at the end. */
+/** Formats a run's summary for 80 columns, without a trailing newline. */
 export function summaryText(summary: Summary, paint: Paint = (_, text) => text): string {
   const { headline, reasons, doubts, rows } = summary;
   const width = Math.max(0, ...rows.map(([name]) => name.length));
@@ -59,7 +59,7 @@ export function summaryText(summary: Summary, paint: Paint = (_, text) => text):
   ].join("\n");
 }
 
-/** What is said below the verdict on a faithful test whose node exited. */
+/** Printed below the verdict of a `--faithful` test in which a node exited. */
 export const NODE_EXITED =
   "A node exited prematurely, so the test failed regardless of the verdict.";
 

@@ -1,9 +1,9 @@
-/** What `eddy --version` prints. */
+/** The version string for `eddy --version`. */
 
 import { version } from "../../package.json";
 import { currentCommit } from "./commit.ts" with { type: "macro" };
 
 const COMMIT = currentCommit();
 
-/** With the commit, as in "1.2.3 (0123456789)", where it is known. */
+/** Includes the commit when it is known, as in "1.2.3 (0123456789)". */
 export const VERSION: string = COMMIT === undefined ? version : `${version} (${COMMIT})`;

@@ -1,26 +1,26 @@
 /**
- * Archives that are a pure function of what is in them: names in their order, no owner, one fixed
- * time. Bun.Archive would give each file the present time and make none of them executable, so the
- * headers of tar (POSIX's ustar) are written here.
+ * Reproducible tar and zip archives: entries in the given order, with no owner and a fixed timestamp.
+ * The ustar headers are written by hand because Bun.Archive stamps files with the current time and
+ * cannot mark them executable.
  */
 
 import { zipSync, type ZippableFile } from "fflate";
 
 export interface ArchiveFile {
-  /** With slashes, below 100 characters, and no ".." in it. */
+  /** Slash-separated, shorter than 100 bytes, and without "..". */
   readonly path: string;
   readonly bytes: Uint8Array;
   readonly isExecutable?: boolean;
 }
 
-/** 1 January 2000, in zip by the clock on the wall. npm's archives have a fixed time as well. */
+/** 1 January 2000. Zip stores local time, hence no time zone. npm's tarballs also use a fixed timestamp. */
 const MTIME_SECONDS = 946_684_800;
 const ZIP_MTIME = "2000-01-01T00:00:00";
 
-/** The system whose modes an archive of zip has. */
+/** The zip host system ID that makes extractors honour Unix file modes. */
 const UNIX = 3;
 
-/** As small as zlib's level 9 in a third of the time. */
+/** Compresses as well as zlib level 9 in a third of the time. */
 const COMPRESSION = { library: "libdeflate", level: 6 } as const;
 
 const BLOCK_BYTES = 512;
@@ -46,7 +46,7 @@ function tarHeader({ path, bytes, isExecutable = false }: ArchiveFile): Uint8Arr
   header.write("0000000\0", 116);
   header.write(`${octal(bytes.length, 11)}\0`, 124);
   header.write(`${octal(MTIME_SECONDS, 11)}\0`, 136);
-  // The sum counts itself as spaces.
+  // The checksum is computed with its own field filled with spaces.
   header.write("        ", 148);
   header.write("0", 156);
   header.write("ustar", 257);

@@ -1,7 +1,7 @@
 /**
- * The platforms that `make dist` builds for, and executables for them out of Bun's own, which the npm
- * registry has. There is one executable for all x64 processors: Bun's needs SSE4.2 and looks at run time
- * for more, and the registry's `-baseline` is the same file.
+ * Cross-compiles eddy for each release platform, using the Bun runtimes published on npm. One x64 build
+ * covers all CPUs: Bun requires SSE4.2 and detects newer extensions at run time, and its `-baseline`
+ * package is the same binary.
  */
 
 import { cpSync, mkdirSync } from "node:fs";
@@ -11,11 +11,11 @@ import packageJson from "../../package.json";
 const ROOT = join(import.meta.dir, "../..");
 
 export interface Target {
-  /** As in the archive's name. */
+  /** The platform suffix in archive and package names. */
   readonly name: string;
-  /** The package of Bun for it, in the registry's scope @oven. */
+  /** The name of Bun's package for this platform, in the @oven scope. */
   readonly runtime: string;
-  /** As npm names them. */
+  /** `os`, `cpu` and `libc` use the values of the package.json fields. */
   readonly os: "darwin" | "linux" | "win32";
   readonly cpu: "arm64" | "x64";
   readonly libc?: "glibc" | "musl";
@@ -35,8 +35,8 @@ export function executableName({ os }: Target): string {
 }
 
 /**
- * Installs Bun for all platforms within `folder` and returns the folder of the packages. Bun checks
- * what it downloads against the hashes of the lock file.
+ * Installs the Bun runtime for every platform under `directory`, and returns the directory that holds
+ * the packages. Downloads are verified against the hashes in the lock file.
  */
 export function installRuntimes(directory: string): string {
   mkdirSync(directory, { recursive: true });
@@ -47,7 +47,7 @@ export function installRuntimes(directory: string): string {
   return join(directory, "node_modules/@oven");
 }
 
-/** Compiles eddy for `target` into `folder` and returns the executable's path. */
+/** Compiles eddy for `target` into `directory` and returns the executable's path. */
 export function compile(target: Target, runtimes: string, directory: string): string {
   const name = executableName(target);
   const path = join(directory, name);
@@ -59,7 +59,7 @@ export function compile(target: Target, runtimes: string, directory: string): st
   return path;
 }
 
-/** Runs Bun with these arguments. Throws with its words if it fails. */
+/** Runs Bun, and throws with its output if it fails. */
 function runBun(args: readonly string[], directory: string): void {
   const { exitCode, stderr, stdout } = Bun.spawnSync([process.execPath, ...args], {
     cwd: directory,

@@ -1,8 +1,8 @@
 /**
- * `make dist`: an archive for each platform, their checksums, and the npm packages, all of it a pure
- * function of the sources and the commit. CI tries each archive on its system.
+ * `make dist`: builds an archive per platform, their checksums, and the npm packages. The output is
+ * reproducible from the sources and the commit. CI smoke-tests the archives on their own platforms.
  *
- *     bun src/release/dist.ts FOLDER
+ *     bun src/release/dist.ts DIR
  */
 
 import {
@@ -66,7 +66,7 @@ function build(target: Target): Uint8Array {
   return target.name === "darwin-x64" ? stripSignature(compiled) : compiled;
 }
 
-/** Returns the archive's name. */
+/** Writes the archive for `target`, records its checksum, and returns its file name. */
 function packArchive(target: Target, executable: Uint8Array): string {
   const name = `eddy-${packageJson.version}-${target.name}`;
   const file = { path: executableName(target), bytes: executable, isExecutable: true };

@@ -1,11 +1,11 @@
 #!/bin/sh
-# The command of a package that npm or Bun installed from git. The first call builds the executable: Bun
-# runs no scripts of such a package, and npm breaks what they do with --global.
+# The eddy command for a package installed from git. It builds the executable on first use, because Bun
+# does not run install scripts for git dependencies, and npm breaks their results with --global.
 package=$(realpath "$(dirname "$(realpath "$0")")/../..")
 build() (
 	set -e
 	echo "eddy: building the executable (first run only)" >&2
-	# Not in place, since Bun runs no macros within node_modules.
+	# Build in a copy, because Bun does not run macros inside node_modules.
 	work=$(mktemp -d)
 	trap 'rm -rf "$work"' EXIT
 	cp -R "$package/." "$work"
@@ -19,7 +19,7 @@ if ! [ -x "$package/dist/eddy" ]; then
 		exit 3
 	fi
 	build
-	# The code of make would be that of a verdict.
+	# Do not pass on make's exit code, which could be mistaken for a verdict.
 	[ -x "$package/dist/eddy" ] || exit 3
 fi
 exec "$package/dist/eddy" "$@"

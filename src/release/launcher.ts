@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * The command `eddy` of the npm package, for Node.js. It runs the executable that npm installed for this
- * platform with the same arguments and streams; where Node.js can, it becomes that executable.
+ * The npm package's `eddy` command, which runs under Node.js. It launches the platform package's
+ * executable with the same arguments and stdio, replacing itself through execve where that is available.
  */
 
 import { spawn } from "node:child_process";
@@ -17,7 +17,7 @@ function executablePackage(): string {
   return `eddy-${os}-${arch}${platform === "linux" && isMusl() ? "-musl" : ""}`;
 }
 
-/** Node.js reports the version of glibc that it runs on, and nothing of musl. */
+/** Node.js reports its glibc version but nothing about musl, so infer musl from the absence. */
 function isMusl(): boolean {
   const report: unknown = process.report.getReport();
   return !JSON.stringify(report).includes('"glibcVersionRuntime"');
@@ -36,7 +36,7 @@ function executablePath(): string {
   }
 }
 
-/** Passes signals on, and ends as the executable ends. */
+/** Forwards signals to the child and exits with its status. */
 function runAsChild(path: string, args: readonly string[]): void {
   const child = spawn(path, args, { stdio: "inherit" });
   for (const signal of SIGNALS) process.on(signal, () => child.kill(signal));
@@ -51,7 +51,7 @@ function runAsChild(path: string, args: readonly string[]): void {
 
 const path = executablePath();
 const args = process.argv.slice(2);
-// Node.js has it since 23.11, and not on Windows.
+// process.execve was added in Node.js 23.11 and is unavailable on Windows.
 if (typeof process.execve === "function" && process.platform !== "win32") {
   process.execve(path, [path, ...args], process.env);
 } else {

@@ -1,7 +1,7 @@
 /**
- * The signature of a macOS executable (Apple's mach-o/loader.h). The one for x64 comes out of Bun 1.4.5
- * with Bun's own signature, which no longer fits, so that macOS would end the process. Without any it
- * runs: only arm64 must have one. Once Bun signs x64 as well, this file can go.
+ * Strips the code signature from a Mach-O executable (see Apple's mach-o/loader.h). Bun 1.4.5 leaves its
+ * own, now invalid, signature on x64 builds, which makes macOS kill the process. Unsigned x64 binaries run
+ * fine; only arm64 requires a signature. Delete this file once Bun signs x64 builds too.
  */
 
 const MAGIC_64 = 0xfeedfacf;
@@ -9,7 +9,7 @@ const HEADER_BYTES = 32;
 const CODE_SIGNATURE = 0x1d;
 const COMMAND_BYTES = 16;
 
-/** The same bytes as from `codesign_allocate -r`: the signature is what comes last, and so is its command. */
+/** Equivalent to `codesign_allocate -r`. The signature must be the last load command and end the file. */
 export function stripSignature(executable: Uint8Array): Buffer {
   const bytes = Buffer.from(executable);
   const [commandCount, commandsBytes] = [bytes.readUInt32LE(16), bytes.readUInt32LE(20)];
@@ -21,7 +21,7 @@ export function stripSignature(executable: Uint8Array): Buffer {
   bytes.writeUInt32LE(commandCount - 1, 16);
   bytes.writeUInt32LE(commandsBytes - COMMAND_BYTES, 20);
   bytes.fill(0, command, command + COMMAND_BYTES);
-  // The last segment ends with the file. Its command has the name after 8 bytes.
+  // Shrink __LINKEDIT, the last segment, to the new end of the file. Its name is 8 bytes into its load command.
   const linkEdit = bytes.indexOf("__LINKEDIT") - 8;
   const size = BigInt(end) - bytes.readBigUInt64LE(linkEdit + 40);
   bytes.writeBigUInt64LE(size, linkEdit + 48);

@@ -1,4 +1,4 @@
-/** NOTICES: what an executable holds besides eddy, and under which licenses. */
+/** Generates NOTICES: the third-party software in the executable, with its licences. */
 
 import { join } from "node:path";
 import packageJson from "../../package.json";
@@ -6,7 +6,7 @@ import { bundledPackages } from "../view/bundle.ts";
 
 const ROOT = join(import.meta.dir, "../..");
 
-/** The text of the file. Rejects if a package in the pages has no license. */
+/** Returns the file's contents. Rejects if a bundled package has no LICENSE file. */
 export async function makeNotices(): Promise<string> {
   const [, bunVersion] = packageJson.packageManager.split("@");
   const bun = await Bun.file(join(ROOT, "node_modules/bun-types/docs/project/license.mdx")).text();

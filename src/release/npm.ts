@@ -1,7 +1,7 @@
 /**
- * The npm packages: `eddy` with the library as JavaScript, its declarations and the command, and a
- * package with the executable for each platform. One does not ask for the other: they are in no
- * registry, where anybody could take their names.
+ * Builds the npm packages: `eddy`, with the library, its type declarations and the launcher, plus one
+ * package per platform with the executable. `eddy` does not depend on the platform packages, because
+ * they are unpublished and anyone could claim their names in the registry.
  */
 
 import { isolatedDeclarationSync } from "oxc-transform";
@@ -16,17 +16,17 @@ const ENTRIES = ["index", "testing"] as const;
 
 const { name: NAME, version: VERSION, license, description } = packageJson;
 
-/** Papers that each package has, such as the license. */
+/** Files included in every package, such as the licence. */
 type Documents = readonly ArchiveFile[];
 
-/** The files of a package, as npm packs them. */
+/** The contents of a package, laid out as `npm pack` would. */
 export interface Package {
-  /** As npm names its archive. */
+  /** The tarball's file name. */
   readonly archive: string;
   readonly files: readonly ArchiveFile[];
 }
 
-/** The package that holds the executable of one platform. */
+/** The package that contains the executable for one platform. */
 export function platformPackage(
   target: Target,
   executable: Uint8Array,
@@ -49,7 +49,7 @@ export function platformPackage(
   });
 }
 
-/** The package that users install: the library and the command. */
+/** The package that users install: the library and the launcher. */
 export async function mainPackage(documents: Documents): Promise<Package> {
   return pack({
     manifest: {
@@ -69,8 +69,8 @@ export async function mainPackage(documents: Documents): Promise<Package> {
 }
 
 /**
- * The library where an unpacked archive has it. Without it Bun would ask the registry for a package
- * called eddy when it runs an example, whoever has that name there.
+ * The library as node_modules/eddy, for release archives. Without it, running an example would make Bun
+ * auto-install whichever package is called `eddy` in the registry.
  */
 export async function vendoredLibrary(): Promise<readonly ArchiveFile[]> {
   const manifest = { name: NAME, version: VERSION, type: "module", exports: EXPORTS };
@@ -81,7 +81,7 @@ export async function vendoredLibrary(): Promise<readonly ArchiveFile[]> {
   return files.map((file) => ({ ...file, path: `node_modules/${NAME}/${file.path}` }));
 }
 
-/** The examples, which archives and the npm package bring: something to run at once. */
+/** The example nodes, which ship in both the archives and the npm package. */
 export function examples(): readonly ArchiveFile[] {
   const directory = join(SOURCES, "examples");
   return readdirSync(directory)
@@ -141,12 +141,12 @@ async function bundleLibrary(): Promise<readonly ArchiveFile[]> {
   );
 }
 
-/** What the bundler makes has no `bytes`, whatever its type says. */
+/** Build artifacts have no `bytes()` method at run time, despite their type. */
 async function readBytes(output: Blob): Promise<Uint8Array> {
   return new Uint8Array(await output.arrayBuffer());
 }
 
-/** The types of the entries and of the files that they name, in the folders of the sources. */
+/** Emits .d.ts files for the entry points and everything they import, mirroring the source layout. */
 function declarations(): readonly ArchiveFile[] {
   const files = new Map<string, string>();
   const pending = ENTRIES.map((entry) => `${entry}.ts`);

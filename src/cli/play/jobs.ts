@@ -1,4 +1,4 @@
-/** A run of somebody's own node for its page: that of `eddy test`, told while it happens. */
+/** The jobs that the playground can request for a user's node: run a test, or shrink a failed one. */
 
 import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,10 +17,9 @@ export interface FinishedRun {
   readonly checked: JudgedRun;
 }
 
-/** How often the page hears how far the run is. */
 const PROGRESS_INTERVAL_MS = 100;
 
-/** Sends lines of text: the journal, how far it is, and the record. Returns what came of it. */
+/** Runs a test and streams it as JSON lines: journal events, progress updates, and finally the record. */
 export async function streamRun(
   makeCommand: () => Promise<TestCommand>,
   name: string,
@@ -38,7 +37,7 @@ export async function streamRun(
   const journal = makeJournal(file, file);
   const startMs = performance.now();
   let loadStartMs = Infinity;
-  /** The nodes that have not answered `init` yet; undefined while they are built. */
+  /** Nodes that have not replied to `init` yet. Undefined while the build is running. */
   let awaitingInit: Set<string> | undefined;
   const timer = setInterval(() => {
     const elapsedMs = performance.now() - startMs;
@@ -69,7 +68,7 @@ export async function streamRun(
     journal.close();
     const checked = checkOutcome(makeInstance(command, 1), outcome);
     const record = JSON.stringify({ record: recordOf(name, checked) });
-    // The logs are gone with their folder.
+    // Strip references to log files, which are deleted with the temporary directory.
     add(record.replaceAll(/, [^,]*\/node-logs\/\w+\.log/gu, ""));
     return { command, checked };
   } finally {
@@ -78,10 +77,10 @@ export async function streamRun(
   }
 }
 
-/** How long a person waits for the smallest run. */
+/** Time budget for shrinking, during which the user is waiting. */
 const SHRINK_SECONDS = 40;
 
-/** Sends the address of the smallest run that fails as this one, and what `eddy shrink` says is its cause. */
+/** Shrinks a failed run, streaming progress and then the minimal run's link and the cause of its failure. */
 export async function streamShrink(
   { command, checked }: FinishedRun,
   toAddress: (command: TestCommand) => string,
@@ -95,7 +94,7 @@ export async function streamShrink(
   sendUpdate({ smallest: { address: toAddress(found.command), cause: found.cause } });
 }
 
-/** What a run waits for, if that takes longer than it usually does. */
+/** Describes what is delaying the start of the run, if anything. */
 function describeWait(
   awaitingInit: ReadonlySet<string> | undefined,
   elapsedMs: number,

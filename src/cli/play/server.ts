@@ -1,29 +1,29 @@
 /**
- * Serves the page of somebody's own node. It starts programs of theirs, so it is for their browser only:
- * on this machine, under a path that is new at each start, and for no page of another origin.
+ * HTTP server for running a user's node from the playground. Requests start local programs, so access is
+ * restricted: loopback only, under a random path that changes on every start, and same-origin only.
  */
 
 import { messageOf } from "../../node/errors.ts";
 import { type OwnNews } from "../../play/own.ts";
 
-/** Sends a text to a page; nothing once that has gone. */
+/** Streams text to the browser. Does nothing once the client has disconnected. */
 export type Send = (text: string) => void;
 
 interface ServerOptions {
   readonly port: number;
   readonly html: string;
-  /** What a page may ask for, by name. */
+  /** Handlers for POST requests, by path. */
   readonly jobs: Readonly<Record<string, Job>>;
 }
 
-/** Does something with the experiment of an address, and tells of it in lines. */
+/** Processes the experiment encoded in `address` (a link fragment) and streams the results as lines. */
 type Job = (address: string, send: Send, signal: AbortSignal) => Promise<void>;
 
 export function startServer({ port, html, jobs }: ServerOptions) {
   const secret = crypto.randomUUID();
   const subscribers = new Set<Send>();
   const closing = new AbortController();
-  /** Two runs at once would make each other late. */
+  /** Jobs are queued, because concurrent real-time runs would distort each other's timing. */
   let lastJob = Promise.resolve();
 
   async function handle(request: Request): Promise<Response> {
@@ -57,11 +57,11 @@ export function startServer({ port, html, jobs }: ServerOptions) {
   const server = Bun.serve({ hostname: "127.0.0.1", port, idleTimeout: 0, fetch: handle });
   return {
     url: `${server.url.href}${secret}/`,
-    /** Tells all pages to run their experiments again. With that they end what they wait for. */
+    /** Notifies every open tab that the sources changed. Each cancels its current request and reruns. */
     saved(): void {
       for (const send of subscribers) send("data: saved\n\n");
     },
-    /** Done when nothing runs any more. */
+    /** Aborts the running job and resolves once everything has stopped. */
     async close(): Promise<void> {
       closing.abort();
       await lastJob;
@@ -70,7 +70,7 @@ export function startServer({ port, html, jobs }: ServerOptions) {
   };
 }
 
-/** A job fails where a program is missing, as while somebody builds it anew. */
+/** Reports a failed job, for example because the executable is missing in the middle of a rebuild. */
 function sendError(error: unknown, send: Send): void {
   const update: OwnNews = { problem: messageOf(error) };
   send(`${JSON.stringify(update)}\n`);
@@ -79,7 +79,7 @@ function sendError(error: unknown, send: Send): void {
 const FORBIDDEN_MESSAGE =
   "Open the URL that eddy play printed most recently; it changes on every start.\n";
 
-/** What stands behind the secret; undefined for a request that is not from the page of this process. */
+/** Returns the path after the secret, or undefined if the host, origin or secret is wrong. */
 function authorisedPath({ url, headers }: Request, secret: string): string | undefined {
   const host = headers.get("host") ?? "";
   const origin = headers.get("origin") ?? `http://${host}`;
@@ -89,7 +89,7 @@ function authorisedPath({ url, headers }: Request, secret: string): string | und
   return isAuthorised && extra.length === 0 ? path : undefined;
 }
 
-/** An answer that goes on until `write` is done, or the page has gone. */
+/** A streaming response that stays open until `write` resolves or the client disconnects. */
 function streamResponse(
   type: string,
   disconnected: AbortSignal,

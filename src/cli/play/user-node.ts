@@ -1,4 +1,4 @@
-/** `eddy play --bin FILE`: somebody's own node in the page, which runs again each time they save it. */
+/** `eddy play --bin FILE`: runs a user's node in the playground, and reruns it on every save. */
 
 import { basename, resolve } from "node:path";
 import { addressOf, readAddress } from "../../play/address.ts";
@@ -32,9 +32,8 @@ import { makeBuilder, watchSources } from "./watch.ts";
 export interface ServerSettings {
   port?: number;
   opensBrowser?: boolean;
-  /** What somebody edits. */
   watchPath?: string;
-  /** A line for the shell that builds it. */
+  /** Shell command that builds the node. */
   build?: string;
 }
 
@@ -51,7 +50,7 @@ export const SERVER_OPTIONS: readonly Option<ServerSettings>[] = [
   defineOption("--open", "open the playground in the browser", set("opensBrowser", enable)),
 ];
 
-/** Besides these it takes those of `eddy test`. */
+/** The options of `eddy test` are accepted as well. */
 export const USER_NODE_OPTIONS: readonly Option<ServerSettings>[] = [
   defineOption("--bin FILE", "your node's executable"),
   defineOption(
@@ -71,7 +70,7 @@ export const USER_NODE_OPTIONS: readonly Option<ServerSettings>[] = [
   ),
 ];
 
-/** What the page chooses for each run. */
+/** Test options that the playground sets for each run. */
 const EXPERIMENT_OPTION_NAMES: ReadonlySet<string> = new Set([
   ...Object.values(SETTINGS).map(({ option }) => option.slice("--".length)),
   "scenario",
@@ -85,13 +84,12 @@ const PLAY_OPTION_NAMES: ReadonlySet<string> = new Set(["port", "open", "watch",
 
 const MAX_NODES = 25;
 
-/** Whether the arguments name a node. */
 export function specifiesUserNode(args: readonly string[]): boolean {
   const options = args.slice(0, [...args, "--"].indexOf("--"));
   return options.some((arg) => /^--(?:bin|command)\b/u.test(arg));
 }
 
-/** Serves the page until a signal comes. */
+/** Serves the playground until interrupted by a signal. */
 export async function playUserNode(args: readonly string[], help: string): Promise<number> {
   const parsed = parse(args);
   if (parsed === undefined) {
@@ -100,12 +98,12 @@ export async function playUserNode(args: readonly string[], help: string): Promi
   }
   const { settings, first, own, commandOf } = parsed;
   const { port = 0, opensBrowser, build: buildCommand, watchPath } = settings;
-  // What is wrong with the file is said at once, unless it has yet to be built.
+  // Fail fast on an unusable program, unless it has yet to be built.
   if (buildCommand === undefined) await makeRunner(first);
   const signal = abortOnSignal();
   const build = makeBuilder(buildCommand);
   let latestBuild = build();
-  /** The runs that were invalid, by the address of their experiment: a page may show any of them. */
+  /** Invalid runs by link fragment. Any of them may still be open in a tab and get shrunk. */
   const failedRuns = new Map<string, FinishedRun>();
   const server = startServer({
     port,
@@ -134,7 +132,7 @@ export async function playUserNode(args: readonly string[], help: string): Promi
   return signal.reason;
 }
 
-/** Undefined if the arguments ask for help. Throws a UsageError. */
+/** Returns undefined for `--help`. Throws a UsageError on invalid arguments. */
 function parse(args: readonly string[]) {
   const end = [...args, "--"].indexOf("--");
   const tokens = tokenize(args.slice(0, end), [
@@ -150,7 +148,7 @@ function parse(args: readonly string[]) {
   const goalName = values.get("challenge")?.at(-1)?.toLowerCase();
   const challenge = CHALLENGES.find(({ name }) => name === goalName);
   const testTokens = tokens.filter(({ name }) => !PLAY_OPTION_NAMES.has(name));
-  // A challenge says more than how large its run is: the workload, and what the verdict asks for.
+  // A challenge also sets options that the playground does not control: the workload and the checks.
   const fixedArgs = [...tokenize(challenge?.args ?? [], TEST_OPTIONS), ...testTokens]
     .filter(({ name }) => !EXPERIMENT_OPTION_NAMES.has(name))
     .flatMap((token) => token.args);
@@ -164,14 +162,14 @@ function parse(args: readonly string[]) {
     .filter(({ name }) => name !== "challenge")
     .flatMap((token) => token.args);
   const first = commandFor([...testArgsOf(FIRST_OF_OWN), ...userArgs]);
-  // Whoever chooses the load needs no requests of ours.
+  // Add the default client requests only if the user specified no load.
   const hasCustomLoad = values.has("rate") || values.has("scenario");
   const steps = hasCustomLoad ? first.scenario : firstSteps(first.workload, first.nodes);
   const fullChallenge = goalName && commandFor(["--challenge", goalName, "--seed", "1"]);
   const goal = fullChallenge ? { name: goalName, address: toAddress(fullChallenge) } : undefined;
   const { bin, shellCommand = "", workload } = first;
   const own: OwnNode = {
-    // Of `node src/node.js` people know the file.
+    // Label a command such as `node src/node.js` with its script's name.
     name: bin
       ? basename(bin)
       : (shellCommand.match(/[^\s/"']+\.\w+(?=["']|\s|$)/gu)?.at(-1) ?? shellCommand),
@@ -184,12 +182,12 @@ function parse(args: readonly string[]) {
     settings,
     first,
     own,
-    /** The test that runs the experiment of an address. */
+    /** Builds the test for the experiment encoded in a link fragment. */
     commandOf(address: string): TestCommand {
       const { experiment, problems } = readAddress(address);
       if (problems[0] !== undefined) throw new UsageError(problems[0]);
       const limits = goal?.address === address ? ["--challenge", goal.name] : [];
-      // A line of one node does not even tell it that it has no neighbours, and many nodes crash.
+      // A one-node line topology has no entry for that node, which crashes many implementations.
       const topology = experiment.nodeCount === 1 ? "grid" : experiment.topology;
       return commandFor([...limits, ...testArgsOf({ ...experiment, topology })]);
     },
@@ -200,7 +198,6 @@ function toAddress(command: TestCommand): string {
   return addressOf(toExperiment(command));
 }
 
-/** The experiment that a test is. */
 function toExperiment(command: TestCommand): Experiment {
   const { nodes, isDurable, scenario } = command;
   return {

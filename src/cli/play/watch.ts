@@ -1,23 +1,23 @@
-/** Hears when somebody saves their node, and builds it then. */
+/** Watches a user's source files and rebuilds their node. */
 
 import { statSync, watch } from "node:fs";
 import { basename, dirname } from "node:path";
 
-/** Editors write a file in several steps, and save several files one after the other. */
+/** Editors write a file in several steps, and may save several files in a row. */
 const DEBOUNCE_MS = 200;
 
-/** Texts of programs. What a node writes when it runs, or a build, has none of these endings. */
+/** Source file extensions. Files written by a running node or a build must not trigger another run. */
 const SOURCE_FILE =
   /\.(?:py|[cm]?[jt]sx?|go|rs|rb|java|kts?|scala|clj[cs]?|groovy|cs|fs|c|h|cc|cpp|hpp|m|swift|zig|nim|cr|d|ex|exs|erl|hs|ml|lua|pl|php|sh|jl|r|dart|lisp|scm|rkt)$/iu;
 
 const IGNORED_PATH =
   /(?:^|[/\\])(?:\.|(?:node_modules|__pycache__|store|target|dist|build|out|venv)[/\\])/u;
 
-/** Calls `saved` a moment after the last change of a file, or of the sources in a folder. */
+/** Calls `onSave`, debounced, when the file at `path` or a source file below it changes. */
 export function watchSources(path: string, onSave: () => void): void {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const isDirectory = statSync(path).isDirectory();
-  // Many editors put a new file in the place of the old one, so a file is watched from its folder.
+  // Many editors save by replacing the file, so watch its directory rather than the file itself.
   watch(isDirectory ? path : dirname(path), { recursive: isDirectory }, (_, name) => {
     if (name === null) return;
     const isRelevant = isDirectory
@@ -29,7 +29,10 @@ export function watchSources(path: string, onSave: () => void): void {
   });
 }
 
-/** Returns what builds a node by a line for the shell, if there is one: it rejects with what that says if it fails. */
+/**
+ * Returns a function that runs the build command, if there is one, killing any build still in progress.
+ * A failed build rejects with its output.
+ */
 export function makeBuilder(command: string | undefined): () => Promise<void> {
   let previous: Bun.Subprocess | undefined;
   async function build(): Promise<void> {
@@ -42,7 +45,7 @@ export function makeBuilder(command: string | undefined): () => Promise<void> {
   }
   return () => {
     const built = build();
-    // Who runs the node hears of it, and nobody may do so.
+    // The next run reports the failure. There may be no next run, so avoid an unhandled rejection.
     built.catch(() => {});
     return built;
   };

@@ -1,4 +1,4 @@
-/** The smallest run that fails as a test did: tries are tests of `eddy test` themselves. */
+/** Connects the shrinker to `eddy test`: each candidate runs as an ordinary test command. */
 
 import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -23,16 +23,16 @@ import { type TestCommand } from "../test/settings.ts";
 import { UsageError } from "../option-values.ts";
 
 export interface ShrinkResult extends Smallest {
-  /** The test that shows whether the mistake is mended. */
+  /** The test to run to verify a fix. */
   readonly command: TestCommand;
   readonly runner: Runner;
-  /** What is said of it: what went wrong, the steps, the cause, and how sure that is. */
+  /** The explanation for the user: the failure, the steps, the cause, and how reproducible it is. */
   readonly paragraphs: readonly string[];
 }
 
 /**
- * Takes so many seconds at most; if it is stopped, the smallest run so far counts. `progress` hears at each
- * try: "12 tries, 9 s, now with 2 nodes". If no smaller run fails it returns a sentence that says why.
+ * Searches for a minimal failing run for at most `seconds`. If aborted, returns the smallest found so far.
+ * `progress` receives a status line before each attempt. If no smaller run fails, returns an explanation.
  */
 export async function shrinkTest(
   command: TestCommand,
@@ -58,7 +58,7 @@ export async function shrinkTest(
   };
   for (const variant of variantsToTry(command)) {
     const runner = await makeRunner(variant).catch((error: unknown) => {
-      // Most programs run as processes only.
+      // Most programs cannot run in virtual time; fall through to real time.
       if (variant !== command && error instanceof UsageError) return undefined;
       throw error;
     });
@@ -85,7 +85,7 @@ export async function shrinkTest(
     if (typeof smallest === "object") {
       const { one } = smallest;
       const hasFaults = one.scenario.some(({ action }) => action !== "broadcast");
-      // After a fault a mended node may send again only every few seconds.
+      // After a fault, a correct node may retransmit only every few seconds.
       const command = toTestCommand(variant, hasFaults ? { ...one, recoverySeconds: 5 } : one);
       return { ...smallest, command, runner, paragraphs: describeResult(smallest, effort()) };
     }
@@ -99,14 +99,17 @@ export async function shrinkTest(
   return `No smaller run failed in the same way (${effort()}). ${advice}`;
 }
 
-/** As processes the tries that confirm a result take some ten seconds, and the last run a few. */
+/**
+ * Fractions of the time budget at which the search starts to wrap up, and at which it is aborted. In real
+ * time, confirming a result takes about ten seconds, and storing the final run a few more.
+ */
 const HURRY_FRACTION = 0.6;
 const END_FRACTION = 0.92;
 
 const SHORT_RECOVERY_SECONDS = 2;
 const FULL_RECOVERY_SECONDS = 10;
 
-/** Nodes mostly wait. On two cores eight tries of two nodes run, and two that look for a smaller run. */
+/** Nodes are mostly idle. On two cores this allows eight confirmations and two candidates at once, of two nodes each. */
 const MAX_CONCURRENT_NODES = 10 * navigator.hardwareConcurrency;
 
 const SLOW_RECOVERY_ADVICE =
@@ -116,12 +119,11 @@ const SLOW_RECOVERY_ADVICE =
 const SEARCH_COVERAGE =
   "The search covered 1 to 5 nodes, single and multiple values, the run's faults, and subsets of the original run.";
 
-/** What a person is told of the smallest run. */
 function describeResult(
   { one, headline, cause, failedCount, tryCount }: Smallest,
   effort: string,
 ): readonly string[] {
-  // What a node wrote against the protocol has lines of its own.
+  // A protocol violation quotes the node's output over several lines, so start a new paragraph after it.
   const parting = headline.includes("\n") ? "\n\nW" : ", w";
   const steps = one.scenario.map(
     (step) => `${`${step.atMs} ms`.padStart(8)}   ${formatAction(step)}`,
@@ -139,17 +141,17 @@ function describeResult(
   ];
 }
 
-/** In virtual time tries take no time, and repeat; but what goes wrong in a process may not do so there. */
+/** Virtual time comes first because it is fast and deterministic, but some failures occur only in real processes. */
 function variantsToTry(command: TestCommand): readonly TestCommand[] {
   const { isVirtual, isDurable, bin, shellCommand } = command;
   const mayBeVirtual = shellCommand === undefined && !(isDurable && bin !== undefined);
   return isVirtual || !mayBeVirtual ? [command] : [{ ...command, isVirtual: true }, command];
 }
 
-/** The options of the failed test that a try has as well. */
+/** Options that every attempt inherits from the original test. */
 const INHERITED_OPTIONS = new Set(["bin", "command", "durable", "workload", "store", "topology"]);
 
-/** A try as `eddy test` runs it, by arguments that repeat it. */
+/** Turns a candidate into an `eddy test` command by way of its arguments, so that it can be reproduced. */
 function toTestCommand(
   { repeatArgs, isVirtual, nodeArgs }: TestCommand,
   candidate: Try,
@@ -160,7 +162,7 @@ function toTestCommand(
   );
   const overrides = {
     "node-count": nodes.length,
-    // Of a node that forgets what it has shown only the second read lacks it.
+    // Catching a single node that forgets a value it already returned takes a second reader.
     ...(nodes.length === 1 && { concurrency: 2 }),
     ...(latencyMs > 0 && { latency: latencyMs }),
     rate: 0,
@@ -178,7 +180,7 @@ function toTestCommand(
   ]);
 }
 
-/** The arguments of a test that was run before. */
+/** Parses `eddy test` arguments that are known not to contain `--help`. */
 export function parseRecordedArgs(args: readonly string[]): TestCommand {
   const command = parseTestArgs(args);
   if (command === undefined) throw new Error("Unexpected --help in a recorded command line");
@@ -196,7 +198,7 @@ async function attempt(command: TestCommand, runner: Runner, signal: AbortSignal
     },
   });
   const checked = checkOutcome(makeInstance(command, 1), outcome);
-  // It may name a log, which is soon gone; the run that is stored has one as well.
+  // Make log paths relative: this directory is about to be deleted, and the stored run has the same logs.
   const reason = checked.run.reason?.replaceAll(`${directory.path}/`, "");
   return { judged: { ...checked, run: { ...checked.run, reason } }, events };
 }

@@ -1,4 +1,4 @@
-/** The command line of `eddy test`, read by the rows of its table. */
+/** Parses and validates the command line of `eddy test`. */
 
 import { isClient } from "../../node/message.ts";
 import { isService } from "../../node/services.ts";
@@ -25,7 +25,7 @@ import { commaList, asUsageError, UsageError } from "../option-values.ts";
 import { boundedCount, MAX_SEED, OPTIONS } from "./options.ts";
 import { DEFAULTS, type Draft, type TestCommand } from "./settings.ts";
 
-/** Undefined if the command line asks for help. Throws a UsageError. */
+/** Returns undefined for `--help`. Throws a UsageError on invalid arguments. */
 export function parseTestArgs(args: readonly string[]): TestCommand | undefined {
   const end = [...args, "--"].indexOf("--");
   const tokens = tokenizeTestArgs(args.slice(0, end));
@@ -35,16 +35,16 @@ export function parseTestArgs(args: readonly string[]): TestCommand | undefined 
   rejectStrayArguments(tokens, nodeArgs);
   const draft = buildDraft(withChallenge(values));
   validate(draft);
-  // The text itself, since its file may change.
+  // Inline the scenario, because its file may change.
   const scenario = draft.scenario.length > 0 ? ["--scenario", formatScenario(draft.scenario)] : [];
   const repeated = tokens.filter(({ name }) => !OMITTED_FROM_REPEAT.has(name));
   const repeatArgs = [...repeated.flatMap((token) => token.args), ...scenario];
   return { ...draft, nodeArgs, repeatArgs };
 }
 
-/** A repetition has its own seed, and the scenario itself instead of the name of its file. */
+/** Options left out of the repeat command, which gets its own seed and an inlined scenario. */
 const OMITTED_FROM_REPEAT: ReadonlySet<string> = new Set(
-  OPTIONS.filter(({ omitFromRepeat: isNotRepeated }) => isNotRepeated).map(({ name }) => name),
+  OPTIONS.filter(({ omitFromRepeat }) => omitFromRepeat).map(({ name }) => name),
 );
 
 function tokenizeTestArgs(args: readonly string[]): readonly Token[] {
@@ -56,8 +56,8 @@ function tokenizeTestArgs(args: readonly string[]): readonly Token[] {
 }
 
 /**
- * Maelstrom passes them to the node. Here arguments of the node must follow `--`, so that a
- * mistyped option of the test is noticed.
+ * Maelstrom passes positional arguments to the node. eddy requires them after `--`, so that a mistyped
+ * test option does not go unnoticed.
  */
 function rejectStrayArguments(tokens: readonly Token[], nodeArgs: readonly string[]): void {
   const stray = groupByName(tokens).get(POSITIONAL) ?? [];
@@ -74,10 +74,9 @@ function rejectStrayArguments(tokens: readonly Token[], nodeArgs: readonly strin
   );
 }
 
-/** The options that name nodes. */
 const NODE_NAME_OPTIONS = ["node", "nodes", "nodes-file"] as const;
 
-/** Given options replace those of the challenge; names of nodes replace their number. */
+/** Merges in the challenge's preset. Explicit options win, and explicit node names replace its node count. */
 function withChallenge(values: OptionValues): OptionValues {
   const challengeName = values.get("challenge")?.at(-1)?.toLowerCase();
   const args = CHALLENGES.find(({ name }) => name === challengeName)?.args;
@@ -86,13 +85,12 @@ function withChallenge(values: OptionValues): OptionValues {
   return new Map([...preset, ...values]);
 }
 
-/** Throws a UsageError. */
 function buildDraft(values: OptionValues): Draft {
   const nodes = readNodes(values);
   const draft: Draft = {
     ...DEFAULTS,
     ...(nodes && { nodes }),
-    // Short enough to be typed again.
+    // 32 bits, so that the seed is short enough to retype.
     seed: crypto.getRandomValues(new Uint32Array(1))[0] ?? 0,
     notes: [],
   };
@@ -113,14 +111,14 @@ function buildDraft(values: OptionValues): Draft {
   return draft;
 }
 
-/** Undefined if none are given. Throws a UsageError. */
+/** Returns the node names, or undefined if no option specifies them. */
 function readNodes(values: OptionValues): readonly string[] | undefined {
   const [size, listed, file] = ["node-count", "nodes", "nodes-file"].map((name) =>
     values.get(name)?.at(-1),
   );
-  // As in Maelstrom the number wins over names.
+  // As in Maelstrom, a count overrides names.
   if (size !== undefined) return nodeNames(boundedCount("node-count", size));
-  // In Maelstrom's order: it decides who is a neighbour of whom.
+  // Concatenate in the same order as Maelstrom, because the order determines the topology.
   const names = [
     ...(file === undefined ? [] : readNodesFile(file)),
     ...(listed === undefined ? [] : commaList("nodes", listed)),
@@ -128,7 +126,7 @@ function readNodes(values: OptionValues): readonly string[] | undefined {
   ];
   if (names.length === 0) return undefined;
   for (const name of names) {
-    // The log of a node has its name: with a dot in front it would be hidden, or a folder.
+    // The name becomes a log file name. A leading dot would hide the file or refer to a directory.
     if (!/^[\w:-][\w.:-]*$/u.test(name)) {
       const hint = /\s/u.test(name) ? "; separate names with commas" : "";
       throw new UsageError(`invalid node name "${name}"${hint}`);
@@ -146,7 +144,7 @@ function readNodes(values: OptionValues): readonly string[] | undefined {
   return names;
 }
 
-/** A name a line. */
+/** Reads one node name per line. */
 function readNodesFile(path: string): readonly string[] {
   const text = asUsageError(
     (message) => `--nodes-file: ${message}`,
@@ -157,7 +155,7 @@ function readNodesFile(path: string): readonly string[] {
   throw new UsageError(`--nodes-file: ${path} is empty; it must list one node name per line`);
 }
 
-/** Throws a UsageError if options do not go together. */
+/** Throws a UsageError if options conflict. */
 function validate(draft: Draft): void {
   const { isVirtual, isDurable, bin, shellCommand, testCount, seed } = draft;
   if (shellCommand !== undefined && bin !== undefined) {

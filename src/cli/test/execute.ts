@@ -1,4 +1,4 @@
-/** One test from start to end: it is run, judged, stored, told and drawn. */
+/** Executes one test from start to finish: run, check, store and report. */
 
 import { existsSync } from "node:fs";
 import { summaryWithoutVerdict, type JudgedRun, type Outcome } from "../../tester/tester.ts";
@@ -12,10 +12,7 @@ import { checkOutcome, type TestInstance, type TestResult } from "./instance.ts"
 import { printFooter, printIncidents, printLogs, printVerdict } from "./output.ts";
 import { type Runner } from "./runner.ts";
 
-/**
- * Runs one test, tells what happened, stores the results, and returns the exit code. `stored` hears
- * where they are.
- */
+/** Runs one test and returns its exit code. `onStoreCreated` receives the run directory before the nodes start. */
 export async function executeTest(
   instance: TestInstance,
   runner: Runner,
@@ -42,7 +39,7 @@ export async function executeTest(
   return finish(instance, result, store, outcome);
 }
 
-/** Runs the nodes and the load, and shows and notes what happens. */
+/** Runs the nodes and the workload while recording the history and journal and showing progress. */
 async function runAndRecord(
   { command }: TestInstance,
   { path, history, journal }: Store,
@@ -55,7 +52,7 @@ async function runAndRecord(
     { note: printErr, redraw },
   );
   const crash = Promise.withResolvers<never>();
-  // An error of the tester ends the test, and so the nodes, instead of going on with half a tester.
+  // An uncaught error in the harness aborts the test and stops the nodes, rather than leaving it half working.
   const uncaught = runner.onUncaught ?? crash.reject;
   process.on("uncaughtException", uncaught);
   process.on("unhandledRejection", uncaught);
@@ -91,7 +88,7 @@ async function runAndRecord(
   }
 }
 
-/** Judges what came of a test, tells it, and leaves a page and two pictures. */
+/** Checks the outcome, prints the verdict, and writes the results, the report and the plots. */
 function conclude(
   instance: TestInstance,
   store: Store,
@@ -114,7 +111,7 @@ function conclude(
   store.writeResults(results);
   if (command.printsEdn) out.print(`${results.edn}\n`);
   printVerdict(instance, store.path, checked);
-  // A real Maelstrom has no results at all then; here they are shown, but they are not the end.
+  // Maelstrom produces no results if a node exits. eddy shows them, but the test still fails.
   const hasExitedEarly = violations.some(({ kind }) => kind === "early-exit");
   if (hasExitedEarly) out.print(NODE_EXITED);
   writeReport(instance, store.path, checked);
@@ -122,7 +119,7 @@ function conclude(
   return { run: { ...run, exitCode }, results };
 }
 
-/** Where page and pictures cannot be made the verdict stands. */
+/** A failure to write the report or the plots is printed, but does not change the verdict. */
 function writeReport({ command }: TestInstance, path: string, checked: JudgedRun): void {
   try {
     const reportPath = writeReportAndPlots(path, checked);
@@ -132,7 +129,7 @@ function writeReport({ command }: TestInstance, path: string, checked: JudgedRun
   }
 }
 
-/** The tester itself failed: tells why, and where to find what is left. */
+/** Handles a failure of the harness itself: prints the error and the location of any partial results. */
 function abandon({ run, out }: TestInstance, path: string | undefined, error: unknown): TestResult {
   const exitCode = reportFailure("test", error);
   const { headline } = summaryWithoutVerdict("failed");
@@ -142,7 +139,7 @@ function abandon({ run, out }: TestInstance, path: string | undefined, error: un
   return { run: { ...run, end: "failed", exitCode, reason, remarks: [reason] } };
 }
 
-/** Keeps how a test ended, tells it, and returns the exit code. */
+/** Writes the final run.json, prints the footer and returns the exit code. */
 function finish(
   instance: TestInstance,
   result: TestResult,
@@ -152,7 +149,7 @@ function finish(
   try {
     store?.writeRun(result.run);
   } catch (error) {
-    // The exit code stands without it.
+    // Failing to update run.json does not change the exit code.
     reportFailure("test", error);
   }
   printFooter(instance, result, store?.path, outcome);

@@ -1,4 +1,4 @@
-/** One of the tests that a command asks for: what is asked of it, and its verdict. */
+/** A single test out of the `--test-count` that a command runs: its seed, its run.json and its verdict. */
 
 import {
   formatScenario,
@@ -16,15 +16,14 @@ import { formatCommandLine } from "../self.ts";
 import { stderr, stdout, type Stream } from "../terminal.ts";
 import { type TestCommand } from "./settings.ts";
 
-/** One of the tests that a command asks for, and where it is told about. */
 export interface TestInstance {
-  /** With the seed of this test. */
+  /** The command, with this instance's seed. */
   readonly command: TestCommand;
-  /** From 1. */
+  /** Position in the sequence of tests, starting at 1. */
   readonly index: number;
-  /** What run.json says from the first moment on, whatever may end the test. */
+  /** The initial run.json, written before the test starts so that it exists however the test ends. */
   readonly run: StoredRun;
-  /** Where a person is told: with --json standard output is not for people. */
+  /** The stream for human-readable output: stderr with `--json`, otherwise stdout. */
   readonly out: Stream;
 }
 
@@ -61,7 +60,7 @@ function describeSettings(command: TestCommand): StoredRun["settings"] {
   ];
 }
 
-/** What a verdict needs besides the history; the outcome adds what was counted. */
+/** The checker's inputs other than the history. The outcome, once there is one, adds the run's counters. */
 function checkerOptions(command: TestCommand, outcome: Partial<Outcome> = {}): JudgeOptions {
   const { workload, nodes, concurrency, consistencyModels, availability, isDurable } = command;
   const requested = { workload, nodes, concurrency, consistencyModels, availability, isDurable };
@@ -69,13 +68,13 @@ function checkerOptions(command: TestCommand, outcome: Partial<Outcome> = {}): J
   return { ...requested, net, faultCounts, pace, staleReads, casCounts };
 }
 
-/** What run.json says of the test in the end, and the results if there is a verdict. */
+/** The final run.json, plus the results if there is a verdict. */
 export interface TestResult {
   readonly run: StoredRun;
   readonly results?: Results;
 }
 
-/** What came of a test, with a verdict if it came to its end. */
+/** Checks the outcome's history. A run that did not complete gets a summary but no verdict. */
 export function checkOutcome(
   { command, run: initial }: TestInstance,
   outcome: Outcome,

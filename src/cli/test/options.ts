@@ -1,6 +1,6 @@
 /**
- * The options of `eddy test`, by topic: how help shows each, what it means, and what it sets.
- * Maelstrom's have the same names here.
+ * Option definitions for `eddy test`, grouped by help section. Options that Maelstrom also has keep
+ * their Maelstrom names.
  */
 
 import { existsSync } from "node:fs";
@@ -47,21 +47,21 @@ const set = fieldSetter<Draft>(DEFAULTS);
 
 export const MAX_SEED: number = Number.MAX_SAFE_INTEGER;
 
-/** Far more nodes, workers or keys would take the memory of a machine without a word. */
+/** Upper bound on nodes, clients and keys. Much larger counts would silently exhaust memory. */
 const MAX_COUNT = 100_000;
 export const boundedCount: Parser<number> = integer(1, MAX_COUNT);
 
-/** Shorter than this is a mistake, and zero would never let time pass. */
+/** A shorter interval is a typo, and zero would stop time from advancing. */
 const MIN_INTERVAL_SECONDS = 0.001;
 
-/** `total`, or a fraction of the operations. */
+/** Parses `total` or a fraction between 0 and 1. */
 export const availability: Parser<AvailabilityGoal> = (option, input) =>
   input === "total" ? input : number(0, 1, "fraction", ' or "total"')(option, input);
 
 export const AVAILABILITY_HELP =
   "fraction of operations that must succeed, such as 0.99, or total for all of them";
 
-/** Names of Elle's, such as `snapshot-isolation,read-committed`. */
+/** Parses a list of Elle's model names, such as `snapshot-isolation,read-committed`. */
 export const consistencyModels: Parser<readonly string[]> = (option, input) =>
   asUsageError(
     (message) => `--${option}: ${message}`,
@@ -70,7 +70,7 @@ export const consistencyModels: Parser<readonly string[]> = (option, input) =>
 
 const seconds = (min: number): Parser<number> => number(min, Infinity, "seconds");
 
-/** The options that one needs first. */
+/** The most used options, listed first in the help. */
 export const COMMON_OPTIONS: readonly Option<Draft>[] = [
   defineOption(
     "--bin FILE",
@@ -106,7 +106,7 @@ export const COMMON_OPTIONS: readonly Option<Draft>[] = [
   }),
 ];
 
-/** The options of the nodes; those that name them are read before all others (command.ts). */
+/** The options that name or count nodes have no setter: command.ts reads them before all others. */
 const NODES: readonly Option<Draft>[] = [
   defineOption(
     "--node-count N",
@@ -169,7 +169,7 @@ const NETWORK: readonly Option<Draft>[] = [
   ),
 ];
 
-/** Tunes a fault, without which it has no effect. */
+/** Wraps an option that tunes `fault`, adding a warning if that fault is not enabled. */
 function requiresFault(
   fault: FaultName,
   behaviour: OptionBehaviour<Draft>,
@@ -319,7 +319,7 @@ const OUTPUT: readonly Option<Draft>[] = [
   defineOption("--log-net-recv", "log messages received or dropped", set("logsNetRecv", enable)),
 ];
 
-/** All other options by topic, as help shows them. */
+/** The help sections that follow the common options. */
 export const SECTIONS: readonly (readonly [title: string, options: readonly Option<Draft>[]])[] = [
   ["nodes", NODES],
   ["workload", WORKLOAD],
@@ -335,8 +335,8 @@ const HICCUP_ADVICE =
   "use --nemesis pause, with --nemesis-interval for the duration and --pause-groups for the number of nodes";
 
 /**
- * What a real Maelstrom, or an earlier eddy, has besides (Maelstrom's core.clj, Jepsen's cli.clj).
- * The first mean nothing: Maelstrom does not use SSH either. eddy cannot do the others.
+ * Hidden options for compatibility with Maelstrom (its core.clj and Jepsen's cli.clj) and earlier eddy
+ * releases. The SSH options are ignored, as they are by Maelstrom; the others warn or are rejected.
  */
 const COMPATIBILITY: readonly Option<Draft>[] = [
   ...[
@@ -345,7 +345,7 @@ const COMPATIBILITY: readonly Option<Draft>[] = [
     "--ssh-private-key FILE",
     "--strict-host-key-checking",
     "--no-ssh",
-    // One of them may be a password, so the command that repeats a test leaves them out.
+    // These may include a password, so keep them out of the repeat command.
   ].map((heading) => defineOption<Draft>(heading, "", { omitFromRepeat: true })),
   ...["--hiccup-interval S", "--hiccup-length MS", "--hiccup-targets LIST"].map((heading) =>
     defineOption<Draft>(heading, "", {
@@ -364,7 +364,7 @@ const COMPATIBILITY: readonly Option<Draft>[] = [
   ),
 ];
 
-/** In the order in which they are read. */
+/** All options, in the order in which they are applied. */
 export const OPTIONS: readonly Option<Draft>[] = [
   ...COMMON_OPTIONS,
   ...SECTIONS.flatMap(([, options]) => options),
@@ -379,7 +379,7 @@ function unsupported(heading: string, reason: string): Option<Draft> {
   return defineOption(heading, "", { set });
 }
 
-/** `10`, or `2n` for two workers a node. */
+/** Accepts a count such as `10`, or a per-node multiple such as `2n`. */
 function setConcurrency(draft: Draft, input: string): void {
   const [, digits, n] = /^(\d+)(n?)$/iu.exec(input) ?? [];
   draft.concurrency = Number(digits) * (n ? draft.nodes.length : 1);
@@ -401,7 +401,7 @@ function setModels(draft: Draft, input: string, option: string): void {
   else draft.notes.push(`--${option} has no effect on the ${draft.workload} workload`);
 }
 
-/** FILE or TEXT: if there is a file of that name, it is read. Throws a UsageError. */
+/** Parses a scenario from the file named `input` if it exists, and otherwise from `input` itself. */
 function readScenario(input: string, nodes: readonly string[]): Scenario {
   const isFile = existsSync(input);
   const source = isFile ? `--scenario ${input}` : "--scenario";

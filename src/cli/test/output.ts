@@ -1,4 +1,4 @@
-/** What a person, or a script, is told of a test. */
+/** Prints the outcome of a test, for people and for scripts. */
 
 import { join } from "node:path";
 import { failuresIn, headingOf, type JudgedRun, type Outcome } from "../../tester/tester.ts";
@@ -10,7 +10,7 @@ import { summaryText, wrap } from "../text.ts";
 import { type TestInstance, type TestResult } from "./instance.ts";
 import { DEFAULTS } from "./settings.ts";
 
-/** Tells what nodes did wrong. */
+/** Prints protocol violations and warnings. */
 export function printIncidents({ out }: TestInstance, { violations, warnings }: Outcome): void {
   for (const { message } of violations) out.print(`${wrap(message)}\n`);
   for (const warning of warnings) {
@@ -20,17 +20,17 @@ export function printIncidents({ out }: TestInstance, { violations, warnings }: 
   }
 }
 
-/** What nodes logged may say why they went wrong. */
+/** Prints the tail of each offending node's log, which often explains the violation. */
 export function printLogs(out: Stream, path: string, violations: Outcome["violations"]): void {
   for (const { kind, node } of violations) {
-    // These messages have it already.
+    // The messages for these kinds already include the log.
     if (kind === "early-exit" || kind === "no-start" || node === undefined) continue;
     const log = describeLog(join(path, "node-logs", `${node}.log`));
     if (log !== "") out.print(`${log}\n`);
   }
 }
 
-/** Tells the verdict, and what can be done with the run. */
+/** Prints the summary, followed by the paths and commands for investigating the run. */
 export function printVerdict(
   { command, out }: TestInstance,
   path: string,
@@ -48,7 +48,7 @@ export function printVerdict(
   out.print(`Shrink:  ${formatCommandLine(["shrink", ...storeArgs])}`);
 }
 
-/** Tells how to repeat a test, and scripts what became of it. */
+/** Prints the command that repeats a failed test, then the machine-readable result (JSON or EDN). */
 export function printFooter(
   { command, index, out }: TestInstance,
   { run: { end, exitCode, repeat, reason }, results }: TestResult,
@@ -60,7 +60,7 @@ export function printFooter(
     out.print(`Repeat: ${repeat}${command.isVirtual ? "" : TIMING_CAVEAT}`);
   }
   if (command.isJson && (!isValid || index === command.testCount)) {
-    // What a script wants to know, beside results.json if there is a verdict.
+    // Details of the run, printed alongside the contents of results.json if there is a verdict.
     const summary = {
       end,
       "exit-code": exitCode,
@@ -76,7 +76,7 @@ export function printFooter(
     const validity = exitCode === ExitCode.invalid ? false : null;
     printOut(JSON.stringify({ "valid?": validity, run: summary, ...results?.json }));
   }
-  // Where standard output is no terminal, a verdict is the last line there.
+  // When stdout is piped, its last line is the verdict as EDN.
   const isForScripts = !command.isJson && !out.isTerminal && exitCode !== ExitCode.failed;
   if (results && isForScripts) out.print(results.line);
 }

@@ -1,7 +1,7 @@
 /**
- * A node's program in virtual time: a TypeScript or JavaScript file that exports `makeNode(host)`, or
- * runs a node of its own. What it imports as `eddy` is this very copy, so the executable runs it without
- * npm.
+ * Loads a user's program for virtual time: a TypeScript or JavaScript file that either exports
+ * `makeNode(host)` or starts a node itself. Its `eddy` imports resolve to the running copy, so nothing
+ * has to be installed from npm.
  */
 
 import { drainMicrotasks } from "bun:jsc";
@@ -21,7 +21,6 @@ import {
   type ProgramProcess,
 } from "./virtual-process.ts";
 
-/** The names of files that can be a program. */
 const SCRIPT_EXTENSION = /\.[cm]?[jt]sx?$/u;
 
 const PROGRAM_TEMPLATE = `To run in virtual time, a program must export a makeNode function:
@@ -34,7 +33,7 @@ const PROGRAM_TEMPLATE = `To run in virtual time, a program must export a makeNo
     if (import.meta.main) await new StdioHost().run(makeNode);
 To test any other program as a process, omit --virtual`;
 
-/** Why the file at this path cannot be a program; undefined if it can be. */
+/** Returns the reason why `path` cannot run in virtual time, or undefined if it can. */
 export function findProgramProblem(path: string): string | undefined {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) return `${path} does not exist`;
@@ -47,11 +46,11 @@ export function findProgramProblem(path: string): string | undefined {
 }
 
 /**
- * Returns what starts the program for a node. Rejects with a UsageError if the file at this absolute path
- * makes none.
+ * Loads the program at an absolute path and returns a function that starts one instance of it. Rejects
+ * with a UsageError if the program creates no node.
  */
 export async function loadProgram(path: string): Promise<(host: Host) => ProgramProcess> {
-  // A program without these words might wait for standard input.
+  // A program that mentions neither name might block on stdin if it were imported.
   if (!/makeNode|StdioHost/u.test(readFileSync(path, "utf8"))) {
     throw cannotStart(`${path} does not define makeNode`);
   }
@@ -63,7 +62,7 @@ export async function loadProgram(path: string): Promise<(host: Host) => Program
     throw new UsageError(`--bin: ${path} got stuck in an infinite loop before creating a node`);
   }
   if (isRunning) return start;
-  // The program cannot be loaded at all, or has to wait for something first.
+  // The program either fails to load or uses top-level await. A dynamic import distinguishes the two.
   const program = await loadShared(path);
   if (typeof program.makeNode !== "function") throw cannotStart(`${path} does not export makeNode`);
   printErr(`eddy test: ${path} uses top-level await, so all nodes share its module-level state`);
@@ -74,12 +73,12 @@ interface ProgramModule {
   readonly makeNode?: unknown;
 }
 
-/** The program exports makeNode, or runs its node itself, as on standard input and output. */
+/** Starts a program that either exports `makeNode` or runs its own node through `StdioHost`. */
 function startProgram(host: Host, path: string, load: () => ProgramModule): ProgramProcess {
   const process = makeProcess(host);
   runIn(process, () => {
     const { makeNode } = load();
-    // What the module awaits may be there already.
+    // Let top-level awaits on already resolved promises finish.
     drainMicrotasks();
     if (process.isRunning || typeof makeNode !== "function") return;
     const node: unknown = makeNode(process);
@@ -90,15 +89,15 @@ function startProgram(host: Host, path: string, load: () => ProgramModule): Prog
   return process;
 }
 
-/** Marks the module that is the main one of its process. */
+/** The query string that marks a process's main module. */
 const MAIN_QUERY = "main";
 
 let loadCount = 0;
 const loaded = new Set<string>();
 
 /**
- * Each process has modules of its own, so that nodes share nothing, and a killed one forgets. A main
- * module that waits for the end of its node cannot be required, but has started the node by then.
+ * Loads a fresh copy of the program's modules, so that nodes share no state and a killed node loses its
+ * memory. `require` throws if the main module awaits `StdioHost.run`, but the node has started by then.
  */
 function loadIsolated(path: string): ProgramModule {
   for (const module of loaded) delete require.cache[module];
@@ -116,12 +115,12 @@ async function loadShared(path: string): Promise<ProgramModule> {
   try {
     return await import(path);
   } catch (error) {
-    // Inspected, an error of Bun's shows the place in the file, which its text does not.
+    // Bun.inspect includes the source location, which the error's message lacks.
     throw new UsageError(`--bin: cannot import ${path}:\n${Bun.inspect(error).trimEnd()}`);
   }
 }
 
-/** With `new` it gives the process that runs, instead of making a host. */
+/** Replaces the real StdioHost: `new StdioHost()` returns the current virtual process. */
 function StdioHost(): ProgramProcess {
   return runningProcess();
 }

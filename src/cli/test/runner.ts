@@ -1,4 +1,4 @@
-/** The two ways to run a test: processes in real time, or guests in virtual time. */
+/** Runners for `eddy test`: OS processes in real time, or in-process programs in virtual time. */
 
 import { existsSync, mkdirSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
@@ -31,25 +31,25 @@ import { type TestCommand } from "./settings.ts";
 
 export interface Runner {
   run(test: TestOptions, context: RunContext): Promise<Outcome>;
-  /** Hears uncaught errors if they come from nodes. Without it they come from the tester. */
+  /** Handles uncaught errors when node code runs in this process. Otherwise they are bugs in the harness. */
   readonly onUncaught?: (error: unknown) => void;
 }
 
 interface RunContext {
-  /** Takes the log of each node as node-logs/NAME.log, and in node-data/ what durable nodes keep. */
+  /** The run directory. Logs go to node-logs/NAME.log, and the state of durable nodes to node-data/. */
   readonly directory: string;
-  /** Hears each line of the logs, if given. */
+  /** Called for each line that a node logs. */
   readonly logged?: Logged | undefined;
   readonly observer: RunObserver;
   readonly signal: AbortSignal;
 }
 
-/** Rejects with a UsageError if the nodes cannot be run as the command says. */
+/** Chooses the runner for a command. Rejects with a UsageError if the node cannot run that way. */
 export async function makeRunner(command: TestCommand): Promise<Runner> {
   const { workload, isVirtual, bin } = command;
   const { example } = WORKLOADS[workload];
   if (example !== undefined && usesBuiltInNode(command)) {
-    // eddy's own node is gossip. Archives have no src.
+    // The built-in node serves only the gossip workloads. Release archives have no src directory.
     const examples = existsSync("src/examples") ? "src/examples" : "examples";
     throw new UsageError(
       `eddy's built-in node does not support the ${workload} workload; specify a node with --bin ` +
@@ -61,7 +61,6 @@ export async function makeRunner(command: TestCommand): Promise<Runner> {
   return bin === undefined ? builtInRunner(command) : programRunner(resolve(bin), command.nodeArgs);
 }
 
-/** Whether the node is eddy itself. */
 function usesBuiltInNode({ bin, shellCommand }: TestCommand): boolean {
   return bin === undefined && shellCommand === undefined;
 }
@@ -78,7 +77,7 @@ function realTimeRunner(command: TestCommand): Runner {
       const logDir = resolve(directory, "node-logs");
       const dataDir = resolve(directory, "node-data");
       mkdirSync(logDir);
-      // What a node keeps under a name without a path must not meet it again in the next test.
+      // A fresh working directory keeps files written to relative paths from leaking into the next test.
       if (needsWorkDir) mkdirSync(dataDir);
       const dataArgs = ["--data-dir", dataDir, "--run-id", basename(resolve(directory))];
       const needsDataArgs = command.isDurable && isBuiltIn && !hasDataDir;
@@ -94,14 +93,15 @@ function realTimeRunner(command: TestCommand): Runner {
   };
 }
 
-/** The executable of a node by its absolute path, and its arguments. */
+/** Returns the node's argv, starting with an absolute path. */
 function resolveNodeCommand(command: TestCommand): readonly [string, ...string[]] {
   const { bin, shellCommand, nodeArgs } = command;
   if (shellCommand !== undefined) {
-    // A node runs in the system's temporary folder, but a line such as `go run .` means this one.
+    // Nodes start in a temporary directory, but a command such as `go run .` expects the current one.
     return ["/bin/sh", "-c", `cd "$0" && ${shellCommand} "$@"`, process.cwd(), ...nodeArgs];
   }
   if (bin === undefined) {
+    // Validate the arguments now, rather than have every node exit with a usage error.
     parseBuiltInNodeArgs(command);
     return [...nodeCommand(), ...builtInNodeArgs(command)];
   }
@@ -133,11 +133,11 @@ function builtInRunner(command: TestCommand): Runner {
   });
 }
 
-/** Runs somebody's own program. */
+/** Runs a user's program in virtual time. */
 async function programRunner(path: string, nodeArgs: readonly string[]): Promise<Runner> {
   const problem = findProgramProblem(path);
   if (problem !== undefined) throw new UsageError(`--bin: ${problem}`);
-  // The program finds the arguments that it has as a process.
+  // Give the program the argv that it would have as a process.
   process.argv.splice(1, Infinity, path, ...nodeArgs);
   const makeProgram = await loadProgram(path);
   let count = 0;
@@ -149,18 +149,17 @@ async function programRunner(path: string, nodeArgs: readonly string[]): Promise
   };
 }
 
-/** A process would log it, but here it is not known which node it was. */
+/** A real process would write the error to its own log, but here the node that threw it is unknown. */
 const UNCAUGHT_HEADING =
   "Uncaught error in a node; it keeps running, as it would in its own process:\n";
 
-/** Each message may cause the same error again. */
+/** The same error may recur on every message. */
 const MAX_UNCAUGHT_REPORTS = 3;
 
 interface VirtualNodeOptions {
-  /** How much of the nodes' logs is kept. */
   readonly logLevel: LogLevel;
   readonly hasDisks?: boolean;
-  /** eddy's own `storm` is one on purpose. */
+  /** Message storm threshold. Infinite for the built-in node, whose `storm` strategy is deliberate. */
   readonly stormMessages?: number;
 }
 
@@ -184,7 +183,7 @@ function virtualRunner(makeProgram: MakeGuest, options: VirtualNodeOptions): Run
           },
         });
       } finally {
-        // After this turn Bun has told of the last promises that nobody handled.
+        // Yield one event loop turn so that Bun reports any remaining unhandled rejections.
         await new Promise((resolve) => setImmediate(resolve));
         for (const log of logs.values()) log.flush();
       }
@@ -204,7 +203,7 @@ function parseBuiltInNodeArgs(command: TestCommand): NodeCommand {
   );
 }
 
-/** The arguments of eddy's own node, which must be told if it serves g-set. */
+/** The built-in node needs `--workload` to serve g-set. */
 function builtInNodeArgs({ workload, nodeArgs }: TestCommand): readonly string[] {
   return workload === "g-set" ? ["--workload", workload, ...nodeArgs] : nodeArgs;
 }

@@ -1,46 +1,45 @@
-/** What the command line of `eddy test` sets. */
+/** The parsed form of an `eddy test` command line, and its defaults. */
 
 import { DEFAULT_OPTIONS, type AvailabilityGoal, type TestOptions } from "../../tester/tester.ts";
 import { type HistoryForm } from "../../tester/system.ts";
 
-/** What a test is asked for besides the options of the test itself, if nothing else is said. */
+/** Defaults for the settings that belong to the command rather than to the test itself. */
 const COMMAND_DEFAULTS = {
   testCount: 1,
   isVirtual: false,
-  /** The node's executable, as given; undefined for eddy itself. */
+  /** The node's executable, as typed. Undefined for the built-in node. */
   bin: undefined as string | undefined,
-  /** A line for the shell that runs a node; undefined if there is none. */
+  /** A shell command that starts the node, as an alternative to `bin`. */
   shellCommand: undefined as string | undefined,
   availability: undefined as AvailabilityGoal | undefined,
-  /** Whether the nodes promise to lose nothing when they are killed. */
+  /** If true, a killed node must not lose data. */
   isDurable: false,
-  /** The name of the one whose limits count. */
+  /** The Gossip Glomers challenge whose limits apply. */
   challenge: undefined as string | undefined,
-  /** The folder that takes the results of all runs. */
+  /** The parent directory of all run directories. */
   storeDir: "store",
   historyForm: "full" as HistoryForm,
-  /** Whether standard output is for one JSON object only. */
+  /** If true, stdout carries a single JSON object and nothing else. */
   isJson: false,
-  /** Whether the results are printed as EDN before the summary. */
+  /** If true, the results are printed as EDN before the summary. */
   printsEdn: false,
-  /** Opens the report in the browser. */
   opensReport: false,
   isVerbose: false,
   logsStderr: false,
   logsNetSend: false,
   logsNetRecv: false,
-  /** What was understood, but is probably not what was meant. */
+  /** Warnings about options that are valid but probably not what the user intended. */
   notes: [] as string[],
-  /** What follows `--`. */
+  /** The arguments after `--`. */
   nodeArgs: [] as readonly string[],
-  /** The arguments without those that choose among several tests. */
+  /** The arguments that repeat this test, without `--seed`, `--test-count` and `nodeArgs`. */
   repeatArgs: [] as readonly string[],
 };
 
-/** All that the command line says. The seed is that of the first test; each further one has the next. */
+/** A parsed command line. `seed` is that of the first test; later tests use consecutive seeds. */
 export type TestCommand = TestOptions & Readonly<typeof COMMAND_DEFAULTS>;
 
-/** What the options set, row by row. The nodes are known before. */
+/** A TestCommand under construction. `nodes` is set before any option is applied. */
 export type Draft = { -readonly [Field in keyof TestCommand]: TestCommand[Field] };
 
 export const DEFAULTS: TestCommand = { ...DEFAULT_OPTIONS, ...COMMAND_DEFAULTS };

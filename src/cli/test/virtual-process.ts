@@ -1,6 +1,6 @@
 /**
- * The process of a node in virtual time: what StdioHost and the machine's timers are for a program that
- * runs on standard input and output.
+ * Emulates a node's process in virtual time. It replaces StdioHost and the global timers for programs
+ * that were written to run on stdin and stdout.
  */
 
 import { describe } from "../../node/errors.ts";
@@ -8,14 +8,14 @@ import { type Guest, type Host } from "../../node/host.ts";
 import { type Timer, Timers } from "../../node/timers.ts";
 
 /**
- * Whose program runs now. What it leaves to promises is done before another node has its turn, so this
- * is true for those as well.
+ * The process whose code is executing. Microtasks drain before another node is scheduled, so this also
+ * holds inside promise callbacks.
  */
 let running: ProgramProcess | undefined;
 
-/** Lets a program do something in the process of its node. */
+/** Runs `work` with `process` as the current process. */
 export function runIn(process: ProgramProcess, work: () => void): void {
-  // The tester needs its own timers when virtual time stands still.
+  // Reset when the simulation yields to the event loop, where the harness needs real timers.
   if (running === undefined) setImmediate(() => (running = undefined));
   running = process;
   work();
@@ -23,13 +23,13 @@ export function runIn(process: ProgramProcess, work: () => void): void {
 
 export interface ProgramProcess extends Host, Guest {
   readonly isRunning: boolean;
-  /** Runs a guest as StdioHost does. No program sees the end of its process, so this never resolves. */
+  /** Mirrors `StdioHost.run`. It never resolves, because a program does not observe its own exit. */
   run(source: Guest | ((host: Host) => Guest)): Promise<never>;
-  /** Sets one of the timers that the program knows as setTimeout and setInterval. */
+  /** Backs the program's `setTimeout` and `setInterval`. */
   setTimer(delayMs: number, periodMs: number, callback: () => void): Timer;
 }
 
-/** The process whose program calls `new StdioHost()`. */
+/** Returns the current process, for `new StdioHost()`. */
 export function runningProcess(): ProgramProcess {
   if (running === undefined)
     throw new Error("In virtual time, only node code can create a StdioHost");
@@ -84,7 +84,7 @@ export function makeProcess(host: Host): ProgramProcess {
   return process;
 }
 
-/** Gives programs timers of virtual time under the names that the machine has for its own. */
+/** Patches the global timer functions to use virtual time while a program is executing. */
 export function replaceTimers(): void {
   const { setTimeout, setInterval, clearTimeout } = globalThis;
   const virtualise = (set: typeof setTimeout | typeof setInterval, isPeriodic: boolean) => {
