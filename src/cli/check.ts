@@ -122,8 +122,9 @@ function makeReadProgress(): ReadingProgress | undefined {
     const nowMs = performance.now();
     if (nowMs - lastRedrawMs < REDRAW_INTERVAL_MS && !isEnd) return;
     lastRedrawMs = nowMs;
-    const [done, total] = [doneBytes, totalBytes].map((bytes) => Math.round(bytes / 1e6));
-    redraw(isEnd ? "" : `read ${done} of ${total} MB`);
+    redraw(
+      isEnd ? "" : `read ${Math.round(doneBytes / 1e6)} of ${Math.round(totalBytes / 1e6)} MB`,
+    );
   };
 }
 
@@ -131,9 +132,11 @@ function makeReadProgress(): ReadingProgress | undefined {
 function printVerdict(check: Check, out: Stream, printsEdn: boolean): number {
   const { run, summary, verdict } = check;
   if (run.end !== "complete") {
-    const explanation = [summary.headline, run.reason ?? []].flat().join("\n");
-    if (summary.validity === "none")
+    const explanation =
+      run.reason === undefined ? summary.headline : `${summary.headline}\n${run.reason}`;
+    if (summary.validity === "none") {
       throw new BrokenInput(`Cannot check ${check.path}: ${explanation}`);
+    }
     out.print(wrap(explanation));
     return ExitCode.invalid;
   }

@@ -90,6 +90,9 @@ const CONFIGURATIONS: readonly (readonly [title: string, options: Partial<TestOp
 const STORM: StrategyName = "storm";
 const STORM_LINE_MS = 10;
 const STORM_TIME_LIMIT_SECONDS = 3;
+const STORM_FOOTNOTE =
+  `* ${STORM} runs for only ${STORM_TIME_LIMIT_SECONDS} s and costs ${STORM_LINE_MS} ms per message, ` +
+  "on a simulated core shared by up to 25 nodes";
 
 /** Each metric's JSON key and column title. Latencies are null if no value became stable. */
 const COLUMNS: readonly (readonly [
@@ -124,7 +127,7 @@ async function compare(
     printTable(`\n${title}\n${formatRow("")}`);
     for (const strategy of strategies) {
       redraw(`${strategy} on ${title}`);
-      const { settings, figures: metrics } = await measure(strategy, { ...options, seed }, signal);
+      const { settings, metrics } = await measure(strategy, { ...options, seed }, signal);
       redraw("");
       if (signal.aborted) return signal.reason;
       const entries = COLUMNS.map(([name, , select]) => [name, select(metrics)]);
@@ -132,18 +135,22 @@ async function compare(
       printTable(formatRow(strategy === STORM ? `${strategy} *` : strategy, metrics));
     }
   }
-  const limits = `${STORM_TIME_LIMIT_SECONDS} s and costs ${STORM_LINE_MS} ms per message`;
-  if (strategies.includes(STORM)) {
-    printTable(
-      `\n${wrap(`* ${STORM} runs for only ${limits}, on a simulated core shared by up to 25 nodes`)}`,
-    );
-  }
+  if (strategies.includes(STORM)) printTable(`\n${wrap(STORM_FOOTNOTE)}`);
   if (isJson) printOut(JSON.stringify(rows));
   return ExitCode.valid;
 }
 
-/** Simulates one strategy. The returned settings are keyed by their `eddy test` option names. */
-async function measure(strategy: StrategyName, options: Partial<TestOptions>, signal: AbortSignal) {
+interface Measurement {
+  /** Keyed by the names of the `eddy test` options. */
+  readonly settings: Readonly<Record<string, unknown>>;
+  readonly metrics: Figures;
+}
+
+async function measure(
+  strategy: StrategyName,
+  options: Partial<TestOptions>,
+  signal: AbortSignal,
+): Promise<Measurement> {
   const isStorm = strategy === STORM;
   const timeLimit = isStorm && { timeLimitSeconds: STORM_TIME_LIMIT_SECONDS };
   const test = completeOptions({ ...options, ...timeLimit });
@@ -162,7 +169,7 @@ async function measure(strategy: StrategyName, options: Partial<TestOptions>, si
     seed: test.seed,
     ...(isStorm && { "line-ms": STORM_LINE_MS }),
   };
-  return { settings, figures: metrics };
+  return { settings, metrics };
 }
 
 /** Formats a table row, or the header if there are no metrics. Only the message averages have decimals. */

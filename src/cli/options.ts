@@ -44,7 +44,9 @@ export function fieldSetter<Settings>(defaults: Partial<Settings> = {}) {
     parse: Parser<NonNullable<Settings[Field]>>,
   ): OptionBehaviour<Settings> => ({
     default: defaults[field],
-    set: (settings, input, option) => void (settings[field] = parse(option, input)),
+    set: (settings, input, option) => {
+      settings[field] = parse(option, input);
+    },
   });
 }
 
@@ -78,6 +80,16 @@ export function parseOptions<Settings>(
   if (values.has("help")) return undefined;
   applyOptions(options, values, settings);
   return values.get(POSITIONAL) ?? [];
+}
+
+/** Splits `args` at the first `--`, into the command's own arguments and those for the node. */
+export function splitNodeArgs(args: readonly string[]): {
+  readonly commandArgs: readonly string[];
+  readonly nodeArgs: readonly string[];
+} {
+  const separator = args.indexOf("--");
+  if (separator < 0) return { commandArgs: args, nodeArgs: [] };
+  return { commandArgs: args.slice(0, separator), nodeArgs: args.slice(separator + 1) };
 }
 
 /** Throws a UsageError if there are any positional arguments. */

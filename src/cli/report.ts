@@ -132,14 +132,15 @@ async function report(settings: ReportSettings, positionals: readonly string[]):
 
 function rejectConflicts(settings: ReportSettings): void {
   const { opensBrowser, isSvg, isHistory, fromMs: from, toMs: to, value } = settings;
-  if (isSvg && opensBrowser)
+  if (isSvg && opensBrowser) {
     throw new UsageError("--open cannot be combined with --svg, which writes no HTML report");
-  if (isHistory && (isSvg || opensBrowser))
+  }
+  if (isHistory && (isSvg || opensBrowser)) {
     throw new UsageError("--history cannot be combined with --svg or --open");
-  const [svgOnlyOption] =
-    Object.entries({ from, to, value }).find(([, input]) => input !== undefined) ?? [];
-  if (!isSvg && svgOnlyOption !== undefined)
-    throw new UsageError(`--${svgOnlyOption} requires --svg`);
+  }
+  for (const [option, input] of Object.entries({ from, to, value })) {
+    if (input !== undefined && !isSvg) throw new UsageError(`--${option} requires --svg`);
+  }
   if (from !== undefined && to !== undefined && to < from) {
     throw new UsageError(`--to ${to / 1000} is before --from ${from / 1000}`);
   }
@@ -208,8 +209,8 @@ export function writeReportAndPlots(directory: string, run: JudgedRun): string {
 function toRun({ record, journal }: Recording): Run {
   if (journal === undefined) return makeRun(record);
   const { logs, bytes, leftOut } = journal;
-  const [logged, noted] = [logs, bytes].map((each) => new TextDecoder().decode(each));
-  return makeRun(record, readJournal(`${logged}\n${noted}`, leftOut));
+  const decoder = new TextDecoder();
+  return makeRun(record, readJournal(`${decoder.decode(logs)}\n${decoder.decode(bytes)}`, leftOut));
 }
 
 /**

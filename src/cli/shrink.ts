@@ -63,10 +63,8 @@ async function shrink(
   reraiseSigintOnExit();
   const originalCwd = process.cwd();
   const check = await checkFile(directory);
-  const {
-    verdict,
-    run: { test },
-  } = check;
+  const { verdict } = check;
+  const { test } = check.run;
   if (verdict.values === undefined) {
     throw new UsageError(`only broadcast and g-set runs can be shrunk, not ${verdict.workload}`);
   }
@@ -99,6 +97,12 @@ async function shrink(
   return signal.reason ?? ExitCode.valid;
 }
 
+/** Seeds to try when reproducing a flaky failure for the store. */
+const MAX_STORE_SEEDS = 8;
+
+/** Enough runs to almost always expose a race that failed two attempts out of eight. */
+const FLAKY_TEST_COUNT = 20;
+
 /**
  * Reruns the minimal test so that it is saved in the store like any other, then prints how to reproduce
  * and inspect it. A flaky failure may take several seeds. Printed paths are relative to `originalCwd`.
@@ -112,15 +116,15 @@ async function storeRun(
   let path = "";
   let exitCode: number = ExitCode.valid;
   let seed = 0;
-  while (exitCode === ExitCode.valid && seed < 8 && !signal.aborted) {
+  while (exitCode === ExitCode.valid && seed < MAX_STORE_SEEDS && !signal.aborted) {
     instance = { ...makeInstance(command, ++seed), out: SILENT };
     exitCode = await executeTest(instance, runner, signal, (runDir) => (path = runDir));
   }
-  // Twenty runs almost always expose a race that failed two attempts out of eight.
-  const count = failedCount < tryCount || seed > 1 ? 20 : 1;
+  const isFlaky = failedCount < tryCount || seed > 1;
+  const count = isFlaky ? FLAKY_TEST_COUNT : 1;
   const directory = process.cwd();
   const cdPrefix = directory === originalCwd ? "" : `cd ${quoted(directory)} && `;
-  const countArgs = count > 1 ? ["--test-count", `${count}`] : [];
+  const countArgs = isFlaky ? ["--test-count", `${count}`] : [];
   const commandLine = formatCommandLine(
     instance.run.test?.args.toSpliced(1, 0, ...countArgs) ?? [],
   );
@@ -138,8 +142,8 @@ async function storeRun(
   const [, ...args] = instance.run.test?.args ?? [];
   // The playground always runs a user's node as real processes.
   const playArgs = isUserNode ? args.filter((arg) => arg !== "--virtual") : playLinkArgs(command);
-  if (playArgs.length > 0)
-    printOut(`Play:    ${cdPrefix}${formatCommandLine(["play", "--open", ...playArgs])}`);
+  if (playArgs.length === 0) return;
+  printOut(`Play:    ${cdPrefix}${formatCommandLine(["play", "--open", ...playArgs])}`);
 }
 
 const SILENT: Stream = { ...stdout, print: () => {} };

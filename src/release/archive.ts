@@ -37,8 +37,9 @@ function padding(length: number): Uint8Array {
 }
 
 function tarHeader({ path, bytes, isExecutable = false }: ArchiveFile): Uint8Array {
-  if (Buffer.byteLength(path) >= NAME_BYTES)
+  if (Buffer.byteLength(path) >= NAME_BYTES) {
     throw new Error(`Path is too long for a tar header: ${path}`);
+  }
   const header = Buffer.alloc(BLOCK_BYTES);
   header.write(path, 0);
   header.write(isExecutable ? "0000755\0" : "0000644\0", 100);

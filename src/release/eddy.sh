@@ -1,6 +1,6 @@
 #!/bin/sh
 # The eddy command for a package installed from git. It builds the executable on first use, because Bun
-# does not run install scripts for git dependencies, and npm breaks their results with --global.
+# does not run install scripts for git dependencies, and under npm they break with --global.
 package=$(realpath "$(dirname "$(realpath "$0")")/../..")
 build() (
 	set -e

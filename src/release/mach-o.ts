@@ -12,7 +12,8 @@ const COMMAND_BYTES = 16;
 /** Equivalent to `codesign_allocate -r`. The signature must be the last load command and end the file. */
 export function stripSignature(executable: Uint8Array): Buffer {
   const bytes = Buffer.from(executable);
-  const [commandCount, commandsBytes] = [bytes.readUInt32LE(16), bytes.readUInt32LE(20)];
+  const commandCount = bytes.readUInt32LE(16);
+  const commandsBytes = bytes.readUInt32LE(20);
   const command = HEADER_BYTES + commandsBytes - COMMAND_BYTES;
   if (bytes.readUInt32LE(0) !== MAGIC_64 || bytes.readUInt32LE(command) !== CODE_SIGNATURE) {
     throw new Error("Cannot strip the code signature: the file does not end with one");

@@ -27,7 +27,9 @@ export async function streamRun(
   signal: AbortSignal,
 ): Promise<FinishedRun> {
   let lines = "";
-  const add = (line: string): void => void (lines += `${line}\n`);
+  const add = (line: string): void => {
+    lines += `${line}\n`;
+  };
   const addUpdate = (update: OwnNews): void => add(JSON.stringify(update));
   const flush = (): void => {
     if (lines !== "") send(lines);
@@ -57,7 +59,9 @@ export async function streamRun(
       signal,
       logged: journal.log,
       observer: {
-        phase: (phase, timeMs) => void (phase === "load" && (loadStartMs = timeMs)),
+        phase(phase, timeMs) {
+          if (phase === "load") loadStartMs = timeMs;
+        },
         network(event, packet, timeMs) {
           if (packet.content["type"] === "init_ok") awaitingInit?.delete(packet.src);
           journal.note(event, packet, timeMs);

@@ -19,7 +19,16 @@ interface ServerOptions {
 /** Processes the experiment encoded in `address` (a link fragment) and streams the results as lines. */
 type Job = (address: string, send: Send, signal: AbortSignal) => Promise<void>;
 
-export function startServer({ port, html, jobs }: ServerOptions) {
+export interface PlayServer {
+  /** Includes the secret path. */
+  readonly url: string;
+  /** Notifies every open tab that the sources changed. Each cancels its current request and reruns. */
+  notifySaved(): void;
+  /** Aborts the running job and resolves once everything has stopped. */
+  close(): Promise<void>;
+}
+
+export function startServer({ port, html, jobs }: ServerOptions): PlayServer {
   const secret = crypto.randomUUID();
   const subscribers = new Set<Send>();
   const closing = new AbortController();
@@ -57,12 +66,10 @@ export function startServer({ port, html, jobs }: ServerOptions) {
   const server = Bun.serve({ hostname: "127.0.0.1", port, idleTimeout: 0, fetch: handle });
   return {
     url: `${server.url.href}${secret}/`,
-    /** Notifies every open tab that the sources changed. Each cancels its current request and reruns. */
-    saved(): void {
+    notifySaved() {
       for (const send of subscribers) send("data: saved\n\n");
     },
-    /** Aborts the running job and resolves once everything has stopped. */
-    async close(): Promise<void> {
+    async close() {
       closing.abort();
       await lastJob;
       await server.stop(true);
@@ -97,7 +104,9 @@ function streamResponse(
 ): Response {
   const body = new ReadableStream({
     async start(controller) {
-      await write((text) => void (disconnected.aborted || controller.enqueue(text)));
+      await write((text) => {
+        if (!disconnected.aborted) controller.enqueue(text);
+      });
       if (!disconnected.aborted) controller.close();
     },
   });

@@ -11,6 +11,7 @@ import {
   POSITIONAL,
   tokenize,
   rejectPositionals,
+  splitNodeArgs,
   defineOption,
   applyOptions,
   fieldSetter,
@@ -85,8 +86,7 @@ const PLAY_OPTION_NAMES: ReadonlySet<string> = new Set(["port", "open", "watch",
 const MAX_NODES = 25;
 
 export function specifiesUserNode(args: readonly string[]): boolean {
-  const options = args.slice(0, [...args, "--"].indexOf("--"));
-  return options.some((arg) => /^--(?:bin|command)\b/u.test(arg));
+  return splitNodeArgs(args).commandArgs.some((arg) => /^--(?:bin|command)\b/u.test(arg));
 }
 
 /** Serves the playground until interrupted by a signal. */
@@ -96,10 +96,10 @@ export async function playUserNode(args: readonly string[], help: string): Promi
     printOut(help);
     return ExitCode.valid;
   }
-  const { settings, first, own, commandOf } = parsed;
+  const { settings, initial, node, commandFor } = parsed;
   const { port = 0, opensBrowser, build: buildCommand, watchPath } = settings;
   // Fail fast on an unusable program, unless it has yet to be built.
-  if (buildCommand === undefined) await makeRunner(first);
+  if (buildCommand === undefined) await makeRunner(initial);
   const signal = abortOnSignal();
   const build = makeBuilder(buildCommand);
   let latestBuild = build();
@@ -107,12 +107,12 @@ export async function playUserNode(args: readonly string[], help: string): Promi
   const failedRuns = new Map<string, FinishedRun>();
   const server = startServer({
     port,
-    html: playHtml(own),
+    html: playHtml(node),
     jobs: {
       async run(address, send, signal) {
-        const done = latestBuild;
-        const command = (): Promise<TestCommand> => done.then(() => commandOf(address));
-        const result = await streamRun(command, own.name, send, signal);
+        const pendingBuild = latestBuild;
+        const command = (): Promise<TestCommand> => pendingBuild.then(() => commandFor(address));
+        const result = await streamRun(command, node.name, send, signal);
         if (result.checked.summary.validity === false) failedRuns.set(address, result);
       },
       async smallest(address, send, signal) {
@@ -121,9 +121,11 @@ export async function playUserNode(args: readonly string[], help: string): Promi
       },
     },
   });
-  watchSources(resolve(watchPath ?? ((buildCommand === undefined && first.bin) || ".")), () => {
+  // With a build step, the executable is an output, so watch the sources instead.
+  const defaultWatchPath = buildCommand === undefined ? (initial.bin ?? ".") : ".";
+  watchSources(resolve(watchPath ?? defaultWatchPath), () => {
     latestBuild = build();
-    server.saved();
+    server.notifySaved();
   });
   printOut(server.url);
   if (opensBrowser) openInBrowser(server.url);
@@ -132,14 +134,19 @@ export async function playUserNode(args: readonly string[], help: string): Promi
   return signal.reason;
 }
 
+interface PlayCommand {
+  readonly settings: ServerSettings;
+  /** The test that the playground runs first. */
+  readonly initial: TestCommand;
+  readonly node: OwnNode;
+  /** Builds the test for the experiment encoded in a link fragment. */
+  readonly commandFor: (address: string) => TestCommand;
+}
+
 /** Returns undefined for `--help`. Throws a UsageError on invalid arguments. */
-function parse(args: readonly string[]) {
-  const end = [...args, "--"].indexOf("--");
-  const tokens = tokenize(args.slice(0, end), [
-    ...TEST_OPTIONS,
-    ...SERVER_OPTIONS,
-    ...USER_NODE_OPTIONS,
-  ]);
+function parse(args: readonly string[]): PlayCommand | undefined {
+  const { commandArgs, nodeArgs } = splitNodeArgs(args);
+  const tokens = tokenize(commandArgs, [...TEST_OPTIONS, ...SERVER_OPTIONS, ...USER_NODE_OPTIONS]);
   const values = groupByName(tokens);
   if (values.has("help")) return undefined;
   rejectPositionals(values.get(POSITIONAL) ?? []);
@@ -152,8 +159,8 @@ function parse(args: readonly string[]) {
   const fixedArgs = [...tokenize(challenge?.args ?? [], TEST_OPTIONS), ...testTokens]
     .filter(({ name }) => !EXPERIMENT_OPTION_NAMES.has(name))
     .flatMap((token) => token.args);
-  const commandFor = (options: readonly string[]): TestCommand => {
-    const command = parseTestArgs([...fixedArgs, ...options, ...args.slice(end)]);
+  const commandWith = (options: readonly string[]): TestCommand => {
+    const command = parseTestArgs([...fixedArgs, ...options, "--", ...nodeArgs]);
     if (command === undefined) throw new Error("Unexpected --help in a playground run");
     if (command.nodes.length <= MAX_NODES) return command;
     throw new UsageError(`the playground can run at most ${MAX_NODES} instances of your node`);
@@ -161,35 +168,34 @@ function parse(args: readonly string[]) {
   const userArgs = testTokens
     .filter(({ name }) => name !== "challenge")
     .flatMap((token) => token.args);
-  const first = commandFor([...testArgsOf(FIRST_OF_OWN), ...userArgs]);
+  const initial = commandWith([...testArgsOf(FIRST_OF_OWN), ...userArgs]);
   // Add the default client requests only if the user specified no load.
   const hasCustomLoad = values.has("rate") || values.has("scenario");
-  const steps = hasCustomLoad ? first.scenario : firstSteps(first.workload, first.nodes);
-  const fullChallenge = goalName && commandFor(["--challenge", goalName, "--seed", "1"]);
+  const steps = hasCustomLoad ? initial.scenario : firstSteps(initial.workload, initial.nodes);
+  const fullChallenge = goalName && commandWith(["--challenge", goalName, "--seed", "1"]);
   const goal = fullChallenge ? { name: goalName, address: toAddress(fullChallenge) } : undefined;
-  const { bin, shellCommand = "", workload } = first;
-  const own: OwnNode = {
+  const { bin, shellCommand = "", workload } = initial;
+  const node: OwnNode = {
     // Label a command such as `node src/node.js` with its script's name.
     name: bin
       ? basename(bin)
       : (shellCommand.match(/[^\s/"']+\.\w+(?=["']|\s|$)/gu)?.at(-1) ?? shellCommand),
     workload,
-    address: addressOf({ ...toExperiment(first), steps }),
+    address: addressOf({ ...toExperiment(initial), steps }),
     goal,
     eddy: formatCommandLine([]),
   };
   return {
     settings,
-    first,
-    own,
-    /** Builds the test for the experiment encoded in a link fragment. */
-    commandOf(address: string): TestCommand {
+    initial,
+    node,
+    commandFor(address) {
       const { experiment, problems } = readAddress(address);
       if (problems[0] !== undefined) throw new UsageError(problems[0]);
       const limits = goal?.address === address ? ["--challenge", goal.name] : [];
       // A one-node line topology has no entry for that node, which crashes many implementations.
       const topology = experiment.nodeCount === 1 ? "grid" : experiment.topology;
-      return commandFor([...limits, ...testArgsOf({ ...experiment, topology })]);
+      return commandWith([...limits, ...testArgsOf({ ...experiment, topology })]);
     },
   };
 }

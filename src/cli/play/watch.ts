@@ -15,7 +15,7 @@ const IGNORED_PATH =
 
 /** Calls `onSave`, debounced, when the file at `path` or a source file below it changes. */
 export function watchSources(path: string, onSave: () => void): void {
-  let timer: ReturnType<typeof setTimeout> | undefined;
+  let timer: NodeJS.Timeout | undefined;
   const isDirectory = statSync(path).isDirectory();
   // Many editors save by replacing the file, so watch its directory rather than the file itself.
   watch(isDirectory ? path : dirname(path), { recursive: isDirectory }, (_, name) => {

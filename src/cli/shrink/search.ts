@@ -50,11 +50,13 @@ export async function shrinkTest(
   const startMs = performance.now();
   const deadlineAt = (fraction: number): AbortSignal =>
     AbortSignal.any([signal, AbortSignal.timeout(seconds * 1000 * fraction)]);
-  const [hurry, deadline] = [deadlineAt(HURRY_FRACTION), deadlineAt(END_FRACTION)];
+  const hurry = deadlineAt(HURRY_FRACTION);
+  const deadline = deadlineAt(END_FRACTION);
   let attemptCount = 0;
   let isSlow = false;
   const effort = (): string => {
-    return `${count(attemptCount, "attempt")}, ${Math.ceil((performance.now() - startMs) / 1000)} s`;
+    const elapsedSeconds = Math.ceil((performance.now() - startMs) / 1000);
+    return `${count(attemptCount, "attempt")}, ${elapsedSeconds} s`;
   };
   for (const variant of variantsToTry(command)) {
     const runner = await makeRunner(variant).catch((error: unknown) => {
@@ -70,23 +72,26 @@ export async function shrinkTest(
       nodesAtOnce: variant.isVirtual ? 1 : MAX_CONCURRENT_NODES,
       hurry,
       signal: deadline,
-      async attempt(one, signal) {
+      async attempt(candidate, signal) {
         attemptCount++;
-        progress(`${effort()}, now trying ${count(one.nodes.length, "node")}`);
-        const { judged: checked, events } = await attempt(
-          toTestCommand(variant, one),
+        progress(`${effort()}, now trying ${count(candidate.nodes.length, "node")}`);
+        const { checked, events } = await runAttempt(
+          toTestCommand(variant, candidate),
           runner,
           signal,
         );
         const failure = failuresIn(checked).find(({ kind }) => kinds.has(kind));
-        return { one, failure, isInvalid: checked.summary.validity !== true, events };
+        return { one: candidate, failure, isInvalid: checked.summary.validity !== true, events };
       },
     });
     if (typeof smallest === "object") {
-      const { one } = smallest;
-      const hasFaults = one.scenario.some(({ action }) => action !== "broadcast");
+      const { one: minimal } = smallest;
+      const hasFaults = minimal.scenario.some(({ action }) => action !== "broadcast");
       // After a fault, a correct node may retransmit only every few seconds.
-      const command = toTestCommand(variant, hasFaults ? { ...one, recoverySeconds: 5 } : one);
+      const command = toTestCommand(
+        variant,
+        hasFaults ? { ...minimal, recoverySeconds: 5 } : minimal,
+      );
       return { ...smallest, command, runner, paragraphs: describeResult(smallest, effort()) };
     }
     isSlow ||= smallest === "slow";
@@ -120,12 +125,12 @@ const SEARCH_COVERAGE =
   "The search covered 1 to 5 nodes, single and multiple values, the run's faults, and subsets of the original run.";
 
 function describeResult(
-  { one, headline, cause, failedCount, tryCount }: Smallest,
+  { one: minimal, headline, cause, failedCount, tryCount }: Smallest,
   effort: string,
 ): readonly string[] {
   // A protocol violation quotes the node's output over several lines, so start a new paragraph after it.
-  const parting = headline.includes("\n") ? "\n\nW" : ", w";
-  const steps = one.scenario.map(
+  const connective = headline.includes("\n") ? "\n\nWith" : ", with";
+  const steps = minimal.scenario.map(
     (step) => `${`${step.atMs} ms`.padStart(8)}   ${formatAction(step)}`,
   );
   const reproducibility =
@@ -135,7 +140,7 @@ function describeResult(
         ? `The failure is flaky (${failedCount} of ${tryCount} attempts), which suggests a race.`
         : "";
   return [
-    `${headline}${parting}ith ${count(one.nodes.length, "node")} (${effort}):`,
+    `${headline}${connective} ${count(minimal.nodes.length, "node")} (${effort}):`,
     steps.join("\n"),
     ...[cause, reproducibility].filter((text) => text !== ""),
   ];
@@ -187,18 +192,29 @@ export function parseRecordedArgs(args: readonly string[]): TestCommand {
   return command;
 }
 
-async function attempt(command: TestCommand, runner: Runner, signal: AbortSignal) {
+interface AttemptResult {
+  readonly checked: JudgedRun;
+  readonly events: readonly NetworkEvent[];
+}
+
+async function runAttempt(
+  command: TestCommand,
+  runner: Runner,
+  signal: AbortSignal,
+): Promise<AttemptResult> {
   const events: NetworkEvent[] = [];
   using directory = mkdtempDisposableSync(join(tmpdir(), "eddy-shrink-"));
   const outcome = await runner.run(command, {
     directory: directory.path,
     signal,
     observer: {
-      network: (type, packet, timeMs) => void events.push({ ...packet, type, timeMs }),
+      network(type, packet, timeMs) {
+        events.push({ ...packet, type, timeMs });
+      },
     },
   });
   const checked = checkOutcome(makeInstance(command, 1), outcome);
   // Make log paths relative: this directory is about to be deleted, and the stored run has the same logs.
   const reason = checked.run.reason?.replaceAll(`${directory.path}/`, "");
-  return { judged: { ...checked, run: { ...checked.run, reason } }, events };
+  return { checked: { ...checked, run: { ...checked.run, reason } }, events };
 }

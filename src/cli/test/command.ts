@@ -14,6 +14,7 @@ import { readText } from "../../tester/system.ts";
 import { NODE_OPTIONS } from "../node.ts";
 import {
   POSITIONAL,
+  splitNodeArgs,
   tokenize,
   applyOptions,
   groupByName,
@@ -27,9 +28,8 @@ import { DEFAULTS, type Draft, type TestCommand } from "./settings.ts";
 
 /** Returns undefined for `--help`. Throws a UsageError on invalid arguments. */
 export function parseTestArgs(args: readonly string[]): TestCommand | undefined {
-  const end = [...args, "--"].indexOf("--");
-  const tokens = tokenizeTestArgs(args.slice(0, end));
-  const nodeArgs = args.slice(end + 1);
+  const { commandArgs, nodeArgs } = splitNodeArgs(args);
+  const tokens = tokenizeTestArgs(commandArgs);
   const values = groupByName(tokens);
   if (values.has("help")) return undefined;
   rejectStrayArguments(tokens, nodeArgs);
@@ -113,9 +113,9 @@ function buildDraft(values: OptionValues): Draft {
 
 /** Returns the node names, or undefined if no option specifies them. */
 function readNodes(values: OptionValues): readonly string[] | undefined {
-  const [size, listed, file] = ["node-count", "nodes", "nodes-file"].map((name) =>
-    values.get(name)?.at(-1),
-  );
+  const size = values.get("node-count")?.at(-1);
+  const listed = values.get("nodes")?.at(-1);
+  const file = values.get("nodes-file")?.at(-1);
   // As in Maelstrom, a count overrides names.
   if (size !== undefined) return nodeNames(boundedCount("node-count", size));
   // Concatenate in the same order as Maelstrom, because the order determines the topology.

@@ -133,8 +133,9 @@ function writeReport({ command }: TestInstance, path: string, checked: JudgedRun
 function abandon({ run, out }: TestInstance, path: string | undefined, error: unknown): TestResult {
   const exitCode = reportFailure("test", error);
   const { headline } = summaryWithoutVerdict("failed");
-  if (path !== undefined && existsSync(path))
+  if (path !== undefined && existsSync(path)) {
     out.print(`${headline} Partial logs and history: ${path}`);
+  }
   const reason = describeFailure(error);
   return { run: { ...run, end: "failed", exitCode, reason, remarks: [reason] } };
 }

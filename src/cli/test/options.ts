@@ -349,7 +349,9 @@ const COMPATIBILITY: readonly Option<Draft>[] = [
   ].map((heading) => defineOption<Draft>(heading, "", { omitFromRepeat: true })),
   ...["--hiccup-interval S", "--hiccup-length MS", "--hiccup-targets LIST"].map((heading) =>
     defineOption<Draft>(heading, "", {
-      set: ({ notes }, _, name) => void notes.push(`--${name} has no effect: ${HICCUP_ADVICE}`),
+      set({ notes }, _, name) {
+        notes.push(`--${name} has no effect: ${HICCUP_ADVICE}`);
+      },
     }),
   ),
   unsupported(

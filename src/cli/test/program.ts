@@ -82,9 +82,11 @@ function startProgram(host: Host, path: string, load: () => ProgramModule): Prog
     drainMicrotasks();
     if (process.isRunning || typeof makeNode !== "function") return;
     const node: unknown = makeNode(process);
-    if (isNodeProgram(node)) return void process.run(node);
-    const shown = Bun.inspect(node, { depth: 0 });
-    throw cannotStart(`makeNode in ${path} returned ${shown}, which is not a node`);
+    if (!isNodeProgram(node)) {
+      const shown = Bun.inspect(node, { depth: 0 });
+      throw cannotStart(`makeNode in ${path} returned ${shown}, which is not a node`);
+    }
+    void process.run(node);
   });
   return process;
 }

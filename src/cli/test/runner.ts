@@ -196,8 +196,9 @@ function parseBuiltInNodeArgs(command: TestCommand): NodeCommand {
     (message) => `node arguments: ${message}`,
     () => {
       const node = parseNodeArgs(builtInNodeArgs(command));
-      if (node === undefined)
+      if (node === undefined) {
         throw new UsageError("--help cannot be passed to the node; run eddy --help");
+      }
       return node;
     },
   );

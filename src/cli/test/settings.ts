@@ -3,43 +3,61 @@
 import { DEFAULT_OPTIONS, type AvailabilityGoal, type TestOptions } from "../../tester/tester.ts";
 import { type HistoryForm } from "../../tester/system.ts";
 
-/** Defaults for the settings that belong to the command rather than to the test itself. */
-const COMMAND_DEFAULTS = {
+/** A parsed command line. `seed` is that of the first test; later tests use consecutive seeds. */
+export interface TestCommand extends TestOptions {
+  readonly testCount: number;
+  readonly isVirtual: boolean;
+  /** The node's executable, as typed. Undefined for the built-in node. */
+  readonly bin: string | undefined;
+  /** A shell command that starts the node, as an alternative to `bin`. */
+  readonly shellCommand: string | undefined;
+  readonly availability: AvailabilityGoal | undefined;
+  /** If true, a killed node must not lose data. */
+  readonly isDurable: boolean;
+  /** The Gossip Glomers challenge whose limits apply. */
+  readonly challenge: string | undefined;
+  /** The parent directory of all run directories. */
+  readonly storeDir: string;
+  readonly historyForm: HistoryForm;
+  /** If true, stdout carries a single JSON object and nothing else. */
+  readonly isJson: boolean;
+  /** If true, the results are printed as EDN before the summary. */
+  readonly printsEdn: boolean;
+  readonly opensReport: boolean;
+  readonly isVerbose: boolean;
+  readonly logsStderr: boolean;
+  readonly logsNetSend: boolean;
+  readonly logsNetRecv: boolean;
+  /** Warnings about options that are valid but probably not what the user intended. */
+  readonly notes: string[];
+  /** The arguments after `--`. */
+  readonly nodeArgs: readonly string[];
+  /** The arguments that repeat this test, without `--seed`, `--test-count` and `nodeArgs`. */
+  readonly repeatArgs: readonly string[];
+}
+
+/** A TestCommand under construction. `nodes` is set before any option is applied. */
+export type Draft = { -readonly [Field in keyof TestCommand]: TestCommand[Field] };
+
+export const DEFAULTS: TestCommand = {
+  ...DEFAULT_OPTIONS,
   testCount: 1,
   isVirtual: false,
-  /** The node's executable, as typed. Undefined for the built-in node. */
-  bin: undefined as string | undefined,
-  /** A shell command that starts the node, as an alternative to `bin`. */
-  shellCommand: undefined as string | undefined,
-  availability: undefined as AvailabilityGoal | undefined,
-  /** If true, a killed node must not lose data. */
+  bin: undefined,
+  shellCommand: undefined,
+  availability: undefined,
   isDurable: false,
-  /** The Gossip Glomers challenge whose limits apply. */
-  challenge: undefined as string | undefined,
-  /** The parent directory of all run directories. */
+  challenge: undefined,
   storeDir: "store",
-  historyForm: "full" as HistoryForm,
-  /** If true, stdout carries a single JSON object and nothing else. */
+  historyForm: "full",
   isJson: false,
-  /** If true, the results are printed as EDN before the summary. */
   printsEdn: false,
   opensReport: false,
   isVerbose: false,
   logsStderr: false,
   logsNetSend: false,
   logsNetRecv: false,
-  /** Warnings about options that are valid but probably not what the user intended. */
-  notes: [] as string[],
-  /** The arguments after `--`. */
-  nodeArgs: [] as readonly string[],
-  /** The arguments that repeat this test, without `--seed`, `--test-count` and `nodeArgs`. */
-  repeatArgs: [] as readonly string[],
+  notes: [],
+  nodeArgs: [],
+  repeatArgs: [],
 };
-
-/** A parsed command line. `seed` is that of the first test; later tests use consecutive seeds. */
-export type TestCommand = TestOptions & Readonly<typeof COMMAND_DEFAULTS>;
-
-/** A TestCommand under construction. `nodes` is set before any option is applied. */
-export type Draft = { -readonly [Field in keyof TestCommand]: TestCommand[Field] };
-
-export const DEFAULTS: TestCommand = { ...DEFAULT_OPTIONS, ...COMMAND_DEFAULTS };

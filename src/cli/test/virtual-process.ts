@@ -31,8 +31,9 @@ export interface ProgramProcess extends Host, Guest {
 
 /** Returns the current process, for `new StdioHost()`. */
 export function runningProcess(): ProgramProcess {
-  if (running === undefined)
+  if (running === undefined) {
     throw new Error("In virtual time, only node code can create a StdioHost");
+  }
   return running;
 }
 
