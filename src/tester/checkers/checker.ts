@@ -1,4 +1,4 @@
-/** What the checker of a workload is given, and what it says of the history. */
+/** The input and the result of a workload's checker. */
 
 import { type Edn, type EdnMap } from "../history/edn.ts";
 import { type Operation } from "../history/history.ts";
@@ -9,83 +9,83 @@ import { type Extras } from "./sets/extras.ts";
 import { type SetFullVerdict } from "./sets/set-full.ts";
 import { type Validity } from "./validity.ts";
 
-/** What a history doesn't say. */
+/** Facts about a run that its history does not record. */
 export interface Circumstances {
-  /** Names in the order of the test; without them each worker counts as a node of its own. */
+  /** Node names in test order. If omitted, each worker is treated as a separate node. */
   readonly nodes?: readonly string[] | undefined;
-  /** Inferred from the history where it is not given. */
+  /** Inferred from the history if omitted. */
   readonly concurrency?: number | undefined;
-  /** Counts of messages, without which results have no `:net`. */
+  /** Message counts. If omitted, the results have no `:net` section. */
   readonly net?: NetCounts | undefined;
   /**
-   * Whether the nodes promised to lose nothing with a node; if not, such a loss is excused.
-   * Undefined for a run of a real Maelstrom: there every loss counts.
+   * True if values must survive a node being killed; if false, such losses are excused. Undefined
+   * for a run recorded by Maelstrom itself, where every loss counts.
    */
   readonly isDurable?: boolean | undefined;
-  /** The models that transactions must satisfy: strict serializability by default. */
+  /** The models that transactions must satisfy. Defaults to strict serializability. */
   readonly consistencyModels?: readonly string[] | undefined;
-  /** Reads of nodes from a service that was answered from an older state. */
+  /** Reads that a service, such as seq-kv, served to a node from an older state. */
   readonly staleReads?: readonly StaleRead[] | undefined;
 }
 
 export interface WorkloadInput extends Circumstances {
   readonly calls: readonly Call[];
-  /** With what the nemesis did. */
+  /** The full history, including nemesis operations. */
   readonly history: readonly Operation[];
 }
 
 export interface Reason {
   readonly text: string;
-  /** The operations that it names, which a page shows. */
+  /** The operations involved, for the report to link to. */
   readonly calls?: readonly Call[] | undefined;
-  /** The cycle that is drawn below it. */
+  /** A dependency cycle to draw below the text. */
   readonly cycle?: Cycle | undefined;
 }
 
 export interface WorkloadVerdict {
   readonly validity: Validity;
-  /** What Maelstrom would say, where that differs. */
+  /** Maelstrom's verdict on the same history, if it can differ from ours. */
   readonly maelstromValidity?: Validity;
-  /** Why Maelstrom has no verdict, if its checker breaks. */
+  /** Set if Maelstrom's checker would crash on this history, and says why. */
   readonly breaks?: string | undefined;
-  /** By what it was judged, if nothing says what the test asked for: "strong-serializable". */
+  /** The default consistency model, such as "strong-serializable", if the run specified none. */
   readonly assumed?: string | undefined;
-  /** What a valid run has shown: "none of 87 values was lost". */
+  /** The headline of a valid run: "no values lost (87 broadcast)". */
   readonly proof: string;
-  /** Why the run is invalid, the cause first. */
+  /** Why the run is invalid, root cause first. */
   readonly reasons: readonly Reason[];
-  /** What puts the verdict in doubt without making the run invalid. */
+  /** Observations that weaken the verdict without making the run invalid. */
   readonly doubts?: readonly string[];
-  /** Why the verdict is unknown, if it is. */
+  /** The explanation to show if the verdict is unknown. */
   readonly unknown?: string | undefined;
-  /** Why it matters what Maelstrom does not look for. */
+  /** The explanation to show if the run fails a check that Maelstrom does not have. */
   readonly stricter?: string;
-  /** Figures that only this workload has, each with its name. */
+  /** Workload-specific rows for the summary. */
   readonly rows?: readonly (readonly [name: string, text: string])[];
-  /** Only of a workload whose clients add values to a set. */
+  /** Per-value results. Only set workloads (broadcast, g-set) have them. */
   readonly values?: ValuesVerdict;
   /** `:workload` in results.edn. */
   toEdn(): EdnMap;
 }
 
-/** Transactions of which each comes before the next, and the last before the first. */
+/** A dependency cycle: each transaction precedes the next, and the last precedes the first. */
 export type Cycle = readonly {
   readonly process: number;
-  /** When it began and ended, as indices among all these moments. */
+  /** The ranks of its invocation and completion among those of all transactions in the cycle. */
   readonly from: number;
   readonly to: number;
-  /** Why it comes before the next: `rw key 2: 1`. */
+  /** The label of the edge to the next transaction: `rw key 2: 1`. */
   readonly reason: string;
 }[];
 
-/** What is wrong in a history of transactions or logs, by the names of Elle and Jepsen. */
+/** An anomaly in a transaction or log history. `type` is its name in Elle or Jepsen. */
 export interface Anomaly {
   readonly type: string;
-  /** As results.edn has it. */
+  /** Its entry in results.edn. */
   readonly toEdn: () => Edn;
-  /** For people; the first line is a sentence. */
+  /** A human-readable explanation: a one-line summary, optionally followed by details. */
   readonly tell: () => string;
-  /** The operations that it tells of. */
+  /** The operations involved. */
   readonly calls?: readonly Call[];
 }
 
@@ -95,5 +95,5 @@ export const NOTHING_TO_JUDGE: Anomaly = {
   tell: () => "no operation depends on another, so there is nothing to check",
 };
 
-/** What became of the values of a set, by Maelstrom's checker and by our own. */
+/** The combined results of Jepsen's set-full checker and eddy's extra checks. */
 export interface ValuesVerdict extends SetFullVerdict, Extras {}

@@ -1,37 +1,40 @@
 /**
- * Whether the operations on one register are linearizable: whether each can be given a moment
- * between its request and its answer so that, one after the other, they do what they answered.
+ * Checks a single register for linearizability: every operation must appear to take effect
+ * atomically at some point between its invocation and its completion.
  *
- * This is Wing and Gong's search with Lowe's memoization (G. Lowe, "Testing for linearizability",
- * 2017), just in time, as in knossos.linear. It goes through the history and keeps every
- * configuration that is possible so far: the value of the register, and which of the pending
- * operations have taken effect. An operation takes effect as late as possible: a search over the
- * pending ones is made only when one of them completes. Where no configuration is left, no order is.
+ * The algorithm is Wing and Gong's search with Lowe's memoization (G. Lowe, "Testing for
+ * linearizability", 2017), in the just-in-time form of knossos.linear. It scans the history and
+ * maintains the set of possible configurations, each a register value plus the set of pending
+ * operations already linearized. Operations are linearized as late as possible, so the search
+ * branches only at a completion. If no configuration survives one, there is no linearization.
  *
- * Four things keep the configurations few. A read that fits takes effect at once, since that
- * changes nothing. A write may take effect just before another one, where nobody sees it, so that
- * after a write the other pending ones are free: they have taken effect or not, as is needed later.
- * Among doubtful operations that do the same, the older takes effect first. And a configuration is
- * dropped if another one can do all that it can.
+ * Four reductions keep the set small:
  *
- * With dozens of doubtful operations on a key there can still be too many. Then the search goes on with
- * the few that have used up the least. If these reach the end, there is an order. If not, nobody knows.
+ * 1. A pending read of the current value is linearized at once, since it has no effect.
+ * 2. A write can be linearized immediately before another write without being observed. After a
+ *    write, the other pending writes are therefore "free": they can count as linearized or not.
+ * 3. Identical indeterminate operations are linearized in invocation order.
+ * 4. A configuration is dropped if another one dominates it.
+ *
+ * Dozens of indeterminate operations on one key can still exhaust the search budget. The checker
+ * then falls back to a beam search over the configurations that consumed the fewest of them. If that
+ * reaches the end of the history, the history is linearizable; otherwise the verdict is unknown.
  */
 
 import { distinct, keyOf, type Edn } from "../history/edn.ts";
 
 export type RegisterCall =
-  /** Null if nothing was there, or nobody knows what was read: Knossos lets that fit always. */
+  /** The value is null if the key was absent or the result is unknown. As in Knossos, null always matches. */
   | { readonly kind: "read"; readonly value: Edn }
   | { readonly kind: "write"; readonly value: Edn }
   | { readonly kind: "cas"; readonly from: Edn; readonly to: Edn };
 
-/** An operation that has not failed. */
+/** A successful or indeterminate operation. */
 export interface RegisterOperation {
   readonly call: RegisterCall;
-  /** The indices of request and answer in the history. */
+  /** The history index of the invocation. */
   readonly invoked: number;
-  /** Undefined if it is doubtful: it may take effect at any time after its request, or never. */
+  /** That of the completion. Undefined if indeterminate: it may take effect at any later time, or never. */
   readonly completed: number | undefined;
 }
 
@@ -39,22 +42,22 @@ export type RegisterVerdict<Operation extends object = RegisterOperation> =
   | { readonly validity: true }
   | {
       readonly validity: false;
-      /** The first operation at whose answer no order is left. It is a read or a cas. */
+      /** The first operation that cannot be linearized. It is always a read or a cas. */
       readonly operation: Operation;
-      /** What a read in its place could have returned. */
+      /** The values that a read could legally have returned in its place. */
       readonly possible: readonly Edn[];
     }
   | {
       readonly validity: "unknown";
-      /** The operation at whose answer no order was found, and how many were pending then. */
+      /** The operation at which the search gave up. */
       readonly operation: Operation;
       readonly pendingCount: number;
     };
 
 /**
- * How often two configurations may be compared before the search becomes narrow, and as often again
- * before it ends: some seconds in all. The limit is a count, not a time, so that a history always gets
- * the same verdict. Several keys share it.
+ * The number of configuration comparisons left before the search falls back to a beam search, which
+ * gets the same budget again: a few seconds in total. Counting comparisons rather than time keeps
+ * the verdict deterministic. Several keys can share one budget.
  */
 interface Comparisons {
   left: number;
@@ -66,10 +69,10 @@ export function newComparisons(): Comparisons {
   return { left: COMPARISONS_AT_MOST };
 }
 
-/** Configurations that a narrow search keeps, and how many it looks at before each answer. */
+/** The beam search's limits: configurations kept, and configurations expanded, per completion. */
 const NARROW = { kept: 30, searched: 600 } as const;
 
-/** Judges the operations, in any order, on one register, which holds nil at first. */
+/** Checks the operations on one register, which is initially nil. They may be in any order. */
 export function judgeRegister<Operation extends RegisterOperation>(
   operations: readonly Operation[],
   comparisons: Comparisons = newComparisons(),
@@ -87,7 +90,7 @@ export function judgeRegister<Operation extends RegisterOperation>(
   return { validity: false, operation, possible };
 }
 
-/** Whether there would be an order up to the answer of `failed` if that had read `value`. */
+/** Returns true if the history up to `failed` would be linearizable had it read `value`. */
 function couldRead(
   operations: readonly RegisterOperation[],
   failed: RegisterOperation,
@@ -101,36 +104,35 @@ function couldRead(
         ? { ...operation, completed: undefined }
         : operation,
     );
-  // A read of nil fits always, so the register is asked by a cas that changes nothing.
+  // A read of nil always matches, so probe the register with a no-op cas instead.
   const call: RegisterCall = { kind: "cas", from: value, to: value };
   const search = new Search({ left: COMPARISONS_AT_MOST / 10 });
   return search.run([...past, { ...failed, call }]) === undefined || search.isNarrow;
 }
 
-/** An operation that may yet take effect, with the keys of its values. */
+/** An operation that has been invoked but has not completed. */
 interface Pending {
   readonly operation: RegisterOperation;
-  /** Its bit in a set of operations. */
+  /** Its bit in the bitsets of operations. */
   readonly bit: bigint;
-  /** The value that it needs; undefined if it takes any. */
+  /** The value that the register must hold; undefined for a write. */
   readonly from: Key | undefined;
-  /** The value that it leaves. */
+  /** The value that the register holds afterwards. */
   readonly to: Key;
-  /** The bit of the doubtful operation that does the same and comes before it, else 0. */
+  /** The bit of the previous identical indeterminate operation, or 0 if there is none. */
   readonly twin: bigint;
 }
 
-/** By which values are compared. */
+/** A value in a form that `===` can compare. */
 type Key = ReturnType<typeof keyOf>;
 
 interface Configuration {
-  /** What the register holds. */
   readonly value: Key;
-  /** The pending operations that have taken effect. */
+  /** The pending operations that are already linearized. */
   readonly done: bigint;
-  /** The pending writes that may count as done or not; they are not in `done`. */
+  /** The pending writes that can count as linearized or not. They are not in `done`. */
   readonly free: bigint;
-  /** How many doubtful operations are done. */
+  /** The number of indeterminate operations in `done`. */
   readonly usedCount: number;
 }
 
@@ -138,10 +140,10 @@ class Search {
   readonly #comparisons: Comparisons;
   readonly #pending = new Map<RegisterOperation, Pending>();
   readonly #freeBits: bigint[] = [];
-  /** The pending operations that are doubtful, and the writes that are not. */
+  /** Bitsets of the pending indeterminate operations and of the pending determinate writes. */
   #doubtful = 0n;
   #writes = 0n;
-  /** The pending reads of each value. */
+  /** A bitset of the pending reads of each value. */
   readonly #reads = new Map<Key, bigint>();
   #configurations: readonly Configuration[] = [
     { value: keyOf(null), done: 0n, free: 0n, usedCount: 0 },
@@ -151,7 +153,7 @@ class Search {
     this.#comparisons = comparisons;
   }
 
-  /** Whether there were too many configurations to keep them all. */
+  /** True once the budget is spent and the search is no longer exhaustive. */
   get isNarrow(): boolean {
     return this.#comparisons.left <= 0;
   }
@@ -160,11 +162,11 @@ class Search {
     return this.#pending.size;
   }
 
-  /** Returns the first operation at whose answer no configuration is left, or the search is given up. */
+  /** Returns the first operation that cannot be linearized or at which the search gave up. */
   run<Operation extends RegisterOperation>(
     operations: readonly Operation[],
   ): Operation | undefined {
-    // A read of nil, or one without an answer, fits in any order.
+    // Reads of nil and indeterminate reads constrain nothing.
     const telling = operations.filter(
       ({ call, completed }) =>
         call.kind !== "read" || (call.value !== null && completed !== undefined),
@@ -196,7 +198,7 @@ class Search {
     this.#pending.set(operation, { operation, bit, from, to, twin });
   }
 
-  /** Goes on to the answer of an operation, which must have taken effect by then. */
+  /** Advances to an operation's completion. Returns false if no configuration survives it. */
   #complete(operation: RegisterOperation): boolean {
     const completed = this.#pending.get(operation);
     if (completed === undefined)
@@ -212,11 +214,11 @@ class Search {
     return true;
   }
 
-  /** The configurations in which the operation with this bit has taken effect. */
+  /** Returns the reachable configurations in which the operation with this bit is linearized. */
   #after(bit: bigint): readonly Configuration[] {
     const searched: Groups = new Map();
     const left: Groups = new Map();
-    // Configurations that used up few operations come first: only they can make others needless.
+    // Visit in order of `usedCount`, because a configuration can only dominate those that used more.
     const byUsedCount: Configuration[][] = [];
     for (const configuration of this.#configurations) {
       const { free } = configuration;
@@ -238,7 +240,7 @@ class Search {
     return [...left.values()].flat();
   }
 
-  /** Puts what follows if one more pending operation takes effect. */
+  /** Enqueues every configuration that results from linearizing one more pending operation. */
   #expand({ value, done, free, usedCount }: Configuration, byUsedCount: Configuration[][]): void {
     for (const { bit, from, to, twin } of this.#pending.values()) {
       if ((done & bit) !== 0n || (done & twin) !== twin) continue;
@@ -251,7 +253,7 @@ class Search {
     }
   }
 
-  /** Pending reads of its value have taken effect. */
+  /** Enqueues a configuration, after linearizing the pending reads of its value. */
   #put(byUsedCount: Configuration[][], configuration: Configuration): void {
     const { value, done, usedCount } = configuration;
     const reads = this.#reads.get(value) ?? 0n;
@@ -265,7 +267,7 @@ class Search {
     if (from === to) this.#reads.set(to, (this.#reads.get(to) ?? 0n) & ~bit);
   }
 
-  /** Adds a configuration, but for one that can do no more than another. Returns whether it did. */
+  /** Adds a configuration and evicts those it dominates. Returns false if it is itself dominated. */
   #add(groups: Groups, configuration: Configuration): boolean {
     const { value, done } = configuration;
     const key = `${value} ${done & ~this.#writes & ~this.#doubtful}`;
@@ -279,7 +281,7 @@ class Search {
     return true;
   }
 
-  /** Whether one can do all that another of its group can: of doubtful operations it has used no others. */
+  /** Returns true if `one` permits every continuation that `other`, of the same group, permits. */
   #canDoAll(one: Configuration, other: Configuration): boolean {
     return (
       isWithin(one.done, other.done | one.free) &&
@@ -294,7 +296,7 @@ function isWithin(some: bigint, all: bigint): boolean {
 }
 
 /**
- * By value, and by which reads and compare-and-sets are done: only where these are the same can one do
- * all that another can.
+ * Configurations grouped by their value and by their linearized reads and compare-and-sets.
+ * Dominance is possible only within a group.
  */
 type Groups = Map<string, Configuration[]>;

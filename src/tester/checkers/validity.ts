@@ -1,4 +1,4 @@
-/** The validity of a part of the verdict, and how parts make a whole. */
+/** Jepsen's three-valued `:valid?`: true, false or unknown. */
 
 import { Keyword, type Edn } from "../history/edn.ts";
 

@@ -1,7 +1,8 @@
 /**
- * What the clients of a history did, call by call, and with which node. A history names processes only:
- * process p is worker p mod concurrency, since after an `:info` the process number grows by the
- * concurrency, and worker w talks to node w mod n.
+ * Pairs each invocation in a history with its completion, and works out which node served it.
+ *
+ * A history records only process numbers. Process p runs on worker p mod concurrency, because an
+ * `:info` completion increases the process number by the concurrency. Worker w uses node w mod n.
  */
 
 import { compareNames } from "../../node/names.ts";
@@ -9,25 +10,26 @@ import { Tagged } from "./edn.ts";
 import { HistoryError, type Operation, toEdn, toEdnLine } from "./history.ts";
 import { excerpt } from "./text.ts";
 
-/** The name of a node; if the nodes are unknown the number of the worker that talks to it. */
+/** A node's name or, if the node list is unknown, the number of the worker that uses it. */
 export type NodeName = string | number;
 
-/** What a client asked, and how that ended. */
+/** A client's invocation paired with its completion. */
 export interface Call {
   readonly process: number;
   readonly node: NodeName;
   readonly invocation: Operation;
-  /** The invocation again if it never ended. */
+  /** The same object as `invocation` if the call never completed. */
   readonly completion: Operation;
-  /** Whether it happened; `info` if nobody knows, which includes what never ended. */
+  /** `info` means indeterminate, and includes calls that never completed. */
   readonly type: "ok" | "fail" | "info";
 }
 
 /**
- * Calls in the order in which they ended. Those that never did come last, as they may happen at any
- * time. `nodes` are in the order of the test. Throws HistoryError where Jepsen would throw: at a
- * completion of nothing, at a second invocation while the first is outstanding, and when the index
- * does not grow.
+ * Returns the calls in completion order. Calls that never completed come last, since they may take
+ * effect at any time. `nodes` must be in test order.
+ *
+ * Throws HistoryError where Jepsen would throw: on a completion without an invocation, on a second
+ * invocation by a busy process, and on an index that does not increase.
  */
 export function callsIn(
   history: readonly Operation[],
@@ -76,7 +78,7 @@ export function toTaggedOperation(operation: Operation): Tagged {
   return new Tagged("jepsen.history.Op", toEdn(operation));
 }
 
-/** What came of a call, as Jepsen prints an operation. */
+/** A call's completion, as Jepsen prints it in results.edn. */
 export function operationOf({ completion }: Call): Tagged {
   return toTaggedOperation(completion);
 }
@@ -86,7 +88,7 @@ export function nodeText(node: NodeName): string {
   return typeof node === "string" ? node : `worker ${node}`;
 }
 
-/** More nodes than this are counted, not named. */
+/** Longer lists of nodes are shown as a count. */
 const NODES_AT_MOST = 5;
 
 /** `n1, n2` or `6 nodes` */
@@ -94,7 +96,7 @@ export function nodesText(nodes: readonly NodeName[]): string {
   return nodes.length > NODES_AT_MOST ? `${nodes.length} nodes` : nodes.map(nodeText).join(", ");
 }
 
-/** `process 3, 4.201 to 4.310 s`, or `from 4.201 s on` if nobody knows whether it ever happened. */
+/** `process 3, 4.201 to 4.310 s`, or `process 3, invoked at 4.201 s` for an indeterminate call. */
 export function timesOf({ process, invocation, completion, type }: Call): string {
   const start = seconds(invocation.timeNs);
   const times =
@@ -102,7 +104,7 @@ export function timesOf({ process, invocation, completion, type }: Call): string
   return `${processText(process)}, ${times}`;
 }
 
-/** `process 3`. The long number of a client of a scenario would tell nobody more than the time does. */
+/** `process 3`, or `a client` for a scenario client, whose ten-digit number would not help. */
 export function processText(process: number): string {
   return process < FIRST_SCENARIO_PROCESS ? `process ${process}` : "a client";
 }
@@ -112,19 +114,19 @@ export function seconds(timeNs: number): string {
 }
 
 /**
- * Processes from here on are clients of a scenario: each begins one operation. Workers have smaller
- * numbers, since theirs grow only with operations that stay in doubt.
+ * Process numbers from here up belong to scenario clients, which invoke one operation each. Workers
+ * stay far below this, since their numbers grow only after indeterminate operations.
  */
 const FIRST_SCENARIO_PROCESS = 1_000_000_000;
 
-/** The process of client `count` of a scenario, from 0, which talks to node number `node`. */
+/** The process number of scenario client `count` (from 0), which uses the node at index `node`. */
 export function scenarioProcess(count: number, node: number, nodeCount: number): number {
   return FIRST_SCENARIO_PROCESS + count * nodeCount + node;
 }
 
 /**
- * Tells which node a process talks to. If the concurrency is unknown each process passes for a node:
- * then one node may have two names, but no name two nodes.
+ * Returns a function that maps a process to its node. If the concurrency is unknown, each process is
+ * treated as a separate node: one node may then have two names, but two nodes never share one.
  */
 export function assignmentOf(
   nodes: readonly string[] | undefined,
@@ -139,9 +141,9 @@ export function assignmentOf(
 }
 
 /**
- * The number of final reads, as every worker reads once. Without those the smallest number for
- * which every higher process is the successor of one whose operation ended in `:info`. Undefined
- * for a history without clients.
+ * Infers the number of workers. Each worker makes one final read, so their count is tried first.
+ * Failing that, the result is the smallest concurrency for which every higher process number
+ * succeeds one that crashed with `:info`. Undefined for a history without clients.
  */
 export function inferConcurrency(history: readonly Operation[]): number | undefined {
   const processes = new Set<number>();
@@ -154,7 +156,7 @@ export function inferConcurrency(history: readonly Operation[]): number | undefi
     if (type === "info") crashed.add(process);
     if (type === "invoke" && f === "read" && isFinal) finalReads++;
   }
-  // If the highest process is a successor, it is one of these after a crashed one.
+  // If the highest process replaced a crashed one, the concurrency is one of these differences.
   const steps = [...crashed]
     .map((process) => highest - process)
     .toSorted((one, other) => one - other);

@@ -1,4 +1,4 @@
-/** EDN, the language of Jepsen's histories and results: its values, a reader, and three writers. */
+/** EDN, the format of Jepsen's histories and results: types, parser, printers and JSON conversion. */
 
 export * from "./edn/types.ts";
 export { GrowingList, isIntegers, makeListReader, SharedVector } from "./edn/long-lists.ts";

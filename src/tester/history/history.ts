@@ -1,6 +1,6 @@
 /**
- * A history: what the clients asked, what they got, and what the nemesis did, in order. Jepsen
- * stores it as history.edn, one operation a line, and for people as history.txt.
+ * A Jepsen history: the ordered invocations and completions of the clients, and the operations of
+ * the nemesis. It is stored one operation per line, as history.edn and as the readable history.txt.
  */
 
 import { EdnMap, Keyword, Tagged, displayEdn, writeEdn, type Edn, type EdnEntry } from "./edn.ts";
@@ -10,31 +10,31 @@ import { valueText } from "./text.ts";
 const OPERATION_TYPES = ["invoke", "ok", "fail", "info"] as const;
 
 /**
- * `invoke` begins an operation of a client. It completes as `ok` (it happened), `fail` (it did
- * not and will not) or `info` (nobody knows). The nemesis only ever writes `info`.
+ * A client operation starts with `invoke` and completes with `ok` (it took effect), `fail` (it did
+ * not and never will) or `info` (indeterminate). Nemesis operations are always `info`.
  */
 type OperationType = (typeof OPERATION_TYPES)[number];
 
 export interface Operation {
-  /** The `:index`, which grows from one operation to the next; eddy counts from 0 without a gap. */
+  /** The strictly increasing `:index`. eddy numbers operations from 0 without gaps. */
   readonly index: number;
-  /** Since the start of the load, in nanoseconds; −1 if the history doesn't say. */
+  /** Nanoseconds since the workload started, or −1 if the history has no `:time`. */
   readonly timeNs: number;
   readonly type: OperationType;
-  /** A client's number, or "nemesis". */
+  /** A client's process number, or "nemesis". */
   readonly process: number | string;
-  /** What is done: "broadcast", "read", "echo", "start-partition", … */
+  /** The operation's function: "broadcast", "read", "echo", "start-partition", … */
   readonly f: string;
   readonly value: Edn;
-  /** What a read of a set showed, if it was kept in short; `value` is null then. */
+  /** The result of a set read in compact form. If this is set, `value` is null. */
   readonly read?: SetRead;
-  /** Whether the operation came after the end of the load, as the last reads do. */
+  /** True for operations issued after the main workload, such as final reads. */
   readonly isFinal?: boolean;
-  /** Java's description of an exception, where the answer of a node was malformed. */
+  /** A Java-style exception map, recorded when a node's reply is malformed. */
   readonly exception?: Edn;
   /** `:net-timeout`, `[:crash "text"]`, … */
   readonly error?: Edn;
-  /** Unknown keys, kept so that they are written as they were read. */
+  /** Unrecognised entries, preserved so that the operation round-trips. */
   readonly others?: readonly EdnEntry[];
 }
 
@@ -42,7 +42,7 @@ export class HistoryError extends Error {
   override readonly name: string = "HistoryError";
 }
 
-/** The error for what is no operation at all, as in another file of a run. */
+/** An EDN form is not an operation at all, which usually means the file is not a history. */
 export class NoOperation extends HistoryError {
   override readonly name = "NoOperation";
 
@@ -56,8 +56,8 @@ export function isByClient(operation: Operation): boolean {
 }
 
 /**
- * An operation of a client of a set as it is kept: of a read what is new in it. `node` is the node that it
- * talked to, or any other key for that.
+ * Returns a client operation of a set workload in compact form, where a read is stored as a delta.
+ * `node` can be any key that identifies the node that served it.
  */
 export function inShort(operation: Operation, node: number | string, book: ReadBook): Operation {
   const { f, type, value } = operation;
@@ -66,7 +66,7 @@ export function inShort(operation: Operation, node: number | string, book: ReadB
   return read === undefined ? operation : { ...operation, value: null, read };
 }
 
-/** Throws HistoryError where a form is no operation; `position` is its index where it has none. */
+/** Throws HistoryError if the form is not an operation. `position` is the default `:index`. */
 export function toOperation(form: Edn, position: number): Operation {
   const map = form instanceof Tagged ? form.value : form;
   if (!(map instanceof EdnMap)) throw new NoOperation(form);
@@ -87,7 +87,7 @@ export function toOperation(form: Edn, position: number): Operation {
 
 type MoreOfOperation = Pick<Operation, "isFinal" | "exception" | "error" | "others">;
 
-/** What comes after the six keys that every operation has. */
+/** Parses the entries other than the six standard keys. */
 function moreOf(map: EdnMap): MoreOfOperation {
   let more: MoreOfOperation = {};
   for (const [key, value] of map.entries) {
@@ -107,7 +107,7 @@ function keywordName(value: Edn | undefined): string | undefined {
   return value instanceof Keyword ? value.name : undefined;
 }
 
-/** An operation as Jepsen's map, its keys in Jepsen's order. */
+/** Converts an operation to a map, with its keys in Jepsen's order. */
 export function toEdn(operation: Operation): EdnMap {
   const { index, timeNs, type, process, f } = operation;
   const entries: EdnEntry[] = [
@@ -130,7 +130,7 @@ function processToEdn(process: number | string): Edn {
   return typeof process === "number" ? process : Keyword.of(process);
 }
 
-/** The value, also of a read that was kept in short. */
+/** Returns an operation's value, expanding a compact read. */
 export function valueOf({ value, read }: Operation): Edn {
   return read === undefined ? value : readToEdn(read);
 }

@@ -1,33 +1,33 @@
 /**
- * Keeps the reads of a set in little memory. A read shows all values that its node has, so that
- * reads in full would take the square of a run's length. Every value gets a small number, in the
- * order of the history, and every read is kept as what changed since the last one of its node.
+ * Compact storage for the reads of a set. Every read returns the whole set, so storing reads in full
+ * takes memory quadratic in the length of the run. Instead, each value gets a small integer ID in
+ * order of first appearance, and each read is stored as a delta from its node's previous read.
  */
 
 import { EdnMap, SharedVector, Tagged, ednMap, itemsOf, keyOf, type Edn } from "./edn.ts";
 
-/** How a read differs from the last one of its node, with the numbers of values. */
+/** The difference between a read and its node's previous read, in value IDs. */
 interface Change {
-  /** What this read shows and the last one did not, in its order. */
+  /** Values in this read but not in the previous one, in the order returned. */
   readonly added: Int32Array;
-  /** What the last read showed and this one does not. */
+  /** Values in the previous read but not in this one. */
   readonly removed: Int32Array;
-  /** Whether it showed values in another order than the one in which they came. */
+  /** True if the values were not returned in the order in which they first appeared on the node. */
   readonly isReordered: boolean;
-  /** How often it showed a value, if more than once. */
+  /** The number of occurrences of each duplicated value. */
   readonly repeats: ReadonlyMap<number, number>;
 }
 
-// Most reads need no others, and there are many reads.
+// Shared empty collections, to save allocations in the common case.
 const NONE = new Int32Array(0);
 const NO_REPEATS: ReadonlyMap<number, number> = new Map();
 
-/** What a node showed last. */
+/** The state of one node as of its latest read. */
 interface NodeReads {
   last: SetRead | undefined;
-  /** The items that the last read showed, if each was there once and the list may grow. */
+  /** The latest read's vector, if it has no duplicates and a later read may extend it. */
   shared: SharedVector | undefined;
-  /** By number the rank, from 1, in which a value came among those that are shown; 0 if it is not. */
+  /** Per value ID, its order of appearance on this node, from 1; 0 if it is absent. */
   readonly ranks: number[];
   lastRank: number;
   shownCount: number;
@@ -37,9 +37,9 @@ export class ReadBook {
   readonly #values: Edn[] = [];
   readonly #numbers = new Map<number | string, number>();
   readonly #nodes = new Map<number | string, NodeReads>();
-  /** The numbers of values whose addition began, and that nothing has proved since. */
+  /** IDs of the values whose add was invoked, but not yet confirmed by an ack or a read. */
   readonly #unproved = new Set<number>();
-  /** By number the last whole read that showed a value, of any node, and how many there were. */
+  /** Per value ID, the number of the last full scan, on any node, that contained it. */
   readonly #lastShown: number[] = [];
   #wholeReadCount = 0;
 
@@ -61,7 +61,7 @@ export class ReadBook {
     return number;
   }
 
-  /** Notes that the addition of a value began or ended. */
+  /** Records the invocation or completion of an add. */
   noteAdd(type: string, value: Edn): void {
     const number = this.numberOf(value);
     if (type === "invoke") this.#unproved.add(number);
@@ -69,8 +69,8 @@ export class ReadBook {
   }
 
   /**
-   * Keeps what a read of a node showed, null or a list. `node` is its name or any other key, the same
-   * for all its reads. Undefined if the value is no list.
+   * Records a read. `node` can be any key that identifies the node. Null counts as an empty list; for
+   * any other value that is not a list, the result is undefined.
    */
   keep(node: number | string, value: Edn): SetRead | undefined {
     const reads = this.#readsOf(node);
@@ -78,7 +78,7 @@ export class ReadBook {
     return change && this.#take(change, value, reads);
   }
 
-  /** Keeps a read of which the change is known already. */
+  /** Records a read whose delta is already known. */
   restore(node: number | string, change: Change): SetRead {
     return this.#take(change, null, this.#readsOf(node));
   }
@@ -89,7 +89,7 @@ export class ReadBook {
     });
   }
 
-  /** Looks only at what came at the end of a list; undefined if there is more to it. */
+  /** The fast path for a read that only appends new values to the previous one; otherwise undefined. */
   #growthTo(value: Edn, { last, shared, ranks }: NodeReads): Change | undefined {
     if (!(value instanceof SharedVector) || value.list !== shared?.list) return undefined;
     if (value.length < shared.length) return undefined;
@@ -154,19 +154,19 @@ function toNumbers(numbers: readonly number[]): Int32Array {
   return numbers.length === 0 ? NONE : Int32Array.from(numbers);
 }
 
-/** What a read of a set showed, kept as what changed since the last read of the same node. */
+/** A read of a set, stored as a delta from its node's previous read. */
 export interface SetRead extends Change {
   readonly book: ReadBook;
-  /** The last read of the same node; undefined for its first. */
+  /** Undefined for a node's first read. */
   readonly previous: SetRead | undefined;
   /**
-   * The list itself, if it was reordered or had repeats, and was the first proof of some value: such
-   * a read may be shown in results.edn.
+   * The original list, kept only if the delta cannot reproduce it (it is reordered or has duplicates)
+   * and results.edn may quote it (it was the first to confirm some value).
    */
   readonly exact: Edn | undefined;
 }
 
-/** The numbers of all values that a read shows, each once, in the order in which they came. */
+/** Replays the deltas to recover the IDs of all values in a read, in order of appearance. */
 export function numbersIn(last: SetRead): Set<number> {
   const reads = [last];
   for (let { previous } = last; previous !== undefined; { previous } = previous) {
@@ -180,24 +180,24 @@ export function numbersIn(last: SetRead): Set<number> {
   return numbers;
 }
 
-/** As the node gave it, as far as that was kept: else each value once, in the order as above. */
+/** Returns the original list if it was kept, or else the distinct values in order of appearance. */
 export function readToEdn(read: SetRead): Edn {
   return read.exact ?? [...numbersIn(read)].map((number) => read.book.valueOf(number));
 }
 
 /**
- * The compact form of a history: the value of a read of a set is what is new in it.
+ * The tag of a read in a compact history file:
  *
  *     :value #eddy/read{:since 17, :new [5 6], :gone [3], :reordered true, :repeated {5 2}}
  *
- * It shows what the read at index 17 of the same history showed, and 5 and 6, but not 3; in another
- * order than they came, and 5 twice. What is empty or false is left out, `:since` in a node's first.
+ * This read returned the values of the read at index 17, plus 5 and 6, minus 3, out of order, with
+ * 5 occurring twice. Empty and false fields are omitted, as is `:since` in a node's first read.
  */
 const TAG = "eddy/read";
 
-/** Gives the value of the read at each index as it is written. */
+/** Returns a function that encodes each read, given in history order, in the compact form. */
 export function makeCompactWriter(): (read: SetRead, index: number) => Edn {
-  /** The index of the last read of each node. */
+  /** The history index of each node's latest read. */
   const indexes = new Map<SetRead, number>();
   return (read, index) => {
     const { book, previous, added, removed, isReordered, repeats } = read;
@@ -218,11 +218,11 @@ export function makeCompactWriter(): (read: SetRead, index: number) => Edn {
   };
 }
 
-/** Gives the read at each index; undefined if its value is not in the compact form. */
+/** Returns a function that decodes a compact read, or returns undefined for any other value. */
 export function makeCompactReader(
   book: ReadBook,
 ): (value: Edn, index: number) => SetRead | undefined {
-  /** By the index of its last read a key for each node: the index of its first. */
+  /** Maps the index of a node's latest read to that of its first read, which identifies the node. */
   const nodes = new Map<number, number>();
   return (value, index) => {
     const isCompact = value instanceof Tagged && value.tag === TAG;

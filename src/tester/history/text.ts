@@ -1,37 +1,37 @@
 /**
- * What people read. Texts that others wrote, such as values and lines of nodes, become what a terminal, a
- * page or a shell may have; files keep them whole.
+ * Formatting helpers for human-readable output. Untrusted text, such as a node's values and log
+ * lines, is truncated and escaped for display; stored files keep it intact.
  */
 
 import { writeEdn, type Edn } from "./edn.ts";
 
-/** As much of a line or a value as is shown. */
+/** The default maximum length of a displayed line or value. */
 const EXCERPT_LENGTH = 200;
 
-/** The part of a text that is shown, printable. */
+/** Truncates a string and escapes its unprintable characters. */
 export function excerpt(text: string, lengthAtMost: number = EXCERPT_LENGTH): string {
   if (text.length <= lengthAtMost) return printable(text);
-  // Half a character at the end would be escaped.
+  // Do not split a surrogate pair: the lone half would be escaped.
   const start = text.slice(0, lengthAtMost).replace(/[\uD800-\uDBFF]$/u, "");
   return `${printable(start)}…`;
 }
 
-/** A value as a person sees it. */
+/** Formats a value as truncated, printable EDN. */
 export function valueText(value: Edn): string {
   return excerpt(writeEdn(value));
 }
 
-/** Moves the cursor, turns the direction of what follows, or begins a line: all but \n and \t. */
+/** Control characters except \n and \t, lone surrogates, bidi controls and line separators. */
 const UNPRINTABLE = /(?![\n\t])[\p{Cc}\p{Cs}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu;
 
-/** A text with nothing in it that changes how the rest is shown: that is escaped as in JSON. */
+/** Replaces characters that could alter the display of the surrounding text with `\uXXXX` escapes. */
 export function printable(text: string): string {
   return text.replace(UNPRINTABLE, (character) => {
     return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
   });
 }
 
-/** More items of a list than this are counted, not named. */
+/** Items beyond this many are shown as a count. */
 const NAMED_AT_MOST = 8;
 
 /** "a, b and 3 more" */
@@ -41,18 +41,18 @@ export function listed(items: readonly string[], and = "and"): string {
   return all.length < 2 ? all.join("") : `${all.slice(0, -1).join(", ")} ${and} ${all.at(-1)}`;
 }
 
-/** One argument as a POSIX shell has to be given it. */
+/** Quotes one argument for a POSIX shell, if it needs quoting. */
 export function quoted(text: string): string {
   return /^[\w@%+=:,./-]+$/u.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }
 
-/** The last lines of what a node wrote. */
+/** Formats the last lines of a node's stdout for an error message. */
 export function describeOutput(written: readonly string[]): string {
   if (written.length === 0) return "It wrote nothing to stdout.";
   return shown("Last lines of its stdout:", written);
 }
 
-/** Lines below a heading. */
+/** Formats a heading followed by indented, truncated lines. */
 export function shown(heading: string, lines: readonly string[]): string {
   return [heading, ...lines.map((line) => `  ${excerpt(line)}`)].join("\n");
 }
@@ -66,12 +66,12 @@ export function times(amount: number): string {
   return ["never", "once", "twice"][amount] ?? `${amount} times`;
 }
 
-/** Rounded down, so that a missed goal never reads as if it was met. */
+/** Rounds down, so that a missed target never looks as if it was met. */
 export function percentBelow(fraction: number): string {
   return `${(Math.floor(fraction * 1000) / 10).toFixed(1)}%`;
 }
 
-/** What is told of the first few of many, and in the end of all others together. */
+/** Describes the first `limit` items one by one, and the rest together in one last entry. */
 export function few<Item, Told = string>(
   items: readonly Item[],
   tell: (item: Item) => Told,
@@ -83,7 +83,7 @@ export function few<Item, Told = string>(
   return others.length > 0 ? [...told, tellOthers(others)] : told;
 }
 
-/** `1–4, 7, 9–12`: sorted integers as ranges; other values one by one. */
+/** Formats sorted values, collapsing consecutive integers into ranges: `1–4, 7, 9–12`. */
 export function ranges(values: readonly Edn[]): string {
   const found: { readonly first: Edn; last: Edn }[] = [];
   for (const value of values) {

@@ -1,6 +1,6 @@
 /**
- * What can be wrong with a log, in the names of Jepsen's checker (jepsen.tests.kafka), and first which
- * messages it holds, lacks, or should not hold.
+ * Anomalies in the contents of a log: conflicting offsets, and duplicated, lost, unseen, aborted or
+ * phantom messages. The anomaly names are those of jepsen.tests.kafka.
  */
 
 import { EdnList, EdnMap, EdnSet, compare, ednMap } from "../../history/edn.ts";
@@ -18,9 +18,9 @@ import {
 } from "./log.ts";
 
 export interface LogAnomaly extends Anomaly {
-  /** By which examples are chosen: how far a step goes, or how many parts a contradiction has. */
+  /** The sort key for choosing examples: the distance of a jump, or the number of conflicts. */
   readonly size?: number;
-  /** Messages whose place is wrong: what was said of all of them is not said again. */
+  /** The affected messages. An anomaly is not described if all of them were already reported. */
   readonly about: readonly Message[];
 }
 
@@ -44,7 +44,7 @@ export function offsetsOf({ slots }: Message): string {
   return `at offset${slots.length > 1 ? "s" : ""} ${offsets}`;
 }
 
-/** Offsets with several messages, messages at several offsets, and lost writes. */
+/** Finds offsets with several messages, messages at several offsets, and lost writes. */
 export function* wrongContents(key: string, log: Log): Generator<LogAnomaly> {
   for (const { offset, index, shownBy } of log) {
     if (shownBy.size === 1) continue;
@@ -85,8 +85,8 @@ function told(place: string, operation: KafkaOperation): string {
 }
 
 /**
- * What stands below a message that was polled must have been polled too. What stands at several
- * indexes counts as low as it may as the one polled, and as high as it may as the one lost.
+ * Every acknowledged message below a polled one must also have been polled. To avoid false
+ * positives, a duplicate counts at its lowest index when polled and at its highest when unpolled.
  */
 function* lostWrites(messages: readonly Message[], log: Log): Generator<LogAnomaly> {
   const polled = messages.filter(({ isPolled }) => isPolled);
@@ -120,7 +120,7 @@ function lastOf({ slots }: Message): number {
   return slots.at(-1)?.index ?? -1;
 }
 
-/** Polls of what failed (G1a), or what nobody ever sent: Jepsen's checker breaks at these. */
+/** Finds polls of failed sends (G1a) and of unsent messages. Jepsen crashes on the latter. */
 export function* wrongReads(operations: readonly KafkaOperation[]): Generator<LogAnomaly> {
   for (const poll of operations.filter(({ kind }) => kind === "poll")) {
     for (const message of messagesOf(poll)) {
@@ -148,8 +148,8 @@ export function* wrongReads(operations: readonly KafkaOperation[]): Generator<Lo
 const MESSAGES_AT_MOST = 32;
 
 /**
- * What acknowledged sends sent and acknowledged polls never showed. `asInJepsen` a key of which nothing is
- * heard before the very last poll counts as unseen, although that poll showed it.
+ * Finds acknowledged messages that no successful poll returned. `matchJepsen` reproduces a quirk: a
+ * key that first appears in the very last operation counts as unseen, even if that poll returned it.
  */
 export function* unseen(
   operations: readonly KafkaOperation[],

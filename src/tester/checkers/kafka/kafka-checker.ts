@@ -1,8 +1,8 @@
 /**
- * The verdict on the kafka workload: a log for each key, in which no acknowledged message may be
- * lost and through which every client goes in order. After jepsen.tests.kafka, as Maelstrom uses it.
- * Where that checker breaks there is a verdict here: what nobody sent is a `phantom`, and a key that
- * polls only ever showed as an empty list is a key without messages.
+ * Checks the kafka workload: each key is a log that must not lose acknowledged messages, and clients
+ * must consume it in order. This follows jepsen.tests.kafka as Maelstrom configures it, but also
+ * handles two cases that crash Jepsen: a message that was never sent is reported as a `phantom`, and
+ * a key whose polls were all empty is treated as an empty log.
  */
 
 import {
@@ -32,8 +32,9 @@ import {
 import { cyclesIn, wrongSteps } from "./order.ts";
 
 /**
- * Every type of anomaly makes a test invalid: those that Jepsen only tells, such as skips between
- * sends, need several sends in one operation or consumers that a broker moves. Throws HistoryError.
+ * Any anomaly makes the run invalid. The types that Jepsen tolerates, such as skips between sends,
+ * require multi-send transactions or consumer rebalancing, which this workload does not have.
+ * Throws HistoryError if an operation is malformed.
  */
 export function judgeKafka({ calls }: WorkloadInput): WorkloadVerdict {
   const operations = kafkaOperationsOf(calls);
@@ -62,7 +63,7 @@ export function judgeKafka({ calls }: WorkloadInput): WorkloadVerdict {
   };
 }
 
-/** The anomalies of one type: the shortest steps, and the contradictions of the fewest parts, come first. */
+/** All anomalies of one type, smallest first. */
 interface Group {
   readonly type: string;
   readonly all: readonly LogAnomaly[];
@@ -91,12 +92,12 @@ function reasonsOf(operations: readonly KafkaOperation[], groups: readonly Group
     : [{ text: shift.text, calls: toldWith(shift.messages) }, ...reasons];
 }
 
-/** Who sent and who polled the first of these messages: more would hide each other. */
+/** The sends and polls of the first few messages. More would overlap in the report. */
 function toldWith(messages: readonly Message[]): readonly KafkaOperation[] {
   return messages.slice(0, 3).flatMap(({ send, poll }) => [send ?? [], poll ?? []].flat());
 }
 
-/** A node may count the offsets that it gives to senders from another number than those of polls. */
+/** Detects a common bug: sends and polls number their offsets from different bases. */
 function shiftIn(
   operations: readonly KafkaOperation[],
 ): { readonly text: string; readonly messages: readonly Message[] } | undefined {
@@ -138,7 +139,7 @@ function whyMaelstromBreaks(operations: readonly KafkaOperation[]): string | und
   return `its checker crashes when a key is polled but has no message at offset 0 or above (key ${key})`;
 }
 
-/** Examples that Maelstrom shows of a type; all of others. */
+/** Maelstrom's limit on examples per anomaly type. Types not listed here are unlimited. */
 const EXAMPLES_AT_MOST: Readonly<Record<string, number>> = {
   duplicate: 32,
   "inconsistent-offsets": 32,
@@ -172,7 +173,7 @@ function toEdn(
   });
   const tail = sorted.map(({ type, all }): EdnEntry => {
     const atMost = EXAMPLES_AT_MOST[type] ?? Infinity;
-    // The steps that leave out most are shown.
+    // For skips, keep the largest.
     const shown = type.endsWith("skip") ? all.slice(-atMost) : all.slice(0, atMost);
     const errs = shown.map((anomaly) => anomaly.toEdn());
     const [only = null] = errs;
@@ -186,12 +187,12 @@ function toEdn(
 }
 
 /**
- * How far polls lagged behind (jepsen.tests.kafka, `realtime-lag`): for how long before a poll began
- * a message was known to be there whose offset is higher than all that its process knows of the key
- * at the end of the poll. No lag makes a test invalid.
+ * A poll's lag (`realtime-lag` in jepsen.tests.kafka): the age, at the poll's invocation, of the
+ * oldest known message that its process still has not seen when the poll completes. Lag is
+ * informational and never makes a run invalid.
  */
 interface Lag {
-  /** When the poll began. */
+  /** The time of the poll's invocation. */
   readonly timeNs: number;
   /** Undefined if no process polled a key. */
   readonly of?: { readonly process: number; readonly key: string };
@@ -200,15 +201,15 @@ interface Lag {
 
 const NOTHING: Offset = -1;
 
-/** One of those that lag most. `operations` are in the order in which they ended. */
+/** Finds a poll with the maximum lag. `operations` must be in completion order. */
 function worstLagOf(operations: readonly KafkaOperation[]): Lag {
-  /** By key each higher offset that was known so far, and since when. */
+  /** Per key, each new highest offset and the time it became known. */
   const growths = new Map<string, { readonly offset: Offset; readonly timeNs: number }[]>();
   const knownBy = new Map<number, Map<string, Offset>>();
-  /** When the last poll of each process began. */
+  /** The invocation time of each process's last poll. */
   const polledNs = new Map<number, number>();
   let worst: Lag | undefined;
-  /** A lag grows from poll to poll, so it is measured at the last one before its process reads on. */
+  /** Lag grows until a process makes progress, so only the last poll before that is measured. */
   const measure = (process: number, keys?: readonly string[]): void => {
     const timeNs = polledNs.get(process);
     const known = knownBy.get(process);

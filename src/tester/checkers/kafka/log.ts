@@ -1,40 +1,40 @@
-/** What the clients of the kafka workload did, and what that tells about the log of each key. */
+/** Parses the operations of the kafka workload and reconstructs each key's log from them. */
 
 import { EdnMap, Keyword, isVector, keyOf, type Edn } from "../../history/edn.ts";
 import { HistoryError, toEdnLine } from "../../history/history.ts";
 import { type Call, processText, seconds } from "../../history/calls.ts";
 
-/** An integer; a bigint beyond 2^53, as of clocks in nanoseconds. */
+/** An integer. Offsets beyond 2^53, such as nanosecond timestamps, are bigints. */
 export type Offset = number | bigint;
 
-/** There is one object for each key and value, so that `===` compares messages. */
+/** Messages are interned by key and value, so `===` compares them. */
 export interface Message {
   readonly key: string;
   readonly value: Edn;
-  /** The last one, if several sent it. */
+  /** The operation that sent it; the last one if there were several. */
   send?: KafkaOperation;
-  /** The first one that showed it, acknowledged or not. */
+  /** The first poll that returned it, successful or not. */
   poll?: KafkaOperation;
-  /** Whether an acknowledged poll showed it. */
+  /** True if a successful poll returned it. */
   isPolled: boolean;
-  /** What the last operation told of its offset, to be shared by those that tell the same. */
+  /** Its most recent observation, cached so that identical ones share an object. */
   told?: Showing;
-  /** Where it stands, at the lowest offset first: once, unless the node contradicts itself. */
+  /** Its positions in the log, in offset order. More than one means it is duplicated. */
   readonly slots: Slot[];
 }
 
-/** A place in the log of a key. */
+/** A position in a key's log. */
 interface Slot {
   readonly offset: Offset;
-  /** Offsets may have holes, so the checker counts the places that are known to be used. */
+  /** The rank among the observed offsets. Offsets may have gaps; indexes do not. */
   readonly index: number;
-  /** The message that was shown there first. */
+  /** The first message observed at this offset. */
   readonly message: Message;
-  /** One message, or several if the node contradicts itself; each with who showed it there first. */
+  /** Each message observed here, with its first observer. More than one is a conflict. */
   readonly shownBy: ReadonlyMap<Message, KafkaOperation>;
 }
 
-/** A message where a node said that it stands; undefined if it did not answer. */
+/** A message and the offset that a node reported for it; undefined if the node did not reply. */
 interface Showing {
   readonly offset: Offset | undefined;
   readonly message: Message;
@@ -42,11 +42,11 @@ interface Showing {
 
 export interface KafkaOperation extends Call {
   /**
-   * After an `assign` a process polls its `keys` and no others. After a `crash` the client has forgotten
-   * everything, and goes on under another process number.
+   * After an `assign`, a process polls only its `keys`. After a `crash`, the client loses its state
+   * and continues under a new process number.
    */
   readonly kind: "send" | "poll" | "assign" | "crash";
-  /** The messages of each key that were sent or polled, in their order; a poll may show an empty list. */
+  /** The messages sent or polled, in order, per key. A poll may return an empty list for a key. */
   readonly shown: readonly { readonly key: string; readonly showings: readonly Showing[] }[];
   readonly keys: readonly string[];
 }
@@ -63,13 +63,13 @@ export function messagesOf(operation: KafkaOperation): Message[] {
   return showingsOf(operation).map(({ message }) => message);
 }
 
-/** `process 3 on n1 at 0.004 s`: when it began, from where a page leads into its pictures. */
+/** `process 3 on n1 at 0.004 s`. The report turns the invocation time into a link. */
 export function by({ process, node, invocation }: KafkaOperation): string {
   const where = typeof node === "string" ? ` on ${node}` : "";
   return `${processText(process)}${where} at ${seconds(invocation.timeNs)} s`;
 }
 
-/** In the order in which they ended. Throws HistoryError at what the workload cannot have written. */
+/** Returns the operations in completion order. Throws HistoryError if one is malformed. */
 export function kafkaOperationsOf(calls: readonly Call[]): KafkaOperation[] {
   const messages = new Map<string, Message>();
   const messageOf = (key: string, value: Edn): Message =>
@@ -88,8 +88,8 @@ export function kafkaOperationsOf(calls: readonly Call[]): KafkaOperation[] {
 }
 
 /**
- * A send is `[:send key value]` or, once the offset is known, `[:send key [offset value]]`; a poll `[:poll]`
- * or `[:poll {key [[offset value] …] …}]`.
+ * A send is `[:send key value]`, or `[:send key [offset value]]` once its offset is known. A poll is
+ * `[:poll]` or `[:poll {key [[offset value] …] …}]`.
  */
 function toKafkaOperation(
   call: Call,
@@ -102,7 +102,7 @@ function toKafkaOperation(
   if (f === "crash") return { ...call, kind: f, shown: [], keys: [] };
   const steps = isVector(value) ? value : refuse();
   if (f === "assign") {
-    // At the end Maelstrom 0.2.3 assigns the keys as numbers, though they are strings everywhere else.
+    // Maelstrom 0.2.3's final assign uses numeric keys, though they are strings everywhere else.
     const keys = steps.map((key) => {
       return typeof key === "string" || typeof key === "number" ? `${key}` : refuse();
     });
@@ -114,7 +114,7 @@ function toKafkaOperation(
   const lists = f === "send" ? new EdnMap([[content, [sent]]]) : (content ?? new EdnMap([]));
   if (name !== Keyword.of(f) || !(lists instanceof EdnMap)) return refuse();
   const shown = lists.entries.map(([key, list]) => {
-    // A nil passes for an empty list.
+    // Treat nil as an empty list.
     const items = isVector(list) ? list : list === null ? [] : refuse();
     if (typeof key !== "string") return refuse();
     const showings = items.map((item) => {
@@ -128,7 +128,7 @@ function toKafkaOperation(
   return { ...call, kind: f, shown, keys: [] };
 }
 
-/** Shares what several polls tell alike, which would take most of the memory of a long test. */
+/** Reuses identical observations, which would otherwise dominate the memory of a long run. */
 function showingOf(message: Message, offset: Offset | undefined): Showing {
   const { told } = message;
   return told !== undefined && told.offset === offset ? told : (message.told = { offset, message });
@@ -138,13 +138,13 @@ export function higher(left: Offset, right: Offset): Offset {
   return left < right ? right : left;
 }
 
-/** What sends and polls tell together about the log of a key, by index. */
+/** A key's log as reconstructed from sends and polls, indexed by `Slot.index`. */
 export type Log = readonly Slot[];
 
 /**
- * The logs by key. A send in doubt counts if an acknowledged poll showed its message. A poll always
- * counts, since also one that fails must not show what is not in the log. A log begins at offset 0
- * (jepsen.tests.kafka, `version-orders`).
+ * Builds the log of each key, like `version-orders` in jepsen.tests.kafka. An indeterminate send
+ * counts only if a successful poll returned its message. Every poll counts, because even a failed
+ * one must not return messages that are not in the log. Negative offsets are ignored.
  */
 export function logsOf(operations: readonly KafkaOperation[]): Map<string, Log> {
   const logs = new Map<string, Map<Offset, Map<Message, KafkaOperation>>>();

@@ -1,4 +1,4 @@
-/** Whether polls and sends go through a log without going back or leaving anything out. */
+/** Ordering anomalies in a log: non-monotonic sends and polls, skips, and dependency cycles. */
 
 import { ednMap, EdnList, EdnSet, Keyword } from "../../history/edn.ts";
 import { listed, valueText } from "../../history/text.ts";
@@ -17,21 +17,24 @@ import {
 
 type Logs = ReadonlyMap<string, Log>;
 
-/** A process met a message in an operation. */
+/** A process's position in a log: the last message it sent or polled, and the operation. */
 interface Meeting {
   readonly message: Message;
   readonly operation: KafkaOperation;
 }
 
 /**
- * Within each poll, also within one that failed, if it shows something. Between each poll and the last one
- * of its process that had the key, if only as an empty list; and between two sends, among which others may
- * send, so that only going back is wrong. With a key that it had before an assign, a client goes on where
- * it was; the others it forgets.
+ * Checks that each process advances through each key correctly:
+ *
+ * - within a poll, even a failed one, messages must be consecutive;
+ * - a poll must resume where the process's previous poll of that key ended (an empty list resets it);
+ * - sends only need increasing offsets, because other processes may send in between.
+ *
+ * An assign keeps the process's position in the keys it retains and forgets the others.
  */
 export function wrongSteps(operations: readonly KafkaOperation[], logs: Logs): LogAnomaly[] {
   const found: LogAnomaly[] = [];
-  /** By process and key what it sent last, and what it polled last. */
+  /** Each process's send and poll positions, by key. */
   const met = new Map<number, Record<"send" | "poll", Map<string, Meeting>>>();
   for (const operation of operations) {
     const { process, kind, type, keys } = operation;
@@ -55,13 +58,13 @@ export function wrongSteps(operations: readonly KafkaOperation[], logs: Logs): L
   return found;
 }
 
-/** From one message of a key to the next that the process met. */
+/** Checks one step of a process from a message to the next one of the same key. */
 function wrongStep(logs: Logs, before: Meeting | undefined, after: Meeting): LogAnomaly[] {
   if (before === undefined) return [];
   const { message: from, operation: first } = before;
   const { message: to, operation: second } = after;
   const [start, end] = [indexOf(from), indexOf(to)];
-  // The log does not tell where both stand.
+  // At least one of the messages has no known position.
   if (start === undefined || end === undefined) return [];
   const delta = end - start;
   if (first.kind === "send" ? delta > 0 : delta === 1) return [];
@@ -94,15 +97,15 @@ function wrongStep(logs: Logs, before: Meeting | undefined, after: Meeting): Log
   ];
 }
 
-/** The last index at which a message counts. */
+/** The highest index at which this message was the first one observed. */
 function indexOf(message: Message): number | undefined {
   return message.slots.findLast((slot) => slot.message === message)?.index;
 }
 
 /**
- * Polls that showed a message before it was sent. A send comes before each poll of its message, and what
- * ended comes before what began later: only such a poll makes a cycle of these two. As Elle reports them,
- * each component of the graph has one cycle, and a list of all its operations.
+ * Finds cycles of write-read and real-time edges. These arise only when a poll returns a message
+ * before it was sent. As in Elle, each strongly connected component yields one example cycle and
+ * one anomaly that lists all its operations.
  */
 export function cyclesIn(operations: readonly KafkaOperation[]): LogAnomaly[] {
   const nodes = operations.filter(isSendOrPoll);
@@ -130,7 +133,7 @@ export function cyclesIn(operations: readonly KafkaOperation[]): LogAnomaly[] {
   });
 }
 
-/** Messages that a poll showed before their sends began. */
+/** Finds messages whose send was invoked only after this poll completed. */
 function earlyPolls(poll: KafkaOperation): LogAnomaly[] {
   if (poll.kind === "send" || poll.type !== "ok") return [];
   return messagesOf(poll).flatMap((message) => {

@@ -1,7 +1,7 @@
 /**
- * What Maelstrom misses, under a key of our own, `:eddy`: values that nobody broadcast, duplicates
- * within a read and values that vanished make a run invalid; server messages per broadcast, the time
- * that each heal took and what the last reads lack are figures.
+ * Set checks that Maelstrom lacks, reported under `:eddy` in results.edn. Phantom, duplicated and
+ * vanished values make a run invalid. Server messages per broadcast, convergence times after heals
+ * and values missing from the final reads are informational.
  */
 
 import { EdnList, EdnMap, compare, ednMap, singleFloat, type Edn } from "../../history/edn.ts";
@@ -13,22 +13,22 @@ import { type Life, type Read, type Reading } from "./lives.ts";
 import { type Timeline, type Timelines } from "./set-full.ts";
 
 export interface Extras {
-  /** Sorted: what a read showed before anybody had broadcast it. */
+  /** Values that a read returned before any client had broadcast them, sorted. */
   readonly phantoms: readonly Edn[];
-  /** Sorted: each value that some read showed more than once, with the highest count. */
+  /** Values that occur more than once in a single read, with their highest count, sorted. */
   readonly duplicates: readonly (readonly [value: Edn, count: number])[];
   readonly vanished: readonly Vanishing[];
-  /** Lost values that only nodes had which were killed after that. */
+  /** Lost values that were held only by nodes that were later killed. */
   readonly lostWithNode: readonly Edn[];
   readonly heals: readonly Heal[];
   readonly missing: readonly Missing[];
-  /** Undefined without counts, or without a broadcast. */
+  /** Undefined if messages were not counted or nothing was broadcast. */
   readonly serverMessagesPerBroadcast: number | undefined;
 }
 
 /**
- * A node showed a value, and a later read of the same node, begun after the first was over, lacks it
- * although nobody killed the node in between.
+ * A non-monotonic read: a node returned a value, then omitted it from a read invoked after the first
+ * one completed, without having been killed in between.
  */
 interface Vanishing {
   readonly element: Edn;
@@ -38,7 +38,7 @@ interface Vanishing {
   readonly missingAt: Operation;
 }
 
-/** What the last read of a node lacks, though it was acknowledged or seen. */
+/** Acknowledged or observed values that are absent from a node's final read. */
 interface Missing {
   readonly node: NodeName;
   readonly values: readonly Edn[];
@@ -48,12 +48,12 @@ export function areExtrasValid({ phantoms, duplicates, vanished }: Extras): bool
   return phantoms.length + duplicates.length + vanished.length === 0;
 }
 
-// The first few show what happened; a node that forgets everything, or makes things up, would fill the
-// file and the terminal.
+// A few examples are enough. A node that forgets or invents values in bulk would otherwise flood
+// results.edn and the terminal.
 const VANISHED_EXAMPLES = 8;
 const VALUE_EXAMPLES = 1000;
 
-/** As under `:eddy` in results.edn. */
+/** The map under `:eddy` in results.edn. */
 export function extrasToEdn(extras: Extras, isDurable = false): EdnMap {
   const { phantoms, duplicates, vanished, missing, heals } = extras;
   const { serverMessagesPerBroadcast: perBroadcast } = extras;
@@ -116,11 +116,11 @@ export function duplicatesIn(reads: readonly Read[], book: ReadBook): Extras["du
     .toSorted(([left], [right]) => compare(left, right));
 }
 
-/** A value that comes back and vanishes again counts twice. */
+/** A value that reappears and vanishes again is reported twice. */
 export function vanishedFrom(lives: readonly Life[], book: ReadBook): Vanishing[] {
   const vanished = lives.flatMap(({ node, readings }) => {
     const found: Vanishing[] = [];
-    /** By value the first reading that showed it. */
+    /** The first read that returned each value, by value ID. */
     const first = new Map<number, Reading>();
     const missing = new Set<number>();
     for (const reading of readings) {
@@ -144,9 +144,10 @@ export function vanishedFrom(lives: readonly Life[], book: ReadBook): Vanishing[
 }
 
 /**
- * Nothing if the history does not mark its last reads. Maelstrom counts a value as lost only if a read
- * that lacks it began after every read that shows it. The last reads begin together, so a value that one
- * of them lacks for good may pass as stable.
+ * Finds values that are absent from a node's final read; empty if no read is marked `:final?`.
+ *
+ * Maelstrom counts a value as lost only if a read without it was invoked after every read with it.
+ * Final reads are concurrent, so a value that one node never receives can still count as stable.
  */
 export function missingAtEnd(nodes: readonly Life[], expected: readonly Timeline[]): Missing[] {
   return nodes

@@ -1,8 +1,8 @@
 /**
- * How long after each heal of the network all nodes held every value that was known before it. A
- * read shows only a moment, so the answer is an interval: it took at least until the last read
- * began that lacks such a value, and at most until the first read without a lack was over, on the
- * slowest node.
+ * Measures convergence: the time from each heal until every node holds every value that was known
+ * before the heal. Reads only sample a node's state, so the result is an interval. The lower bound
+ * is the invocation of the last stale read, and the upper bound is the completion of the slowest
+ * node's first complete read.
  */
 
 import { EdnMap, isVector, itemsOf, type Edn } from "../../history/edn.ts";
@@ -13,17 +13,17 @@ import { type Life } from "./lives.ts";
 import { type Timeline } from "./set-full.ts";
 
 export interface Heal {
-  /** The index of the entry with which the nemesis ended the fault. */
+  /** The history index of the nemesis operation that ended the fault. */
   readonly index: number;
   readonly timeNs: number;
-  /** How many values were known. */
+  /** The number of values known before the heal. */
   readonly knownCount: number;
   readonly atLeastMs: number;
-  /** Undefined if the reads don't tell: some node was not read, or never showed all. */
+  /** Undefined if convergence was not observed: some node never returned a complete read. */
   readonly atMostMs: number | undefined;
 }
 
-/** `expected`: the known values that some node can still show. */
+/** `expected` lists the known values, except those that were lost with a killed node. */
 export function healsOf(
   history: readonly Operation[],
   lives: readonly Life[],
@@ -59,7 +59,7 @@ export function healsOf(
   });
 }
 
-/** The ends of faults that had hit something: at the end the nemesis also stops what never began. */
+/** Finds the heals of faults that took effect. The nemesis's final stop may have nothing to heal. */
 function healsIn(history: readonly Operation[]): Operation[] {
   const started = new Set<string>();
   return history.filter((operation) => {
@@ -71,7 +71,10 @@ function healsIn(history: readonly Operation[]): Operation[] {
   });
 }
 
-/** `[:isolated {}]`, or in Jepsen `[:isolated {"n0" #{} …}]`: a third of three nodes is no minority. */
+/**
+ * Detects a partition that cut no links: `[:isolated {}]`, or `[:isolated {"n0" #{} …}]` in Jepsen.
+ * This happens when a minority of a small cluster rounds down to zero nodes.
+ */
 function hasCutNobody(value: Edn): boolean {
   const cuts = isVector(value) ? value[1] : undefined;
   return cuts instanceof EdnMap && cuts.entries.every(([, from]) => itemsOf(from)?.length === 0);

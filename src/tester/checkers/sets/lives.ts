@@ -1,8 +1,7 @@
 /**
- * What the reads of a set showed, life by life of each node: one that was killed has forgotten
- * everything, so what it showed before says nothing about what it must show after. A read is taken as
- * what is new in it, by the numbers of the values, so that a checker needs one pass over what changed,
- * however long the reads are.
+ * Groups the reads of a set by node incarnation. A killed node loses its memory, so its earlier
+ * reads imply nothing about its later ones. Each read is represented as a delta of value IDs, which
+ * lets the checkers run in time proportional to the changes rather than to the size of the reads.
  */
 
 import { EdnMap, itemsOf, type Edn } from "../../history/edn.ts";
@@ -12,36 +11,36 @@ import { numbersIn, ReadBook, type SetRead } from "../../history/reads.ts";
 import { valueText } from "../../history/text.ts";
 import { type Call, type NodeName } from "../../history/calls.ts";
 
-/** A read that was ok. */
+/** A successful read. */
 export interface Read extends Pick<Call, "node" | "invocation" | "completion"> {
   readonly read: SetRead;
 }
 
-/** How a read differs from the one before it in the same life, by the numbers of the values. */
+/** A read, with its difference from the previous read of the same incarnation. */
 export interface Reading extends Read {
-  /** What it shows, and the one before it did not. */
+  /** IDs of the values in this read but not in the previous one. */
   readonly added: Int32Array;
-  /** What the one before it showed, and it does not. */
+  /** IDs of the values in the previous read but not in this one. */
   readonly removed: Int32Array;
 }
 
 export interface Life {
   readonly node: NodeName;
-  /** The index of the kill that ended it; Infinity if none did. */
+  /** The history index of the kill that ended this incarnation, or Infinity if it survived. */
   readonly end: number;
-  /** In the order in which they ended. */
+  /** In completion order. */
   readonly readings: readonly Reading[];
 }
 
-/** The kill happened between these two indexes of the history, the nemesis' two entries for it. */
+/** A kill took effect between two history indexes, those of the nemesis's two entries for it. */
 interface Kill {
   readonly from: number;
   readonly to: number;
-  /** Empty if the history doesn't say who was killed. */
+  /** The killed nodes. Empty if the history does not name them. */
   readonly names: ReadonlySet<string>;
 }
 
-/** The reads that were ok, all of one book. Throws HistoryError if one has no list of values. */
+/** Collects the successful reads in one store. Throws HistoryError if a read is not a list. */
 export function readsIn(calls: readonly Call[]): { book: ReadBook; reads: readonly Read[] } {
   const ok = calls.filter(({ type, completion }) => type === "ok" && completion.f === "read");
   const book = ok[0]?.completion.read?.book ?? new ReadBook();
@@ -55,7 +54,7 @@ export function readsIn(calls: readonly Call[]): { book: ReadBook; reads: readon
   return { book, reads };
 }
 
-/** Without kills every node has one life. A read during which its node was killed belongs to none. */
+/** Without kills, each node has one incarnation. A read concurrent with a kill is dropped. */
 export function livesOf(
   reads: readonly Read[],
   killsOf: (node: NodeName) => readonly Kill[] = () => [],
@@ -85,9 +84,9 @@ function changeFrom(last: SetRead | undefined, read: SetRead): Pick<Reading, "ad
 }
 
 /**
- * The numbers of the values that some node acknowledged or showed and was not killed after that. The
- * others are gone with their nodes, for which no protocol can be blamed that keeps values in memory. What
- * messages mention proves nothing, since a protocol may count and number in them as it likes.
+ * Returns the IDs of the values that were acknowledged or read on a node that was not killed
+ * afterwards. Any other value may have died with its node, which no in-memory protocol can prevent.
+ * Messages between nodes are not used as evidence: a number in one may be a counter, not a value.
  */
 export function heldIn(
   adds: readonly Call[],
@@ -97,7 +96,7 @@ export function heldIn(
 ): ReadonlySet<number> {
   const held = new Set<number>();
   for (const { node, type, invocation, completion } of adds) {
-    // If a node was killed while it answered, nobody knows which came first.
+    // An add that is concurrent with a kill may have been applied before it.
     const isAlive = type === "ok" && !killsOf(node).some(({ to }) => to > invocation.index);
     if (isAlive) held.add(book.numberOf(completion.value));
   }
@@ -109,8 +108,8 @@ export function heldIn(
 }
 
 /**
- * By node, also those kills that may have hit another one: better to overlook a loss than to accuse a
- * killed node.
+ * Returns a lookup of the kills that may have hit a node. Ambiguous kills are attributed to every
+ * node: overlooking a loss is better than blaming a node that was killed.
  */
 export function killsIn(history: readonly Operation[]): (node: NodeName) => readonly Kill[] {
   const entries = history.filter(
@@ -119,17 +118,17 @@ export function killsIn(history: readonly Operation[]): (node: NodeName) => read
   const kills = entries.flatMap((begun, index): Kill[] => {
     if (index % 2 === 1) return [];
     const ended = entries[index + 1];
-    // A third of three nodes is none: that kill hit nobody.
+    // The target group can be empty, such as a minority third of three nodes.
     if (ended?.value instanceof EdnMap && ended.value.entries.length === 0) return [];
     const names = namesIn([begun.value, ended?.value ?? null]);
-    // Without its second entry a kill may have happened at any time until the end.
+    // Without its second entry, the kill may have happened at any later time.
     return [{ from: begun.index, to: ended?.index ?? Number.MAX_SAFE_INTEGER, names }];
   });
   return (node) =>
     kills.filter(({ names }) => typeof node === "number" || names.size === 0 || names.has(node));
 }
 
-/** All strings in a value: Jepsen writes `{"n1" :killed}`, and a list of names is as good. */
+/** Extracts node names from Jepsen's `{"n1" :killed}` or from a plain list of names. */
 function namesIn(value: Edn): ReadonlySet<string> {
   if (typeof value === "string") return new Set([value]);
   const items = value instanceof EdnMap ? value.entries.map(([key]) => key) : itemsOf(value);

@@ -1,14 +1,14 @@
 /**
- * The verdict on a workload whose clients add values to a set, and read all of it: Maelstrom's
- * set-full, and what that misses. A value is in the end one of these:
+ * Checks workloads in which clients add values to a set and read the whole set (broadcast, g-set).
+ * It combines Jepsen's set-full checker with eddy's extra checks. Each value ends up as one of:
  *
- *     stable      since some moment every read has shown it
- *     lost        it was acknowledged or read, but the last reads lack it
- *     gone        lost, as only nodes that were killed had it: excused unless the nodes are durable
- *     never read  none of these, such as one whose broadcast failed
+ *     stable          from some point on, every read returned it
+ *     lost            acknowledged or read, but absent from the final reads
+ *     lost with node  lost because only killed nodes held it; excused unless nodes are durable
+ *     never read      none of the above, for example because its broadcast failed
  *
- * Two more things can be wrong with a stable one: it is missing if the last read of some node lacks it,
- * and it has vanished if a node showed it and then no longer did.
+ * A stable value can also be missing (absent from one node's final read) or vanished (a node
+ * returned it and later omitted it).
  */
 
 import { type Edn } from "../../history/edn.ts";
@@ -27,7 +27,7 @@ export function judgeSet(input: WorkloadInput): WorkloadVerdict {
   const adds = calls.filter(({ invocation }) => invocation.f !== "read");
   const killsOf = killsIn(history);
   const lives = livesOf(reads, killsOf);
-  /** As if nobody had been killed. */
+  /** One incarnation per node, ignoring kills. */
   const wholeLives = livesOf(reads);
   const timelines = timelinesOf(adds, wholeLives, book);
   const held = heldIn(adds, lives, killsOf, book);
@@ -43,7 +43,7 @@ export function judgeSet(input: WorkloadInput): WorkloadVerdict {
     ...setFull,
     phantoms: phantomsIn(wholeLives, timelines, book),
     duplicates: duplicatesIn(reads, book),
-    // A node that promised to lose nothing must show again what it showed before it was killed.
+    // A durable node must still return its values after a restart.
     vanished: vanishedFrom(isDurable ? wholeLives : lives, book),
     lostWithNode: elementsOf(lostWithNode),
     heals: healsOf(history, lives, [...expected], nodes?.length ?? concurrency),
@@ -51,7 +51,7 @@ export function judgeSet(input: WorkloadInput): WorkloadVerdict {
     serverMessagesPerBroadcast:
       net && adds.length > 0 ? net.servers.messages / adds.length : undefined,
   };
-  // One that was read once and then not again, while its broadcast was in doubt, is no loss either.
+  // set-full also files an indeterminate add that was read once, but not later, under never-read.
   const unread = neverRead.filter(({ lastPresent }) => lastPresent === undefined);
   const verb = adds[0]?.invocation.f === "add" ? "added" : "broadcast";
   const counts = [`${outcomes.length} ${verb}`];
@@ -72,7 +72,7 @@ export function judgeSet(input: WorkloadInput): WorkloadVerdict {
   };
 }
 
-/** The nodes whose last reads were not answered, or that no client read; if a history marks its last reads. */
+/** Warns about nodes without a successful final read, if the history marks its final reads. */
 function unreadAtEnd(reads: readonly Read[], nodes: readonly string[] = []): string[] {
   const last = reads.filter(({ completion }) => completion.isFinal);
   const unread = nodes.filter((name) => !last.some(({ node }) => node === name));
@@ -80,7 +80,7 @@ function unreadAtEnd(reads: readonly Read[], nodes: readonly string[] = []): str
   return [`no final read completed on ${nodesText(unread)}, so the final state there is unknown`];
 }
 
-/** Only the worst of what is wrong is explained. */
+/** Explains why eddy rejects a run that Maelstrom accepts, naming only the most serious anomaly. */
 function whyItMatters({ phantoms, duplicates }: ValuesVerdict, verb: string): string {
   if (phantoms.length > 0) return `clients read values that were never ${verb}`;
   if (duplicates.length > 0) return "a read returned the same value more than once";
@@ -96,7 +96,7 @@ function reasonsOf(values: ValuesVerdict, verb: string): string[] {
     const more = texts.size > 1 ? ` (and likewise for ${count(texts.size - 1, "more value")})` : "";
     return `reads returned the string ${valueText(text)}, but the client sent the number ${Number(text)}${more}`;
   });
-  // A number that came back as a text is neither lost nor made up.
+  // A number that came back as a string was reported above, so it is neither lost nor a phantom.
   const missed = elementsOf(lost).filter((value) => !texts.has(`${value}`));
   const unknown = phantoms.filter((value) => !texts.has(value));
   const repeated = duplicates.map(([value]) => value);

@@ -1,7 +1,7 @@
 /**
- * `:workload` of broadcast: for every value whether, and after how long, it was there for good.
- * After jepsen.checker/set-full, not linearizable, with broadcast for add. For that a timeline says when
- * a value was added, and when it was last seen and last missed (SetFullElement).
+ * Determines whether each value became stable, and how long that took. This follows
+ * jepsen.checker/set-full in its non-linearizable mode, with broadcast in place of add. A Timeline
+ * corresponds to Jepsen's SetFullElement.
  */
 
 import {
@@ -20,22 +20,22 @@ import { toTaggedOperation, type Call } from "../../history/calls.ts";
 import { validityToEdn, type Validity } from "../validity.ts";
 import { type Life } from "./lives.ts";
 
-/** The outcomes of one kind are sorted by value, as all are. */
+/** All lists of outcomes are sorted by value. */
 export interface SetFullVerdict {
   readonly validity: Validity;
-  /** What became of every value that was broadcast. */
+  /** One outcome per attempted value. */
   readonly outcomes: readonly ElementOutcome[];
   readonly stable: readonly ElementOutcome[];
-  /** The stable values that some read lacked after they were known. */
+  /** Stable values that were absent from some read after they were known. */
   readonly stale: readonly ElementOutcome[];
-  /** Without those that nobody is blamed for. */
+  /** Excludes excused losses. */
   readonly lost: readonly ElementOutcome[];
   readonly neverRead: readonly ElementOutcome[];
-  /** Sorted. */
+  /** In ascending order. */
   readonly stableLatenciesMs: readonly number[];
 }
 
-/** What became of a value. Latencies are whole milliseconds after it was known. */
+/** The fate of one value. Latency is in whole milliseconds from the time it became known. */
 interface ElementOutcome extends Timeline {
   readonly kind: "stable" | "lost" | "never-read";
   readonly latencyMs: number;
@@ -43,7 +43,7 @@ interface ElementOutcome extends Timeline {
 
 const WORST_STALE_COUNT = 8;
 
-/** Invalid if a value is lost that `isExcused` does not hold for, unknown if none is stable. */
+/** The result is invalid if any loss is not excused, and unknown if no value is stable. */
 export function judgeSetFull(
   timelines: Iterable<Timeline>,
   isExcused: (value: Timeline) => boolean,
@@ -67,16 +67,16 @@ export function judgeSetFull(
 }
 
 /**
- * Stable: the latest read that shows it began after the latest that lacks it. Lost: it was known
- * before that latest lack began, and no later read shows it. A read that overlaps the broadcast
- * may lack the value, which leaves it neither: never read.
+ * A value is stable if the last read that returned it was invoked after the last read that omitted
+ * it. It is lost if the last read that omitted it was invoked after it was known, and no later read
+ * returned it. Otherwise it is never-read: a read concurrent with the add may legally omit it.
  */
 function outcomeOf(timeline: Timeline): ElementOutcome {
   const { known, lastPresent, lastAbsent } = timeline;
   const [present, absent] = [lastPresent?.index ?? -1, lastAbsent?.index ?? -1];
   const isStable = present > absent;
   const isLost = absent > Math.max(present, known?.index ?? Infinity);
-  // The value settled right after the last read that said otherwise, if there was one.
+  // The value settled just after the last read that contradicts its final state, if any.
   const settled = isStable ? lastAbsent : lastPresent;
   const latencyNs = (settled?.timeNs ?? -1) + 1 - (known?.timeNs ?? 0);
   return {
@@ -86,10 +86,10 @@ function outcomeOf(timeline: Timeline): ElementOutcome {
   };
 }
 
-/** As in results.edn, in the order of Clojure's hash map, in which Maelstrom prints it. */
+/** `:workload` in results.edn. Keys are in the order of Clojure's hash map, as in Maelstrom. */
 export function setFullToEdn(verdict: SetFullVerdict): EdnMap {
   const { outcomes, stable, stale, lost, neverRead, validity } = verdict;
-  // The highest latencies first, of equal ones the larger element.
+  // Highest latency first; ties go to the larger element.
   const slowest = stale.toReversed().toSorted((one, other) => other.latencyMs - one.latencyMs);
   return ednMap({
     "worst-stale": new EdnList(slowest.slice(0, WORST_STALE_COUNT).map(toStale)),
@@ -105,7 +105,7 @@ export function setFullToEdn(verdict: SetFullVerdict): EdnMap {
     "attempt-count": outcomes.length,
     "lost-latencies": quantilesToEdn(sortedLatencies(lost)),
     "never-read": new EdnList(elementsOf(neverRead)),
-    // Jepsen's test for duplicates never fires, a known slip; extras.ts has our own.
+    // Jepsen's duplicate check never fires (a known bug). extras.ts has a working one.
     duplicated: new EdnMap([]),
   });
 }
@@ -125,7 +125,7 @@ function toStale({ element, latencyMs, known, lastAbsent }: ElementOutcome): Edn
   });
 }
 
-/** Maelstrom calls a broadcast an add before it hands the history to Jepsen. */
+/** Maelstrom renames broadcast to add before it passes the history to Jepsen. */
 function asAdd(operation: Operation): Operation {
   return operation.f === "read" ? operation : { ...operation, f: "add" };
 }
@@ -134,7 +134,7 @@ function sortedLatencies(outcomes: readonly ElementOutcome[]): number[] {
   return outcomes.map(({ latencyMs }) => latencyMs).toSorted((left, right) => left - right);
 }
 
-/** The element at ⌊n·q⌋ of a sorted list, the last at most; 0 for an empty list. */
+/** The element at index ⌊n·q⌋ of a sorted list, clamped to the last one; 0 for an empty list. */
 export function quantile(sorted: readonly number[], fraction: number): number {
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * fraction))] ?? 0;
 }
@@ -148,25 +148,25 @@ function quantilesToEdn(sorted: readonly number[]): EdnMap | undefined {
   return new EdnMap(entries);
 }
 
-/** A value that clients asked to add. */
+/** The key events in the history of one attempted value. */
 export interface Timeline {
   readonly number: number;
   readonly element: Edn;
-  /** The first request to add it. */
+  /** The first invocation of an add of this value. */
   readonly attempted: Operation;
-  /** The last one: there its timeline begins anew, as in Jepsen. */
+  /** The last such invocation. As in Jepsen, adding a value again restarts its timeline. */
   readonly begun: Operation;
-  /** The first completion that proves it: of its addition, or of a read that shows it. */
+  /** The first completion that proves the value exists: its add, or a read that returned it. */
   known?: Operation;
-  /** The latest request of a read that shows it, and of one that lacks it. */
+  /** The latest invocations of a read that returned the value and of one that omitted it. */
   lastPresent?: Operation;
   lastAbsent?: Operation;
 }
 
-/** By the number of the value; undefined for one that nobody asked to add. */
+/** Indexed by value ID; undefined for a value that no client tried to add. */
 export type Timelines = readonly (Timeline | undefined)[];
 
-/** `nodes` are their lives without kills, of which each read is part. */
+/** `nodes` has one incarnation per node, ignoring kills, so that it covers every read. */
 export function timelinesOf(
   adds: readonly Call[],
   nodes: readonly Life[],
@@ -185,17 +185,17 @@ export function timelinesOf(
   for (const { readings } of nodes) {
     const begins = Int32Array.from(readings, ({ invocation }) => invocation.index);
     const ends = Int32Array.from(readings, ({ completion }) => completion.index);
-    /** By value whether the last reading shows it, and since which one it does or does not. */
+    /** Per value ID: whether the current run of reads contains it, and where that run starts. */
     const shown = new Uint8Array(timelines.length);
     const since = new Int32Array(timelines.length);
-    /** Takes note of the readings in a row that all show a value, or all lack it. */
+    /** Records a run of consecutive reads that all contain a value, or all omit it. */
     const note = (number: number, until: number): void => {
       const timeline = timelines[number];
       if (timeline === undefined) return;
       const [start, from] = [timeline.begun.index, since[number] ?? 0];
       let latest = -1;
       for (let index = until - 1; index >= from; index--) {
-        // One that was over by then began earlier, and so did all before it.
+        // Reads are in completion order, so neither this one nor an earlier one was invoked later.
         if ((ends[index] ?? 0) <= Math.max(begins[latest] ?? -1, start)) break;
         if (latest < 0 || (begins[index] ?? 0) > (begins[latest] ?? 0)) latest = index;
       }

@@ -1,11 +1,11 @@
 /**
- * The cycles of a graph of transactions, each of which contradicts a consistency model. That there is
- * one takes linear time to find out: a model holds only if the edges that it respects have no strongly
- * connected component. Then a search in breadth shows the shortest cycle.
+ * Finds and classifies cycles in a transaction dependency graph. A consistency model is violated if
+ * the subgraph of the edge types it constrains has a strongly connected component, which takes linear
+ * time to detect. A breadth-first search then extracts a shortest cycle as the witness.
  *
- * The types are those of elle.txn. Adya (1999) has G0 (writes only), G1c (writes and reads), G-single
- * (one anti-dependency, rw) and G2-item (several). Snapshot isolation allows a cycle only if two of
- * these follow each other (Cerone and Gotsman 2016), hence G-nonadjacent.
+ * The anomaly names are those of elle.txn. Adya (1999) defines G0 (ww edges only), G1c (ww and wr),
+ * G-single (one anti-dependency, or rw edge) and G2-item (several). Snapshot isolation allows only
+ * cycles with two adjacent rw edges (Cerone and Gotsman 2016), hence G-nonadjacent.
  */
 
 import { ANY, Graph, REASONS, cyclesAmong, type Reason } from "./graph.ts";
@@ -13,15 +13,15 @@ import { CYCLE_TESTS, impossibleAfter, type CycleTest } from "./models.ts";
 
 type DataType = "G0" | "G1c" | "G-single-item" | "G-nonadjacent-item" | "G2-item";
 
-/** With `-process` or `-realtime`, the cycle needs the order of a process or of real time. */
+/** The suffix `-process` or `-realtime` means that the cycle includes an edge of that order. */
 type CycleType = `${DataType}${"" | "-process" | "-realtime"}`;
 
 export interface Witness {
-  /** A search that was given up leaves it open whether there is a cycle of the type G-single-item. */
+  /** `cycle-search-timeout` means that the search for a G-single-item cycle was inconclusive. */
   readonly type: CycleType | "cycle-search-timeout";
-  /** The last one leads to the first. */
+  /** The edges of the cycle. The last one leads back to the first. */
   readonly steps: readonly Step[];
-  /** How many transactions there were, if the search was given up. */
+  /** The size of the component, if the search timed out. */
   readonly searchedCount?: number;
 }
 
@@ -31,14 +31,14 @@ export interface Step {
   readonly target: number;
 }
 
-/** Edges that are followed for a cycle shorter than those that were found. */
+/** The budget of edge traversals for improving on a cycle that has already been found. */
 const EDGES_FOR_SHORTER = 1_000_000;
-/** Edges that are followed for a cycle with one rw edge. */
+/** The budget of edge traversals for finding a cycle with exactly one rw edge. */
 const EDGES_FOR_SINGLE = 20_000_000;
 
-/** For each component of the graph a cycle for each of the weakest models that it contradicts. */
+/** Finds, in each strongly connected component, a cycle for each of the weakest models it violates. */
 export function witnessesIn(graph: Graph): Witness[] {
-  // As in Elle, what a transaction does by itself counts only where others are in a circle with it.
+  // As in Elle, a self-loop counts only within a larger component.
   const components = cyclesAmong(graph, ANY).filter(({ length }) => length > 1);
   return components.flatMap((nodes) => {
     const part = graph.partOf(nodes);
@@ -49,7 +49,7 @@ export function witnessesIn(graph: Graph): Witness[] {
       if (cycle === undefined) continue;
       const witness = explained(part, cycle, test);
       found.push(witness);
-      // Consistent view and its like forbid only a cycle with a single rw edge.
+      // Models such as consistent view forbid only cycles with a single rw edge.
       if (witness.type === "G-nonadjacent-item") found.push(...withOneRw(part, test));
     }
     return found.map(({ steps, ...witness }) => ({
@@ -61,7 +61,7 @@ export function witnessesIn(graph: Graph): Witness[] {
   });
 }
 
-/** A shortest cycle of the smallest component that contradicts the model; undefined if none does. */
+/** Returns a shortest cycle of the smallest component that violates the model, if there is one. */
 function contradictionOf(graph: Graph, { reasons, isExtended }: CycleTest): number[] | undefined {
   const searched = isExtended ? withRwApart(graph, reasons) : graph;
   const wanted = isExtended ? ANY : reasons;
@@ -73,8 +73,8 @@ function contradictionOf(graph: Graph, { reasons, isExtended }: CycleTest): numb
 }
 
 /**
- * The edges with these reasons, and rw edges that cannot follow each other: each node is there twice, and
- * they lead from its first place to the second place of another one.
+ * Builds a graph of the given edge types plus rw edges, in which no path has two adjacent rw edges.
+ * Each node is duplicated; rw edges lead into a node's copy, and the copy has no outgoing rw edges.
  */
 function withRwApart(graph: Graph, reasons: number): Graph {
   const apart = new Graph(2 * graph.size);
@@ -90,7 +90,7 @@ function withRwApart(graph: Graph, reasons: number): Graph {
   return apart;
 }
 
-/** The graph is strongly connected by these edges. */
+/** The graph must be strongly connected by the given edge types. */
 function shortestCycle(graph: Graph, reasons: number): number[] {
   const search = { left: EDGES_FOR_SHORTER };
   let shortest: number[] = [];
@@ -102,7 +102,7 @@ function shortestCycle(graph: Graph, reasons: number): number[] {
   return shortest;
 }
 
-/** A cycle with one rw edge, if there is one. */
+/** Searches for a cycle with exactly one rw edge. */
 function withOneRw(graph: Graph, test: CycleTest): Witness[] {
   const search = { left: EDGES_FOR_SINGLE };
   for (let source = 0; source < graph.size; source++) {
@@ -116,7 +116,7 @@ function withOneRw(graph: Graph, test: CycleTest): Witness[] {
   return [];
 }
 
-/** The nodes of a shortest way, without the last one; empty if there is none. Searches in breadth. */
+/** Breadth-first search. Returns a shortest path without its last node; empty if there is none. */
 function wayBetween(
   graph: Graph,
   reasons: number,
@@ -143,8 +143,8 @@ function wayBetween(
 }
 
 /**
- * Where an edge has several reasons, the one that makes the worst cycle: data before an order, and rw
- * last.
+ * When two transactions are joined by several edges, prefer the type that yields the most severe
+ * anomaly: ww and wr first, then process and real-time order, and rw last.
  */
 const PREFERENCE: readonly Reason[] = ["ww", "wr", "process", "realtime", "rw"];
 
@@ -163,8 +163,8 @@ function explained(graph: Graph, cycle: readonly number[], test: CycleTest): Wit
 }
 
 /**
- * The order of real time, or of one process, leads on by itself: one step of it is enough. It comes last,
- * or else an anti-dependency does, as that contradicts the rest.
+ * Collapses consecutive process or real-time edges, since those orders are transitive. Then rotates
+ * the cycle so that it ends with the contradiction: an order edge if it has one, or else an rw edge.
  */
 function contracted(steps: readonly Step[]): Step[] {
   const needed = steps.filter(
@@ -178,12 +178,12 @@ function contracted(steps: readonly Step[]): Step[] {
   });
 }
 
-/** Whether an edge with this reason needs no data. */
+/** Returns true for edges that come from timing rather than from data. */
 export function isOrder(reason: Reason): reason is "process" | "realtime" {
   return reason === "process" || reason === "realtime";
 }
 
-/** The type of the cycle whose edges have these reasons, in their order. */
+/** Classifies a cycle by the sequence of its edge types. */
 function typeOfCycle(reasons: readonly Reason[]): CycleType {
   const isAdjacent = reasons.some((reason, at) => reason === "rw" && reasons.at(at - 1) === "rw");
   const rwCount = reasons.filter((reason) => reason === "rw").length;

@@ -1,18 +1,18 @@
 /**
- * What must come before what, and why: a directed graph of calls, its strongly connected components,
- * and the orders that need no data: that of each process, and that of real time (after elle.core).
+ * The dependency graph: a directed multigraph with typed edges, its strongly connected components,
+ * and the process and real-time orders (as in elle.core).
  */
 
 import { isEnded, type Call } from "../../history/calls.ts";
 
-/** Why the source of an edge comes before its target; two nodes may have several edges. */
+/** Edge types as bit flags. Two nodes may be joined by edges of several types. */
 export const REASONS = { ww: 1, wr: 2, rw: 4, process: 8, realtime: 16 } as const;
 
 export type Reason = keyof typeof REASONS;
 
-/** Nodes are numbers from 0. */
+/** Nodes are the integers from 0 to `size - 1`. */
 export class Graph {
-  /** By source. An edge is 32 times its target, and its reason: objects take several times the memory. */
+  /** Adjacency lists. An edge is packed as `32 * target + type`; objects take several times the memory. */
   readonly #edges: readonly number[][];
 
   constructor(size: number) {
@@ -31,7 +31,7 @@ export class Graph {
     this.#edges[source]?.push(32 * target + reason);
   }
 
-  /** The edges of a node that have one of these reasons. */
+  /** Yields a node's outgoing edges whose type is in `mask`. */
   *from(
     source: number,
     wanted: number,
@@ -41,7 +41,7 @@ export class Graph {
     }
   }
 
-  /** The edges among some nodes, which get their indices in the list as numbers. */
+  /** Returns the subgraph induced by `nodes`, renumbered by their position in that list. */
   partOf(nodes: readonly number[]): Graph {
     const indices = new Map(nodes.map((node, index) => [node, index]));
     const part = new Graph(nodes.length);
@@ -58,12 +58,12 @@ export class Graph {
 export const ANY: number = Object.values(REASONS).reduce((sum, reason) => sum | reason, 0);
 
 /**
- * The strongly connected components that have a cycle of edges with one of these reasons (Tarjan 1972,
- * without recursion).
+ * Returns the strongly connected components that contain a cycle, following only edges whose type is
+ * in `mask`. This is Tarjan's algorithm (1972) with an explicit stack.
  */
 export function cyclesAmong(graph: Graph, wanted: number): number[][] {
   const components: number[][] = [];
-  /** When each node was met, from 1; and the earliest open one that it leads to. */
+  /** Each node's discovery time, from 1, and the earliest one on the stack that it can reach. */
   const met = new Int32Array(graph.size);
   const earliest = new Int32Array(graph.size);
   const isOpen = new Uint8Array(graph.size);
@@ -105,7 +105,7 @@ function lower(values: Int32Array, at: number, value: number): void {
   if (value < (values[at] ?? 0)) values[at] = value;
 }
 
-/** From each ok call of a process to its next. `calls` are in the order in which they ended. */
+/** Links each successful call to its process's next one. `calls` must be in completion order. */
 export function addProcessOrder(calls: readonly Call[], graph: Graph): void {
   const latest = new Map<number, number>();
   for (const [number, { process, type }] of calls.entries()) {
@@ -117,17 +117,17 @@ export function addProcessOrder(calls: readonly Call[], graph: Graph): void {
 }
 
 /**
- * From each ok call to those that began after it ended, but not to those of them that another one in
- * between leads to. So a call has as many edges as there are processes, at most.
+ * Links each successful call to the calls invoked after it completed, omitting transitive edges.
+ * A call therefore has at most one incoming real-time edge per process.
  */
 export function addRealtimeOrder(calls: readonly Call[], graph: Graph): void {
   const beganAt = (number: number): number => calls[number]?.invocation.index ?? 0;
   const ended = calls.flatMap((call, number) => (isEnded(call) ? [number] : []));
   const begun = ended.toSorted((one, other) => beganAt(one) - beganAt(other));
   let next = 0;
-  /** The latest that ended ok: none of them began after another of them ended. */
+  /** The most recently completed successful calls, which are all mutually concurrent. */
   let latest: readonly number[] = [];
-  /** For each running call what was the latest when it began. */
+  /** For each pending call, the frontier at its invocation. */
   const earlier = new Map<number, readonly number[]>();
   for (const [number, { completion, type }] of calls.entries()) {
     for (; next < begun.length && beganAt(begun[next] ?? 0) < completion.index; next++) {

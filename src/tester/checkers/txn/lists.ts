@@ -1,7 +1,7 @@
 /**
- * The checker of txn-list-append: transactions over lists, in which each element is appended once. A
- * read shows the whole history of its list, so the longest read of a key is the order in which its
- * elements came to be (Kingsbury and Alvaro, "Elle", VLDB 2020). After elle.list-append.
+ * Dependency analysis for txn-list-append, following elle.list-append. Each element is appended only
+ * once and a read returns the whole list, so the longest read of a key reveals its version order
+ * (Kingsbury and Alvaro, "Elle", VLDB 2020).
  */
 
 import { EdnMap, EdnSymbol, ednMap, isEqual, isVector, type Edn } from "../../history/edn.ts";
@@ -28,7 +28,7 @@ type List = readonly Edn[];
 
 type Order = ReadonlySet<Version>;
 
-/** Throws AmbiguousHistoryError if an element was to be appended twice, or if its answer lacks it. */
+/** Throws AmbiguousHistoryError if an element is appended twice or a reply omits an append. */
 export function analyzeLists(
   transactions: readonly Transaction[],
   uses: Iterable<KeyUse>,
@@ -59,7 +59,7 @@ export function analyzeLists(
   };
 }
 
-/** The longest read of a key tells the order of its elements. What that lacks came after all of it. */
+/** Infers the version order from the longest read. Elements it lacks come after all it contains. */
 function versionsOf(use: KeyUse): { readonly versions: Versions; readonly order: Order } {
   const versions = new Versions(use);
   let longest: List = [];
@@ -79,11 +79,11 @@ function versionsOf(use: KeyUse): { readonly versions: Versions; readonly order:
     previous = version;
   }
   previous.later.push(...others);
-  // A single append needs no read.
+  // A key with a single append has a known order even without a read.
   return { versions, order: others.length === 1 && order.size === 0 ? new Set(others) : order };
 }
 
-/** Whether an answer says so, or there was none. */
+/** Returns true if some completion, of any type, includes the append of this version. */
 function isAppended({ writers, failed }: Version): boolean {
   return writers.length > 0 || failed !== undefined;
 }
@@ -105,14 +105,14 @@ function* wrongLists(versions: Versions, order: Order): Generator<Anomaly> {
   yield* dirtyUpdates(key, order);
   for (const { access, list } of reads) {
     const shown = list.map((element) => versions.of(element));
-    // Elle breaks only at one of the longest reads. A shorter one that shows what nobody appended
-    // contradicts those.
+    // Elle crashes on a garbage element only in a longest read. In a shorter read, such an element
+    // is already reported as an incompatible order.
     yield* readOfOthers(access, key, shown, list.length === lists.at(-1)?.length);
   }
   yield* lostUpdates(versions);
 }
 
-/** The first two lists of which the shorter one does not begin the longer one. */
+/** Finds the first two reads where the shorter is not a prefix of the longer. */
 function* incompatibleOrder(key: Edn, lists: readonly List[]): Generator<Anomaly> {
   const at = lists.findIndex((longer, index) => !begins(lists[index - 1] ?? [], longer));
   if (at < 0) return;
@@ -125,7 +125,7 @@ function* incompatibleOrder(key: Edn, lists: readonly List[]): Generator<Anomaly
   };
 }
 
-/** Appends that failed with a committed one after them. */
+/** Finds committed appends that follow a failed append in the version order. */
 function* dirtyUpdates(key: Edn, order: Order): Generator<Anomaly> {
   let values: Edn[] = [];
   let failed: Transaction | undefined;
@@ -152,7 +152,7 @@ function dirtyUpdate(key: Edn, values: List, failed: Transaction, writer: Transa
   };
 }
 
-/** Reads that show an element more than once. */
+/** Finds reads that contain an element more than once. */
 function* repetitions(transaction: Transaction): Generator<Anomaly> {
   for (const [index, step] of transaction.steps.entries()) {
     const [, key, list] = step;
@@ -167,7 +167,7 @@ function* repetitions(transaction: Transaction): Generator<Anomaly> {
   }
 }
 
-/** The first append whose element the transaction had read before. */
+/** Finds the first element that a transaction read before appending it. */
 function* futureRead(transaction: Transaction): Generator<Anomaly> {
   const { steps } = transaction;
   for (const [at, step] of steps.entries()) {

@@ -1,14 +1,14 @@
 /**
- * Consistency models, which of them are stronger than others, and which anomalies each one forbids:
- * the lattice of elle.consistency-model, whose sources are Adya's thesis (1999), Bailis et al.
- * (Highly Available Transactions), Cerone et al. (2015) and Daudjee and Salem (2004, 2006).
+ * The lattice of consistency models and the anomalies that each forbids, following
+ * elle.consistency-model. Its sources are Adya's thesis (1999), Bailis et al. (Highly Available
+ * Transactions), Cerone et al. (2015) and Daudjee and Salem (2004, 2006).
  */
 
 import { REASONS } from "./graph.ts";
 
 type Relation = ReadonlyMap<string, readonly string[]>;
 
-/** Models have several names. Here the left one stands for the right one, which Elle prints. */
+/** Maps alternative model names to the canonical names that Elle prints. */
 const OTHER_NAMES: Readonly<Record<string, string>> = {
   "PL-1": "read-uncommitted",
   "PL-2": "read-committed",
@@ -30,7 +30,7 @@ const OTHER_NAMES: Readonly<Record<string, string>> = {
   "strong-PL-2": "strong-read-committed",
 };
 
-/** What satisfies the model on the left satisfies those on the right. */
+/** Maps each model to the weaker models that it directly implies. */
 const WEAKER: Relation = new Map(
   Object.entries({
     "read-committed": ["read-uncommitted"],
@@ -81,10 +81,10 @@ const WEAKER: Relation = new Map(
   }),
 );
 
-/** What a model forbids beyond the weaker ones. */
+/** The anomalies that each model forbids in addition to those of its weaker models. */
 const FORBIDDEN: Relation = new Map(
   Object.entries({
-    // A garbage read is not Elle's, which breaks at a value that nobody wrote.
+    // garbage-read is eddy's addition: Elle crashes on a value that was never written.
     "read-uncommitted": ["G0", "duplicate-elements", "cyclic-versions", "garbage-read"],
     "read-committed": ["G1a", "G1b", "G1c"],
     "cursor-stability": ["lost-update"],
@@ -104,7 +104,7 @@ const FORBIDDEN: Relation = new Map(
   }),
 );
 
-/** The anomaly on the left is also each one on the right. */
+/** Maps each anomaly to the more general anomalies that it implies. */
 const IMPLIED: Relation = new Map(
   Object.entries({
     "incompatible-order": ["G1a"],
@@ -119,7 +119,7 @@ const IMPLIED: Relation = new Map(
   }),
 );
 
-/** A cycle of data is one of processes too, and that is one of real time: processes take turns. */
+/** Each cycle type implies its `-process` variant, which implies its `-realtime` variant. */
 function withVariants(type: string, ...implied: string[]): Record<string, readonly string[]> {
   return {
     [type]: [...implied, `${type}-process`],
@@ -128,18 +128,18 @@ function withVariants(type: string, ...implied: string[]): Record<string, readon
   };
 }
 
-/** A model that falls if there is a cycle of certain edges. */
+/** A model, and the edge types in which a cycle violates it. */
 export interface CycleTest {
   readonly model: string;
-  /** A sum of REASONS. */
+  /** A bit mask of EDGE_TYPES. */
   readonly reasons: number;
-  /** Snapshot isolation: an rw edge counts too, but only right after one of `reasons`. */
+  /** For snapshot isolation: rw edges count too, as long as no two of them are adjacent. */
   readonly isExtended: boolean;
 }
 
 const { ww, wr, rw, process, realtime } = REASONS;
 
-/** A weaker model comes before all that are stronger. */
+/** Ordered so that each model comes before all stronger ones. */
 export const CYCLE_TESTS: readonly CycleTest[] = [
   cycleTest("read-uncommitted", ww),
   cycleTest("read-committed", ww | wr),
@@ -159,10 +159,10 @@ function cycleTest(model: string, reasons: number, isExtended = false): CycleTes
   return { model, reasons, isExtended };
 }
 
-/** What counts if nothing says what was asked for. */
+/** The models to check when a run specifies none. */
 export const DEFAULT_MODELS: readonly string[] = ["strong-serializable"];
 
-/** By model all that it forbids, with what the weaker ones do. */
+/** Maps each model to every anomaly it forbids, including those of its weaker models. */
 const MODELS: ReadonlyMap<string, ReadonlySet<string>> = new Map(
   [...WEAKER].flat(2).map((model) => {
     const forbidden = [...reach([model], WEAKER)].flatMap((weaker) => FORBIDDEN.get(weaker) ?? []);
@@ -170,12 +170,12 @@ const MODELS: ReadonlyMap<string, ReadonlySet<string>> = new Map(
   }),
 );
 
-/** The error for a name that is no consistency model. It names the nearest ones. */
+/** A consistency model name is missing or unknown. */
 export class ModelError extends Error {
   override readonly name = "ModelError";
 }
 
-/** Models by the names that Elle prints, from names with commas, blanks or both between them. */
+/** Parses model names separated by commas or white space, and returns their canonical names. */
 export function parseModels(text: string): string[] {
   const names = text.split(/[\s,]+/u).filter((name) => name !== "");
   if (names.length === 0) throw new ModelError("Expected at least one consistency model");
@@ -192,7 +192,7 @@ function toModel(text: string): string {
   throw new ModelError(`Unknown consistency model ${text}; the closest matches are ${names}`);
 }
 
-/** Which part of their pairs of letters two names have in common, from 0 to 1 (Dice). */
+/** The Dice coefficient of two names' bigrams, from 0 to 1. */
 function likeness(left: string, right: string): number {
   const [one, other] = [left, right].map(
     (name) => new Set(Array.from(name, (_, index) => name.slice(index, index + 2))),
@@ -201,21 +201,21 @@ function likeness(left: string, right: string): number {
   return (2 * one.intersection(other).size) / (one.size + other.size);
 }
 
-/** The anomalies that must not be there if all these models hold, by the names of `parseModels`. */
+/** Returns the anomalies that any of these models forbids. Model names must be canonical. */
 export function forbiddenBy(models: readonly string[]): Set<string> {
   const direct = new Set(models.flatMap((model) => [...(MODELS.get(model) ?? [])]));
   const types = [...direct, ...IMPLIED.keys()];
   return new Set(types.filter((type) => !reach([type], IMPLIED).isDisjointFrom(direct)));
 }
 
-/** The models that cannot hold if these anomalies are there. */
+/** Returns the models that these anomalies rule out. */
 export function impossibleAfter(types: Iterable<string>): Set<string> {
   const found = reach(types, IMPLIED);
   const impossible = [...MODELS].filter(([, forbidden]) => !forbidden.isDisjointFrom(found));
   return new Set(impossible.map(([model]) => model));
 }
 
-/** Elle's `:not`, the weakest models that cannot hold, and `:also-not`, the others; both sorted. */
+/** Splits the violated models into Elle's `:not` (the weakest) and `:also-not`, both sorted. */
 export function boundaryOf(types: Iterable<string>): { not: string[]; alsoNot: string[] } {
   const impossible = impossibleAfter(types);
   const isWeakest = (model: string): boolean =>
@@ -224,7 +224,7 @@ export function boundaryOf(types: Iterable<string>): { not: string[]; alsoNot: s
   return { not: sorted.filter(isWeakest), alsoNot: sorted.filter((model) => !isWeakest(model)) };
 }
 
-/** Whatever can be reached from the first ones, these included. */
+/** The reflexive, transitive closure of `start` under a relation. */
 function reach(first: Iterable<string>, next: Relation): Set<string> {
   const reached = new Set(first);
   for (const name of reached) for (const other of next.get(name) ?? []) reached.add(other);

@@ -1,4 +1,4 @@
-/** What is wrong with the reads of transactions, of lists and of registers, without a graph. */
+/** Non-cycle anomalies common to lists and registers: internal, G1a, G1b and lost update. */
 
 import { EdnSymbol, ednMap, isEqual, isVector, keyOf, type Edn } from "../../history/edn.ts";
 import { valueText } from "../../history/text.ts";
@@ -16,16 +16,16 @@ import {
 } from "./transactions.ts";
 
 export interface Analysis {
-  /** What is wrong without a look at the graph of transactions. */
+  /** Anomalies found without the dependency graph. */
   readonly anomalies: readonly Anomaly[];
-  /** Made again where a cycle is explained, since all of them at once take much memory. */
+  /** Recomputes a key's versions to explain a cycle. Keeping them for all keys costs too much memory. */
   readonly versionsOf: (use: KeyUse) => Versions;
 }
 
-/** What a list may begin with when a transaction has only appended to it. */
+/** Marks the unknown prefix of a list that a transaction has appended to but not read. */
 const ANYTHING = new EdnSymbol("...");
 
-/** The first read that contradicts what the transaction itself read or wrote before. */
+/** Finds the first read that contradicts the transaction's own earlier reads and writes. */
 export function* internalRead(transaction: Transaction): Generator<Anomaly> {
   const state = new Map<number | string, Edn>();
   for (const [index, step] of transaction.steps.entries()) {
@@ -53,8 +53,8 @@ function fits(value: Edn, expected: Edn): boolean {
 }
 
 /**
- * Reads of what failed (G1a), of what its writer overwrote itself (G1b), and of what nobody asked for.
- * `shown` is what the read shows: of a list each element, the last of which is the version.
+ * Finds aborted reads (G1a), intermediate reads (G1b) and reads of values that were never written.
+ * `observed` is the register's version, or one version per list element, ending with the one read.
  */
 export function* readOfOthers(
   access: Access,
@@ -82,8 +82,8 @@ export function* readOfOthers(
 }
 
 /**
- * Committed transactions that read the same version of a key first, and each wrote the next. The order
- * of their writes does not matter. After elle.txn/lost-update-cases.
+ * Finds committed transactions that read the same version of a key and then all wrote that key,
+ * whatever the order of their writes. Follows elle.txn/lost-update-cases.
  */
 export function* lostUpdates({ key, committed }: Versions): Generator<Anomaly> {
   const updates = committed.flatMap((accesses) => {

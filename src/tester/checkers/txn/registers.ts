@@ -1,8 +1,8 @@
 /**
- * The checker of txn-rw-register: transactions over registers, in which each value is written once. A
- * read does not tell what was there before, so only some versions of a register are ordered: nil
- * comes before all, and what a transaction read before what it wrote in its place ("writes follow
- * reads", which is what Maelstrom switches on). After elle.rw-register.
+ * Dependency analysis for txn-rw-register, following elle.rw-register. Each value is written only
+ * once, but a read does not reveal earlier values, so the version order is partial: nil precedes
+ * everything, and the version that a transaction read precedes the one it wrote ("writes follow
+ * reads", which Maelstrom enables).
  */
 
 import { EdnSet, Keyword, ednMap } from "../../history/edn.ts";
@@ -28,7 +28,7 @@ export function analyzeRegisters(
 ): Analysis {
   const all = [...uses];
   const cyclic = all.flatMap((use) => cyclicVersions(versionsOf(use, true)));
-  // One cyclic register shows that writes do not follow reads: then they tell no order at all.
+  // A cyclic version order disproves "writes follow reads", so drop that assumption for all keys.
   const doWritesFollowReads = cyclic.length === 0;
   const committed = transactions.filter(({ type }) => type === "ok");
   const ofKeys = all.flatMap((use) => {
@@ -45,7 +45,7 @@ export function analyzeRegisters(
 function versionsOf(use: KeyUse, doWritesFollowReads: boolean): Versions {
   const versions = new Versions(use);
   for (const accesses of versions.committed) {
-    // What others can see: the first read, if it came before any write, and the last write.
+    // Only external accesses matter: a read that precedes any write, and the last write.
     const [first] = accesses;
     const before = first?.isRead ? versions.of(first.value) : undefined;
     const write = accesses.findLast(({ isRead }) => !isRead);
@@ -72,13 +72,13 @@ function* wrongReads(versions: Versions): Generator<Anomaly> {
   }
 }
 
-/** The versions of a register that come before themselves. */
+/** Finds cycles in a register's version order. */
 function cyclicVersions({ key, all }: Versions): Anomaly[] {
   const indices = new Map(all.map((version, index) => [version, index]));
   const order = new Graph(all.length);
   for (const [index, { later }] of all.entries()) {
     for (const next of later) {
-      // Who writes again what it read changes nothing.
+      // Writing back the value that was read is not a cycle.
       if (next !== all[index]) order.add(index, indices.get(next) ?? 0, REASONS.ww);
     }
   }

@@ -1,4 +1,4 @@
-/** What is wrong with transactions, for Elle's results and for people. */
+/** Renders transaction anomalies as Elle-compatible EDN and as human-readable explanations. */
 
 import { EdnList, Keyword, ednMap, type Edn, type EdnMap } from "../../history/edn.ts";
 import { valueText } from "../../history/text.ts";
@@ -8,7 +8,7 @@ import { isOrder, type Witness } from "./cycles.ts";
 import { type Reason } from "./graph.ts";
 import { type Access, type Dependency, type Transaction } from "./transactions.ts";
 
-/** A sentence, and below it the transactions that show what it says. */
+/** Formats a one-line summary followed by indented details. */
 export function story(sentence: string, lines: readonly string[]): string {
   return [sentence, ...lines.map((line) => `  ${line}`)].join("\n");
 }
@@ -27,7 +27,7 @@ export function keyText(key: Edn): string {
   return `key ${valueText(key)}`;
 }
 
-/** `what` the transaction did: "read 3 in key 2, which nobody wrote". */
+/** `what` completes "a transaction …", for example "read 3 in key 2, which was never written". */
 export function wrongRead(
   type: string,
   { transaction: reader, index }: Pick<Access, "transaction" | "index">,
@@ -52,23 +52,23 @@ export function wrongRead(
   };
 }
 
-/** Finds why one transaction comes before another. Throws if it does not. */
+/** Finds the data dependency behind an edge. Throws if there is none. */
 export type Explain = (reason: Reason, source: Transaction, target: Transaction) => Dependency;
 
 interface ExplainedStep {
   readonly reason: Reason;
   readonly source: Transaction;
   readonly target: Transaction;
-  /** Undefined for an order that needs no data. */
+  /** Undefined for a process or real-time edge. */
   readonly dependency: Dependency | undefined;
 }
 
 export interface CycleAnomaly extends Anomaly {
-  /** To be drawn; only a search that was given up has no cycle. */
+  /** Lays out the cycle for the report. Absent if the anomaly has no cycle to show. */
   readonly draw?: () => Cycle;
 }
 
-/** The explanations are looked for when the anomaly is told: most of many cycles are not. */
+/** Edges are explained lazily, because most cycles of a badly broken run are never displayed. */
 export function cycleToAnomaly(
   { type, steps, searchedCount }: Witness,
   transactions: readonly Transaction[],
@@ -175,7 +175,7 @@ function reasonText(
     const wrote = isList ? `appended ${value} to ${key}` : `wrote ${key} = ${value}`;
     const did = before.isRead ? `read ${key} = ${value}` : wrote;
     const later = valueText(after.value);
-    // What counts is the order of versions, not of time.
+    // "Later" refers to the version order, not to real time.
     const wroteLater = isList ? `appended ${later} after that` : `wrote the later version ${later}`;
     return `${first} ${did}, and ${second} ${after.isRead ? "read it" : wroteLater}`;
   }

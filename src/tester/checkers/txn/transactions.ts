@@ -1,7 +1,6 @@
 /**
- * The transactions of a history, as the checkers of txn-list-append and txn-rw-register take them, and
- * the versions of each key: who wrote and who read each one, and which come later. From that follows
- * which transaction comes before which, for lists and for registers alike.
+ * The data model shared by txn-list-append and txn-rw-register: transactions, the versions of each
+ * key with their writers, readers and successors, and the dependencies that follow from them.
  */
 
 import { Keyword, isVector, keyOf, type Edn } from "../../history/edn.ts";
@@ -11,14 +10,14 @@ import { type Call } from "../../history/calls.ts";
 import { REASONS, type Graph } from "./graph.ts";
 
 export interface Transaction extends Call {
-  /** Its index among the transactions, in the order in which they ended. */
+  /** Its node in the dependency graph, which is its rank in completion order. */
   readonly number: number;
-  /** What the client asked for, and what the node said that it did: the same if it never answered. */
+  /** The micro-operations of the invocation and of the completion; equal if there was no reply. */
   readonly asked: readonly Step[];
   readonly steps: readonly Step[];
 }
 
-/** One read or write: `[:r 3 nil]`, `[:append 3 1]`, `[:w 3 1]`. A read of what isn't there is nil. */
+/** A micro-operation: `[:r 3 nil]`, `[:append 3 1]` or `[:w 3 1]`. An absent key reads as nil. */
 export type Step = readonly [f: Keyword, key: Edn, value: Edn];
 
 const READ = Keyword.of("r");
@@ -27,7 +26,7 @@ export function isRead([f]: Step): boolean {
   return f === READ;
 }
 
-/** Throws HistoryError at what is no transaction of reads and this kind of write. */
+/** Throws HistoryError unless every call consists of reads and this kind of write. */
 export function transactionsOf(calls: readonly Call[], write: "append" | "w"): Transaction[] {
   const isStep = (step: Edn): step is Step => {
     if (!isVector(step) || step.length !== 3) return false;
@@ -45,7 +44,7 @@ export function transactionsOf(calls: readonly Call[], write: "append" | "w"): T
   });
 }
 
-/** A key, and all transactions that were asked to use it or say that they did. */
+/** A key, and the transactions whose invocation or completion mentions it. */
 export interface KeyUse {
   readonly key: Edn;
   readonly transactions: Transaction[];
@@ -64,23 +63,23 @@ export function usesOf(transactions: readonly Transaction[]): Map<number | strin
   return uses;
 }
 
-/** A version of a key: a value of a register, or a list, which its last element names. */
+/** A version of a key: a register's value, or a list identified by its last element. */
 export interface Version {
   readonly value: Edn;
-  /** Writes that happened, or may have. Where wrong answers name one more than once, the last one counts. */
+  /** Committed or indeterminate writes. If faulty replies claim several, the last one counts. */
   readonly writers: Access[];
   readonly readers: Access[];
-  /** Versions that come later: enough of them that no order is lost. */
+  /** Successors in the version order. Their transitive closure gives all later versions. */
   later: Version[];
-  /** How often clients asked for it to be written, whatever the answer was. */
+  /** The number of invocations that write this version, whatever their outcome. */
   askedCount: number;
-  /** The transaction that wrote it and failed. */
+  /** A failed transaction that wrote this version. */
   failed?: Transaction;
-  /** The transaction that wrote it and then another one, and where that stands. */
+  /** Set for an intermediate version: the writer that overwrote it, and the operation that shows this. */
   overwritten?: { readonly by: Transaction; readonly in: Operation };
 }
 
-/** A read or write of a key: which step of a transaction it is. */
+/** A read or write of a key. `index` is the position of its micro-operation in the transaction. */
 export interface Access {
   readonly transaction: Transaction;
   readonly index: number;
@@ -88,10 +87,10 @@ export interface Access {
   readonly value: Edn;
 }
 
-/** The versions of one key, by the keys of their values. */
+/** All versions of one key. */
 export class Versions {
   readonly key: Edn;
-  /** What each transaction says that it did with the key, without those that failed. */
+  /** The accesses to this key, grouped by transaction. Failed transactions are excluded. */
   readonly accesses: readonly (readonly Access[])[];
   readonly #versions = new Map<number | string, Version>();
 
@@ -104,8 +103,8 @@ export class Versions {
       });
     for (const transaction of transactions) {
       const { invocation, completion, asked, steps } = transaction;
-      // A node may leave out a write that it has done, so what was asked counts as well (elle.txn,
-      // `intermediate-write-indices`).
+      // A reply may omit a write that was applied, so examine the invocation too (as in
+      // `intermediate-write-indices` in elle.txn).
       for (const operation of new Set([invocation, completion])) {
         let previous: Version | undefined;
         for (const { isRead, value } of accessesIn(
@@ -143,7 +142,7 @@ export class Versions {
   }
 }
 
-/** What two transactions did with a key, of which the first comes before the second. */
+/** A data dependency: `source` must precede `target` because of their accesses to a key. */
 export interface Dependency {
   readonly key: Edn;
   readonly reason: "ww" | "wr" | "rw";
@@ -173,9 +172,9 @@ export function* dependenciesIn({ key, all }: Versions): Generator<Dependency, v
 }
 
 /**
- * Which transactions come before others, as they wrote and read these versions. With loops one also
- * comes before itself if it read what it wrote later; what else it did with two versions is an edge
- * without a reason, which only shows that there was something to judge.
+ * Adds the dependencies of one key to the graph. With `allowSelfLoops`, a transaction that read its
+ * own later write gets a wr self-loop. Its other dependencies on itself become untyped edges, which
+ * only keep the graph from counting as empty.
  */
 export function addDependencies(versions: Versions, graph: Graph, hasLoops: boolean): void {
   for (const { reason, source, target } of dependenciesIn(versions)) {
@@ -185,10 +184,10 @@ export function addDependencies(versions: Versions, graph: Graph, hasLoops: bool
   }
 }
 
-/** The value of a list before its first element, as Elle prints it. */
+/** The initial version of a list, as Elle prints it. */
 export const EMPTY_LIST: Keyword = Keyword.of("elle.list-append/init");
 
-/** This is how Elle asks whether there is a value, so that it overlooks not only nil but also false. */
+/** Elle tests for a value by Clojure truthiness, so it ignores false as well as nil. */
 export function isTrueInClojure(value: Edn | undefined): value is Exclude<Edn, null | false> {
   return value !== undefined && value !== null && value !== false;
 }
@@ -197,7 +196,7 @@ export function isKey([, other]: Step, key: Edn): boolean {
   return other === key || (typeof key !== "number" && keyOf(other) === keyOf(key));
 }
 
-/** The error for a history that no checker can judge, since nobody knows who wrote a version. */
+/** The history cannot be checked, because some version cannot be traced to a single writer. */
 export class AmbiguousHistoryError extends Error {
   override readonly name = "AmbiguousHistoryError";
 }

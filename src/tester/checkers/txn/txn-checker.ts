@@ -1,7 +1,7 @@
 /**
- * The verdict on a history of transactions, of lists or registers: what is wrong, which of it the
- * asked consistency models forbid, and which models cannot hold. After elle.txn: `:valid?` agrees with
- * Elle's, and where a history has several anomalies, another one of them may be named.
+ * Checks list-append and read-write register transactions against consistency models, following
+ * elle.txn. `:valid?` agrees with Elle's, but if a history has several anomalies, the two checkers
+ * may report different ones.
  */
 
 import {
@@ -45,12 +45,12 @@ import {
 
 interface Findings {
   readonly validity: Validity;
-  /** What the models forbid, and what leaves the verdict unknown. */
+  /** The anomalies that the models forbid, and those that make the verdict unknown. */
   readonly anomalies: readonly CycleAnomaly[];
-  /** The weakest models that cannot hold, by all that was found, and the others; sorted. */
+  /** The weakest models ruled out by any anomaly found, and the stronger ones; both sorted. */
   readonly not: readonly string[];
   readonly alsoNot: readonly string[];
-  /** Why there is no verdict. */
+  /** Set if the history could not be checked. */
   readonly error?: string;
 }
 
@@ -95,16 +95,16 @@ function find(
   const all = [...analysis.anomalies, ...cycles];
   const anomalies = all.filter(({ type }) => forbidden.has(type) || UNKNOWN_TYPES.has(type));
   const isInvalid = anomalies.some(({ type }) => forbidden.has(type));
-  // Maelstrom takes all that is told of registers for an error, also that there is nothing to judge.
+  // For registers, Maelstrom treats every reported anomaly as an error, even an empty graph.
   const isEmpty = write === "w" && anomalies.includes(NOTHING_TO_JUDGE);
   const validity = isInvalid || isEmpty ? false : anomalies.length > 0 ? "unknown" : true;
   return { validity, anomalies, ...boundaryOf(new Set(all.map(({ type }) => type))) };
 }
 
-/** Anomalies that are told of each type. */
+/** The summary describes at most this many anomalies of each type. */
 const TOLD_AT_MOST = 2;
 
-/** Judges transactions of lists, to which they append, or of registers, which they write. */
+/** `write` selects the data type: "append" for lists, "w" for registers. */
 export function judgeTransactions(
   write: "append" | "w",
   { calls, consistencyModels }: WorkloadInput,
@@ -113,11 +113,11 @@ export function judgeTransactions(
   const findings = find(transactions, write, consistencyModels);
   const { validity, anomalies, error } = findings;
   const models = (consistencyModels ?? DEFAULT_MODELS).join(" and ");
-  // If no transaction was ok, there is nothing to judge, and the summary says why.
+  // If no transaction succeeded, the summary already explains why the graph is empty.
   const isEmpty = anomalies.length === 1 && transactions.some(({ type }) => type === "ok");
   const telling = anomalies.filter((anomaly) => isEmpty || anomaly !== NOTHING_TO_JUDGE);
   const told = [...Map.groupBy(telling, ({ type }) => type)].flatMap(([type, ofType]) => {
-    // A transaction that makes the same mistake twice is told once.
+    // Deduplicate by text: one transaction can exhibit the same anomaly twice.
     const stories = new Map<string, CycleAnomaly>();
     for (const anomaly of ofType) {
       if (stories.size < TOLD_AT_MOST) stories.getOrInsert(`${type}: ${anomaly.tell()}`, anomaly);
@@ -128,7 +128,7 @@ export function judgeTransactions(
   const names = `these anomalies violate ${models}; use --consistency-models to check a different model`;
   const reasons = told.map(([text, { calls, draw }]) => ({ text, calls, cycle: draw?.() }));
   const wrong = wrongAnswer(transactions);
-  // A wrong answer is mostly the cause of what follows.
+  // A mismatched reply is usually the cause of the other anomalies, so it comes first.
   const all = [...wrong, ...reasons, ...(isForbidden ? [{ text: names }] : [])];
   return {
     validity,
@@ -157,14 +157,14 @@ function whyMaelstromBreaks(
       ? "its checker crashes when a read returns an element that was never appended"
       : undefined;
   }
-  // A node may make texts of the numbers that it was given.
+  // A node may have turned numeric keys into strings.
   const steps = transactions.flatMap(({ asked, steps }) => [...asked, ...steps]);
   const kinds = new Set(steps.map(([, key]) => (isVector(key) ? "vector" : typeof key)));
   if (kinds.size < 2) return undefined;
   return 'its checker crashes when keys have mixed types, such as 1 and "1"';
 }
 
-/** The first answer that does not repeat the operations asked for: nobody knows what was done. */
+/** Reports the first reply that does not echo the requested micro-operations. */
 function wrongAnswer(transactions: readonly Transaction[]): Reason[] {
   const wrong = transactions.filter(({ type, asked, steps }) => {
     const isSame = (step: Step, index: number): boolean => {

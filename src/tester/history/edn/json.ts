@@ -1,6 +1,6 @@
 /**
- * Between JSON, which nodes speak, and EDN, which histories hold. As Maelstrom does it: an array
- * becomes a vector, an object a map; only the keys of a body itself become keywords.
+ * Converts between JSON (messages) and EDN (histories). As in Maelstrom, arrays become vectors and
+ * objects become maps, and only the top-level keys of a message body become keywords.
  */
 
 import { numberOf } from "./read.ts";
@@ -21,8 +21,8 @@ export type Json =
   null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
 /**
- * What `JSON.parse` gives, also with bigints and raw numbers (`JSON.rawJSON`) in it. Throws TypeError
- * for anything else.
+ * Converts a result of `JSON.parse`, which may also contain bigints and `JSON.rawJSON` numbers.
+ * Throws TypeError for anything else.
  */
 export function fromJson(value: unknown): Edn {
   if (value === null || typeof value === "boolean" || typeof value === "string") return value;
@@ -48,18 +48,18 @@ function fromNumber(value: number | bigint): Edn {
   const number = Number(value);
   if (Number.isSafeInteger(number)) return number === 0 ? 0 : number;
   if (typeof value === "bigint") return value;
-  // `JSON.parse` forgets how a number was written: within a long it passes for an integer.
+  // `JSON.parse` loses the notation, so treat a whole number that fits a long as an integer.
   return Number.isInteger(value) && Math.abs(value) < 2 ** 63 ? BigInt(value) : new Float(value);
 }
 
-/** A keyword, unless its text would not be read back as one. */
+/** Returns a keyword, or the string itself if it is not a valid keyword name. */
 function fromKey(key: string): Edn {
   return /^[^\s,"();[\]{}\\\p{Cc}]+$/u.test(key) ? Keyword.of(key) : key;
 }
 
 /**
- * For results.json: keywords become strings without the colon, as keys and as values; an integer
- * that no double holds, and whatever else JSON lacks, become strings.
+ * Converts a value for results.json. Keywords become strings without the colon. Integers that a
+ * double cannot hold exactly, and other values that JSON lacks, also become strings.
  */
 export function toJson(value: Edn): Json {
   if (value === null || typeof value === "boolean" || typeof value === "string") return value;
@@ -72,12 +72,12 @@ export function toJson(value: Edn): Json {
   return (itemsOf(value) ?? []).map(toJson);
 }
 
-/** A value as nodes write it. */
+/** Serializes a value as JSON, the way it appears in a message. */
 export function jsonText(value: Edn): string {
   return JSON.stringify(toJson(value));
 }
 
-/** Keys such as :a and "a" become one, with the value of the last. */
+/** Keys such as :a and "a" collide; the last one wins. */
 export function toJsonObject({ entries }: EdnMap): { readonly [key: string]: Json } {
   return Object.fromEntries(entries.map(([key, item]) => [toKey(key), toJson(item)]));
 }

@@ -1,12 +1,13 @@
 /**
- * Long lists of integers of which each goes on where the last one ended. A node that has thousands of
- * values shows all of them in every read, mostly those of its last read and some more.
+ * Prefix sharing for long lists of integers. A node with thousands of values returns all of them in
+ * every read, usually as its previous read plus a few more, so consecutive reads can share storage,
+ * parsing and serialization.
  */
 
-/** Integers to which more are added at the end, such as what a node shows read after read. */
+/** An append-only list of integers, shared by successive reads of one node. */
 export class GrowingList {
   readonly items: number[];
-  /** The first so many of them, written. */
+  /** The cached serialization of the first `#cachedLength` items. */
   #text = "";
   #written = 0;
 
@@ -14,7 +15,7 @@ export class GrowingList {
     this.items = items;
   }
 
-  /** The first items, with spaces between: what was written for a shorter vector is used again. */
+  /** Returns the first `length` items, separated by spaces, reusing the cached prefix. */
   textOf(length: number): string {
     if (length < this.#written) return this.items.slice(0, length).join(" ");
     if (length > this.#written) {
@@ -26,7 +27,7 @@ export class GrowingList {
   }
 }
 
-/** A vector of the first items of a list, which it shares with others. */
+/** An EDN vector that is a prefix of a GrowingList. */
 export class SharedVector {
   readonly list: GrowingList;
   readonly length: number;
@@ -40,7 +41,7 @@ export class SharedVector {
     return this.list.items.slice(0, this.length);
   }
 
-  /** A vector as any other, within a message. */
+  /** Serializes as a plain array. */
   toJSON(): readonly number[] {
     return this.items;
   }
@@ -50,34 +51,35 @@ export class SharedVector {
   }
 }
 
-/** The list that was read last. */
+/** The most recent list parsed from one source. */
 interface KnownList {
-  /** The list as it was written, without the bracket at its end. */
+  /** Its source text, without the closing bracket. */
   readonly text: string;
   readonly list: GrowingList;
 }
 
-/** Shorter lines are parsed as quickly as compared. */
+/** Below this line length, parsing is as fast as comparing. */
 const LONG_LENGTH = 2000;
 
-/** A list that begins further on in a line is not compared. */
+/** The fast path is skipped for a list that starts later in the line than this. */
 const HEAD_LENGTH_AT_MOST = 500;
 
-/** What may stand between the brackets of such a list; the parser of its language judges the rest. */
+/** A quick filter for the text between the brackets. The real parser validates it. */
 const INTEGERS = /^[-\d,\s]*$/u;
 
-/** Reads the first list of a line; `sourceOf` gets the line up to the list's bracket. */
+/** Parses the first list in a line. `sourceOf` identifies its source from the text up to the `[`. */
 type ReadList<Source> = (
   line: string,
   sourceOf: (head: string) => Source | undefined,
 ) => { readonly list: SharedVector; readonly short: string } | undefined;
 
 /**
- * Returns what reads such a list, and gives `short`, the line with an empty one in its place; undefined for
- * what is not plainly a long line with such a list. What a list has in common with the last one of its source
- * is compared as text, and only the rest is parsed: a comparison takes a hundredth of the time.
+ * Creates a fast path for long lines that contain a list of integers. The prefix that a list shares
+ * with the previous one from the same source is compared as text, which is about 100 times faster
+ * than parsing it, and only the remainder is parsed. The reader returns the list and `short`, the
+ * line with that list emptied, or undefined if the fast path does not apply.
  *
- * `separator` matches what stands before a further item; `parse` reads what stands in brackets.
+ * `separator` matches the text between two items; `parse` parses the text between the brackets.
  */
 export function makeListReader<Source>(
   separator: RegExp,

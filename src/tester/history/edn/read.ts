@@ -1,4 +1,4 @@
-/** Reads EDN as Jepsen writes it. */
+/** A parser for the subset of EDN that Jepsen writes. */
 
 import { endOfString } from "../../../node/scan.ts";
 import {
@@ -13,12 +13,12 @@ import {
   type EdnEntry,
 } from "./types.ts";
 
-/** A text that is no EDN: what is wrong, and where. */
+/** A syntax error. The message includes the line number. */
 export class EdnError extends Error {
   override readonly name = "EdnError";
 }
 
-/** The one value in a text. Throws EdnError if there is none, or more than one. */
+/** Parses exactly one value. Throws EdnError if the text has none, or more than one. */
 export function readEdn(text: string): Edn {
   const reader = new Reader(text);
   if (reader.isAtEnd()) throw reader.error("the input is empty");
@@ -27,7 +27,7 @@ export function readEdn(text: string): Edn {
   return value;
 }
 
-/** All values in a text, one after the other, as in a history with one operation a line. */
+/** Parses a sequence of values, such as a history with one operation per line. */
 export function* readAllEdn(text: string): Generator<Edn, void, undefined> {
   const reader = new Reader(text);
   while (!reader.isAtEnd()) yield reader.read();
@@ -36,12 +36,12 @@ export function* readAllEdn(text: string): Generator<Edn, void, undefined> {
 /** White space, commas and comments. */
 const BETWEEN = /(?:[\s,]+|;[^\n]*)*/uy;
 
-/** A history is almost all vectors of small integers, which take a tenth of the time this way. */
+/** Histories consist mostly of vectors of small integers, which this fast path parses 10 times faster. */
 const INTEGER_VECTOR = /\[[\d ]+\]/uy;
 
 /**
- * The steps of transactions, such as `[:append 7 1]`, what they read, and the keys of logs are mostly the
- * same few: one object for those that are written alike halves the memory that a history takes.
+ * Short vectors and strings, such as `[:append 7 1]` or a log's key, repeat throughout a history.
+ * Interning them halves its memory use.
  */
 const SHORT = /\[[^"()[\]{};\\#]{0,60}\]|"[^"\\]{0,20}"/uy;
 const KNOWN = new Map<string, string | readonly Edn[]>();
@@ -52,7 +52,7 @@ const TOKEN = /[^\s,;"()[\]{}]*/uy;
 const ESCAPE = /\\(u[\da-fA-F]{4}|[^])/gu;
 const ESCAPED: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", b: "\b", f: "\f" };
 
-/** All that is done with values calls itself for each level, and the stack has an end. */
+/** Values are processed recursively, so unbounded nesting would overflow the stack. */
 const LEVELS_AT_MOST = 5000;
 
 class Reader {
@@ -64,7 +64,7 @@ class Reader {
     this.#text = text;
   }
 
-  /** Passes what stands between two values: white space, comments, and values behind `#_`. */
+  /** Skips white space, comments and `#_` discards, then tests for the end of the input. */
   isAtEnd(): boolean {
     this.#take(BETWEEN);
     while (this.#text.startsWith("#_", this.#offset)) {
@@ -103,7 +103,7 @@ class Reader {
     return new EdnError(`Cannot read EDN at line ${line}: ${problem}`);
   }
 
-  /** Returns what matches here, and moves past it. */
+  /** Consumes and returns the match of a sticky pattern at the current offset. */
   #take(pattern: RegExp): string {
     pattern.lastIndex = this.#offset;
     const [found = ""] = pattern.exec(this.#text) ?? [];
@@ -111,7 +111,7 @@ class Reader {
     return found;
   }
 
-  /** Undefined for what is long, a string with escapes, and a vector of more than keywords and numbers. */
+  /** Reads a short, flat vector or a short, unescaped string. Undefined for anything else. */
   #readKnown(): string | readonly Edn[] | undefined {
     const start = this.#offset;
     const text = this.#take(SHORT);
@@ -135,7 +135,7 @@ class Reader {
     return undefined;
   }
 
-  /** The items of a collection that opens here. */
+  /** Reads the items of the collection that opens at the current offset. */
   #readItems(close: string): readonly Edn[] {
     const items: Edn[] = [];
     const start = this.#offset++;
@@ -146,7 +146,7 @@ class Reader {
       if (this.#text.startsWith(close, this.#offset)) {
         this.#offset++;
         this.#depth--;
-        // An array that grew has room for more, often four times what it holds.
+        // Copy to drop the spare capacity, often four times the length, of an array grown by `push`.
         return items.slice();
       }
       items.push(this.read());
@@ -176,7 +176,7 @@ class Reader {
     );
   }
 
-  /** A set, `##Inf` or a tag with its value. */
+  /** Reads a form that starts with `#`: a set, a symbolic value such as `##Inf`, or a tagged literal. */
   #readTagged(): Edn {
     const tag = this.#take(TOKEN).slice(1);
     if (tag === "") return new EdnSet(this.#readItems("}"));
@@ -185,12 +185,12 @@ class Reader {
   }
 }
 
-/** A part of a text keeps all of it in memory; a part of a text that was joined keeps only that. */
+/** Copies a substring, because a slice would keep the whole input in memory. */
 function detached(text: string): string {
   return `${text} `.slice(0, -1);
 }
 
-/** Anything else is a symbol, which is written as it was read. */
+/** Any unrecognised token becomes a symbol, which prints back unchanged. */
 function toAtom(text: string): Edn {
   if (text === "nil") return null;
   if (text === "true" || text === "false") return text === "true";
@@ -198,7 +198,7 @@ function toAtom(text: string): Edn {
   return numberOf(text) ?? new EdnSymbol(text);
 }
 
-/** Reads 12, 9007199254740993N, 1.5e3 or 0.1M; undefined if the text is no number. */
+/** Parses 12, 9007199254740993N, 1.5e3 or 0.1M. Undefined if the text is not a number. */
 export function numberOf(text: string): number | bigint | Float | undefined {
   if (/^[+-]?\d+N?$/u.test(text)) return integerOf(text.replace(/^\+|N$/gu, ""));
   const [, digits] = /^([+-]?\d+(?:\.\d*)?(?:[eE][+-]?\d+)?)M?$/u.exec(text) ?? [];
@@ -208,6 +208,6 @@ export function numberOf(text: string): number | bigint | Float | undefined {
 function integerOf(digits: string): number | bigint {
   const integer = Number(digits);
   if (!Number.isSafeInteger(integer)) return BigInt(digits);
-  // "-0" would become a −0; integers have only one zero.
+  // Normalise "-0": integers have no negative zero.
   return integer === 0 ? 0 : integer;
 }

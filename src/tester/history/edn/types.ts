@@ -1,7 +1,7 @@
 /**
- * The data of EDN (https://github.com/edn-format/edn) as Jepsen writes it. What JavaScript can
- * say is said plainly: nil is null, an integer a number (a bigint beyond 2^53), a vector an array.
- * The rest has a small class each, so that `1.0` prints as `1.0` and a list is no vector.
+ * EDN values (https://github.com/edn-format/edn) as Jepsen writes them. Native types are used where
+ * they fit: null for nil, number for integers (bigint beyond 2^53) and arrays for vectors. The rest
+ * have small wrapper classes, so that `1.0` prints as `1.0` and lists stay distinct from vectors.
  */
 
 import { SharedVector } from "./long-lists.ts";
@@ -33,10 +33,10 @@ export class Float {
   }
 }
 
-/** A keyword. There is one object a name, so that `===` compares keywords. */
+/** Keywords are interned, so `===` compares them. */
 export class Keyword {
   static readonly #interned = new Map<string, Keyword>();
-  /** Without the colon, with the namespace if there is one. */
+  /** The name without the colon, including any namespace. */
   readonly name: string;
 
   private constructor(name: string) {
@@ -66,10 +66,10 @@ class Items {
 
 export class EdnList extends Items {}
 
-/** A set, in the order in which it was written. */
+/** A set that preserves the order of its items. */
 export class EdnSet extends Items {}
 
-/** A map, in the order in which it was written. */
+/** A map that preserves the order of its entries. */
 export class EdnMap {
   readonly entries: readonly EdnEntry[];
 
@@ -77,7 +77,7 @@ export class EdnMap {
     this.entries = entries;
   }
 
-  /** The value under the keyword of that name. Linear: the maps of a history are short. */
+  /** Looks up a keyword by name. A linear scan is fine, because a history's maps are small. */
   get(name: string): Edn | undefined {
     for (const [key, value] of this.entries) {
       if (key instanceof Keyword && key.name === name) return value;
@@ -85,7 +85,7 @@ export class EdnMap {
     return undefined;
   }
 
-  /** The map under the keyword of that name, undefined if there is none. */
+  /** Like `get`, but returns undefined unless the value is a map. */
   mapAt(name: string): EdnMap | undefined {
     const value = this.get(name);
     return value instanceof EdnMap ? value : undefined;
@@ -103,7 +103,7 @@ export class Tagged {
   }
 }
 
-/** A map with keywords for keys, in the object's order; what is undefined is left out. */
+/** Builds a map with keyword keys, in the object's order. Undefined fields are omitted. */
 export function ednMap(fields: Readonly<Record<string, Edn | undefined>>): EdnMap {
   const entries: EdnEntry[] = [];
   for (const [name, value] of Object.entries(fields)) {
@@ -116,12 +116,12 @@ export function ednMap(fields: Readonly<Record<string, Edn | undefined>>): EdnMa
 export function singleFloat(value: number): Float {
   const single = Math.fround(value);
   let digits = 1;
-  // Nine digits tell any two 32-bit floats apart.
+  // Nine significant digits distinguish any two 32-bit floats.
   while (digits < 9 && Math.fround(Number(single.toPrecision(digits))) !== single) digits++;
   return new Float(Number(single.toPrecision(digits)));
 }
 
-/** `Array.isArray` for the type checker, which does not narrow a union to a readonly array. */
+/** A type guard, needed because `Array.isArray` does not narrow to readonly arrays. */
 export function isVector(value: Edn): value is readonly Edn[] {
   return Array.isArray(value);
 }
@@ -153,7 +153,7 @@ function textKeyOf(value: Edn): string {
   return `[${(itemsOf(value) ?? []).map(textKeyOf).join(" ")}]`;
 }
 
-/** Each value once, where it is first. */
+/** Removes duplicates, keeping the order of first occurrence. */
 export function distinct(values: readonly Edn[]): Edn[] {
   return [...new Map(values.map((value) => [keyOf(value), value])).values()];
 }
@@ -163,10 +163,10 @@ export function isEqual(left: Edn, right: Edn): boolean {
 }
 
 /**
- * Clojure's `compare`: nil first, numbers by size, false before true, strings and keywords by
- * their letters, vectors by length and then item by item. Where Clojure throws, because two
- * values are of different kinds or of one without an order, kinds come in the order of `placeOf`
- * and values of one kind in the order of their keys, so that any history can be judged.
+ * Clojure's `compare`: nil first, numbers numerically, false before true, strings and keywords
+ * lexicographically, vectors by length and then item by item. Clojure throws on values of different
+ * or unordered types. This order is total, so that any history can be checked: such values are
+ * ordered by the rank of their type (see `sortKey`), then by `keyOf`.
  */
 export function compare(left: Edn, right: Edn): number {
   if (typeof left === "number" && typeof right === "number") return left - right;
@@ -179,23 +179,23 @@ export function compare(left: Edn, right: Edn): number {
   return orders.find((order) => order !== 0) ?? 0;
 }
 
-/** Whether Clojure's `compare` can order the two; if not, it throws. */
+/** Returns false if Clojure's `compare` would throw on these values. */
 export function areComparable(left: Edn, right: Edn): boolean {
   const [[rank, length], [otherRank, otherLength]] = [placeOf(left), placeOf(right)];
   if (rank === 0 || otherRank === 0) return true;
   if (rank !== otherRank || rank === UNORDERED) return false;
   if (!isVector(left) || !isVector(right) || length !== otherLength) return true;
-  // Vectors of the same length are compared item by item, up to the first that differ.
+  // Vectors of equal length are compared item by item, up to the first difference.
   const pair = left
     .map((item, at) => [item, right[at] ?? null] as const)
     .find((items) => compare(...items) !== 0 || !areComparable(...items));
   return pair === undefined || areComparable(...pair);
 }
 
-/** The rank of what has no order in Clojure, such as maps. */
+/** The rank of types that Clojure cannot order, such as maps. */
 const UNORDERED = 6;
 
-/** The rank of its kind, and what orders it there; numbers and bigints can be compared. */
+/** The rank of a value's type, and its order within that type. All numeric types share a rank. */
 function placeOf(value: Edn): readonly [rank: number, order: number | bigint | string] {
   if (value === null) return [0, 0];
   if (typeof value === "boolean") return [1, Number(value)];

@@ -1,14 +1,14 @@
-/** Writes EDN: on one line, as Clojure's `pr` does, or over several, as results.edn has it. */
+/** Prints EDN on one line, like Clojure's `pr`, or pretty-printed, like results.edn. */
 
 import { SharedVector } from "./long-lists.ts";
 import { EdnList, EdnMap, EdnSet, Float, Keyword, Tagged, isVector, type Edn } from "./types.ts";
 
-/** A value that `readEdn` reads back as it was. */
+/** Prints a value so that it round-trips through `readEdn`. */
 export function writeEdn(value: Edn): string {
   return write(value, true);
 }
 
-/** For people, as Clojure's `print`: strings as they are, without quotes. */
+/** Prints a value for display, like Clojure's `print`: strings are not quoted. */
 export function displayEdn(value: Edn): string {
   return write(value, false);
 }
@@ -40,13 +40,13 @@ function writeItems(items: readonly Edn[], isReadable: boolean): string {
   return items.map((item) => write(item, isReadable)).join(" ");
 }
 
-/** What precedes a tagged value: a space only where no bracket ends the tag (`#` is part of it). */
+/** A tag needs a space after it unless a bracket follows. A set's `#` would extend the tag. */
 function tagPrefix({ tag, value }: Tagged): string {
   const hasBracket = isVector(value) || value instanceof EdnMap || value instanceof EdnList;
   return hasBracket ? `#${tag}` : `#${tag} `;
 }
 
-/** As Java does: always with a point, and with an exponent below 0.001 and from 10,000,000 on. */
+/** Formats like Java: always with a decimal point, and with an exponent outside [0.001, 10^7). */
 function writeFloat(value: number): string {
   if (Number.isNaN(value)) return "##NaN";
   if (!Number.isFinite(value)) return value > 0 ? "##Inf" : "##-Inf";
@@ -59,13 +59,13 @@ function writeFloat(value: number): string {
   return `${digits.includes(".") ? digits : `${digits}.0`}E${exponent.replace("+", "")}`;
 }
 
-// fipp's default. What follows a collection on its line, a comma or brackets, does not count.
+// fipp's default width. Commas and closing brackets after a collection do not count towards it.
 const WIDTH_COLUMNS = 70;
 
 /**
- * Over several lines in the layout of Jepsen's results.edn, byte for byte. That is the layout of
- * fipp: a collection that fits into the rest of the line stays on it; otherwise each of its items
- * starts a line, below the first. It begins at this column, from 0, and ends without a newline.
+ * Pretty-prints a value like fipp, to match Jepsen's results.edn byte for byte. A collection stays
+ * on one line if it fits; otherwise its items are aligned one per line. `column` is the zero-based
+ * starting column. The result has no trailing newline.
  */
 export function prettyEdn(value: Edn, column = 0): string {
   const line = writeEdn(value);
