@@ -124,7 +124,7 @@ interface Pending {
 }
 
 /** A value in a form that `===` can compare. */
-type Key = ReturnType<typeof keyOf>;
+type Key = number | string;
 
 interface Configuration {
   readonly value: Key;

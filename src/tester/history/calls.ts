@@ -148,7 +148,8 @@ export function assignmentOf(
 export function inferConcurrency(history: readonly Operation[]): number | undefined {
   const processes = new Set<number>();
   const crashed = new Set<number>();
-  let [highest, finalReads] = [-1, 0];
+  let highest = -1;
+  let finalReads = 0;
   for (const { process, type, f, isFinal } of history) {
     if (typeof process !== "number" || process >= FIRST_SCENARIO_PROCESS) continue;
     processes.add(process);

@@ -74,7 +74,8 @@ export function toOperation(form: Edn, position: number): Operation {
   const name = typeof process === "number" ? process : keywordName(process);
   const type = OPERATION_TYPES.find((known) => known === keywordName(map.get("type")));
   const f = keywordName(map.get("f"));
-  const [index, timeNs] = [map.get("index") ?? position, map.get("time") ?? -1];
+  const index = map.get("index") ?? position;
+  const timeNs = map.get("time") ?? -1;
   if (name === undefined || type === undefined || f === undefined) {
     throw new NoOperation(form, " (missing :process, :type or :f)");
   }

@@ -105,10 +105,13 @@ export class ReadBook {
   #changeTo(value: Edn, { ranks, shownCount }: NodeReads): Change | undefined {
     const items = value === null ? [] : itemsOf(value);
     if (items === undefined) return undefined;
-    const [added, removed]: [number[], number[]] = [[], []];
+    const added: number[] = [];
+    const removed: number[] = [];
     const repeats = new Map<number, number>();
     const read = ++this.#wholeReadCount;
-    let [distinctCount, previousRank, isReordered] = [0, 0, false];
+    let distinctCount = 0;
+    let previousRank = 0;
+    let isReordered = false;
     for (const item of items) {
       const number = this.numberOf(item);
       if (this.#lastShown[number] === read) {
@@ -146,7 +149,8 @@ export class ReadBook {
     for (const number of proved) this.#unproved.delete(number);
     const isExact = proved.length > 0 && (isReordered || repeats.size > 0) && value !== null;
     const exact = isExact ? value : undefined;
-    return (reads.last = { ...change, book: this, previous: reads.last, exact });
+    reads.last = { ...change, book: this, previous: reads.last, exact };
+    return reads.last;
   }
 }
 
@@ -168,9 +172,9 @@ export interface SetRead extends Change {
 
 /** Replays the deltas to recover the IDs of all values in a read, in order of appearance. */
 export function numbersIn(last: SetRead): Set<number> {
-  const reads = [last];
-  for (let { previous } = last; previous !== undefined; { previous } = previous) {
-    reads.push(previous);
+  const reads: SetRead[] = [];
+  for (let read: SetRead | undefined = last; read !== undefined; read = read.previous) {
+    reads.push(read);
   }
   const numbers = new Set<number>();
   for (const { added, removed } of reads.toReversed()) {

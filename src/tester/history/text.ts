@@ -83,15 +83,20 @@ export function few<Item, Told = string>(
   return others.length > 0 ? [...told, tellOthers(others)] : told;
 }
 
+interface ValueRange {
+  readonly first: Edn;
+  last: Edn;
+}
+
 /** Formats sorted values, collapsing consecutive integers into ranges: `1–4, 7, 9–12`. */
 export function ranges(values: readonly Edn[]): string {
-  const found: { readonly first: Edn; last: Edn }[] = [];
+  const found: ValueRange[] = [];
   for (const value of values) {
     const range = found.at(-1);
     if (typeof range?.last === "number" && range.last + 1 === value) range.last = value;
     else found.push({ first: value, last: value });
   }
-  const textOf = ({ first, last }: (typeof found)[number]): string =>
+  const textOf = ({ first, last }: ValueRange): string =>
     first === last ? valueText(first) : `${valueText(first)}–${valueText(last)}`;
   return few(found, textOf, () => "…", 12).join(", ");
 }

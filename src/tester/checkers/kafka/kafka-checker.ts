@@ -130,9 +130,11 @@ function whyMaelstromBreaks(operations: readonly KafkaOperation[]): string | und
     return "its checker crashes when a poll returns a message that was never sent";
   }
   const reads = polls.filter(({ type }) => type === "ok").flatMap(({ shown }) => shown);
-  const isFilled = ({ showings }: (typeof reads)[number]): boolean =>
-    showings.some(({ message }) => message.slots.length > 0);
-  const filled = new Set(reads.filter(isFilled).map(({ key }) => key));
+  const filled = new Set(
+    reads
+      .filter(({ showings }) => showings.some(({ message }) => message.slots.length > 0))
+      .map(({ key }) => key),
+  );
   const empty = reads.find(({ key }) => !filled.has(key));
   if (empty === undefined) return undefined;
   const key = valueText(empty.key);

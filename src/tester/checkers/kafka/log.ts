@@ -130,8 +130,10 @@ function toKafkaOperation(
 
 /** Reuses identical observations, which would otherwise dominate the memory of a long run. */
 function showingOf(message: Message, offset: Offset | undefined): Showing {
-  const { told } = message;
-  return told !== undefined && told.offset === offset ? told : (message.told = { offset, message });
+  if (message.told === undefined || message.told.offset !== offset) {
+    message.told = { offset, message };
+  }
+  return message.told;
 }
 
 export function higher(left: Offset, right: Offset): Offset {

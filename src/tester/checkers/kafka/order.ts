@@ -39,8 +39,10 @@ export function wrongSteps(operations: readonly KafkaOperation[], logs: Logs): L
   for (const operation of operations) {
     const { process, kind, type, keys } = operation;
     const last = met.getOrInsertComputed(process, () => ({ send: new Map(), poll: new Map() }));
-    for (const ofKind of kind === "assign" && type !== "fail" ? [last.send, last.poll] : []) {
-      for (const key of ofKind.keys()) if (!keys.includes(key)) ofKind.delete(key);
+    if (kind === "assign" && type !== "fail") {
+      for (const byKey of [last.send, last.poll]) {
+        for (const key of byKey.keys()) if (!keys.includes(key)) byKey.delete(key);
+      }
     }
     if (kind !== "send" && kind !== "poll") continue;
     for (const { key, showings } of operation.shown) {
@@ -63,7 +65,8 @@ function wrongStep(logs: Logs, before: Meeting | undefined, after: Meeting): Log
   if (before === undefined) return [];
   const { message: from, operation: first } = before;
   const { message: to, operation: second } = after;
-  const [start, end] = [indexOf(from), indexOf(to)];
+  const start = indexOf(from);
+  const end = indexOf(to);
   // At least one of the messages has no known position.
   if (start === undefined || end === undefined) return [];
   const delta = end - start;
@@ -120,7 +123,8 @@ export function cyclesIn(operations: readonly KafkaOperation[]): LogAnomaly[] {
   const numbers = new Map(nodes.map((node, number) => [node, number]));
   const graph = new Graph(nodes.length);
   for (const [number, node] of nodes.entries()) {
-    for (const { send } of node.kind === "send" ? [] : messagesOf(node)) {
+    if (node.kind === "send") continue;
+    for (const { send } of messagesOf(node)) {
       const sent = send && numbers.get(send);
       if (sent !== undefined) graph.add(sent, number, REASONS.wr);
     }

@@ -56,7 +56,7 @@ const VALUE_EXAMPLES = 1000;
 /** The map under `:eddy` in results.edn. */
 export function extrasToEdn(extras: Extras, isDurable = false): EdnMap {
   const { phantoms, duplicates, vanished, missing, heals } = extras;
-  const { serverMessagesPerBroadcast: perBroadcast } = extras;
+  const perBroadcast = extras.serverMessagesPerBroadcast;
   return ednMap({
     "valid?": areExtrasValid(extras),
     "phantom-count": phantoms.length,
@@ -99,7 +99,7 @@ export function phantomsIn(nodes: readonly Life[], timelines: Timelines, book: R
   const phantoms = new Set<number>();
   for (const { added, completion } of nodes.flatMap(({ readings }) => readings)) {
     for (const number of added) {
-      const { attempted } = timelines[number] ?? {};
+      const attempted = timelines[number]?.attempted;
       if (attempted === undefined || attempted.index > completion.index) phantoms.add(number);
     }
   }
@@ -132,8 +132,12 @@ export function vanishedFrom(lives: readonly Life[], book: ReadBook): Vanishing[
       for (const number of [...missing].toSorted((one, other) => one - other)) {
         const shown = first.get(number);
         if (shown === undefined || shown.completion.index > reading.invocation.index) continue;
-        const [shownAt, missingAt] = [shown.completion, reading.completion];
-        found.push({ element: book.valueOf(number), node, shownAt, missingAt });
+        found.push({
+          element: book.valueOf(number),
+          node,
+          shownAt: shown.completion,
+          missingAt: reading.completion,
+        });
         first.delete(number);
         missing.delete(number);
       }

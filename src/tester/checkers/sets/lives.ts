@@ -40,6 +40,9 @@ interface Kill {
   readonly names: ReadonlySet<string>;
 }
 
+/** Returns the kills that may have hit a node, in history order. */
+type KillLookup = (node: NodeName) => readonly Kill[];
+
 /** Collects the successful reads in one store. Throws HistoryError if a read is not a list. */
 export function readsIn(calls: readonly Call[]): { book: ReadBook; reads: readonly Read[] } {
   const ok = calls.filter(({ type, completion }) => type === "ok" && completion.f === "read");
@@ -55,10 +58,7 @@ export function readsIn(calls: readonly Call[]): { book: ReadBook; reads: readon
 }
 
 /** Without kills, each node has one incarnation. A read concurrent with a kill is dropped. */
-export function livesOf(
-  reads: readonly Read[],
-  killsOf: (node: NodeName) => readonly Kill[] = () => [],
-): Life[] {
+export function livesOf(reads: readonly Read[], killsOf: KillLookup = () => []): Life[] {
   const lives = new Map<string, Life & { readonly readings: Reading[] }>();
   for (const read of reads) {
     const { node, invocation, completion } = read;
@@ -76,7 +76,8 @@ export function livesOf(
 
 function changeFrom(last: SetRead | undefined, read: SetRead): Pick<Reading, "added" | "removed"> {
   if (read.previous === last) return read;
-  const [before, now] = [last ? numbersIn(last) : new Set<number>(), numbersIn(read)];
+  const before = last ? numbersIn(last) : new Set<number>();
+  const now = numbersIn(read);
   return {
     added: Int32Array.from(now.difference(before)),
     removed: Int32Array.from(before.difference(now)),
@@ -91,7 +92,7 @@ function changeFrom(last: SetRead | undefined, read: SetRead): Pick<Reading, "ad
 export function heldIn(
   adds: readonly Call[],
   lives: readonly Life[],
-  killsOf: ReturnType<typeof killsIn>,
+  killsOf: KillLookup,
   book: ReadBook,
 ): ReadonlySet<number> {
   const held = new Set<number>();
@@ -111,7 +112,7 @@ export function heldIn(
  * Returns a lookup of the kills that may have hit a node. Ambiguous kills are attributed to every
  * node: overlooking a loss is better than blaming a node that was killed.
  */
-export function killsIn(history: readonly Operation[]): (node: NodeName) => readonly Kill[] {
+export function killsIn(history: readonly Operation[]): KillLookup {
   const entries = history.filter(
     (operation) => !isByClient(operation) && operation.f === FAULT_KINDS.kill.startName,
   );

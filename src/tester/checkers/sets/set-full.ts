@@ -73,7 +73,8 @@ export function judgeSetFull(
  */
 function outcomeOf(timeline: Timeline): ElementOutcome {
   const { known, lastPresent, lastAbsent } = timeline;
-  const [present, absent] = [lastPresent?.index ?? -1, lastAbsent?.index ?? -1];
+  const present = lastPresent?.index ?? -1;
+  const absent = lastAbsent?.index ?? -1;
   const isStable = present > absent;
   const isLost = absent > Math.max(present, known?.index ?? Infinity);
   // The value settled just after the last read that contradicts its final state, if any.
@@ -176,7 +177,7 @@ export function timelinesOf(
   const requests = adds.map(({ invocation }) => invocation);
   for (const begun of requests.toSorted((one, other) => one.index - other.index)) {
     const number = book.numberOf(begun.value);
-    const { attempted = begun } = timelines[number] ?? {};
+    const attempted = timelines[number]?.attempted ?? begun;
     timelines[number] = { number, element: begun.value, attempted, begun };
   }
   for (const { type, completion } of adds) {
@@ -192,7 +193,8 @@ export function timelinesOf(
     const note = (number: number, until: number): void => {
       const timeline = timelines[number];
       if (timeline === undefined) return;
-      const [start, from] = [timeline.begun.index, since[number] ?? 0];
+      const start = timeline.begun.index;
+      const from = since[number] ?? 0;
       let latest = -1;
       for (let index = until - 1; index >= from; index--) {
         // Reads are in completion order, so neither this one nor an earlier one was invoked later.

@@ -131,7 +131,11 @@ function wayBetween(
       search.left--;
       if (target === to) {
         const way = [node];
-        for (let at = node; at !== from;) way.push((at = previous.get(at) ?? from));
+        let at = node;
+        while (at !== from) {
+          at = previous.get(at) ?? from;
+          way.push(at);
+        }
         return way.toReversed();
       }
       if (target === from || previous.has(target)) continue;

@@ -10,6 +10,8 @@ export const REASONS = { ww: 1, wr: 2, rw: 4, process: 8, realtime: 16 } as cons
 
 export type Reason = keyof typeof REASONS;
 
+type Edge = readonly [target: number, type: number];
+
 /** Nodes are the integers from 0 to `size - 1`. */
 export class Graph {
   /** Adjacency lists. An edge is packed as `32 * target + type`; objects take several times the memory. */
@@ -32,10 +34,7 @@ export class Graph {
   }
 
   /** Yields a node's outgoing edges whose type is in `mask`. */
-  *from(
-    source: number,
-    wanted: number,
-  ): Generator<readonly [target: number, reason: number], void, undefined> {
+  *from(source: number, wanted: number): Generator<Edge, void, undefined> {
     for (const edge of this.#edges[source] ?? []) {
       if ((edge & wanted) !== 0) yield [edge >> 5, edge & ANY];
     }
@@ -69,9 +68,10 @@ export function cyclesAmong(graph: Graph, wanted: number): number[][] {
   const isOpen = new Uint8Array(graph.size);
   let now = 0;
   const open: number[] = [];
-  const path: { readonly node: number; readonly edges: ReturnType<Graph["from"]> }[] = [];
+  const path: { readonly node: number; readonly edges: Iterator<Edge, void> }[] = [];
   const enter = (node: number): void => {
-    met[node] = earliest[node] = ++now;
+    met[node] = ++now;
+    earliest[node] = now;
     isOpen[node] = 1;
     open.push(node);
     path.push({ node, edges: graph.from(node, wanted) });

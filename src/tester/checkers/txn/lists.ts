@@ -136,12 +136,14 @@ function* dirtyUpdates(key: Edn, order: Order): Generator<Anomaly> {
     const writer = version.writers.at(-1)?.transaction;
     if (writer?.type !== "ok") continue;
     yield dirtyUpdate(key, values, failed, writer);
-    [values, failed] = [[], undefined];
+    values = [];
+    failed = undefined;
   }
 }
 
 function dirtyUpdate(key: Edn, values: List, failed: Transaction, writer: Transaction): Anomaly {
-  const [first, last] = [values[0], values.at(-1)].map((value = null) => valueText(value));
+  const first = valueText(values[0] ?? null);
+  const last = valueText(values.at(-1) ?? null);
   const text = `in ${keyText(key)}, ${last} was committed on top of ${first}, which a failed transaction appended`;
   const txns = [operationOf(failed), new EdnSymbol("..."), operationOf(writer)];
   return {

@@ -194,11 +194,13 @@ function toModel(text: string): string {
 
 /** The Dice coefficient of two names' bigrams, from 0 to 1. */
 function likeness(left: string, right: string): number {
-  const [one, other] = [left, right].map(
-    (name) => new Set(Array.from(name, (_, index) => name.slice(index, index + 2))),
-  );
-  if (one === undefined || other === undefined) return 0;
+  const one = bigrams(left);
+  const other = bigrams(right);
   return (2 * one.intersection(other).size) / (one.size + other.size);
+}
+
+function bigrams(name: string): Set<string> {
+  return new Set(Array.from(name, (_, index) => name.slice(index, index + 2)));
 }
 
 /** Returns the anomalies that any of these models forbids. Model names must be canonical. */

@@ -93,7 +93,7 @@ export function* lostUpdates({ key, committed }: Versions): Generator<Anomaly> {
   });
   for (const reads of Map.groupBy(updates, ({ value }) => keyOf(value)).values()) {
     if (reads.length === 1) continue;
-    const { value = null } = reads[0] ?? {};
+    const value = reads[0]?.value ?? null;
     const writers = reads.map(({ transaction }) => transaction);
     const read = `${writers.length} transactions read ${keyText(key)} = ${valueText(value)}`;
     yield {

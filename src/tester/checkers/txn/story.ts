@@ -39,7 +39,8 @@ export function wrongRead(
     type,
     calls: writer === undefined ? [reader] : [writer, reader],
     toEdn: () => {
-      const [op, mop] = [operationOf(reader), reader.steps[index] ?? null];
+      const op = operationOf(reader);
+      const mop = reader.steps[index] ?? null;
       return ednMap({ op, mop, writer: writer && operationOf(writer), ...others });
     },
     tell: () =>
@@ -89,7 +90,8 @@ export function cycleToAnomaly(
   }
   const explained = (): ExplainedStep[] =>
     steps.map(({ reason, ...step }) => {
-      const [source, target] = [transactions[step.source], transactions[step.target]];
+      const source = transactions[step.source];
+      const target = transactions[step.target];
       if (!source || !target) throw new Error("The cycle refers to an unknown transaction");
       const dependency = isOrder(reason) ? undefined : explain(reason, source, target);
       return { reason, source, target, dependency };
@@ -154,7 +156,8 @@ function tellCycle(steps: readonly ExplainedStep[]): string {
   }
   const who = steps.map(({ source }, index) => `T${index + 1} = ${describe(source)}`);
   const why = steps.map((step, index) => {
-    const [source, target] = [`T${index + 1}`, `T${((index + 1) % steps.length) + 1}`];
+    const source = `T${index + 1}`;
+    const target = `T${((index + 1) % steps.length) + 1}`;
     const begin = index === steps.length - 1 ? "But " : "";
     return `${begin}${source} precedes ${target}, because ${reasonText(step, source, target)}.`;
   });
@@ -167,11 +170,12 @@ function reasonText(
   second: string,
 ): string {
   if (dependency !== undefined) {
-    const [before, after] = [dependency.source, dependency.target];
+    const { source: before, target: after } = dependency;
     const isList = [before, after].some(({ transaction: { steps }, index }) => {
       return steps[index]?.[0].name === "append";
     });
-    const [key, value] = [keyText(dependency.key), valueText(before.value)];
+    const key = keyText(dependency.key);
+    const value = valueText(before.value);
     const wrote = isList ? `appended ${value} to ${key}` : `wrote ${key} = ${value}`;
     const did = before.isRead ? `read ${key} = ${value}` : wrote;
     const later = valueText(after.value);

@@ -39,8 +39,7 @@ export function transactionsOf(calls: readonly Call[], write: "append" | "w"): T
     throw new HistoryError(`Operation ${index} is not a transaction: ${valueText(value)}`);
   };
   return calls.map((call, number) => {
-    const [asked, steps] = [stepsIn(call.invocation), stepsIn(call.completion)];
-    return { ...call, number, asked, steps };
+    return { ...call, number, asked: stepsIn(call.invocation), steps: stepsIn(call.completion) };
   });
 }
 
@@ -107,10 +106,8 @@ export class Versions {
       // `intermediate-write-indices` in elle.txn).
       for (const operation of new Set([invocation, completion])) {
         let previous: Version | undefined;
-        for (const { isRead, value } of accessesIn(
-          transaction,
-          operation === invocation ? asked : steps,
-        )) {
+        const accesses = accessesIn(transaction, operation === invocation ? asked : steps);
+        for (const { isRead, value } of accesses) {
           if (isRead) continue;
           const version = this.of(value);
           if (operation === invocation) version.askedCount++;
@@ -178,7 +175,8 @@ export function* dependenciesIn({ key, all }: Versions): Generator<Dependency, v
  */
 export function addDependencies(versions: Versions, graph: Graph, hasLoops: boolean): void {
   for (const { reason, source, target } of dependenciesIn(versions)) {
-    const [from, to] = [source.transaction.number, target.transaction.number];
+    const from = source.transaction.number;
+    const to = target.transaction.number;
     if (from !== to) graph.add(from, to, REASONS[reason]);
     else if (hasLoops) graph.add(from, to, REASONS[reason] & REASONS.wr);
   }

@@ -176,7 +176,8 @@ function wrongAnswer(transactions: readonly Transaction[]): Reason[] {
   });
   const more = wrong.length > 1 ? ` (the first of ${wrong.length} such replies)` : "";
   return wrong.slice(0, 1).map((first) => {
-    const [asked, answered] = [first.asked, first.steps].map((steps) => excerpt(jsonText(steps)));
+    const asked = excerpt(jsonText(first.asked));
+    const answered = excerpt(jsonText(first.steps));
     const text =
       `${nodeText(first.node)} sent a mismatched txn reply${more}: it must echo the requested operations. ` +
       `Request: ${asked}. Reply: ${answered} (${timesOf(first)})`;
@@ -192,14 +193,15 @@ function findingsToEdn({ validity, anomalies, not, alsoNot, error }: Findings): 
       const all = ofType.map((anomaly) => anomaly.toEdn());
       return [type, type === NOTHING_TO_JUDGE.type ? true : all];
     });
-  const [weakest, others] = [not, alsoNot].map((models) => {
-    return new EdnSet(models.map((model) => Keyword.of(model)));
-  });
   return ednMap({
     "valid?": validityToEdn(validity),
     "anomaly-types": new EdnList(groups.map(([type]) => Keyword.of(type))),
     anomalies: ednMap(Object.fromEntries(groups)),
-    not: weakest,
-    "also-not": others,
+    not: modelsToEdn(not),
+    "also-not": modelsToEdn(alsoNot),
   });
+}
+
+function modelsToEdn(models: readonly string[]): EdnSet {
+  return new EdnSet(models.map((model) => Keyword.of(model)));
 }

@@ -170,18 +170,20 @@ export function isEqual(left: Edn, right: Edn): boolean {
  */
 export function compare(left: Edn, right: Edn): number {
   if (typeof left === "number" && typeof right === "number") return left - right;
-  const [[rank, low], [otherRank, high]] = [placeOf(left), placeOf(right)];
+  const [rank, order] = placeOf(left);
+  const [otherRank, otherOrder] = placeOf(right);
   if (rank !== otherRank) return rank - otherRank;
-  if (low < high) return -1;
-  if (low > high) return 1;
+  if (order < otherOrder) return -1;
+  if (order > otherOrder) return 1;
   const others = isVector(right) ? right : [];
-  const orders = isVector(left) ? left.map((item, at) => compare(item, others[at] ?? null)) : [];
-  return orders.find((order) => order !== 0) ?? 0;
+  const results = isVector(left) ? left.map((item, at) => compare(item, others[at] ?? null)) : [];
+  return results.find((result) => result !== 0) ?? 0;
 }
 
 /** Returns false if Clojure's `compare` would throw on these values. */
 export function areComparable(left: Edn, right: Edn): boolean {
-  const [[rank, length], [otherRank, otherLength]] = [placeOf(left), placeOf(right)];
+  const [rank, length] = placeOf(left);
+  const [otherRank, otherLength] = placeOf(right);
   if (rank === 0 || otherRank === 0) return true;
   if (rank !== otherRank || rank === UNORDERED) return false;
   if (!isVector(left) || !isVector(right) || length !== otherLength) return true;
