@@ -5,7 +5,7 @@ import { type Operation } from "../history/history.ts";
 import { type NetCounts } from "../run/network.ts";
 import { type StaleRead } from "../run/services.ts";
 import { type Call } from "../history/calls.ts";
-import { type Extras } from "./sets/extras.ts";
+import { type ExtraResults } from "./sets/extras.ts";
 import { type SetFullVerdict } from "./sets/set-full.ts";
 import { type Validity } from "./validity.ts";
 
@@ -84,16 +84,16 @@ export interface Anomaly {
   /** Its entry in results.edn. */
   readonly toEdn: () => Edn;
   /** A human-readable explanation: a one-line summary, optionally followed by details. */
-  readonly tell: () => string;
+  readonly describe: () => string;
   /** The operations involved. */
   readonly calls?: readonly Call[];
 }
 
-export const NOTHING_TO_JUDGE: Anomaly = {
+export const EMPTY_GRAPH: Anomaly = {
   type: "empty-transaction-graph",
   toEdn: () => true,
-  tell: () => "no operation depends on another, so there is nothing to check",
+  describe: () => "no operation depends on another, so there is nothing to check",
 };
 
 /** The combined results of Jepsen's set-full checker and eddy's extra checks. */
-export interface ValuesVerdict extends SetFullVerdict, Extras {}
+export interface ValuesVerdict extends SetFullVerdict, ExtraResults {}

@@ -59,33 +59,33 @@ export type RegisterVerdict<Operation extends object = RegisterOperation> =
  * gets the same budget again: a few seconds in total. Counting comparisons rather than time keeps
  * the verdict deterministic. Several keys can share one budget.
  */
-interface Comparisons {
-  left: number;
+interface SearchBudget {
+  comparisonsLeft: number;
 }
 
-const COMPARISONS_AT_MOST = 10_000_000;
+const MAX_COMPARISONS = 10_000_000;
 
-export function newComparisons(): Comparisons {
-  return { left: COMPARISONS_AT_MOST };
+export function newComparisons(): SearchBudget {
+  return { comparisonsLeft: MAX_COMPARISONS };
 }
 
 /** The beam search's limits: configurations kept, and configurations expanded, per completion. */
-const NARROW = { kept: 30, searched: 600 } as const;
+const BEAM = { width: 30, searched: 600 } as const;
 
 /** Checks the operations on one register, which is initially nil. They may be in any order. */
 export function judgeRegister<Operation extends RegisterOperation>(
   operations: readonly Operation[],
-  comparisons: Comparisons = newComparisons(),
+  budget: SearchBudget = newComparisons(),
 ): RegisterVerdict<Operation> {
-  const search = new Search(comparisons);
+  const search = new Search(budget);
   const operation = search.run(operations);
   if (operation === undefined) return { validity: true };
-  const { isNarrow, pendingCount } = search;
-  if (isNarrow) return { validity: "unknown", operation, pendingCount };
-  const named = operations.flatMap(({ call }) =>
+  const { isBeamSearch, pendingCount } = search;
+  if (isBeamSearch) return { validity: "unknown", operation, pendingCount };
+  const mentioned = operations.flatMap(({ call }) =>
     call.kind === "cas" ? [call.from, call.to] : [call.value],
   );
-  const values = distinct([null, ...named]);
+  const values = distinct([null, ...mentioned]);
   const possible = values.filter((value) => couldRead(operations, operation, value));
   return { validity: false, operation, possible };
 }
@@ -97,7 +97,7 @@ function couldRead(
   value: Edn,
 ): boolean {
   const end = failed.completed ?? Infinity;
-  const past = operations
+  const prefix = operations
     .filter((operation) => operation !== failed && operation.invoked < end)
     .map((operation) =>
       operation.completed !== undefined && operation.completed > end
@@ -106,8 +106,8 @@ function couldRead(
     );
   // A read of nil always matches, so probe the register with a no-op cas instead.
   const call: RegisterCall = { kind: "cas", from: value, to: value };
-  const search = new Search({ left: COMPARISONS_AT_MOST / 10 });
-  return search.run([...past, { ...failed, call }]) === undefined || search.isNarrow;
+  const search = new Search({ comparisonsLeft: MAX_COMPARISONS / 10 });
+  return search.run([...prefix, { ...failed, call }]) === undefined || search.isBeamSearch;
 }
 
 /** An operation that has been invoked but has not completed. */
@@ -137,11 +137,11 @@ interface Configuration {
 }
 
 class Search {
-  readonly #comparisons: Comparisons;
+  readonly #budget: SearchBudget;
   readonly #pending = new Map<RegisterOperation, Pending>();
-  readonly #freeBits: bigint[] = [];
+  readonly #unusedBits: bigint[] = [];
   /** Bitsets of the pending indeterminate operations and of the pending determinate writes. */
-  #doubtful = 0n;
+  #indeterminate = 0n;
   #writes = 0n;
   /** A bitset of the pending reads of each value. */
   readonly #reads = new Map<Key, bigint>();
@@ -149,13 +149,13 @@ class Search {
     { value: keyOf(null), done: 0n, free: 0n, usedCount: 0 },
   ];
 
-  constructor(comparisons: Comparisons) {
-    this.#comparisons = comparisons;
+  constructor(budget: SearchBudget) {
+    this.#budget = budget;
   }
 
   /** True once the budget is spent and the search is no longer exhaustive. */
-  get isNarrow(): boolean {
-    return this.#comparisons.left <= 0;
+  get isBeamSearch(): boolean {
+    return this.#budget.comparisonsLeft <= 0;
   }
 
   get pendingCount(): number {
@@ -167,14 +167,14 @@ class Search {
     operations: readonly Operation[],
   ): Operation | undefined {
     // Reads of nil and indeterminate reads constrain nothing.
-    const telling = operations.filter(
+    const relevant = operations.filter(
       ({ call, completed }) =>
         call.kind !== "read" || (call.value !== null && completed !== undefined),
     );
-    const events = telling.flatMap((operation) =>
+    const events = relevant.flatMap((operation) =>
       [operation.invoked, operation.completed ?? []].flat().map((index) => ({ index, operation })),
     );
-    for (const { index, operation } of events.toSorted((one, other) => one.index - other.index)) {
+    for (const { index, operation } of events.toSorted((a, b) => a.index - b.index)) {
       if (index === operation.invoked) this.#invoke(operation);
       else if (!this.#complete(operation)) return operation;
     }
@@ -186,13 +186,13 @@ class Search {
     const needed = call.kind === "read" ? call.value : call.kind === "cas" ? call.from : undefined;
     const from = needed === undefined ? undefined : keyOf(needed);
     const to = keyOf(call.kind === "cas" ? call.to : call.value);
-    const bit = this.#freeBits.pop() ?? 1n << BigInt(this.#pending.size);
+    const bit = this.#unusedBits.pop() ?? 1n << BigInt(this.#pending.size);
     let twin = 0n;
     if (completed === undefined) {
       const isTwin = (other: Pending): boolean =>
-        (other.bit & this.#doubtful) !== 0n && other.from === from && other.to === to;
+        (other.bit & this.#indeterminate) !== 0n && other.from === from && other.to === to;
       twin = [...this.#pending.values()].findLast(isTwin)?.bit ?? 0n;
-      this.#doubtful |= bit;
+      this.#indeterminate |= bit;
     } else if (from === undefined) this.#writes |= bit;
     else if (from === to) this.#reads.set(from, (this.#reads.get(from) ?? 0n) | bit);
     this.#pending.set(operation, { operation, bit, from, to, twin });
@@ -203,41 +203,41 @@ class Search {
     const completed = this.#pending.get(operation);
     if (completed === undefined)
       throw new Error("Cannot complete an operation that is not pending");
-    if (this.isNarrow) {
-      const byUse = this.#configurations.toSorted((one, other) => one.usedCount - other.usedCount);
-      this.#configurations = byUse.slice(0, NARROW.kept);
+    if (this.isBeamSearch) {
+      const byUse = this.#configurations.toSorted((a, b) => a.usedCount - b.usedCount);
+      this.#configurations = byUse.slice(0, BEAM.width);
     }
-    this.#configurations = this.#after(completed.bit);
-    const isGivenUp = this.#comparisons.left < -COMPARISONS_AT_MOST;
-    if (isGivenUp || this.#configurations.length === 0) return false;
-    this.#forget(completed);
+    this.#configurations = this.#linearize(completed.bit);
+    const isExhausted = this.#budget.comparisonsLeft < -MAX_COMPARISONS;
+    if (isExhausted || this.#configurations.length === 0) return false;
+    this.#retire(completed);
     return true;
   }
 
   /** Returns the reachable configurations in which the operation with this bit is linearized. */
-  #after(bit: bigint): readonly Configuration[] {
-    const searched: Groups = new Map();
-    const left: Groups = new Map();
+  #linearize(bit: bigint): readonly Configuration[] {
+    const visited: Groups = new Map();
+    const survivors: Groups = new Map();
     // Visit in order of `usedCount`, because a configuration can only dominate those that used more.
     const byUsedCount: Configuration[][] = [];
     for (const configuration of this.#configurations) {
       const { free } = configuration;
-      if ((free & bit) !== 0n) this.#add(left, { ...configuration, free: free & ~bit });
-      this.#put(byUsedCount, configuration);
+      if ((free & bit) !== 0n) this.#add(survivors, { ...configuration, free: free & ~bit });
+      this.#enqueue(byUsedCount, configuration);
     }
     let count = 0;
     for (let usedCount = 0; usedCount < byUsedCount.length; usedCount++) {
       for (const configuration of byUsedCount[usedCount] ?? []) {
         const { done } = configuration;
         if ((done & bit) !== 0n) {
-          this.#add(left, { ...configuration, done: done & ~bit });
-        } else if (this.#add(searched, configuration)) {
-          if (this.isNarrow && ++count > NARROW.searched) break;
+          this.#add(survivors, { ...configuration, done: done & ~bit });
+        } else if (this.#add(visited, configuration)) {
+          if (this.isBeamSearch && ++count > BEAM.searched) break;
           this.#expand(configuration, byUsedCount);
         }
       }
     }
-    return [...left.values()].flat();
+    return [...survivors.values()].flat();
   }
 
   /** Enqueues every configuration that results from linearizing one more pending operation. */
@@ -246,23 +246,23 @@ class Search {
       if ((done & bit) !== 0n || (done & twin) !== twin) continue;
       if (from !== undefined && from !== value) continue;
       const freeNow = from === undefined ? this.#writes & ~done & ~bit : free;
-      const isDoubtful = (this.#doubtful & bit) !== 0n;
-      if (isDoubtful && to === value && free === freeNow) continue;
+      const isIndeterminate = (this.#indeterminate & bit) !== 0n;
+      if (isIndeterminate && to === value && free === freeNow) continue;
       const after = { value: to, done: done | bit, free: freeNow };
-      this.#put(byUsedCount, { ...after, usedCount: usedCount + (isDoubtful ? 1 : 0) });
+      this.#enqueue(byUsedCount, { ...after, usedCount: usedCount + (isIndeterminate ? 1 : 0) });
     }
   }
 
   /** Enqueues a configuration, after linearizing the pending reads of its value. */
-  #put(byUsedCount: Configuration[][], configuration: Configuration): void {
+  #enqueue(byUsedCount: Configuration[][], configuration: Configuration): void {
     const { value, done, usedCount } = configuration;
     const reads = this.#reads.get(value) ?? 0n;
     (byUsedCount[usedCount] ??= []).push({ ...configuration, done: done | reads });
   }
 
-  #forget({ operation, bit, from, to }: Pending): void {
+  #retire({ operation, bit, from, to }: Pending): void {
     this.#pending.delete(operation);
-    this.#freeBits.push(bit);
+    this.#unusedBits.push(bit);
     this.#writes &= ~bit;
     if (from === to) this.#reads.set(to, (this.#reads.get(to) ?? 0n) & ~bit);
   }
@@ -270,29 +270,29 @@ class Search {
   /** Adds a configuration and evicts those it dominates. Returns false if it is itself dominated. */
   #add(groups: Groups, configuration: Configuration): boolean {
     const { value, done } = configuration;
-    const key = `${value} ${done & ~this.#writes & ~this.#doubtful}`;
+    const key = `${value} ${done & ~this.#writes & ~this.#indeterminate}`;
     const group = groups.get(key) ?? [];
-    this.#comparisons.left -= group.length + 1;
-    if (group.some((known) => this.#canDoAll(known, configuration))) return false;
+    this.#budget.comparisonsLeft -= group.length + 1;
+    if (group.some((known) => this.#dominates(known, configuration))) return false;
     groups.set(key, [
-      ...group.filter((known) => !this.#canDoAll(configuration, known)),
+      ...group.filter((known) => !this.#dominates(configuration, known)),
       configuration,
     ]);
     return true;
   }
 
   /** Returns true if `one` permits every continuation that `other`, of the same group, permits. */
-  #canDoAll(one: Configuration, other: Configuration): boolean {
+  #dominates(one: Configuration, other: Configuration): boolean {
     return (
-      isWithin(one.done, other.done | one.free) &&
-      isWithin(other.done, one.done | one.free | this.#doubtful) &&
-      isWithin(other.free, one.free)
+      isSubset(one.done, other.done | one.free) &&
+      isSubset(other.done, one.done | one.free | this.#indeterminate) &&
+      isSubset(other.free, one.free)
     );
   }
 }
 
-function isWithin(some: bigint, all: bigint): boolean {
-  return (some | all) === all;
+function isSubset(subset: bigint, superset: bigint): boolean {
+  return (subset | superset) === superset;
 }
 
 /**

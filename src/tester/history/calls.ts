@@ -37,32 +37,32 @@ export function callsIn(
   concurrency: number | undefined = inferConcurrency(history),
 ): Call[] {
   const nodeOf = assignmentOf(nodes, concurrency);
-  const ended: Call[] = [];
-  const outstanding = new Map<number, Operation>();
+  const completed: Call[] = [];
+  const pending = new Map<number, Operation>();
   let previousIndex = -1;
   for (const operation of history) {
     const { index, process, type, f } = operation;
-    if (index <= previousIndex) refuse(operation, "The :index does not increase");
+    if (index <= previousIndex) reject(operation, "The :index does not increase");
     previousIndex = index;
     if (typeof process !== "number") continue;
-    const invocation = outstanding.get(process);
+    const invocation = pending.get(process);
     if (type === "invoke") {
       if (invocation !== undefined)
-        refuse(operation, `Process ${process} already has a pending invocation`);
-      outstanding.set(process, operation);
+        reject(operation, `Process ${process} already has a pending invocation`);
+      pending.set(process, operation);
     } else if (invocation?.f === f) {
-      outstanding.delete(process);
-      ended.push({ process, node: nodeOf(process), invocation, completion: operation, type });
-    } else refuse(operation, "Completion without a matching invocation");
+      pending.delete(process);
+      completed.push({ process, node: nodeOf(process), invocation, completion: operation, type });
+    } else reject(operation, "Completion without a matching invocation");
   }
-  const unended = Array.from(outstanding, ([process, invocation]): Call => {
+  const incomplete = Array.from(pending, ([process, invocation]): Call => {
     return { process, node: nodeOf(process), invocation, completion: invocation, type: "info" };
   });
-  return [...ended, ...unended];
+  return [...completed, ...incomplete];
 }
 
-function refuse(operation: Operation, why: string): never {
-  throw new HistoryError(`${why}: ${excerpt(toEdnLine(operation))}`);
+function reject(operation: Operation, problem: string): never {
+  throw new HistoryError(`${problem}: ${excerpt(toEdnLine(operation))}`);
 }
 
 export function isEnded({ invocation, completion }: Call): boolean {
@@ -89,18 +89,18 @@ export function nodeText(node: NodeName): string {
 }
 
 /** Longer lists of nodes are shown as a count. */
-const NODES_AT_MOST = 5;
+const MAX_NAMED_NODES = 5;
 
 /** `n1, n2` or `6 nodes` */
 export function nodesText(nodes: readonly NodeName[]): string {
-  return nodes.length > NODES_AT_MOST ? `${nodes.length} nodes` : nodes.map(nodeText).join(", ");
+  return nodes.length > MAX_NAMED_NODES ? `${nodes.length} nodes` : nodes.map(nodeText).join(", ");
 }
 
 /** `process 3, 4.201 to 4.310 s`, or `process 3, invoked at 4.201 s` for an indeterminate call. */
 export function timesOf({ process, invocation, completion, type }: Call): string {
-  const start = seconds(invocation.timeNs);
+  const start = formatSeconds(invocation.timeNs);
   const times =
-    type === "info" ? `invoked at ${start} s` : `${start} to ${seconds(completion.timeNs)} s`;
+    type === "info" ? `invoked at ${start} s` : `${start} to ${formatSeconds(completion.timeNs)} s`;
   return `${processText(process)}, ${times}`;
 }
 
@@ -109,7 +109,7 @@ export function processText(process: number): string {
   return process < FIRST_SCENARIO_PROCESS ? `process ${process}` : "a client";
 }
 
-export function seconds(timeNs: number): string {
+export function formatSeconds(timeNs: number): string {
   return (timeNs / 1e9).toFixed(3);
 }
 
@@ -134,9 +134,9 @@ export function assignmentOf(
 ): (process: number) => NodeName {
   const known = concurrency === Infinity ? undefined : nodes;
   return (process) => {
-    const isOfScenario = process >= FIRST_SCENARIO_PROCESS;
-    const worker = isOfScenario ? process - FIRST_SCENARIO_PROCESS : process % concurrency;
-    return known?.[worker % known.length] ?? (isOfScenario ? process : worker);
+    const isScenarioClient = process >= FIRST_SCENARIO_PROCESS;
+    const worker = isScenarioClient ? process - FIRST_SCENARIO_PROCESS : process % concurrency;
+    return known?.[worker % known.length] ?? (isScenarioClient ? process : worker);
   };
 }
 
@@ -158,10 +158,8 @@ export function inferConcurrency(history: readonly Operation[]): number | undefi
     if (type === "invoke" && f === "read" && isFinal) finalReads++;
   }
   // If the highest process replaced a crashed one, the concurrency is one of these differences.
-  const steps = [...crashed]
-    .map((process) => highest - process)
-    .toSorted((one, other) => one - other);
-  return [finalReads, ...steps, highest + 1].find(
+  const candidates = [...crashed].map((process) => highest - process).toSorted((a, b) => a - b);
+  return [finalReads, ...candidates, highest + 1].find(
     (concurrency) =>
       concurrency > 0 &&
       processes

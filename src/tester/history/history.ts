@@ -35,7 +35,7 @@ export interface Operation {
   /** `:net-timeout`, `[:crash "text"]`, … */
   readonly error?: Edn;
   /** Unrecognised entries, preserved so that the operation round-trips. */
-  readonly others?: readonly EdnEntry[];
+  readonly extraEntries?: readonly EdnEntry[];
 }
 
 export class HistoryError extends Error {
@@ -44,10 +44,10 @@ export class HistoryError extends Error {
 
 /** An EDN form is not an operation at all, which usually means the file is not a history. */
 export class NoOperation extends HistoryError {
-  override readonly name = "NoOperation";
+  override readonly name = "NotAnOperationError";
 
-  constructor(form: Edn, what = "") {
-    super(`Not an operation${what}: ${valueText(form)}`);
+  constructor(form: Edn, detail = "") {
+    super(`Not an operation${detail}: ${valueText(form)}`);
   }
 }
 
@@ -59,10 +59,10 @@ export function isByClient(operation: Operation): boolean {
  * Returns a client operation of a set workload in compact form, where a read is stored as a delta.
  * `node` can be any key that identifies the node that served it.
  */
-export function inShort(operation: Operation, node: number | string, book: ReadBook): Operation {
+export function inShort(operation: Operation, node: number | string, store: ReadBook): Operation {
   const { f, type, value } = operation;
-  if (f !== "read") book.noteAdd(type, value);
-  const read = f === "read" && type === "ok" ? book.keep(node, value) : undefined;
+  if (f !== "read") store.noteAdd(type, value);
+  const read = f === "read" && type === "ok" ? store.keep(node, value) : undefined;
   return read === undefined ? operation : { ...operation, value: null, read };
 }
 
@@ -83,26 +83,33 @@ export function toOperation(form: Edn, position: number): Operation {
     throw new HistoryError(`:index and :time must be numbers: ${valueText(form)}`);
   }
   const value = map.get("value") ?? null;
-  return { index, timeNs, type, process: name, f, value, ...moreOf(map) };
+  return { index, timeNs, type, process: name, f, value, ...parseOptionalFields(map) };
 }
 
-type MoreOfOperation = Pick<Operation, "isFinal" | "exception" | "error" | "others">;
+type OptionalFields = Pick<Operation, "isFinal" | "exception" | "error" | "extraEntries">;
 
 /** Parses the entries other than the six standard keys. */
-function moreOf(map: EdnMap): MoreOfOperation {
-  let more: MoreOfOperation = {};
+function parseOptionalFields(map: EdnMap): OptionalFields {
+  let fields: OptionalFields = {};
   for (const [key, value] of map.entries) {
     const name = keywordName(key);
-    if (name !== undefined && EVERY_KEY.has(name)) continue;
-    if (name === "final?" && value === true) more = { ...more, isFinal: true };
-    else if (name === "exception") more = { ...more, exception: value };
-    else if (name === "error") more = { ...more, error: value };
-    else more = { ...more, others: [...(more.others ?? []), [key, value]] };
+    if (name !== undefined && STANDARD_KEYS.has(name)) continue;
+    if (name === "final?" && value === true) fields = { ...fields, isFinal: true };
+    else if (name === "exception") fields = { ...fields, exception: value };
+    else if (name === "error") fields = { ...fields, error: value };
+    else fields = { ...fields, extraEntries: [...(fields.extraEntries ?? []), [key, value]] };
   }
-  return more;
+  return fields;
 }
 
-const EVERY_KEY: ReadonlySet<string> = new Set(["index", "time", "type", "process", "f", "value"]);
+const STANDARD_KEYS: ReadonlySet<string> = new Set([
+  "index",
+  "time",
+  "type",
+  "process",
+  "f",
+  "value",
+]);
 
 function keywordName(value: Edn | undefined): string | undefined {
   return value instanceof Keyword ? value.name : undefined;
@@ -124,7 +131,7 @@ export function toEdn(operation: Operation): EdnMap {
     entries.push([Keyword.of("exception"), operation.exception]);
   }
   if (operation.error !== undefined) entries.push([Keyword.of("error"), operation.error]);
-  return new EdnMap([...entries, ...(operation.others ?? [])]);
+  return new EdnMap([...entries, ...(operation.extraEntries ?? [])]);
 }
 
 function processToEdn(process: number | string): Edn {

@@ -7,7 +7,7 @@
 import { EdnMap, SharedVector, Tagged, ednMap, itemsOf, keyOf, type Edn } from "./edn.ts";
 
 /** The difference between a read and its node's previous read, in value IDs. */
-interface Change {
+interface Delta {
   /** Values in this read but not in the previous one, in the order returned. */
   readonly added: Int32Array;
   /** Values in the previous read but not in this one. */
@@ -19,53 +19,53 @@ interface Change {
 }
 
 // Shared empty collections, to save allocations in the common case.
-const NONE = new Int32Array(0);
+const NO_IDS = new Int32Array(0);
 const NO_REPEATS: ReadonlyMap<number, number> = new Map();
 
 /** The state of one node as of its latest read. */
-interface NodeReads {
+interface NodeState {
   last: SetRead | undefined;
   /** The latest read's vector, if it has no duplicates and a later read may extend it. */
   shared: SharedVector | undefined;
   /** Per value ID, its order of appearance on this node, from 1; 0 if it is absent. */
   readonly ranks: number[];
   lastRank: number;
-  shownCount: number;
+  size: number;
 }
 
 export class ReadBook {
   readonly #values: Edn[] = [];
-  readonly #numbers = new Map<number | string, number>();
-  readonly #nodes = new Map<number | string, NodeReads>();
+  readonly #ids = new Map<number | string, number>();
+  readonly #nodes = new Map<number | string, NodeState>();
   /** IDs of the values whose add was invoked, but not yet confirmed by an ack or a read. */
-  readonly #unproved = new Set<number>();
+  readonly #unconfirmed = new Set<number>();
   /** Per value ID, the number of the last full scan, on any node, that contained it. */
-  readonly #lastShown: number[] = [];
-  #wholeReadCount = 0;
+  readonly #lastScan: number[] = [];
+  #scanCount = 0;
 
   get values(): readonly Edn[] {
     return this.#values;
   }
 
-  valueOf(number: number): Edn {
-    return this.#values[number] ?? null;
+  valueOf(id: number): Edn {
+    return this.#values[id] ?? null;
   }
 
-  numberOf(value: Edn): number {
+  idOf(value: Edn): number {
     const key = keyOf(value);
-    let number = this.#numbers.get(key);
-    if (number === undefined) {
-      number = this.#values.push(value) - 1;
-      this.#numbers.set(key, number);
+    let id = this.#ids.get(key);
+    if (id === undefined) {
+      id = this.#values.push(value) - 1;
+      this.#ids.set(key, id);
     }
-    return number;
+    return id;
   }
 
   /** Records the invocation or completion of an add. */
   noteAdd(type: string, value: Edn): void {
-    const number = this.numberOf(value);
-    if (type === "invoke") this.#unproved.add(number);
-    else if (type === "ok") this.#unproved.delete(number);
+    const id = this.idOf(value);
+    if (type === "invoke") this.#unconfirmed.add(id);
+    else if (type === "ok") this.#unconfirmed.delete(id);
   }
 
   /**
@@ -73,94 +73,94 @@ export class ReadBook {
    * any other value that is not a list, the result is undefined.
    */
   keep(node: number | string, value: Edn): SetRead | undefined {
-    const reads = this.#readsOf(node);
-    const change = this.#growthTo(value, reads) ?? this.#changeTo(value, reads);
-    return change && this.#take(change, value, reads);
+    const state = this.#stateOf(node);
+    const delta = this.#appendDelta(value, state) ?? this.#scanDelta(value, state);
+    return delta && this.#apply(delta, value, state);
   }
 
   /** Records a read whose delta is already known. */
-  restore(node: number | string, change: Change): SetRead {
-    return this.#take(change, null, this.#readsOf(node));
+  restore(node: number | string, delta: Delta): SetRead {
+    return this.#apply(delta, null, this.#stateOf(node));
   }
 
-  #readsOf(node: number | string): NodeReads {
+  #stateOf(node: number | string): NodeState {
     return this.#nodes.getOrInsertComputed(node, () => {
-      return { last: undefined, shared: undefined, ranks: [], lastRank: 0, shownCount: 0 };
+      return { last: undefined, shared: undefined, ranks: [], lastRank: 0, size: 0 };
     });
   }
 
   /** The fast path for a read that only appends new values to the previous one; otherwise undefined. */
-  #growthTo(value: Edn, { last, shared, ranks }: NodeReads): Change | undefined {
+  #appendDelta(value: Edn, { last, shared, ranks }: NodeState): Delta | undefined {
     if (!(value instanceof SharedVector) || value.list !== shared?.list) return undefined;
     if (value.length < shared.length) return undefined;
-    const more = value.list.items
+    const appended = value.list.items
       .slice(shared.length, value.length)
-      .map((item) => this.numberOf(item));
-    const isNew = more.every((number) => !ranks[number]) && new Set(more).size === more.length;
+      .map((item) => this.idOf(item));
+    const isNew = appended.every((id) => !ranks[id]) && new Set(appended).size === appended.length;
     if (!isNew) return undefined;
     const isReordered = last?.isReordered ?? false;
-    return { added: toNumbers(more), removed: NONE, isReordered, repeats: NO_REPEATS };
+    return { added: toIdArray(appended), removed: NO_IDS, isReordered, repeats: NO_REPEATS };
   }
 
-  #changeTo(value: Edn, { ranks, shownCount }: NodeReads): Change | undefined {
+  #scanDelta(value: Edn, { ranks, size }: NodeState): Delta | undefined {
     const items = value === null ? [] : itemsOf(value);
     if (items === undefined) return undefined;
     const added: number[] = [];
     const removed: number[] = [];
     const repeats = new Map<number, number>();
-    const read = ++this.#wholeReadCount;
+    const scan = ++this.#scanCount;
     let distinctCount = 0;
     let previousRank = 0;
     let isReordered = false;
     for (const item of items) {
-      const number = this.numberOf(item);
-      if (this.#lastShown[number] === read) {
-        repeats.set(number, (repeats.get(number) ?? 1) + 1);
+      const id = this.idOf(item);
+      if (this.#lastScan[id] === scan) {
+        repeats.set(id, (repeats.get(id) ?? 1) + 1);
         continue;
       }
-      this.#lastShown[number] = read;
+      this.#lastScan[id] = scan;
       distinctCount++;
-      const rank = ranks[number] || Infinity;
-      if (rank === Infinity) added.push(number);
+      const rank = ranks[id] || Infinity;
+      if (rank === Infinity) added.push(id);
       if (rank < previousRank) isReordered = true;
       previousRank = rank;
     }
-    if (distinctCount - added.length < shownCount) {
-      for (const [number, rank] of ranks.entries()) {
-        if (rank > 0 && this.#lastShown[number] !== read) removed.push(number);
+    if (distinctCount - added.length < size) {
+      for (const [id, rank] of ranks.entries()) {
+        if (rank > 0 && this.#lastScan[id] !== scan) removed.push(id);
       }
     }
     return {
-      added: toNumbers(added),
-      removed: toNumbers(removed),
+      added: toIdArray(added),
+      removed: toIdArray(removed),
       isReordered,
       repeats: repeats.size === 0 ? NO_REPEATS : repeats,
     };
   }
 
-  #take(change: Change, value: Edn, reads: NodeReads): SetRead {
-    const { added, removed, isReordered, repeats } = change;
-    for (const number of removed) reads.ranks[number] = 0;
-    for (const number of added) reads.ranks[number] = ++reads.lastRank;
-    reads.shownCount += added.length - removed.length;
+  #apply(delta: Delta, value: Edn, state: NodeState): SetRead {
+    const { added, removed, isReordered, repeats } = delta;
+    for (const id of removed) state.ranks[id] = 0;
+    for (const id of added) state.ranks[id] = ++state.lastRank;
+    state.size += added.length - removed.length;
     const isShared = value instanceof SharedVector && repeats.size === 0;
-    reads.shared = isShared ? value : undefined;
-    const proved = [...this.#unproved].filter((number) => reads.ranks[number]);
-    for (const number of proved) this.#unproved.delete(number);
-    const isExact = proved.length > 0 && (isReordered || repeats.size > 0) && value !== null;
+    state.shared = isShared ? value : undefined;
+    const confirmed = [...this.#unconfirmed].filter((id) => state.ranks[id]);
+    for (const id of confirmed) this.#unconfirmed.delete(id);
+    const isExact = confirmed.length > 0 && (isReordered || repeats.size > 0) && value !== null;
     const exact = isExact ? value : undefined;
-    reads.last = { ...change, book: this, previous: reads.last, exact };
-    return reads.last;
+    state.last = { ...delta, store: this, previous: state.last, exact };
+    return state.last;
   }
 }
 
-function toNumbers(numbers: readonly number[]): Int32Array {
-  return numbers.length === 0 ? NONE : Int32Array.from(numbers);
+function toIdArray(ids: readonly number[]): Int32Array {
+  return ids.length === 0 ? NO_IDS : Int32Array.from(ids);
 }
 
 /** A read of a set, stored as a delta from its node's previous read. */
-export interface SetRead extends Change {
-  readonly book: ReadBook;
+export interface SetRead extends Delta {
+  readonly store: ReadBook;
   /** Undefined for a node's first read. */
   readonly previous: SetRead | undefined;
   /**
@@ -171,22 +171,22 @@ export interface SetRead extends Change {
 }
 
 /** Replays the deltas to recover the IDs of all values in a read, in order of appearance. */
-export function numbersIn(last: SetRead): Set<number> {
+export function valueIds(last: SetRead): Set<number> {
   const reads: SetRead[] = [];
   for (let read: SetRead | undefined = last; read !== undefined; read = read.previous) {
     reads.push(read);
   }
-  const numbers = new Set<number>();
+  const ids = new Set<number>();
   for (const { added, removed } of reads.toReversed()) {
-    for (const number of removed) numbers.delete(number);
-    for (const number of added) numbers.add(number);
+    for (const id of removed) ids.delete(id);
+    for (const id of added) ids.add(id);
   }
-  return numbers;
+  return ids;
 }
 
 /** Returns the original list if it was kept, or else the distinct values in order of appearance. */
 export function readToEdn(read: SetRead): Edn {
-  return read.exact ?? [...numbersIn(read)].map((number) => read.book.valueOf(number));
+  return read.exact ?? [...valueIds(read)].map((id) => read.store.valueOf(id));
 }
 
 /**
@@ -204,27 +204,27 @@ export function makeCompactWriter(): (read: SetRead, index: number) => Edn {
   /** The history index of each node's latest read. */
   const indexes = new Map<SetRead, number>();
   return (read, index) => {
-    const { book, previous, added, removed, isReordered, repeats } = read;
+    const { store, previous, added, removed, isReordered, repeats } = read;
     const since = previous && indexes.get(previous);
     if (previous !== undefined) indexes.delete(previous);
     indexes.set(read, index);
-    const valuesOf = (numbers: Int32Array): Edn[] | undefined =>
-      numbers.length === 0 ? undefined : Array.from(numbers, (number) => book.valueOf(number));
-    const repeated = [...repeats].map(([number, count]) => [book.valueOf(number), count] as const);
-    const change = ednMap({
+    const valuesOf = (ids: Int32Array): Edn[] | undefined =>
+      ids.length === 0 ? undefined : Array.from(ids, (id) => store.valueOf(id));
+    const repeated = [...repeats].map(([id, count]) => [store.valueOf(id), count] as const);
+    const delta = ednMap({
       since,
       new: valuesOf(added),
       gone: valuesOf(removed),
       reordered: isReordered ? true : undefined,
       repeated: repeated.length === 0 ? undefined : new EdnMap(repeated),
     });
-    return new Tagged(TAG, change);
+    return new Tagged(TAG, delta);
   };
 }
 
 /** Returns a function that decodes a compact read, or returns undefined for any other value. */
 export function makeCompactReader(
-  book: ReadBook,
+  store: ReadBook,
 ): (value: Edn, index: number) => SetRead | undefined {
   /** Maps the index of a node's latest read to that of its first read, which identifies the node. */
   const nodes = new Map<number, number>();
@@ -237,14 +237,14 @@ export function makeCompactReader(
     if (node === undefined) return undefined;
     nodes.delete(Number(since));
     nodes.set(index, node);
-    const numbersAt = (name: string): Int32Array =>
-      toNumbers((itemsOf(map.get(name) ?? null) ?? []).map((item) => book.numberOf(item)));
+    const idsAt = (name: string): Int32Array =>
+      toIdArray((itemsOf(map.get(name) ?? null) ?? []).map((item) => store.idOf(item)));
     const repeated = map.mapAt("repeated")?.entries ?? [];
-    return book.restore(`read ${node}`, {
-      added: numbersAt("new"),
-      removed: numbersAt("gone"),
+    return store.restore(`read ${node}`, {
+      added: idsAt("new"),
+      removed: idsAt("gone"),
       isReordered: map.get("reordered") === true,
-      repeats: new Map(repeated.map(([item, count]) => [book.numberOf(item), Number(count)])),
+      repeats: new Map(repeated.map(([item, count]) => [store.idOf(item), Number(count)])),
     });
   };
 }

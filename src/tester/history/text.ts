@@ -9,10 +9,10 @@ import { writeEdn, type Edn } from "./edn.ts";
 const EXCERPT_LENGTH = 200;
 
 /** Truncates a string and escapes its unprintable characters. */
-export function excerpt(text: string, lengthAtMost: number = EXCERPT_LENGTH): string {
-  if (text.length <= lengthAtMost) return printable(text);
+export function excerpt(text: string, maxLength: number = EXCERPT_LENGTH): string {
+  if (text.length <= maxLength) return printable(text);
   // Do not split a surrogate pair: the lone half would be escaped.
-  const start = text.slice(0, lengthAtMost).replace(/[\uD800-\uDBFF]$/u, "");
+  const start = text.slice(0, maxLength).replace(/[\uD800-\uDBFF]$/u, "");
   return `${printable(start)}…`;
 }
 
@@ -32,13 +32,15 @@ export function printable(text: string): string {
 }
 
 /** Items beyond this many are shown as a count. */
-const NAMED_AT_MOST = 8;
+const MAX_LISTED_ITEMS = 8;
 
 /** "a, b and 3 more" */
-export function listed(items: readonly string[], and = "and"): string {
-  const rest = items.length - NAMED_AT_MOST;
-  const all = rest > 0 ? [...items.slice(0, NAMED_AT_MOST), `${rest} more`] : items;
-  return all.length < 2 ? all.join("") : `${all.slice(0, -1).join(", ")} ${and} ${all.at(-1)}`;
+export function listed(items: readonly string[], conjunction = "and"): string {
+  const rest = items.length - MAX_LISTED_ITEMS;
+  const all = rest > 0 ? [...items.slice(0, MAX_LISTED_ITEMS), `${rest} more`] : items;
+  return all.length < 2
+    ? all.join("")
+    : `${all.slice(0, -1).join(", ")} ${conjunction} ${all.at(-1)}`;
 }
 
 /** Quotes one argument for a POSIX shell, if it needs quoting. */
@@ -47,9 +49,9 @@ export function quoted(text: string): string {
 }
 
 /** Formats the last lines of a node's stdout for an error message. */
-export function describeOutput(written: readonly string[]): string {
-  if (written.length === 0) return "It wrote nothing to stdout.";
-  return shown("Last lines of its stdout:", written);
+export function describeOutput(lines: readonly string[]): string {
+  if (lines.length === 0) return "It wrote nothing to stdout.";
+  return shown("Last lines of its stdout:", lines);
 }
 
 /** Formats a heading followed by indented, truncated lines. */
@@ -57,13 +59,13 @@ export function shown(heading: string, lines: readonly string[]): string {
   return [heading, ...lines.map((line) => `  ${excerpt(line)}`)].join("\n");
 }
 
-export function count(amount: number, name: string): string {
-  return `${amount} ${name}${amount === 1 ? "" : "s"}`;
+export function count(amount: number, noun: string): string {
+  return `${amount} ${noun}${amount === 1 ? "" : "s"}`;
 }
 
 /** "once", "twice", "3 times" */
-export function times(amount: number): string {
-  return ["never", "once", "twice"][amount] ?? `${amount} times`;
+export function times(count: number): string {
+  return ["never", "once", "twice"][count] ?? `${count} times`;
 }
 
 /** Rounds down, so that a missed target never looks as if it was met. */
@@ -72,15 +74,15 @@ export function percentBelow(fraction: number): string {
 }
 
 /** Describes the first `limit` items one by one, and the rest together in one last entry. */
-export function few<Item, Told = string>(
+export function few<Item, Description = string>(
   items: readonly Item[],
-  tell: (item: Item) => Told,
-  tellOthers: (others: readonly Item[]) => Told,
-  atMost = 3,
-): Told[] {
-  const others = items.slice(atMost);
-  const told = items.slice(0, atMost).map((item) => tell(item));
-  return others.length > 0 ? [...told, tellOthers(others)] : told;
+  describe: (item: Item) => Description,
+  describeRest: (rest: readonly Item[]) => Description,
+  limit = 3,
+): Description[] {
+  const rest = items.slice(limit);
+  const described = items.slice(0, limit).map((item) => describe(item));
+  return rest.length > 0 ? [...described, describeRest(rest)] : described;
 }
 
 interface ValueRange {
@@ -96,7 +98,7 @@ export function ranges(values: readonly Edn[]): string {
     if (typeof range?.last === "number" && range.last + 1 === value) range.last = value;
     else found.push({ first: value, last: value });
   }
-  const textOf = ({ first, last }: ValueRange): string =>
+  const formatRange = ({ first, last }: ValueRange): string =>
     first === last ? valueText(first) : `${valueText(first)}–${valueText(last)}`;
-  return few(found, textOf, () => "…", 12).join(", ");
+  return few(found, formatRange, () => "…", 12).join(", ");
 }

@@ -78,7 +78,7 @@ describe("a register", () => {
   test("is unknown where too many orders are possible", () => {
     const swaps = Array.from({ length: 12 }, (_, value) => cas(value, value + 1, [value, 100]));
     const last = read(99, [50, 60]);
-    expect(judgeRegister([write(0, [20, 70]), ...swaps, last], { left: 10 })).toEqual({
+    expect(judgeRegister([write(0, [20, 70]), ...swaps, last], { comparisonsLeft: 10 })).toEqual({
       validity: "unknown",
       operation: last,
       pendingCount: 14,

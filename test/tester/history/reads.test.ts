@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { GrowingList, SharedVector, writeEdn, type Edn } from "../../../src/tester/history/edn.ts";
-import { numbersIn, ReadBook, readToEdn } from "../../../src/tester/history/reads.ts";
+import { valueIds, ReadBook, readToEdn } from "../../../src/tester/history/reads.ts";
 
 import fc from "../../support/properties.ts";
 
@@ -67,7 +67,7 @@ test("whatever nodes show, each read can be told, and lists that grow are kept a
         const same = plain.keep(node, [...list.items]);
         const valuesOf = (numbers: Iterable<number> = []): Edn[] =>
           [...numbers].map((number) => book.valueOf(number));
-        expect(valuesOf(read && numbersIn(read)).toSorted()).toEqual(
+        expect(valuesOf(read && valueIds(read)).toSorted()).toEqual(
           [...new Set(list.items)].toSorted(),
         );
         expect(read && [read.added, read.removed, read.isReordered, read.repeats]).toEqual(

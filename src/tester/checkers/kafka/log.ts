@@ -2,7 +2,7 @@
 
 import { EdnMap, Keyword, isVector, keyOf, type Edn } from "../../history/edn.ts";
 import { HistoryError, toEdnLine } from "../../history/history.ts";
-import { type Call, processText, seconds } from "../../history/calls.ts";
+import { type Call, processText, formatSeconds } from "../../history/calls.ts";
 
 /** An integer. Offsets beyond 2^53, such as nanosecond timestamps, are bigints. */
 export type Offset = number | bigint;
@@ -18,7 +18,7 @@ export interface Message {
   /** True if a successful poll returned it. */
   isPolled: boolean;
   /** Its most recent observation, cached so that identical ones share an object. */
-  told?: Showing;
+  lastObservation?: Observation;
   /** Its positions in the log, in offset order. More than one means it is duplicated. */
   readonly slots: Slot[];
 }
@@ -31,11 +31,11 @@ interface Slot {
   /** The first message observed at this offset. */
   readonly message: Message;
   /** Each message observed here, with its first observer. More than one is a conflict. */
-  readonly shownBy: ReadonlyMap<Message, KafkaOperation>;
+  readonly observers: ReadonlyMap<Message, KafkaOperation>;
 }
 
 /** A message and the offset that a node reported for it; undefined if the node did not reply. */
-interface Showing {
+interface Observation {
   readonly offset: Offset | undefined;
   readonly message: Message;
 }
@@ -47,7 +47,10 @@ export interface KafkaOperation extends Call {
    */
   readonly kind: "send" | "poll" | "assign" | "crash";
   /** The messages sent or polled, in order, per key. A poll may return an empty list for a key. */
-  readonly shown: readonly { readonly key: string; readonly showings: readonly Showing[] }[];
+  readonly entries: readonly {
+    readonly key: string;
+    readonly observations: readonly Observation[];
+  }[];
   readonly keys: readonly string[];
 }
 
@@ -55,29 +58,29 @@ export function isSendOrPoll({ kind }: KafkaOperation): boolean {
   return kind === "send" || kind === "poll";
 }
 
-export function showingsOf({ shown }: KafkaOperation): Showing[] {
-  return shown.flatMap(({ showings }) => showings);
+export function observationsOf({ entries }: KafkaOperation): Observation[] {
+  return entries.flatMap(({ observations }) => observations);
 }
 
 export function messagesOf(operation: KafkaOperation): Message[] {
-  return showingsOf(operation).map(({ message }) => message);
+  return observationsOf(operation).map(({ message }) => message);
 }
 
 /** `process 3 on n1 at 0.004 s`. The report turns the invocation time into a link. */
-export function by({ process, node, invocation }: KafkaOperation): string {
+export function formatCaller({ process, node, invocation }: KafkaOperation): string {
   const where = typeof node === "string" ? ` on ${node}` : "";
-  return `${processText(process)}${where} at ${seconds(invocation.timeNs)} s`;
+  return `${processText(process)}${where} at ${formatSeconds(invocation.timeNs)} s`;
 }
 
 /** Returns the operations in completion order. Throws HistoryError if one is malformed. */
-export function kafkaOperationsOf(calls: readonly Call[]): KafkaOperation[] {
+export function parseKafkaOperations(calls: readonly Call[]): KafkaOperation[] {
   const messages = new Map<string, Message>();
-  const messageOf = (key: string, value: Edn): Message =>
+  const internMessage = (key: string, value: Edn): Message =>
     messages.getOrInsertComputed(`${key} ${keyOf(value)}`, () => {
       return { key, value, isPolled: false, slots: [] };
     });
   return calls.map((call) => {
-    const operation = toKafkaOperation(call, messageOf);
+    const operation = parseKafkaOperation(call, internMessage);
     for (const message of messagesOf(operation)) {
       if (operation.kind === "send") message.send = operation;
       else message.poll ??= operation;
@@ -91,49 +94,49 @@ export function kafkaOperationsOf(calls: readonly Call[]): KafkaOperation[] {
  * A send is `[:send key value]`, or `[:send key [offset value]]` once its offset is known. A poll is
  * `[:poll]` or `[:poll {key [[offset value] …] …}]`.
  */
-function toKafkaOperation(
+function parseKafkaOperation(
   call: Call,
-  messageOf: (key: string, value: Edn) => Message,
+  internMessage: (key: string, value: Edn) => Message,
 ): KafkaOperation {
   const { f, value } = call.completion;
-  const refuse = (): never => {
+  const reject = (): never => {
     throw new HistoryError(`Not a valid kafka operation: ${toEdnLine(call.completion)}`);
   };
-  if (f === "crash") return { ...call, kind: f, shown: [], keys: [] };
-  const steps = isVector(value) ? value : refuse();
+  if (f === "crash") return { ...call, kind: f, entries: [], keys: [] };
+  const mops = isVector(value) ? value : reject();
   if (f === "assign") {
     // Maelstrom 0.2.3's final assign uses numeric keys, though they are strings everywhere else.
-    const keys = steps.map((key) => {
-      return typeof key === "string" || typeof key === "number" ? `${key}` : refuse();
+    const keys = mops.map((key) => {
+      return typeof key === "string" || typeof key === "number" ? `${key}` : reject();
     });
-    return { ...call, kind: f, shown: [], keys };
+    return { ...call, kind: f, entries: [], keys };
   }
-  const [step = null, ...more] = steps;
-  if ((f !== "send" && f !== "poll") || !isVector(step) || more.length > 0) return refuse();
-  const [name, content = null, sent = null] = step;
+  const [mop = null, ...more] = mops;
+  if ((f !== "send" && f !== "poll") || !isVector(mop) || more.length > 0) return reject();
+  const [name, content = null, sent = null] = mop;
   const lists = f === "send" ? new EdnMap([[content, [sent]]]) : (content ?? new EdnMap([]));
-  if (name !== Keyword.of(f) || !(lists instanceof EdnMap)) return refuse();
-  const shown = lists.entries.map(([key, list]) => {
+  if (name !== Keyword.of(f) || !(lists instanceof EdnMap)) return reject();
+  const entries = lists.entries.map(([key, list]) => {
     // Treat nil as an empty list.
-    const items = isVector(list) ? list : list === null ? [] : refuse();
-    if (typeof key !== "string") return refuse();
-    const showings = items.map((item) => {
+    const items = isVector(list) ? list : list === null ? [] : reject();
+    if (typeof key !== "string") return reject();
+    const observations = items.map((item) => {
       const [offset, message = null] = isVector(item) ? item : [undefined, item];
-      const isKnown = typeof offset === "number" || typeof offset === "bigint";
-      if (!isKnown && (offset !== undefined || f === "poll")) return refuse();
-      return showingOf(messageOf(key, message), offset);
+      const hasOffset = typeof offset === "number" || typeof offset === "bigint";
+      if (!hasOffset && (offset !== undefined || f === "poll")) return reject();
+      return internObservation(internMessage(key, message), offset);
     });
-    return { key, showings };
+    return { key, observations };
   });
-  return { ...call, kind: f, shown, keys: [] };
+  return { ...call, kind: f, entries, keys: [] };
 }
 
 /** Reuses identical observations, which would otherwise dominate the memory of a long run. */
-function showingOf(message: Message, offset: Offset | undefined): Showing {
-  if (message.told === undefined || message.told.offset !== offset) {
-    message.told = { offset, message };
+function internObservation(message: Message, offset: Offset | undefined): Observation {
+  if (message.lastObservation === undefined || message.lastObservation.offset !== offset) {
+    message.lastObservation = { offset, message };
   }
-  return message.told;
+  return message.lastObservation;
 }
 
 export function higher(left: Offset, right: Offset): Offset {
@@ -148,13 +151,13 @@ export type Log = readonly Slot[];
  * counts only if a successful poll returned its message. Every poll counts, because even a failed
  * one must not return messages that are not in the log. Negative offsets are ignored.
  */
-export function logsOf(operations: readonly KafkaOperation[]): Map<string, Log> {
+export function buildLogs(operations: readonly KafkaOperation[]): Map<string, Log> {
   const logs = new Map<string, Map<Offset, Map<Message, KafkaOperation>>>();
   for (const operation of operations) {
     const { kind, type } = operation;
-    for (const { offset, message } of showingsOf(operation)) {
-      const isIn = kind === "poll" || type === "ok" || (type === "info" && message.isPolled);
-      if (!isIn || offset === undefined || offset < 0) continue;
+    for (const { offset, message } of observationsOf(operation)) {
+      const isInLog = kind === "poll" || type === "ok" || (type === "info" && message.isPolled);
+      if (!isInLog || offset === undefined || offset < 0) continue;
       const log = logs.getOrInsertComputed(message.key, () => new Map());
       log.getOrInsertComputed(offset, () => new Map()).getOrInsert(message, operation);
     }
@@ -164,11 +167,11 @@ export function logsOf(operations: readonly KafkaOperation[]): Map<string, Log> 
 
 function toLog(offsets: ReadonlyMap<Offset, ReadonlyMap<Message, KafkaOperation>>): Log {
   const sorted = [...offsets].toSorted(([left], [right]) => (left < right ? -1 : 1));
-  return sorted.flatMap(([offset, shownBy], index): Slot[] => {
-    const [message] = shownBy.keys();
+  return sorted.flatMap(([offset, observers], index): Slot[] => {
+    const [message] = observers.keys();
     if (message === undefined) return [];
-    const slot = { offset, index, message, shownBy };
-    for (const shown of shownBy.keys()) shown.slots.push(slot);
+    const slot = { offset, index, message, observers };
+    for (const observed of observers.keys()) observed.slots.push(slot);
     return [slot];
   });
 }

@@ -2,12 +2,18 @@
 
 import { ednMap, EdnList, EdnSet, Keyword } from "../../history/edn.ts";
 import { listed, valueText } from "../../history/text.ts";
-import { NOTHING_TO_JUDGE } from "../checker.ts";
-import { operationOf, toTaggedOperation, seconds } from "../../history/calls.ts";
-import { Graph, REASONS, addRealtimeOrder, cyclesAmong } from "../txn/graph.ts";
-import { nameOf, offsetsOf, valuesOf, valuesToEdn, type LogAnomaly } from "./contents.ts";
+import { EMPTY_GRAPH } from "../checker.ts";
+import { operationOf, toTaggedOperation, formatSeconds } from "../../history/calls.ts";
+import { Graph, EDGE_TYPES, addRealtimeOrder, cyclicComponents } from "../txn/graph.ts";
 import {
-  by,
+  formatMessage,
+  formatOffsets,
+  formatValues,
+  valuesToEdn,
+  type LogAnomaly,
+} from "./contents.ts";
+import {
+  formatCaller,
   type Log,
   isSendOrPoll,
   type KafkaOperation,
@@ -18,7 +24,7 @@ import {
 type Logs = ReadonlyMap<string, Log>;
 
 /** A process's position in a log: the last message it sent or polled, and the operation. */
-interface Meeting {
+interface Position {
   readonly message: Message;
   readonly operation: KafkaOperation;
 }
@@ -32,28 +38,34 @@ interface Meeting {
  *
  * An assign keeps the process's position in the keys it retains and forgets the others.
  */
-export function wrongSteps(operations: readonly KafkaOperation[], logs: Logs): LogAnomaly[] {
+export function findOrderAnomalies(
+  operations: readonly KafkaOperation[],
+  logs: Logs,
+): LogAnomaly[] {
   const found: LogAnomaly[] = [];
   /** Each process's send and poll positions, by key. */
-  const met = new Map<number, Record<"send" | "poll", Map<string, Meeting>>>();
+  const positions = new Map<number, Record<"send" | "poll", Map<string, Position>>>();
   for (const operation of operations) {
     const { process, kind, type, keys } = operation;
-    const last = met.getOrInsertComputed(process, () => ({ send: new Map(), poll: new Map() }));
+    const last = positions.getOrInsertComputed(process, () => ({
+      send: new Map(),
+      poll: new Map(),
+    }));
     if (kind === "assign" && type !== "fail") {
       for (const byKey of [last.send, last.poll]) {
         for (const key of byKey.keys()) if (!keys.includes(key)) byKey.delete(key);
       }
     }
     if (kind !== "send" && kind !== "poll") continue;
-    for (const { key, showings } of operation.shown) {
+    for (const { key, observations } of operation.entries) {
       let before = type === "fail" ? undefined : last[kind].get(key);
-      for (const { message } of showings) {
+      for (const { message } of observations) {
         const after = { message, operation };
-        found.push(...wrongStep(logs, before, after));
+        found.push(...checkStep(logs, before, after));
         before = after;
       }
       if (type === "fail") continue;
-      if (before === undefined || showings.length === 0) last[kind].delete(key);
+      if (before === undefined || observations.length === 0) last[kind].delete(key);
       else last[kind].set(key, before);
     }
   }
@@ -61,7 +73,7 @@ export function wrongSteps(operations: readonly KafkaOperation[], logs: Logs): L
 }
 
 /** Checks one step of a process from a message to the next one of the same key. */
-function wrongStep(logs: Logs, before: Meeting | undefined, after: Meeting): LogAnomaly[] {
+function checkStep(logs: Logs, before: Position | undefined, after: Position): LogAnomaly[] {
   if (before === undefined) return [];
   const { message: from, operation: first } = before;
   const { message: to, operation: second } = after;
@@ -78,7 +90,7 @@ function wrongStep(logs: Logs, before: Meeting | undefined, after: Meeting): Log
     {
       type,
       size: delta,
-      about: delta > 1 ? skipped : [to],
+      messages: delta > 1 ? skipped : [to],
       toEdn: () =>
         ednMap({
           key: to.key,
@@ -88,13 +100,13 @@ function wrongStep(logs: Logs, before: Meeting | undefined, after: Meeting): Log
           op: first === second ? operationOf(first) : undefined,
           ops: first === second ? undefined : [first, second].map(operationOf),
         }),
-      tell: () => {
-        const what = `${by(first)} ${first.kind === "send" ? "sent" : "polled"} ${nameOf(from)}`;
-        const at = `at ${seconds(second.invocation.timeNs)} s`;
+      describe: () => {
+        const prefix = `${formatCaller(first)} ${first.kind === "send" ? "sent" : "polled"} ${formatMessage(from)}`;
+        const at = `at ${formatSeconds(second.invocation.timeNs)} s`;
         const where = first === second ? "in the same poll" : at;
-        const next = `message ${valueText(to.value)} ${offsetsOf(to)}`;
-        const wrong = delta > 1 ? `it skipped ${valuesOf(skipped)}` : "offsets must increase";
-        return `${what} ${offsetsOf(from)} and then, ${where}, ${next}: ${wrong}.`;
+        const next = `message ${valueText(to.value)} ${formatOffsets(to)}`;
+        const problem = delta > 1 ? `it skipped ${formatValues(skipped)}` : "offsets must increase";
+        return `${prefix} ${formatOffsets(from)} and then, ${where}, ${next}: ${problem}.`;
       },
     },
   ];
@@ -110,35 +122,35 @@ function indexOf(message: Message): number | undefined {
  * before it was sent. As in Elle, each strongly connected component yields one example cycle and
  * one anomaly that lists all its operations.
  */
-export function cyclesIn(operations: readonly KafkaOperation[]): LogAnomaly[] {
+export function findCycles(operations: readonly KafkaOperation[]): LogAnomaly[] {
   const nodes = operations.filter(isSendOrPoll);
-  const firstEnd = nodes.find(({ type }) => type === "ok")?.completion.index ?? Infinity;
-  const hasOrder = nodes.some(
+  const firstCompletion = nodes.find(({ type }) => type === "ok")?.completion.index ?? Infinity;
+  const hasEdges = nodes.some(
     (node) =>
-      node.invocation.index > firstEnd ||
+      node.invocation.index > firstCompletion ||
       (node.kind === "poll" && messagesOf(node).some(({ send }) => send !== undefined)),
   );
-  if (!hasOrder) return [{ ...NOTHING_TO_JUDGE, about: [] }];
-  if (nodes.flatMap(earlyPolls).length === 0) return [];
+  if (!hasEdges) return [{ ...EMPTY_GRAPH, messages: [] }];
+  if (nodes.flatMap(findEarlyPolls).length === 0) return [];
   const numbers = new Map(nodes.map((node, number) => [node, number]));
   const graph = new Graph(nodes.length);
   for (const [number, node] of nodes.entries()) {
     if (node.kind === "send") continue;
     for (const { send } of messagesOf(node)) {
       const sent = send && numbers.get(send);
-      if (sent !== undefined) graph.add(sent, number, REASONS.wr);
+      if (sent !== undefined) graph.add(sent, number, EDGE_TYPES.wr);
     }
   }
   addRealtimeOrder(nodes, graph);
-  const components = cyclesAmong(graph, REASONS.wr | REASONS.realtime);
+  const components = cyclicComponents(graph, EDGE_TYPES.wr | EDGE_TYPES.realtime);
   return components.flatMap((numbers) => {
     const component = numbers.flatMap((number) => nodes[number] ?? []);
-    return [...component.flatMap(earlyPolls).slice(0, 1), existence(component)];
+    return [...component.flatMap(findEarlyPolls).slice(0, 1), cycleExistsAnomaly(component)];
   });
 }
 
 /** Finds messages whose send was invoked only after this poll completed. */
-function earlyPolls(poll: KafkaOperation): LogAnomaly[] {
+function findEarlyPolls(poll: KafkaOperation): LogAnomaly[] {
   if (poll.kind === "send" || poll.type !== "ok") return [];
   return messagesOf(poll).flatMap((message) => {
     const { key, value, send } = message;
@@ -155,27 +167,27 @@ function earlyPolls(poll: KafkaOperation): LogAnomaly[] {
     return [
       {
         type,
-        about: [message],
+        messages: [message],
         toEdn: () =>
           ednMap({
             cycle: [send, poll, send].map(operationOf),
             steps: new EdnList(steps),
             type: Keyword.of(type),
           }),
-        tell: () =>
-          `${by(poll)} polled ${nameOf(message)} before it was sent: the poll completed at ` +
-          `${seconds(poll.completion.timeNs)} s, and the send by ${by(send)} was invoked after that.`,
+        describe: () =>
+          `${formatCaller(poll)} polled ${formatMessage(message)} before it was sent: the poll completed at ` +
+          `${formatSeconds(poll.completion.timeNs)} s, and the send by ${formatCaller(send)} was invoked after that.`,
       },
     ];
   });
 }
 
-function existence(component: readonly KafkaOperation[]): LogAnomaly {
+function cycleExistsAnomaly(component: readonly KafkaOperation[]): LogAnomaly {
   const type = "strong-PL-2-cycle-exists";
   const indexes = component.map(({ completion }) => completion.index);
   return {
     type,
-    about: component.flatMap(earlyPolls).flatMap(({ about }) => about),
+    messages: component.flatMap(findEarlyPolls).flatMap(({ messages }) => messages),
     toEdn: () =>
       ednMap({
         type: Keyword.of(type),
@@ -184,7 +196,7 @@ function existence(component: readonly KafkaOperation[]): LogAnomaly {
         "scc-size": component.length,
         scc: new EdnSet(indexes),
       }),
-    tell: () =>
+    describe: () =>
       "messages were polled before they were sent, which creates a dependency cycle between " +
       `operations ${listed(indexes.map(String))}.`,
   };

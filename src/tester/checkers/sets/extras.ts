@@ -6,22 +6,22 @@
 
 import { EdnList, EdnMap, compare, ednMap, singleFloat, type Edn } from "../../history/edn.ts";
 import { type Operation } from "../../history/history.ts";
-import { numbersIn, type ReadBook } from "../../history/reads.ts";
+import { valueIds, type ReadBook } from "../../history/reads.ts";
 import { compareNodes, type NodeName } from "../../history/calls.ts";
 import { type Heal } from "./heals.ts";
-import { type Life, type Read, type Reading } from "./lives.ts";
+import { type Incarnation, type Read, type ReadDelta } from "./lives.ts";
 import { type Timeline, type Timelines } from "./set-full.ts";
 
-export interface Extras {
+export interface ExtraResults {
   /** Values that a read returned before any client had broadcast them, sorted. */
   readonly phantoms: readonly Edn[];
   /** Values that occur more than once in a single read, with their highest count, sorted. */
   readonly duplicates: readonly (readonly [value: Edn, count: number])[];
-  readonly vanished: readonly Vanishing[];
+  readonly vanished: readonly VanishedValue[];
   /** Lost values that were held only by nodes that were later killed. */
   readonly lostWithNode: readonly Edn[];
   readonly heals: readonly Heal[];
-  readonly missing: readonly Missing[];
+  readonly missing: readonly MissingValues[];
   /** Undefined if messages were not counted or nothing was broadcast. */
   readonly serverMessagesPerBroadcast: number | undefined;
 }
@@ -30,46 +30,46 @@ export interface Extras {
  * A non-monotonic read: a node returned a value, then omitted it from a read invoked after the first
  * one completed, without having been killed in between.
  */
-interface Vanishing {
+interface VanishedValue {
   readonly element: Edn;
   readonly node: NodeName;
   /** The completions of the two reads. */
-  readonly shownAt: Operation;
+  readonly presentAt: Operation;
   readonly missingAt: Operation;
 }
 
 /** Acknowledged or observed values that are absent from a node's final read. */
-interface Missing {
+interface MissingValues {
   readonly node: NodeName;
   readonly values: readonly Edn[];
 }
 
-export function areExtrasValid({ phantoms, duplicates, vanished }: Extras): boolean {
+export function areExtrasValid({ phantoms, duplicates, vanished }: ExtraResults): boolean {
   return phantoms.length + duplicates.length + vanished.length === 0;
 }
 
 // A few examples are enough. A node that forgets or invents values in bulk would otherwise flood
 // results.edn and the terminal.
-const VANISHED_EXAMPLES = 8;
-const VALUE_EXAMPLES = 1000;
+const MAX_VANISHED_EXAMPLES = 8;
+const MAX_VALUE_EXAMPLES = 1000;
 
 /** The map under `:eddy` in results.edn. */
-export function extrasToEdn(extras: Extras, isDurable = false): EdnMap {
+export function extrasToEdn(extras: ExtraResults, isDurable = false): EdnMap {
   const { phantoms, duplicates, vanished, missing, heals } = extras;
   const perBroadcast = extras.serverMessagesPerBroadcast;
   return ednMap({
     "valid?": areExtrasValid(extras),
     "phantom-count": phantoms.length,
-    phantoms: new EdnList(phantoms.slice(0, VALUE_EXAMPLES)),
+    phantoms: new EdnList(phantoms.slice(0, MAX_VALUE_EXAMPLES)),
     "duplicate-count": duplicates.length,
-    duplicates: new EdnMap(duplicates.slice(0, VALUE_EXAMPLES)),
+    duplicates: new EdnMap(duplicates.slice(0, MAX_VALUE_EXAMPLES)),
     "vanished-count": vanished.length,
     vanished: new EdnList(
-      vanished.slice(0, VANISHED_EXAMPLES).map(({ element, node, shownAt, missingAt }) =>
+      vanished.slice(0, MAX_VANISHED_EXAMPLES).map(({ element, node, presentAt, missingAt }) =>
         ednMap({
           element,
           [typeof node === "string" ? "node" : "worker"]: node,
-          "shown-at": shownAt.index,
+          "shown-at": presentAt.index,
           "missing-at": missingAt.index,
         }),
       ),
@@ -95,56 +95,66 @@ export function extrasToEdn(extras: Extras, isDurable = false): EdnMap {
   });
 }
 
-export function phantomsIn(nodes: readonly Life[], timelines: Timelines, book: ReadBook): Edn[] {
+export function findPhantoms(
+  nodes: readonly Incarnation[],
+  timelines: Timelines,
+  store: ReadBook,
+): Edn[] {
   const phantoms = new Set<number>();
-  for (const { added, completion } of nodes.flatMap(({ readings }) => readings)) {
-    for (const number of added) {
-      const attempted = timelines[number]?.attempted;
-      if (attempted === undefined || attempted.index > completion.index) phantoms.add(number);
+  for (const { added, completion } of nodes.flatMap(({ readings: deltas }) => deltas)) {
+    for (const id of added) {
+      const attempted = timelines[id]?.firstAttempt;
+      if (attempted === undefined || attempted.index > completion.index) phantoms.add(id);
     }
   }
-  return Array.from(phantoms, (number) => book.valueOf(number)).toSorted(compare);
+  return Array.from(phantoms, (id) => store.valueOf(id)).toSorted(compare);
 }
 
-export function duplicatesIn(reads: readonly Read[], book: ReadBook): Extras["duplicates"] {
+export function findDuplicates(
+  reads: readonly Read[],
+  store: ReadBook,
+): ExtraResults["duplicates"] {
   const counts = new Map<number, number>();
-  for (const [number, count] of reads.flatMap(({ read }) => [...read.repeats])) {
-    counts.set(number, Math.max(count, counts.get(number) ?? 0));
+  for (const [id, count] of reads.flatMap(({ read }) => [...read.repeats])) {
+    counts.set(id, Math.max(count, counts.get(id) ?? 0));
   }
   return [...counts]
-    .map(([number, count]) => [book.valueOf(number), count] as const)
+    .map(([id, count]) => [store.valueOf(id), count] as const)
     .toSorted(([left], [right]) => compare(left, right));
 }
 
 /** A value that reappears and vanishes again is reported twice. */
-export function vanishedFrom(lives: readonly Life[], book: ReadBook): Vanishing[] {
-  const vanished = lives.flatMap(({ node, readings }) => {
-    const found: Vanishing[] = [];
+export function findVanished(
+  incarnations: readonly Incarnation[],
+  store: ReadBook,
+): VanishedValue[] {
+  const vanished = incarnations.flatMap(({ node, readings: deltas }) => {
+    const found: VanishedValue[] = [];
     /** The first read that returned each value, by value ID. */
-    const first = new Map<number, Reading>();
+    const firstSeen = new Map<number, ReadDelta>();
     const missing = new Set<number>();
-    for (const reading of readings) {
-      for (const number of reading.added) {
-        first.getOrInsert(number, reading);
-        missing.delete(number);
+    for (const delta of deltas) {
+      for (const id of delta.added) {
+        firstSeen.getOrInsert(id, delta);
+        missing.delete(id);
       }
-      for (const number of reading.removed) missing.add(number);
-      for (const number of [...missing].toSorted((one, other) => one - other)) {
-        const shown = first.get(number);
-        if (shown === undefined || shown.completion.index > reading.invocation.index) continue;
+      for (const id of delta.removed) missing.add(id);
+      for (const id of [...missing].toSorted((a, b) => a - b)) {
+        const seen = firstSeen.get(id);
+        if (seen === undefined || seen.completion.index > delta.invocation.index) continue;
         found.push({
-          element: book.valueOf(number),
+          element: store.valueOf(id),
           node,
-          shownAt: shown.completion,
-          missingAt: reading.completion,
+          presentAt: seen.completion,
+          missingAt: delta.completion,
         });
-        first.delete(number);
-        missing.delete(number);
+        firstSeen.delete(id);
+        missing.delete(id);
       }
     }
     return found;
   });
-  return vanished.toSorted((one, other) => one.missingAt.index - other.missingAt.index);
+  return vanished.toSorted((a, b) => a.missingAt.index - b.missingAt.index);
 }
 
 /**
@@ -153,13 +163,16 @@ export function vanishedFrom(lives: readonly Life[], book: ReadBook): Vanishing[
  * Maelstrom counts a value as lost only if a read without it was invoked after every read with it.
  * Final reads are concurrent, so a value that one node never receives can still count as stable.
  */
-export function missingAtEnd(nodes: readonly Life[], expected: readonly Timeline[]): Missing[] {
+export function findMissingAtEnd(
+  nodes: readonly Incarnation[],
+  expected: readonly Timeline[],
+): MissingValues[] {
   return nodes
-    .flatMap(({ node, readings }) => {
-      const last = readings.findLast(({ completion }) => completion.isFinal);
-      const shown = last && numbersIn(last.read);
-      const missing = expected.filter(({ number }) => shown?.has(number) === false);
+    .flatMap(({ node, readings: deltas }) => {
+      const last = deltas.findLast(({ completion }) => completion.isFinal);
+      const present = last && valueIds(last.read);
+      const missing = expected.filter(({ id }) => present?.has(id) === false);
       return missing.length === 0 ? [] : [{ node, values: missing.map(({ element }) => element) }];
     })
-    .toSorted((one, other) => compareNodes(one.node, other.node));
+    .toSorted((a, b) => compareNodes(a.node, b.node));
 }

@@ -9,7 +9,7 @@ import { EdnMap, isVector, itemsOf, type Edn } from "../../history/edn.ts";
 import { HEALED } from "../../run/faults/kinds.ts";
 import { isByClient, type Operation } from "../../history/history.ts";
 import { type NodeName } from "../../history/calls.ts";
-import { type Life } from "./lives.ts";
+import { type Incarnation } from "./lives.ts";
 import { type Timeline } from "./set-full.ts";
 
 export interface Heal {
@@ -24,48 +24,48 @@ export interface Heal {
 }
 
 /** `expected` lists the known values, except those that were lost with a killed node. */
-export function healsOf(
+export function measureConvergence(
   history: readonly Operation[],
-  lives: readonly Life[],
+  incarnations: readonly Incarnation[],
   expected: readonly Timeline[],
   nodeCount: number = Infinity,
 ): Heal[] {
-  return healsIn(history).map(({ index, timeNs }) => {
+  return findHeals(history).map(({ index, timeNs }) => {
     const before = expected.filter(({ known }) => (known?.index ?? Infinity) < index);
-    const known = new Set(before.map(({ number }) => number));
+    const known = new Set(before.map(({ id }) => id));
     const knownCount = known.size;
     if (knownCount === 0) return { index, timeNs, knownCount, atLeastMs: 0, atMostMs: 0 };
-    const lackedNs = new Map<NodeName, number>();
+    const lastStaleNs = new Map<NodeName, number>();
     const completeNs = new Map<NodeName, number>();
-    for (const { node, end, readings } of lives) {
+    for (const { node, end, readings: deltas } of incarnations) {
       if (end < index) continue;
-      let shownCount = 0;
-      for (const { added, removed, invocation, completion } of readings) {
+      let presentCount = 0;
+      for (const { added, removed, invocation, completion } of deltas) {
         if (completeNs.has(node)) break;
-        for (const number of added) if (known.has(number)) shownCount++;
-        for (const number of removed) if (known.has(number)) shownCount--;
-        if (shownCount === knownCount) completeNs.set(node, completion.timeNs - timeNs);
-        else lackedNs.set(node, invocation.timeNs - timeNs);
+        for (const id of added) if (known.has(id)) presentCount++;
+        for (const id of removed) if (known.has(id)) presentCount--;
+        if (presentCount === knownCount) completeNs.set(node, completion.timeNs - timeNs);
+        else lastStaleNs.set(node, invocation.timeNs - timeNs);
       }
     }
-    const isKnown = completeNs.size >= nodeCount;
+    const hasConverged = completeNs.size >= nodeCount;
     return {
       index,
       timeNs,
       knownCount,
-      atLeastMs: Math.floor(Math.max(0, ...lackedNs.values()) / 1e6),
-      atMostMs: isKnown ? Math.ceil(Math.max(0, ...completeNs.values()) / 1e6) : undefined,
+      atLeastMs: Math.floor(Math.max(0, ...lastStaleNs.values()) / 1e6),
+      atMostMs: hasConverged ? Math.ceil(Math.max(0, ...completeNs.values()) / 1e6) : undefined,
     };
   });
 }
 
 /** Finds the heals of faults that took effect. The nemesis's final stop may have nothing to heal. */
-function healsIn(history: readonly Operation[]): Operation[] {
+function findHeals(history: readonly Operation[]): Operation[] {
   const started = new Set<string>();
   return history.filter((operation) => {
     const { f, value } = operation;
     if (isByClient(operation)) return false;
-    if (hasCutNobody(value)) started.delete(f);
+    if (isEmptyPartition(value)) started.delete(f);
     else started.add(f);
     return value === HEALED && started.delete(f.replace(/^stop/u, "start"));
   });
@@ -75,7 +75,7 @@ function healsIn(history: readonly Operation[]): Operation[] {
  * Detects a partition that cut no links: `[:isolated {}]`, or `[:isolated {"n0" #{} …}]` in Jepsen.
  * This happens when a minority of a small cluster rounds down to zero nodes.
  */
-function hasCutNobody(value: Edn): boolean {
+function isEmptyPartition(value: Edn): boolean {
   const cuts = isVector(value) ? value[1] : undefined;
   return cuts instanceof EdnMap && cuts.entries.every(([, from]) => itemsOf(from)?.length === 0);
 }

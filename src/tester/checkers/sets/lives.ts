@@ -7,7 +7,7 @@
 import { EdnMap, itemsOf, type Edn } from "../../history/edn.ts";
 import { FAULT_KINDS } from "../../run/faults/kinds.ts";
 import { HistoryError, isByClient, type Operation } from "../../history/history.ts";
-import { numbersIn, ReadBook, type SetRead } from "../../history/reads.ts";
+import { valueIds, ReadBook, type SetRead } from "../../history/reads.ts";
 import { valueText } from "../../history/text.ts";
 import { type Call, type NodeName } from "../../history/calls.ts";
 
@@ -17,19 +17,19 @@ export interface Read extends Pick<Call, "node" | "invocation" | "completion"> {
 }
 
 /** A read, with its difference from the previous read of the same incarnation. */
-export interface Reading extends Read {
+export interface ReadDelta extends Read {
   /** IDs of the values in this read but not in the previous one. */
   readonly added: Int32Array;
   /** IDs of the values in the previous read but not in this one. */
   readonly removed: Int32Array;
 }
 
-export interface Life {
+export interface Incarnation {
   readonly node: NodeName;
   /** The history index of the kill that ended this incarnation, or Infinity if it survived. */
   readonly end: number;
   /** In completion order. */
-  readonly readings: readonly Reading[];
+  readonly readings: ReadDelta[];
 }
 
 /** A kill took effect between two history indexes, those of the nemesis's two entries for it. */
@@ -46,38 +46,39 @@ type KillLookup = (node: NodeName) => readonly Kill[];
 /** Collects the successful reads in one store. Throws HistoryError if a read is not a list. */
 export function readsIn(calls: readonly Call[]): { book: ReadBook; reads: readonly Read[] } {
   const ok = calls.filter(({ type, completion }) => type === "ok" && completion.f === "read");
-  const book = ok[0]?.completion.read?.book ?? new ReadBook();
+  const store = ok[0]?.completion.read?.store ?? new ReadBook();
   const reads = ok.map(({ node, invocation, completion }) => {
-    const { index, value, read = book.keep(node, value) } = completion;
+    const { index, value, read = store.keep(node, value) } = completion;
     if (read !== undefined) return { node, invocation, completion, read };
     throw new HistoryError(
       `Read ${index} is :ok, but its value is not a list: ${valueText(value)}`,
     );
   });
-  return { book, reads };
+  return { book: store, reads };
 }
 
 /** Without kills, each node has one incarnation. A read concurrent with a kill is dropped. */
-export function livesOf(reads: readonly Read[], killsOf: KillLookup = () => []): Life[] {
-  const lives = new Map<string, Life & { readonly readings: Reading[] }>();
+export function livesOf(reads: readonly Read[], killsOf: KillLookup = () => []): Incarnation[] {
+  const incarnations = new Map<string, Incarnation>();
   for (const read of reads) {
     const { node, invocation, completion } = read;
     const kill = killsOf(node).find(({ to }) => to > invocation.index);
     if (kill !== undefined && kill.from < completion.index) continue;
     const end = kill?.to ?? Infinity;
-    const { readings } = lives.getOrInsertComputed(`${node} ${end}`, () => {
-      return { node, end, readings: [] };
-    });
-    const { added, removed } = changeFrom(readings.at(-1)?.read, read.read);
-    readings.push({ ...read, added, removed });
+    const { readings: deltas } = incarnations.getOrInsertComputed(
+      `${node} ${end}`,
+      (): Incarnation => ({ node, end, readings: [] }),
+    );
+    const { added, removed } = diffReads(deltas.at(-1)?.read, read.read);
+    deltas.push({ ...read, added, removed });
   }
-  return [...lives.values()];
+  return [...incarnations.values()];
 }
 
-function changeFrom(last: SetRead | undefined, read: SetRead): Pick<Reading, "added" | "removed"> {
+function diffReads(last: SetRead | undefined, read: SetRead): Pick<ReadDelta, "added" | "removed"> {
   if (read.previous === last) return read;
-  const before = last ? numbersIn(last) : new Set<number>();
-  const now = numbersIn(read);
+  const before = last ? valueIds(last) : new Set<number>();
+  const now = valueIds(read);
   return {
     added: Int32Array.from(now.difference(before)),
     removed: Int32Array.from(before.difference(now)),
@@ -89,23 +90,23 @@ function changeFrom(last: SetRead | undefined, read: SetRead): Pick<Reading, "ad
  * afterwards. Any other value may have died with its node, which no in-memory protocol can prevent.
  * Messages between nodes are not used as evidence: a number in one may be a counter, not a value.
  */
-export function heldIn(
+export function survivingValues(
   adds: readonly Call[],
-  lives: readonly Life[],
+  incarnations: readonly Incarnation[],
   killsOf: KillLookup,
-  book: ReadBook,
+  store: ReadBook,
 ): ReadonlySet<number> {
-  const held = new Set<number>();
+  const surviving = new Set<number>();
   for (const { node, type, invocation, completion } of adds) {
     // An add that is concurrent with a kill may have been applied before it.
     const isAlive = type === "ok" && !killsOf(node).some(({ to }) => to > invocation.index);
-    if (isAlive) held.add(book.numberOf(completion.value));
+    if (isAlive) surviving.add(store.idOf(completion.value));
   }
-  const last = lives.filter(({ end }) => end === Infinity);
-  for (const { added } of last.flatMap(({ readings }) => readings)) {
-    for (const number of added) held.add(number);
+  const survivors = incarnations.filter(({ end }) => end === Infinity);
+  for (const { added } of survivors.flatMap(({ readings: deltas }) => deltas)) {
+    for (const id of added) surviving.add(id);
   }
-  return held;
+  return surviving;
 }
 
 /**
@@ -116,22 +117,22 @@ export function killsIn(history: readonly Operation[]): KillLookup {
   const entries = history.filter(
     (operation) => !isByClient(operation) && operation.f === FAULT_KINDS.kill.startName,
   );
-  const kills = entries.flatMap((begun, index): Kill[] => {
+  const kills = entries.flatMap((started, index): Kill[] => {
     if (index % 2 === 1) return [];
     const ended = entries[index + 1];
     // The target group can be empty, such as a minority third of three nodes.
     if (ended?.value instanceof EdnMap && ended.value.entries.length === 0) return [];
-    const names = namesIn([begun.value, ended?.value ?? null]);
+    const names = nodeNamesIn([started.value, ended?.value ?? null]);
     // Without its second entry, the kill may have happened at any later time.
-    return [{ from: begun.index, to: ended?.index ?? Number.MAX_SAFE_INTEGER, names }];
+    return [{ from: started.index, to: ended?.index ?? Number.MAX_SAFE_INTEGER, names }];
   });
   return (node) =>
     kills.filter(({ names }) => typeof node === "number" || names.size === 0 || names.has(node));
 }
 
 /** Extracts node names from Jepsen's `{"n1" :killed}` or from a plain list of names. */
-function namesIn(value: Edn): ReadonlySet<string> {
+function nodeNamesIn(value: Edn): ReadonlySet<string> {
   if (typeof value === "string") return new Set([value]);
   const items = value instanceof EdnMap ? value.entries.map(([key]) => key) : itemsOf(value);
-  return new Set((items ?? []).flatMap((item) => [...namesIn(item)]));
+  return new Set((items ?? []).flatMap((item) => [...nodeNamesIn(item)]));
 }

@@ -16,38 +16,50 @@ import { valueText, count, ranges } from "../../history/text.ts";
 import { nodeText, nodesText } from "../../history/calls.ts";
 import { type ValuesVerdict, type WorkloadInput, type WorkloadVerdict } from "../checker.ts";
 import { mergeValidity } from "../validity.ts";
-import { areExtrasValid, duplicatesIn, missingAtEnd, phantomsIn, vanishedFrom } from "./extras.ts";
-import { healsOf } from "./heals.ts";
-import { heldIn, killsIn, livesOf, readsIn, type Read } from "./lives.ts";
-import { elementsOf, judgeSetFull, setFullToEdn, timelinesOf, type Timeline } from "./set-full.ts";
+import {
+  areExtrasValid,
+  findDuplicates,
+  findMissingAtEnd,
+  findPhantoms,
+  findVanished,
+} from "./extras.ts";
+import { measureConvergence } from "./heals.ts";
+import { survivingValues, killsIn, livesOf, readsIn, type Read } from "./lives.ts";
+import {
+  elementsOf,
+  checkSetFull,
+  setFullToEdn,
+  buildTimelines,
+  type Timeline,
+} from "./set-full.ts";
 
 export function judgeSet(input: WorkloadInput): WorkloadVerdict {
   const { calls, history, nodes, concurrency, net, isDurable } = input;
-  const { book, reads } = readsIn(calls);
+  const { book: store, reads } = readsIn(calls);
   const adds = calls.filter(({ invocation }) => invocation.f !== "read");
   const killsOf = killsIn(history);
-  const lives = livesOf(reads, killsOf);
+  const incarnations = livesOf(reads, killsOf);
   /** One incarnation per node, ignoring kills. */
-  const wholeLives = livesOf(reads);
-  const timelines = timelinesOf(adds, wholeLives, book);
-  const held = heldIn(adds, lives, killsOf, book);
-  const isGone = ({ number }: Timeline): boolean => isDurable !== undefined && !held.has(number);
-  const setFull = judgeSetFull(
+  const mergedNodes = livesOf(reads);
+  const timelines = buildTimelines(adds, mergedNodes, store);
+  const surviving = survivingValues(adds, incarnations, killsOf, store);
+  const diedWithNode = ({ id }: Timeline): boolean => isDurable !== undefined && !surviving.has(id);
+  const setFull = checkSetFull(
     timelines.flatMap((timeline) => timeline ?? []),
-    (value) => isDurable === false && isGone(value),
+    (value) => isDurable === false && diedWithNode(value),
   );
   const { outcomes, neverRead } = setFull;
-  const lostWithNode = outcomes.filter((value) => value.kind === "lost" && isGone(value));
+  const lostWithNode = outcomes.filter((value) => value.kind === "lost" && diedWithNode(value));
   const expected = new Set(outcomes.filter(({ known }) => known)).difference(new Set(lostWithNode));
   const values: ValuesVerdict = {
     ...setFull,
-    phantoms: phantomsIn(wholeLives, timelines, book),
-    duplicates: duplicatesIn(reads, book),
+    phantoms: findPhantoms(mergedNodes, timelines, store),
+    duplicates: findDuplicates(reads, store),
     // A durable node must still return its values after a restart.
-    vanished: vanishedFrom(isDurable ? wholeLives : lives, book),
+    vanished: findVanished(isDurable ? mergedNodes : incarnations, store),
     lostWithNode: elementsOf(lostWithNode),
-    heals: healsOf(history, lives, [...expected], nodes?.length ?? concurrency),
-    missing: missingAtEnd(wholeLives, [...expected]),
+    heals: measureConvergence(history, incarnations, [...expected], nodes?.length ?? concurrency),
+    missing: findMissingAtEnd(mergedNodes, [...expected]),
     serverMessagesPerBroadcast:
       net && adds.length > 0 ? net.servers.messages / adds.length : undefined,
   };
@@ -63,51 +75,59 @@ export function judgeSet(input: WorkloadInput): WorkloadVerdict {
     // Maelstrom excuses no loss, not even of a value that only killed nodes had.
     maelstromValidity: lostWithNode.length > 0 ? false : setFull.validity,
     proof: `no values lost${excused} (${counts.join(", ")})`,
-    reasons: reasonsOf(values, verb).map((text) => ({ text })),
-    doubts: unreadAtEnd(reads, nodes),
+    reasons: describeAnomalies(values, verb).map((text) => ({ text })),
+    doubts: warnOfMissingFinalReads(reads, nodes),
     unknown: "no value became stable, so there is nothing to check",
-    stricter: whyItMatters(values, verb),
+    stricter: explainStricterVerdict(values, verb),
     values,
     toEdn: () => setFullToEdn(values),
   };
 }
 
 /** Warns about nodes without a successful final read, if the history marks its final reads. */
-function unreadAtEnd(reads: readonly Read[], nodes: readonly string[] = []): string[] {
-  const last = reads.filter(({ completion }) => completion.isFinal);
-  const unread = nodes.filter((name) => !last.some(({ node }) => node === name));
-  if (last.length === 0 || unread.length === 0) return [];
+function warnOfMissingFinalReads(reads: readonly Read[], nodes: readonly string[] = []): string[] {
+  const finalReads = reads.filter(({ completion }) => completion.isFinal);
+  const unread = nodes.filter((name) => !finalReads.some(({ node }) => node === name));
+  if (finalReads.length === 0 || unread.length === 0) return [];
   return [`no final read completed on ${nodesText(unread)}, so the final state there is unknown`];
 }
 
 /** Explains why eddy rejects a run that Maelstrom accepts, naming only the most serious anomaly. */
-function whyItMatters({ phantoms, duplicates }: ValuesVerdict, verb: string): string {
+function explainStricterVerdict({ phantoms, duplicates }: ValuesVerdict, verb: string): string {
   if (phantoms.length > 0) return `clients read values that were never ${verb}`;
   if (duplicates.length > 0) return "a read returned the same value more than once";
   return "a value vanished from a node that had already returned it";
 }
 
-function reasonsOf(values: ValuesVerdict, verb: string): string[] {
+function describeAnomalies(values: ValuesVerdict, verb: string): string[] {
   const { outcomes, lost, phantoms, duplicates, vanished } = values;
   const sent = new Set(elementsOf(outcomes));
-  const isText = (value: Edn): boolean => typeof value === "string" && sent.has(Number(value));
-  const texts = new Set(phantoms.filter(isText));
-  const reasons = [...texts].slice(0, 1).map((text) => {
-    const more = texts.size > 1 ? ` (and likewise for ${count(texts.size - 1, "more value")})` : "";
+  const isStringified = (value: Edn): boolean =>
+    typeof value === "string" && sent.has(Number(value));
+  const stringified = new Set(phantoms.filter(isStringified));
+  const reasons = [...stringified].slice(0, 1).map((text) => {
+    const more =
+      stringified.size > 1
+        ? ` (and likewise for ${count(stringified.size - 1, "more value")})`
+        : "";
     return `reads returned the string ${valueText(text)}, but the client sent the number ${Number(text)}${more}`;
   });
   // A number that came back as a string was reported above, so it is neither lost nor a phantom.
-  const missed = elementsOf(lost).filter((value) => !texts.has(`${value}`));
-  const unknown = phantoms.filter((value) => !texts.has(value));
-  const repeated = duplicates.map(([value]) => value);
-  const some = outcomes.length === 1 ? "1 value" : `${missed.length} of ${outcomes.length} values`;
-  const wrong: readonly (readonly [values: readonly Edn[], what: string])[] = [
-    [missed, `${some} lost (acknowledged or read, but missing from the final reads)`],
-    [unknown, `${count(unknown.length, "value")} read but never ${verb}`],
-    [repeated, `${count(repeated.length, "value")} duplicated within a single read`],
+  const lostValues = elementsOf(lost).filter((value) => !stringified.has(`${value}`));
+  const phantomValues = phantoms.filter((value) => !stringified.has(value));
+  const duplicatedValues = duplicates.map(([value]) => value);
+  const lostCount =
+    outcomes.length === 1 ? "1 value" : `${lostValues.length} of ${outcomes.length} values`;
+  const findings: readonly (readonly [values: readonly Edn[], description: string])[] = [
+    [lostValues, `${lostCount} lost (acknowledged or read, but missing from the final reads)`],
+    [phantomValues, `${count(phantomValues.length, "value")} read but never ${verb}`],
+    [
+      duplicatedValues,
+      `${count(duplicatedValues.length, "value")} duplicated within a single read`,
+    ],
   ];
-  for (const [values, what] of wrong) {
-    if (values.length > 0) reasons.push(`${what}: ${ranges(values)}`);
+  for (const [values, description] of findings) {
+    if (values.length > 0) reasons.push(`${description}: ${ranges(values)}`);
   }
   for (const { element, node } of vanished.slice(0, 1)) {
     const more = vanished.length > 1 ? ` (the first of ${vanished.length} such cases)` : "";

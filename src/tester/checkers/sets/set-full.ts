@@ -18,7 +18,7 @@ import { type Operation } from "../../history/history.ts";
 import { type ReadBook } from "../../history/reads.ts";
 import { toTaggedOperation, type Call } from "../../history/calls.ts";
 import { validityToEdn, type Validity } from "../validity.ts";
-import { type Life } from "./lives.ts";
+import { type Incarnation } from "./lives.ts";
 
 /** All lists of outcomes are sorted by value. */
 export interface SetFullVerdict {
@@ -41,15 +41,15 @@ interface ElementOutcome extends Timeline {
   readonly latencyMs: number;
 }
 
-const WORST_STALE_COUNT = 8;
+const MAX_WORST_STALE = 8;
 
 /** The result is invalid if any loss is not excused, and unknown if no value is stable. */
-export function judgeSetFull(
+export function checkSetFull(
   timelines: Iterable<Timeline>,
   isExcused: (value: Timeline) => boolean,
 ): SetFullVerdict {
-  const outcomes = Array.from(timelines, outcomeOf).toSorted((one, other) =>
-    compare(one.element, other.element),
+  const outcomes = Array.from(timelines, classify).toSorted((a, b) =>
+    compare(a.element, b.element),
   );
   const ofKind = (wanted: ElementOutcome["kind"]): ElementOutcome[] =>
     outcomes.filter(({ kind }) => kind === wanted);
@@ -71,7 +71,7 @@ export function judgeSetFull(
  * it. It is lost if the last read that omitted it was invoked after it was known, and no later read
  * returned it. Otherwise it is never-read: a read concurrent with the add may legally omit it.
  */
-function outcomeOf(timeline: Timeline): ElementOutcome {
+function classify(timeline: Timeline): ElementOutcome {
   const { known, lastPresent, lastAbsent } = timeline;
   const present = lastPresent?.index ?? -1;
   const absent = lastAbsent?.index ?? -1;
@@ -91,9 +91,9 @@ function outcomeOf(timeline: Timeline): ElementOutcome {
 export function setFullToEdn(verdict: SetFullVerdict): EdnMap {
   const { outcomes, stable, stale, lost, neverRead, validity } = verdict;
   // Highest latency first; ties go to the larger element.
-  const slowest = stale.toReversed().toSorted((one, other) => other.latencyMs - one.latencyMs);
+  const slowest = stale.toReversed().toSorted((a, b) => b.latencyMs - a.latencyMs);
   return ednMap({
-    "worst-stale": new EdnList(slowest.slice(0, WORST_STALE_COUNT).map(toStale)),
+    "worst-stale": new EdnList(slowest.slice(0, MAX_WORST_STALE).map(staleToEdn)),
     "duplicated-count": 0,
     "valid?": validityToEdn(validity),
     "lost-count": lost.length,
@@ -115,7 +115,7 @@ export function elementsOf(outcomes: readonly ElementOutcome[]): Edn[] {
   return outcomes.map(({ element }) => element);
 }
 
-function toStale({ element, latencyMs, known, lastAbsent }: ElementOutcome): EdnMap {
+function staleToEdn({ element, latencyMs, known, lastAbsent }: ElementOutcome): EdnMap {
   return ednMap({
     element,
     outcome: Keyword.of("stable"),
@@ -151,12 +151,12 @@ function quantilesToEdn(sorted: readonly number[]): EdnMap | undefined {
 
 /** The key events in the history of one attempted value. */
 export interface Timeline {
-  readonly number: number;
+  readonly id: number;
   readonly element: Edn;
   /** The first invocation of an add of this value. */
-  readonly attempted: Operation;
+  readonly firstAttempt: Operation;
   /** The last such invocation. As in Jepsen, adding a value again restarts its timeline. */
-  readonly begun: Operation;
+  readonly lastAttempt: Operation;
   /** The first completion that proves the value exists: its add, or a read that returned it. */
   known?: Operation;
   /** The latest invocations of a read that returned the value and of one that omitted it. */
@@ -168,66 +168,66 @@ export interface Timeline {
 export type Timelines = readonly (Timeline | undefined)[];
 
 /** `nodes` has one incarnation per node, ignoring kills, so that it covers every read. */
-export function timelinesOf(
+export function buildTimelines(
   adds: readonly Call[],
-  nodes: readonly Life[],
-  book: ReadBook,
+  nodes: readonly Incarnation[],
+  store: ReadBook,
 ): Timelines {
-  const timelines: (Timeline | undefined)[] = book.values.map(() => undefined);
-  const requests = adds.map(({ invocation }) => invocation);
-  for (const begun of requests.toSorted((one, other) => one.index - other.index)) {
-    const number = book.numberOf(begun.value);
-    const attempted = timelines[number]?.attempted ?? begun;
-    timelines[number] = { number, element: begun.value, attempted, begun };
+  const timelines: (Timeline | undefined)[] = store.values.map(() => undefined);
+  const invocations = adds.map(({ invocation }) => invocation);
+  for (const lastAttempt of invocations.toSorted((a, b) => a.index - b.index)) {
+    const id = store.idOf(lastAttempt.value);
+    const firstAttempt = timelines[id]?.firstAttempt ?? lastAttempt;
+    timelines[id] = { id, element: lastAttempt.value, firstAttempt, lastAttempt };
   }
   for (const { type, completion } of adds) {
-    if (type === "ok") prove(timelines[book.numberOf(completion.value)], completion);
+    if (type === "ok") markKnown(timelines[store.idOf(completion.value)], completion);
   }
-  for (const { readings } of nodes) {
-    const begins = Int32Array.from(readings, ({ invocation }) => invocation.index);
-    const ends = Int32Array.from(readings, ({ completion }) => completion.index);
+  for (const { readings: deltas } of nodes) {
+    const invokedAt = Int32Array.from(deltas, ({ invocation }) => invocation.index);
+    const completedAt = Int32Array.from(deltas, ({ completion }) => completion.index);
     /** Per value ID: whether the current run of reads contains it, and where that run starts. */
-    const shown = new Uint8Array(timelines.length);
-    const since = new Int32Array(timelines.length);
+    const isPresent = new Uint8Array(timelines.length);
+    const runStart = new Int32Array(timelines.length);
     /** Records a run of consecutive reads that all contain a value, or all omit it. */
-    const note = (number: number, until: number): void => {
-      const timeline = timelines[number];
+    const recordRun = (id: number, until: number): void => {
+      const timeline = timelines[id];
       if (timeline === undefined) return;
-      const start = timeline.begun.index;
-      const from = since[number] ?? 0;
+      const start = timeline.lastAttempt.index;
+      const from = runStart[id] ?? 0;
       let latest = -1;
       for (let index = until - 1; index >= from; index--) {
         // Reads are in completion order, so neither this one nor an earlier one was invoked later.
-        if ((ends[index] ?? 0) <= Math.max(begins[latest] ?? -1, start)) break;
-        if (latest < 0 || (begins[index] ?? 0) > (begins[latest] ?? 0)) latest = index;
+        if ((completedAt[index] ?? 0) <= Math.max(invokedAt[latest] ?? -1, start)) break;
+        if (latest < 0 || (invokedAt[index] ?? 0) > (invokedAt[latest] ?? 0)) latest = index;
       }
-      const request = readings[latest]?.invocation;
-      if (request === undefined) return;
-      const last = shown[number] === 1 ? "lastPresent" : "lastAbsent";
-      if (request.index > (timeline[last]?.index ?? -1)) timeline[last] = request;
-      if (shown[number] === 1) {
+      const invocation = deltas[latest]?.invocation;
+      if (invocation === undefined) return;
+      const field = isPresent[id] === 1 ? "lastPresent" : "lastAbsent";
+      if (invocation.index > (timeline[field]?.index ?? -1)) timeline[field] = invocation;
+      if (isPresent[id] === 1) {
         let first = from;
-        while ((ends[first] ?? Infinity) <= start) first++;
-        prove(timeline, readings[first]?.completion);
+        while ((completedAt[first] ?? Infinity) <= start) first++;
+        markKnown(timeline, deltas[first]?.completion);
       }
     };
-    for (const [index, { added, removed }] of readings.entries()) {
+    for (const [index, { added, removed }] of deltas.entries()) {
       for (const changed of [added, removed]) {
-        for (const number of changed) {
-          note(number, index);
-          shown[number] = changed === added ? 1 : 0;
-          since[number] = index;
+        for (const id of changed) {
+          recordRun(id, index);
+          isPresent[id] = changed === added ? 1 : 0;
+          runStart[id] = index;
         }
       }
     }
-    for (const number of timelines.keys()) note(number, readings.length);
+    for (const id of timelines.keys()) recordRun(id, deltas.length);
   }
   return timelines;
 }
 
-function prove(timeline: Timeline | undefined, completion: Operation | undefined): void {
+function markKnown(timeline: Timeline | undefined, completion: Operation | undefined): void {
   if (timeline === undefined || completion === undefined) return;
-  const { begun, known } = timeline;
+  const { lastAttempt, known } = timeline;
   const isFirst = completion.index < (known?.index ?? Infinity);
-  if (completion.index > begun.index && isFirst) timeline.known = completion;
+  if (completion.index > lastAttempt.index && isFirst) timeline.known = completion;
 }

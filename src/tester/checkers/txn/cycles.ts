@@ -8,13 +8,13 @@
  * cycles with two adjacent rw edges (Cerone and Gotsman 2016), hence G-nonadjacent.
  */
 
-import { ANY, Graph, REASONS, cyclesAmong, type Reason } from "./graph.ts";
-import { CYCLE_TESTS, impossibleAfter, type CycleTest } from "./models.ts";
+import { ALL_EDGES, Graph, EDGE_TYPES, cyclicComponents, type EdgeType } from "./graph.ts";
+import { CYCLE_TESTS, violatedModels, type CycleTest } from "./models.ts";
 
-type DataType = "G0" | "G1c" | "G-single-item" | "G-nonadjacent-item" | "G2-item";
+type BaseCycleType = "G0" | "G1c" | "G-single-item" | "G-nonadjacent-item" | "G2-item";
 
 /** The suffix `-process` or `-realtime` means that the cycle includes an edge of that order. */
-type CycleType = `${DataType}${"" | "-process" | "-realtime"}`;
+type CycleType = `${BaseCycleType}${"" | "-process" | "-realtime"}`;
 
 export interface Witness {
   /** `cycle-search-timeout` means that the search for a G-single-item cycle was inconclusive. */
@@ -22,53 +22,53 @@ export interface Witness {
   /** The edges of the cycle. The last one leads back to the first. */
   readonly steps: readonly Step[];
   /** The size of the component, if the search timed out. */
-  readonly searchedCount?: number;
+  readonly componentSize?: number;
 }
 
 export interface Step {
-  readonly reason: Reason;
+  readonly edgeType: EdgeType;
   readonly source: number;
   readonly target: number;
 }
 
 /** The budget of edge traversals for improving on a cycle that has already been found. */
-const EDGES_FOR_SHORTER = 1_000_000;
+const SHORTEST_CYCLE_BUDGET = 1_000_000;
 /** The budget of edge traversals for finding a cycle with exactly one rw edge. */
-const EDGES_FOR_SINGLE = 20_000_000;
+const SINGLE_RW_BUDGET = 20_000_000;
 
 /** Finds, in each strongly connected component, a cycle for each of the weakest models it violates. */
-export function witnessesIn(graph: Graph): Witness[] {
+export function findWitnesses(graph: Graph): Witness[] {
   // As in Elle, a self-loop counts only within a larger component.
-  const components = cyclesAmong(graph, ANY).filter(({ length }) => length > 1);
+  const components = cyclicComponents(graph, ALL_EDGES).filter(({ length }) => length > 1);
   return components.flatMap((nodes) => {
-    const part = graph.partOf(nodes);
+    const component = graph.subgraph(nodes);
     const found: Witness[] = [];
     for (const test of CYCLE_TESTS) {
-      if (impossibleAfter(found.map(({ type }) => type)).has(test.model)) continue;
-      const cycle = contradictionOf(part, test);
+      if (violatedModels(found.map(({ type }) => type)).has(test.model)) continue;
+      const cycle = findViolation(component, test);
       if (cycle === undefined) continue;
-      const witness = explained(part, cycle, test);
+      const witness = toWitness(component, cycle, test);
       found.push(witness);
       // Models such as consistent view forbid only cycles with a single rw edge.
-      if (witness.type === "G-nonadjacent-item") found.push(...withOneRw(part, test));
+      if (witness.type === "G-nonadjacent-item") found.push(...findSingleRwCycle(component, test));
     }
     return found.map(({ steps, ...witness }) => ({
       ...witness,
-      steps: steps.map(({ reason, source, target }) => {
-        return { reason, source: nodes[source] ?? 0, target: nodes[target] ?? 0 };
+      steps: steps.map(({ edgeType, source, target }) => {
+        return { edgeType, source: nodes[source] ?? 0, target: nodes[target] ?? 0 };
       }),
     }));
   });
 }
 
 /** Returns a shortest cycle of the smallest component that violates the model, if there is one. */
-function contradictionOf(graph: Graph, { reasons, isExtended }: CycleTest): number[] | undefined {
-  const searched = isExtended ? withRwApart(graph, reasons) : graph;
-  const wanted = isExtended ? ANY : reasons;
-  const components = cyclesAmong(searched, wanted);
+function findViolation(graph: Graph, { mask, isExtended }: CycleTest): number[] | undefined {
+  const searched = isExtended ? withNonAdjacentRw(graph, mask) : graph;
+  const searchMask = isExtended ? ALL_EDGES : mask;
+  const components = cyclicComponents(searched, searchMask);
   const [smallest] = components.toSorted((left, right) => left.length - right.length);
   if (smallest === undefined) return undefined;
-  const cycle = shortestCycle(searched.partOf(smallest), wanted);
+  const cycle = shortestCycle(searched.subgraph(smallest), searchMask);
   return cycle.map((index) => (smallest[index] ?? 0) % graph.size);
 }
 
@@ -76,71 +76,72 @@ function contradictionOf(graph: Graph, { reasons, isExtended }: CycleTest): numb
  * Builds a graph of the given edge types plus rw edges, in which no path has two adjacent rw edges.
  * Each node is duplicated; rw edges lead into a node's copy, and the copy has no outgoing rw edges.
  */
-function withRwApart(graph: Graph, reasons: number): Graph {
-  const apart = new Graph(2 * graph.size);
+function withNonAdjacentRw(graph: Graph, mask: number): Graph {
+  const result = new Graph(2 * graph.size);
   for (let source = 0; source < graph.size; source++) {
-    for (const [target] of graph.from(source, REASONS.rw)) {
-      apart.add(source, graph.size + target, REASONS.rw);
+    for (const [target] of graph.edgesFrom(source, EDGE_TYPES.rw)) {
+      result.add(source, graph.size + target, EDGE_TYPES.rw);
     }
-    for (const [target, reason] of graph.from(source, reasons)) {
-      apart.add(source, target, reason);
-      apart.add(graph.size + source, target, reason);
+    for (const [target, edgeType] of graph.edgesFrom(source, mask)) {
+      result.add(source, target, edgeType);
+      result.add(graph.size + source, target, edgeType);
     }
   }
-  return apart;
+  return result;
 }
 
 /** The graph must be strongly connected by the given edge types. */
-function shortestCycle(graph: Graph, reasons: number): number[] {
-  const search = { left: EDGES_FOR_SHORTER };
+function shortestCycle(graph: Graph, mask: number): number[] {
+  const budget = { left: SHORTEST_CYCLE_BUDGET };
   let shortest: number[] = [];
   for (let start = 0; start < graph.size; start++) {
-    if (shortest.length > 0 && search.left <= 0) break;
-    const cycle = wayBetween(graph, reasons, start, start, search);
+    if (shortest.length > 0 && budget.left <= 0) break;
+    const cycle = shortestPath(graph, mask, start, start, budget);
     if (shortest.length === 0 || cycle.length < shortest.length) shortest = cycle;
   }
   return shortest;
 }
 
 /** Searches for a cycle with exactly one rw edge. */
-function withOneRw(graph: Graph, test: CycleTest): Witness[] {
-  const search = { left: EDGES_FOR_SINGLE };
+function findSingleRwCycle(graph: Graph, test: CycleTest): Witness[] {
+  const budget = { left: SINGLE_RW_BUDGET };
   for (let source = 0; source < graph.size; source++) {
-    for (const [target] of graph.from(source, REASONS.rw)) {
-      if (search.left <= 0)
-        return [{ type: "cycle-search-timeout", steps: [], searchedCount: graph.size }];
-      const way = wayBetween(graph, test.reasons, target, source, search);
-      if (way.length > 0) return [explained(graph, [source, ...way], test)];
+    for (const [target] of graph.edgesFrom(source, EDGE_TYPES.rw)) {
+      if (budget.left <= 0) {
+        return [{ type: "cycle-search-timeout", steps: [], componentSize: graph.size }];
+      }
+      const path = shortestPath(graph, test.mask, target, source, budget);
+      if (path.length > 0) return [toWitness(graph, [source, ...path], test)];
     }
   }
   return [];
 }
 
 /** Breadth-first search. Returns a shortest path without its last node; empty if there is none. */
-function wayBetween(
+function shortestPath(
   graph: Graph,
-  reasons: number,
+  mask: number,
   from: number,
   to: number,
-  search: { left: number },
+  budget: { left: number },
 ): number[] {
   const previous = new Map<number, number>();
-  const reached = [from];
-  for (const node of reached) {
-    for (const [target] of graph.from(node, reasons)) {
-      search.left--;
+  const queue = [from];
+  for (const node of queue) {
+    for (const [target] of graph.edgesFrom(node, mask)) {
+      budget.left--;
       if (target === to) {
-        const way = [node];
+        const path = [node];
         let at = node;
         while (at !== from) {
           at = previous.get(at) ?? from;
-          way.push(at);
+          path.push(at);
         }
-        return way.toReversed();
+        return path.toReversed();
       }
       if (target === from || previous.has(target)) continue;
       previous.set(target, node);
-      reached.push(target);
+      queue.push(target);
     }
   }
   return [];
@@ -150,32 +151,35 @@ function wayBetween(
  * When two transactions are joined by several edges, prefer the type that yields the most severe
  * anomaly: ww and wr first, then process and real-time order, and rw last.
  */
-const PREFERENCE: readonly Reason[] = ["ww", "wr", "process", "realtime", "rw"];
+const EDGE_PREFERENCE: readonly EdgeType[] = ["ww", "wr", "process", "realtime", "rw"];
 
-function explained(graph: Graph, cycle: readonly number[], test: CycleTest): Witness {
-  const allowed = test.reasons | (test.isExtended ? REASONS.rw : 0);
+function toWitness(graph: Graph, cycle: readonly number[], test: CycleTest): Witness {
+  const allowed = test.mask | (test.isExtended ? EDGE_TYPES.rw : 0);
   const steps = cycle.map((source, index): Step => {
     const target = cycle[index + 1] ?? cycle[0] ?? source;
-    const edges = [...graph.from(source, allowed)].filter(([other]) => other === target);
-    const reason = PREFERENCE.find((name) =>
-      edges.some(([, edge]) => (edge & REASONS[name]) !== 0),
+    const edges = [...graph.edgesFrom(source, allowed)].filter(([other]) => other === target);
+    const edgeType = EDGE_PREFERENCE.find((name) =>
+      edges.some(([, edge]) => (edge & EDGE_TYPES[name]) !== 0),
     );
-    if (reason === undefined) throw new Error(`No edge from ${source} to ${target} in the cycle`);
-    return { reason, source, target };
+    if (edgeType === undefined) throw new Error(`No edge from ${source} to ${target} in the cycle`);
+    return { edgeType, source, target };
   });
-  return { type: typeOfCycle(steps.map(({ reason }) => reason)), steps: contracted(steps) };
+  return {
+    type: classifyCycle(steps.map(({ edgeType }) => edgeType)),
+    steps: normalizeCycle(steps),
+  };
 }
 
 /**
  * Collapses consecutive process or real-time edges, since those orders are transitive. Then rotates
  * the cycle so that it ends with the contradiction: an order edge if it has one, or else an rw edge.
  */
-function contracted(steps: readonly Step[]): Step[] {
+function normalizeCycle(steps: readonly Step[]): Step[] {
   const needed = steps.filter(
-    ({ reason }, index) => !isOrder(reason) || steps.at(index - 1)?.reason !== reason,
+    ({ edgeType }, index) => !isOrderEdge(edgeType) || steps.at(index - 1)?.edgeType !== edgeType,
   );
-  const order = needed.findIndex(({ reason }) => isOrder(reason));
-  const last = order < 0 ? needed.findLastIndex(({ reason }) => reason === "rw") : order;
+  const order = needed.findIndex(({ edgeType }) => isOrderEdge(edgeType));
+  const last = order < 0 ? needed.findLastIndex(({ edgeType }) => edgeType === "rw") : order;
   const rotated = [...needed.slice(last + 1), ...needed.slice(0, last + 1)];
   return rotated.map((step, index) => {
     return { ...step, target: (rotated[index + 1] ?? rotated[0] ?? step).source };
@@ -183,19 +187,21 @@ function contracted(steps: readonly Step[]): Step[] {
 }
 
 /** Returns true for edges that come from timing rather than from data. */
-export function isOrder(reason: Reason): reason is "process" | "realtime" {
-  return reason === "process" || reason === "realtime";
+export function isOrderEdge(edgeType: EdgeType): edgeType is "process" | "realtime" {
+  return edgeType === "process" || edgeType === "realtime";
 }
 
 /** Classifies a cycle by the sequence of its edge types. */
-function typeOfCycle(reasons: readonly Reason[]): CycleType {
-  const isAdjacent = reasons.some((reason, at) => reason === "rw" && reasons.at(at - 1) === "rw");
-  const rwCount = reasons.filter((reason) => reason === "rw").length;
-  const order = (["realtime", "process"] as const).find((reason) => reasons.includes(reason));
+function classifyCycle(edgeTypes: readonly EdgeType[]): CycleType {
+  const isAdjacent = edgeTypes.some(
+    (edgeType, at) => edgeType === "rw" && edgeTypes.at(at - 1) === "rw",
+  );
+  const rwCount = edgeTypes.filter((edgeType) => edgeType === "rw").length;
+  const order = (["realtime", "process"] as const).find((edgeType) => edgeTypes.includes(edgeType));
   const suffix = order === undefined ? "" : (`-${order}` as const);
   if (rwCount === 1) return `G-single-item${suffix}`;
   if (rwCount > 1) return isAdjacent ? `G2-item${suffix}` : `G-nonadjacent-item${suffix}`;
-  if (reasons.includes("wr")) return `G1c${suffix}`;
-  if (reasons.includes("ww")) return `G0${suffix}`;
-  throw new Error(`A cycle cannot consist only of ${reasons.join(", ")} edges`);
+  if (edgeTypes.includes("wr")) return `G1c${suffix}`;
+  if (edgeTypes.includes("ww")) return `G0${suffix}`;
+  throw new Error(`A cycle cannot consist only of ${edgeTypes.join(", ")} edges`);
 }

@@ -6,9 +6,9 @@
 import { isEnded, type Call } from "../../history/calls.ts";
 
 /** Edge types as bit flags. Two nodes may be joined by edges of several types. */
-export const REASONS = { ww: 1, wr: 2, rw: 4, process: 8, realtime: 16 } as const;
+export const EDGE_TYPES = { ww: 1, wr: 2, rw: 4, process: 8, realtime: 16 } as const;
 
-export type Reason = keyof typeof REASONS;
+export type EdgeType = keyof typeof EDGE_TYPES;
 
 type Edge = readonly [target: number, type: number];
 
@@ -29,90 +29,90 @@ export class Graph {
     return this.#edges.every(({ length }) => length === 0);
   }
 
-  add(source: number, target: number, reason: number): void {
-    this.#edges[source]?.push(32 * target + reason);
+  add(source: number, target: number, type: number): void {
+    this.#edges[source]?.push(32 * target + type);
   }
 
   /** Yields a node's outgoing edges whose type is in `mask`. */
-  *from(source: number, wanted: number): Generator<Edge, void, undefined> {
+  *edgesFrom(source: number, mask: number): Generator<Edge, void, undefined> {
     for (const edge of this.#edges[source] ?? []) {
-      if ((edge & wanted) !== 0) yield [edge >> 5, edge & ANY];
+      if ((edge & mask) !== 0) yield [edge >> 5, edge & ALL_EDGES];
     }
   }
 
   /** Returns the subgraph induced by `nodes`, renumbered by their position in that list. */
-  partOf(nodes: readonly number[]): Graph {
+  subgraph(nodes: readonly number[]): Graph {
     const indices = new Map(nodes.map((node, index) => [node, index]));
-    const part = new Graph(nodes.length);
+    const result = new Graph(nodes.length);
     for (const [index, node] of nodes.entries()) {
-      for (const [target, reason] of this.from(node, ANY)) {
+      for (const [target, type] of this.edgesFrom(node, ALL_EDGES)) {
         const other = indices.get(target);
-        if (other !== undefined) part.add(index, other, reason);
+        if (other !== undefined) result.add(index, other, type);
       }
     }
-    return part;
+    return result;
   }
 }
 
-export const ANY: number = Object.values(REASONS).reduce((sum, reason) => sum | reason, 0);
+export const ALL_EDGES: number = Object.values(EDGE_TYPES).reduce((sum, type) => sum | type, 0);
 
 /**
  * Returns the strongly connected components that contain a cycle, following only edges whose type is
  * in `mask`. This is Tarjan's algorithm (1972) with an explicit stack.
  */
-export function cyclesAmong(graph: Graph, wanted: number): number[][] {
+export function cyclicComponents(graph: Graph, mask: number): number[][] {
   const components: number[][] = [];
   /** Each node's discovery time, from 1, and the earliest one on the stack that it can reach. */
-  const met = new Int32Array(graph.size);
-  const earliest = new Int32Array(graph.size);
-  const isOpen = new Uint8Array(graph.size);
-  let now = 0;
-  const open: number[] = [];
+  const discovery = new Int32Array(graph.size);
+  const lowLink = new Int32Array(graph.size);
+  const isOnStack = new Uint8Array(graph.size);
+  let clock = 0;
+  const stack: number[] = [];
   const path: { readonly node: number; readonly edges: Iterator<Edge, void> }[] = [];
-  const enter = (node: number): void => {
-    met[node] = ++now;
-    earliest[node] = now;
-    isOpen[node] = 1;
-    open.push(node);
-    path.push({ node, edges: graph.from(node, wanted) });
+  const visit = (node: number): void => {
+    discovery[node] = ++clock;
+    lowLink[node] = clock;
+    isOnStack[node] = 1;
+    stack.push(node);
+    path.push({ node, edges: graph.edgesFrom(node, mask) });
   };
   for (let root = 0; root < graph.size; root++) {
-    if (met[root] === 0) enter(root);
-    for (let last = path.at(-1); last !== undefined; last = path.at(-1)) {
-      const { node, edges } = last;
+    if (discovery[root] === 0) visit(root);
+    for (let frame = path.at(-1); frame !== undefined; frame = path.at(-1)) {
+      const { node, edges } = frame;
       const edge = edges.next();
       if (!edge.done) {
         const [target] = edge.value;
-        if (met[target] === 0) enter(target);
-        else if (isOpen[target] === 1) lower(earliest, node, met[target] ?? 0);
+        if (discovery[target] === 0) visit(target);
+        else if (isOnStack[target] === 1) lowerTo(lowLink, node, discovery[target] ?? 0);
         continue;
       }
       path.pop();
-      const before = path.at(-1);
-      if (before !== undefined) lower(earliest, before.node, earliest[node] ?? 0);
-      if (earliest[node] !== met[node]) continue;
-      const component = open.splice(open.lastIndexOf(node));
-      for (const member of component) isOpen[member] = 0;
+      const parent = path.at(-1);
+      if (parent !== undefined) lowerTo(lowLink, parent.node, lowLink[node] ?? 0);
+      if (lowLink[node] !== discovery[node]) continue;
+      const component = stack.splice(stack.lastIndexOf(node));
+      for (const member of component) isOnStack[member] = 0;
       const hasCycle =
-        component.length > 1 || graph.from(node, wanted).some(([target]) => target === node);
-      if (hasCycle) components.push(component.toSorted((one, other) => one - other));
+        component.length > 1 || graph.edgesFrom(node, mask).some(([target]) => target === node);
+      if (hasCycle) components.push(component.toSorted((a, b) => a - b));
     }
   }
   return components;
 }
 
-function lower(values: Int32Array, at: number, value: number): void {
+function lowerTo(values: Int32Array, at: number, value: number): void {
   if (value < (values[at] ?? 0)) values[at] = value;
 }
 
 /** Links each successful call to its process's next one. `calls` must be in completion order. */
 export function addProcessOrder(calls: readonly Call[], graph: Graph): void {
   const latest = new Map<number, number>();
-  for (const [number, { process, type }] of calls.entries()) {
+  for (const [node, { process, type }] of calls.entries()) {
     if (type !== "ok") continue;
     const previous = latest.get(process);
-    if (previous !== undefined) graph.add(previous, number, REASONS.process);
-    latest.set(process, number);
+    if (previous !== undefined) graph.add(previous, node, EDGE_TYPES.process);
+    latest.set(process, node);
   }
 }
 
@@ -121,24 +121,28 @@ export function addProcessOrder(calls: readonly Call[], graph: Graph): void {
  * A call therefore has at most one incoming real-time edge per process.
  */
 export function addRealtimeOrder(calls: readonly Call[], graph: Graph): void {
-  const beganAt = (number: number): number => calls[number]?.invocation.index ?? 0;
-  const ended = calls.flatMap((call, number) => (isEnded(call) ? [number] : []));
-  const begun = ended.toSorted((one, other) => beganAt(one) - beganAt(other));
+  const invokedAt = (node: number): number => calls[node]?.invocation.index ?? 0;
+  const completed = calls.flatMap((call, node) => (isEnded(call) ? [node] : []));
+  const byInvocation = completed.toSorted((a, b) => invokedAt(a) - invokedAt(b));
   let next = 0;
   /** The most recently completed successful calls, which are all mutually concurrent. */
-  let latest: readonly number[] = [];
+  let frontier: readonly number[] = [];
   /** For each pending call, the frontier at its invocation. */
-  const earlier = new Map<number, readonly number[]>();
-  for (const [number, { completion, type }] of calls.entries()) {
-    for (; next < begun.length && beganAt(begun[next] ?? 0) < completion.index; next++) {
-      const begins = begun[next] ?? 0;
-      for (const previous of latest) graph.add(previous, begins, REASONS.realtime);
-      earlier.set(begins, latest);
+  const frontierAtInvocation = new Map<number, readonly number[]>();
+  for (const [node, { completion, type }] of calls.entries()) {
+    for (
+      ;
+      next < byInvocation.length && invokedAt(byInvocation[next] ?? 0) < completion.index;
+      next++
+    ) {
+      const invoked = byInvocation[next] ?? 0;
+      for (const previous of frontier) graph.add(previous, invoked, EDGE_TYPES.realtime);
+      frontierAtInvocation.set(invoked, frontier);
     }
     if (type === "ok") {
-      const implied = new Set(earlier.get(number));
-      latest = [...latest.filter((other) => !implied.has(other)), number];
+      const implied = new Set(frontierAtInvocation.get(node));
+      frontier = [...frontier.filter((other) => !implied.has(other)), node];
     }
-    earlier.delete(number);
+    frontierAtInvocation.delete(node);
   }
 }

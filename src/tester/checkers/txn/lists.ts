@@ -9,16 +9,16 @@ import { valueText } from "../../history/text.ts";
 import { type Anomaly } from "../checker.ts";
 import { operationOf } from "../../history/calls.ts";
 import { type Graph } from "./graph.ts";
-import { internalRead, lostUpdates, readOfOthers, type Analysis } from "./reads.ts";
-import { describe, keyText, story, wrongRead } from "./story.ts";
+import { internalRead, lostUpdates, invalidReads, type Analysis } from "./reads.ts";
+import { formatTransaction, formatKey, formatExplanation, readAnomaly } from "./explain.ts";
 import {
   AmbiguousHistoryError,
   EMPTY_LIST,
   Versions,
   addDependencies,
-  isKey,
+  hasKey,
   isRead,
-  writtenTwice,
+  duplicateWriteError,
   type KeyUse,
   type Transaction,
   type Version,
@@ -35,26 +35,28 @@ export function analyzeLists(
   graph: Graph,
 ): Analysis {
   const committed = transactions.filter(({ type }) => type === "ok");
-  const ofTransactions = committed.flatMap((transaction) => [
-    ...repetitions(transaction),
+  const transactionAnomalies = committed.flatMap((transaction) => [
+    ...duplicateElements(transaction),
     ...futureRead(transaction),
     ...internalRead(transaction),
   ]);
-  const ofKeys = [...uses].flatMap((use) => {
+  const keyAnomalies = [...uses].flatMap((use) => {
     const { versions, order } = versionsOf(use);
-    const repeated = versions.all.find(({ askedCount }) => askedCount > 1);
-    if (repeated !== undefined) throw writtenTwice(use.key, repeated);
-    const denied = order.values().find((one) => one.askedCount > 0 && !isAppended(one));
-    if (denied !== undefined) {
-      const append = `the append of ${valueText(denied.value)} to ${keyText(use.key)}`;
-      const why = `the reply omits ${append}, so the outcome of that append is unknown`;
-      throw new AmbiguousHistoryError(why);
+    const repeated = versions.all.find(({ attemptCount }) => attemptCount > 1);
+    if (repeated !== undefined) throw duplicateWriteError(use.key, repeated);
+    const omitted = order
+      .values()
+      .find((version) => version.attemptCount > 0 && !isAppended(version));
+    if (omitted !== undefined) {
+      const append = `the append of ${valueText(omitted.value)} to ${formatKey(use.key)}`;
+      const message = `the reply omits ${append}, so the outcome of that append is unknown`;
+      throw new AmbiguousHistoryError(message);
     }
     addDependencies(versions, graph, false);
-    return [...wrongLists(versions, order)];
+    return [...findKeyAnomalies(versions, order)];
   });
   return {
-    anomalies: [...ofTransactions, ...ofKeys],
+    anomalies: [...transactionAnomalies, ...keyAnomalies],
     versionsOf: (use) => versionsOf(use).versions,
   };
 }
@@ -73,12 +75,12 @@ function versionsOf(use: KeyUse): { readonly versions: Versions; readonly order:
   }
   const order = new Set(longest.map((element) => versions.of(element)));
   let previous = versions.of(EMPTY_LIST);
-  const others = versions.all.filter((one) => one !== previous && !order.has(one));
+  const others = versions.all.filter((version) => version !== previous && !order.has(version));
   for (const version of order) {
-    previous.later.push(version);
+    previous.successors.push(version);
     previous = version;
   }
-  previous.later.push(...others);
+  previous.successors.push(...others);
   // A key with a single append has a known order even without a read.
   return { versions, order: others.length === 1 && order.size === 0 ? new Set(others) : order };
 }
@@ -88,40 +90,40 @@ function isAppended({ writers, failed }: Version): boolean {
   return writers.length > 0 || failed !== undefined;
 }
 
-function begins(shorter: List, longer: List): boolean {
+function isPrefix(shorter: List, longer: List): boolean {
   return shorter.every(
     (element, at) => element === longer[at] || isEqual(element, longer[at] ?? null),
   );
 }
 
-function* wrongLists(versions: Versions, order: Order): Generator<Anomaly> {
+function* findKeyAnomalies(versions: Versions, order: Order): Generator<Anomaly> {
   const { key, committed } = versions;
   const reads = committed.flat().flatMap((access) => {
     const { isRead, value } = access;
     return isRead && isVector(value) && value.length > 0 ? [{ access, list: value }] : [];
   });
-  const lists = reads.map(({ list }) => list).toSorted((one, other) => one.length - other.length);
+  const lists = reads.map(({ list }) => list).toSorted((a, b) => a.length - b.length);
   yield* incompatibleOrder(key, lists);
   yield* dirtyUpdates(key, order);
   for (const { access, list } of reads) {
-    const shown = list.map((element) => versions.of(element));
+    const observed = list.map((element) => versions.of(element));
     // Elle crashes on a garbage element only in a longest read. In a shorter read, such an element
     // is already reported as an incompatible order.
-    yield* readOfOthers(access, key, shown, list.length === lists.at(-1)?.length);
+    yield* invalidReads(access, key, observed, list.length === lists.at(-1)?.length);
   }
   yield* lostUpdates(versions);
 }
 
 /** Finds the first two reads where the shorter is not a prefix of the longer. */
 function* incompatibleOrder(key: Edn, lists: readonly List[]): Generator<Anomaly> {
-  const at = lists.findIndex((longer, index) => !begins(lists[index - 1] ?? [], longer));
+  const at = lists.findIndex((longer, index) => !isPrefix(lists[index - 1] ?? [], longer));
   if (at < 0) return;
   const values = [lists[at - 1] ?? [], lists[at] ?? []];
   yield {
     type: "incompatible-order",
     toEdn: () => ednMap({ key, values }),
-    tell: () =>
-      `${keyText(key)} was read as ${values.map(valueText).join(" and as ")}: neither is a prefix of the other`,
+    describe: () =>
+      `${formatKey(key)} was read as ${values.map(valueText).join(" and as ")}: neither is a prefix of the other`,
   };
 }
 
@@ -144,44 +146,44 @@ function* dirtyUpdates(key: Edn, order: Order): Generator<Anomaly> {
 function dirtyUpdate(key: Edn, values: List, failed: Transaction, writer: Transaction): Anomaly {
   const first = valueText(values[0] ?? null);
   const last = valueText(values.at(-1) ?? null);
-  const text = `in ${keyText(key)}, ${last} was committed on top of ${first}, which a failed transaction appended`;
+  const text = `in ${formatKey(key)}, ${last} was committed on top of ${first}, which a failed transaction appended`;
   const txns = [operationOf(failed), new EdnSymbol("..."), operationOf(writer)];
   return {
     type: "dirty-update",
     toEdn: () => ednMap({ key, values, txns }),
     calls: [failed, writer],
-    tell: () => story(text, [failed, writer].map(describe)),
+    describe: () => formatExplanation(text, [failed, writer].map(formatTransaction)),
   };
 }
 
 /** Finds reads that contain an element more than once. */
-function* repetitions(transaction: Transaction): Generator<Anomaly> {
-  for (const [index, step] of transaction.steps.entries()) {
-    const [, key, list] = step;
-    if (!isRead(step) || !isVector(list) || new Set(list).size === list.length) continue;
+function* duplicateElements(transaction: Transaction): Generator<Anomaly> {
+  for (const [index, mop] of transaction.mops.entries()) {
+    const [, key, list] = mop;
+    if (!isRead(mop) || !isVector(list) || new Set(list).size === list.length) continue;
     const counts = [...Map.groupBy(list, (element) => element)]
       .map(([element, { length }]) => [element, length] as const)
       .filter(([, count]) => count > 1);
     const texts = counts.map(([element, count]) => `${valueText(element)} (${count} times)`);
-    const what = `read duplicate elements in ${keyText(key)}: ${texts.join(", ")}`;
+    const what = `read duplicate elements in ${formatKey(key)}: ${texts.join(", ")}`;
     const duplicates = new EdnMap(counts);
-    yield wrongRead("duplicate-elements", { transaction, index }, what, { duplicates });
+    yield readAnomaly("duplicate-elements", { transaction, index }, what, { duplicates });
   }
 }
 
 /** Finds the first element that a transaction read before appending it. */
 function* futureRead(transaction: Transaction): Generator<Anomaly> {
-  const { steps } = transaction;
-  for (const [at, step] of steps.entries()) {
-    const [, key, element] = step;
-    if (isRead(step)) continue;
-    const index = steps.slice(0, at).findIndex((read) => {
+  const { mops } = transaction;
+  for (const [at, mop] of mops.entries()) {
+    const [, key, element] = mop;
+    if (isRead(mop)) continue;
+    const index = mops.slice(0, at).findIndex((read) => {
       const [, , list] = read;
-      return isRead(read) && isKey(read, key) && isVector(list) && list.includes(element);
+      return isRead(read) && hasKey(read, key) && isVector(list) && list.includes(element);
     });
     if (index < 0) continue;
-    const what = `read ${valueText(element)} in ${keyText(key)} before its own write of that value`;
-    yield wrongRead("future-read", { transaction, index }, what, { element });
+    const what = `read ${valueText(element)} in ${formatKey(key)} before its own write of that value`;
+    yield readAnomaly("future-read", { transaction, index }, what, { element });
     return;
   }
 }

@@ -4,12 +4,12 @@
  * Transactions), Cerone et al. (2015) and Daudjee and Salem (2004, 2006).
  */
 
-import { REASONS } from "./graph.ts";
+import { EDGE_TYPES } from "./graph.ts";
 
 type Relation = ReadonlyMap<string, readonly string[]>;
 
 /** Maps alternative model names to the canonical names that Elle prints. */
-const OTHER_NAMES: Readonly<Record<string, string>> = {
+const ALIASES: Readonly<Record<string, string>> = {
   "PL-1": "read-uncommitted",
   "PL-2": "read-committed",
   "PL-CS": "cursor-stability",
@@ -132,12 +132,12 @@ function withVariants(type: string, ...implied: string[]): Record<string, readon
 export interface CycleTest {
   readonly model: string;
   /** A bit mask of EDGE_TYPES. */
-  readonly reasons: number;
+  readonly mask: number;
   /** For snapshot isolation: rw edges count too, as long as no two of them are adjacent. */
   readonly isExtended: boolean;
 }
 
-const { ww, wr, rw, process, realtime } = REASONS;
+const { ww, wr, rw, process, realtime } = EDGE_TYPES;
 
 /** Ordered so that each model comes before all stronger ones. */
 export const CYCLE_TESTS: readonly CycleTest[] = [
@@ -155,8 +155,8 @@ export const CYCLE_TESTS: readonly CycleTest[] = [
   cycleTest("strong-serializable", ww | wr | rw | realtime),
 ];
 
-function cycleTest(model: string, reasons: number, isExtended = false): CycleTest {
-  return { model, reasons, isExtended };
+function cycleTest(model: string, mask: number, isExtended = false): CycleTest {
+  return { model, mask, isExtended };
 }
 
 /** The models to check when a run specifies none. */
@@ -165,7 +165,9 @@ export const DEFAULT_MODELS: readonly string[] = ["strong-serializable"];
 /** Maps each model to every anomaly it forbids, including those of its weaker models. */
 const MODELS: ReadonlyMap<string, ReadonlySet<string>> = new Map(
   [...WEAKER].flat(2).map((model) => {
-    const forbidden = [...reach([model], WEAKER)].flatMap((weaker) => FORBIDDEN.get(weaker) ?? []);
+    const forbidden = [...closure([model], WEAKER)].flatMap(
+      (weaker) => FORBIDDEN.get(weaker) ?? [],
+    );
     return [model, new Set(forbidden)];
   }),
 );
@@ -179,21 +181,21 @@ export class ModelError extends Error {
 export function parseModels(text: string): string[] {
   const names = text.split(/[\s,]+/u).filter((name) => name !== "");
   if (names.length === 0) throw new ModelError("Expected at least one consistency model");
-  return names.map(toModel);
+  return names.map(canonicalModel);
 }
 
-function toModel(text: string): string {
+function canonicalModel(text: string): string {
   const name = text.replace(/^:/u, "");
-  const model = OTHER_NAMES[name] ?? name;
+  const model = ALIASES[name] ?? name;
   if (MODELS.has(model)) return model;
-  const known = [...MODELS.keys(), ...Object.keys(OTHER_NAMES)];
-  const nearest = known.toSorted((one, other) => likeness(name, other) - likeness(name, one));
+  const known = [...MODELS.keys(), ...Object.keys(ALIASES)];
+  const nearest = known.toSorted((a, b) => similarity(name, b) - similarity(name, a));
   const names = nearest.slice(0, 3).join(", ");
   throw new ModelError(`Unknown consistency model ${text}; the closest matches are ${names}`);
 }
 
 /** The Dice coefficient of two names' bigrams, from 0 to 1. */
-function likeness(left: string, right: string): number {
+function similarity(left: string, right: string): number {
   const one = bigrams(left);
   const other = bigrams(right);
   return (2 * one.intersection(other).size) / (one.size + other.size);
@@ -207,28 +209,28 @@ function bigrams(name: string): Set<string> {
 export function forbiddenBy(models: readonly string[]): Set<string> {
   const direct = new Set(models.flatMap((model) => [...(MODELS.get(model) ?? [])]));
   const types = [...direct, ...IMPLIED.keys()];
-  return new Set(types.filter((type) => !reach([type], IMPLIED).isDisjointFrom(direct)));
+  return new Set(types.filter((type) => !closure([type], IMPLIED).isDisjointFrom(direct)));
 }
 
 /** Returns the models that these anomalies rule out. */
-export function impossibleAfter(types: Iterable<string>): Set<string> {
-  const found = reach(types, IMPLIED);
-  const impossible = [...MODELS].filter(([, forbidden]) => !forbidden.isDisjointFrom(found));
-  return new Set(impossible.map(([model]) => model));
+export function violatedModels(types: Iterable<string>): Set<string> {
+  const found = closure(types, IMPLIED);
+  const violated = [...MODELS].filter(([, forbidden]) => !forbidden.isDisjointFrom(found));
+  return new Set(violated.map(([model]) => model));
 }
 
 /** Splits the violated models into Elle's `:not` (the weakest) and `:also-not`, both sorted. */
-export function boundaryOf(types: Iterable<string>): { not: string[]; alsoNot: string[] } {
-  const impossible = impossibleAfter(types);
+export function modelBoundary(types: Iterable<string>): { not: string[]; alsoNot: string[] } {
+  const violated = violatedModels(types);
   const isWeakest = (model: string): boolean =>
-    !(WEAKER.get(model) ?? []).some((weaker) => impossible.has(weaker));
-  const sorted = [...impossible].toSorted();
+    !(WEAKER.get(model) ?? []).some((weaker) => violated.has(weaker));
+  const sorted = [...violated].toSorted();
   return { not: sorted.filter(isWeakest), alsoNot: sorted.filter((model) => !isWeakest(model)) };
 }
 
 /** The reflexive, transitive closure of `start` under a relation. */
-function reach(first: Iterable<string>, next: Relation): Set<string> {
-  const reached = new Set(first);
-  for (const name of reached) for (const other of next.get(name) ?? []) reached.add(other);
+function closure(start: Iterable<string>, relation: Relation): Set<string> {
+  const reached = new Set(start);
+  for (const name of reached) for (const other of relation.get(name) ?? []) reached.add(other);
   return reached;
 }

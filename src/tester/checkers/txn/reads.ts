@@ -4,10 +4,10 @@ import { EdnSymbol, ednMap, isEqual, isVector, keyOf, type Edn } from "../../his
 import { valueText } from "../../history/text.ts";
 import { type Anomaly } from "../checker.ts";
 import { operationOf } from "../../history/calls.ts";
-import { describe, keyText, story, wrongRead } from "./story.ts";
+import { formatTransaction, formatKey, formatExplanation, readAnomaly } from "./explain.ts";
 import {
   isRead,
-  isTrueInClojure,
+  isClojureTruthy,
   type Access,
   type KeyUse,
   type Transaction,
@@ -23,61 +23,66 @@ export interface Analysis {
 }
 
 /** Marks the unknown prefix of a list that a transaction has appended to but not read. */
-const ANYTHING = new EdnSymbol("...");
+const UNKNOWN_PREFIX = new EdnSymbol("...");
 
 /** Finds the first read that contradicts the transaction's own earlier reads and writes. */
 export function* internalRead(transaction: Transaction): Generator<Anomaly> {
   const state = new Map<number | string, Edn>();
-  for (const [index, step] of transaction.steps.entries()) {
-    const [{ name }, key, value] = step;
+  for (const [index, mop] of transaction.mops.entries()) {
+    const [{ name }, key, value] = mop;
     const expected = state.get(keyOf(key));
     if (name === "append") {
-      const before = expected === undefined ? [ANYTHING] : isVector(expected) ? expected : [];
+      const before = expected === undefined ? [UNKNOWN_PREFIX] : isVector(expected) ? expected : [];
       state.set(keyOf(key), [...before, value]);
       continue;
     }
-    if (isRead(step) && isTrueInClojure(expected) && !fits(value, expected)) {
-      const read = `read ${valueText(value)} in ${keyText(key)}`;
+    if (isRead(mop) && isClojureTruthy(expected) && !matches(value, expected)) {
+      const read = `read ${valueText(value)} in ${formatKey(key)}`;
       const what = `${read}, but its own earlier operations imply ${valueText(expected)}`;
-      yield wrongRead("internal", { transaction, index }, what, { expected });
+      yield readAnomaly("internal", { transaction, index }, what, { expected });
       return;
     }
     state.set(keyOf(key), value);
   }
 }
 
-function fits(value: Edn, expected: Edn): boolean {
-  if (!isVector(expected) || expected[0] !== ANYTHING) return isEqual(value, expected);
-  const [, ...last] = expected;
-  return isVector(value) && isEqual(value.slice(-last.length), last);
+function matches(value: Edn, expected: Edn): boolean {
+  if (!isVector(expected) || expected[0] !== UNKNOWN_PREFIX) return isEqual(value, expected);
+  const [, ...suffix] = expected;
+  return isVector(value) && isEqual(value.slice(-suffix.length), suffix);
 }
 
 /**
  * Finds aborted reads (G1a), intermediate reads (G1b) and reads of values that were never written.
  * `observed` is the register's version, or one version per list element, ending with the one read.
  */
-export function* readOfOthers(
+export function* invalidReads(
   access: Access,
   key: Edn,
-  shown: readonly Version[],
-  findsGarbage: boolean,
+  observed: readonly Version[],
+  checkGarbage: boolean,
 ): Generator<Anomaly> {
-  const wrong = (type: string, { value }: Version, why: string, writer?: Transaction): Anomaly => {
-    const what = `read ${valueText(value)} in ${keyText(key)}, ${why}`;
+  const anomaly = (
+    type: string,
+    { value }: Version,
+    why: string,
+    writer?: Transaction,
+  ): Anomaly => {
+    const what = `read ${valueText(value)} in ${formatKey(key)}, ${why}`;
     const element = isVector(access.value) ? value : undefined;
-    return wrongRead(type, access, what, { element }, writer);
+    return readAnomaly(type, access, what, { element }, writer);
   };
-  for (const version of shown) {
-    const { failed, askedCount, writers } = version;
+  for (const version of observed) {
+    const { failed, attemptCount, writers } = version;
     if (failed !== undefined)
-      yield wrong("G1a", version, "which a failed transaction wrote", failed);
-    else if (findsGarbage && askedCount + writers.length === 0) {
-      yield wrong("garbage-read", version, "which was never written");
+      yield anomaly("G1a", version, "which a failed transaction wrote", failed);
+    else if (checkGarbage && attemptCount + writers.length === 0) {
+      yield anomaly("garbage-read", version, "which was never written");
     }
   }
-  const last = shown.at(-1);
+  const last = observed.at(-1);
   if (last?.overwritten && last.overwritten.in !== access.transaction.completion) {
-    yield wrong("G1b", last, "an intermediate write of another transaction", last.overwritten.by);
+    yield anomaly("G1b", last, "an intermediate write of another transaction", last.overwritten.by);
   }
 }
 
@@ -95,12 +100,13 @@ export function* lostUpdates({ key, committed }: Versions): Generator<Anomaly> {
     if (reads.length === 1) continue;
     const value = reads[0]?.value ?? null;
     const writers = reads.map(({ transaction }) => transaction);
-    const read = `${writers.length} transactions read ${keyText(key)} = ${valueText(value)}`;
+    const read = `${writers.length} transactions read ${formatKey(key)} = ${valueText(value)}`;
     yield {
       type: "lost-update",
       toEdn: () => ednMap({ key, value, txns: writers.map(operationOf) }),
       calls: writers,
-      tell: () => story(`${read}, and each then updated it`, writers.map(describe)),
+      describe: () =>
+        formatExplanation(`${read}, and each then updated it`, writers.map(formatTransaction)),
     };
   }
 }

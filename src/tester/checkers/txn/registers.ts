@@ -8,14 +8,14 @@
 import { EdnSet, Keyword, ednMap } from "../../history/edn.ts";
 import { valueText } from "../../history/text.ts";
 import { type Anomaly } from "../checker.ts";
-import { Graph, REASONS, cyclesAmong } from "./graph.ts";
-import { internalRead, lostUpdates, readOfOthers, type Analysis } from "./reads.ts";
-import { keyText } from "./story.ts";
+import { Graph, EDGE_TYPES, cyclicComponents } from "./graph.ts";
+import { internalRead, lostUpdates, invalidReads, type Analysis } from "./reads.ts";
+import { formatKey } from "./explain.ts";
 import {
   Versions,
   addDependencies,
-  isTrueInClojure,
-  writtenTwice,
+  isClojureTruthy,
+  duplicateWriteError,
   type KeyUse,
   type Transaction,
 } from "./transactions.ts";
@@ -29,20 +29,20 @@ export function analyzeRegisters(
   const all = [...uses];
   const cyclic = all.flatMap((use) => cyclicVersions(versionsOf(use, true)));
   // A cyclic version order disproves "writes follow reads", so drop that assumption for all keys.
-  const doWritesFollowReads = cyclic.length === 0;
+  const writesFollowReads = cyclic.length === 0;
   const committed = transactions.filter(({ type }) => type === "ok");
-  const ofKeys = all.flatMap((use) => {
-    const versions = versionsOf(use, doWritesFollowReads);
+  const keyAnomalies = all.flatMap((use) => {
+    const versions = versionsOf(use, writesFollowReads);
     addDependencies(versions, graph, true);
-    return [...wrongReads(versions), ...lostUpdates(versions)];
+    return [...findReadAnomalies(versions), ...lostUpdates(versions)];
   });
   return {
-    anomalies: [...cyclic, ...committed.values().flatMap(internalRead), ...ofKeys],
-    versionsOf: (use) => versionsOf(use, doWritesFollowReads),
+    anomalies: [...cyclic, ...committed.values().flatMap(internalRead), ...keyAnomalies],
+    versionsOf: (use) => versionsOf(use, writesFollowReads),
   };
 }
 
-function versionsOf(use: KeyUse, doWritesFollowReads: boolean): Versions {
+function versionsOf(use: KeyUse, writesFollowReads: boolean): Versions {
   const versions = new Versions(use);
   for (const accesses of versions.committed) {
     // Only external accesses matter: a read that precedes any write, and the last write.
@@ -53,22 +53,23 @@ function versionsOf(use: KeyUse, doWritesFollowReads: boolean): Versions {
     if (write !== undefined) after?.writers.push(write);
     if (first === undefined || before === undefined) continue;
     before.readers.push(first);
-    if (doWritesFollowReads && isTrueInClojure(after?.value)) before.later.push(after);
+    if (writesFollowReads && isClojureTruthy(after?.value)) before.successors.push(after);
   }
   for (const version of versions.all) {
     if (version.writers.length > 1 && version.readers.length > 0) {
-      throw writtenTwice(use.key, version);
+      throw duplicateWriteError(use.key, version);
     }
   }
   const initial = versions.all.find(({ value }) => value === null);
-  if (initial !== undefined) initial.later = versions.all.filter((version) => version !== initial);
+  if (initial !== undefined)
+    initial.successors = versions.all.filter((version) => version !== initial);
   return versions;
 }
 
-function* wrongReads(versions: Versions): Generator<Anomaly> {
+function* findReadAnomalies(versions: Versions): Generator<Anomaly> {
   for (const access of versions.committed.flat()) {
     if (!access.isRead || access.value === null) continue;
-    yield* readOfOthers(access, versions.key, [versions.of(access.value)], false);
+    yield* invalidReads(access, versions.key, [versions.of(access.value)], false);
   }
 }
 
@@ -76,20 +77,20 @@ function* wrongReads(versions: Versions): Generator<Anomaly> {
 function cyclicVersions({ key, all }: Versions): Anomaly[] {
   const indices = new Map(all.map((version, index) => [version, index]));
   const order = new Graph(all.length);
-  for (const [index, { later }] of all.entries()) {
-    for (const next of later) {
+  for (const [index, { successors }] of all.entries()) {
+    for (const next of successors) {
       // Writing back the value that was read is not a cycle.
-      if (next !== all[index]) order.add(index, indices.get(next) ?? 0, REASONS.ww);
+      if (next !== all[index]) order.add(index, indices.get(next) ?? 0, EDGE_TYPES.ww);
     }
   }
-  return cyclesAmong(order, REASONS.ww).map((component): Anomaly => {
+  return cyclicComponents(order, EDGE_TYPES.ww).map((component): Anomaly => {
     const values = component.map((index) => all[index]?.value ?? null);
     const sources = ["initial-state", "wfr-keys"].map((name) => Keyword.of(name));
     return {
       type: "cyclic-versions",
       toEdn: () => ednMap({ key, scc: new EdnSet(values), sources }),
-      tell: () =>
-        `the version order of ${keyText(key)} has a cycle through ${values.map(valueText).join(", ")}, ` +
+      describe: () =>
+        `the version order of ${formatKey(key)} has a cycle through ${values.map(valueText).join(", ")}, ` +
         "so writes are not assumed to follow reads",
     };
   });

@@ -7,40 +7,43 @@ import { Keyword, isVector, keyOf, type Edn } from "../../history/edn.ts";
 import { valueText } from "../../history/text.ts";
 import { HistoryError, type Operation } from "../../history/history.ts";
 import { type Call } from "../../history/calls.ts";
-import { REASONS, type Graph } from "./graph.ts";
+import { EDGE_TYPES, type Graph } from "./graph.ts";
 
 export interface Transaction extends Call {
   /** Its node in the dependency graph, which is its rank in completion order. */
   readonly number: number;
   /** The micro-operations of the invocation and of the completion; equal if there was no reply. */
-  readonly asked: readonly Step[];
-  readonly steps: readonly Step[];
+  readonly requested: readonly MicroOp[];
+  readonly mops: readonly MicroOp[];
 }
 
 /** A micro-operation: `[:r 3 nil]`, `[:append 3 1]` or `[:w 3 1]`. An absent key reads as nil. */
-export type Step = readonly [f: Keyword, key: Edn, value: Edn];
+export type MicroOp = readonly [f: Keyword, key: Edn, value: Edn];
 
 const READ = Keyword.of("r");
 
-export function isRead([f]: Step): boolean {
+export function isRead([f]: MicroOp): boolean {
   return f === READ;
 }
 
 /** Throws HistoryError unless every call consists of reads and this kind of write. */
-export function transactionsOf(calls: readonly Call[], write: "append" | "w"): Transaction[] {
-  const isStep = (step: Edn): step is Step => {
-    if (!isVector(step) || step.length !== 3) return false;
-    const [f, , read = null] = step;
+export function parseTransactions(calls: readonly Call[], write: "append" | "w"): Transaction[] {
+  const isMicroOp = (mop: Edn): mop is MicroOp => {
+    if (!isVector(mop) || mop.length !== 3) return false;
+    const [f, , read = null] = mop;
     if (f === READ) return write === "w" || read === null || isVector(read);
     return f === Keyword.of(write);
   };
-  const stepsIn = ({ index, value }: Operation): readonly Step[] => {
-    if (isVector(value) && value.every(isStep)) return value;
+  const parseMicroOps = ({ index, value }: Operation): readonly MicroOp[] => {
+    if (isVector(value) && value.every(isMicroOp)) return value;
     throw new HistoryError(`Operation ${index} is not a transaction: ${valueText(value)}`);
   };
-  return calls.map((call, number) => {
-    return { ...call, number, asked: stepsIn(call.invocation), steps: stepsIn(call.completion) };
-  });
+  return calls.map((call, number) => ({
+    ...call,
+    number,
+    requested: parseMicroOps(call.invocation),
+    mops: parseMicroOps(call.completion),
+  }));
 }
 
 /** A key, and the transactions whose invocation or completion mentions it. */
@@ -49,11 +52,11 @@ export interface KeyUse {
   readonly transactions: Transaction[];
 }
 
-export function usesOf(transactions: readonly Transaction[]): Map<number | string, KeyUse> {
+export function groupByKey(transactions: readonly Transaction[]): Map<number | string, KeyUse> {
   const uses = new Map<number | string, KeyUse>();
   for (const transaction of transactions) {
-    for (const steps of [transaction.asked, transaction.steps]) {
-      for (const [, key] of steps) {
+    for (const mops of [transaction.requested, transaction.mops]) {
+      for (const [, key] of mops) {
         const use = uses.getOrInsertComputed(keyOf(key), () => ({ key, transactions: [] }));
         if (use.transactions.at(-1) !== transaction) use.transactions.push(transaction);
       }
@@ -69,9 +72,9 @@ export interface Version {
   readonly writers: Access[];
   readonly readers: Access[];
   /** Successors in the version order. Their transitive closure gives all later versions. */
-  later: Version[];
+  successors: Version[];
   /** The number of invocations that write this version, whatever their outcome. */
-  askedCount: number;
+  attemptCount: number;
   /** A failed transaction that wrote this version. */
   failed?: Transaction;
   /** Set for an intermediate version: the writer that overwrote it, and the operation that shows this. */
@@ -95,24 +98,24 @@ export class Versions {
 
   constructor({ key, transactions }: KeyUse) {
     this.key = key;
-    const accessesIn = (transaction: Transaction, steps: readonly Step[]): Access[] =>
-      steps.flatMap((step, index) => {
-        if (!isKey(step, key)) return [];
-        return [{ transaction, index, isRead: isRead(step), value: step[2] }];
+    const accessesIn = (transaction: Transaction, mops: readonly MicroOp[]): Access[] =>
+      mops.flatMap((mop, index) => {
+        if (!hasKey(mop, key)) return [];
+        return [{ transaction, index, isRead: isRead(mop), value: mop[2] }];
       });
     for (const transaction of transactions) {
-      const { invocation, completion, asked, steps } = transaction;
+      const { invocation, completion, requested, mops } = transaction;
       // A reply may omit a write that was applied, so examine the invocation too (as in
       // `intermediate-write-indices` in elle.txn).
       for (const operation of new Set([invocation, completion])) {
         let previous: Version | undefined;
-        const accesses = accessesIn(transaction, operation === invocation ? asked : steps);
+        const accesses = accessesIn(transaction, operation === invocation ? requested : mops);
         for (const { isRead, value } of accesses) {
           if (isRead) continue;
           const version = this.of(value);
-          if (operation === invocation) version.askedCount++;
+          if (operation === invocation) version.attemptCount++;
           if (operation.type === "fail") version.failed = transaction;
-          if (isTrueInClojure(previous?.value)) {
+          if (isClojureTruthy(previous?.value)) {
             previous.overwritten = { by: transaction, in: operation };
           }
           previous = version;
@@ -121,7 +124,7 @@ export class Versions {
     }
     this.accesses = transactions
       .filter(({ type }) => type !== "fail")
-      .map((transaction) => accessesIn(transaction, transaction.steps));
+      .map((transaction) => accessesIn(transaction, transaction.mops));
   }
 
   get committed(): (readonly Access[])[] {
@@ -130,7 +133,7 @@ export class Versions {
 
   of(value: Edn): Version {
     return this.#versions.getOrInsertComputed(keyOf(value), () => {
-      return { value, writers: [], readers: [], later: [], askedCount: 0 };
+      return { value, writers: [], readers: [], successors: [], attemptCount: 0 };
     });
   }
 
@@ -142,7 +145,7 @@ export class Versions {
 /** A data dependency: `source` must precede `target` because of their accesses to a key. */
 export interface Dependency {
   readonly key: Edn;
-  readonly reason: "ww" | "wr" | "rw";
+  readonly edgeType: "ww" | "wr" | "rw";
   readonly from: Version;
   readonly to: Version;
   readonly source: Access;
@@ -154,15 +157,15 @@ export function* dependenciesIn({ key, all }: Versions): Generator<Dependency, v
     const { readers } = from;
     const writer = from.writers.slice(-1);
     const pairs = [
-      { reason: "wr", to: from, sources: writer, targets: readers } as const,
-      ...from.later.flatMap((to) => [
-        { reason: "ww", to, sources: writer, targets: to.writers } as const,
-        { reason: "rw", to, sources: readers, targets: to.writers } as const,
+      { edgeType: "wr", to: from, sources: writer, targets: readers } as const,
+      ...from.successors.flatMap((to) => [
+        { edgeType: "ww", to, sources: writer, targets: to.writers } as const,
+        { edgeType: "rw", to, sources: readers, targets: to.writers } as const,
       ]),
     ];
-    for (const { reason, to, sources, targets } of pairs) {
+    for (const { edgeType, to, sources, targets } of pairs) {
       for (const source of sources) {
-        for (const target of targets) yield { key, reason, from, to, source, target };
+        for (const target of targets) yield { key, edgeType, from, to, source, target };
       }
     }
   }
@@ -173,12 +176,12 @@ export function* dependenciesIn({ key, all }: Versions): Generator<Dependency, v
  * own later write gets a wr self-loop. Its other dependencies on itself become untyped edges, which
  * only keep the graph from counting as empty.
  */
-export function addDependencies(versions: Versions, graph: Graph, hasLoops: boolean): void {
-  for (const { reason, source, target } of dependenciesIn(versions)) {
+export function addDependencies(versions: Versions, graph: Graph, allowSelfLoops: boolean): void {
+  for (const { edgeType, source, target } of dependenciesIn(versions)) {
     const from = source.transaction.number;
     const to = target.transaction.number;
-    if (from !== to) graph.add(from, to, REASONS[reason]);
-    else if (hasLoops) graph.add(from, to, REASONS[reason] & REASONS.wr);
+    if (from !== to) graph.add(from, to, EDGE_TYPES[edgeType]);
+    else if (allowSelfLoops) graph.add(from, to, EDGE_TYPES[edgeType] & EDGE_TYPES.wr);
   }
 }
 
@@ -186,11 +189,11 @@ export function addDependencies(versions: Versions, graph: Graph, hasLoops: bool
 export const EMPTY_LIST: Keyword = Keyword.of("elle.list-append/init");
 
 /** Elle tests for a value by Clojure truthiness, so it ignores false as well as nil. */
-export function isTrueInClojure(value: Edn | undefined): value is Exclude<Edn, null | false> {
+export function isClojureTruthy(value: Edn | undefined): value is Exclude<Edn, null | false> {
   return value !== undefined && value !== null && value !== false;
 }
 
-export function isKey([, other]: Step, key: Edn): boolean {
+export function hasKey([, other]: MicroOp, key: Edn): boolean {
   return other === key || (typeof key !== "number" && keyOf(other) === keyOf(key));
 }
 
@@ -199,7 +202,7 @@ export class AmbiguousHistoryError extends Error {
   override readonly name = "AmbiguousHistoryError";
 }
 
-export function writtenTwice(key: Edn, { value }: Version): AmbiguousHistoryError {
+export function duplicateWriteError(key: Edn, { value }: Version): AmbiguousHistoryError {
   const what = `${valueText(value)} was written to key ${valueText(key)} more than once`;
   return new AmbiguousHistoryError(`${what}, so a read of it cannot be traced to one writer`);
 }

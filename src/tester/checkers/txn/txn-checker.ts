@@ -18,28 +18,23 @@ import {
 } from "../../history/edn.ts";
 import { excerpt } from "../../history/text.ts";
 import { nodeText, timesOf } from "../../history/calls.ts";
-import {
-  NOTHING_TO_JUDGE,
-  type Reason,
-  type WorkloadInput,
-  type WorkloadVerdict,
-} from "../checker.ts";
+import { EMPTY_GRAPH, type Reason, type WorkloadInput, type WorkloadVerdict } from "../checker.ts";
 import { validityToEdn, type Validity } from "../validity.ts";
-import { witnessesIn } from "./cycles.ts";
+import { findWitnesses } from "./cycles.ts";
 import { Graph, addProcessOrder, addRealtimeOrder } from "./graph.ts";
 import { analyzeLists } from "./lists.ts";
-import { boundaryOf, DEFAULT_MODELS, forbiddenBy } from "./models.ts";
+import { modelBoundary, DEFAULT_MODELS, forbiddenBy } from "./models.ts";
 import { type Analysis } from "./reads.ts";
 import { analyzeRegisters } from "./registers.ts";
-import { cycleToAnomaly, type CycleAnomaly, type Explain } from "./story.ts";
+import { cycleToAnomaly, type CycleAnomaly, type Explain } from "./explain.ts";
 import {
   AmbiguousHistoryError,
   dependenciesIn,
-  isKey,
+  hasKey,
   isRead,
-  transactionsOf,
-  usesOf,
-  type Step,
+  parseTransactions,
+  groupByKey,
+  type MicroOp,
   type Transaction,
 } from "./transactions.ts";
 
@@ -55,15 +50,15 @@ interface Findings {
 }
 
 /** Anomalies that leave a verdict unknown rather than invalid. */
-const UNKNOWN_TYPES: ReadonlySet<string> = new Set(["cycle-search-timeout", NOTHING_TO_JUDGE.type]);
+const UNKNOWN_TYPES: ReadonlySet<string> = new Set(["cycle-search-timeout", EMPTY_GRAPH.type]);
 
-function find(
+function analyzeHistory(
   transactions: readonly Transaction[],
   write: "append" | "w",
   models: readonly string[] = DEFAULT_MODELS,
 ): Findings {
   const analyze = write === "w" ? analyzeRegisters : analyzeLists;
-  const uses = usesOf(transactions);
+  const uses = groupByKey(transactions);
   const graph = new Graph(transactions.length);
   let analysis: Analysis;
   try {
@@ -75,112 +70,113 @@ function find(
   const forbidden = forbiddenBy(models);
   if (forbidden.has("G0-realtime")) addRealtimeOrder(transactions, graph);
   else if (forbidden.has("G0-process")) addProcessOrder(transactions, graph);
-  const explain: Explain = (reason, source, target) => {
-    for (const name of new Set(target.steps.map(([, key]) => keyOf(key)))) {
+  const explain: Explain = (edgeType, source, target) => {
+    for (const name of new Set(target.mops.map(([, key]) => keyOf(key)))) {
       const use = uses.get(name);
       if (!use?.transactions.includes(source)) continue;
       const found = dependenciesIn(analysis.versionsOf(use)).find(
-        (one) =>
-          one.reason === reason &&
-          one.source.transaction === source &&
-          one.target.transaction === target,
+        (dependency) =>
+          dependency.edgeType === edgeType &&
+          dependency.source.transaction === source &&
+          dependency.target.transaction === target,
       );
       if (found !== undefined) return found;
     }
-    throw new Error(`No dependency explains the ${reason} edge`);
+    throw new Error(`No dependency explains the ${edgeType} edge`);
   };
   const cycles = graph.isEmpty
-    ? [NOTHING_TO_JUDGE]
-    : witnessesIn(graph).map((witness) => cycleToAnomaly(witness, transactions, explain));
+    ? [EMPTY_GRAPH]
+    : findWitnesses(graph).map((witness) => cycleToAnomaly(witness, transactions, explain));
   const all = [...analysis.anomalies, ...cycles];
   const anomalies = all.filter(({ type }) => forbidden.has(type) || UNKNOWN_TYPES.has(type));
   const isInvalid = anomalies.some(({ type }) => forbidden.has(type));
   // For registers, Maelstrom treats every reported anomaly as an error, even an empty graph.
-  const isEmpty = write === "w" && anomalies.includes(NOTHING_TO_JUDGE);
+  const isEmpty = write === "w" && anomalies.includes(EMPTY_GRAPH);
   const validity = isInvalid || isEmpty ? false : anomalies.length > 0 ? "unknown" : true;
-  return { validity, anomalies, ...boundaryOf(new Set(all.map(({ type }) => type))) };
+  return { validity, anomalies, ...modelBoundary(new Set(all.map(({ type }) => type))) };
 }
 
 /** The summary describes at most this many anomalies of each type. */
-const TOLD_AT_MOST = 2;
+const MAX_REPORTED_PER_TYPE = 2;
 
 /** `write` selects the data type: "append" for lists, "w" for registers. */
 export function judgeTransactions(
   write: "append" | "w",
   { calls, consistencyModels }: WorkloadInput,
 ): WorkloadVerdict {
-  const transactions = transactionsOf(calls, write);
-  const findings = find(transactions, write, consistencyModels);
+  const transactions = parseTransactions(calls, write);
+  const findings = analyzeHistory(transactions, write, consistencyModels);
   const { validity, anomalies, error } = findings;
   const models = (consistencyModels ?? DEFAULT_MODELS).join(" and ");
   // If no transaction succeeded, the summary already explains why the graph is empty.
   const isEmpty = anomalies.length === 1 && transactions.some(({ type }) => type === "ok");
-  const telling = anomalies.filter((anomaly) => isEmpty || anomaly !== NOTHING_TO_JUDGE);
-  const told = [...Map.groupBy(telling, ({ type }) => type)].flatMap(([type, ofType]) => {
+  const reportable = anomalies.filter((anomaly) => isEmpty || anomaly !== EMPTY_GRAPH);
+  const reported = [...Map.groupBy(reportable, ({ type }) => type)].flatMap(([type, ofType]) => {
     // Deduplicate by text: one transaction can exhibit the same anomaly twice.
-    const stories = new Map<string, CycleAnomaly>();
+    const byText = new Map<string, CycleAnomaly>();
     for (const anomaly of ofType) {
-      if (stories.size < TOLD_AT_MOST) stories.getOrInsert(`${type}: ${anomaly.tell()}`, anomaly);
+      if (byText.size >= MAX_REPORTED_PER_TYPE) break;
+      byText.getOrInsert(`${type}: ${anomaly.describe()}`, anomaly);
     }
-    return [...stories];
+    return [...byText];
   });
-  const isForbidden = validity === false && telling.some(({ type }) => !UNKNOWN_TYPES.has(type));
-  const names = `these anomalies violate ${models}; use --consistency-models to check a different model`;
-  const reasons = told.map(([text, { calls, draw }]) => ({ text, calls, cycle: draw?.() }));
-  const wrong = wrongAnswer(transactions);
+  const isForbidden = validity === false && reportable.some(({ type }) => !UNKNOWN_TYPES.has(type));
+  const hint = `these anomalies violate ${models}; use --consistency-models to check a different model`;
+  const reasons = reported.map(([text, { calls, layout }]) => ({ text, calls, cycle: layout?.() }));
+  const mismatched = findMismatchedReply(transactions);
   // A mismatched reply is usually the cause of the other anomalies, so it comes first.
-  const all = [...wrong, ...reasons, ...(isForbidden ? [{ text: names }] : [])];
+  const all = [...mismatched, ...reasons, ...(isForbidden ? [{ text: hint }] : [])];
   return {
     validity,
     assumed: consistencyModels === undefined ? models : undefined,
     proof: `no anomalies found under ${models}`,
     unknown: error ?? reasons[0]?.text,
-    breaks: whyMaelstromBreaks(write, transactions, anomalies),
-    doubts: validity === false ? [] : wrong.map(({ text }) => text),
+    breaks: predictMaelstromCrash(write, transactions, anomalies),
+    doubts: validity === false ? [] : mismatched.map(({ text }) => text),
     reasons: validity === false ? all : [],
     toEdn: () => {
       if (validity !== true) return findingsToEdn(findings);
-      const nothing = write === "w" && { "anomaly-types": new EdnList([]), anomalies: null };
-      return ednMap({ "valid?": true, ...nothing });
+      const emptyFields = write === "w" && { "anomaly-types": new EdnList([]), anomalies: null };
+      return ednMap({ "valid?": true, ...emptyFields });
     },
   };
 }
 
-function whyMaelstromBreaks(
+function predictMaelstromCrash(
   write: "append" | "w",
   transactions: readonly Transaction[],
   anomalies: readonly CycleAnomaly[],
 ): string | undefined {
   if (write === "append") {
-    const isBroken = anomalies.some(({ type }) => type === "garbage-read");
-    return isBroken
+    const hasGarbage = anomalies.some(({ type }) => type === "garbage-read");
+    return hasGarbage
       ? "its checker crashes when a read returns an element that was never appended"
       : undefined;
   }
   // A node may have turned numeric keys into strings.
-  const steps = transactions.flatMap(({ asked, steps }) => [...asked, ...steps]);
-  const kinds = new Set(steps.map(([, key]) => (isVector(key) ? "vector" : typeof key)));
+  const mops = transactions.flatMap(({ requested, mops }) => [...requested, ...mops]);
+  const kinds = new Set(mops.map(([, key]) => (isVector(key) ? "vector" : typeof key)));
   if (kinds.size < 2) return undefined;
   return 'its checker crashes when keys have mixed types, such as 1 and "1"';
 }
 
 /** Reports the first reply that does not echo the requested micro-operations. */
-function wrongAnswer(transactions: readonly Transaction[]): Reason[] {
-  const wrong = transactions.filter(({ type, asked, steps }) => {
-    const isSame = (step: Step, index: number): boolean => {
-      const [f, key, value] = steps[index] ?? [];
-      const isValue = isRead(step) || value === step[2] || isEqual(value ?? null, step[2]);
-      return f === step[0] && isValue && key !== undefined && isKey(step, key);
+function findMismatchedReply(transactions: readonly Transaction[]): Reason[] {
+  const mismatched = transactions.filter(({ type, requested, mops }) => {
+    const isSame = (mop: MicroOp, index: number): boolean => {
+      const [f, key, value] = mops[index] ?? [];
+      const isSameValue = isRead(mop) || value === mop[2] || isEqual(value ?? null, mop[2]);
+      return f === mop[0] && isSameValue && key !== undefined && hasKey(mop, key);
     };
-    return type === "ok" && !(asked.length === steps.length && asked.every(isSame));
+    return type === "ok" && !(requested.length === mops.length && requested.every(isSame));
   });
-  const more = wrong.length > 1 ? ` (the first of ${wrong.length} such replies)` : "";
-  return wrong.slice(0, 1).map((first) => {
-    const asked = excerpt(jsonText(first.asked));
-    const answered = excerpt(jsonText(first.steps));
+  const more = mismatched.length > 1 ? ` (the first of ${mismatched.length} such replies)` : "";
+  return mismatched.slice(0, 1).map((first) => {
+    const requested = excerpt(jsonText(first.requested));
+    const replied = excerpt(jsonText(first.mops));
     const text =
       `${nodeText(first.node)} sent a mismatched txn reply${more}: it must echo the requested operations. ` +
-      `Request: ${asked}. Reply: ${answered} (${timesOf(first)})`;
+      `Request: ${requested}. Reply: ${replied} (${timesOf(first)})`;
     return { text, calls: [first] };
   });
 }
@@ -188,10 +184,10 @@ function wrongAnswer(transactions: readonly Transaction[]): Reason[] {
 function findingsToEdn({ validity, anomalies, not, alsoNot, error }: Findings): EdnMap {
   if (error !== undefined) return ednMap({ "valid?": validityToEdn(validity), error });
   const groups = [...Map.groupBy(anomalies, ({ type }) => type)]
-    .toSorted(([one], [other]) => (one < other ? -1 : 1))
+    .toSorted(([left], [right]) => (left < right ? -1 : 1))
     .map(([type, ofType]): [string, Edn] => {
       const all = ofType.map((anomaly) => anomaly.toEdn());
-      return [type, type === NOTHING_TO_JUDGE.type ? true : all];
+      return [type, type === EMPTY_GRAPH.type ? true : all];
     });
   return ednMap({
     "valid?": validityToEdn(validity),

@@ -3,7 +3,7 @@
  * objects become maps, and only the top-level keys of a message body become keywords.
  */
 
-import { numberOf } from "./read.ts";
+import { parseNumber } from "./read.ts";
 import { SharedVector } from "./long-lists.ts";
 import {
   EdnMap,
@@ -30,7 +30,7 @@ export function fromJson(value: unknown): Edn {
   if (Array.isArray(value)) return value.map(fromJson);
   if (value instanceof SharedVector) return value;
   if (typeof value !== "object") throw new TypeError(`Not a JSON value: ${typeof value}`);
-  if (isRawJson(value)) return numberOf(value.rawJSON) ?? null;
+  if (isRawJson(value)) return parseNumber(value.rawJSON) ?? null;
   return new EdnMap(Object.entries(value).map(([key, item]): EdnEntry => [key, fromJson(item)]));
 }
 

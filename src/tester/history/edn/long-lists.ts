@@ -8,22 +8,22 @@
 export class GrowingList {
   readonly items: number[];
   /** The cached serialization of the first `#cachedLength` items. */
-  #text = "";
-  #written = 0;
+  #cachedText = "";
+  #cachedLength = 0;
 
   constructor(items: number[]) {
     this.items = items;
   }
 
   /** Returns the first `length` items, separated by spaces, reusing the cached prefix. */
-  textOf(length: number): string {
-    if (length < this.#written) return this.items.slice(0, length).join(" ");
-    if (length > this.#written) {
-      const more = this.items.slice(this.#written, length).join(" ");
-      this.#text = this.#written === 0 ? more : `${this.#text} ${more}`;
-      this.#written = length;
+  formatPrefix(length: number): string {
+    if (length < this.#cachedLength) return this.items.slice(0, length).join(" ");
+    if (length > this.#cachedLength) {
+      const more = this.items.slice(this.#cachedLength, length).join(" ");
+      this.#cachedText = this.#cachedLength === 0 ? more : `${this.#cachedText} ${more}`;
+      this.#cachedLength = length;
     }
-    return this.#text;
+    return this.#cachedText;
   }
 }
 
@@ -47,22 +47,22 @@ export class SharedVector {
   }
 
   get text(): string {
-    return this.list.textOf(this.length);
+    return this.list.formatPrefix(this.length);
   }
 }
 
 /** The most recent list parsed from one source. */
-interface KnownList {
+interface CachedList {
   /** Its source text, without the closing bracket. */
   readonly text: string;
   readonly list: GrowingList;
 }
 
 /** Below this line length, parsing is as fast as comparing. */
-const LONG_LENGTH = 2000;
+const MIN_LINE_LENGTH = 2000;
 
 /** The fast path is skipped for a list that starts later in the line than this. */
-const HEAD_LENGTH_AT_MOST = 500;
+const MAX_HEAD_LENGTH = 500;
 
 /** A quick filter for the text between the brackets. The real parser validates it. */
 const INTEGERS = /^[-\d,\s]*$/u;
@@ -85,25 +85,25 @@ export function makeListReader<Source>(
   separator: RegExp,
   parse: (items: string) => unknown,
 ): ReadList<Source> {
-  const lastOf = new Map<Source, KnownList>();
+  const cache = new Map<Source, CachedList>();
   return (line, sourceOf) => {
-    if (line.length < LONG_LENGTH) return undefined;
+    if (line.length < MIN_LINE_LENGTH) return undefined;
     const start = line.indexOf("[");
-    const head = line.slice(0, Math.min(start + 1, HEAD_LENGTH_AT_MOST));
+    const head = line.slice(0, Math.min(start + 1, MAX_HEAD_LENGTH));
     const source = sourceOf(head);
     if (source === undefined) return undefined;
-    const known = lastOf.get(source);
-    const isKnown = known !== undefined && line.startsWith(known.text, start);
-    const end = line.indexOf("]", start + (isKnown ? known.text.length : 1));
+    const cached = cache.get(source);
+    const hasCachedPrefix = cached !== undefined && line.startsWith(cached.text, start);
+    const end = line.indexOf("]", start + (hasCachedPrefix ? cached.text.length : 1));
     const text = line.slice(start, end).trimEnd();
-    const rest = isKnown ? text.slice(known.text.length) : "";
-    const isNext = isKnown && (rest === "" || separator.test(rest));
-    const more = isNext ? rest.replace(separator, "") : text.slice(1);
+    const rest = hasCachedPrefix ? text.slice(cached.text.length) : "";
+    const isExtension = hasCachedPrefix && (rest === "" || separator.test(rest));
+    const more = isExtension ? rest.replace(separator, "") : text.slice(1);
     const items = end >= 0 && INTEGERS.test(more) ? parse(more) : undefined;
     if (!isIntegers(items)) return undefined;
-    const list = isNext ? known.list : new GrowingList([]);
+    const list = isExtension ? cached.list : new GrowingList([]);
     for (const item of items) list.items.push(item);
-    if (list.items.length > 0) lastOf.set(source, { text, list });
+    if (list.items.length > 0) cache.set(source, { text, list });
     const vector = new SharedVector(list, list.items.length);
     return { list: vector, short: head + line.slice(end) };
   };

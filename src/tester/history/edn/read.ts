@@ -34,7 +34,7 @@ export function* readAllEdn(text: string): Generator<Edn, void, undefined> {
 }
 
 /** White space, commas and comments. */
-const BETWEEN = /(?:[\s,]+|;[^\n]*)*/uy;
+const SEPARATORS = /(?:[\s,]+|;[^\n]*)*/uy;
 
 /** Histories consist mostly of vectors of small integers, which this fast path parses 10 times faster. */
 const INTEGER_VECTOR = /\[[\d ]+\]/uy;
@@ -43,9 +43,9 @@ const INTEGER_VECTOR = /\[[\d ]+\]/uy;
  * Short vectors and strings, such as `[:append 7 1]` or a log's key, repeat throughout a history.
  * Interning them halves its memory use.
  */
-const SHORT = /\[[^"()[\]{};\\#]{0,60}\]|"[^"\\]{0,20}"/uy;
-const KNOWN = new Map<string, string | readonly Edn[]>();
-const KNOWN_AT_MOST = 50_000;
+const INTERNABLE = /\[[^"()[\]{};\\#]{0,60}\]|"[^"\\]{0,20}"/uy;
+const INTERNED = new Map<string, string | readonly Edn[]>();
+const MAX_INTERNED = 50_000;
 
 const TOKEN = /[^\s,;"()[\]{}]*/uy;
 
@@ -53,7 +53,7 @@ const ESCAPE = /\\(u[\da-fA-F]{4}|[^])/gu;
 const ESCAPED: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", b: "\b", f: "\f" };
 
 /** Values are processed recursively, so unbounded nesting would overflow the stack. */
-const LEVELS_AT_MOST = 5000;
+const MAX_DEPTH = 5000;
 
 class Reader {
   readonly #text: string;
@@ -66,11 +66,11 @@ class Reader {
 
   /** Skips white space, comments and `#_` discards, then tests for the end of the input. */
   isAtEnd(): boolean {
-    this.#take(BETWEEN);
+    this.#take(SEPARATORS);
     while (this.#text.startsWith("#_", this.#offset)) {
       this.#offset += 2;
       this.read();
-      this.#take(BETWEEN);
+      this.#take(SEPARATORS);
     }
     return this.#offset === this.#text.length;
   }
@@ -80,9 +80,9 @@ class Reader {
     const character = this.#text.charAt(this.#offset);
     switch (character) {
       case '"':
-        return this.#readKnown() ?? this.#readString();
+        return this.#readInterned() ?? this.#readString();
       case "[":
-        return this.#readKnown() ?? this.#readIntegers() ?? this.#readItems("]");
+        return this.#readInterned() ?? this.#readIntegers() ?? this.#readItems("]");
       case "(":
         return new EdnList(this.#readItems(")"));
       case "{":
@@ -94,7 +94,7 @@ class Reader {
       case "}":
         throw this.error(`unexpected ${character}`);
       default:
-        return toAtom(this.#take(TOKEN));
+        return parseAtom(this.#take(TOKEN));
     }
   }
 
@@ -112,16 +112,16 @@ class Reader {
   }
 
   /** Reads a short, flat vector or a short, unescaped string. Undefined for anything else. */
-  #readKnown(): string | readonly Edn[] | undefined {
+  #readInterned(): string | readonly Edn[] | undefined {
     const start = this.#offset;
-    const text = this.#take(SHORT);
+    const text = this.#take(INTERNABLE);
     if (text === "") return undefined;
-    let value = KNOWN.get(text);
+    let value = INTERNED.get(text);
     if (value === undefined) {
       this.#offset = start;
       value = text.startsWith('"') ? this.#readString() : this.#readItems("]");
-      if (KNOWN.size === KNOWN_AT_MOST) KNOWN.clear();
-      KNOWN.set(detached(text), value);
+      if (INTERNED.size === MAX_INTERNED) INTERNED.clear();
+      INTERNED.set(copyString(text), value);
     }
     return value;
   }
@@ -139,8 +139,8 @@ class Reader {
   #readItems(close: string): readonly Edn[] {
     const items: Edn[] = [];
     const start = this.#offset++;
-    if (++this.#depth > LEVELS_AT_MOST) {
-      throw this.error(`a value is nested more than ${LEVELS_AT_MOST} levels deep`);
+    if (++this.#depth > MAX_DEPTH) {
+      throw this.error(`a value is nested more than ${MAX_DEPTH} levels deep`);
     }
     while (!this.isAtEnd()) {
       if (this.#text.startsWith(close, this.#offset)) {
@@ -169,7 +169,7 @@ class Reader {
     const start = this.#offset;
     this.#offset = endOfString(this.#text, start);
     const text = this.#text.slice(start + 1, this.#offset - 1);
-    return detached(text).replaceAll(ESCAPE, (_, escape: string) =>
+    return copyString(text).replaceAll(ESCAPE, (_, escape: string) =>
       escape.length > 1
         ? String.fromCharCode(Number.parseInt(escape.slice(1), 16))
         : (ESCAPED[escape] ?? escape),
@@ -186,26 +186,26 @@ class Reader {
 }
 
 /** Copies a substring, because a slice would keep the whole input in memory. */
-function detached(text: string): string {
+function copyString(text: string): string {
   return `${text} `.slice(0, -1);
 }
 
 /** Any unrecognised token becomes a symbol, which prints back unchanged. */
-function toAtom(text: string): Edn {
+function parseAtom(text: string): Edn {
   if (text === "nil") return null;
   if (text === "true" || text === "false") return text === "true";
   if (text.startsWith(":")) return Keyword.of(text.slice(1));
-  return numberOf(text) ?? new EdnSymbol(text);
+  return parseNumber(text) ?? new EdnSymbol(text);
 }
 
 /** Parses 12, 9007199254740993N, 1.5e3 or 0.1M. Undefined if the text is not a number. */
-export function numberOf(text: string): number | bigint | Float | undefined {
-  if (/^[+-]?\d+N?$/u.test(text)) return integerOf(text.replace(/^\+|N$/gu, ""));
+export function parseNumber(text: string): number | bigint | Float | undefined {
+  if (/^[+-]?\d+N?$/u.test(text)) return parseInteger(text.replace(/^\+|N$/gu, ""));
   const [, digits] = /^([+-]?\d+(?:\.\d*)?(?:[eE][+-]?\d+)?)M?$/u.exec(text) ?? [];
   return digits === undefined ? undefined : new Float(Number(digits));
 }
 
-function integerOf(digits: string): number | bigint {
+function parseInteger(digits: string): number | bigint {
   const integer = Number(digits);
   if (!Number.isSafeInteger(integer)) return BigInt(digits);
   // Normalise "-0": integers have no negative zero.

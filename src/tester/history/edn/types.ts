@@ -134,23 +134,23 @@ export function itemsOf(value: Edn): readonly Edn[] | undefined {
 
 /** A key for Map and Set: two values are equal if and only if their keys are. */
 export function keyOf(value: Edn): number | string {
-  return typeof value === "number" ? value : textKeyOf(value);
+  return typeof value === "number" ? value : stringKeyOf(value);
 }
 
-function textKeyOf(value: Edn): string {
+function stringKeyOf(value: Edn): string {
   if (value === null || typeof value === "boolean" || typeof value === "number") return `${value}`;
   if (typeof value === "bigint") return `${value}`;
   if (typeof value === "string") return JSON.stringify(value);
-  if (value instanceof EdnSet) return `#{${value.items.map(textKeyOf).toSorted().join(" ")}}`;
+  if (value instanceof EdnSet) return `#{${value.items.map(stringKeyOf).toSorted().join(" ")}}`;
   if (value instanceof EdnMap) {
-    const entries = value.entries.map(([key, item]) => `${textKeyOf(key)} ${textKeyOf(item)}`);
+    const entries = value.entries.map(([key, item]) => `${stringKeyOf(key)} ${stringKeyOf(item)}`);
     return `{${entries.toSorted().join(" ")}}`;
   }
   if (value instanceof Float) return `float ${value.value}`;
   if (value instanceof Keyword) return `:${JSON.stringify(value.name)}`;
   if (value instanceof EdnSymbol) return `symbol ${JSON.stringify(value.name)}`;
-  if (value instanceof Tagged) return `#${JSON.stringify(value.tag)} ${textKeyOf(value.value)}`;
-  return `[${(itemsOf(value) ?? []).map(textKeyOf).join(" ")}]`;
+  if (value instanceof Tagged) return `#${JSON.stringify(value.tag)} ${stringKeyOf(value.value)}`;
+  return `[${(itemsOf(value) ?? []).map(stringKeyOf).join(" ")}]`;
 }
 
 /** Removes duplicates, keeping the order of first occurrence. */
@@ -170,8 +170,8 @@ export function isEqual(left: Edn, right: Edn): boolean {
  */
 export function compare(left: Edn, right: Edn): number {
   if (typeof left === "number" && typeof right === "number") return left - right;
-  const [rank, order] = placeOf(left);
-  const [otherRank, otherOrder] = placeOf(right);
+  const [rank, order] = sortKey(left);
+  const [otherRank, otherOrder] = sortKey(right);
   if (rank !== otherRank) return rank - otherRank;
   if (order < otherOrder) return -1;
   if (order > otherOrder) return 1;
@@ -182,8 +182,8 @@ export function compare(left: Edn, right: Edn): number {
 
 /** Returns false if Clojure's `compare` would throw on these values. */
 export function areComparable(left: Edn, right: Edn): boolean {
-  const [rank, length] = placeOf(left);
-  const [otherRank, otherLength] = placeOf(right);
+  const [rank, length] = sortKey(left);
+  const [otherRank, otherLength] = sortKey(right);
   if (rank === 0 || otherRank === 0) return true;
   if (rank !== otherRank || rank === UNORDERED) return false;
   if (!isVector(left) || !isVector(right) || length !== otherLength) return true;
@@ -198,12 +198,12 @@ export function areComparable(left: Edn, right: Edn): boolean {
 const UNORDERED = 6;
 
 /** The rank of a value's type, and its order within that type. All numeric types share a rank. */
-function placeOf(value: Edn): readonly [rank: number, order: number | bigint | string] {
+function sortKey(value: Edn): readonly [rank: number, order: number | bigint | string] {
   if (value === null) return [0, 0];
   if (typeof value === "boolean") return [1, Number(value)];
   if (typeof value === "number" || typeof value === "bigint") return [2, value];
   if (value instanceof Float) return [2, value.value];
   if (typeof value === "string") return [3, value];
   if (value instanceof Keyword) return [4, value.name];
-  return isVector(value) ? [5, value.length] : [UNORDERED, textKeyOf(value)];
+  return isVector(value) ? [5, value.length] : [UNORDERED, stringKeyOf(value)];
 }

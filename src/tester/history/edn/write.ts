@@ -85,8 +85,8 @@ export function prettyEdn(value: Edn, column = 0): string {
   if (!(value instanceof EdnMap)) return line;
   const entries = value.entries.map(([key, item]) => {
     const text = `${prettyEdn(key, column + 1)} `;
-    const isBroken = text.includes("\n");
-    const start = isBroken ? text.length - text.lastIndexOf("\n") - 1 : column + 1 + text.length;
+    const isMultiline = text.includes("\n");
+    const start = isMultiline ? text.length - text.lastIndexOf("\n") - 1 : column + 1 + text.length;
     return text + prettyEdn(item, start);
   });
   return `{${entries.join(`,\n${" ".repeat(column + 1)}`)}}`;

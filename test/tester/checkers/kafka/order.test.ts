@@ -4,10 +4,10 @@ import { type Operation } from "../../../../src/tester/history/history.ts";
 import { Random } from "../../../../src/tester/run/random.ts";
 import { isEnded } from "../../../../src/tester/history/calls.ts";
 import { callsIn } from "../../../../src/tester/history/calls.ts";
-import { cyclesIn } from "../../../../src/tester/checkers/kafka/order.ts";
+import { findCycles } from "../../../../src/tester/checkers/kafka/order.ts";
 import {
   isSendOrPoll,
-  kafkaOperationsOf,
+  parseKafkaOperations,
   messagesOf,
   type KafkaOperation,
 } from "../../../../src/tester/checkers/kafka/log.ts";
@@ -34,7 +34,7 @@ function drawOperations(random: Random): KafkaOperation[] {
         : [new EdnMap([["k", shown]])];
     return { index, timeNs: index, type, process, f, value: [[Keyword.of(f), ...details]] };
   });
-  return kafkaOperationsOf(callsIn(history));
+  return parseKafkaOperations(callsIn(history));
 }
 
 /** The strongly connected components of more than one operation, by the whole graph. */
@@ -68,7 +68,7 @@ describe("cycles of messages and time", () => {
     let found = 0;
     for (let seed = 0; seed < 1000; seed++) {
       const operations = drawOperations(new Random(seed, "cycles"));
-      const components = cyclesIn(operations).flatMap(({ toEdn }) => {
+      const components = findCycles(operations).flatMap(({ toEdn }) => {
         const result = toEdn();
         const indexes = result instanceof EdnMap ? result.get("scc") : undefined;
         return indexes instanceof EdnSet ? [indexes.items.join(" ")] : [];

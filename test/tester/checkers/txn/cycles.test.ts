@@ -1,26 +1,26 @@
 import { describe, expect, test } from "bun:test";
 import { Random } from "../../../../src/tester/run/random.ts";
-import { witnessesIn } from "../../../../src/tester/checkers/txn/cycles.ts";
+import { findWitnesses } from "../../../../src/tester/checkers/txn/cycles.ts";
 import {
   Graph,
-  REASONS,
-  cyclesAmong,
-  type Reason,
+  EDGE_TYPES,
+  cyclicComponents,
+  type EdgeType,
 } from "../../../../src/tester/checkers/txn/graph.ts";
-import { impossibleAfter } from "../../../../src/tester/checkers/txn/models.ts";
+import { violatedModels } from "../../../../src/tester/checkers/txn/models.ts";
 
-type Edge = readonly [source: number, target: number, reason: Reason];
+type Edge = readonly [source: number, target: number, reason: EdgeType];
 
 function graphOf(size: number, all: readonly Edge[]): Graph {
   const graph = new Graph(size);
-  for (const [source, target, reason] of all) graph.add(source, target, REASONS[reason]);
+  for (const [source, target, reason] of all) graph.add(source, target, EDGE_TYPES[reason]);
   return graph;
 }
 
 /** The cycles as `type: node reason node reason …`. */
 function textsOf(size: number, edges: readonly Edge[]): string[] {
-  return witnessesIn(graphOf(size, edges)).map(({ type, steps }) => {
-    return `${type}: ${steps.map(({ source, reason }) => `${source} ${reason}`).join(" ")}`;
+  return findWitnesses(graphOf(size, edges)).map(({ type, steps }) => {
+    return `${type}: ${steps.map(({ source, edgeType: reason }) => `${source} ${reason}`).join(" ")}`;
   });
 }
 
@@ -38,7 +38,7 @@ describe("cycles of a graph", () => {
     ] as const;
     const told = types.map((reasons) => {
       const edges = reasons.map((reason, at): Edge => [at, (at + 1) % reasons.length, reason]);
-      return witnessesIn(graphOf(reasons.length, edges)).map(({ type }) => type);
+      return findWitnesses(graphOf(reasons.length, edges)).map(({ type }) => type);
     });
     expect(told.flat()).toEqual([
       "G0",
@@ -89,7 +89,7 @@ describe("on drawn graphs", () => {
       const components = Map.groupBy(cyclic, (node) =>
         cyclic.find((other) => reach[node]?.has(other) && reach[other]?.has(node)),
       );
-      const found = cyclesAmong(graphOf(size, edges), REASONS.ww);
+      const found = cyclicComponents(graphOf(size, edges), EDGE_TYPES.ww);
       expect([seed, ...found.toSorted(([one = 0], [other = 0]) => one - other)]).toEqual([
         seed,
         ...components.values(),
@@ -102,18 +102,18 @@ describe("on drawn graphs", () => {
       const random = new Random(seed, "cycles");
       const size = 2 + random.below(5);
       const edges = drawEdges(random, size, ["ww", "wr", "rw", "realtime"]);
-      const told = witnessesIn(graphOf(size, edges)).map(({ type }) => type);
-      const ruledOut = [...impossibleAfter(told)].toSorted();
+      const told = findWitnesses(graphOf(size, edges)).map(({ type }) => type);
+      const ruledOut = [...violatedModels(told)].toSorted();
       expect([seed, ...ruledOut]).toEqual([
         seed,
-        ...[...impossibleAfter(typesOfAll(size, edges))].toSorted(),
+        ...[...violatedModels(typesOfAll(size, edges))].toSorted(),
       ]);
     }
   });
 });
 
 /** At most one from a node to another; real time only leads on. */
-function drawEdges(random: Random, size: number, reasons: readonly Reason[]): Edge[] {
+function drawEdges(random: Random, size: number, reasons: readonly EdgeType[]): Edge[] {
   const edges = new Map<string, Edge>();
   for (let left = random.below(2 * size + 1); left > 0; left--) {
     const [source, target] = [random.below(size), random.below(size)];
@@ -142,7 +142,7 @@ function reachOf(size: number, edges: readonly Edge[]): Set<number>[] {
 /** The types of all cycles that pass no node twice. */
 function typesOfAll(size: number, edges: readonly Edge[]): Set<string> {
   const types = new Set<string>();
-  const walk = (nodes: readonly number[], reasons: readonly Reason[]): void => {
+  const walk = (nodes: readonly number[], reasons: readonly EdgeType[]): void => {
     for (const [source, target, reason] of edges) {
       if (source !== nodes.at(-1)) continue;
       const longer = [...reasons, reason];
@@ -154,7 +154,7 @@ function typesOfAll(size: number, edges: readonly Edge[]): Set<string> {
   return types;
 }
 
-function typeOf(reasons: readonly Reason[]): string {
+function typeOf(reasons: readonly EdgeType[]): string {
   const round = [...reasons, ...reasons.slice(0, 1)].join(" ");
   const rwCount = reasons.filter((reason) => reason === "rw").length;
   const suffix = reasons.includes("realtime") ? "-realtime" : "";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import {
   ModelError,
-  boundaryOf,
+  modelBoundary,
   forbiddenBy,
   parseModels,
 } from "../../../../src/tester/checkers/txn/models.ts";
@@ -54,16 +54,16 @@ describe("the weakest models that forbid an anomaly", () => {
   ] as const;
 
   test.each(WEAKEST)("%s: %s", (type, models) => {
-    expect(boundaryOf([type]).not.join(" ")).toBe(models);
+    expect(modelBoundary([type]).not.join(" ")).toBe(models);
     for (const model of models.split(" ")) expect(forbiddenBy([model])).toContain(type);
   });
 
   test("leave the stronger ones for also-not", () => {
-    expect(boundaryOf(["G2-item"])).toEqual({
+    expect(modelBoundary(["G2-item"])).toEqual({
       not: ["repeatable-read"],
       alsoNot: ["serializable", "strong-serializable", "strong-session-serializable"],
     });
-    expect(boundaryOf([])).toEqual({ not: [], alsoNot: [] });
+    expect(modelBoundary([])).toEqual({ not: [], alsoNot: [] });
   });
 
   test("snapshot isolation allows write skew and forbids a skewed read", () => {

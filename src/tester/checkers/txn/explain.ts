@@ -4,35 +4,35 @@ import { EdnList, Keyword, ednMap, type Edn, type EdnMap } from "../../history/e
 import { valueText } from "../../history/text.ts";
 import { type Anomaly, type Cycle } from "../checker.ts";
 import { operationOf, toTaggedOperation, timesOf } from "../../history/calls.ts";
-import { isOrder, type Witness } from "./cycles.ts";
-import { type Reason } from "./graph.ts";
+import { isOrderEdge, type Witness } from "./cycles.ts";
+import { type EdgeType } from "./graph.ts";
 import { type Access, type Dependency, type Transaction } from "./transactions.ts";
 
 /** Formats a one-line summary followed by indented details. */
-export function story(sentence: string, lines: readonly string[]): string {
-  return [sentence, ...lines.map((line) => `  ${line}`)].join("\n");
+export function formatExplanation(summary: string, lines: readonly string[]): string {
+  return [summary, ...lines.map((line) => `  ${line}`)].join("\n");
 }
 
 /** `append 5 to key 3, read key 8 = [1 2] (process 0, 1.204 to 1.310 s)` */
-export function describe(transaction: Transaction): string {
-  const done = transaction.steps.map(([{ name }, key, value]) => {
-    if (name === "append") return `append ${valueText(value)} to ${keyText(key)}`;
-    return `${name === "r" ? "read" : "write"} ${keyText(key)} = ${valueText(value)}`;
+export function formatTransaction(transaction: Transaction): string {
+  const mops = transaction.mops.map(([{ name }, key, value]) => {
+    if (name === "append") return `append ${valueText(value)} to ${formatKey(key)}`;
+    return `${name === "r" ? "read" : "write"} ${formatKey(key)} = ${valueText(value)}`;
   });
-  const fate = { ok: "", fail: ", failed", info: ", indeterminate" }[transaction.type];
-  return `${done.join(", ")} (${timesOf(transaction)}${fate})`;
+  const outcome = { ok: "", fail: ", failed", info: ", indeterminate" }[transaction.type];
+  return `${mops.join(", ")} (${timesOf(transaction)}${outcome})`;
 }
 
-export function keyText(key: Edn): string {
+export function formatKey(key: Edn): string {
   return `key ${valueText(key)}`;
 }
 
 /** `what` completes "a transaction …", for example "read 3 in key 2, which was never written". */
-export function wrongRead(
+export function readAnomaly(
   type: string,
   { transaction: reader, index }: Pick<Access, "transaction" | "index">,
   what: string,
-  others: Readonly<Record<string, Edn | undefined>>,
+  extraFields: Readonly<Record<string, Edn | undefined>>,
   writer?: Transaction,
 ): Anomaly {
   return {
@@ -40,24 +40,24 @@ export function wrongRead(
     calls: writer === undefined ? [reader] : [writer, reader],
     toEdn: () => {
       const op = operationOf(reader);
-      const mop = reader.steps[index] ?? null;
-      return ednMap({ op, mop, writer: writer && operationOf(writer), ...others });
+      const mop = reader.mops[index] ?? null;
+      return ednMap({ op, mop, writer: writer && operationOf(writer), ...extraFields });
     },
-    tell: () =>
-      story(
+    describe: () =>
+      formatExplanation(
         `a transaction ${what}`,
         writer === undefined
-          ? [describe(reader)]
-          : [`reader: ${describe(reader)}`, `writer: ${describe(writer)}`],
+          ? [formatTransaction(reader)]
+          : [`reader: ${formatTransaction(reader)}`, `writer: ${formatTransaction(writer)}`],
       ),
   };
 }
 
 /** Finds the data dependency behind an edge. Throws if there is none. */
-export type Explain = (reason: Reason, source: Transaction, target: Transaction) => Dependency;
+export type Explain = (edgeType: EdgeType, source: Transaction, target: Transaction) => Dependency;
 
 interface ExplainedStep {
-  readonly reason: Reason;
+  readonly edgeType: EdgeType;
   readonly source: Transaction;
   readonly target: Transaction;
   /** Undefined for a process or real-time edge. */
@@ -66,12 +66,12 @@ interface ExplainedStep {
 
 export interface CycleAnomaly extends Anomaly {
   /** Lays out the cycle for the report. Absent if the anomaly has no cycle to show. */
-  readonly draw?: () => Cycle;
+  readonly layout?: () => Cycle;
 }
 
 /** Edges are explained lazily, because most cycles of a badly broken run are never displayed. */
 export function cycleToAnomaly(
-  { type, steps, searchedCount }: Witness,
+  { type, steps, componentSize }: Witness,
   transactions: readonly Transaction[],
   explain: Explain,
 ): CycleAnomaly {
@@ -83,25 +83,25 @@ export function cycleToAnomaly(
           type: Keyword.of(type),
           "anomaly-spec-type": Keyword.of("G-single-item"),
           "does-not-contain": new EdnList([]),
-          "scc-size": searchedCount,
+          "scc-size": componentSize,
         }),
-      tell: () => `gave up searching ${searchedCount} transactions for a G-single-item cycle`,
+      describe: () => `gave up searching ${componentSize} transactions for a G-single-item cycle`,
     };
   }
-  const explained = (): ExplainedStep[] =>
-    steps.map(({ reason, ...step }) => {
+  const explainSteps = (): ExplainedStep[] =>
+    steps.map(({ edgeType, ...step }) => {
       const source = transactions[step.source];
       const target = transactions[step.target];
       if (!source || !target) throw new Error("The cycle refers to an unknown transaction");
-      const dependency = isOrder(reason) ? undefined : explain(reason, source, target);
-      return { reason, source, target, dependency };
+      const dependency = isOrderEdge(edgeType) ? undefined : explain(edgeType, source, target);
+      return { edgeType, source, target, dependency };
     });
   return {
     type,
     calls: steps.flatMap(({ source }) => transactions[source] ?? []),
-    draw: () => drawn(explained()),
+    layout: () => layOutCycle(explainSteps()),
     toEdn: () => {
-      const all = explained();
+      const all = explainSteps();
       const operations = all.map(({ source }) => operationOf(source));
       return ednMap({
         cycle: [...operations, ...operations.slice(0, 1)],
@@ -109,12 +109,12 @@ export function cycleToAnomaly(
         type: Keyword.of(type),
       });
     },
-    tell: () => tellCycle(explained()),
+    describe: () => describeCycle(explainSteps()),
   };
 }
 
-function stepToEdn({ reason, source, target, dependency }: ExplainedStep): EdnMap {
-  const type = Keyword.of(reason);
+function stepToEdn({ edgeType, source, target, dependency }: ExplainedStep): EdnMap {
+  const type = Keyword.of(edgeType);
   if (dependency !== undefined) {
     const { key, from, to } = dependency;
     return ednMap({
@@ -126,65 +126,70 @@ function stepToEdn({ reason, source, target, dependency }: ExplainedStep): EdnMa
       "b-mop-index": dependency.target.index,
     });
   }
-  if (reason === "process") return ednMap({ type, process: source.process });
+  if (edgeType === "process") return ednMap({ type, process: source.process });
   return ednMap({ type, "a'": operationOf(source), b: toTaggedOperation(target.invocation) });
 }
 
-function drawn(steps: readonly ExplainedStep[]): Cycle {
+function layOutCycle(steps: readonly ExplainedStep[]): Cycle {
   const spans = steps.map(({ source: { invocation, completion, type } }) => {
     return { from: invocation.index, to: type === "info" ? Infinity : completion.index };
   });
-  const moments = spans.flatMap(({ from, to }) => [from, to]).toSorted((one, other) => one - other);
-  return steps.map(({ reason, source, dependency }, index) => {
+  const indexes = spans.flatMap(({ from, to }) => [from, to]).toSorted((a, b) => a - b);
+  return steps.map(({ edgeType, source, dependency }, index) => {
     const { from = 0, to = 0 } = spans[index] ?? {};
-    const what = dependency && `: ${valueText(dependency.to.value)}`;
+    const suffix = dependency && `: ${valueText(dependency.to.value)}`;
     return {
       process: source.process,
-      from: moments.indexOf(from),
-      to: moments.indexOf(to),
-      reason: dependency ? `${reason} ${keyText(dependency.key)}${what}` : reason,
+      from: indexes.indexOf(from),
+      to: indexes.indexOf(to),
+      reason: dependency ? `${edgeType} ${formatKey(dependency.key)}${suffix}` : edgeType,
     };
   });
 }
 
-function tellCycle(steps: readonly ExplainedStep[]): string {
+function describeCycle(steps: readonly ExplainedStep[]): string {
   const [first] = steps;
   if (first?.dependency !== undefined && steps.length === 1) {
     const { key, from } = first.dependency;
-    const what = `read ${valueText(from.value)} in ${keyText(key)} before its own write of that value`;
-    return story(`a transaction ${what}`, [describe(first.source)]);
+    const what = `read ${valueText(from.value)} in ${formatKey(key)} before its own write of that value`;
+    return formatExplanation(`a transaction ${what}`, [formatTransaction(first.source)]);
   }
-  const who = steps.map(({ source }, index) => `T${index + 1} = ${describe(source)}`);
-  const why = steps.map((step, index) => {
+  const definitions = steps.map(
+    ({ source }, index) => `T${index + 1} = ${formatTransaction(source)}`,
+  );
+  const edges = steps.map((step, index) => {
     const source = `T${index + 1}`;
     const target = `T${((index + 1) % steps.length) + 1}`;
-    const begin = index === steps.length - 1 ? "But " : "";
-    return `${begin}${source} precedes ${target}, because ${reasonText(step, source, target)}.`;
+    const prefix = index === steps.length - 1 ? "But " : "";
+    return `${prefix}${source} precedes ${target}, because ${describeEdge(step, source, target)}.`;
   });
-  return story(`dependency cycle between ${steps.length} transactions`, [...who, ...why]);
+  return formatExplanation(`dependency cycle between ${steps.length} transactions`, [
+    ...definitions,
+    ...edges,
+  ]);
 }
 
-function reasonText(
-  { reason, source, target, dependency }: ExplainedStep,
+function describeEdge(
+  { edgeType, source, target, dependency }: ExplainedStep,
   first: string,
   second: string,
 ): string {
   if (dependency !== undefined) {
     const { source: before, target: after } = dependency;
-    const isList = [before, after].some(({ transaction: { steps }, index }) => {
-      return steps[index]?.[0].name === "append";
+    const isList = [before, after].some(({ transaction: { mops }, index }) => {
+      return mops[index]?.[0].name === "append";
     });
-    const key = keyText(dependency.key);
+    const key = formatKey(dependency.key);
     const value = valueText(before.value);
     const wrote = isList ? `appended ${value} to ${key}` : `wrote ${key} = ${value}`;
-    const did = before.isRead ? `read ${key} = ${value}` : wrote;
+    const action = before.isRead ? `read ${key} = ${value}` : wrote;
     const later = valueText(after.value);
     // "Later" refers to the version order, not to real time.
     const wroteLater = isList ? `appended ${later} after that` : `wrote the later version ${later}`;
-    return `${first} ${did}, and ${second} ${after.isRead ? "read it" : wroteLater}`;
+    return `${first} ${action}, and ${second} ${after.isRead ? "read it" : wroteLater}`;
   }
-  if (reason === "process") return `process ${source.process} executed ${first} first`;
+  if (edgeType === "process") return `process ${source.process} executed ${first} first`;
   const ns = target.invocation.timeNs - source.completion.timeNs;
-  const ago = ns > 0 ? `${(ns / 1e6).toFixed(1)} ms ` : "";
-  return `${first} completed ${ago}before ${second} was invoked`;
+  const gap = ns > 0 ? `${(ns / 1e6).toFixed(1)} ms ` : "";
+  return `${first} completed ${gap}before ${second} was invoked`;
 }
