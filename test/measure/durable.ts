@@ -1,7 +1,7 @@
 /**
- * What `--data-dir` costs: CPU of a burst beside that of the same node without it, and how long a
- * client waits for `broadcast_ok`, one request at a time and many at once. `bun test/measure/durable.ts`
- * writes to the system's temporary folder, so what it measures is that disk.
+ * Measures the cost of `--data-dir`: CPU time for a burst of broadcasts with and without it, and
+ * `broadcast_ok` latency at low and high concurrency. Run with `bun test/measure/durable.ts`. It writes to
+ * the system's temporary directory, so the results depend on that disk.
  */
 
 import { mkdtempSync } from "node:fs";
@@ -12,7 +12,7 @@ import { executable } from "../support/executable.ts";
 const ROUNDS = 5;
 const BURST = 1_000_000;
 
-/** Requests in flight, and how many in all: a synced request takes some milliseconds. */
+/** The sequential load is smaller because each request waits milliseconds for its own fsync. */
 const LOADS = [
   { inFlight: 1, total: 1000 },
   { inFlight: 1000, total: 100_000 },
@@ -21,28 +21,28 @@ const LOADS = [
 const STRATEGIES = ["relay", "tree"];
 
 function command(strategy: string, isDurable: boolean): string[] {
-  const own = [executable(), "--strategy", strategy];
-  if (!isDurable) return own;
-  return [...own, "--data-dir", mkdtempSync(`${FOLDER}/data-`), "--run-id", "1"];
+  const base = [executable(), "--strategy", strategy];
+  if (!isDurable) return base;
+  return [...base, "--data-dir", mkdtempSync(`${FOLDER}/data-`), "--run-id", "1"];
 }
 
-/** Microseconds of CPU a broadcast, the least of the rounds of each. */
+/** Measures CPU microseconds per broadcast, taking the best of several rounds. */
 async function burst(strategy: string): Promise<string> {
   const input = writeInput("burst", BURST, { line: (index) => broadcastLine(index, index) });
-  const least = [Infinity, Infinity];
+  const best = [Infinity, Infinity];
   for (let round = 0; round < ROUNDS; round++) {
-    for (const [place, isDurable] of [false, true].entries()) {
+    for (const [index, isDurable] of [false, true].entries()) {
       const runner = { name: strategy, command: command(strategy, isDurable) };
       const { seconds } = await consume(runner, input);
-      least[place] = Math.min(least[place] ?? Infinity, (seconds * 1e6) / BURST);
+      best[index] = Math.min(best[index] ?? Infinity, (seconds * 1e6) / BURST);
     }
   }
-  const [without = NaN, durable = NaN] = least;
-  const ratio = (durable / without).toFixed(2);
-  return `${without.toFixed(2)} µs, on disk ${durable.toFixed(2)} µs (× ${ratio})`;
+  const [inMemory = NaN, durable = NaN] = best;
+  const ratio = (durable / inMemory).toFixed(2);
+  return `${inMemory.toFixed(2)} µs in memory, ${durable.toFixed(2)} µs on disk (${ratio}×)`;
 }
 
-/** Waits for answers to this many requests at once, and then for the next. */
+/** Measures throughput and latency while keeping `inFlight` requests outstanding. */
 async function waits(
   strategy: string,
   isDurable: boolean,
@@ -84,10 +84,10 @@ async function waits(
   const seconds = (performance.now() - startMs) / 1e3;
   await child.stdin.end();
   await child.exited;
-  millis.sort((one, other) => one - other);
+  millis.sort((a, b) => a - b);
   const at = (quantile: number): string =>
     (millis[Math.floor(quantile * (total - 1))] ?? NaN).toPrecision(3);
-  return `${Math.round(total / seconds)}/s, median ${at(0.5)} ms, 99 % ${at(0.99)} ms`;
+  return `${Math.round(total / seconds)}/s, p50 ${at(0.5)} ms, p99 ${at(0.99)} ms`;
 }
 
 try {
@@ -96,8 +96,8 @@ try {
     for (const load of LOADS) {
       for (const isDurable of [false, true]) {
         const where = isDurable ? "on disk" : "in memory";
-        const figures = await waits(strategy, isDurable, load);
-        console.log(`${strategy}, ${load.inFlight} at once, ${where}: ${figures}`);
+        const result = await waits(strategy, isDurable, load);
+        console.log(`${strategy}, ${load.inFlight} in flight, ${where}: ${result}`);
       }
     }
   }

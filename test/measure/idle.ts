@@ -1,8 +1,8 @@
 /**
- * What an idle cluster of 25 nodes costs: `bun test/measure/idle.ts`, some two minutes. Messages are
- * counted in virtual time, those between nodes in ten minutes that begin a minute after the last
- * value. CPU time is that of 25 processes of dist/eddy, user and system, all threads, by
- * /proc/PID/stat (so on Linux only) in one real minute that begins a minute after the last value.
+ * Measures the cost of an idle 25-node cluster. Run with `bun test/measure/idle.ts` (about two minutes).
+ * Both measurements start one minute after the last broadcast. Server messages are counted over ten
+ * minutes of virtual time. CPU time (user and system, all threads) is measured over one real minute for 25
+ * dist/eddy processes. It is read from /proc/PID/stat, so this works only on Linux.
  */
 
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -19,17 +19,17 @@ import { cpuSeconds } from "../support/process.ts";
 
 const NODES = 25;
 
-/** From the last value on: whatever has to be acknowledged or asked for is then done with. */
+/** Time after the last broadcast for outstanding acknowledgements and syncs to finish. */
 const SETTLING_SECONDS = 60;
 
 const LOAD = { rate: 100, timeLimitSeconds: 5, seed: 1 };
 const VIRTUAL_SECONDS = 600;
 const REAL_SECONDS = 60;
 
-/** Final reads must not fall into the minute that is measured. */
+/** Keeps the final reads out of the measured minute. */
 const SPARE_SECONDS = 5;
 
-/** Messages to other nodes of each node, while idle in virtual time. */
+/** Counts the server messages that each node sends while idle, in virtual time. */
 async function countMessages(): Promise<readonly number[]> {
   let fromMs = Infinity;
   const nodes = nodeNames(NODES);
@@ -50,7 +50,7 @@ async function countMessages(): Promise<readonly number[]> {
   return [...counts.values()];
 }
 
-/** CPU seconds of each node in one idle minute. */
+/** Measures each node's CPU seconds over one idle minute. */
 async function measureProcesses(): Promise<readonly number[]> {
   const folder = mkdtempSync(join(tmpdir(), "eddy-idle-"));
   const measured = Promise.withResolvers<readonly number[]>();
@@ -80,11 +80,11 @@ async function measureChildren(): Promise<readonly number[]> {
   const before = nodeTimes();
   await Bun.sleep(REAL_SECONDS * 1000);
   const after = nodeTimes();
-  if (before.size !== NODES) throw new Error(`Found ${before.size} processes of ${NODES}`);
+  if (before.size !== NODES) throw new Error(`Expected ${NODES} processes, found ${before.size}`);
   return [...before].map(([pid, seconds]) => (after.get(pid) ?? NaN) - seconds);
 }
 
-/** CPU seconds so far of each child of this process that is a node, by process number. */
+/** Returns the CPU seconds used so far by each child node process, by PID. */
 function nodeTimes(): ReadonlyMap<number, number> {
   const children = readFileSync(`/proc/self/task/${process.pid}/children`, "utf8")
     .trim()
@@ -100,17 +100,17 @@ function percent(seconds: number): string {
 }
 
 function printRow(...cells: readonly string[]): void {
-  const [title = "", ...figures] = cells;
-  console.log(title.padEnd(46) + figures.map((figure) => figure.padStart(10)).join(""));
+  const [title = "", ...values] = cells;
+  console.log(title.padEnd(46) + values.map((value) => value.padStart(10)).join(""));
 }
 
 const messages = await countMessages();
-printRow(`idle, ${NODES} nodes, for each node`, "mean", "most", "at most");
+printRow(`idle, ${NODES} nodes, per node`, "mean", "max", "target");
 const perSecond = messages.map((count) => count / VIRTUAL_SECONDS);
-const mean = (figures: readonly number[]): number =>
-  figures.reduce((sum, figure) => sum + figure, 0) / figures.length;
+const mean = (values: readonly number[]): number =>
+  values.reduce((sum, value) => sum + value, 0) / values.length;
 printRow(
-  "messages a second to other nodes (virtual)",
+  "server messages per second (virtual)",
   mean(perSecond).toFixed(3),
   Math.max(...perSecond).toFixed(3),
   "0.1",

@@ -1,7 +1,7 @@
 /**
- * The relay strategy on this tester beside the real Maelstrom, in virtual and in real
- * time. The real one's figures were measured on Maelstrom 0.2.5-SNAPSHOT, one run each, and its
- * messages are per operation; per broadcast it is the topology that fixes them.
+ * Compares the relay strategy's latencies under this harness, in virtual and in real time, with those
+ * under Maelstrom. The reference numbers come from one run each on Maelstrom 0.2.5-SNAPSHOT. Its message
+ * counts are omitted: it reports them per operation, and the count per broadcast is fixed by the topology.
  */
 
 import { nodeNames, type TopologyName } from "../../src/tester/tester.ts";
@@ -17,7 +17,7 @@ interface Setting {
   readonly latencyMs: number;
   readonly latencyDistribution?: LatencyDistribution;
   readonly rate: number;
-  /** p50, p95, p99 and max of the real one. */
+  /** The p50, p95, p99 and max latency measured with Maelstrom, in ms. */
   readonly real: readonly [number, number, number, number];
 }
 
@@ -75,14 +75,12 @@ async function compare(setting: Setting, areReal: boolean): Promise<void> {
 
 function print(name: string, runs: readonly Result[]): void {
   const { perBroadcast, p50, p95, p99, max } = medianOf(runs);
-  const figures = [p50, p95, p99, max].map(cell).join("");
-  console.log(
-    `${"".padEnd(28)} ${name.padEnd(9)} ${perBroadcast.toFixed(2).padStart(7)} ${figures}`,
-  );
+  const cells = [p50, p95, p99, max].map(cell).join("");
+  console.log(`${"".padEnd(28)} ${name.padEnd(9)} ${perBroadcast.toFixed(2).padStart(7)} ${cells}`);
 }
 
-function cell(figure: number): string {
-  return String(figure).padStart(7);
+function cell(value: number): string {
+  return String(value).padStart(7);
 }
 
 const areReal = !process.argv.includes("--virtual");

@@ -1,6 +1,6 @@
 /**
- * What a node does when there is too much, or for long: `bun test/measure/overload.ts`, or with one of
- * reader, flood, hour and half-hour for that alone. All four take some 40 minutes.
+ * Overload and endurance measurements. `bun test/measure/overload.ts` runs all four, which takes about 40
+ * minutes. To run only some, pass their names: reader, flood, hour, half-hour.
  */
 
 import { measureFlood } from "./overload/flood.ts";

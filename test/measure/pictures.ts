@@ -1,6 +1,6 @@
 /**
- * The pictures of one broadcast in each strategy, `.github/strategies/NAME.svg`, for the README and
- * the page of the strategies: `make pictures`. The same bytes each time.
+ * Generates `.github/strategies/NAME.svg`, a diagram of one broadcast under each strategy, for the READMEs.
+ * Run with `make pictures`. The output is deterministic.
  */
 
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -10,7 +10,7 @@ import { messagesSvg } from "../../src/view/pictures/messages.ts";
 import { recordRun } from "../support/view-run.ts";
 import { findValue } from "../../src/view/run/carried-values.ts";
 
-/** n1 n2 n3 above n4 n5: with this seed there is one broadcast, at n2, and some reads. */
+/** A grid with n1, n2, n3 above n4, n5. This seed generates a single broadcast, at n2, and a few reads. */
 const SETTING = {
   nodes: ["n1", "n2", "n3", "n4", "n5"],
   topology: "grid",
@@ -30,15 +30,15 @@ export const PICTURED: readonly StrategyName[] = [
   "tree",
 ];
 
-/** The storm never ends: so much of it, in ms, is enough. */
+/** The storm never ends, so its diagram is cut off here. */
 const STORM_END_MS = 615;
 
-/** Later the nodes of `direct` only compare what they have. */
+/** After this time, `direct` sends only periodic syncs. */
 const END_MS = 3000;
 
 export async function pictureOf(strategy: StrategyName): Promise<string> {
   const isStorm = strategy === "storm";
-  // It has to be over before its queues fill the memory.
+  // Skip the storm's recovery period, during which its queues would exhaust memory.
   const recoverySeconds = isStorm ? 0 : 10;
   const { run } = await recordRun({ ...SETTING, recoverySeconds }, strategy);
   return messagesSvg(run, {

@@ -1,4 +1,4 @@
-/** The rows of the table of `tree` and `direct`: a cluster, its load, and what goes wrong. */
+/** The configurations that tree.ts benchmarks: each row is a cluster, a load and its faults. */
 
 import { type StrategyName } from "../../src/broadcast/strategies/index.ts";
 import { parseScenario, type Scenario } from "../../src/tester/run/faults/scenario.ts";
@@ -9,7 +9,7 @@ export interface Row {
   readonly options: Partial<TestOptions>;
   readonly strategy?: StrategyName;
   readonly flushMs?: number;
-  /** Whether the spread is that of values which were told while the network was partitioned. */
+  /** Measures the spread only for values broadcast during a partition. */
   readonly isPartitioned?: true;
 }
 
@@ -24,7 +24,7 @@ function cluster(nodeCount: number, options: Partial<TestOptions> = {}): Partial
   };
 }
 
-/** One is killed at a time, so that no value dies with all who have it; never are most paused. */
+/** Kills one node at a time, so that no value loses all its copies, and never pauses a majority. */
 function faulty(options: Partial<TestOptions>): Partial<TestOptions> {
   const groups = {
     killGroups: ["one"],
@@ -33,12 +33,12 @@ function faulty(options: Partial<TestOptions>): Partial<TestOptions> {
   return cluster(25, { timeLimitSeconds: 60, ...groups, ...options });
 }
 
-/** A cluster in which a scenario is played. */
+/** A cluster that runs a scripted scenario. */
 function played(rate: number, steps: string, nodeCount = 25): Partial<TestOptions> {
   return cluster(nodeCount, { rate, scenario: parseScenario(steps, nodeNames(nodeCount)) });
 }
 
-/** Ten values a second, each told by another node. */
+/** Broadcasts ten long values per second, rotating through the nodes. */
 function longValues(length: number): Scenario {
   return Array.from({ length: 200 }, (_, index) => {
     const value = `${index} `.padEnd(length, "x");
@@ -67,7 +67,7 @@ export const ROWS: readonly Row[] = [
       };
     }),
   ),
-  // All read its topology, and a line is the shortest.
+  // Every node parses the whole topology, and a line is the smallest one.
   { name: "1000 nodes, rate 20", options: cluster(1000, { rate: 20, topology: "line" }) },
   { name: "1 % lost, rate 10", options: played(10, "0s lose 1%") },
   { name: "10 % lost, rate 10", options: played(10, "0s lose 10%") },

@@ -1,4 +1,4 @@
-/** Runs with processes, and medians of runs. */
+/** Helpers for the benchmarks: real-time runs and medians. */
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -25,7 +25,7 @@ const OPTIONS: ReadonlyMap<string, string> = new Map([
   ["seed", "--seed"],
 ]);
 
-/** What a table shows of one run. Latencies are stable latencies in ms. */
+/** The metrics of one run. Percentiles are stable latencies in ms. */
 export interface Result {
   readonly perBroadcast: number;
   readonly p50: number;
@@ -35,7 +35,7 @@ export interface Result {
   readonly lost: number;
 }
 
-/** Runs `eddy test` with processes in real time, as a user does. Throws with its words if it fails. */
+/** Runs the `eddy test` executable in real time. Throws with its output if it cannot run the test. */
 export async function realRun(
   options: Partial<TestOptions>,
   nodeArgs: readonly string[],
@@ -53,11 +53,11 @@ export async function realRun(
   }
 }
 
-/** The options of the command line that say the same. */
+/** Converts test options to command-line arguments. */
 function argsOf(options: Partial<TestOptions>): string[] {
   return Object.entries(options).flatMap(([name, value]) => {
     const option = OPTIONS.get(name);
-    if (option === undefined) throw new Error(`With processes there is no ${name}`);
+    if (option === undefined) throw new Error(`Option ${name} is not supported in real-time runs`);
     return [option, String(value)];
   });
 }
@@ -77,13 +77,13 @@ function toResult(results: unknown): Result {
 }
 
 function memberOf(value: unknown, name: string): unknown {
-  if (!isRecord(value) || !(name in value)) throw new Error(`The results have no ${name}`);
+  if (!isRecord(value) || !(name in value)) throw new Error(`Missing ${name} in results.json`);
   return value[name];
 }
 
-/** Each figure's median over the runs. */
+/** Takes the median of each metric separately. */
 export function medianOf(runs: readonly Result[]): Result {
-  const middle = (of: (run: Result) => number): number => median(runs.map(of));
+  const middle = (metric: (run: Result) => number): number => median(runs.map(metric));
   return {
     perBroadcast: middle((run) => run.perBroadcast),
     p50: middle((run) => run.p50),
@@ -94,6 +94,6 @@ export function medianOf(runs: readonly Result[]): Result {
   };
 }
 
-export function median(figures: readonly number[]): number {
-  return figures.toSorted((one, other) => one - other)[figures.length >> 1] ?? Number.NaN;
+export function median(values: readonly number[]): number {
+  return values.toSorted((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
 }

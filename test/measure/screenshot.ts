@@ -1,4 +1,4 @@
-/** The README's picture, `.github/play.webp`, from a real run in a real browser: `make screenshot`. */
+/** Captures the README's screenshot, `.github/play.webp`, from a real run. Run with `make screenshot`. */
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ const ROOT = join(import.meta.dir, "../..");
 const PATH = join(ROOT, ".github/play.webp");
 const NODE = join(ROOT, "src/examples/broadcast.mjs");
 
-/** One node hears nothing while the others tell each other a value. */
+/** n4 is partitioned from the rest while a value spreads. */
 const RUN = ["--node-count", "5", "--topology", "grid"];
 const SCENARIO = "0s cut n4 from rest; 100ms broadcast 7 at n0; 1s heal";
 
@@ -20,7 +20,7 @@ const server = new Process(
 );
 const browser = await launchBrowser();
 try {
-  // GitHub shows it at about this width, on fine screens with twice the pixels.
+  // GitHub displays the image at about this width. The scale factor keeps it sharp on HiDPI screens.
   const page = await browser.newPage({
     viewport: { width: 1060, height: 680 },
     deviceScaleFactor: 2,
@@ -29,7 +29,7 @@ try {
   await page.goto(await address.promise);
   await page.locator(".sides[data-run=done]").waitFor();
   await page.getByText("n4 ends without value 7").waitFor();
-  // Playwright's own screenshots are PNG, four times the size.
+  // Use CDP to get WebP. Playwright's PNG screenshots are four times the size.
   const session = await page.context().newCDPSession(page);
   const { data } = await session.send("Page.captureScreenshot", { format: "webp", quality: 100 });
   writeFileSync(PATH, Buffer.from(data, "base64"));

@@ -1,18 +1,21 @@
 /**
- * The table of `tree` and `direct`, in virtual time, on all cores:
+ * Benchmarks `tree` and `direct` in virtual time, on all cores, and prints a Markdown table:
  *
- *     bun test/measure/tree.ts                            all rows, some minutes
- *     bun test/measure/tree.ts --rows "^tree$|partition"  those whose names match
- *     bun test/measure/tree.ts --strategy tree,direct     each row with each of these
- *     bun test/measure/tree.ts --seeds 50 --seed 1        the median of more seeds than five
- *     bun test/measure/tree.ts --of ../earlier            nodes of another checkout
- *     bun test/measure/tree.ts --real --rows "^tree"      with processes, one run after the other
+ *     bun test/measure/tree.ts                            all rows (takes a few minutes)
+ *     bun test/measure/tree.ts --rows "^tree$|partition"  only rows whose names match
+ *     bun test/measure/tree.ts --strategy tree,direct     every row with each of these strategies
+ *     bun test/measure/tree.ts --seeds 50 --seed 1        the median of 50 seeds instead of 5
+ *     bun test/measure/tree.ts --of ../earlier            the nodes from another checkout
+ *     bun test/measure/tree.ts --real --rows "^tree"      real processes, one run at a time
  *
- * Messages are server messages a broadcast, halved: what an operation costs if as many reads as
- * broadcasts are drawn. Where a row has no reads, they are not halved. Times are in ms: stable latencies,
- * as the verdict has them; the spread, from the first node that has a value to the last; and heals, from
- * the end of all faults until every node has what some node had then, of which all seeds have one median
- * and one longest.
+ * The columns, with times in ms and latencies as p50, p95, p99, max:
+ *
+ * - msgs/op: half the server messages per broadcast, which is the cost per operation when reads and
+ *   broadcasts are equally frequent. Rows without reads are not halved.
+ * - spread: the time from the first node receiving a value until the last one does.
+ * - stable latency: as reported in the verdict.
+ * - convergence: the time from the end of all faults until every node has every value that any node had at
+ *   that point. The median and max are taken over all seeds together.
  */
 
 import { join, resolve } from "node:path";
@@ -32,7 +35,7 @@ interface Job {
   readonly seed: number;
 }
 
-/** A line of the table, and the runs that it is made from. */
+/** A line of the table, and the runs it summarises. */
 interface Line {
   readonly name: string;
   readonly row: Row;
@@ -41,12 +44,12 @@ interface Line {
 }
 
 interface Run extends Result {
-  /** Sorted. */
+  /** In ascending order. */
   readonly spreadsMs: readonly number[];
   readonly healsMs: readonly number[];
 }
 
-const WIDTHS = [32, 8, 22, 22, 14, 4];
+const WIDTHS = [32, 8, 22, 22, 20, 4];
 
 async function measure({ row, strategy, seed }: Job): Promise<Run> {
   const { options, flushMs, isPartitioned } = row;
@@ -113,7 +116,7 @@ const { values: asked } = parseArgs({
   },
 });
 const strategies = asked.strategy?.split(",").map((name) => {
-  if (!isStrategyName(name)) throw new Error(`There is no strategy ${name}`);
+  if (!isStrategyName(name)) throw new Error(`Unknown strategy: ${name}`);
   return name;
 });
 const pattern = new RegExp(asked.rows);
@@ -127,7 +130,7 @@ const lines: readonly Line[] = ROWS.filter(({ name }) => pattern.test(name)).fla
 
 let printed = 0;
 if (isFirstProcess) {
-  printCells("", "messages", "spread", "stable latency", "heals, longest", "lost");
+  printCells("", "msgs/op", "spread", "stable latency", "convergence p50, max", "lost");
   printCells("---", "---", "---", "---", "---", "---");
 }
 await onAllCores({

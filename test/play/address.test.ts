@@ -18,13 +18,13 @@ import {
 import { ANY_CHARACTER } from "../support/any-character.ts";
 
 function numberOf({ limits }: Setting<number>): fc.Arbitrary<number> {
-  if (limits === undefined) throw new Error("It is no number");
+  if (limits === undefined) throw new Error("Not a numeric setting");
   const { min, max, step } = limits;
   if (step === 1) return fc.integer({ min, max });
   return fc.double({ min, max, noNaN: true }).map((value) => (value === 0 ? 0 : value));
 }
 
-/** A strategy with the options that it has. */
+/** Generates a strategy together with the options that apply to it. */
 const contender: fc.Arbitrary<
   Pick<Experiment, "flushMs" | "fanout"> & { readonly strategy: StrategyName }
 > = fc.oneof(
@@ -49,7 +49,7 @@ const steps: fc.Arbitrary<Scenario> = fc
     }),
     { maxLength: 4 },
   )
-  .map((list) => list.toSorted((one, other) => one.atMs - other.atMs));
+  .map((list) => list.toSorted((a, b) => a.atMs - b.atMs));
 
 const experiment: fc.Arbitrary<Experiment> = fc
   .tuple(
@@ -75,24 +75,24 @@ const experiment: fc.Arbitrary<Experiment> = fc
     return { ...first, versus, versusFlushMs, versusFanout, ...test };
   });
 
-describe("an address", () => {
-  test("holds a whole experiment, whatever is in it", () => {
+describe("URL fragments", () => {
+  test("round-trips any experiment", () => {
     fc.assert(
-      fc.property(experiment, (given) => {
-        expect(readAddress(`#${addressOf(given)}`)).toEqual({ experiment: given, problems: [] });
+      fc.property(experiment, (input) => {
+        expect(readAddress(`#${addressOf(input)}`)).toEqual({ experiment: input, problems: [] });
       }),
     );
   });
 
-  test("of a chapter leads back to it", () => {
+  test("round-trips every lesson's experiment", () => {
     for (const { experiment } of LESSONS) {
       expect(readAddress(addressOf(experiment))).toEqual({ experiment, problems: [] });
     }
   });
 
-  test("of a page has the lesson and the moment besides", () => {
+  test("includes the lesson and the playback position", () => {
     const [lesson] = LESSONS;
-    if (lesson === undefined) throw new Error("There is no lesson");
+    if (lesson === undefined) throw new Error("No lessons are defined");
     const { experiment } = lesson;
     const place = { lesson, atMs: 1234 };
     const address = pageAddressOf({ ...experiment, rate: 7 }, place);
@@ -105,15 +105,15 @@ describe("an address", () => {
     );
   });
 
-  test("of a lesson whose steps were removed stays without them", () => {
+  test("does not restore a lesson's steps after they were removed", () => {
     for (const lesson of LESSONS) {
       const experiment = { ...lesson.experiment, steps: [] };
       expect(readAddress(pageAddressOf(experiment, { lesson })).experiment).toEqual(experiment);
     }
   });
 
-  test("can be read by people", () => {
-    const given: Experiment = {
+  test("stays human-readable", () => {
+    const experiment: Experiment = {
       ...FIRST_EXPERIMENT,
       strategy: "tree",
       flushMs: 50,
@@ -124,14 +124,14 @@ describe("an address", () => {
         { atMs: 6000, action: "heal" },
       ],
     };
-    expect(addressOf(given)).toBe(
+    expect(addressOf(experiment)).toBe(
       "strategy=tree&flush=50&versus=relay&nodes=9&topology=grid&latency=100&distribution=constant" +
         "&rate=5&time=10&recovery=5&seed=1&faults=partition,kill&interval=3" +
         "&steps=2s+cut+n1,n2+from+rest;+6s+heal",
     );
   });
 
-  test("that is empty is the first experiment", () => {
+  test("parses an empty fragment as the default experiment", () => {
     for (const fragment of ["", "#"]) {
       expect(readAddress(fragment)).toEqual({ experiment: FIRST_EXPERIMENT, problems: [] });
     }
@@ -151,13 +151,16 @@ describe("an address", () => {
       "distribution=normal",
       'distribution must be one of constant, uniform, exponential, not "normal".',
     ],
-    ["faults=kill,fire", `faults must be some of ${FAULTS.join(", ")}, not "kill,fire".`],
-    ["<img>=1", "<img> is no part of an address."],
+    [
+      "faults=kill,fire",
+      `faults must be a comma-separated list of ${FAULTS.join(", ")}, not "kill,fire".`,
+    ],
+    ["<img>=1", 'Unknown parameter "<img>".'],
     [
       "steps=2s+kill+n77",
-      'The steps are left out. Step 1 (2s kill n77): there is no node "n77"; the nodes are n0, n1, n2, n3, n4, n5, n6, n7, n8.',
+      'The steps were ignored. Step 1 (2s kill n77): there is no node "n77"; the nodes are n0, n1, n2, n3, n4, n5, n6, n7, n8.',
     ],
-  ])("with %s says so, and has the default there", (fragment, problem) => {
+  ])("reports %s as invalid and uses the default", (fragment, problem) => {
     expect(readAddress(fragment)).toEqual({ experiment: FIRST_EXPERIMENT, problems: [problem] });
   });
 });

@@ -5,7 +5,7 @@ import { LESSONS } from "../../src/play/lessons.ts";
 import { testOf } from "../../src/play/run-experiment.ts";
 import { parseTestArgs } from "../../src/cli/test/command.ts";
 
-test("a command has all options, the steps and the node's own", () => {
+test("the command includes the test options, the steps and the node's options", () => {
   const steps = [
     { atMs: 2000, action: "kill", nodes: ["n3"] },
     { atMs: 2500, action: "broadcast", value: "it's", node: "n1" },
@@ -21,13 +21,13 @@ test("a command has all options, the steps and the node's own", () => {
   );
 });
 
-test("what was chosen for a tree is left out with another strategy", () => {
+test("tree options are omitted for other strategies", () => {
   const experiment = { ...FIRST_EXPERIMENT, strategy: "relay", flushMs: 50 } as const;
   expect(nameOf(experiment)).toBe("relay");
   expect(argsOf(experiment).slice(-3)).toEqual(["--", "--strategy", "relay"]);
 });
 
-test("a command means the very test that the page runs", () => {
+test("the command parses to the same test that the page runs", () => {
   for (const { experiment } of LESSONS) {
     for (const contender of contendersOf(experiment)) {
       expect(parseTestArgs(argsOf(contender).slice(1))).toMatchObject(testOf(contender));

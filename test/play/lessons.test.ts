@@ -1,8 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { contendersOf, type Experiment } from "../../src/play/experiment.ts";
 import { gradeOf, holdersOfValue } from "../../src/play/answers.ts";
-import { LESSONS, type Lesson } from "../../src/play/lessons.ts";
-import { VALUE } from "../../src/play/lessons.ts";
+import { LESSONS, VALUE, type Lesson } from "../../src/play/lessons.ts";
 import { withSteps } from "../../src/play/steps.ts";
 import { play } from "../../src/play/run-experiment.ts";
 import { heldBy, spreadMs } from "../../src/view/run/way.ts";
@@ -13,24 +12,24 @@ import { findValue } from "../../src/view/run/carried-values.ts";
 async function runsOf(experiment: Experiment): Promise<readonly [Run, Run]> {
   const runs = contendersOf(experiment).map((contender) => play(contender));
   const [first, second = first] = await Promise.all(runs);
-  if (first === undefined || second === undefined) throw new Error("An experiment of nobody");
+  if (first === undefined || second === undefined) throw new Error("No contenders");
   return [first, second];
 }
 
 function lesson(name: string): Lesson {
   const found = LESSONS.find((each) => each.name === name);
-  if (found === undefined) throw new Error(`There is no lesson ${name}`);
+  if (found === undefined) throw new Error(`Unknown lesson: ${name}`);
   return found;
 }
 
-/** What a lesson measures, and what it measures after a change. */
+/** Runs a lesson's experiment, optionally modified, and returns the measured answer. */
 async function measured(name: string, change: Partial<Experiment> = {}): Promise<unknown> {
   const { measure, experiment } = lesson(name);
   return measure(...(await runsOf({ ...experiment, ...change })));
 }
 
-describe("the lessons", () => {
-  test("are ten", () => {
+describe("lessons", () => {
+  test("keep the names that shared links refer to", () => {
     expect(LESSONS.map(({ name }) => name)).toEqual([
       "alone",
       "storm",
@@ -45,20 +44,20 @@ describe("the lessons", () => {
     ]);
   });
 
-  test("a value stays where it is if nobody talks, and is everywhere if nodes flood", async () => {
+  test("alone: values spread only once the nodes flood", async () => {
     expect(await measured("alone")).toEqual({
       value: 0,
-      text: "0 of 3 values are on all nodes.",
+      text: "0 of 3 values reached every node.",
     });
     const [run] = await runsOf(lesson("alone").experiment);
     expect(figuresOf(run).lost).toBe(3);
     expect(await measured("alone", { strategy: "flood" })).toEqual({
       value: 3,
-      text: "3 of 3 values are on all nodes.",
+      text: "3 of 3 values reached every node.",
     });
   });
 
-  test("a storm has thousands of messages, and far less than half in half as many rounds", async () => {
+  test("storm: sends over 1,000 messages, and far fewer than half as many in half the rounds", async () => {
     const { experiment } = lesson("storm");
     const [run] = await runsOf(experiment);
     const [slower] = await runsOf({ ...experiment, latencyMs: 200 });
@@ -67,40 +66,40 @@ describe("the lessons", () => {
     expect(fewer).toBeLessThan(all / 5);
   });
 
-  test("flood uses each of the five links in both directions, relay saves the way back", async () => {
-    const reach = "Value 1000 is on all 5 nodes after 200 ms.";
+  test("flood and relay: flood uses every link in both directions, and relay skips the sender", async () => {
+    const reach = "Value 1000 reached all 5 nodes in 200 ms.";
     expect(await measured("flood")).toEqual({ value: 10, text: `10 messages. ${reach}` });
     expect(await measured("relay")).toEqual({ value: 6, text: `6 messages. ${reach}` });
     expect(await measured("relay", { topology: "line" })).toEqual({
       value: 4,
-      text: "4 messages. Value 1000 is on all 5 nodes after 403 ms.",
+      text: "4 messages. Value 1000 reached all 5 nodes in 403 ms.",
     });
   });
 
-  test("a cut loses values with relay and none with retry, which pays for it", async () => {
+  test("partition and retry: relay loses values, and retry avoids that with more messages", async () => {
     expect(await measured("partition")).toEqual({
       value: "Some nodes never get them",
-      text: "5 of 16 values never reached some nodes. The verdict calls 2 of them lost.",
+      text: "5 of 16 values did not reach every node. The checker reports 2 of them as lost.",
     });
     const [run] = await runsOf(lesson("partition").experiment);
-    const followed = run.record.values.texts.indexOf(lesson("partition").follows ?? "");
-    expect(run.record.values.fates[followed]).toBe("lost");
+    const traced = run.record.values.texts.indexOf(lesson("partition").follows ?? "");
+    expect(run.record.values.fates[traced]).toBe("lost");
     expect(await measured("partition", { steps: [] })).toEqual({
-      value: "They arrive as if nothing had happened",
-      text: "All 16 values reached all nodes.",
+      value: "They arrive on time",
+      text: "All 16 values reached every node.",
     });
     const [retry, relay] = await runsOf(lesson("retry").experiment);
     const ratio = figuresOf(retry).serverMessages / figuresOf(relay).serverMessages;
     expect(ratio).toBeWithin(2, 4);
     expect([figuresOf(retry).lost, figuresOf(relay).lost]).toEqual([0, 2]);
-    // The values that the last read of all does not show are lost.
+    // The lost values are exactly those missing from the last read.
     const { texts, fates } = relay.record.values;
     const lastRead = heldBy(relay, "n8", Infinity);
-    expect(texts.filter((_, place) => fates[place] === "lost")).toEqual(
+    expect(texts.filter((_, index) => fates[index] === "lost")).toEqual(
       texts.filter((text) => !lastRead.includes(text)),
     );
     const [cut] = lesson("retry").experiment.steps;
-    if (cut === undefined) throw new Error("There is no cut");
+    if (cut === undefined) throw new Error("The lesson has no partition");
     const { experiment } = lesson("retry");
     const [longer] = await runsOf({ ...experiment, steps: [cut, { atMs: 7000, action: "heal" }] });
     expect(figuresOf(longer).serverMessages).toBeGreaterThan(figuresOf(retry).serverMessages);
@@ -110,9 +109,10 @@ describe("the lessons", () => {
     expect(figuresOf(twice).lost ?? 0).toBeGreaterThan(figuresOf(relay).lost ?? 0);
   });
 
-  test("the end of a line of 25 hears of a value after 24 hops", async () => {
-    const { experiment } = lesson("latency");
-    expect(gradeOf(2400, (await runsOf(experiment).then(reached)) ?? 0, " ms")).toContain("right");
+  test("latency: a line takes 24 hops, and only tree4 passes challenge 3d", async () => {
+    const { experiment, measure } = lesson("latency");
+    const { value } = measure(...(await runsOf(experiment)));
+    expect(gradeOf(2400, value, " ms")).toMatch(/Correct|close enough/u);
     const [line] = await runsOf({ ...experiment, rate: 0 });
     expect(figuresOf(line).serverMessages).toBe(24);
     const topologies = ["grid", "tree4", "total"] as const;
@@ -124,22 +124,19 @@ describe("the lessons", () => {
       return perOperation <= 30 && medianLatencyMs < 400 && longestLatencyMs <= 600;
     });
     expect(meets3d).toEqual([false, true, false]);
-    function reached([run]: readonly [Run, Run]): number | undefined {
-      return Number(lesson("latency").measure(run, run).value);
-    }
   });
 
-  test("waiting saves messages, and costs latency within the limits of 3e", async () => {
+  test("batching: saves messages and adds latency, within the limits of challenge 3e", async () => {
     const { experiment } = lesson("batching");
     const runs = await runsOf(experiment);
-    const [waiting, hasty] = runs.map(figuresOf);
-    // For half a second, and once.
-    const reached = runs[0].record.values.texts.map((text) =>
+    const [batched, unbatched] = runs.map(figuresOf);
+    // Each value waits for the 500 ms window at most once.
+    const spreads = runs[0].record.values.texts.map((text) =>
       spreadMs(runs[0], findValue(runs[0], text) ?? -1),
     );
-    expect(Math.max(...reached.map((timeMs) => timeMs ?? Infinity))).toBeWithin(500, 1000);
-    expect(waiting?.serverMessages).toBeLessThan((hasty?.serverMessages ?? 0) / 2);
-    expect(waiting?.medianLatencyMs).toBeGreaterThan(hasty?.medianLatencyMs ?? Infinity);
+    expect(Math.max(...spreads.map((timeMs) => timeMs ?? Infinity))).toBeWithin(500, 1000);
+    expect(batched?.serverMessages).toBeLessThan((unbatched?.serverMessages ?? 0) / 2);
+    expect(batched?.medianLatencyMs).toBeGreaterThan(unbatched?.medianLatencyMs ?? Infinity);
     for (const flushMs of [100, 1000]) {
       const [run] = await runsOf({ ...experiment, flushMs, versus: undefined });
       expect(figuresOf(run).medianLatencyMs).toBeLessThan(1000);
@@ -148,21 +145,21 @@ describe("the lessons", () => {
     }
   });
 
-  test("a tree that loses its root is late, and loses nothing", async () => {
+  test("root: killing the root delays values but loses none", async () => {
     expect(await measured("root")).toMatchObject({ value: "They arrive, but late" });
-    // Nor if one of its children is killed as well.
+    // The exercise also kills one of the root's children.
     const { experiment } = lesson("root");
     const second = { atMs: 6500, action: "kill", nodes: ["n1"] } as const;
     const [run] = await runsOf({ ...experiment, steps: withSteps(experiment.steps, [second]) });
     const { texts, knownMs } = run.record.values;
-    const missing = texts.flatMap((text, place) =>
-      holdersOfValue(run, text) < run.nodes.length ? [knownMs[place]] : [],
+    const missing = texts.flatMap((text, index) =>
+      holdersOfValue(run, text) < run.nodes.length ? [knownMs[index]] : [],
     );
-    // No node ever took it.
+    // The one missing value was never acknowledged.
     expect(missing).toEqual([null]);
   });
 
-  test("what only a killed node had is gone without a disk, and there with one", async () => {
+  test("disk: a value that only a killed node had survives only with a disk", async () => {
     const { experiment } = lesson("disk");
     const [without] = await runsOf(experiment);
     expect([holdersOfValue(without, `${VALUE}`), without.record.verdict.validity]).toEqual([
@@ -170,8 +167,8 @@ describe("the lessons", () => {
       "valid",
     ]);
     const [durable] = await runsOf({ ...experiment, hasDisks: true });
-    expect(lesson("disk").measure(durable, durable).value).toBe("Yes, on all nodes");
-    // While n4 is down its disk has it.
+    expect(lesson("disk").measure(durable, durable).value).toBe("Yes, on every node");
+    // While n4 is down, the value is on its disk.
     expect([without, durable].map((run) => heldBy(run, "n4", 2500).includes(`${VALUE}`))).toEqual([
       false,
       true,
@@ -179,12 +176,10 @@ describe("the lessons", () => {
   });
 });
 
-describe("a guess", () => {
-  test("is right, near, or too small or too large", () => {
-    expect(gradeOf(10, 10, " messages")).toBe("Right.");
-    expect(gradeOf(2400, 2416, " ms")).toBe("Your guess, 2,400 ms, is as good as right.");
-    expect(gradeOf(4, 10, " messages")).toBe("Your guess, 4 messages, is too low.");
-    expect(gradeOf(40, 10, " messages")).toBe("Your guess, 40 messages, is too high.");
-    expect(gradeOf("late", "lost", "")).toBe('Not so: "late".');
-  });
+test("grades a guess as correct, close enough, too low, too high or wrong", () => {
+  expect(gradeOf(10, 10, " messages")).toBe("Correct.");
+  expect(gradeOf(2400, 2416, " ms")).toBe("Your guess of 2,400 ms is close enough.");
+  expect(gradeOf(4, 10, " messages")).toBe("Your guess of 4 messages is too low.");
+  expect(gradeOf(40, 10, " messages")).toBe("Your guess of 40 messages is too high.");
+  expect(gradeOf("late", "lost", "")).toBe('Not quite. You guessed "late".');
 });

@@ -1,4 +1,4 @@
-/** Somebody's own node in the page of `eddy play`, with real processes and a real browser. */
+/** Tests `eddy play` with a user's own node, using real processes and a real browser. */
 
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
 import {
@@ -18,10 +18,10 @@ import { isAlive, until } from "../support/waiting.ts";
 
 const FLOOD = readFileSync(join(import.meta.dir, "../../src/examples/broadcast.py"), "utf8");
 
-/** A flood that tells nobody. */
+/** The flood example, modified so that it never forwards a value. */
 const SILENT = FLOOD.replace("in neighbours:", "in []:");
 
-/** Notes its process, and never answers. */
+/** A node that records its PID and never replies. */
 const DEAF = '#!/bin/sh\necho $$ >> "$0.pids"\nexec cat > /dev/null\n';
 
 const folder = emptyFolder();
@@ -32,7 +32,7 @@ afterEach(async () => {
   servers = [];
 });
 
-/** Starts `eddy play` with a node of this text. */
+/** Writes `source` to an executable file and starts `eddy play` with it. */
 async function serve(
   source = FLOOD,
   args: readonly string[] = ["--recovery", "0.2"],
@@ -51,7 +51,7 @@ async function start(...args: readonly string[]): Promise<{ url: string; server:
   return { url: await line.promise, server };
 }
 
-/** The processes of all nodes that were started. */
+/** Returns the PIDs of all the UNRESPONSIVE nodes started so far. */
 function pids(path: string): readonly number[] {
   return readFileSync(`${path}.pids`, "utf8").trim().split("\n").map(Number);
 }
@@ -63,15 +63,16 @@ async function statusOf(target: string, headers = {}): Promise<number> {
 const EXPERIMENT =
   "strategy=own&nodes=3&topology=line&latency=0&distribution=constant&rate=0&time=1&recovery=0&seed=1";
 
-describe("the server of somebody's own node", () => {
-  test("answers the page under its secret path, and nobody else", async () => {
-    const [{ url, path }, other] = [await serve(DEAF), await serve(DEAF)];
+describe("the server for a user's node", () => {
+  test("serves the page only at its secret path, and only to local same-origin requests", async () => {
+    const { url, path } = await serve(DEAF);
+    const other = await serve(DEAF);
     const { port, host } = new URL(url);
     expect(new URL(url).pathname).toMatch(/^\/[\da-f-]{36}\/$/u);
     expect(new URL(url).pathname).not.toBe(new URL(other.url).pathname);
     expect(await statusOf(url)).toBe(200);
     expect(await statusOf(url, { origin: `http://${host}` })).toBe(200);
-    // As through a port that is forwarded.
+    // A forwarded port changes the Host header.
     expect(await statusOf(url, { host: "localhost:1" })).toBe(200);
     for (const [target, headers] of [
       [`http://127.0.0.1:${port}/`, {}],
@@ -89,24 +90,24 @@ describe("the server of somebody's own node", () => {
     expect(() => pids(path)).toThrow("ENOENT");
   });
 
-  test("runs what the command line named, with at most 25 nodes", async () => {
+  test("runs only the program given on the command line, with at most 25 nodes", async () => {
     const { url } = await serve();
     const run = async (body: string): Promise<string> => {
-      const answer = await fetch(`${url}run`, { method: "POST", body });
-      return (await answer.text()).trim().split("\n").at(-1) ?? "";
+      const response = await fetch(`${url}run`, { method: "POST", body });
+      return (await response.text()).trim().split("\n").at(-1) ?? "";
     };
     expect(JSON.parse(await run(EXPERIMENT.replace("nodes=3", "nodes=26")))).toEqual({
       problem: "A page runs at most 25 nodes of your own",
     });
     expect(JSON.parse(await run("bin=/bin/sh"))).toEqual({
-      problem: "bin is no part of an address.",
+      problem: 'Unknown parameter "bin".',
     });
-    // A node that is alone is told so.
+    // A single node gets the grid topology, which correctly gives it no neighbours.
     const alone = EXPERIMENT.replace("nodes=3", "nodes=1");
     expect(await run(alone)).toContain('"1, topology grid"');
   });
 
-  test("finds the smallest run that fails as the last one, unless the program is missing", async () => {
+  test("shrinks the last failing run, and reports a missing program", async () => {
     const gossip = readFileSync(join(import.meta.dir, "../cli/shrink/gossip.ts"), "utf8");
     mkdirSync(join(folder, "node_modules"));
     symlinkSync(join(import.meta.dir, "../.."), join(folder, "node_modules/eddy"));
@@ -117,15 +118,15 @@ describe("the server of somebody's own node", () => {
     );
     const lastOf = async (job: string): Promise<unknown> => {
       const body = `${EXPERIMENT}&steps=0s+broadcast+5+at+n0`;
-      const told = await (await fetch(url + job, { method: "POST", body })).text();
-      expect(told).not.toMatch(/\b1 (?:tries|nodes)\b/u);
-      return JSON.parse(told.trim().split("\n").at(-1) ?? "");
+      const output = await (await fetch(url + job, { method: "POST", body })).text();
+      expect(output).not.toMatch(/\b1 (?:tries|attempts|runs|nodes)\b/u);
+      return JSON.parse(output.trim().split("\n").at(-1) ?? "");
     };
     expect(await lastOf("run")).toMatchObject({ record: { verdict: { validity: "invalid" } } });
     expect(await lastOf("smallest")).toEqual({
       smallest: {
         address: expect.stringMatching(/^strategy=own&nodes=2&.*&steps=0s\+broadcast\+0\+at\+n0$/u),
-        cause: "n0 got 0 from a client, and told nobody.",
+        cause: "n0 received 0 from a client and never forwarded it.",
       },
     });
     renameSync(path, `${path}.old`);
@@ -136,7 +137,7 @@ describe("the server of somebody's own node", () => {
     expect(await lastOf("run")).toHaveProperty("record");
   });
 
-  test("ends the nodes when the page has gone, and with itself, however it ends", async () => {
+  test("stops the nodes when the page disconnects or the server exits or is killed", async () => {
     const { url, path, server } = await serve(DEAF);
     const started = async (count: number): Promise<void> =>
       until(() => {
@@ -150,10 +151,10 @@ describe("the server of somebody's own node", () => {
     const page = new AbortController();
     const run = fetch(`${url}run`, { method: "POST", body: EXPERIMENT, signal: page.signal });
     await started(3);
-    let told = "";
+    let output = "";
     for await (const bytes of (await run).body ?? []) {
-      told += new TextDecoder().decode(bytes);
-      if (told.includes("n0, n1 and n2 have not answered init for ")) break;
+      output += new TextDecoder().decode(bytes);
+      if (output.includes("n0, n1 and n2 have not answered init for ")) break;
     }
     page.abort();
     await ended();
@@ -170,14 +171,14 @@ describe("the server of somebody's own node", () => {
   });
 });
 
-describe.skipIf(!hasBrowser)("somebody's own node in the page", () => {
+describe.skipIf(!hasBrowser)("a user's node in the browser", () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await launchBrowser();
   });
   afterAll(() => browser.close());
 
-  /** Opens the page and counts the runs that it asks for. */
+  /** Opens the page and records the runs that it requests. */
   async function open(url: string): Promise<{ readonly page: Page; readonly runs: string[] }> {
     const page = await browser.newPage({ viewport: { width: 1280, height: 720 } });
     const runs: string[] = [];
@@ -189,7 +190,7 @@ describe.skipIf(!hasBrowser)("somebody's own node in the page", () => {
     return { page, runs };
   }
 
-  test("runs again once when it was saved ten times, and keeps the run before", async () => {
+  test("debounces ten saves into one rerun, and keeps the previous run for undo", async () => {
     const { url, path, server } = await serve();
     const { page, runs } = await open(url);
     const badge = page.locator(".badge");
@@ -199,38 +200,38 @@ describe.skipIf(!hasBrowser)("somebody's own node in the page", () => {
       writeFileSync(path, SILENT);
       await Bun.sleep(50);
     }
-    await page.getByText("node.py was saved: was valid, now invalid").waitFor();
+    await page.getByText("node.py saved: was valid, now invalid").waitFor();
     expect([await badge.textContent(), runs.length]).toEqual(["Invalid", 2]);
     await page.getByRole("button", { name: "Undo" }).click();
     await page.locator(".badge.valid").waitFor();
     expect(runs.length).toBe(2);
     server.signal("SIGKILL");
-    await page.getByText("eddy has ended, so your node does not run any more.").waitFor();
+    await page.getByText("Lost the connection to eddy.").waitFor();
     await page.close();
   });
 
-  test("two pages show a program in JavaScript, and what its build says of a mistake", async () => {
+  test("shows build errors in every open page, and recovers once they are fixed", async () => {
     const path = join(folder, "node.mjs");
     const source = readFileSync(join(import.meta.dir, "../../src/examples/broadcast.mjs"), "utf8");
     writeFileSync(path, source);
     const command = `${process.execPath} ${path}`;
     const build = `! grep -n oops ${path}`;
     const { url } = await start("--command", command, "--build", build, "--watch", path);
-    const [{ page: one }, { page: other }] = await Promise.all([open(url), open(url)]);
+    const pages = (await Promise.all([open(url), open(url)])).map(({ page }) => page);
     writeFileSync(path, `${source}\noops`);
-    for (const page of [one, other]) {
+    for (const page of pages) {
       expect(await page.locator(".problems pre").textContent()).toMatch(/\n\d+:oops$/u);
-      // The last run is still there.
+      // The previous run stays visible.
       expect(await page.locator(".badge").textContent()).toBe("Valid");
     }
     writeFileSync(path, source);
-    for (const page of [one, other]) {
-      await page.getByText("node.mjs was saved: was broken, now valid").waitFor();
+    for (const page of pages) {
+      await page.getByText("node.mjs saved: was broken, now valid").waitFor();
       await page.close();
     }
   });
 
-  test("a crash stands at its place in time, below the last words of the node", async () => {
+  test("shows a crash in the event log, after the node's final output", async () => {
     const { url, path } = await serve(
       FLOOD.replace("for neighbour in neighbours", "for one in nowhere"),
     );
@@ -240,33 +241,33 @@ describe.skipIf(!hasBrowser)("somebody's own node in the page", () => {
     expect(await lines.nth(-2).textContent()).toContain("NameError: name 'nowhere' is not defined");
     expect(await page.locator(".verdict-line p").textContent()).toStartWith("Node n0 exited with");
     await page.getByText("n0 is stopped.").waitFor();
-    // The file is gone with its folder.
+    // The log file is deleted with its temporary directory, so the output is quoted instead.
     expect(await page.locator("main").textContent()).toContain("The end of its stderr:");
     writeFileSync(path, `#!/bin/sh\necho '\u001b[31m<b>hello' >&2\necho hi\n`);
-    await page.getByText("node.py was saved: still stopped").waitFor();
+    await page.getByText("node.py saved: still stopped").waitFor();
     await page.getByPlaceholder("Search").fill("hello");
     expect(await lines.first().locator("code").textContent()).toBe("<b>hello");
     await page.close();
   });
 
-  test("a storm is stopped, and shown", async () => {
+  test("stops a message storm and shows its messages", async () => {
     const storm = FLOOD.replace('and body["message"] not in values', "").replace("!= src", "!= 0");
     const { url } = await serve(storm, ["--latency", "1"]);
     const { page } = await open(url);
-    const said = await page.locator(".verdict-line p").textContent();
-    expect(said).toStartWith("Your nodes never fall silent: ");
+    const headline = await page.locator(".verdict-line p").textContent();
+    expect(headline).toStartWith("Message storm: ");
     expect(await page.locator(".lines li").first().textContent()).toContain('"broadcast"');
     await page.close();
   });
 
-  test("any workload begins with a write and a read, and a challenge is run whole", async () => {
+  test("starts with a short scenario, and runs the full challenge on request", async () => {
     const { url } = await serve(FLOOD, ["--challenge", "3b", "--time-limit", "2"]);
     const { page } = await open(url);
     expect(await page.locator(".steps textarea").inputValue()).toBe("100ms broadcast 7 at n0");
     await page.getByRole("button", { name: "Run challenge 3b" }).click();
     expect(new URL(page.url()).hash).toContain("nodes=5&");
     expect(new URL(page.url()).hash).toContain("rate=10&time=20&recovery=10&");
-    // Another setting is for the same node.
+    // Changing a setting keeps the user's node selected.
     await page.getByRole("button", { name: "Undo" }).click();
     await page.getByRole("button", { name: "Settings" }).click();
     await page.getByRole("spinbutton", { name: "Nodes" }).fill("4");
@@ -275,13 +276,13 @@ describe.skipIf(!hasBrowser)("somebody's own node in the page", () => {
     await page.close();
   });
 
-  test("a page of another origin cannot start it", async () => {
+  test("rejects a run request from another origin", async () => {
     const { url, path } = await serve(DEAF);
     const page = await browser.newPage();
     using other = Bun.serve({ hostname: "127.0.0.1", port: 0, fetch: () => new Response("") });
     await page.goto(other.url.href);
     const statuses: number[] = [];
-    page.on("response", (response) => void statuses.push(response.status()));
+    page.on("response", (response) => statuses.push(response.status()));
     await page.evaluate(
       `fetch("${url}run", { method: "POST", mode: "no-cors", body: "${EXPERIMENT}" })`,
     );

@@ -21,7 +21,7 @@ import { outsideLoad } from "../support/said.ts";
 
 const HOSTILE = `</script><img src=x onerror="document.title='1'">it's`;
 
-/** Five nodes for three seconds. */
+/** A small experiment: five nodes for three seconds. */
 const SMALL =
   "strategy=flood&nodes=5&topology=grid&latency=50&distribution=constant&rate=10&time=3&recovery=1&seed=1";
 
@@ -29,19 +29,19 @@ const folder = sharedFolder();
 const path = join(folder, "play.html");
 beforeAll(() => writeFileSync(path, playHtml()));
 
-test("play.html admits its own script by its hash, and a worker that it makes itself", () => {
+test("the CSP of play.html allows only its own hashed script and style, and blob workers", () => {
   const html = playHtml();
   const policy = /http-equiv="Content-Security-Policy" content="([^"]*)"/u.exec(html)?.[1] ?? "";
   expect(policy).toMatch(
     /^default-src 'none'; script-src 'sha256-[^ ]+'; style-src 'sha256-[^ ]+'; worker-src blob:; base-uri 'none'; form-action 'none'$/u,
   );
-  // Either would end the data in which the worker's script stands, or begin something else.
+  // An unescaped </script> would cut the embedded worker short, and <!-- would change how it is parsed.
   const worker = /<script type="text\/plain" id="worker">([^]*?)<\/script>/u.exec(html)?.[1] ?? "";
   expect(worker.length).toBeGreaterThan(50_000);
   expect(worker).not.toContain("<!--");
 });
 
-test("play.html has the licenses of what it holds, since it may be put anywhere", () => {
+test("play.html includes the licences of its bundled packages", () => {
   const licenses = /<script type="text\/plain" id="licenses">([^]*?)<\/script>/u.exec(
     playHtml(),
   )?.[1];
@@ -49,29 +49,29 @@ test("play.html has the licenses of what it holds, since it may be put anywhere"
   expect(licenses).toContain("Mike Bostock");
 });
 
-/** Keeps what the page's workers answer. */
+/** Stores the latest worker message in `globalThis.workerMessage`. */
 const SPY = `
   const { addEventListener } = Worker.prototype;
   Worker.prototype.addEventListener = function (name, listener, options) {
-    const heard = (event) => { globalThis.answer = event.data; listener(event); };
-    addEventListener.call(this, name, heard, options);
+    const spy = (event) => { globalThis.workerMessage = event.data; listener(event); };
+    addEventListener.call(this, name, spy, options);
   };`;
 
-/** Waits until what is on the page is what was asked for last, and drawn. */
+/** Waits until the latest run has been computed and rendered. */
 async function ready(page: Page): Promise<void> {
   await page.waitForSelector('.sides:not([data-run="running"])[data-run]');
   await page.evaluate("new Promise(requestAnimationFrame)");
 }
 
 function recordOf(page: Page): Promise<RunRecord> {
-  return page.evaluate("answer.run.record");
+  return page.evaluate("workerMessage.run.record");
 }
 
 function messagesOf(page: Page): Promise<readonly Message[]> {
-  return page.evaluate("answer.run.messages");
+  return page.evaluate("workerMessage.run.messages");
 }
 
-/** What the network did until a time in the run that the page shows, an event each. */
+/** Lists the network events of the displayed run up to `untilMs`. */
 async function eventsOf(page: Page, untilMs = Infinity): Promise<readonly string[]> {
   const messages = await messagesOf(page);
   return messages.flatMap(({ src, dest, body, sendMs, endMs }) =>
@@ -85,7 +85,7 @@ async function moveTo(page: Page, timeMs: number): Promise<void> {
   await page.locator(".tape").first().fill(`${timeMs}`);
 }
 
-/** Chooses what to do to a node from its menu, on the first map. */
+/** Selects a node on the first map and clicks one of its actions. */
 async function press(page: Page, node: string, action: string): Promise<void> {
   await page.getByRole("button", { name: node, exact: true }).first().click();
   await page.locator(".panel.is-kept").getByRole("button", { name: action }).click();
@@ -96,7 +96,7 @@ function steps(page: Page): Promise<string> {
   return page.locator(".steps textarea").inputValue();
 }
 
-/** Opens a drawer, or closes it. */
+/** Opens or closes a drawer. */
 async function toggle(page: Page, name: "Settings" | "Share"): Promise<void> {
   await page.getByRole("button", { name, exact: true }).click();
 }
@@ -105,28 +105,28 @@ function fragmentOf(page: Page): string {
   return new URL(page.url()).hash.slice(1).replace(/&at=\d+$/u, "");
 }
 
-test.skipIf(!hasBrowser)("play.html says what it needs in a browser that is too old", async () => {
+test.skipIf(!hasBrowser)("play.html states its requirements in an outdated browser", async () => {
   await using browser = await launchBrowser();
   const page = await browser.newPage();
   await page.addInitScript("delete Map.prototype.getOrInsertComputed");
   await page.goto(`file://${path}`);
-  await page.getByText("This page needs JavaScript, and a browser of 2026 or later.").waitFor();
+  await page.getByText("This page requires JavaScript and a browser from 2026 or later.").waitFor();
 });
 
-describe.skipIf(!hasBrowser)("the page to play with, in a browser", () => {
+describe.skipIf(!hasBrowser)("the web UI", () => {
   const load = sharedPage(SPY);
 
-  /** Opens it, keeps what its workers answer, and waits until the first run is drawn. */
+  /** Opens the page and waits until the first run is rendered. */
   async function open(fragment: string, sight?: Sight): Promise<Page> {
     const page = await load(`file://${path}#${fragment}`, sight);
     await ready(page);
     return page;
   }
 
-  test("leads through a lesson from the guess to the answer by keyboard alone", async () => {
+  test("a lesson can be completed with the keyboard alone", async () => {
     const page = await open("");
     expect(await page.locator(".verdict-line .badge").textContent()).toBe("Valid");
-    await page.getByRole("button", { name: "Flood: only what is new" }).focus();
+    await page.getByRole("button", { name: "Flooding" }).focus();
     await page.keyboard.press("Enter");
     await ready(page);
     expect(await page.locator(".verdict-line").isVisible()).toBe(false);
@@ -136,7 +136,7 @@ describe.skipIf(!hasBrowser)("the page to play with, in a browser", () => {
     await page.keyboard.press("Enter");
     expect(await page.locator(".verdict-line").isVisible()).toBe(true);
     expect(await page.evaluate("document.activeElement.className")).toBe("answer");
-    expect(await page.locator(".grade").textContent()).toBe("Your guess, 8 messages, is too low.");
+    expect(await page.locator(".grade").textContent()).toBe("Your guess of 8 messages is too low.");
     expect(await page.locator(".measured").textContent()).toContain("10 messages");
     await page.getByRole("button", { name: "n4", exact: true }).focus();
     await page.locator(".panel", { hasText: /n4 at .*has nothing/su }).waitFor();
@@ -149,7 +149,7 @@ describe.skipIf(!hasBrowser)("the page to play with, in a browser", () => {
     expect(fragmentOf(page)).toStartWith("lesson=flood&strategy=flood&");
   });
 
-  test("a link that is opened while a run plays shows its own moment, the end at most", async () => {
+  test("opening a link during playback seeks to its position, clamped to the end", async () => {
     const page = await open("");
     const now = page.locator(".now");
     for (const [atMs, shown] of [
@@ -163,21 +163,21 @@ describe.skipIf(!hasBrowser)("the page to play with, in a browser", () => {
     }
   });
 
-  test("lessons are places that one leaves and comes back to", async () => {
+  test("lessons take part in the browser history, and each has its own undo stack", async () => {
     const page = await open("", { viewport: { width: 1280, height: 720 } });
     const lesson = page.getByLabel("Lesson", { exact: true });
     const undo = page.getByRole("button", { name: "Undo" });
     const measured = async (): Promise<string> => (await page.locator(".answer").innerText()) ?? "";
     await page.evaluate("scrollTo(0, 2000)");
-    await lesson.selectOption("3. Flood: only what is new");
+    await lesson.selectOption("3. Flooding");
     await ready(page);
     expect(await page.evaluate("scrollY")).toBe(0);
-    // Nothing of another lesson can be undone here, and nothing tried before the guess.
+    // Before the guess there is nothing to undo and no node to click.
     expect(await undo.isDisabled()).toBe(true);
     expect(await page.locator(".map-node:visible").count()).toBe(0);
     await page.getByLabel("Your guess, messages").fill("8");
     await page.keyboard.press("Enter");
-    // Whoever has read on until the run is over can still change it.
+    // Steps can still be added after playback has passed the time limit.
     await moveTo(page, 1500);
     await page.getByRole("button", { name: "n4", exact: true }).click();
     await page.getByRole("button", { name: "Broadcast here" }).click();
@@ -188,16 +188,16 @@ describe.skipIf(!hasBrowser)("the page to play with, in a browser", () => {
     await ready(page);
     expect(await measured()).toContain("10 messages");
     expect(await undo.isDisabled()).toBe(true);
-    await lesson.selectOption("What you see");
+    await lesson.selectOption("Introduction");
     await ready(page);
-    expect(await page.locator(".lesson").textContent()).toContain("this is gossip");
+    expect(await page.locator(".lesson").textContent()).toContain("This is called gossip");
     await page.goBack();
-    await page.locator(".question", { hasText: "Five nodes in a grid" }).waitFor();
-    await page.getByTitle("To the beginning").click();
-    await page.locator(".lesson", { hasText: "this is gossip" }).waitFor();
+    await page.locator(".question", { hasText: "flood one value" }).waitFor();
+    await page.getByTitle("Back to the start").click();
+    await page.locator(".lesson", { hasText: "This is called gossip" }).waitFor();
   });
 
-  test("points at nodes and messages, in both pictures at once", async () => {
+  test("shows details of nodes and messages selected by mouse or keyboard", async () => {
     const page = await open("lesson=flood&at=150");
     const panel = page.locator(".panel");
     const [n0, n1] = await Promise.all(
@@ -209,10 +209,10 @@ describe.skipIf(!hasBrowser)("the page to play with, in a browser", () => {
         };
       }),
     );
-    if (n0 === undefined || n1 === undefined) throw new Error("There are no nodes");
+    if (n0 === undefined || n1 === undefined) throw new Error("Nodes not found");
     await page.mouse.move(n0.x, n0.y);
-    await panel.filter({ hasText: /n0 at 150 ms.*has 1000\nlacks nothing$/su }).waitFor();
-    // The value is on its way to n1, halfway.
+    await panel.filter({ hasText: /n0 at 150 ms.*has 1000\nmissing nothing$/su }).waitFor();
+    // The message to n1 is halfway along the link.
     await page.mouse.click((n0.x + n1.x) / 2, n0.y);
     await panel.filter({ hasText: "n0 → n1: broadcast, sent at 100" }).waitFor();
     await page.getByRole("button", { name: "Drop this message" }).click();
@@ -220,19 +220,19 @@ describe.skipIf(!hasBrowser)("the page to play with, in a browser", () => {
     expect(await steps(page)).toBe("0s drop n0 to n1 broadcast 1\n100ms broadcast 1000 at n0");
     await page.keyboard.press("ArrowDown");
     await page.keyboard.press("ArrowDown");
-    await panel.filter({ hasText: /n1 at .*has nothing\nlacks 1000/su }).waitFor();
+    await panel.filter({ hasText: /n1 at .*has nothing\nmissing 1000/su }).waitFor();
     await page.keyboard.press("Escape");
     await panel.waitFor({ state: "hidden" });
   });
 
-  test("all of it is in sight from the first moment, and under one time", async () => {
+  test("all panels fit in the viewport and share one playback position", async () => {
     const viewport = { width: 1280, height: 720 };
     const page = await open(SMALL, { viewport, reducedMotion: "no-preference" });
     expect(await page.getByRole("button", { name: "Pause", exact: true }).count()).toBe(1);
     const parts = [".lessons", ".verdict-line", ".map-frame", ".diagram-frame", ".strip", ".hint"];
     for (const part of parts) {
       const box = await page.locator(part).boundingBox();
-      if (box === null) throw new Error(`There is no ${part}`);
+      if (box === null) throw new Error(`${part} not found`);
       expect(Math.min(box.x, box.y)).toBeGreaterThanOrEqual(0);
       expect(box.x + box.width).toBeLessThanOrEqual(viewport.width);
       expect(box.y + box.height).toBeLessThanOrEqual(viewport.height);
@@ -242,8 +242,8 @@ describe.skipIf(!hasBrowser)("the page to play with, in a browser", () => {
     await page.getByRole("button", { name: "Play", exact: true }).waitFor();
     expect(await page.locator(".map-facts").textContent()).toContain("broadcast by 1.234 s");
     const diagram = await page.locator(".diagram-canvas").boundingBox();
-    if (diagram === null) throw new Error("There is no diagram");
-    // A press on the axis takes the moment there, and it can be dragged on.
+    if (diagram === null) throw new Error("Diagram not found");
+    // Pressing on the time axis seeks, and dragging scrubs.
     await page.mouse.move(diagram.x + 200, diagram.y + 10);
     await page.mouse.down();
     await page.mouse.move(diagram.x + 100, diagram.y + 10, { steps: 2 });
@@ -251,38 +251,38 @@ describe.skipIf(!hasBrowser)("the page to play with, in a browser", () => {
     await page.locator(".now:not(:text('1.234 s'))").waitFor();
     const now = (await page.locator(".now").textContent()) ?? "";
     expect(await page.locator(".map-facts").textContent()).toContain(` ${now}.`);
-    // What is changed after the end is seen from the beginning.
+    // A change made after playback has ended replays the run from the start.
     await page.locator(".tape").press("End");
     await toggle(page, "Settings");
-    // Meanwhile the nodes keep their places on the map.
-    await page.evaluate(`globalThis.places = new Set();
-      const note = () => {
-        places.add(document.querySelector(".map-node")?.style.transform);
-        requestAnimationFrame(note);
+    // Nodes must not move on the map while the run is replaced.
+    await page.evaluate(`globalThis.positions = new Set();
+      const sample = () => {
+        positions.add(document.querySelector(".map-node")?.style.transform);
+        requestAnimationFrame(sample);
       };
-      note();`);
-    // A longer run as well, whose end is later.
-    await page.getByRole("spinbutton", { name: "Load" }).fill("4");
+      sample();`);
+    // It restarts even if the new run is longer, so that the old position is no longer the end.
+    await page.getByRole("spinbutton", { name: "Time limit" }).fill("4");
     await page.keyboard.press("Enter");
     await page.locator(".now", { hasText: /^\d{1,3}(?:\.\d+)? ms$/u }).waitFor();
     expect(await page.getByRole("button", { name: "Pause", exact: true }).count()).toBe(1);
-    expect(await page.evaluate("[...places].filter(Boolean).length")).toBe(1);
+    expect(await page.evaluate("[...positions].filter(Boolean).length")).toBe(1);
   });
 
-  test("the diagram is pulled along its axis, and the wheel with Ctrl zooms", async () => {
+  test("dragging pans the diagram, and Ctrl+wheel zooms it", async () => {
     const page = await open(SMALL);
     const [from, to] = await shownSeconds(page);
     const box = await page.locator(".diagram-canvas").boundingBox();
-    if (box === null) throw new Error("There is no diagram");
+    if (box === null) throw new Error("Diagram not found");
     const now = await page.locator(".now").textContent();
     await page.mouse.move(box.x + box.width - 50, box.y + 60);
     await page.mouse.down();
     await page.mouse.move(box.x + box.width - 150, box.y + 60, { steps: 4 });
     await page.mouse.up();
-    const [pulledFrom, pulledTo] = await shownSeconds(page);
-    expect(pulledFrom).toBeGreaterThan(from);
-    expect(pulledTo - pulledFrom).toBeCloseTo(to - from, 2);
-    // Pulling is no click, which would have moved the moment.
+    const [pannedFrom, pannedTo] = await shownSeconds(page);
+    expect(pannedFrom).toBeGreaterThan(from);
+    expect(pannedTo - pannedFrom).toBeCloseTo(to - from, 2);
+    // A drag must not count as a click, which would have moved the playback position.
     expect(await page.locator(".now").textContent()).toBe(now);
     await page.keyboard.down("Control");
     await page.mouse.wheel(0, -200);
@@ -291,16 +291,17 @@ describe.skipIf(!hasBrowser)("the page to play with, in a browser", () => {
     expect(zoomedTo - zoomedFrom).toBeLessThan((to - from) * 0.7);
   });
 
-  test("a node is killed by a click: all before stays as it was; undo and redo", async () => {
+  test("killing a node leaves earlier events unchanged, and can be undone and redone", async () => {
     const page = await open(SMALL);
-    const [before, fragment] = [await eventsOf(page), fragmentOf(page)];
+    const before = await eventsOf(page);
+    const fragment = fragmentOf(page);
     const untilThen = await eventsOf(page, 1500);
     await page.getByPlaceholder("a value").fill("3");
     await page.keyboard.press("Enter");
-    await page.locator(".way", { hasText: "Value 3 is on" }).waitFor();
+    await page.locator(".way", { hasText: "Value 3 reached" }).waitFor();
     await moveTo(page, 1500);
     await press(page, "n2", "Kill");
-    // What was looked at is still there, and the node can be pressed again.
+    // The value is still being traced in the new run.
     await page.locator(".way", { hasText: "n2 lost value 3 when killed." }).waitFor();
     expect(await steps(page)).toBe("1500ms kill n2");
     expect(fragmentOf(page)).toBe(`${fragment}&steps=1500ms+kill+n2`);
@@ -318,7 +319,7 @@ describe.skipIf(!hasBrowser)("the page to play with, in a browser", () => {
     expect([await recordOf(page), await steps(page)]).toEqual([record, "1500ms kill n2"]);
   });
 
-  test("a hostile value stays text, and the copied command gives the same run", async () => {
+  test("HTML in a value is shown as text, and the copied command reproduces the run", async () => {
     const page = await open(`${SMALL}&faults=partition&interval=1`);
     await moveTo(page, 800);
     await page.getByRole("button", { name: "n3", exact: true }).click();
@@ -327,21 +328,22 @@ describe.skipIf(!hasBrowser)("the page to play with, in a browser", () => {
     await ready(page);
     await moveTo(page, 1200);
     await press(page, "n1", "Pause");
-    const [record, messages] = [await recordOf(page), await messagesOf(page)];
+    const record = await recordOf(page);
+    const messages = await messagesOf(page);
     expect(record.values.texts).toContain(JSON.stringify(HOSTILE));
     expect(await page.locator("img").count()).toBe(0);
     expect(await page.title()).not.toBe("1");
 
     await toggle(page, "Share");
     await page.getByRole("button", { name: "Copy command" }).click();
-    await page.locator(".status", { hasText: "The command is copied" }).waitFor();
+    await page.locator(".status", { hasText: "Command copied" }).waitFor();
     const command: string = await page.evaluate("navigator.clipboard.readText()");
     const shell = Bun.spawn(["sh", "-c", `eddy() { "${executable()}" "$@"; }\n${command}`], {
       cwd: folder,
       stdout: "pipe",
       stderr: "pipe",
     });
-    // The terminal wraps lines.
+    // Undo the line wrapping of the terminal output.
     const output = (await new Response(shell.stdout).text()).replaceAll(/\s+/g, " ");
     expect(await shell.exited).toBe(record.verdict.validity === "valid" ? 0 : 1);
     const { headline, reasons, rows } = record.verdict;
@@ -356,11 +358,11 @@ describe.skipIf(!hasBrowser)("the page to play with, in a browser", () => {
     expect(makeRun(record, readJournal(stored)).messages).toEqual(messages);
   });
 
-  test("a line across the map cuts the network, and heals from a node's menu", async () => {
+  test("drawing a line partitions the network, and a node's panel can heal it", async () => {
     const page = await open(SMALL);
     await moveTo(page, 1000);
     const box = await page.locator(".map-frame").boundingBox();
-    if (box === null) throw new Error("There is no map");
+    if (box === null) throw new Error("Map not found");
     const middle = box.x + box.width / 2;
     await page.mouse.move(middle - 30, box.y + 5);
     await page.mouse.down();
@@ -370,7 +372,9 @@ describe.skipIf(!hasBrowser)("the page to play with, in a browser", () => {
     await page.mouse.up();
     await ready(page);
     expect(await steps(page)).toBe("1s cut n0,n3 from rest");
-    expect(await page.locator(".map-facts").textContent()).toContain("n0 and n3 are cut from");
+    expect(await page.locator(".map-facts").textContent()).toContain(
+      "n0 and n3 are partitioned from",
+    );
     await moveTo(page, 2000);
     await press(page, "n0", "Heal the network");
     expect(await steps(page)).toBe("1s cut n0,n3 from rest\n2s heal");
@@ -378,14 +382,14 @@ describe.skipIf(!hasBrowser)("the page to play with, in a browser", () => {
     await page.mouse.down();
     await page.mouse.move(box.x + 5, box.y + box.height - 5, { steps: 3 });
     await page.mouse.up();
-    expect(await page.locator(".status").textContent()).toContain("so it cuts nothing");
-    // A line is no click, but the keyboard's press after it is one.
+    expect(await page.locator(".status").textContent()).toContain("on the same side of that line");
+    // A drag suppresses the mouse click that follows it, but not a keyboard activation.
     await page.getByRole("button", { name: "n0", exact: true }).focus();
     await page.keyboard.press("Enter");
     await page.locator(".panel.is-kept").waitFor();
   });
 
-  test("the progress bar says how far the run has been computed", async () => {
+  test("the progress bar advances while a run is computed", async () => {
     const page = await open(SMALL.replace("nodes=5", "nodes=25"));
     await page.evaluate(`globalThis.fractions = [];
       const bar = document.querySelector("progress");
@@ -396,12 +400,12 @@ describe.skipIf(!hasBrowser)("the page to play with, in a browser", () => {
     await ready(page);
     const fractions: number[] = await page.evaluate("fractions");
     expect(fractions.length).toBeGreaterThan(3);
-    expect(fractions).toEqual(fractions.toSorted((one, other) => one - other));
+    expect(fractions).toEqual(fractions.toSorted((a, b) => a - b));
     expect(fractions[0]).toBe(0);
     expect(fractions.at(-1)).toBeWithin(0.5, 1);
   });
 
-  test("two strategies run side by side on the same load, at the same moment", async () => {
+  test("runs two strategies side by side with synchronised playback", async () => {
     const page = await open(`${SMALL}&steps=500ms+isolate+n4;+2s+heal`);
     await toggle(page, "Settings");
     await page.getByLabel("Compare with").selectOption("retry");
@@ -412,29 +416,29 @@ describe.skipIf(!hasBrowser)("the page to play with, in a browser", () => {
     ]);
     const badges = page.locator(".verdict-line .badge");
     expect(await badges.allTextContents()).toEqual(["Invalid", "Valid"]);
-    // Flood sends fewer messages, but loses values.
+    // Flood sends fewer messages, but wins no column because it loses values.
     const marks = page.locator(".comparison tbody tr").first().locator(".is-better");
     expect(await marks.count()).toBe(0);
-    // One tape, above both, moves both.
+    // A single slider controls both runs.
     expect(await page.locator(".tape:visible").count()).toBe(1);
     await moveTo(page, 1234);
     const facts = page.locator(".map-facts", { hasText: "broadcast by 1.234 s" });
     await facts.nth(1).waitFor();
     await page.getByRole("button", { name: "Close Settings" }).click();
     await page.getByRole("button", { name: "Play", exact: true }).click();
-    // While it plays no frame shows two moments.
-    const moments: string[][] = await page.evaluate(`new Promise((resolve) => {
+    // During playback, both runs show the same time in every frame.
+    const frames: string[][] = await page.evaluate(`new Promise((resolve) => {
       const seen = [];
-      const note = () => {
+      const sample = () => {
         const facts = [...document.querySelectorAll(".map-facts")];
         seen.push(facts.map(({ textContent }) => /(?:by|at) ([\\d.]+ m?s)/u.exec(textContent)?.[1]));
-        if (seen.length < 8) requestAnimationFrame(note);
+        if (seen.length < 8) requestAnimationFrame(sample);
         else resolve(seen);
       };
-      requestAnimationFrame(note);
+      requestAnimationFrame(sample);
     })`);
-    expect(new Set(moments.map(([first]) => first)).size).toBeGreaterThan(3);
-    expect(moments.filter(([first, second]) => first !== second)).toEqual([]);
+    expect(new Set(frames.map(([first]) => first)).size).toBeGreaterThan(3);
+    expect(frames.filter(([first, second]) => first !== second)).toEqual([]);
     await page.getByRole("button", { name: "Pause", exact: true }).click();
     await page.getByPlaceholder("a value").first().fill("3");
     await page.keyboard.press("Enter");
@@ -445,15 +449,15 @@ describe.skipIf(!hasBrowser)("the page to play with, in a browser", () => {
     await page.locator(".panel.is-kept").waitFor();
   });
 
-  test("a form shows the experiment of an address, and what is changed there is run", async () => {
+  test("the settings form reflects the URL, and editing it reruns the experiment", async () => {
     const page = await open(
       `${SMALL.replace("strategy=flood", "strategy=tree&fanout=2")}&rate=many`,
     );
     expect(await page.locator(".problems").textContent()).toBe(
-      'In the address: rate must be a number from 0 to 1000, not "many".',
+      'Problem in the URL: rate must be a number from 0 to 1000, not "many".',
     );
     await toggle(page, "Settings");
-    expect(await page.getByLabel("children").first().inputValue()).toBe("2");
+    expect(await page.getByLabel("Fanout").first().inputValue()).toBe("2");
     await page.getByRole("combobox", { name: "Topology" }).selectOption("line");
     await ready(page);
     await page.getByRole("spinbutton", { name: "Rate" }).fill("7");
@@ -474,12 +478,12 @@ describe.skipIf(!hasBrowser)("the page to play with, in a browser", () => {
     await page.keyboard.press("Control+Enter");
     await page
       .locator(".problems", {
-        hasText: `This cannot be run. ${outsideLoad("4s heal", 3)}.`,
+        hasText: `Cannot run this experiment. ${outsideLoad("4s heal", 3)}.`,
       })
       .waitFor();
   });
 
-  test("shows a run above its lesson on a phone, and axe finds nothing serious, light or dark", async () => {
+  test("fits a phone screen, and has no serious accessibility violations in either theme", async () => {
     const page = await open(`lesson=alone&${SMALL}&versus=tree&steps=1s+kill+n1`, {
       viewport: { width: 400, height: 800 },
     });

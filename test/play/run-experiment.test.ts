@@ -20,22 +20,22 @@ function experimentWith(strategy: Experiment["strategy"]): Experiment {
     faults: ["partition", "duplicate", "loss"],
     nemesisIntervalSeconds: 1,
     seed: 5,
-    steps: parseScenario('1s kill n1; 2s restart n1; 2s broadcast "a text" at n2', NODES),
+    steps: parseScenario('1s kill n1; 2s restart n1; 2s broadcast "a string" at n2', NODES),
   };
 }
 
-describe("a run in the page", () => {
-  test("is stopped when it has more events than a page can show", async () => {
+describe("running an experiment", () => {
+  test("stops at the event limit, without a verdict", async () => {
     const run = await play(experimentWith("storm"), { eventsAtMost: 20_000 });
     expect(run.eventMs.length).toBeWithin(20_000, 30_000);
     expect(run.record.verdict).toMatchObject({
       validity: "none",
       headline:
-        "The test was stopped after 0.5 s, so there is no verdict: it has more messages than a page can show.",
+        "No verdict: the test was stopped after 0.5 s because it produced too many messages to display.",
     });
   });
 
-  test("shows what a killed node has on its disk, also if it is stopped", async () => {
+  test("shows the values on a killed node's disk, even if the run was stopped", async () => {
     const held: number[] = [];
     for (const hasDisks of [false, true]) {
       const run = await play({ ...experimentWith("retry"), hasDisks }, { eventsAtMost: 1500 });
@@ -47,7 +47,7 @@ describe("a run in the page", () => {
     expect(onDisk).toBeGreaterThan(10);
   });
 
-  test("rejects with what makes no sense", async () => {
+  test("rejects invalid options", async () => {
     const steps = [{ atMs: 9000, action: "heal" }] as const;
     const run = play({ ...experimentWith("tree"), steps });
     await expect(run).rejects.toThrow(outsideLoad("9s heal", 4));

@@ -15,7 +15,7 @@ import { FIRST_OF_OWN } from "../../src/play/own.ts";
 import { play } from "../../src/play/run-experiment.ts";
 import { itemAt } from "../../src/view/run/lists.ts";
 
-test("a step goes behind those of its time, and before later ones", () => {
+test("inserts a new step after existing steps with the same time", () => {
   const steps = withSteps(
     [
       { atMs: 1000, action: "kill", nodes: ["n1"] },
@@ -26,23 +26,23 @@ test("a step goes behind those of its time, and before later ones", () => {
   expect(linesOf(steps)).toBe("1s kill n1\n1s kill n2\n2s heal");
 });
 
-test("a step happens at the whole millisecond that follows what was seen", () => {
+test("rounds the playback position up to a whole, non-negative millisecond", () => {
   expect([-5, 0, 12.01, 13].map(stepTimeOf)).toEqual([0, 0, 13, 13]);
 });
 
-describe("what can be done to a node", () => {
-  const fine = { isKilled: false, isPaused: false, isHurt: false };
+describe("node actions", () => {
+  const healthy = { isKilled: false, isPaused: false, isHurt: false };
   test.each([
-    [fine, ["Kill", "Pause", "Isolate"]],
-    [{ ...fine, isPaused: true }, ["Kill", "Resume", "Isolate"]],
-    [{ ...fine, isKilled: true }, ["Restart", "Isolate"]],
-    [{ ...fine, isHurt: true }, ["Kill", "Pause", "Isolate", "Heal the network"]],
-  ])("depends on its condition: %j", (condition, texts) => {
-    expect(actionsFor("n1", condition).map(([text]) => text)).toEqual(texts);
+    [healthy, ["Kill", "Pause", "Isolate"]],
+    [{ ...healthy, isPaused: true }, ["Kill", "Resume", "Isolate"]],
+    [{ ...healthy, isKilled: true }, ["Restart", "Isolate"]],
+    [{ ...healthy, isHurt: true }, ["Kill", "Pause", "Isolate", "Heal the network"]],
+  ])("depend on the active faults: %j", (state, labels) => {
+    expect(actionsFor("n1", state).map(([label]) => label)).toEqual(labels);
   });
 });
 
-test("the network can be healed from what steps do to it until they heal it", () => {
+test("a scripted network fault stays active until a heal step", () => {
   const steps = [
     { atMs: 1000, action: "isolate", nodes: ["n1"] },
     { atMs: 2000, action: "kill", nodes: ["n2"] },
@@ -56,7 +56,7 @@ test("the network can be healed from what steps do to it until they heal it", ()
   ]);
 });
 
-test("a value to broadcast is none of the load's and of no other step", () => {
+test("suggests a value that neither the workload nor another step broadcasts", () => {
   expect(nextValue(FIRST_EXPERIMENT)).toBe(1000);
   const steps = [{ atMs: 1, action: "broadcast", value: 1000, node: "n1" }] as const;
   expect(nextValue({ ...FIRST_EXPERIMENT, steps })).toBe(1001);
@@ -71,21 +71,21 @@ describe("a line across the map", () => {
     { x: 10, y: 10 },
   ];
 
-  test("cuts the smaller side from the rest, whichever way it is drawn", () => {
+  test("cuts off the smaller side, regardless of its direction", () => {
     const cut = { action: "cut", nodes: ["n0"], from: "rest" } as const;
     expect(cutBy({ x: 5, y: -5 }, { x: 5, y: 5 }, nodes, points)).toEqual(cut);
     expect(cutBy({ x: 5, y: 5 }, { x: 5, y: -5 }, nodes, points)).toEqual(cut);
   });
 
-  test("cuts nothing with all nodes on one side", () => {
+  test("cuts nothing if all nodes are on the same side", () => {
     expect(cutBy({ x: 20, y: -5 }, { x: 20, y: 5 }, nodes, points)).toBeUndefined();
   });
 });
 
-test("any message between nodes can be dropped, and nothing before it changes", async () => {
+test("drops exactly the selected server message", async () => {
   const experiment = { ...FIRST_EXPERIMENT, timeLimitSeconds: 4, recoverySeconds: 0 };
   const run = await play(experiment);
-  // Two values go from n8 to n5 at one instant: messages 118 and 120.
+  // Messages 118 and 120 are both sent from n8 to n5 at the same instant.
   const dropped = [60, 100, 120].map(async (index) => {
     const steps = dropOf(run, itemAt(run.messages, index), 4000);
     const { messages } = await play({ ...experiment, steps });
@@ -104,7 +104,7 @@ test.each([
   [{ atMs: 2500, action: "broadcast", value: 1, node: "n0" }, 3, 1.3],
   [{ atMs: 100, action: "kill", nodes: ["n0"] }, 1, 3.3],
 ] as const)(
-  "a late step lengthens the load, and a fault the recovery: %j",
+  "a late step extends the time limit, and a fault extends the recovery period: %j",
   (step, load, recovery) => {
     const { timeLimitSeconds, recoverySeconds } = withTimeFor(
       { ...FIRST_OF_OWN, steps: [step] },

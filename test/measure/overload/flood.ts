@@ -1,4 +1,4 @@
-/** Broadcasts at a high rate into one node of five, with nothing but processes and their pipes. */
+/** Floods one node of five with broadcasts. The processes are wired together directly, without the harness. */
 
 import { quantile } from "../../../src/tester/checkers/sets/set-full.ts";
 import { FIVE, init, line } from "../../support/messages.ts";
@@ -9,18 +9,18 @@ const SECONDS = 60;
 const REPORT_SECONDS = 10;
 const STEP_MS = 10;
 
-/** One of so many broadcasts is timed. */
+/** Latency is sampled for one in this many broadcasts. */
 const SAMPLED = 100;
 
-/** Five nodes whose messages reach each other; their answers to clients go to `answered`. */
+/** Routes messages between five node processes, and passes replies to clients to `onReply`. */
 class Cluster {
   messages = 0;
   readonly #nodes: ReadonlyMap<string, Process>;
 
-  constructor(answered: (text: string) => void) {
+  constructor(onReply: (text: string) => void) {
     const route = (text: string): void => {
       const node = this.#nodes.get(/"dest":"([^"]+)"/u.exec(text)?.[1] ?? "");
-      if (node === undefined) return answered(text);
+      if (node === undefined) return onReply(text);
       this.messages++;
       node.write(text);
     };
@@ -44,16 +44,16 @@ export async function measureFlood(): Promise<void> {
   const sentAtMs: number[] = [];
   let millis: number[] = [];
   let acknowledged = 0;
-  let answered: ((text: string) => void) | undefined;
+  let resolveReply: ((text: string) => void) | undefined;
   const cluster = new Cluster((text) => {
-    if (!text.includes('"broadcast_ok"')) return answered?.(text);
+    if (!text.includes('"broadcast_ok"')) return resolveReply?.(text);
     acknowledged++;
     const id = Number(/"in_reply_to":(\d+)/u.exec(text)?.[1]);
     if (id % SAMPLED === 0) millis.push(performance.now() - (sentAtMs[id / SAMPLED] ?? NaN));
   });
   const ask = (name: string, text: string): Promise<string> =>
     new Promise((resolve) => {
-      answered = resolve;
+      resolveReply = resolve;
       cluster.write(name, text);
     });
   for (const name of FIVE) await ask(name, init(FIVE, name));
@@ -75,11 +75,11 @@ export async function measureFlood(): Promise<void> {
     if (lines.length > 0) cluster.write("n1", ...lines);
     if (elapsedMs >= reportMs) {
       reportMs += REPORT_SECONDS * 1000;
-      millis.sort((one, other) => one - other);
+      millis.sort((a, b) => a - b);
       console.log(
         `${seconds()} s: ${value} sent, ${acknowledged} acknowledged, broadcast_ok ` +
-          `median ${quantile(millis, 0.5).toFixed(0)}, 99 % ${quantile(millis, 0.99).toFixed(0)} ms, ` +
-          `${cluster.messages} messages between servers so far, resident ${cluster.memory} MiB`,
+          `p50 ${quantile(millis, 0.5).toFixed(0)} ms, p99 ${quantile(millis, 0.99).toFixed(0)} ms, ` +
+          `${cluster.messages} server messages so far, RSS ${cluster.memory} MiB`,
       );
       millis = [];
     }
@@ -91,6 +91,6 @@ export async function measureFlood(): Promise<void> {
     const read = line("c1", { type: "read", msg_id: 2 }, name);
     while (((await ask(name, read)).match(/,/gu)?.length ?? 0) - 3 < value) await Bun.sleep(100);
   }
-  console.log(`${value} values at all five after ${seconds()} s`);
+  console.log(`all five nodes have ${value} values after ${seconds()} s`);
   await cluster.close();
 }

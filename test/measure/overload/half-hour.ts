@@ -1,8 +1,6 @@
 /**
- * Half an hour of real time at rate 100 with all faults at once: `eddy test` with five processes with
- * files, killed alone and all together.
- *
- * `MINUTES=2` makes it shorter.
+ * Runs `eddy test` for half an hour of real time at rate 100, with five durable node processes and every
+ * fault enabled, including kills of the whole cluster. Set `MINUTES=2` for a shorter run.
  */
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
@@ -14,7 +12,7 @@ import { residentMib } from "../../support/process.ts";
 const MINUTES = Number(process.env["MINUTES"] ?? 30);
 const REPORT_MINUTES = Math.min(5, MINUTES / 2);
 
-// Each worker may wait 5 s for a node that is down, and the rate is to be kept even when all are.
+// A worker blocks for up to 5 s on a dead node, so sustaining the rate with all nodes down takes 500 workers.
 const LOAD = "--node-count 5 --rate 100 --latency 10 --concurrency 500 --recovery 60 --seed 1";
 const FAULTS = "--durable --nemesis partition,kill,pause,loss,duplicate,one-way";
 
@@ -22,7 +20,7 @@ export async function measureHalfHour(): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), "eddy-half-hour-"));
   const report = setInterval(() => {
     const memory = pidsWith(folder).map(residentMib).join(", ");
-    console.log(`resident, the tester first: ${memory} MiB`);
+    console.log(`RSS (harness first, then nodes): ${memory} MiB`);
   }, REPORT_MINUTES * 60_000);
   try {
     const args = `${LOAD} ${FAULTS} --time-limit ${60 * MINUTES} --history compact`.split(" ");
@@ -34,13 +32,13 @@ export async function measureHalfHour(): Promise<void> {
   }
 }
 
-/** The processes whose command has this word. */
+/** Finds the processes whose command line contains `word`. */
 function pidsWith(word: string): number[] {
   const pids = readdirSync("/proc").filter((name) => /^\d+$/u.test(name));
   return pids.map(Number).filter((pid) => commandOf(pid).includes(word));
 }
 
-/** Nothing if it has ended meanwhile. */
+/** Returns an empty string if the process has already exited. */
 function commandOf(pid: number): string {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, "utf8");

@@ -1,6 +1,6 @@
 /**
- * An hour of virtual time at rate 100 with all faults at once, five nodes. Reads are answered with an
- * empty list: a list of all values each time would be all that is measured.
+ * Runs five nodes for up to an hour of virtual time at rate 100, with every fault enabled. Reads return an
+ * empty list, because returning every value each time would dominate the measurement.
  */
 
 import { heapStats } from "bun:jsc";
@@ -12,7 +12,7 @@ import { type Guest, type Host, type Keep } from "../../../src/node/host.ts";
 import { isClient } from "../../../src/node/message.ts";
 import { Node } from "../../../src/node/node.ts";
 
-/** Several lengths: memory must grow with the values, and with nothing else. */
+/** Several durations, to show that memory grows only with the number of values. */
 const MINUTES = [10, 30, 60];
 const WINDOW_MS = 10 * 60_000;
 const NOTHING = new Uint8Array();
@@ -22,7 +22,7 @@ export async function measureHour(): Promise<void> {
 }
 
 async function measure(minutes: number): Promise<void> {
-  /** The last life of each node. */
+  /** The latest incarnation of each node. */
   const lives = new Map<string, { detach: () => void; node: Node; server: BroadcastServer }>();
   const windows: { messages: number; bytes: number }[] = [];
   const makeGuest = (host: Host): Guest => {
@@ -64,7 +64,7 @@ async function measure(minutes: number): Promise<void> {
   const bytes = (withNodes - (await heapBytes())) / options.nodes.length;
   console.log(
     `${minutes} virtual minutes: ${operations.length} operations, ${[...sizes].join(" or ")} values at each ` +
-      `node, ${(bytes / 2 ** 20).toFixed(1)} MiB a node, ${(bytes / size).toFixed(0)} bytes a value`,
+      `node, ${(bytes / 2 ** 20).toFixed(1)} MiB per node, ${(bytes / size).toFixed(0)} bytes per value`,
   );
   for (const [place, { messages, bytes }] of windows.slice(0, minutes / 10).entries()) {
     const perMessage = (bytes / messages).toFixed(0);
@@ -75,8 +75,8 @@ async function measure(minutes: number): Promise<void> {
 }
 
 /**
- * A host that sends no list of values, and that can be taken away: then a node holds nothing of the
- * tester any more, and what it holds can be weighed.
+ * Wraps a host so that read replies omit their values. After `detach`, the node no longer references the
+ * harness, so its own heap usage can be measured.
  */
 function loosen(host: Host): { readonly loose: Host; readonly detach: () => void } {
   let held: Host | undefined = host;

@@ -1,4 +1,4 @@
-/** A reader that stops for 10 s while input goes on, then reads again; then a flood. */
+/** Tests backpressure: stops reading a node's stdout for 10 s while input continues, then floods the node. */
 
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,14 +14,15 @@ const STEP_MS = 10;
 
 export async function measureReader(): Promise<void> {
   const folder = mkdtempSync(`${tmpdir()}/eddy-reader-`);
-  const [pipe, output] = [`${folder}/pipe`, `${folder}/output`];
+  const pipe = `${folder}/pipe`;
+  const output = `${folder}/output`;
   Bun.spawnSync(["mkfifo", pipe]);
   const reader = Bun.spawn(["sh", "-c", `exec cat < '${pipe}' > '${output}'`]);
   const node = Bun.spawn([executable()], { stdin: "pipe", stdout: Bun.file(pipe) });
   let value = 0;
   const send = (count: number): void => {
     let text = "";
-    for (let each = 0; each < count; each++, value++) {
+    for (let i = 0; i < count; i++, value++) {
       text += broadcastLine(value, value);
     }
     node.stdin.write(text);
@@ -50,11 +51,11 @@ export async function measureReader(): Promise<void> {
     await reader.exited;
     const lines = readFileSync(output, "utf8").trimEnd().split("\n");
     const acknowledged = lines.filter((line) => line.includes("broadcast_ok")).length;
-    const shown = (lines.at(-1)?.match(/,/gu)?.length ?? 0) - 3;
+    const readCount = (lines.at(-1)?.match(/,/gu)?.length ?? 0) - 3;
     console.log(
-      `a reader that stops for 10 s at ${RATE} broadcasts a second: resident ${before} MiB before, ` +
-        `${stopped} MiB at its end. Then ${FLOOD} more at once: all done in ${seconds.toFixed(1)} s, ` +
-        `${shown} of ${value} values shown, ${acknowledged} acknowledged, at most ` +
+      `reader stalled for 10 s at ${RATE} broadcasts/s: RSS ${before} MiB before, ` +
+        `${stopped} MiB after. Then a burst of ${FLOOD}: finished in ${seconds.toFixed(1)} s, ` +
+        `${readCount} of ${value} values read back, ${acknowledged} acknowledged, peak RSS ` +
         `${Math.round((node.resourceUsage()?.maxRSS ?? NaN) / 2 ** 20)} MiB.`,
     );
   } finally {

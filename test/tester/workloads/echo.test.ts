@@ -1,16 +1,17 @@
-import { resultsOf } from "../../../src/tester/store/results.ts";
 import { describe, expect, test } from "bun:test";
+import { resultsOf } from "../../../src/tester/store/results.ts";
 import { judge } from "../../../src/tester/verdict/verdict.ts";
 import { writeEdn } from "../../../src/tester/history/edn.ts";
 import { historyOf } from "../verdict/histories.ts";
 
+/** Returns the workload's EDN result, followed by the overall validity. */
 function judgeLines(lines: string): string {
   const verdict = judge(historyOf(lines), { workload: "echo" });
   return `${writeEdn(resultsOf(verdict).get("workload") ?? null)} ${verdict.validity}`;
 }
 
 describe("echo", () => {
-  test("is valid if every answer holds what was sent", () => {
+  test("is valid if every reply echoes its request", () => {
     const lines = `
       0 invoke echo "Please echo 3"
       1 invoke echo {:a 1, :b [2]}
@@ -19,7 +20,7 @@ describe("echo", () => {
     expect(judgeLines(lines)).toBe("{:valid? true, :errors ()} true");
   });
 
-  test("another answer or a failure is an error, a timeout is none", () => {
+  test("counts a mismatched reply or a failure as an error, but not a timeout", () => {
     const lines = `
       0 invoke echo "a"
       1 invoke echo "b"
@@ -34,7 +35,7 @@ describe("echo", () => {
     );
   });
 
-  test("stats want one echo that was ok", () => {
+  test("is invalid overall if no echo succeeded", () => {
     expect(judgeLines('0 invoke echo "a"\n 0 info echo "a"')).toBe(
       "{:valid? true, :errors ()} false",
     );

@@ -2,8 +2,8 @@ import { describe, expect, test } from "bun:test";
 import { readHistory } from "../verdict/histories.ts";
 import { recognize } from "../../../src/tester/workloads/index.ts";
 
-/** Client operations in short: `type f value`, one a line. */
-function nameOf(lines: string, folder = ""): string {
+/** Infers the workload from `type f value` lines. Returns its name, or the error message. */
+function nameOf(lines: string, directory = ""): string {
   const maps = lines
     .trim()
     .split("\n")
@@ -13,13 +13,13 @@ function nameOf(lines: string, folder = ""): string {
       return `{:process 0 :type :${type} :f :${f} :value ${value}}`;
     });
   try {
-    return recognize(readHistory(maps.join("\n")), folder);
+    return recognize(readHistory(maps.join("\n")), directory);
   } catch (error) {
     return error instanceof Error ? error.message : String(error);
   }
 }
 
-describe("a history", () => {
+describe("workload inference", () => {
   test.each([
     ["broadcast", "invoke broadcast 7\n ok broadcast 7\n invoke read nil\n ok read [7]"],
     ["broadcast", "invoke read nil\n ok read [0 1]\n invoke read nil\n fail read nil"],
@@ -45,11 +45,11 @@ describe("a history", () => {
       "invoke txn [[:append 7 1] [:r 8 nil]]\n ok txn [[:append 7 1] [:r 8 [1]]]",
     ],
     ["txn-rw-register", "invoke txn [[:w 9 1] [:r 8 nil]]\n ok txn [[:w 9 1] [:r 8 2]]"],
-  ])("is %s's by its operations and their values: %j", (name, lines) => {
+  ])("recognises %s from its operations and values: %j", (name, lines) => {
     expect(nameOf(lines)).toBe(name);
   });
 
-  test("that could be of several workloads is of the one that its folder names", () => {
+  test("uses the directory name when several workloads match", () => {
     const reads = "invoke read nil\n fail read nil";
     expect(nameOf(reads)).toBe("broadcast");
     expect(nameOf(reads, "g-set")).toBe("g-set");
@@ -60,30 +60,30 @@ describe("a history", () => {
     expect(nameOf("", "elsewhere")).toBe("broadcast");
   });
 
-  test("is not of the workload that its folder names if its values are others", () => {
+  test("ignores the directory name if the values do not match it", () => {
     expect(nameOf("invoke read [0 nil]\n ok read [0 1]", "broadcast")).toBe("lin-kv");
     expect(nameOf("invoke add 1\n ok add 1\n invoke read nil\n ok read [1]", "g-counter")).toBe(
       "g-set",
     );
   });
 
-  test("with a value of no workload is left to the checker, by its operations", () => {
+  test("falls back to the operation names if no workload accepts the values", () => {
     expect(nameOf("invoke broadcast 1\n ok broadcast 1\n invoke read nil\n ok read 1")).toBe(
       "broadcast",
     );
   });
 
-  test("with operations of no workload is refused by their names", () => {
+  test("rejects operations that match no workload, and lists them", () => {
     expect(nameOf("invoke echo 1\n invoke lock nil")).toStartWith(
-      "its operations are :echo, :lock, not those of broadcast (:broadcast, :read), g-set (:add, ",
+      "its operations (:echo, :lock) do not match broadcast (:broadcast, :read), g-set (:add, ",
     );
   });
 
-  test("is of the workload that is given, if that has its operations", () => {
+  test("accepts an explicit workload only if the operations match", () => {
     const counter = readHistory("{:process 0 :type :invoke :f :add :value 0}");
     expect(recognize(counter, "", "pn-counter")).toBe("pn-counter");
     expect(() => recognize(counter, "", "echo")).toThrow(
-      "its operations are :add, not those of echo (:echo)",
+      "its operations (:add) do not match echo (:echo)",
     );
   });
 });

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "bun:test";
+import { isObject } from "../../../src/node/json.ts";
 import { resultOf, Unanswered } from "../../../src/tester/run/clients.ts";
 import { writeEdn, type Edn } from "../../../src/tester/history/edn.ts";
 import { type Operation } from "../../../src/tester/history/history.ts";
@@ -13,7 +14,12 @@ import {
 } from "../../../src/tester/run/runnable-workload.ts";
 import { DEFAULT_OPTIONS } from "../../../src/tester/workloads/test-options.ts";
 
-/** A log in memory. It forgets every fifth message where it is lossy. */
+function entriesOf(value: unknown): [string, unknown][] {
+  if (!isObject(value)) throw new Error(`Expected an object, got ${JSON.stringify(value)}`);
+  return Object.entries(value);
+}
+
+/** An in-memory log server. With `isLossy`, it acknowledges every fifth message without storing it. */
 function logNode(isLossy: boolean): Ask {
   const logs = new Map<string, unknown[]>();
   const committed = new Map<string, unknown>();
@@ -26,7 +32,7 @@ function logNode(isLossy: boolean): Ask {
         return Promise.resolve({ offset: log.length - 1 });
       }
       case "poll": {
-        const msgs = Object.entries(Object(offsets)).flatMap(([key, from]) => {
+        const msgs = entriesOf(offsets).flatMap(([key, from]) => {
           const entries = (logs.get(key) ?? []).map((message, offset) => [offset, message]);
           const read = entries.slice(Number(from)).filter(([, message]) => message !== undefined);
           return read.length > 0 ? [[key, read] as const] : [];
@@ -34,7 +40,7 @@ function logNode(isLossy: boolean): Ask {
         return Promise.resolve({ msgs: Object.fromEntries(msgs) });
       }
       case "commit_offsets":
-        for (const [key, offset] of Object.entries(Object(offsets))) committed.set(key, offset);
+        for (const [key, offset] of entriesOf(offsets)) committed.set(key, offset);
         return Promise.resolve({});
       case "list_committed_offsets": {
         const known = [...committed].filter(([key]) => Array.isArray(keys) && keys.includes(key));
@@ -48,12 +54,12 @@ function logNode(isLossy: boolean): Ask {
 
 interface Run {
   readonly operations: Operation[];
-  /** When the final operations began and ended. */
+  /** The start and end of the final phase. */
   readonly finalMs: readonly [number, number];
 }
 
-/** A client after the other, an operation every 10 ms. */
-async function run(seed: number, ask: Ask, load = 1500): Promise<Run> {
+/** Runs the generator with four clients in round-robin order, one operation every 10 ms. */
+async function run(seed: number, ask: Ask, operationCount = 1500): Promise<Run> {
   const callers = [0, 1, 2, 3].map((index) => ({ index, node: "n0", process: index }));
   const generator = makeKafkaGenerator(new Random(seed, "operations"), {
     ...DEFAULT_OPTIONS,
@@ -63,36 +69,36 @@ async function run(seed: number, ask: Ask, load = 1500): Promise<Run> {
   let nowMs = 0;
   const perform = async (
     caller: Caller & { process: number },
-    given: Invocation,
+    invocation: Invocation,
   ): Promise<void> => {
-    const { f, value } = given;
+    const { f, value } = invocation;
     const { process } = caller;
-    const note = (type: Operation["type"], value: Edn): void => {
+    const record = (type: Operation["type"], value: Edn): void => {
       operations.push({ index: operations.length, timeNs: nowMs * 1e6, process, f, type, value });
     };
-    note("invoke", value);
+    record("invoke", value);
     nowMs += 5;
     try {
-      note("ok", await given.perform(ask));
+      record("ok", await invocation.perform(ask));
     } catch (error) {
       if (!(error instanceof Unanswered)) throw error;
-      note("info", value);
+      record("info", value);
       generator.inDoubt(caller);
       caller.process += callers.length;
     }
     nowMs += 5;
   };
-  for (let turn = 0; turn < load; turn++) {
+  for (let turn = 0; turn < operationCount; turn++) {
     const caller = callers[turn % callers.length];
     if (caller) await perform(caller, generator.next(caller, nowMs));
   }
   const startMs = nowMs;
-  const left = new Set(callers);
-  while (left.size > 0) {
+  const active = new Set(callers);
+  while (active.size > 0) {
     let wakeMs = Infinity;
-    for (const caller of left) {
+    for (const caller of active) {
       const next = generator.final(caller, nowMs);
-      if (next === undefined) left.delete(caller);
+      if (next === undefined) active.delete(caller);
       else if (typeof next === "number") wakeMs = Math.min(wakeMs, next);
       else {
         await perform(caller, next);
@@ -104,43 +110,44 @@ async function run(seed: number, ask: Ask, load = 1500): Promise<Run> {
   return { operations, finalMs: [startMs, nowMs] };
 }
 
-describe("the workload kafka", () => {
-  test("finds nothing wrong with a log", async () => {
+describe("the kafka workload", () => {
+  test("finds no anomalies in a correct log", async () => {
     for (let seed = 0; seed < 20; seed++) {
       const { operations } = await run(seed, logNode(false), 400);
       expect([seed, ...typesOf(checked("kafka", operations))]).toEqual([seed]);
     }
   });
 
-  test("sends and polls as often, and assigns and crashes now and then", async () => {
+  test("generates sends and polls about equally, with occasional assigns and crashes", async () => {
     const { operations } = await run(1, logNode(false), 6000);
     const counts = new Map<string, number>();
     for (const { f, type } of operations) {
       if (type === "invoke") counts.set(f, (counts.get(f) ?? 0) + 1);
     }
-    // A minute: half and half, every 64th an assign, a crash every 7.5 s and each client's last.
+    // Over one minute, about 1 operation in 64 is an assign. There is a crash every 7.5 s on average, plus
+    // one per client in the final phase.
     expect(Object.fromEntries(counts)).toEqual({ send: 2813, poll: 3077, assign: 110, crash: 12 });
   });
 
-  test("ends with a crash, an assign of all keys and polls until all is read", async () => {
+  test("finishes by crashing, assigning all keys and polling until caught up", async () => {
     const { operations, finalMs } = await run(1, logNode(false));
     const first = operations.findIndex(({ timeNs }) => timeNs >= finalMs[0] * 1e6);
-    const ofOne = operations.slice(first).filter(({ process }) => Number(process) % 4 === 0);
-    expect(ofOne.filter(({ type }) => type === "invoke").map(({ f }) => f)).toEqual([
+    const firstWorker = operations.slice(first).filter(({ process }) => Number(process) % 4 === 0);
+    expect(firstWorker.filter(({ type }) => type === "invoke").map(({ f }) => f)).toEqual([
       "crash",
       "assign",
       "poll",
     ]);
   });
 
-  test("ends after 10 s if something is missing for good, and says so", async () => {
+  test("stops polling after 10 s if messages were lost, and reports the lost writes", async () => {
     const { operations, finalMs } = await run(1, logNode(true));
     expect(finalMs[1] - finalMs[0]).toBeWithin(9000, 10_100);
     expect(typesOf(checked("kafka", operations))).toContain("lost-write");
   });
 });
 
-test("a send ends with the offset that it got, of any size", async () => {
+test("a send records its offset exactly, even beyond 2^53", async () => {
   const options = { ...DEFAULT_OPTIONS, concurrency: 1 };
   const { next } = makeKafkaGenerator(new Random(1, "operations"), options);
   const caller = { index: 0, node: "n0", process: 0 };
@@ -152,14 +159,14 @@ test("a send ends with the offset that it got, of any size", async () => {
   );
 });
 
-/** A node that gives these answers, as JSON, and notes what it was asked. */
-function nodeWith(...answers: string[]): { ask: Ask; asked: string[] } {
+/** A scripted node that returns these JSON replies in order and records the requests it receives. */
+function nodeWith(...replies: string[]): { ask: Ask; asked: string[] } {
   const asked: string[] = [];
   const ask: Ask = (body, form = {}) => {
     asked.push(JSON.stringify(body));
-    const text = answers.shift() ?? "{}";
-    const answer = withExactNumbers(JSON.parse(text), text);
-    const result = resultOf(answer, `${body["type"]}_ok`, form);
+    const text = replies.shift() ?? "{}";
+    const reply = withExactNumbers(JSON.parse(text), text);
+    const result = resultOf(reply, `${body["type"]}_ok`, form);
     return result instanceof Unanswered ? Promise.reject(result) : Promise.resolve(result);
   };
   return { ask, asked };
@@ -167,8 +174,8 @@ function nodeWith(...answers: string[]): { ask: Ask; asked: string[] } {
 
 const COMMITTED = '{"type":"commit_offsets_ok"}';
 
-describe("a client of a log", () => {
-  test("goes on behind the last message, and commits it", async () => {
+describe("KafkaClient", () => {
+  test("commits the last offset it polled and resumes after it", async () => {
     const { ask, asked } = nodeWith(
       '{"type":"list_committed_offsets_ok","offsets":{"a":3}}',
       '{"type":"poll_ok","msgs":{"a":[[3,"x"],[5,"y"]],"b":[]}}',
@@ -189,7 +196,7 @@ describe("a client of a log", () => {
     ]);
   });
 
-  test("keeps its place in a key that it had, and seeks without a request", async () => {
+  test("keeps its position in a reassigned key, and seeks without sending a request", async () => {
     const { ask, asked } = nodeWith(
       '{"type":"poll_ok","msgs":{"a":[[7,1]]}}',
       COMMITTED,
@@ -211,7 +218,7 @@ describe("a client of a log", () => {
     ]);
   });
 
-  test("takes offsets of any size as they are", async () => {
+  test("handles offsets beyond 2^53 exactly", async () => {
     const { ask, asked } = nodeWith(
       '{"type":"poll_ok","msgs":{"a":[[1790000000000000001,1]]}}',
       COMMITTED,
@@ -230,21 +237,21 @@ describe("a client of a log", () => {
   test.each([
     [
       '{"type":"poll_ok","msgs":[]}',
-      '"msgs" must be an object of lists of [offset, message] by key',
+      '"msgs" must be an object that maps keys to lists of [offset, message]',
     ],
     ['{"type":"poll_ok","msgs":{"a":[[1]]}}', '"msgs" must be'],
     ['{"type":"poll_ok","msgs":{"a":[[1.0,2]]}}', '"msgs" must be'],
     ['{"type":"poll_ok","msgs":{"a":{}}}', '"msgs" must be'],
     ['{"type":"poll_ok"}', 'it lacks the key "msgs"'],
-  ])("refuses the answer %s", async (answer, reason) => {
-    const polled = new KafkaClient().poll(nodeWith(answer).ask);
+  ])("rejects the malformed reply %s", async (reply, reason) => {
+    const polled = new KafkaClient().poll(nodeWith(reply).ask);
     await expect(polled).rejects.toMatchObject({
       kind: "malformed",
       message: expect.stringContaining(reason),
     });
   });
 
-  test("takes a null for an empty list, as Maelstrom does", async () => {
+  test("treats null as an empty list, as Maelstrom does", async () => {
     const { messages, highest } = await new KafkaClient().poll(
       nodeWith('{"type":"poll_ok","msgs":{"a":null}}').ask,
     );

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { Random } from "../../../src/tester/run/random.ts";
 import { makeSteps } from "../../../src/tester/workloads/micro-operations.ts";
 
-test("writes to a key are 1, 2, 3 and so on, until a new key takes its place", () => {
+test("writes 1, 2, 3, … to each key, and replaces a key that reaches its limit", () => {
   const draw = makeSteps(new Random(1, "keys"), { keyCount: 3, maxWritesPerKey: 4 });
   const written = new Map<number, number[]>();
   for (let count = 0; count < 1000; count++) {
@@ -12,14 +12,14 @@ test("writes to a key are 1, 2, 3 and so on, until a new key takes its place", (
   const full = [...written.values()].filter((values) => values.length === 4);
   expect(full.length).toBeGreaterThanOrEqual(written.size - 3);
   expect(
-    [...written.values()].every((values) => values.every((value, at) => value === at + 1)),
+    [...written.values()].every((values) => values.every((value, index) => value === index + 1)),
   ).toBe(true);
-  expect([...written.keys()].toSorted((left, right) => left - right)).toEqual(
+  expect([...written.keys()].toSorted((a, b) => a - b)).toEqual(
     Array.from({ length: written.size }, (_, key) => key),
   );
 });
 
-test("half of the draws are writes, and each key is twice as busy as the one before it", () => {
+test("generates writes half of the time, and picks each key twice as often as the previous one", () => {
   const options = { keyCount: 4, maxWritesPerKey: Infinity };
   const draw = makeSteps(new Random(1, "keys"), options);
   const counts = [0, 0, 0, 0];

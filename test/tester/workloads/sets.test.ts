@@ -28,32 +28,32 @@ function validityOf({ history }: Outcome): unknown {
   return judge(history, { workload: "g-set" }).validity;
 }
 
-describe("the workload g-set", () => {
-  test("adds and reads elements, and judges them as broadcast is judged", async () => {
+describe("the g-set workload", () => {
+  test("adds and reads elements, and passes with a correct node", async () => {
     const outcome = await run();
     expect(new Set(outcome.history.map(({ f }) => f))).toEqual(new Set(["add", "read"]));
     expect(validityOf(outcome)).toBe(true);
   });
 
-  test("is spread by gossip through partitions, without a topology", async () => {
+  test("converges after partitions without being sent a topology", async () => {
     const outcome = await run({ faults: ["partition"], nemesisIntervalSeconds: 1 });
     expect(validityOf(outcome)).toBe(true);
   });
 
-  test("leaves each operation in doubt that has no proper answer", async () => {
-    const slow = await run({
+  test("records timeouts as indeterminate, never as failed", async () => {
+    const outcome = await run({
       latencyMs: 0,
       faults: ["pause"],
       nemesisIntervalSeconds: 10,
       rate: 5,
     });
-    const ends = slow.history.filter(
+    const completions = outcome.history.filter(
       ({ type, process }) => type !== "invoke" && process !== "nemesis",
     );
-    expect(new Set(ends.map(({ type }) => type))).toEqual(new Set(["ok", "info"]));
+    expect(new Set(completions.map(({ type }) => type))).toEqual(new Set(["ok", "info"]));
   });
 
-  test("finds a node that answers reads as in broadcast", async () => {
+  test("reports a node that replies to reads in the broadcast format", async () => {
     const options = completeOptions(OPTIONS);
     const { violations } = await runVirtual(options, guestOf("relay"));
     expect(violations[0]?.message).toContain('it has the key "messages" instead of "value"');

@@ -5,7 +5,7 @@ import {
   nodeNames,
 } from "../../../src/tester/workloads/test-options.ts";
 
-test("options that are not given have Maelstrom's defaults, and one worker a node", () => {
+test("fills in Maelstrom's defaults, with one worker per node", () => {
   expect(completeOptions({})).toEqual(DEFAULT_OPTIONS);
   const nodes = nodeNames(3);
   expect(completeOptions({ nodes, rate: 1 })).toEqual({
@@ -17,9 +17,9 @@ test("options that are not given have Maelstrom's defaults, and one worker a nod
   expect(completeOptions({ nodes, concurrency: 7 }).concurrency).toBe(7);
 });
 
-test("an option or a workload that does not exist is refused, as JavaScript may name it", () => {
-  const wrong: object = { timeLimit: 5 };
-  expect(() => completeOptions(wrong)).toThrow("There is no option timeLimit");
-  const workload: object = { workload: "rw-kv" };
-  expect(() => completeOptions(workload)).toThrow("There is no workload rw-kv");
+test("rejects an unknown option or workload from an untyped caller", () => {
+  const badOption: object = { timeLimit: 5 };
+  expect(() => completeOptions(badOption)).toThrow("Unknown option: timeLimit");
+  const badWorkload: object = { workload: "rw-kv" };
+  expect(() => completeOptions(badWorkload)).toThrow("Unknown workload: rw-kv");
 });

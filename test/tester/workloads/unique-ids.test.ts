@@ -9,17 +9,17 @@ import {
 import { checked, historyOf, reasonsOf, resultOf } from "../verdict/histories.ts";
 import { readRecorded } from "../verdict/recorded.ts";
 
-describe("the recorded histories of unique-ids", () => {
+describe("recorded unique-ids histories", () => {
   const recorded = readRecorded("unique-ids");
-  const judged = recorded.filter(({ result }) => result.get("error") === undefined);
+  const withVerdict = recorded.filter(({ result }) => result.get("error") === undefined);
 
-  test.each(judged.map(({ name, history, result }) => [name, history, result] as const))(
-    "%s has the recorded verdict",
+  test.each(withVerdict.map(({ name, history, result }) => [name, history, result] as const))(
+    "%s matches the recorded verdict",
     (_name, history, result) => {
       const verdict = checked("unique-ids", history);
       const edn = resultOf(verdict);
       expect(keyOf(edn)).toBe(keyOf(result));
-      // A sorted map is printed in its order.
+      // This is a sorted map, so the order of its entries must match too.
       expect(writeEdn(edn.get("duplicated") ?? null)).toBe(
         writeEdn(result.get("duplicated") ?? null),
       );
@@ -27,13 +27,13 @@ describe("the recorded histories of unique-ids", () => {
     },
   );
 
-  test("are judged also where Maelstrom cannot compare the ids, which is said", () => {
-    const broken = recorded.filter((one) => !judged.includes(one));
-    const told = broken.map(({ name, history }) => {
+  test("those that crash Maelstrom's checker still get a verdict, with a note", () => {
+    const crashing = recorded.filter((run) => !withVerdict.includes(run));
+    const results = crashing.map(({ name, history }) => {
       const verdict = checked("unique-ids", history);
       return [name, verdict.validity, verdict.breaks];
     });
-    expect(told).toEqual([
+    expect(results).toEqual([
       ["maps-dup", false, remark('{"a" 1}', '{"a" 1}')],
       ["mixed", true, remark("1", '"1"')],
       ["uid-mixeddup", false, remark("[3 [3]]", "11.5")],
@@ -41,8 +41,8 @@ describe("the recorded histories of unique-ids", () => {
   });
 });
 
-describe("unique-ids", () => {
-  test("names a duplicate with its requests and nodes", () => {
+describe("the unique-ids checker", () => {
+  test("reports each duplicate with the nodes and requests involved", () => {
     const history = historyOf(`
       0 invoke generate nil
       1 invoke generate nil
@@ -53,14 +53,14 @@ describe("unique-ids", () => {
       2 does generate 1
       2 does generate 1`);
     expect(reasonsOf(checked("unique-ids", history))).toEqual([
-      'id "a" was given twice: by n0 (process 0, 0.000 to 0.500 s) and ' +
+      'ID "a" was returned twice: by n0 (process 0, 0.000 to 0.500 s) and ' +
         "by n1 (process 1, 0.001 to 0.501 s)",
-      "id 1 was given 4 times: by n2 (process 2, 0.004 to 0.005 s), by n2 (process 2, 0.006 to " +
+      "ID 1 was returned 4 times: by n2 (process 2, 0.004 to 0.005 s), by n2 (process 2, 0.006 to " +
         "0.007 s), by n2 (process 2, 0.008 to 0.009 s) and by n2 (process 2, 0.010 to 0.011 s)",
     ]);
   });
 
-  test("tells 1 from 1.0 and counts nil as an id, but not in the range", () => {
+  test("distinguishes 1 from 1.0, and counts nil as an ID but excludes it from the range", () => {
     const history = historyOf(`
       0 does generate nil
       0 does generate 1
@@ -92,14 +92,14 @@ describe("areComparable", () => {
     ["[1 2]", '["a"]', true],
     ['["a"]', "[2]", false],
     ['[1 "a"]', "[2 3]", true],
-  ])("%s and %s: %p", (one, other, expected) => {
-    expect(areComparable(readEdn(one), readEdn(other))).toBe(expected);
+  ])("%s and %s: %p", (a, b, expected) => {
+    expect(areComparable(readEdn(a), readEdn(b))).toBe(expected);
   });
 });
 
-function remark(one: string, other: string): string {
+function remark(a: string, b: string): string {
   return (
-    `its checker breaks where it cannot tell whether id ${one} or ${other} is lower. ` +
-    "Let all ids be numbers, or all strings"
+    `its checker crashes because it cannot compare IDs ${a} and ${b}. ` +
+    "Use only numbers or only strings as IDs"
   );
 }

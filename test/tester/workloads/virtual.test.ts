@@ -1,4 +1,4 @@
-/** Workloads from start to end in virtual time, with a node that is right, and with mistakes. */
+/** Runs each workload end to end in virtual time, against both correct and buggy nodes. */
 
 import { describe, expect, test } from "bun:test";
 import { judge, type Verdict } from "../../../src/tester/verdict/verdict.ts";
@@ -15,7 +15,7 @@ import { Node } from "../../../src/node/node.ts";
 
 type Answer = (request: Message, node: Node) => { readonly type: string; [key: string]: unknown };
 
-/** Nodes that know nothing of each other; `makeAnswers` is called once for each. */
+/** Builds nodes that never talk to each other. `makeHandlers` is called once per node. */
 function guestsOf(makeAnswers: () => Readonly<Record<string, Answer>>): (host: Host) => Guest {
   return (host) => {
     const node = new Node(host);
@@ -30,8 +30,8 @@ async function verdictOn(
   options: Partial<TestOptions>,
   makeAnswers: () => Readonly<Record<string, Answer>>,
 ): Promise<Verdict> {
-  const few = { nodes: nodeNames(1), rate: 50, timeLimitSeconds: 5, recoverySeconds: 1, seed: 1 };
-  const test = completeOptions({ ...few, ...options });
+  const small = { nodes: nodeNames(1), rate: 50, timeLimitSeconds: 5, recoverySeconds: 1, seed: 1 };
+  const test = completeOptions({ ...small, ...options });
   const outcome = await runVirtual(test, guestsOf(makeAnswers));
   expect(outcome.warnings).toEqual([]);
   return judge(outcome.history, { ...test, ...outcome });
@@ -41,7 +41,7 @@ function headlineOf({ validity, work }: Verdict): unknown {
   return [validity, validity === true ? work.proof : work.reasons[0]?.text];
 }
 
-/** Ids from a counter, with the name of the node in front or not. */
+/** Generates IDs from a local counter, optionally prefixed with the node's name. */
 function idsWith(hasName: boolean): () => Record<string, Answer> {
   return () => {
     let count = 0;
@@ -57,26 +57,30 @@ function idsWith(hasName: boolean): () => Record<string, Answer> {
 describe("unique-ids", () => {
   const options = { workload: "unique-ids", nodes: nodeNames(2) } as const;
 
-  test("are valid if a node counts, and its name is in them", async () => {
+  test("passes if IDs combine the node's name with a counter", async () => {
     expect(headlineOf(await verdictOn(options, idsWith(true)))).toEqual([
       true,
-      "265 ids, none of them twice",
+      "no duplicates among 265 IDs",
     ]);
   });
 
-  test("name both nodes that gave an id", async () => {
+  test("reports both nodes that returned a duplicate", async () => {
     expect(headlineOf(await verdictOn(options, idsWith(false)))).toEqual([
       false,
-      expect.stringMatching(/^id 0 was given twice: by n[01] \(process [01], .* and by n[01] \(/),
+      expect.stringMatching(
+        /^ID 0 was returned twice: by n[01] \(process [01], .* and by n[01] \(/,
+      ),
     ]);
   });
 });
 
-function counter(isForgetful: boolean): Record<string, Answer> {
-  let [sum, adds] = [0, 0];
+/** A counter. With `isLossy`, it ignores every tenth add. */
+function counter(isLossy: boolean): Record<string, Answer> {
+  let sum = 0;
+  let adds = 0;
   return {
     add({ body }) {
-      if (!isForgetful || ++adds % 10 > 0) sum += Number(body["delta"]);
+      if (!isLossy || ++adds % 10 > 0) sum += Number(body["delta"]);
       return { type: "add_ok" };
     },
     read: () => ({ type: "read_ok", value: sum }),
@@ -84,27 +88,27 @@ function counter(isForgetful: boolean): Record<string, Answer> {
 }
 
 describe.each(["g-counter", "pn-counter"] as const)("%s", (workload) => {
-  test("is valid if nothing is forgotten", async () => {
+  test("passes if every add is counted", async () => {
     expect(headlineOf(await verdictOn({ workload, concurrency: 3 }, () => counter(false)))).toEqual(
-      [true, "3 final reads showed all that was added"],
+      [true, "3 final reads returned the expected total"],
     );
   });
 
-  test("says what was expected and read if something is", async () => {
+  test("reports the expected total if adds are lost", async () => {
     expect(headlineOf(await verdictOn({ workload }, () => counter(true)))).toEqual([
       false,
-      expect.stringMatching(/^the counter should be -?\d+ at the end$/),
+      expect.stringMatching(/^expected a final value of -?\d+$/),
     ]);
   });
 });
 
-/** A store of its own. One that lies answers some changes with an error that promises nothing was done. */
-function store(isLiar: boolean): Record<string, Answer> {
+/** A local key-value store. With `isBuggy`, it applies every seventh update but reports it as aborted. */
+function store(isBuggy: boolean): Record<string, Answer> {
   const values = new Map<unknown, unknown>();
   let changes = 0;
   const change = (key: unknown, value: unknown, type: string): { type: string } => {
     values.set(key, value);
-    if (isLiar && ++changes % 7 === 0) throw new RpcError(14, "aborted");
+    if (isBuggy && ++changes % 7 === 0) throw new RpcError(14, "aborted");
     return { type };
   };
   return {
@@ -115,22 +119,22 @@ function store(isLiar: boolean): Record<string, Answer> {
     write: ({ body: { key, value } }) => change(key, value, "write_ok"),
     cas({ body: { key, from, to } }) {
       if (!values.has(key)) throw new RpcError(20, "key does not exist");
-      if (values.get(key) !== from) throw new RpcError(22, "it is another value");
+      if (values.get(key) !== from) throw new RpcError(22, "value does not match");
       return change(key, to, "cas_ok");
     },
   };
 }
 
-/** A store that answers some changes only when its client no longer waits. */
+/** A store that replies to every seventh update only after the client has timed out. */
 function lateStore(host: Host): Guest {
   const node = new Node(host);
   let count = 0;
   node.on("read", (request) => node.reply(request, { type: "read_ok", value: null }));
   for (const type of ["write", "cas"]) {
-    const answer = (request: Message): void => node.reply(request, { type: `${type}_ok` });
+    const reply = (request: Message): void => node.reply(request, { type: `${type}_ok` });
     node.on(type, (request) => {
-      if (++count % 7 > 0) answer(request);
-      else node.after(1500, () => answer(request));
+      if (++count % 7 > 0) reply(request);
+      else node.after(1500, () => reply(request));
     });
   }
   return node;
@@ -139,7 +143,7 @@ function lateStore(host: Host): Guest {
 describe("lin-kv", () => {
   const workload = "lin-kv";
 
-  test("is valid on one node, with reads on every key", async () => {
+  test("passes on a single node, and exercises every operation", async () => {
     const options = { workload, concurrency: 4, rate: 100 } as const;
     const verdict = await verdictOn(options, () => store(false));
     expect(headlineOf(verdict)).toEqual([true, "all operations on 2 keys are linearizable"]);
@@ -150,34 +154,34 @@ describe("lin-kv", () => {
     ]);
   });
 
-  test("names the key and the read at which a lie comes out", async () => {
+  test("detects an aborted update that took effect", async () => {
     expect(headlineOf(await verdictOn({ workload, rate: 100 }, () => store(true)))).toEqual([
       false,
-      expect.stringMatching(/^key 0 is not linearizable: n0 answered /),
+      expect.stringMatching(/^key 0 is not linearizable: n0 (?:read|acknowledged) /),
     ]);
   });
 
-  test("keeps its clients after a timeout, so that a late answer is nothing odd", async () => {
-    const given = {
+  test("reuses clients after a timeout, so late replies cause no warnings", async () => {
+    const options = {
       workload,
       nodes: nodeNames(1),
       rate: 50,
       timeLimitSeconds: 5,
       seed: 1,
     } as const;
-    const { history, warnings } = await runVirtual(completeOptions(given), lateStore);
+    const { history, warnings } = await runVirtual(completeOptions(options), lateStore);
     expect(history.some(({ type }) => type === "info")).toBe(true);
     expect(warnings).toEqual([]);
   });
 
-  test("wants two workers a node", async () => {
+  test("requires a multiple of two workers per node", async () => {
     await expect(verdictOn({ workload, concurrency: 3 }, () => store(false))).rejects.toThrow(
-      "The workload lin-kv needs 2 workers a node, or a multiple of that: give --concurrency 2n, which is 2, not 3",
+      "The lin-kv workload needs a multiple of 2 workers per node, but concurrency is 3. Use --concurrency 2n (2 workers)",
     );
   });
 });
 
-/** Transactions on lists and registers, in the order in which they come. */
+/** A local database that runs list and register transactions serially. */
 function database(): Record<string, Answer> {
   const values = new Map<unknown, unknown>();
   const step = ([f, key, value]: readonly unknown[]): unknown => {
@@ -195,14 +199,14 @@ describe.each([
   ["txn-list-append", "incompatible-order"],
   ["txn-rw-register", "G2-item"],
 ] as const)("%s", (workload, anomaly) => {
-  test("is valid on one node", async () => {
+  test("passes on a single node", async () => {
     expect(headlineOf(await verdictOn({ workload, concurrency: 3 }, database))).toEqual([
       true,
       "nothing that strong-serializable forbids was found",
     ]);
   });
 
-  test("tells stories of nodes that know nothing of each other", async () => {
+  test("reports anomalies if nodes do not replicate", async () => {
     const options = { workload, nodes: nodeNames(2), keyCount: 3 } as const;
     const { validity, work } = await verdictOn(options, database);
     expect(validity).toBe(false);
