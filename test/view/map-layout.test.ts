@@ -2,8 +2,8 @@ import { expect, test } from "bun:test";
 import { nodeNames } from "../../src/tester/workloads/test-options.ts";
 import { radialTree, winding } from "../../src/view/page/map-layout.ts";
 
-test("the root of the tree is in the middle, also beside a killed one, and nodes lie apart", () => {
-  // n0 was the root, and n3 has taken its place.
+test("radialTree centres the live root, not a killed one, and keeps nodes apart", () => {
+  // n0, the original root, was killed and n3 replaced it.
   const children = { n3: [10, 11, 12], n10: [1], n11: [2], n1: [4, 5, 6], n2: [7, 8, 9] };
   const parents = new Map(
     Object.entries(children).flatMap(([parent, all]) => all.map((node) => [`n${node}`, parent])),
@@ -16,7 +16,7 @@ test("the root of the tree is in the middle, also beside a killed one, and nodes
   expect(Math.min(...distances)).toBeGreaterThan(0.3);
 });
 
-test("a line winds so that each node lies beside the next, and its ends lie apart", () => {
+test("the serpentine layout spaces consecutive nodes evenly and ends in opposite corners", () => {
   const points = winding(25);
   const steps = points.slice(1).map(({ x, y }, place) => {
     const before = points[place] ?? { x: NaN, y: NaN };

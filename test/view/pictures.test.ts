@@ -22,16 +22,16 @@ function crosses(svg: string): number {
 }
 
 describe("messages.svg", () => {
-  test("of one value has an arrow for each message that carried it, and a dot for each node", async () => {
+  test("traces a value with an arrow per message and a dot per node", async () => {
     const svg = await pictureOf("flood");
-    // The client's request and its answer; then n1-n2, n2-n3, n1-n4, n2-n5, n4-n5 in both directions.
+    // The client's request and its reply, then n1-n2, n2-n3, n1-n4, n2-n5 and n4-n5 in both directions.
     expect(countOf(svg, ">broadcast 0</text></g>")).toBe(11);
     expect(countOf(svg, ">broadcast_ok</text></g>")).toBe(1);
     expect(countOf(svg, 'class="f-good"')).toBe(5);
     for (const name of ["n1", "n2", "n3", "n4", "n5"]) expect(svg).toContain(`>${name}</text>`);
   });
 
-  test("of all begins behind init, and says how much of it is shown", async () => {
+  test("omits init messages and reports truncation", async () => {
     const { run } = await recordRun(SETTING, "relay");
     const svg = messagesSvg(run, { eventsAtMost: 50 });
     expect(svg).not.toContain(">init</text>");
@@ -39,7 +39,7 @@ describe("messages.svg", () => {
     expect(svg).toMatch(/>The first 50 of [\d,]+ events\.<\/text>/u);
   });
 
-  test("of a range has nothing before or after it", async () => {
+  test("shows only the messages in the requested time range", async () => {
     const { run } = await recordRun(SETTING, "relay");
     const svg = messagesSvg(run, { fromMs: 1000, toMs: 1200 });
     const sent = [...svg.matchAll(/, sent at ([\d.]+) (m?s)/gu)].map(
@@ -52,7 +52,7 @@ describe("messages.svg", () => {
     }
   });
 
-  test("marks what was dropped, shades cuts, and leaves gaps where nodes were down", async () => {
+  test("marks dropped messages, partitions and killed nodes", async () => {
     const faults = ["partition", "kill", "pause"] as const;
     const { run } = await recordRun(
       { ...SETTING, timeLimitSeconds: 8, faults, nemesisIntervalSeconds: 1 },
@@ -60,18 +60,18 @@ describe("messages.svg", () => {
     );
     const svg = messagesSvg(run);
     expect(svg).toContain(">✕ dropped</text>");
-    expect(svg).toContain(" does not hear ");
+    expect(svg).toContain(" cannot receive from ");
     expect(svg).toContain('class="s-bad"');
   });
 
-  test("has a second arrow, dashed, for each message that the network doubled", async () => {
+  test("draws a dashed arrow for each duplicate", async () => {
     const { run } = await recordRun({ ...SETTING, faults: ["duplicate"] }, "relay");
     const copies = run.messages.flatMap((message) => message.copies);
     expect(copies.length).toBeGreaterThan(0);
     expect(countOf(messagesSvg(run), 'stroke-dasharray="4 3"')).toBe(copies.length);
   });
 
-  test("marks a kill only where it was", async () => {
+  test("marks a kill only in ranges that contain it", async () => {
     const killGroups = ["all"] as const;
     const setting = { ...SETTING, timeLimitSeconds: 8, killGroups, faults: ["kill"] as const };
     const { run } = await recordRun({ ...setting, nemesisIntervalSeconds: 1 }, "relay");
@@ -88,7 +88,7 @@ describe("messages.svg", () => {
     expect(crosses(messagesSvg(run, { fromMs: endMs + 100, toMs: before - 1 }))).toBe(0);
   });
 
-  test("says how many events there are besides, those that were left out included", async () => {
+  test("includes events truncated from the journal in the total", async () => {
     const { record, events, run } = await recordRun(SETTING, "relay");
     expect(messagesSvg(run, { eventsAtMost: 10_000 })).not.toContain("The first ");
     const reader = readerOf(events.slice(0, 100));
@@ -98,7 +98,7 @@ describe("messages.svg", () => {
     expect(Number(shown?.[2]?.replace(",", "")) - Number(shown?.[1])).toBe(1_000);
   });
 
-  test("holds what nodes said as text", async () => {
+  test("escapes markup in node output", async () => {
     const { record, events } = await recordRun(SETTING, "relay");
     const hostile = events.map((event) => ({
       ...event,
@@ -114,20 +114,20 @@ describe("messages.svg", () => {
   });
 });
 
-test("latency.svg has a point for each value that is stable, and its figures", async () => {
+test("latency.svg plots each stable value and lists the percentiles", async () => {
   const { run } = await recordRun(SETTING, "relay");
   const svg = latencySvg(run);
   const stable = run.record.values.latencyMs.filter((latencyMs) => latencyMs !== null);
   expect(countOf(svg, "h0")).toBe(stable.length);
-  expect(svg).toMatch(/>median \d+ ms, 95 % \d+ ms, 99 % \d+ ms, longest \d+ ms until /u);
+  expect(svg).toMatch(/>p50 \d+ ms, p95 \d+ ms, p99 \d+ ms, max \d+ ms, measured from /u);
 });
 
-test("latency.svg marks the values that were lost", async () => {
+test("latency.svg marks lost values", async () => {
   const { run } = await recordRun(SETTING, "local");
   expect(latencySvg(run)).toContain(">✕ lost</text>");
 });
 
-test("the pictures of the strategies are shown in their page, and are there", () => {
+test("every strategy diagram exists and is linked from the strategies README", () => {
   const page = readFileSync(join(ROOT, "src/broadcast/strategies/README.md"), "utf8");
   for (const strategy of PICTURED) {
     expect(page).toContain(`.github/strategies/${strategy}.svg`);
@@ -138,16 +138,16 @@ test("the pictures of the strategies are shown in their page, and are there", ()
 describe("eddy report --svg", () => {
   const folder = sharedFolder();
 
-  test("makes both pictures of a test's folder, of one value if asked to", async () => {
+  test("writes both SVG files for a stored run, tracing the value given by --value", async () => {
     await play("", ["test", "--virtual", "--seed", "1", "--time-limit", "2", "--store", folder]);
     const latest = join(folder, "latest");
     const { exitCode, stdout } = await play("", ["report", "--svg", "--value", "0", latest]);
     expect([exitCode, stdout]).toEqual([0, `${latest}/messages-0.svg\n${latest}/latency.svg\n`]);
     const svg = readFileSync(join(latest, "messages-0.svg"), "utf8");
-    expect(svg).toContain("<title>Messages that carried the value 0, and their answers</title>");
+    expect(svg).toContain("<title>Messages that carried value 0, and their replies</title>");
   });
 
-  test("draws the way of a value of the workload g-set", async () => {
+  test("traces a value in the g-set workload", async () => {
     const store = join(folder, "g-set");
     const load = ["--virtual", "-w", "g-set", "--seed", "1", "--time-limit", "2"];
     await play("", ["test", ...load, "--store", store]);
@@ -157,7 +157,7 @@ describe("eddy report --svg", () => {
     expect([countOf(svg, ">add 0</text></g>"), countOf(svg, ">add_ok</text></g>")]).toEqual([1, 1]);
   });
 
-  test("of a real Maelstrom's folder makes one, and says what the other needs", async () => {
+  test("writes only latency.svg for a Maelstrom run, and explains why", async () => {
     const real = join(ROOT, "test/recorded/tree4-25-partition");
     const { exitCode, stdout } = await play("", ["report", "--svg", "-o", `${folder}/new`, real]);
     expect(exitCode).toBe(0);
@@ -172,7 +172,7 @@ describe("eddy report --svg", () => {
     [["--svg", "--from", "3", "--to", "2"], "--to 2 lies before --from 3"],
     [["--svg", "--from", "x"], '--from must be a number from 0 on, not "x"'],
     [["--svg", "--value", "nope"], "--value: no message or read of this run has nope"],
-  ])("%p is refused with what is wrong", async (args, text) => {
+  ])("rejects %p with a usage error", async (args, text) => {
     const real = join(ROOT, "test/recorded/grid-5");
     const { exitCode, stderr } = await play("", ["report", ...args, real]);
     expect(exitCode).toBe(64);

@@ -31,7 +31,7 @@ const folder = sharedFolder();
 const path = join(folder, "report.html");
 let recorded: Recorded;
 
-/** A run's page, with a name in it that would like to be markup. */
+// Most tests share one report, whose run name is an HTML injection attempt.
 beforeAll(async () => {
   recorded = await recordRun(
     {
@@ -63,7 +63,7 @@ function journalOf(events: Recorded["events"]): Uint8Array {
   return new TextEncoder().encode(lines.join(""));
 }
 
-/** The first one saw what the second one wrote to key 1, but not what it wrote to key 2. */
+/** Read skew: process 1 sees process 0's append to key 1, but not its append to key 2. */
 function recordWithCycle(): RunRecord {
   const history = historyOf(`
     0 invoke txn [[:append 1 5] [:append 2 6]]
@@ -74,7 +74,7 @@ function recordWithCycle(): RunRecord {
   return recordOf("a run", { run: RUN, history, verdict, summary: summaryOf(verdict) });
 }
 
-test("the record of a run has each cycle that is told", () => {
+test("the run record includes each reported dependency cycle", () => {
   const [reason] = recordWithCycle().verdict.reasons;
   expect(reason?.cycle).toEqual([
     { process: 0, from: 0, to: 2, reason: "wr key 1: 5" },
@@ -84,7 +84,7 @@ test("the record of a run has each cycle that is told", () => {
 });
 
 describe("report.html", () => {
-  test("holds what nodes wrote as data only, and admits its own script by its hash", () => {
+  test("embeds node output as inert data and allows its own script by hash", () => {
     const html = readFileSync(path, "utf8");
     expect(html).not.toContain("<img");
     const policy = /http-equiv="Content-Security-Policy" content="([^"]*)"/u.exec(html)?.[1] ?? "";
@@ -95,12 +95,12 @@ describe("report.html", () => {
     expect(policy).toContain(`script-src 'sha256-${hash}'`);
   });
 
-  test("is the same, byte for byte, when it is made again", () => {
+  test("is reproducible byte for byte", () => {
     expect(pageOf({ ...recorded.record, name: HOSTILE })).toBe(readFileSync(path, "utf8"));
   });
 });
 
-/** Drags from one fraction of a picture's width to another, and gives the seconds that are shown then. */
+/** Drags between two fractions of an element's width, and returns the diagram's new range in seconds. */
 async function drag(
   page: Page,
   picture: Locator,
@@ -108,7 +108,7 @@ async function drag(
   to: number,
 ): Promise<readonly [from: number, to: number]> {
   const box = await picture.boundingBox();
-  if (box === null) throw new Error("There is no picture");
+  if (box === null) throw new Error("The element to drag in is not visible");
   const y = box.y + box.height / 2;
   await page.mouse.move(box.x + from * box.width, y);
   await page.mouse.down();
@@ -126,31 +126,31 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     return opened;
   }
 
-  test("shows the part of the time and the layout of the map that somebody chooses", async () => {
+  test("the display options set the time range, event spacing and map layout", async () => {
     const page = await open(path);
     await page.getByRole("button", { name: "All messages" }).click();
-    const closer = page.getByRole("region", { name: "A closer look" });
+    const closer = page.getByRole("region", { name: "Display options" });
     await closer.getByLabel("to", { exact: true }).fill("6");
     await closer.getByLabel("from").fill("5");
     await closer.getByLabel("from").press("Tab");
     expect(await shownSeconds(page)).toEqual([5, 6]);
-    await closer.getByRole("button", { name: "Same room for each event" }).click();
+    await closer.getByRole("button", { name: "Space events evenly" }).click();
     await page.getByText("Not to scale").waitFor();
     const node = page.getByRole("button", { name: /^n3\b/u });
     const before = await node.boundingBox();
-    await closer.getByLabel("Nodes on the map").selectOption("a circle");
+    await closer.getByLabel("Map layout").selectOption("circle");
     await page.evaluate("new Promise(requestAnimationFrame)");
     expect(await node.boundingBox()).not.toEqual(before);
   });
 
-  test("opens without an error or a request, and is accessible on a phone, light or dark", async () => {
+  test("loads without errors or network requests, and is accessible on a phone in both themes", async () => {
     const opened = await open(path, { viewport: { width: 400, height: 800 } });
     expect(await opened.textContent("h1")).toBe(HOSTILE);
     expect(await opened.locator("img").count()).toBe(0);
     expect((await opened.locator("h2").allTextContents()).slice(0, 4)).toEqual([
-      "What the nodes said",
-      "The verdict in full",
-      "A closer look",
+      "Event log",
+      "Results",
+      "Display options",
       "Charts",
     ]);
     await opened.getByPlaceholder("Search").fill("n1 </SCRIPT>");
@@ -167,24 +167,24 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     await opened.fill('input[placeholder="a value"]', "3");
     await opened.keyboard.press("Enter");
     await opened.locator(".way", { hasText: "alue 3" }).waitFor();
-    // Only the messages of one node, and all again.
-    await opened.getByLabel("Whose lines").selectOption("n1");
-    const all = opened.getByRole("button", { name: "Show the messages of all nodes" });
+    // Filter by one node, then clear the filter.
+    await opened.getByLabel("Filter by node").selectOption("n1");
+    const all = opened.getByRole("button", { name: "Show all nodes" });
     await all.click();
     await all.waitFor({ state: "hidden" });
   });
 
-  test("a drag in a chart chooses that part of the time", async () => {
+  test("dragging in a chart selects that time range", async () => {
     const opened = await open(path);
     const chart = opened.locator(".charts figure", { hasText: "Stable latency" });
     await chart.scrollIntoViewIfNeeded();
     const [from, to] = await drag(opened, chart.locator(".u-over"), 0.25, 0.5);
-    // The axis begins at 0 s.
+    // The axis starts at 0 s.
     expect(from).toBeGreaterThan(1);
     expect(to).toBeCloseTo(2 * from, 1);
   });
 
-  test("a drag in the picture of the whole run chooses a part, and a click a value", async () => {
+  test("in the overview strip, dragging selects a range and clicking traces a value", async () => {
     const opened = await open(path);
     const strip = opened.locator(".whole");
     const [from, to] = await drag(opened, strip, 0.5, 0.7);
@@ -195,7 +195,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     await opened.locator(".way", { hasText: "alue 0 " }).waitFor();
   });
 
-  test("events of no time have the same room each, and all others lie by their times", async () => {
+  test("spaces events evenly only when their hops take no time", async () => {
     const cut = { atMs: 0, action: "isolate", nodes: ["n1"] } as const;
     const scenario = [cut, { atMs: 500, action: "broadcast", value: 7, node: "n1" }] as const;
     const made = await recordRun(
@@ -209,12 +209,12 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     await opened.fill('input[placeholder="a value"]', "7");
     await opened.keyboard.press("Enter");
     await note.waitFor();
-    // Though the way took no time, there is something to be played: the moment before it.
+    // Even an instantaneous trace can be played, because playback starts just before it.
     const now = opened.locator(".now");
     const end = (await now.textContent()) ?? "";
-    const played = opened.evaluate(`new Promise((seen) => {
+    const played = opened.evaluate(`new Promise((resolve) => {
       const now = document.querySelector(".now");
-      new MutationObserver(() => seen(now.textContent)).observe(now, { childList: true });
+      new MutationObserver(() => resolve(now.textContent)).observe(now, { childList: true });
     })`);
     await opened.getByRole("button", { name: "Play", exact: true }).click();
     expect(await played).not.toBe(end);
@@ -223,7 +223,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     await note.waitFor({ state: "hidden" });
   });
 
-  test("a hostile value stays text in every part, and can be followed", async () => {
+  test("a value containing markup can be traced and is shown as text everywhere", async () => {
     const value = JSON.stringify(`${HOSTILE}<!--\u2028`);
     const body = { type: "broadcast", message: JSON.parse(value) };
     const [first] = recorded.events;
@@ -241,7 +241,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     writeFileSync(target, pageOf(shown, { ...recorded, events }));
     const opened = await open(target);
     await opened.click(".suspect .link");
-    await opened.locator(".way", { hasText: "No client sent value" }).waitFor();
+    await opened.locator(".way", { hasText: "No client broadcast value" }).waitFor();
     await opened.keyboard.press("ArrowLeft");
     await opened.locator(".panel", { hasText: "</script><img src=x" }).waitFor();
     expect(await opened.textContent(".legend")).toContain(HOSTILE);
@@ -249,7 +249,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     expect(await opened.title()).not.toBe("1");
   });
 
-  test("of an invalid run shows the whole way of its first lost value on the first screen", async () => {
+  test("an invalid run opens on the full trace of its first lost value, above the fold", async () => {
     const given = { nodes: nodeNames(5), latencyMs: 50, rate: 20, timeLimitSeconds: 4, seed: 1 };
     const faults = ["partition"] as const;
     const lossy = await recordRun({ ...given, faults, nemesisIntervalSeconds: 1 }, "relay");
@@ -260,9 +260,9 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     const opened = await open(target);
     const way = opened.locator(".way");
     expect(await way.textContent()).toMatch(
-      new RegExp(`^(n.* never|Only n.*) got value ${lost}: .*dropped`, "u"),
+      new RegExp(`^(n.* never|Only n.*) received value ${lost}: .*dropped`, "u"),
     );
-    // At its end: the map and the moment show who has it.
+    // The cursor starts at the end of the trace, so the map shows which nodes have the value.
     expect(await opened.locator(".map-facts").textContent()).toMatch(
       new RegExp(`^Value ${lost} is on [1-4] of 5 nodes at `, "u"),
     );
@@ -273,7 +273,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     const [from, to] = await shownSeconds(opened);
     const carriers = messagesWith(run, findValue(run, lost) ?? -1);
     expect(carriers.length).toBeGreaterThan(2);
-    // The list says when each node had it, also to who does not see the diagram.
+    // The event log also lists when each node got it, for users who cannot see the diagram.
     const { moments } = spreadOf(run, findValue(run, lost));
     expect(await opened.locator(".lines .moment").allTextContents()).toEqual(
       moments.map(({ node, timeMs }) => `${timeText(timeMs)}${node}has value ${lost}`),
@@ -284,7 +284,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     }
   });
 
-  test("a history of a counter, without a journal and names of nodes, has a page without values", async () => {
+  test("renders a counter history that has no journal, node names or values", async () => {
     const history = historyOf("0 invoke add 4 \n 0 ok add 4 \n 0 invoke read nil \n 0 ok read 4");
     const verdict = judge(history, { workload: "g-counter" });
     const record = recordOf("a run", { run: RUN, history, verdict, summary: summaryOf(verdict) });
@@ -295,18 +295,18 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     expect(await opened.locator(".charts h3").count()).toBe(0);
   });
 
-  test("a page of another workload shows the operations that went wrong, and all others", async () => {
+  test("a workload without values opens on the failing operations", async () => {
     const given = { nodes: nodeNames(3), latencyMs: 20, rate: 20, timeLimitSeconds: 3, seed: 1 };
     const echoes = await recordRun({ ...given, workload: "echo" }, "local");
     const { record, run } = echoes;
     const story = "G0: two transactions\nT1 = write\nT2 = write";
     const [first] = requestsOf(run);
-    if (first === undefined) throw new Error("There is no request");
+    if (first === undefined) throw new Error("The run has no client requests");
     const { message, latencyMs = NaN } = first;
     const wrong = { f: "echo", node: message.dest, startMs: message.sendMs };
     const reasons = [
-      { text: "2 answers are wrong", operations: [] },
-      { text: "n1 answered another text", operations: [wrong] },
+      { text: "2 replies are wrong", operations: [] },
+      { text: "n1 echoed the wrong text", operations: [wrong] },
       { text: story, operations: [] },
     ];
     const repeat = "eddy test --virtual -w echo --seed 1";
@@ -315,29 +315,29 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     writeFileSync(target, pageOf(shown, echoes));
     const opened = await open(target);
     const charts = opened.locator(".charts h3");
-    expect(await charts.allTextContents()).toEqual(["Latency of each request"]);
+    expect(await charts.allTextContents()).toEqual(["Request latency"]);
     expect(await opened.locator(".reasons li").nth(2).innerText()).toBe(story);
     expect(await opened.getByPlaceholder("a value").count()).toBe(0);
     expect(await opened.locator(".strip > .note:first-of-type").allTextContents()).toEqual([
       "messages",
     ]);
     expect(await opened.locator(".chip[aria-pressed=true]").allTextContents()).toContain("echo");
-    // It opens on the first reason that names an operation, at its end.
+    // The cursor starts at the end of the first operation that a reason cites.
     const endMs = timeText(message.sendMs + latencyMs);
     expect(await opened.locator(".now").textContent()).toBe(endMs);
-    const way = opened.locator(".way", { hasText: "n1 answered another text" });
+    const way = opened.locator(".way", { hasText: "n1 echoed the wrong text" });
     expect(await way.getByRole("button").count()).toBe(0);
     await opened.getByRole("button", { name: "All messages" }).click();
     await way.getByRole("button").click();
     await opened.locator("[aria-pressed=false]", { hasText: "All messages" }).waitFor();
-    // Nodes that talk to nobody but clients need no map.
+    // The map is hidden because the nodes exchange no messages with each other.
     expect(await opened.locator(".map-frame").isVisible()).toBe(false);
     await opened.getByRole("button", { name: "Copy the command" }).click();
     await opened.locator(".repetition", { hasText: "Copied." }).waitFor();
     expect(await opened.evaluate<string>("navigator.clipboard.readText()")).toBe(repeat);
   });
 
-  test("a cycle is drawn with an arrow from each transaction to the next", async () => {
+  test("draws a dependency cycle with an arrow from each transaction to the next", async () => {
     const target = join(folder, "cycle.html");
     writeFileSync(target, reportHtml({ record: recordWithCycle(), journal: undefined }));
     const opened = await open(target);
@@ -374,14 +374,14 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     ]);
   });
 
-  test("a page of a real Maelstrom says which parts need a journal", async () => {
+  test("a report of a Maelstrom run explains which parts need a journal", async () => {
     const target = join(folder, "maelstrom.html");
     const report = await play("", ["report", "-o", target, join(RECORDED, "tree4-25-partition")]);
     expect([report.exitCode, report.stdout]).toEqual([0, `${target}\n`]);
     const opened = await open(target);
-    expect(await opened.textContent("main")).toContain("need a journal.jsonl");
+    expect(await opened.textContent("main")).toContain("need a readable journal.jsonl");
     expect(await opened.textContent(".way")).toBe(
-      "Only worker 2, worker 9 and worker 12 got value 1.",
+      "Only worker 2, worker 9 and worker 12 received value 1.",
     );
     expect(await opened.locator(".strip > .note:first-of-type").allTextContents()).toEqual([
       "values",

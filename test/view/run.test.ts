@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { isServer } from "../../src/node/services.ts";
 import { nodeNames } from "../../src/tester/workloads/test-options.ts";
-import { colourKinds } from "../../src/view/palette.ts";
+import { colourKinds, type ColourName } from "../../src/view/palette.ts";
 import { CLIENTS, lanesOf } from "../../src/view/pictures/space-time.ts";
 import { faultsAt, hearingAt, parentsAt } from "../../src/view/run/cluster.ts";
 import { readJournal } from "../../src/view/run/journal.ts";
@@ -10,12 +10,13 @@ import { makeRun, type Run } from "../../src/view/run/run.ts";
 import { playedUntil, selectMessages } from "../../src/view/run/selection.ts";
 import { findValue, valueOfJson, valuesIn } from "../../src/view/run/carried-values.ts";
 import { holdersOf, messagesWith, spreadOf, wayAmong } from "../../src/view/run/way.ts";
+import { isRecord } from "../support/json.ts";
 import { readerOf, recordRun } from "../support/view-run.ts";
 
 const TREE = { nodes: nodeNames(9), latencyMs: 100, rate: 60, timeLimitSeconds: 5, seed: 1 };
 
-describe("following a value", () => {
-  test("a push that carries several values belongs to each of them", async () => {
+describe("tracing a value", () => {
+  test("includes a batched push in the trace of every value it carries", async () => {
     const { run, events } = await recordRun(TREE, "tree");
     const carriers = new Map<string, Set<number>>();
     for (const { event, type, id, body } of events) {
@@ -37,18 +38,21 @@ describe("following a value", () => {
     ["tree", "broadcast", {}],
     ["tree", "add", { workload: "g-set" }],
     ["relay", "broadcast", { topology: "tree4" }],
-  ] as const)("each node of %s gets it once after its %s", async (strategy, type, setting) => {
-    const { run } = await recordRun({ ...TREE, ...setting }, strategy);
-    const { broadcastMs = NaN, moments } = spreadOf(run, 10);
-    expect(new Set(moments.map(({ node }) => node)).size).toBe(9);
-    expect(moments.every(({ isGain }) => isGain)).toBeTrue();
-    expect(holdersOf(run, 10, moments[0]?.timeMs).size).toBe(1);
-    // A client's request may wait behind a message of a node, for up to the latency.
-    expect((moments[0]?.timeMs ?? NaN) - broadcastMs).toBeLessThan(110);
-    expect(messagesWith(run, 10)[0]).toMatchObject({ type, kind: { isClient: true } });
-  });
+  ] as const)(
+    "under %s, each node gains the value once after the %s",
+    async (strategy, type, setting) => {
+      const { run } = await recordRun({ ...TREE, ...setting }, strategy);
+      const { broadcastMs = NaN, moments } = spreadOf(run, 10);
+      expect(new Set(moments.map(({ node }) => node)).size).toBe(9);
+      expect(moments.every(({ isGain }) => isGain)).toBeTrue();
+      expect(holdersOf(run, 10, moments[0]?.timeMs).size).toBe(1);
+      // A client request can queue behind a server message for up to one network latency.
+      expect((moments[0]?.timeMs ?? NaN) - broadcastMs).toBeLessThan(110);
+      expect(messagesWith(run, 10)[0]).toMatchObject({ type, kind: { isClient: true } });
+    },
+  );
 
-  test("what repeats it long after all nodes have it is not on its way", async () => {
+  test("ignores retransmissions long after every node has the value", async () => {
     const { run } = await recordRun(TREE, "flood");
     const messages = messagesWith(run, 10);
     expect(wayAmong(run, 10, messages)).toEqual(messages);
@@ -57,7 +61,7 @@ describe("following a value", () => {
 });
 
 test.each([20, 100, 5000])(
-  "a hop of %d ms is played for a second, and a pause of a minute for less than two",
+  "playback takes a second for a %d ms hop and under two seconds for an idle minute",
   async (latencyMs) => {
     const scenario = [0, 60_000].map((atMs) => {
       return { atMs, action: "broadcast", node: "n0", value: atMs } as const;
@@ -70,9 +74,11 @@ test.each([20, 100, 5000])(
     const wanted = { hiddenKinds, only: "", followed: undefined, told: undefined };
     const selected = selectMessages(run, wanted);
     expect(selected.hopMs).toBeWithin(latencyMs * 0.9, latencyMs + 3);
-    let [cursorMs, frames] = [0, 0];
+    let cursorMs = 0;
+    /** Plays 20 ms frames until the cursor reaches `endMs`, and returns the playback time. */
     const playTo = (endMs: number): number => {
-      for (frames = 0; cursorMs < endMs && frames < 1000; frames++) {
+      let frames = 0;
+      for (; cursorMs < endMs && frames < 1000; frames++) {
         cursorMs = playedUntil(run, selected, cursorMs, 20);
       }
       return frames * 20;
@@ -84,7 +90,7 @@ test.each([20, 100, 5000])(
   },
 );
 
-test("a value is found by its JSON, whatever it is", () => {
+test("findValue looks up values of any JSON type", () => {
   const given = [1.5, 7, "7", null, 1e21, { a: [1] }];
   const values = new Map(given.map((json) => [valueOfJson(json), json]));
   const found = given.map((json) => findValue({ values }, JSON.stringify(json)));
@@ -92,13 +98,13 @@ test("a value is found by its JSON, whatever it is", () => {
   expect(findValue({ values }, "1.25")).toBeUndefined();
 });
 
-test("a list under value carries values, and a single one does not", () => {
+test("valuesIn reads the `value` key only when it holds a list", () => {
   expect(valuesIn({ type: "read_ok", value: [3, "x"] })).toEqual([3, '"x"']);
   expect(valuesIn({ type: "add", element: 3 })).toEqual([3]);
   expect(valuesIn({ type: "write", value: 3 })).toEqual([]);
 });
 
-test("faults hit the nodes that the history names", async () => {
+test("faults have a time span and name the affected nodes", async () => {
   const faults = ["partition", "kill"] as const;
   const { run } = await recordRun(
     { ...TREE, timeLimitSeconds: 20, faults, nemesisIntervalSeconds: 3, killGroups: ["one"] },
@@ -114,7 +120,7 @@ test("faults hit the nodes that the history names", async () => {
   }
 });
 
-test("a node that breaks a rule is stopped from then on, to the end of the run", async () => {
+test("a node with a protocol violation is shown as down for the rest of the run", async () => {
   const { record, events } = await recordRun({ ...TREE, timeLimitSeconds: 1 }, "tree");
   const reader = readerOf(events.filter(({ timeMs }) => timeMs < 800));
   reader.log({ timeMs: 800, node: "n1", text: "Node n1 exited", isWrong: true });
@@ -129,21 +135,19 @@ test("a node that breaks a rule is stopped from then on, to the end of the run",
   expect(hearingAt(run, startMs - 1).killed.size).toBe(0);
 });
 
-test("a message keeps the type that it was sent with, whatever the spelling of its body", async () => {
+test("a message keeps its type when its body is oddly formatted or missing", async () => {
   const { record } = await recordRun({ ...TREE, timeLimitSeconds: 0 }, "tree");
   const head = { time: 1, event: "send", src: "n1", dest: "c1" };
-  const common = JSON.stringify({ ...head, id: 1, type: "read_ok" }).slice(0, -1);
-  const journal = `${common},"body":{ "in_reply_to": 1, "type": "read_ok" }}\n${JSON.stringify({
-    ...head,
-    id: 2,
-    type: "broadcast_ok",
-  })}\n`;
+  const prefix = JSON.stringify({ ...head, id: 1, type: "read_ok" }).slice(0, -1);
+  const withSpaces = `${prefix},"body":{ "in_reply_to": 1, "type": "read_ok" }}`;
+  const withoutBody = JSON.stringify({ ...head, id: 2, type: "broadcast_ok" });
+  const journal = `${withSpaces}\n${withoutBody}\n`;
   const { messages, kinds } = makeRun(record, readJournal(journal));
   expect(messages.map(({ type }) => type)).toEqual(["read_ok", "broadcast_ok"]);
   expect(kinds.map(({ name }) => name)).toEqual(["read", "broadcast"]);
 });
 
-test("a map has a tree only where nodes tell their parents, also if some were killed", async () => {
+test("parents are inferred for tree but not for relay, even when nodes are killed", async () => {
   const killGroups = ["one"] as const;
   const setting = { ...TREE, faults: ["kill"], killGroups, nemesisIntervalSeconds: 1 } as const;
   const hasTree = async (strategy: "tree" | "relay"): Promise<boolean> =>
@@ -160,26 +164,26 @@ function parentsOf(run: Run, atMs: number): unknown {
   return Object.fromEntries(parentsAt(run, [], atMs));
 }
 
-test("the parent of a node is whom it asks to acknowledge, until it treats that one as a child", async () => {
+test("a node's parent is the peer it requests acks from, until it stops requesting them", async () => {
   const { record: other } = await recordRun({ ...TREE, timeLimitSeconds: 0 }, "local");
   const record = { ...other, originMs: 0 };
   const asking = [push(0, "n1", "n0", true), push(1, "n2", "n1", true)];
   const run = makeRun(record, readerOf([...asking, push(2, "n0", "n1"), push(3, "n1", "n0")]));
   expect(parentsOf(run, 2)).toEqual({ n1: "n0", n2: "n1" });
   expect(parentsOf(run, 3)).toEqual({ n1: undefined, n2: "n1" });
-  // Where all ask all, there is no tree.
+  // If every push requests an ack, there is no tree.
   expect(parentsOf(makeRun(record, readerOf(asking)), 3)).toEqual({});
 });
 
-test("each kind of message has a colour, whatever it is called", () => {
-  const kinds = ["constructor", "push", "toString"].map(
-    (name): Parameters<typeof colourKinds>[0][0] => ({ id: `node ${name}`, colour: "muted" }),
+test("message kinds named after Object.prototype members get a colour too", () => {
+  const kinds: { id: string; colour: ColourName }[] = ["constructor", "push", "toString"].map(
+    (name) => ({ id: `node ${name}`, colour: "muted" }),
   );
   colourKinds(kinds);
   expect(kinds.map(({ colour }) => colour)).toEqual(["kind-1", "kind-0", "kind-2"]);
 });
 
-test("a journal that ends in half a line is read up to there, and says what was left out", () => {
+test("readJournal skips a partial last line and counts truncated events", () => {
   const line =
     '{"time":1,"event":"send","id":0,"src":"n1","dest":"n2","type":"x","body":{"type":"x"}}';
   const text = `${line}\n{"event":"truncated","missing":7}\n{"time":2,"eve`;
@@ -188,7 +192,7 @@ test("a journal that ends in half a line is read up to there, and says what was 
   expect(missingEvents).toBe(9);
 });
 
-test("without a journal there are values and faults, but no messages", async () => {
+test("a run without a journal has nodes and values but no messages", async () => {
   const { record } = await recordRun(TREE, "tree");
   const run = makeRun(record);
   expect([run.hasJournal, run.messages.length]).toEqual([false, 0]);
@@ -196,14 +200,14 @@ test("without a journal there are values and faults, but no messages", async () 
   expect(spreadOf(run, 10).moments).toHaveLength(9);
 });
 
-/** The values of a push, as far as it has runs of some. */
+/** The values in a push, extracted independently of `valuesIn`. */
 function valuesOf(body: unknown): readonly unknown[] {
-  const runs: unknown = Object(body).runs;
+  const runs = isRecord(body) ? body["runs"] : undefined;
   if (!Array.isArray(runs)) return [];
   return runs.flatMap((run: unknown) => (Array.isArray(run) ? run[3] : []));
 }
 
-test("a service is no node, and has the last line of the diagram", async () => {
+test("a service is not counted as a node and gets the last lane", async () => {
   const { record } = await recordRun({ ...TREE, timeLimitSeconds: 1 }, "local");
   const reader = readerOf([
     { timeMs: 0, event: "send", id: 0, src: "c1", dest: "n1", type: "read" },
@@ -218,7 +222,7 @@ test("a service is no node, and has the last line of the diagram", async () => {
   expect(["c1", "n1"].map(yOf)).toEqual([15, 35]);
 });
 
-test("a node that was killed has its parent again when it is back", async () => {
+test("a killed node regains its parent after a restart", async () => {
   const scenario = [
     { atMs: 1000, action: "kill", nodes: ["n1"] },
     { atMs: 2000, action: "restart", nodes: ["n1"] },

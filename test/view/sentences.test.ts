@@ -9,20 +9,20 @@ import { findValue } from "../../src/view/run/carried-values.ts";
 
 const GRID = { nodes: nodeNames(5), latencyMs: 100, rate: 5, timeLimitSeconds: 3, seed: 1 };
 
-test("a node is told with what it has, what it lacks, and its last messages", async () => {
+test("describeNode lists held values, missing values and recent messages", async () => {
   const scenario = [
     { atMs: 500, action: "broadcast", node: "n0", value: 7 },
     { atMs: 1000, action: "isolate", nodes: ["n1"] },
     { atMs: 1500, action: "broadcast", node: "n0", value: 8 },
   ] as const;
   const { run } = await recordRun({ ...GRID, rate: 0, scenario }, "relay");
-  expect(describeNode(run, "n1", 100)).toEqual(["n1 at 100 ms", "has nothing", "lacks nothing"]);
+  expect(describeNode(run, "n1", 100)).toEqual(["n1 at 100 ms", "has nothing", "missing nothing"]);
   expect(describeNode(run, "n1", 700).slice(0, 3)).toEqual([
     "n1 at 700 ms",
     "has 7",
-    "lacks nothing",
+    "missing nothing",
   ]);
-  expect(describeNode(run, "n1", 1900).slice(0, 3)).toEqual(["n1 at 1.9 s", "has 7", "lacks 8"]);
+  expect(describeNode(run, "n1", 1900).slice(0, 3)).toEqual(["n1 at 1.9 s", "has 7", "missing 8"]);
   expect(describeNode(run, "n0", 1900).at(-1)).toMatch(
     /^1\.5\d* s {2}→ n1 {2}broadcast 8 ✕ dropped$/u,
   );
@@ -31,7 +31,7 @@ test("a node is told with what it has, what it lacks, and its last messages", as
 test.each([
   [1, "They are on the node."],
   [2, "They are on both nodes."],
-])("values of %p nodes are told as they spread", async (count, end) => {
+])("describeCluster reports how far values have spread with %p node(s)", async (count, end) => {
   const scenario = [7, 8].map((value, index) => {
     return { atMs: 100 + 400 * index, action: "broadcast", value, node: "n0" } as const;
   });
@@ -39,9 +39,9 @@ test.each([
   const { run } = await recordRun(setting, "flood");
   const told = [0, 400, 900].map((atMs) => describeMoment(run, countsOf(run)(atMs), atMs));
   expect(told).toEqual([
-    "0 values broadcast by 0 ms. No fault.",
-    `Value 7 is on ${count === 1 ? "the node" : "both nodes"} at 400 ms. No fault.`,
-    `2 values broadcast by 900 ms. ${end} No fault.`,
+    "0 values broadcast by 0 ms. No active faults.",
+    `Value 7 is on ${count === 1 ? "the node" : "both nodes"} at 400 ms. No active faults.`,
+    `2 values broadcast by 900 ms. ${end} No active faults.`,
   ]);
 });
 
@@ -50,17 +50,17 @@ test.each([
   ["line", "line"],
   ["tree2", "tree"],
   ["total", "circle"],
-] as const)("the map of nodes in a %s is a %s", async (topology, layout) => {
+] as const)("the %s topology defaults to the %s layout", async (topology, layout) => {
   const { run } = await recordRun({ ...GRID, topology }, "flood");
   expect(layoutsOf(run, linksOf(run))[0]).toBe(layout);
 });
 
-test("nodes whose links are a tree have their parents there", async () => {
+test("parents are inferred from the links of a tree topology", async () => {
   const { run } = await recordRun({ ...GRID, topology: "tree2" }, "flood");
   expect([...parentsAt(run, linksOf(run), 0).values()]).toEqual(["n0", "n0", "n1", "n1"]);
 });
 
-describe("the way of a value", () => {
+describe("describeTrace", () => {
   const LINE = { ...GRID, topology: "line", rate: 0 } as const;
   const SENT = { atMs: 1000, action: "broadcast", node: "n1", value: 7 } as const;
 
@@ -72,49 +72,49 @@ describe("the way of a value", () => {
     return describeWay(run, findValue(run, "7") ?? -1);
   }
 
-  test("is told with how long it took", async () => {
+  test("reports how long the value took to reach every node", async () => {
     const way = await wayOf({ scenario: [SENT] }, "flood");
-    expect(way).toMatch(/^Value 7 is on all 5 nodes after [34]\d\d ms\.$/u);
+    expect(way).toMatch(/^Value 7 reached all 5 nodes in [34]\d\d ms\.$/u);
   });
 
-  test("that ends early is told with the reason for each node", async () => {
+  test("explains why nodes missed the value", async () => {
     expect(await wayOf({ scenario: [SENT] }, "local")).toBe(
-      "Only n1 got value 7: no message carried it on.",
+      "Only n1 received value 7: it was never forwarded.",
     );
     const cut = { atMs: 500, action: "cut", nodes: ["n0", "n1"], from: "rest" } as const;
     expect(await wayOf({ scenario: [cut, SENT] }, "relay")).toBe(
-      "Only n0 and n1 got value 7: the message to n2 was dropped, and no other followed.",
+      "Only n0 and n1 received value 7: the message to n2 was dropped, and the value was not sent again.",
     );
     const late = { atMs: 500, action: "cut", nodes: ["n0", "n1", "n2"], from: "rest" } as const;
     expect(await wayOf({ scenario: [late, SENT] }, "relay")).toBe(
-      "n3 and n4 end without value 7: the message to n3 was dropped, and no other followed.",
+      "n3 and n4 never received value 7: the message to n3 was dropped, and the value was not sent again.",
     );
     const kill = { atMs: 1500, action: "kill", nodes: ["n4"] } as const;
     expect(await wayOf({ scenario: [SENT, kill] }, "relay")).toBe("n4 lost value 7 when killed.");
   });
 });
 
-test("no node is said to have sent nothing where its messages are not understood", async () => {
+test("describeTrace gives no cause when it does not recognise the protocol", async () => {
   const sent = { atMs: 1000, action: "broadcast", node: "n1", value: 7 } as const;
   const { record, events } = await recordRun({ ...GRID, rate: 0, scenario: [sent] }, "local");
   const body = { type: "gossip", data: [7] };
   const gossip = { event: "send", id: 9999, src: "n1", dest: "n0", type: "gossip", body } as const;
   const text = JSON.stringify(body);
   const run = makeRun(record, readerOf([...events, { ...gossip, timeMs: 9000, text }]));
-  expect(describeWay(run, findValue(run, "7") ?? -1)).toBe("Only n1 got value 7.");
+  expect(describeWay(run, findValue(run, "7") ?? -1)).toBe("Only n1 received value 7.");
 });
 
-test("the figures of a run are those of its verdict", async () => {
+test("the viewer's metrics match the verdict's", async () => {
   const { run } = await recordRun({ ...GRID, rate: 20, faults: ["partition"] }, "relay");
   const figures = figuresOf(run);
   const rows = new Map(run.record.verdict.rows);
   const lost = run.record.verdict.suspects.find(({ name }) => name === "lost")?.values ?? [];
   expect(figures.lost).toBe(lost.length);
-  expect(rows.get("messages")).toStartWith((figures.perOperation ?? 0).toFixed(2));
-  expect(rows.get("latency")).toContain(`longest ${figures.longestLatencyMs} ms`);
+  expect(rows.get("server messages")).toStartWith((figures.perOperation ?? 0).toFixed(2));
+  expect(rows.get("stable latency")).toContain(`max ${figures.longestLatencyMs} ms`);
 });
 
-test("a request has the time until its answer, and none if there was no answer", async () => {
+test("a client request has a latency only if it got a reply", async () => {
   const { run } = await recordRun(
     {
       ...GRID,
@@ -126,7 +126,9 @@ test("a request has the time until its answer, and none if there was no answer",
   );
   const requests = requestsOf(run);
   expect(new Set(requests.map(({ message }) => message.type))).toEqual(new Set(["echo"]));
-  expect(requests.length).toBe(Number(/^\d+/u.exec(run.record.verdict.rows[0]?.[1] ?? "")?.[0]));
+  const operations = new Map(run.record.verdict.rows).get("operations") ?? "";
+  const [, ok, failed, indeterminate] = /^(\d+) ok, (\d+) failed, (\d+) /u.exec(operations) ?? [];
+  expect(requests).toHaveLength(Number(ok) + Number(failed) + Number(indeterminate));
   const answered = requests.filter(({ latencyMs }) => latencyMs !== undefined);
   expect(answered.length).toBeWithin(1, requests.length);
   expect(answered.every(({ latencyMs = -1 }) => latencyMs >= 0)).toBeTrue();
