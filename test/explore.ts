@@ -1,15 +1,15 @@
 /**
- * Runs small clusters through every schedule with at most so many deviations from the one of least
- * time, and demands of each what the strategy promises:
+ * Delay-bounded schedule explorer. Runs small clusters through every schedule with a bounded number of deviations
+ * from the fault-free one, and checks each strategy's guarantees:
  *
- *     bun test/explore.ts                          all scenarios, complete with two deviations
- *     bun test/explore.ts --seconds 60             besides, three at random, for so long altogether
- *     bun test/explore.ts --random --seconds 60    only those at random
+ *     bun test/explore.ts                          all scenarios, exhaustively with up to two deviations
+ *     bun test/explore.ts --seconds 60             the same, then 60 s of random schedules with three
+ *     bun test/explore.ts --random --seconds 60    only the random schedules
  *     bun test/explore.ts --scenario "tree 2" --deviations 3
  *     bun test/explore.ts --repeat "tree 3: 12 drop, 17 late"
- *     bun test/explore.ts --first                  until a schedule fails, few deviations first
+ *     bun test/explore.ts --first                  stop at the first failure, trying fewer deviations first
  *
- * Exits with 1 if a schedule fails. It is then shown as a list of steps, as simple as possible.
+ * If a schedule fails, it is shrunk and printed step by step, and the exit code is 1.
  */
 
 import { parseArgs } from "node:util";
@@ -32,7 +32,7 @@ const { values: options } = parseArgs({
   },
 });
 
-/** Schedules that were run. */
+/** Total number of schedules run. */
 let count = 0;
 
 function repeat(text: string): boolean {
@@ -52,7 +52,7 @@ function exploreAll(scenarios: readonly Scenario[], deviations: number): boolean
     const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
     console.log(
       `${failures.length > 0 ? "FAIL" : "ok  "} ${scenario.name}: ${schedules} schedules with up to ` +
-        `${deviations} deviations in ${seconds} s; agreed within ${Math.round(slowestMs)} ms`,
+        `${deviations} deviations in ${seconds} s; converged within ${Math.round(slowestMs)} ms`,
     );
     for (const text of failuresOf({ failures })) console.log(text);
     isGood &&= failures.length === 0;
@@ -68,17 +68,17 @@ function walkAll(scenarios: readonly Scenario[], deviations: number, seconds: nu
     const { schedules, failures } = walk(scenario, deviations, Number(options.seed), goesOn);
     count += schedules;
     const verdict = failures.length > 0 ? "FAIL" : "ok  ";
-    console.log(`${verdict} ${scenario.name}: ${schedules} schedules at random`);
+    console.log(`${verdict} ${scenario.name}: ${schedules} random schedules`);
     for (const text of failuresOf({ failures })) console.log(text);
     isGood &&= failures.length === 0;
   }
   return isGood;
 }
 
-/** Looks for any schedule that fails, first with few deviations and few nodes. */
+/** Prints the first failing schedule, trying fewer deviations and smaller clusters first. Returns true if none fails. */
 function findFirst(scenarios: readonly Scenario[], deviationsAtMost: number): boolean {
   for (let deviations = 1; deviations <= deviationsAtMost; deviations++) {
-    // With two deviations what can be found is found among few nodes.
+    // Beyond one deviation, skip four-node clusters: they are slow, and smaller ones expose the same bugs.
     const small = scenarios.filter(({ nodes }) => deviations === 1 || nodes < 4);
     for (const scenario of small.toSorted((one, other) => one.nodes - other.nodes)) {
       const [failure] = explore(scenario, { deviations }).failures;

@@ -1,4 +1,4 @@
-/** A schedule as a list of steps, and the command that runs it again. */
+/** Formats a schedule as a list of steps, with the command that reproduces it. */
 
 import { isRecord } from "../support/json.ts";
 import { type Deviation, deviationsText, deviationText } from "./deviations.ts";
@@ -7,10 +7,10 @@ import { runSchedule, type Shown } from "./schedule.ts";
 import { type Scenario } from "./scenarios.ts";
 import { shrink } from "./shrink.ts";
 
-/** Steps that follow the last deviation and are shown. */
+/** Number of steps shown after the last deviation. */
 const STEPS_AFTERWARDS = 60;
 
-/** A schedule in one line, as the command line takes it. */
+/** The one-line form that `--repeat` accepts. */
 function scheduleText(scenario: Scenario, deviations: readonly Deviation[]): string {
   return `${scenario.name}: ${deviationsText(deviations)}`;
 }
@@ -19,7 +19,7 @@ export function repeatCommand(scenario: Scenario, deviations: readonly Deviation
   return `bun test/explore.ts --repeat "${scheduleText(scenario, deviations)}"`;
 }
 
-/** Runs a schedule, and tells what happened, step by step, and what is wrong with it. */
+/** Runs a schedule and describes each step, followed by the failure if there is one. */
 export function describe(
   scenario: Scenario,
   deviations: readonly Deviation[],
@@ -32,12 +32,12 @@ export function describe(
     if (shown.step !== undefined && shown.step > last + stepsAfterwards) left++;
     else lines.push(stepText(shown));
   });
-  if (left > 0) lines.push(`… and ${left} steps more`);
+  if (left > 0) lines.push(`… and ${left} more steps`);
   const repeat = `repeat: ${repeatCommand(scenario, deviations)}`;
-  return [...lines, failure ?? "Nothing is wrong.", repeat].join("\n");
+  return [...lines, failure ?? "No violations.", repeat].join("\n");
 }
 
-/** The failures that were found, each as simple as possible and step by step. */
+/** Shrinks and describes each failure. */
 export function failuresOf({ failures }: Pick<Exploration, "failures">): string[] {
   return failures.map(({ scenario, deviations }) =>
     describe(scenario, shrink(scenario, deviations)),
@@ -52,7 +52,7 @@ function stepText({ timeMs, step, kind, node, source, line, deviation }: Shown):
 }
 
 function whatText(kind: Shown["kind"], node: string, source: string, line: string): string {
-  if (kind === "start") return `${node} is started again`;
+  if (kind === "start") return `${node} restarts`;
   if (kind === "timer") return `${node} runs its timers`;
   const message: unknown = JSON.parse(line);
   const body = isRecord(message) ? message["body"] : undefined;
@@ -60,7 +60,7 @@ function whatText(kind: Shown["kind"], node: string, source: string, line: strin
   return `${source} → ${node}  ${bodyText(body)}`;
 }
 
-/** `broadcast 1`, or `push runs [[n3,4711,0,[7]]], ask 300`: whatever a protocol says. */
+/** Formats any message body compactly: `broadcast 1`, `push runs [[n3,4711,0,[7]]], ask 300`. */
 function bodyText(body: Readonly<Record<string, unknown>>): string {
   const { type, message, msg_id: _, ...others } = body;
   const members = Object.entries(others).map(

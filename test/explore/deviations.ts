@@ -1,11 +1,11 @@
 /**
- * What a schedule does differently from the one of least time. A schedule is written as its
- * deviations, each with the number of the step that it befalls: `tree 3: 12 drop, 17 late`.
+ * The ways a schedule can deviate from the fault-free one, in which every event happens as early as possible. A
+ * schedule is written as its deviations, each with the step it applies to: `tree 3: 12 drop, 17 late`.
  */
 
 import { type BeliefName, BELIEFS } from "./beliefs.ts";
 
-/** A message between nodes, a client's broadcast, or a timer of a node. */
+/** A step delivers a message between nodes, delivers a client request, or fires a node's timers. */
 export type StepKind = "message" | "request" | "timer";
 
 type HarmKind =
@@ -21,11 +21,11 @@ type HarmKind =
   | "pause"
   | "freeze";
 
-/** Harm, or what the node that gets a message wrongly believes of its sender from then on. */
+/** A fault, or a corruption of what the receiver believes about the sender. */
 export type DeviationKind = HarmKind | BeliefName;
 
 interface Harm {
-  /** To which steps it can be done. */
+  /** The kinds of step it can apply to. */
   readonly of: readonly StepKind[];
   readonly text: string;
 }
@@ -34,22 +34,21 @@ const ANY: readonly StepKind[] = ["message", "request", "timer"];
 
 const HARMS: Readonly<Record<HarmKind, Harm>> = {
   drop: { of: ["message"], text: "the message is lost" },
-  twice: { of: ["message"], text: "the message comes again 150 ms later" },
-  behind: { of: ["message", "request"], text: "it comes behind the next step of its node" },
-  late: { of: ANY, text: "it comes 700 ms later, a timer 300 ms" },
-  cut: { of: ["message"], text: "this message and others of its direction are lost for 4 s" },
-  part: { of: ["message"], text: "the same in both directions" },
-  sever: { of: ["message"], text: "these two nodes never hear each other again" },
-  kill: { of: ANY, text: "the node is killed; back after 50 ms" },
-  down: { of: ANY, text: "the node is killed; back after 4 s" },
-  pause: { of: ANY, text: "the node stands still for 700 ms" },
-  freeze: { of: ANY, text: "the node stands still for 4 s" },
+  twice: { of: ["message"], text: "the message is delivered again 150 ms later" },
+  behind: { of: ["message", "request"], text: "reordered after the node's next step" },
+  late: { of: ANY, text: "delayed by 700 ms, or 300 ms for a timer" },
+  cut: { of: ["message"], text: "the link drops messages in this direction for 4 s" },
+  part: { of: ["message"], text: "the link drops messages in both directions for 4 s" },
+  sever: { of: ["message"], text: "the link fails permanently in both directions" },
+  kill: { of: ANY, text: "the node is killed and restarts after 50 ms" },
+  down: { of: ANY, text: "the node is killed and restarts after 4 s" },
+  pause: { of: ANY, text: "the node is paused for 700 ms" },
+  freeze: { of: ANY, text: "the node is paused for 4 s" },
 };
 
-/** Milliseconds. */
 export const TWICE_MS = 150;
 export const LATE_MS = 700;
-/** Less than what an Alarm takes for a sleep: a longer delay is a pause. */
+/** Short enough not to be detected as a stall. The `pause` deviation covers longer delays. */
 export const LATE_TIMER_MS = 300;
 export const CUT_MS = 4000;
 export const KILL_MS = 50;
@@ -58,7 +57,7 @@ export const PAUSE_MS = 700;
 export const FREEZE_MS = 4000;
 
 export interface Deviation {
-  /** The number of the step, counted from 0 in the schedule with all earlier deviations. */
+  /** Zero-based step number, in the schedule that results from all earlier deviations. */
   readonly step: number;
   readonly kind: DeviationKind;
 }
@@ -71,9 +70,9 @@ function isHarm(name: string): name is HarmKind {
   return Object.hasOwn(HARMS, name);
 }
 
-/** What is done to a step, for people. */
+/** A human-readable explanation of a deviation. */
 export function deviationText(kind: DeviationKind): string {
-  if (isBelief(kind)) return `from now on it believes of the sender: ${BELIEFS[kind].text}`;
+  if (isBelief(kind)) return `the node now believes that the sender ${BELIEFS[kind].text}`;
   return HARMS[kind].text;
 }
 
@@ -86,19 +85,19 @@ export function isFor(kind: DeviationKind, step: StepKind): boolean {
   return isBelief(kind) ? step === "message" : HARMS[kind].of.includes(step);
 }
 
-/** `12 drop, 17 late`; "nothing" for the schedule of least time. */
+/** Formats deviations as `12 drop, 17 late`, or "nothing" if there are none. */
 export function deviationsText(deviations: readonly Deviation[]): string {
   if (deviations.length === 0) return "nothing";
   return deviations.map(({ step, kind }) => `${step} ${kind}`).join(", ");
 }
 
-/** Reads what `deviationsText` wrote. Throws an Error that says what it cannot read. */
+/** The inverse of `formatDeviations`. Throws on invalid input. */
 export function parseDeviations(text: string): Deviation[] {
   if (text.trim() === "nothing" || text.trim() === "") return [];
   return text.split(",").map((part) => {
     const [step = "", kind = "", ...rest] = part.trim().split(/\s+/u);
     if (!/^\d+$/u.test(step) || (!isHarm(kind) && !isBelief(kind)) || rest.length > 0) {
-      throw new Error(`Cannot read the deviation ${JSON.stringify(part.trim())}`);
+      throw new Error(`Invalid deviation ${JSON.stringify(part.trim())}`);
     }
     return { step: Number(step), kind };
   });

@@ -1,7 +1,4 @@
-/**
- * The strategies that stand beside the tree. `bun test/explore.ts` runs them with two deviations, and
- * those of four nodes.
- */
+/** Strategies other than `tree`. `bun test/explore.ts` goes further, with two deviations and four nodes. */
 
 import { describe, expect, test } from "bun:test";
 import { failuresOf } from "./describe.ts";
@@ -13,7 +10,7 @@ const NAMES = PROMISING.filter(({ strategy, nodes }) => strategy !== "tree" && n
 );
 
 describe("direct, retry and resend", () => {
-  test.each(NAMES)("%s keeps its promises in every schedule with one deviation", (name) => {
+  test.each(NAMES)("%s meets its guarantees in every schedule with one deviation", (name) => {
     expect(failuresOf(explore(scenarioOf(name), { deviations: 1 }))).toEqual([]);
   });
 });

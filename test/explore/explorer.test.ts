@@ -1,32 +1,32 @@
-/** The explorer must find what is wrong: here in strategies that are known to break promises. */
+/** Tests the explorer itself, mostly against strategies with known flaws. */
 
 import { describe, expect, test } from "bun:test";
 import { deviationsText, KINDS, parseDeviations } from "./deviations.ts";
-import { describe as tell } from "./describe.ts";
+import { describe as describeSchedule } from "./describe.ts";
 import { explore } from "./explorer.ts";
 import { runSchedule } from "./schedule.ts";
 import { scenarioOf } from "./scenarios.ts";
 import { shrink } from "./shrink.ts";
 import { walk } from "./walk.ts";
 
-describe("what strategies of the chapter lose", () => {
-  test.each(["relay 2", "flood 2"])("%s loses a value if one message is lost", (name) => {
+describe("finds the known flaws of the tutorial strategies", () => {
+  test.each(["relay 2", "flood 2"])("%s loses a value if one message is dropped", (name) => {
     const { failures, schedules } = explore(scenarioOf(name), { deviations: 1 });
     expect(failures).toHaveLength(1);
     expect(deviationsText(failures[0]?.deviations ?? [])).toBe("1 drop");
-    expect(failures[0]?.text).toStartWith("No agreement after 5600 ms: n1 has 2 3, n2 has 1 2 3");
+    expect(failures[0]?.text).toStartWith("Not converged after 5600 ms: n1 has 2 3, n2 has 1 2 3");
     expect(schedules).toBeLessThan(20);
   });
 
-  test("local loses everything, and storm never falls silent, without any deviation", () => {
-    expect(runSchedule(scenarioOf("local 2"), []).failure).toStartWith("No agreement");
+  test("local never converges and storm never quiesces, even without deviations", () => {
+    expect(runSchedule(scenarioOf("local 2"), []).failure).toStartWith("Not converged");
     expect(runSchedule(scenarioOf("storm 2"), []).failure).toStartWith(
-      "The cluster should be silent",
+      "The cluster did not quiesce",
     );
   });
 
   test.each(["retry 2", "resend 2"])(
-    "%s loses what a node that is killed had acknowledged",
+    "%s loses values that a killed node had acknowledged",
     (name) => {
       const scenario = scenarioOf(name);
       const kinds = [...scenario.kinds, "kill" as const];
@@ -37,8 +37,8 @@ describe("what strategies of the chapter lose", () => {
 });
 
 describe("a schedule", () => {
-  test("is told as a list of steps, with the command that repeats it", () => {
-    const text = tell(scenarioOf("relay 2"), [{ step: 1, kind: "drop" }]);
+  test("is described step by step, with a command to reproduce it", () => {
+    const text = describeSchedule(scenarioOf("relay 2"), [{ step: 1, kind: "drop" }]);
     expect(text.split("\n")).toEqual([
       "    0      0 ms  c1 → n2  broadcast 1",
       "    1    100 ms  n2 → n1  broadcast 1  (drop: the message is lost)",
@@ -48,35 +48,35 @@ describe("a schedule", () => {
       "    5    550 ms  n2 → n1  broadcast 3",
       "    6   1000 ms  n1 runs its timers",
       "    7   1000 ms  n2 runs its timers",
-      "No agreement after 5600 ms: n1 has 2 3, n2 has 1 2 3; owed are 1 2 3",
+      "Not converged after 5600 ms: n1 has 2 3, n2 has 1 2 3; expected 1 2 3",
       'repeat: bun test/explore.ts --repeat "relay 2: 1 drop"',
     ]);
   });
 
-  test("is read as it is written", () => {
+  test("round-trips through its text form, and invalid text is rejected", () => {
     const deviations = KINDS.map((kind, step) => `${step} ${kind}`).join(", ");
     expect(deviationsText(parseDeviations(deviations))).toBe(deviations);
     expect(parseDeviations("nothing")).toEqual([]);
-    expect(() => parseDeviations("3 drops")).toThrow('Cannot read the deviation "3 drops"');
+    expect(() => parseDeviations("3 drops")).toThrow('Invalid deviation "3 drops"');
     expect(() => scenarioOf("tree 99")).toThrow(
-      'Cannot find the scenario "tree 99": there are tree 2',
+      'Unknown scenario "tree 99". Choose one of: tree 2',
     );
   });
 
-  test("is shrunk: deviations are left out, moved to earlier steps, and made simpler", () => {
+  test("shrinks by removing, weakening and moving deviations earlier", () => {
     const deviations = parseDeviations("0 behind, 2 part");
     expect(runSchedule(scenarioOf("relay 2"), deviations).failure).toBeDefined();
     expect(deviationsText(shrink(scenarioOf("relay 2"), deviations))).toBe("1 drop");
   });
 
-  test("with a deviation of a step that is not there is no failure to shrink to", () => {
+  test("is not applicable if a deviation targets a missing or unsuitable step", () => {
     expect(runSchedule(scenarioOf("relay 2"), [{ step: 500, kind: "drop" }]).isPossible).toBe(
       false,
     );
     expect(runSchedule(scenarioOf("relay 2"), [{ step: 0, kind: "drop" }]).isPossible).toBe(false);
   });
 
-  test("is drawn at random where there are too many, with as many deviations as wanted", () => {
+  test("can be sampled at random, with the requested number of deviations", () => {
     for (const name of ["tree 2", "mistaken 2", "retry 2"]) {
       let left = 5;
       const { schedules, failures } = walk(scenarioOf(name), 3, 1, () => left-- > 0);
@@ -87,8 +87,9 @@ describe("a schedule", () => {
     expect(failures).toHaveLength(1);
   });
 
-  test("runs in the same way each time", () => {
+  test("is deterministic", () => {
     const deviations = parseDeviations("5 down, 20 late");
-    expect(tell(scenarioOf("tree 3"), deviations)).toBe(tell(scenarioOf("tree 3"), deviations));
+    const first = describeSchedule(scenarioOf("tree 3"), deviations);
+    expect(describeSchedule(scenarioOf("tree 3"), deviations)).toBe(first);
   });
 });

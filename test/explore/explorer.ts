@@ -1,4 +1,4 @@
-/** Runs all schedules of a scenario with at most so many deviations. */
+/** Exhaustively runs a scenario's schedules, up to a given number of deviations. */
 
 import { type Deviation, type DeviationKind, isFor, type StepKind } from "./deviations.ts";
 import { runSchedule } from "./schedule.ts";
@@ -12,26 +12,26 @@ export interface Failure {
 
 export interface Exploration {
   readonly schedules: number;
-  /** The longest time that nodes took to agree. */
+  /** The longest convergence time of any schedule. */
   readonly slowestMs: number;
-  /** The first that were found. */
+  /** In the order found, up to `maxFailures`. */
   readonly failures: readonly Failure[];
-  /** Whether all schedules were run. */
+  /** False if the exploration stopped early. */
   readonly isComplete: boolean;
 }
 
 export interface Bounds {
   readonly deviations: number;
-  /** Stops when so many schedules have failed. */
+  /** Stop after this many failing schedules. Defaults to 1. */
   readonly failuresAtMost?: number;
-  /** Called before each schedule; false stops the exploration. */
+  /** Called before each schedule. Return false to stop. */
   readonly goesOn?: () => boolean;
 }
 
 /**
- * Runs the schedule of least time, then all with one deviation, and so on, so that what fails first
- * is short. Those with one more are found by running their beginnings again: that is cheap, since
- * there are far fewer of those.
+ * Explores by iterative deepening: no deviations, then one, and so on, so the first failure found is a short one.
+ * Each depth reruns the shallower schedules to find their choice points, which is cheap because there are far
+ * fewer of them.
  */
 export function explore(scenario: Scenario, bounds: Bounds): Exploration {
   return new Explorer(scenario, bounds).explore();
@@ -62,7 +62,7 @@ class Explorer {
     };
   }
 
-  /** Runs all schedules that begin with these deviations and have `more` besides. */
+  /** Runs every schedule that extends `deviations` by exactly `remaining` more. */
   #visit(deviations: readonly Deviation[], more: number): void {
     const { goesOn, failuresAtMost = 1 } = this.#bounds;
     if (this.#failures.length >= failuresAtMost || goesOn?.() === false) {
@@ -77,7 +77,7 @@ class Explorer {
       if (text !== undefined) this.#failures.push({ scenario: this.#scenario, deviations, text });
       return;
     }
-    // What follows a schedule that fails would fail for the same reason.
+    // Extensions of a failing schedule would fail for the same reason.
     if (run.failure !== undefined) return;
     for (const { step, kind: stepKind } of run.choices) {
       for (const kind of this.#kinds[stepKind])
@@ -86,7 +86,7 @@ class Explorer {
   }
 }
 
-/** What is done to the steps of a scenario, by their kind. */
+/** The deviations that a scenario allows for each kind of step. */
 export function kindsOf(scenario: Scenario): Record<StepKind, readonly DeviationKind[]> {
   const kindsFor = (step: StepKind): readonly DeviationKind[] =>
     scenario.kinds.filter((kind) => isFor(kind, step));

@@ -1,12 +1,14 @@
-/** A node of an explored cluster, in one or more lives, behind a host that the explorer drives. */
+/** One node of the explored cluster, across restarts. Implements `Host` so that the explorer controls its IO and clock. */
 
 import { drainMicrotasks } from "bun:jsc";
+import { type Gossip } from "../../src/broadcast/gossip/gossip.ts";
 import { BroadcastServer } from "../../src/broadcast/server.ts";
 import { STRATEGIES } from "../../src/broadcast/strategies/index.ts";
+import { tree } from "../../src/broadcast/strategies/tree.ts";
 import { type Host, type Keep, type LogLevel } from "../../src/node/host.ts";
 import { Node } from "../../src/node/node.ts";
 import { xorshift32 } from "../../src/testing/xorshift.ts";
-import { type BeliefName, BELIEFS, type Knowledge, startTree } from "./beliefs.ts";
+import { type BeliefName, BELIEFS } from "./beliefs.ts";
 import { type Scenario } from "./scenarios.ts";
 
 export interface Surroundings {
@@ -25,19 +27,19 @@ export class Member implements Host {
   readonly #surroundings: Surroundings;
   #node: Node;
   #server: BroadcastServer;
-  /** Where its strategy is `tree`. */
-  #knowledge: Knowledge | undefined;
-  /** What its lives kept on disk. What a step says is said when the step is on disk. */
+  /** Set only for the `tree` strategy. */
+  #knowledge: Gossip | undefined;
+  /** The simulated disk, which survives restarts. A step's records are durable before its messages are sent. */
   readonly #records: string[] = [];
   #lives = 0;
   #state = 0;
   wakeMs: number = Infinity;
-  /** It does nothing before this time. */
+  /** The node is paused until this time. */
   stillUntilMs: number = -Infinity;
-  /** Its timers run no sooner than this. */
+  /** The node's timers are delayed until this time. */
   timersLateUntilMs: number = -Infinity;
   isDown: boolean = false;
-  /** How many values it was last seen to have. */
+  /** Number of values it held after its last step. */
   sizeSeen: number = 0;
 
   constructor(
@@ -54,7 +56,7 @@ export class Member implements Host {
     [this.#node, this.#server] = this.#born();
   }
 
-  /** Starts the node, and tells it its name; a node that is started again gets no more than that. */
+  /** Starts or restarts the node and sends it `init`. A restarted node gets no `topology` message. */
   start(): void {
     if (this.isDown) [this.#node, this.#server] = this.#born();
     this.isDown = false;
@@ -89,7 +91,7 @@ export class Member implements Host {
     return [...this.#server.values];
   }
 
-  /** From now on it is wrong about another node. Only nodes of `tree` can be. */
+  /** Corrupts this node's view of a peer. Has no effect unless the strategy is `tree`. */
   err(about: string, belief: BeliefName): void {
     if (this.isDown || this.#knowledge === undefined) return;
     BELIEFS[belief].err(this.#knowledge, about);
@@ -135,7 +137,7 @@ export class Member implements Host {
     const node = new Node(this);
     const { strategy, fanout } = this.#scenario;
     const server = new BroadcastServer(node, (verbs) => {
-      if (strategy === "tree") this.#knowledge = startTree(verbs, fanout);
+      if (strategy === "tree") this.#knowledge = tree(verbs, { fanout });
       else STRATEGIES[strategy].make(verbs);
     });
     return [node, server];

@@ -1,11 +1,11 @@
 /**
- * Breaks the protocol on purpose, in one place at a time, and shows that the explorer finds it:
+ * Mutation testing for the explorer: injects one protocol bug at a time and checks that the explorer catches it.
  *
- *     bun test/explore/mutations.ts            all of them
- *     bun test/explore/mutations.ts gap        those with this in their name
+ *     bun test/explore/mutations.ts            all mutations
+ *     bun test/explore/mutations.ts parent     only those with "parent" in their name
  *
- * A mutation is a piece of a source and what stands there instead. The source itself is not touched:
- * the explorer runs in a process that loads it with the replacement.
+ * A mutation replaces a snippet of source code. No file is modified: the explorer runs in a child process, where a
+ * Bun plugin applies the replacement on load.
  */
 
 import { join } from "node:path";
@@ -13,67 +13,67 @@ import { plugin } from "bun";
 
 export interface Mutation {
   readonly name: string;
-  /** Below `src/broadcast`. */
+  /** Path relative to `src/broadcast`. */
   readonly file: string;
   readonly from: string;
   readonly to: string;
-  /** Where it shows, if the explorer would come to that late. */
+  /** A scenario that exposes the bug, if searching all of them would be slow. */
   readonly scenario?: string;
 }
 
 export const MUTATIONS: readonly Mutation[] = [
   {
-    name: "an acknowledgement counts one value too many",
+    name: "acknowledgements are off by one",
     file: "gossip/logs.ts",
     from: "return runText(this.origin, this.length,",
     to: "return runText(this.origin, this.length + 1,",
   },
   {
-    name: "a value that overtook another does not wait for it",
+    name: "out-of-order values are appended instead of buffered",
     file: "gossip/logs.ts",
     from: "if (index > this.length) this.early.set(index, value);",
     to: "if (index > this.length) this.#values.push(value);",
   },
   {
-    name: "what was lost is not sent again",
+    name: "lost values are not retransmitted",
     file: "gossip/peer.ts",
     from: "for (const log of logs) this.sent.set(log, this.has.get(log) ?? 0);",
     to: "",
   },
   {
-    name: "what a restarted node had counts as what it has",
+    name: "a restarted peer is assumed to still have its values",
     file: "gossip/gossip.ts",
     from: "peer.has.clear();",
     to: "",
   },
   {
-    name: "an overdue answer is not asked for",
+    name: "an overdue acknowledgement triggers no sync request",
     file: "gossip/gossip.ts",
     from: "if (this.#isDue(peer)) this.ask(peer);",
     to: "",
   },
   {
-    name: "a parent is never given up",
+    name: "an unresponsive parent is never replaced",
     file: "strategies/tree.ts",
     from: "(isAstray || gossip.isLate(parent))",
     to: "isAstray",
     scenario: "tree 3",
   },
   {
-    name: "nodes without their parent ask nobody else",
+    name: "an orphan does not look for a new parent",
     file: "strategies/tree.ts",
     from: "const asked = new Set([...names.slice(0, FIRST_NAMES), names[node.random() % names.length]]);",
     to: "const asked: string[] = [];",
     scenario: "tree 3",
   },
   {
-    name: "a parent tells silent children nothing",
+    name: "a parent sends no heartbeats",
     file: "strategies/tree.ts",
     from: "else if (peer !== parent && now - peer.toldMs > HEARTBEAT_MS) gossip.tell(peer);",
     to: "",
   },
   {
-    name: "nodes of direct do not compare what they have",
+    name: "direct skips anti-entropy",
     file: "strategies/direct.ts",
     from: "if (peer !== undefined) gossip.ask(peer);",
     to: "",
@@ -81,21 +81,23 @@ export const MUTATIONS: readonly Mutation[] = [
   },
 ];
 
-/** For one mutation. */
+/** Time limit per mutation. */
 const SECONDS_AT_MOST = 300;
 
 const ROOT = join(import.meta.dir, "../..");
 
-/** A source with the mutation. Throws an Error if what it replaces is not there exactly once. */
+/** Applies a mutation to source text. Throws unless its snippet occurs exactly once. */
 function mutate(source: string, { name, from, to }: Mutation): string {
   const pieces = source.split(from);
   if (pieces.length !== 2) {
-    throw new Error(`Cannot mutate so that ${name}: ${from} is there ${pieces.length - 1} times`);
+    throw new Error(
+      `Cannot apply "${name}": expected one match for ${from}, found ${pieces.length - 1}`,
+    );
   }
   return pieces.join(to);
 }
 
-/** What the explorer says of a mutation: its first failure, or that there is none. */
+/** Runs the explorer on a mutant. Returns the command that reproduces the first failure, else stderr or "not caught". */
 export function runExplorer(mutation: Mutation, deviations = 2): string {
   const preload = ["--preload", import.meta.path];
   const args = ["test/explore.ts", "--first", "--deviations", String(deviations)];
@@ -107,11 +109,16 @@ export function runExplorer(mutation: Mutation, deviations = 2): string {
   });
   const said = stdout.toString().trim();
   const found = said.split("\n").findLast((line) => line.includes("--repeat"));
-  return found ?? (stderr.toString() || "not found");
+  return found ?? (stderr.toString() || "not caught");
 }
 
 function main(): void {
-  const chosen = MUTATIONS.filter(({ name }) => name.includes(process.argv[2] ?? ""));
+  const filter = process.argv[2] ?? "";
+  const chosen = MUTATIONS.filter(({ name }) => name.includes(filter));
+  if (chosen.length === 0) {
+    console.error(`No mutation has "${filter}" in its name.`);
+    process.exit(1);
+  }
   let missed = 0;
   for (const mutation of chosen) {
     const startMs = performance.now();
@@ -120,11 +127,11 @@ function main(): void {
     const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
     console.log(`${mutation.name}\n    ${found} (${seconds} s)`);
   }
-  console.log(`${chosen.length - missed} of ${chosen.length} were found`);
+  console.log(`${chosen.length - missed} of ${chosen.length} mutations caught`);
   process.exit(missed > 0 ? 1 : 0);
 }
 
-/** In the explorer's process, which loads this file first, one source is seen with the mutation. */
+/** Registers the plugin that applies the mutation. Runs in the child process, which preloads this file. */
 function plant(mutation: Mutation): void {
   const path = join(ROOT, "src/broadcast", mutation.file);
   plugin({

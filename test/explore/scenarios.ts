@@ -1,4 +1,4 @@
-/** The small clusters that are explored, and what each promises. */
+/** The small clusters to explore, and the guarantees each must meet. */
 
 import { type StrategyName } from "../../src/broadcast/strategies/index.ts";
 import { repairWithinMs, SILENT_MESSAGES_A_SECOND } from "../simulator/limits.ts";
@@ -14,35 +14,35 @@ import {
 
 export interface Broadcast {
   readonly atMs: number;
-  /** The place of the node in the list of names. */
+  /** Index of the node that receives the request. */
   readonly node: number;
   readonly value: number;
 }
 
 export interface Scenario {
-  /** As the command line calls it: `tree 3`. */
+  /** The name used on the command line, such as `tree 3`. */
   readonly name: string;
   readonly strategy: StrategyName;
   readonly nodes: number;
-  /** What a message takes if nothing is done to it. */
+  /** Message latency in the absence of deviations. */
   readonly latencyMs: number;
   readonly fanout?: number;
   readonly broadcasts: readonly Broadcast[];
-  /** Whether a node that is killed keeps what it knows: then nothing may be lost with it. */
+  /** True if nodes persist their state, in which case a kill must not lose any value. */
   readonly hasDisks?: boolean;
-  /** Steps until so long after the last deviation, and what it caused, can be deviated from. */
+  /** Further deviations may occur up to this long after the previous one's effects end. */
   readonly horizonMs: number;
-  /** What is done to it: what its strategy promises to bear. */
+  /** The deviations that the strategy claims to tolerate. */
   readonly kinds: readonly DeviationKind[];
-  /** So long after the network is fair again all nodes agree. */
+  /** Deadline for convergence, measured from the end of the last fault. */
   readonly agreeWithinMs: (deviations: readonly Deviation[]) => number;
-  /** So long after that nobody says more than what a silent cluster says. */
+  /** Time allowed after convergence for the cluster to quiesce. */
   readonly settleMs: number;
-  /** Messages a node and second from then on. */
+  /** Maximum messages per node per second once quiescent. */
   readonly silentMessagesASecond: number;
 }
 
-/** The first value finds a cluster that knows no round trips, the others one that does. */
+/** The first value is broadcast before any RTT has been measured, the later ones while estimates form. */
 function broadcastsAmong(nodes: number, latencyMs: number): readonly Broadcast[] {
   return [
     { atMs: 0, node: 1, value: 1 },
@@ -51,13 +51,12 @@ function broadcastsAmong(nodes: number, latencyMs: number): readonly Broadcast[]
   ];
 }
 
-/** The latency of all scenarios that name no other. */
 const LATENCY_MS = 100;
 
-/** What is late, or was asked by a node that stood still, has been answered by then. */
+/** Long enough for delayed messages and requests from paused nodes to get their replies. */
 const SETTLE_MS = 10_000;
 
-/** For how long a deviation lets a message wait, which others take for a round trip. */
+/** How long each deviation delays a message. Peers mistake the delay for RTT, which lengthens their timeouts. */
 const STANDSTILLS_MS: Partial<Record<DeviationKind, number>> = {
   late: LATE_MS,
   pause: PAUSE_MS,
@@ -83,7 +82,7 @@ function repairedWithinMs(
   );
 }
 
-/** Two nodes that never hear each other again promise nothing. */
+/** All network and process faults. Two-node clusters skip `sever`, since they could never converge after it. */
 function ordinaryKinds(nodes: number): readonly DeviationKind[] {
   return KINDS.filter((kind) => !isBelief(kind) && (kind !== "sever" || nodes > 2));
 }
@@ -95,7 +94,7 @@ function treeOf(nodes: number, fanout?: number, latencyMs: number = LATENCY_MS):
     strategy: "tree",
     nodes,
     latencyMs,
-    // An orphan that hears only its own descendants finds no other place.
+    // Chains skip `sever` too: an orphan that can reach only its own descendants cannot rejoin the tree.
     kinds: ordinaryKinds(fanout === undefined ? nodes : 2),
     ...(fanout !== undefined && { fanout }),
     broadcasts: broadcastsAmong(nodes, latencyMs),
@@ -107,7 +106,7 @@ function treeOf(nodes: number, fanout?: number, latencyMs: number = LATENCY_MS):
   };
 }
 
-/** Nodes err, and messages get lost: all agree within a minute. */
+/** Corrupted peer state combined with message loss. The cluster must still converge within a minute. */
 function mistakenOf(nodes: number): Scenario {
   const losses = new Set<DeviationKind>(["drop", "cut", "part"]);
   return {
@@ -136,8 +135,8 @@ function directOf(nodes: number): Scenario {
 }
 
 /**
- * A strategy of the chapter. `retry` and `resend` resend every second; with a killed node they lose
- * what it had acknowledged to others.
+ * A scenario for one of the tutorial strategies. `retry` and `resend` retransmit every second. Kills are excluded,
+ * because a killed node loses values that it has already acknowledged to its peers.
  */
 function chapterOf(strategy: StrategyName, nodes: number): Scenario {
   return {
@@ -154,12 +153,12 @@ function chapterOf(strategy: StrategyName, nodes: number): Scenario {
   };
 }
 
-/** As without disks, but what a killed node had acknowledged is owed as well. */
+/** The same scenario with disks, so values acknowledged by a killed node must survive too. */
 function durable(scenario: Scenario): Scenario {
   return { ...scenario, name: `durable ${scenario.name}`, hasDisks: true };
 }
 
-/** The scenarios of strategies that promise to lose nothing. */
+/** Scenarios for the strategies that guarantee delivery. */
 export const PROMISING: readonly Scenario[] = [
   treeOf(2),
   treeOf(3),
@@ -184,16 +183,16 @@ export const PROMISING: readonly Scenario[] = [
   chapterOf("resend", 4),
 ];
 
-/** The scenarios of strategies that lose values, or never fall silent. */
+/** Scenarios for the strategies that are known to lose values or never quiesce. */
 const BREAKING: readonly Scenario[] = (["local", "storm", "flood", "relay"] as const).map(
   (strategy) => chapterOf(strategy, 2),
 );
 
-/** Throws an Error if there is none of that name. */
+/** Looks up a scenario by name. Throws if it does not exist. */
 export function scenarioOf(name: string): Scenario {
   const scenarios = [...PROMISING, ...BREAKING];
   const scenario = scenarios.find((each) => each.name === name);
   if (scenario !== undefined) return scenario;
   const names = scenarios.map((each) => each.name).join(", ");
-  throw new Error(`Cannot find the scenario ${JSON.stringify(name)}: there are ${names}`);
+  throw new Error(`Unknown scenario ${JSON.stringify(name)}. Choose one of: ${names}`);
 }

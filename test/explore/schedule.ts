@@ -1,7 +1,6 @@
 /**
- * Runs one schedule: a cluster from its start, step by step in the order of least time but for the
- * deviations, until all nodes agree and then long enough to see that they fall silent. The nodes are
- * deterministic, so the list of deviations says everything.
+ * Runs one schedule. Events happen in time order, apart from the given deviations, until the cluster converges and
+ * has been observed to quiesce. Nodes are deterministic, so the deviations fully determine the run.
  */
 
 import { Demands, SILENCE_MS } from "./demands.ts";
@@ -23,10 +22,10 @@ import {
 import { Member, type Surroundings } from "./member.ts";
 import { type Scenario } from "./scenarios.ts";
 
-/** Something that will come to a node. */
+/** An event waiting to be delivered to a node. */
 interface Coming {
   timeMs: number;
-  /** Decides between two at the same time: the lower comes first. */
+  /** Breaks ties between simultaneous events; lower goes first. */
   order: number;
   readonly kind: StepKind | "start";
   readonly member: Member;
@@ -34,16 +33,16 @@ interface Coming {
   readonly line: string;
 }
 
-/** A step that may be deviated from. */
+/** A step at which a further deviation could be applied. */
 export interface Choice {
   readonly step: number;
   readonly kind: StepKind;
 }
 
-/** What happened, for a person to read. */
+/** An executed event, for display. */
 export interface Shown {
   readonly timeMs: number;
-  /** Undefined for what is no step. */
+  /** Undefined for restarts, which do not count as steps. */
   readonly step: number | undefined;
   readonly kind: StepKind | "start";
   readonly node: string;
@@ -53,26 +52,26 @@ export interface Shown {
 }
 
 export interface Run {
-  /** What is wrong with it, undefined if nothing is. */
+  /** The first violation, if any. */
   readonly failure: string | undefined;
-  /** Whether every deviation found a step of its kind, soon after the last one. */
+  /** True if every deviation applied to a step of a suitable kind, within the scenario's horizon. */
   readonly isPossible: boolean;
-  /** The steps behind the last deviation. */
+  /** The steps after the last deviation that could take another. */
   readonly choices: readonly Choice[];
-  /** From the time at which the network was fair until all nodes agreed. */
+  /** Time from the end of the last fault to convergence. */
   readonly agreedAfterMs: number;
 }
 
-/** So long after a link was severed, or a node started again, clients read all nodes. */
+/** Delay before clients read every node, after a link is severed or a node restarts with a link severed. */
 const CLIENT_MS = 5000;
 
-/** A schedule of more steps is endless: none that ends has 400. */
+/** Longer schedules are treated as non-terminating. Terminating ones take fewer than 400 steps. */
 const STEPS_AT_MOST = 2000;
 
-/** A timer of a node comes behind all messages of the same time, as in a process. */
+/** Timer events have no sender. */
 const TIMER = "";
 
-/** Runs a schedule. Each step is shown to `show` as it happens. */
+/** Runs a schedule, calling `onEvent` for each event as it happens. */
 export function runSchedule(
   scenario: Scenario,
   deviations: readonly Deviation[],
@@ -91,14 +90,14 @@ class Schedule implements Surroundings {
   readonly #coming: Coming[] = [];
   readonly #choices: Choice[] = [];
   readonly #demands: Demands;
-  /** Until when messages from one node to another are lost, by both names. */
+  /** When each cut link heals, keyed by "source dest". */
   readonly #cuts = new Map<string, number>();
   #isSevered = false;
   #order = 0;
   #step = 0;
   #deviationsDone = 0;
   #isPossible = true;
-  /** From now on nothing happens to the cluster but what it does itself. */
+  /** The time by which all client requests have been sent and all temporary faults have ended. */
   #fairMs: number;
 
   constructor(
@@ -123,7 +122,7 @@ class Schedule implements Surroundings {
     }
     for (const { atMs, node, value } of scenario.broadcasts) {
       const member = this.#members[node];
-      if (member === undefined) throw new Error(`Cannot broadcast at node ${node}`);
+      if (member === undefined) throw new Error(`Cannot broadcast: no node has index ${node}`);
       const line = request(member.name, { type: "broadcast", message: value, msg_id: 1 + value });
       this.#add(atMs, "request", member, "c1", line);
     }
@@ -138,12 +137,12 @@ class Schedule implements Surroundings {
     const fairMs = Math.max(this.nowMs, this.#fairMs);
     while (!demands.areMet && this.#advance(fairMs + agreeWithinMs(this.#deviations)));
     const agreedAfterMs = Math.max(0, this.nowMs - fairMs);
-    if (!demands.areMet) demands.fail(`No agreement after ${agreedAfterMs} ms: ${demands}`);
+    if (!demands.areMet) demands.fail(`Not converged after ${agreedAfterMs} ms: ${demands}`);
     const settledMs = Math.max(this.nowMs + settleMs, fairMs + horizonMs);
     while (this.#advance(settledMs));
     demands.watchSilence();
     while (this.#advance(settledMs + SILENCE_MS));
-    // Who is cut off goes on asking now and then.
+    // Nodes keep probing a severed link, so such a cluster never fully quiesces.
     if (!this.#isSevered) demands.endSilence();
     demands.read();
     return this.#result(agreedAfterMs);
@@ -154,7 +153,7 @@ class Schedule implements Surroundings {
     return { failure, isPossible: this.#isPossible, choices: this.#choices, agreedAfterMs };
   }
 
-  /** Whether each node can reach each other in the end, over others if need be. */
+  /** True if the links that are not severed still connect all nodes. */
   get #isConnected(): boolean {
     if (!this.#isSevered) return true;
     const reached = new Set<string>();
@@ -182,14 +181,14 @@ class Schedule implements Surroundings {
   }
 
   logged(member: Member, text: string): void {
-    this.#demands.fail(`${member.name} logs an error: ${text}`);
+    this.#demands.fail(`${member.name} logged an error: ${text}`);
   }
 
   get #isFair(): boolean {
     return this.#deviationsDone === this.#deviations.length && this.nowMs >= this.#fairMs;
   }
 
-  /** Does what comes next. False if nothing comes until this time, or if something is wrong. */
+  /** Runs the next event. Returns false if none is due by `untilMs`, or if the schedule has already failed. */
   #advance(untilMs: number): boolean {
     if (this.#demands.failure !== undefined) return false;
     const coming = this.#takeNext(untilMs);
@@ -202,11 +201,12 @@ class Schedule implements Surroundings {
       if (this.#isSevered) this.#readAll();
       this.#tell(coming, undefined, undefined);
     } else this.#take(coming, coming.kind);
-    if (this.#step > STEPS_AT_MOST) this.#demands.fail(`It goes on after ${STEPS_AT_MOST} steps`);
+    if (this.#step > STEPS_AT_MOST)
+      this.#demands.fail(`Still running after ${STEPS_AT_MOST} steps`);
     return true;
   }
 
-  /** Takes out what comes next, and moves the clock there. */
+  /** Dequeues the next event and advances the clock. As in a real process, messages win ties with timers. */
   #takeNext(untilMs: number): Coming | undefined {
     let place = -1;
     let nextMs = Infinity;
@@ -300,7 +300,7 @@ class Schedule implements Surroundings {
     }
   }
 
-  /** A restarted node may say nothing before it is spoken to, and perhaps no other node does. */
+  /** Schedules a read on every node. A restarted node may stay silent until it gets a message, and its peers may send none. */
   #readAll(): void {
     for (const member of this.#members) {
       const line = request(member.name, { type: "read", msg_id: 1 });
@@ -313,7 +313,7 @@ class Schedule implements Surroundings {
     this.#cuts.set(way, Math.max(untilMs, this.#cuts.get(way) ?? -Infinity));
   }
 
-  /** The time at which something that begins now is over: the network is not fair before. */
+  /** Returns the end time of a fault that starts now, and extends the faulty period to cover it. */
   #endsIn(durationMs: number): number {
     const endMs = this.nowMs + durationMs;
     this.#fairMs = Math.max(this.#fairMs, endMs);
@@ -324,7 +324,7 @@ class Schedule implements Surroundings {
     this.#add(this.#endsIn(delayMs), kind, member, source, line);
   }
 
-  /** Puts a message behind what comes next to its node; if nothing does, a latency later. */
+  /** Reschedules a message to just after its node's next event, or one latency later if there is none. */
   #behind(coming: Coming): void {
     const { member } = coming;
     let nextMs = wakesMs(member);
@@ -332,7 +332,7 @@ class Schedule implements Surroundings {
       if (other.member === member) nextMs = Math.min(nextMs, comesMs(other));
     }
     if (nextMs === Infinity) nextMs = this.nowMs + this.#scenario.latencyMs;
-    // A timer comes behind the messages of its time, and this message comes behind the timer.
+    // Add a fraction of a millisecond, because a message would win a tie with a timer.
     this.#again(coming, nextMs - this.nowMs + 1 / 1024);
   }
 
@@ -361,13 +361,13 @@ class Schedule implements Surroundings {
   }
 }
 
-/** When a node takes it in, if that does not stand still for longer. */
+/** When an event will be delivered, allowing for its node being paused. */
 function comesMs(coming: Coming | undefined): number {
   if (coming === undefined) return Infinity;
   return Math.max(coming.timeMs, coming.member.stillUntilMs);
 }
 
-/** When a node runs its timers. */
+/** When a node's timers will next fire. */
 function wakesMs({ wakeMs, stillUntilMs, timersLateUntilMs }: Member): number {
   return Math.max(wakeMs, stillUntilMs, timersLateUntilMs);
 }

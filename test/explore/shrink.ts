@@ -1,10 +1,10 @@
-/** Makes a failing schedule as simple as possible. */
+/** Shrinks a failing schedule. */
 
 import { type Deviation, type DeviationKind } from "./deviations.ts";
 import { runSchedule } from "./schedule.ts";
 import { type Scenario } from "./scenarios.ts";
 
-/** What does the same and less of it. */
+/** Milder versions of each deviation. */
 const SIMPLER: Partial<Record<DeviationKind, readonly DeviationKind[]>> = {
   part: ["cut", "drop"],
   cut: ["drop"],
@@ -13,15 +13,15 @@ const SIMPLER: Partial<Record<DeviationKind, readonly DeviationKind[]>> = {
   freeze: ["pause"],
 };
 
-/** Without a deviation later steps come earlier or later by so many. */
+/** Removing a deviation renumbers the later steps, so try each of these offsets. */
 const SHIFTS = [0, -1, 1, -2, 2];
 
-/** Schedules that one shrinking may run. */
+/** Budget of schedules to run while shrinking one failure. */
 const RUNS_AT_MOST = 2000;
 
 /**
- * Leaves out deviations, replaces them by simpler ones, and moves them to earlier steps, as long as
- * the schedule fails, for whatever reason.
+ * Repeatedly removes deviations, replaces them with milder ones or moves them earlier, as long as the schedule
+ * still fails. The failure need not be the original one.
  */
 export function shrink(scenario: Scenario, deviations: readonly Deviation[]): Deviation[] {
   let best = [...deviations];
@@ -35,13 +35,13 @@ export function shrink(scenario: Scenario, deviations: readonly Deviation[]): De
   }
 }
 
-/** A schedule whose steps are not there, or are of another kind, does not count. */
+/** A failure counts only if every deviation applied to a suitable step. */
 function failsAsItShould(scenario: Scenario, deviations: readonly Deviation[]): boolean {
   const { failure, isPossible } = runSchedule(scenario, deviations);
   return failure !== undefined && isPossible;
 }
 
-/** Simpler schedules, the simplest first. */
+/** Yields simpler schedules, biggest simplification first. */
 function* candidates(deviations: readonly Deviation[]): Generator<Deviation[]> {
   for (const place of deviations.keys()) {
     const rest = deviations.toSpliced(place, 1);

@@ -1,4 +1,4 @@
-/** Schedules at random, where there are too many to run all. */
+/** Samples random schedules, for depths that are too large to explore exhaustively. */
 
 import { Random } from "../../src/tester/run/random.ts";
 import { type Deviation } from "./deviations.ts";
@@ -12,8 +12,8 @@ export interface Walks {
 }
 
 /**
- * Adds one deviation after the other, each drawn from all that can follow, until there are as many
- * as wanted; then begins again, as long as `goesOn` says so. Stops at the first schedule that fails.
+ * Builds schedules by appending one random deviation at a time, up to `deviations`. Starts over for as long as
+ * `shouldContinue` returns true, and stops at the first failure.
  */
 export function walk(
   scenario: Scenario,
