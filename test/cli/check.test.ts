@@ -4,10 +4,10 @@ import { sharedFolder } from "../support/folder.ts";
 import { runCommand as run } from "../support/process.ts";
 import { FAILED, INVALID_HERE, noneLost, STOPPED } from "../support/said.ts";
 
-const folder = sharedFolder();
+const directory = sharedFolder();
 
-/** The record that a page shows. */
-function recordIn(path: string): {
+/** Extracts the run record embedded in a report. */
+function readRecord(path: string): {
   readonly name: string;
   readonly verdict: { readonly headline: string };
 } {
@@ -15,15 +15,15 @@ function recordIn(path: string): {
   return JSON.parse(new TextDecoder().decode(Bun.gunzipSync(Buffer.from(data, "base64"))));
 }
 
-describe("check", () => {
+describe("eddy check", () => {
   const HISTORY = `{:index 0, :time 0, :type :invoke, :process 0, :f :broadcast, :value 0}
 {:index 1, :time 1, :type :ok, :process 0, :f :broadcast, :value 0}
 {:index 2, :time 2, :type :invoke, :process 0, :f :read, :value nil}
 `;
 
-  /** Its path. */
+  /** Writes a history whose only read returns `values`, and returns its path. */
   function writeHistory(name: string, values: string): string {
-    const path = `${folder}/${name}.edn`;
+    const path = `${directory}/${name}.edn`;
     const read = `{:index 3, :time 3, :type :ok, :process 0, :f :read, :value [${values}]}`;
     writeFileSync(path, HISTORY + read);
     return path;
@@ -41,7 +41,7 @@ describe("check", () => {
     "",
   ].join("\n");
 
-  test("prints what the results of a history mean, and with --edn the results first", async () => {
+  test("prints a summary, preceded by the full results with --edn", async () => {
     const path = writeHistory("valid", "0");
     expect(await run("check", path)).toEqual({ exitCode: 0, output: SUMMARY, errors: "" });
     const { exitCode, output, errors } = await run("check", "--edn", path);
@@ -50,7 +50,7 @@ describe("check", () => {
     expect(output).toEndWith(`\n :valid? true}\n\n${SUMMARY}`);
   });
 
-  test("prints with --json one object, and all else on standard error", async () => {
+  test("with --json, prints one object on stdout and everything else on stderr", async () => {
     const path = writeHistory("repeated", "0 0");
     const { exitCode, output, errors } = await run("check", "--json", "--challenge", "3e", path);
     expect(exitCode).toBe(1);
@@ -71,8 +71,8 @@ describe("check", () => {
     expect(errors).toStartWith(`${INVALID_HERE}a read must show`);
   });
 
-  test("prints with --json why there is no verdict", async () => {
-    const path = `${folder}/missing`;
+  test("with --json, reports why there is no verdict", async () => {
+    const path = `${directory}/missing`;
     const { exitCode, output, errors } = await run("check", "--json", path);
     const error = `${path} does not exist`;
     expect([exitCode, errors]).toEqual([3, `eddy check: ${error}\n`]);
@@ -82,24 +82,24 @@ describe("check", () => {
     });
   });
 
-  test("says when a run's own results say otherwise", async () => {
-    const path = `${folder}/otherwise`;
+  test("notes when the recorded results disagree with the verdict", async () => {
+    const path = `${directory}/disagreeing`;
     mkdirSync(path);
     copyFileSync(writeHistory("twice", "0 0"), `${path}/history.edn`);
     const headlineFor = async (recorded: string): Promise<string> => {
       writeFileSync(`${path}/results.edn`, `{:valid? ${recorded}}`);
       expect((await run("report", path)).exitCode).toBe(0);
-      const { verdict } = recordIn(`${path}/report.html`);
+      const { verdict } = readRecord(`${path}/report.html`);
       return verdict.headline;
     };
     const headline = await headlineFor("true");
     expect(headline).toEndWith("a client that counts them counts wrong.");
-    const otherwise = "results.edn says otherwise: :valid? :unknown.";
-    expect(await headlineFor(":unknown")).toBe(`${headline} ${otherwise}`);
+    const disagreement = "results.edn says otherwise: :valid? :unknown.";
+    expect(await headlineFor(":unknown")).toBe(`${headline} ${disagreement}`);
   });
 
-  test("of a Maelstrom's test that crashed says so, and judges nothing", async () => {
-    const path = `${folder}/crashed`;
+  test("reports a crashed Maelstrom test instead of checking it", async () => {
+    const path = `${directory}/crashed`;
     mkdirSync(path);
     copyFileSync(writeHistory("unread", ""), `${path}/history.edn`);
     const message = `Node n1 crashed with exit status 1. Before crashing, it wrote to STDOUT:
@@ -123,7 +123,7 @@ clojure.lang.ExceptionInfo: ${message}
     });
     expect((await run("check", `${path}/history.edn`)).exitCode).toBe(1);
     expect((await run("report", path)).exitCode).toBe(0);
-    expect(recordIn(`${path}/report.html`)).toMatchObject({
+    expect(readRecord(`${path}/report.html`)).toMatchObject({
       verdict: {
         validity: "none",
         headline: FAILED,
@@ -132,26 +132,30 @@ clojure.lang.ExceptionInfo: ${message}
     });
   });
 
-  test("ends with 1 for an invalid and 2 for an unknown history", async () => {
+  test("exits with 1 for an invalid history and 2 for an unknown verdict", async () => {
     expect((await run("check", writeHistory("invalid", ""))).exitCode).toBe(1);
-    const unknown = `${folder}/unknown.edn`;
+    const unknown = `${directory}/unknown.edn`;
     writeFileSync(unknown, "");
     expect((await run("check", unknown)).exitCode).toBe(2);
   });
 
-  describe("of a test", () => {
+  describe("on a run of eddy test", () => {
     const load = ["--node-count", "2", "--time-limit", "1", "--recovery", "0.1", "--seed", "1"];
 
-    /** Runs `eddy test` on this node; returns the folder of its results. */
-    async function runOn(name: string, node: string, ...args: readonly string[]): Promise<string> {
-      const store = `${folder}/store-${name}`;
+    /** Runs `eddy test` on a node that makes it fail, and returns the run directory. */
+    async function runFailingTest(
+      name: string,
+      node: string,
+      ...args: readonly string[]
+    ): Promise<string> {
+      const store = `${directory}/store-${name}`;
       const command = ["--command", node, "--store", store];
       expect((await run("test", ...load, ...command, ...args)).exitCode).toBe(3);
       return `${store}/latest`;
     }
 
-    test("that was stopped says so, and judges nothing", async () => {
-      const path = await runOn("stopped", "echo hello");
+    test("reports a run stopped by a protocol violation instead of checking it", async () => {
+      const path = await runFailingTest("stopped", "echo hello");
       for (const file of [path, `${path}/history.edn`]) {
         const { exitCode, output, errors } = await run("check", file);
         expect([exitCode, output]).toEqual([3, ""]);
@@ -160,9 +164,9 @@ clojure.lang.ExceptionInfo: ${message}
         );
         expect(errors).toContain("hello");
       }
-      const before = recordIn(`${path}/report.html`);
+      const before = readRecord(`${path}/report.html`);
       expect((await run("report", path)).exitCode).toBe(0);
-      expect(recordIn(`${path}/report.html`)).toEqual({ ...before, name: path });
+      expect(readRecord(`${path}/report.html`)).toEqual({ ...before, name: path });
       expect(before).toMatchObject({
         settings: expect.arrayContaining([["seed", "1"]]),
         verdict: {
@@ -173,28 +177,28 @@ clojure.lang.ExceptionInfo: ${message}
       });
     });
 
-    test("in which a node exited ends with 3, as the test did", async () => {
-      const answer = '{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}';
-      const node = `read -r line; echo '${answer}'; sleep 0.3`;
-      // Without operations nobody waits for the answer of a dead node.
+    test("exits with 3 if a node exited, as the test did", async () => {
+      const reply = '{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}';
+      const node = `read -r line; echo '${reply}'; sleep 0.3`;
+      // With no operations, no client waits for a reply from the dead node.
       const idle = ["--node-count", "1", "-w", "echo", "--rate", "0"];
-      const path = await runOn("exited", node, "--faithful", ...idle);
+      const path = await runFailingTest("exited", node, "--faithful", ...idle);
       const { exitCode, output } = await run("check", path);
       expect(output).toEndWith(
-        "\nA node exited before the end, so the test failed, whatever the verdict.\n",
+        "\nA node exited prematurely, so the test failed regardless of the verdict.\n",
       );
       expect(exitCode).toBe(3);
     });
   });
 
-  test("ends with 3 where there is no history, and says which file", async () => {
-    const { exitCode, output, errors } = await run("check", `${folder}/missing`);
+  test("exits with 3 and names the file if the history is missing", async () => {
+    const { exitCode, output, errors } = await run("check", `${directory}/missing`);
     expect(exitCode).toBe(3);
     expect(output).toBe("");
-    expect(errors).toContain(`${folder}/missing`);
+    expect(errors).toContain(`${directory}/missing`);
   });
 
-  test("ends with 64 where it is told nothing, or too much", async () => {
+  test("exits with 64 for missing, extra or invalid arguments", async () => {
     for (const args of [[], ["one", "two"], ["--challenge", "4", "one"]]) {
       const { exitCode, errors } = await run("check", ...args);
       expect(exitCode).toBe(64);

@@ -6,25 +6,25 @@ import { sharedFolder } from "../support/folder.ts";
 
 const CLI = `${import.meta.dir}/../../src/cli`;
 
-const folder = sharedFolder();
+const directory = sharedFolder();
 
-/** What eddy test says of its failure after these lines of a shell, in which $0 is the folder. */
+/** Runs a shell script with $0 set to the temporary directory, then eddy test. Returns stderr. */
 function failureAfter(script: string, ...shell: readonly string[]): string {
   const line = `${script} && exec "$1" test --node-count 50 --time-limit 1 --store "$0" --bin "$0/node"`;
-  const { stderr } = Bun.spawnSync([...shell, "sh", "-c", line, folder, executable()]);
+  const { stderr } = Bun.spawnSync([...shell, "sh", "-c", line, directory, executable()]);
   return stderr.toString();
 }
 
-// The last file that there is may be taken at any step of a node's start.
+// File descriptors can run out at any step of starting a node, so try consecutive limits.
 test.each([60, 61, 62, 63, 64, 65])(
-  "too few files, such as %i, are told with what helps",
+  "suggests a fix and cleans up when it hits a limit of %i open files",
   (count) => {
     const limit = `ulimit -n ${count}`;
     const problem = failureAfter(`cp /bin/cat "$0/node" && export TMPDIR="$0" && ${limit}`);
     expect(problem).toBe(
       "eddy test: too many open files; try: ulimit -n 65536, or a smaller --node-count\n",
     );
-    expect(readdirSync(folder).filter((name) => name.startsWith("eddy-"))).toEqual([]);
+    expect(readdirSync(directory).filter((name) => name.startsWith("eddy-"))).toEqual([]);
   },
 );
 
@@ -33,7 +33,7 @@ const canMount =
   Bun.which("unshare") !== null &&
   Bun.spawnSync([...NAMESPACE, "mount", "-t", "tmpfs", "none", tmpdir()]).success;
 
-test.skipIf(!canMount)("a node where no program may run is told so, and not to chmod it", () => {
+test.skipIf(!canMount)("explains that the node is on a noexec mount", () => {
   const script = 'mount -t tmpfs -o noexec none "$0" && cp /bin/cat "$0/node"';
   const problem = failureAfter(script, ...NAMESPACE);
   expect(problem).toContain("/node may not be run here: its file system is mounted with noexec");
@@ -42,15 +42,15 @@ test.skipIf(!canMount)("a node where no program may run is told so, and not to c
 test.each([
   ["check", () => [`${CLI}/../../test/recorded/grid-5`]],
   ["compare", () => ["--strategies", "local"]],
-] as const)("%s ends with 3, and says why, where it fails itself", async (name, args) => {
-  const entry = `${folder}/broken-${name}.ts`;
+] as const)("%s exits with 3 and prints the error if it crashes", async (name, args) => {
+  const entry = `${directory}/broken-${name}.ts`;
   writeFileSync(
     entry,
     `const { ${name}Command } = await import(${JSON.stringify(`${CLI}/${name}.ts`)});
-Int32Array.prototype.fill = Map.prototype.set = () => { throw new TypeError("a mistake of ours"); };
+Int32Array.prototype.fill = Map.prototype.set = () => { throw new TypeError("injected bug"); };
 process.exit(await ${name}Command(process.argv.slice(2)));`,
   );
   const child = Bun.spawn([process.execPath, entry, ...args()], { stdout: "pipe", stderr: "pipe" });
   expect(await child.exited).toBe(3);
-  expect(await child.stderr.text()).toStartWith(`eddy ${name}: TypeError: a mistake of ours\n`);
+  expect(await child.stderr.text()).toStartWith(`eddy ${name}: TypeError: injected bug\n`);
 });

@@ -3,32 +3,32 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { currentCommit } from "../../src/cli/commit.ts";
 import { emptyFolder } from "../support/folder.ts";
 
-const folder = emptyFolder();
+const directory = emptyFolder();
 
 function git(...args: readonly string[]): string {
   const author = ["-c", "user.name=a", "-c", "user.email=a@example.org"];
-  return Bun.spawnSync(["git", ...author, ...args], { cwd: folder })
+  return Bun.spawnSync(["git", ...author, ...args], { cwd: directory })
     .stdout.toString()
     .trim();
 }
 
-test("the commit of a repository is its ten digits, and dirty when a file differs", () => {
+test("returns the ten-digit hash, with -dirty if a file has changed", () => {
   git("init", "--quiet");
-  writeFileSync(`${folder}/file`, "one");
+  writeFileSync(`${directory}/file`, "one");
   git("add", "file");
   git("commit", "--quiet", "--message", "one");
-  const digits = git("rev-parse", "--short=10", "HEAD");
-  expect(digits).toMatch(/^[0-9a-f]{10}$/);
+  const hash = git("rev-parse", "--short=10", "HEAD");
+  expect(hash).toMatch(/^[0-9a-f]{10}$/);
   git("tag", "v1.2.3");
-  expect(currentCommit(folder)).toBe(digits);
-  writeFileSync(`${folder}/file`, "two");
-  expect(currentCommit(folder)).toBe(`${digits}-dirty`);
+  expect(currentCommit(directory)).toBe(hash);
+  writeFileSync(`${directory}/file`, "two");
+  expect(currentCommit(directory)).toBe(`${hash}-dirty`);
 });
 
-test("there is none outside of a repository, nor in a folder of somebody else's", () => {
-  expect(currentCommit(folder)).toBeUndefined();
+test("returns undefined outside a repository, in an empty one, and in a subdirectory", () => {
+  expect(currentCommit(directory)).toBeUndefined();
   git("init", "--quiet");
-  expect(currentCommit(folder)).toBeUndefined();
-  mkdirSync(`${folder}/inner`);
-  expect(currentCommit(`${folder}/inner`)).toBeUndefined();
+  expect(currentCommit(directory)).toBeUndefined();
+  mkdirSync(`${directory}/inner`);
+  expect(currentCommit(`${directory}/inner`)).toBeUndefined();
 });

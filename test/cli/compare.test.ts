@@ -2,8 +2,8 @@ import { describe, expect, test } from "bun:test";
 import { executable } from "../support/executable.ts";
 import { runCommand as run } from "../support/process.ts";
 
-describe("compare", () => {
-  test("prints a table row by row, until a signal ends it", async () => {
+describe("eddy compare", () => {
+  test("streams table rows until interrupted by a signal", async () => {
     const child = Bun.spawn([executable(), "compare"], { stdout: "pipe", stderr: "pipe" });
     let output = "";
     for await (const chunk of child.stdout.pipeThrough(new TextDecoderStream())) {
@@ -28,7 +28,7 @@ describe("compare", () => {
     expect([await child.exited, await child.stderr.text()]).toEqual([143, ""]);
   });
 
-  test("prints the same as a list of objects with --json", async () => {
+  test("prints an array of objects with --json", async () => {
     const { exitCode, output, errors } = await run("compare", "--json", "--strategies", "local");
     expect([exitCode, errors]).toEqual([0, ""]);
     const rows: unknown = JSON.parse(output);
@@ -55,12 +55,12 @@ describe("compare", () => {
     });
   });
 
-  test("has no latency where no value became stable", async () => {
+  test("reports null latencies if no value became stable", async () => {
     const { output } = await run("compare", "--json", "--strategies", "storm", "--seed", "5");
     expect(output).toContain('"p50-ms":null');
   });
 
-  test("refuses what it does not know", async () => {
+  test("rejects an unknown strategy", async () => {
     const { exitCode, errors } = await run("compare", "--strategies", "magic");
     expect(exitCode).toBe(64);
     expect(errors).toStartWith("eddy compare: --strategies must be one of local, storm, ");

@@ -5,9 +5,9 @@ import { emptyFolder } from "../support/folder.ts";
 import { startIn } from "../support/test-command.ts";
 import { until } from "../support/waiting.ts";
 
-const folder = emptyFolder();
+const directory = emptyFolder();
 
-test("a second signal ends a command at once", async () => {
+test("a second signal exits immediately", async () => {
   const script = `import { abortOnSignal } from "${join(import.meta.dir, "../../src/cli/exit.ts")}";
     abortOnSignal();
     for (const ms of [1, 100]) setTimeout(() => process.kill(process.pid, "SIGTERM"), ms);
@@ -15,8 +15,8 @@ test("a second signal ends a command at once", async () => {
   expect(await Bun.spawn([process.execPath, "-e", script]).exited).toBe(143);
 });
 
-test("one signal ends a test whose program never returns", async () => {
-  const bin = `${folder}/endless.ts`;
+test("a single signal ends a test whose program is stuck in a loop", async () => {
+  const bin = `${directory}/endless.ts`;
   writeFileSync(
     bin,
     `import { writeFileSync } from "node:fs";
@@ -24,14 +24,14 @@ import { Node } from "eddy";
 export function makeNode(host) {
   const node = new Node(host);
   node.onInit(() => {
-    writeFileSync("${folder}/stuck", "");
+    writeFileSync("${directory}/stuck", "");
     for (;;);
   });
   return node;
 }`,
   );
-  const { process, ended } = startIn(folder, ["--virtual", "--bin", bin]);
-  await until(() => existsSync(`${folder}/stuck`));
+  const { process, ended } = startIn(directory, ["--virtual", "--bin", bin]);
+  await until(() => existsSync(`${directory}/stuck`));
   process.kill("SIGTERM");
   expect((await ended).exitCode).toBe(143);
 });

@@ -1,8 +1,9 @@
 import { expect, test } from "bun:test";
+import { description } from "../../package.json";
 import { play, runCommand as run } from "../support/process.ts";
 
 test.each(["check", "compare", "play", "report", "shrink", "test"] as const)(
-  "%s --help shows how it is used",
+  "%s --help prints usage within 80 columns",
   async (name) => {
     const { exitCode, output, errors } = await run(name, "--help");
     expect(exitCode).toBe(0);
@@ -12,12 +13,17 @@ test.each(["check", "compare", "play", "report", "shrink", "test"] as const)(
   },
 );
 
-test("help is help, on a command too", async () => {
+test("--help shows the description from package.json", async () => {
+  const { stdout } = await play("", ["--help"]);
+  expect(stdout.replaceAll("\n", " ")).toContain(description);
+});
+
+test("help and help COMMAND are aliases for --help", async () => {
   expect(await play("", ["help"])).toEqual(await play("", ["--help"]));
   expect(await play("", ["help", "test"])).toEqual(await play("", ["test", "--help"]));
 });
 
-test("test --help begins with three examples and the options that one needs first", async () => {
+test("test --help starts with three examples and the most used options", async () => {
   const { output } = await run("test", "--help");
   expect(output.split("\n").slice(2, 5)).toEqual(
     Array.from({ length: 3 }, () => expect.stringMatching(/^ {2}eddy test --/u)),

@@ -5,7 +5,7 @@ import { playHtml } from "../../src/play/play-page.ts";
 import { play, Process } from "../support/process.ts";
 import { sharedFolder } from "../support/folder.ts";
 
-const folder = sharedFolder();
+const directory = sharedFolder();
 
 describe("eddy play", () => {
   let server: Process;
@@ -17,19 +17,19 @@ describe("eddy play", () => {
   });
   afterAll(() => server.signal("SIGKILL"));
 
-  test("prints the address of its page, on 127.0.0.1 and a port that was free", () => {
+  test("listens on a free port of 127.0.0.1 and prints the URL", () => {
     expect(url).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/$/u);
   });
 
-  test("serves the page", async () => {
-    const answer = await fetch(url);
-    expect(answer.status).toBe(200);
-    expect(answer.headers.get("content-type")).toBe("text/html; charset=utf-8");
-    // Which test/play/page.test.ts runs in a browser.
-    expect((await answer.text()) === playHtml()).toBeTrue();
+  test("serves the playground", async () => {
+    const response = await fetch(url);
+    expect(response.status).toBe(200);
+    expect(response.headers.get("content-type")).toBe("text/html; charset=utf-8");
+    // test/play/page.test.ts exercises this HTML in a browser.
+    expect((await response.text()) === playHtml()).toBeTrue();
   });
 
-  test("says so if the port is taken", async () => {
+  test("reports a port that is in use", async () => {
     const { port } = new URL(url);
     const { exitCode, stderr } = await play("", ["play", "--port", port]);
     expect([exitCode, stderr]).toEqual([
@@ -39,7 +39,7 @@ describe("eddy play", () => {
   });
 
   test.each(["#strategy=relay&nodes=2", "http://127.0.0.1:9/#strategy=relay&nodes=2"])(
-    "opens the shared run %s on its own server, and ends with a signal",
+    "opens the shared link %s on the local server, and exits on a signal",
     async (link) => {
       const line = Promise.withResolvers<string>();
       const other = new Process(["play", link], line.resolve);
@@ -51,8 +51,8 @@ describe("eddy play", () => {
 });
 
 describe("eddy play --write", () => {
-  test("leaves the page as one file", async () => {
-    const path = join(folder, "page.html");
+  test("writes the playground as a single file", async () => {
+    const path = join(directory, "page.html");
     expect(await play("", ["play", "--write", path])).toEqual({
       exitCode: 0,
       stdout: `${path}\n`,
@@ -62,15 +62,12 @@ describe("eddy play --write", () => {
   });
 
   test.each([
-    [
-      ["--write", "x.html", "--port", "80"],
-      "--write makes a file and serves nothing: leave out --port",
-    ],
-    [["--write", ""], "--write must name a file"],
-    [["--port", "70000"], '--port must be a whole number from 0 to 65535, not "70000"'],
-    [["here"], 'it takes only options, not "here"'],
-    [["--bin", import.meta.path, "here"], 'it takes only options, not "here"'],
-  ])("%j is refused with what is wrong", async (args, problem) => {
+    [["--write", "x.html", "--port", "80"], "--write does not start a server; omit --port"],
+    [["--write", ""], "--write must not be empty"],
+    [["--port", "70000"], '--port must be an integer from 0 to 65535, not "70000"'],
+    [["here"], 'unexpected argument "here"'],
+    [["--bin", import.meta.path, "here"], 'unexpected argument "here"'],
+  ])("rejects %j with a usage error", async (args, problem) => {
     expect(await play("", ["play", ...args])).toEqual({
       exitCode: 64,
       stdout: "",
@@ -78,16 +75,16 @@ describe("eddy play --write", () => {
     });
   });
 
-  test("says so if the file cannot be written", async () => {
-    const { exitCode, stderr } = await play("", ["play", "--write", folder]);
+  test("reports a file that cannot be written", async () => {
+    const { exitCode, stderr } = await play("", ["play", "--write", directory]);
     expect([exitCode, stderr]).toEqual([
       3,
-      `eddy play: EISDIR: illegal operation on a directory, open '${folder}'\n`,
+      `eddy play: EISDIR: illegal operation on a directory, open '${directory}'\n`,
     ]);
   });
 
-  test("names the folder if that is what is missing", async () => {
-    const { exitCode, stderr } = await play("", ["play", "--write", `${folder}/pages/x.html`]);
-    expect([exitCode, stderr]).toEqual([3, `eddy play: ${folder}/pages does not exist\n`]);
+  test("names the parent directory if it is missing", async () => {
+    const { exitCode, stderr } = await play("", ["play", "--write", `${directory}/pages/x.html`]);
+    expect([exitCode, stderr]).toEqual([3, `eddy play: ${directory}/pages does not exist\n`]);
   });
 });

@@ -7,93 +7,93 @@ import { emptyFolder } from "../support/folder.ts";
 
 const RECORDED = join(import.meta.dir, "../recorded/grid-5");
 
-const folder = emptyFolder();
+const directory = emptyFolder();
 
 describe.skipIf(process.platform !== "linux")("--open", () => {
-  test("hands the page to the system's opener", async () => {
-    const opener = join(folder, "xdg-open");
+  test("passes the report to xdg-open", async () => {
+    const opener = join(directory, "xdg-open");
     writeFileSync(
       opener,
-      `#!/bin/sh\nprintf %s "$1" > ${folder}/seen\nmv ${folder}/seen ${folder}/opened\n`,
+      `#!/bin/sh\nprintf %s "$1" > ${directory}/seen\nmv ${directory}/seen ${directory}/opened\n`,
     );
     chmodSync(opener, 0o755);
     const args = ["test", "--virtual", "--seed", "1", "--time-limit", "1", "--open"];
-    const { exitCode } = await play("", [...args, "--store", folder], {
-      env: { PATH: `${folder}:${process.env["PATH"]}` },
+    const { exitCode } = await play("", [...args, "--store", directory], {
+      env: { PATH: `${directory}:${process.env["PATH"]}` },
     });
     expect(exitCode).toBe(0);
-    await until(() => existsSync(join(folder, "opened")));
-    const opened = readFileSync(join(folder, "opened"), "utf8");
-    expect(realpathSync(opened)).toBe(realpathSync(join(folder, "latest/report.html")));
+    await until(() => existsSync(join(directory, "opened")));
+    const opened = readFileSync(join(directory, "opened"), "utf8");
+    expect(realpathSync(opened)).toBe(realpathSync(join(directory, "latest/report.html")));
   });
 
-  test("changes no verdict where there is no opener, and says where the page is", async () => {
+  test("without xdg-open, prints the report's path and keeps the exit code", async () => {
     const args = ["test", "--virtual", "--seed", "1", "--time-limit", "1", "--open"];
-    const { exitCode, stdout, stderr } = await play("", [...args, "--store", folder], {
-      env: { PATH: folder },
+    const { exitCode, stdout, stderr } = await play("", [...args, "--store", directory], {
+      env: { PATH: directory },
     });
     expect(exitCode).toBe(0);
     expect(stdout).toContain("\nResults: ");
-    expect(stderr).toMatch(/Cannot open .*\/report\.html: there is no xdg-open here\n/u);
+    expect(stderr).toMatch(/Cannot open .*\/report\.html: xdg-open is not installed\n/u);
   });
 
-  test("of eddy report is the same", async () => {
-    const target = join(folder, "page.html");
+  test("behaves the same way for eddy report", async () => {
+    const target = join(directory, "page.html");
     const { exitCode, stderr } = await play("", ["report", "--open", "-o", target, RECORDED], {
-      env: { PATH: folder },
+      env: { PATH: directory },
     });
-    expect([exitCode, stderr]).toEqual([0, `Cannot open ${target}: there is no xdg-open here\n`]);
+    expect([exitCode, stderr]).toEqual([0, `Cannot open ${target}: xdg-open is not installed\n`]);
   });
 });
 
-test("report --history writes in full what a test kept in short", async () => {
-  for (const form of ["full", "compact"]) {
+test("report --history expands a compact history to the full format", async () => {
+  for (const format of ["full", "compact"]) {
     const load = ["--virtual", "--seed", "1", "--time-limit", "2", "--rate", "20"];
-    await runCommand("test", ...load, "--history", form, "--store", `${folder}/${form}`);
+    await runCommand("test", ...load, "--history", format, "--store", `${directory}/${format}`);
   }
-  const latest = `${folder}/compact/latest`;
+  const latest = `${directory}/compact/latest`;
   const { exitCode, output } = await runCommand("report", "--history", latest);
   expect([exitCode, output]).toEqual([0, `${latest}/history-full.edn\n`]);
-  const [made, full] = [`${latest}/history-full.edn`, `${folder}/full/latest/history.edn`];
-  expect(readFileSync(made, "utf8")).toBe(readFileSync(full, "utf8"));
+  const expanded = readFileSync(`${latest}/history-full.edn`, "utf8");
+  expect(expanded).toBe(readFileSync(`${directory}/full/latest/history.edn`, "utf8"));
 });
 
-test("a journal that cannot be read whole is named, and shown as far as it goes", async () => {
+test("warns about a damaged journal and shows the readable part", async () => {
   const stored = join(import.meta.dir, "../releases/common/store/broadcast-invalid");
-  cpSync(stored, folder, { recursive: true });
-  const path = `${folder}/journal.jsonl`;
+  cpSync(stored, directory, { recursive: true });
+  const path = `${directory}/journal.jsonl`;
   const journal = readFileSync(path, "utf8");
   const lines = journal.trimEnd().split("\n");
-  const damaged = `${path} is damaged or was cut off, so messages are missing in the pictures.\n`;
-  const packed =
-    "There is no picture of the messages: journal.jsonl is packed (xz): unpack it with unxz\n";
-  for (const [text, said, leftOut] of [
+  const damaged = `${path} is corrupt or truncated, so the diagrams are missing some messages.\n`;
+  const compressed =
+    "Cannot draw the message diagram: journal.jsonl is packed (xz): unpack it with unxz\n";
+  for (const [text, warning, leftOut] of [
     [journal, "", "0"],
     [journal.slice(0, journal.length / 2), damaged, expect.stringMatching(/^[1-9]\d+$/u)],
     ["", damaged, undefined],
     [`[${lines.join(",")}]`, damaged, undefined],
-    ["\u{fd}7zXZ\0", packed, undefined],
+    ["\u{fd}7zXZ\0", compressed, undefined],
   ] as const) {
     writeFileSync(path, text, "latin1");
-    const { exitCode, errors } = await runCommand("report", folder);
-    const page = readFileSync(`${folder}/report.html`, "utf8");
-    const [, found] = /id="journal" data-left-out="(\d+)"/u.exec(page) ?? [];
-    expect([exitCode, errors, found]).toEqual([0, said, leftOut]);
+    const { exitCode, errors } = await runCommand("report", directory);
+    const html = readFileSync(`${directory}/report.html`, "utf8");
+    const [, found] = /id="journal" data-left-out="(\d+)"/u.exec(html) ?? [];
+    expect([exitCode, errors, found]).toEqual([0, warning, leftOut]);
   }
 });
 
-test("the picture of a value is called by it, whatever is in it, and however it is spelled", async () => {
+test("names a value's diagram after the value, sanitised and independent of JSON escapes", async () => {
   const scenario = ["a/b", "é", "日本"].map((text) => `0s broadcast "${text}" at n1`).join("; ");
   const steps = ["--rate", "0", "--scenario", scenario];
-  await runCommand("test", "--virtual", "--time-limit", "1", ...steps, "--store", folder);
+  await runCommand("test", "--virtual", "--time-limit", "1", ...steps, "--store", directory);
   for (const [value, name] of [
     ['"a/b"', "_a_b_"],
     ['"é"', "_é_"],
     ['"日本"', "_日本_"],
     ['"\\u65e5\\u672c"', "_日本_"],
   ] as const) {
-    const args = ["--svg", "--value", value, "-o", folder, `${folder}/latest`];
+    const args = ["--svg", "--value", value, "-o", directory, `${directory}/latest`];
     const { output } = await runCommand("report", ...args);
-    expect(output).toStartWith(`${folder}/messages-${name}.svg\n`);
+    expect(output).toStartWith(`${directory}/messages-${name}.svg\n`);
   }
 });

@@ -5,20 +5,20 @@ import { executable } from "../support/executable.ts";
 import { play } from "../support/process.ts";
 import { sharedFolder } from "../support/folder.ts";
 
-const folder = sharedFolder();
+const directory = sharedFolder();
 
-/** A node in TypeScript and one in Python, which make the mistake that their argument names. */
+/** Contains a TypeScript node and a Python node. Their argument selects the bug to inject. */
 const PROGRAMS = join(import.meta.dir, "shrink");
 const LOAD = ["--seed", "3", "--rate", "20", "--time-limit", "5", "--recovery", "10"];
-/** For mistakes that a shorter load may not show. */
+/** For bugs that a shorter workload may miss. */
 const LONGER = [...LOAD, "--time-limit", "8"];
 const PARTITIONS = ["--nemesis", "partition", "--nemesis-interval", "1"];
 
 let storeCount = 0;
 
-/** Tests with these arguments, then shrinks that run; returns the text of both. */
+/** Runs `eddy test`, then shrinks that run. Returns the output of both commands. */
 async function shrink(args: readonly string[], nodeArgs: readonly string[]) {
-  const store = `${folder}/store-${storeCount++}`;
+  const store = `${directory}/store-${storeCount++}`;
   const tested = await play("", ["test", ...args, "--store", store, "--", ...nodeArgs]);
   const { exitCode, stdout, stderr } = await play("", ["shrink", store]);
   expect(stderr).toBe("");
@@ -29,56 +29,46 @@ const CUT = "    0 ms   cut n0 from n1\n    0 ms   broadcast 0 at n0";
 const ONE = "    0 ms   broadcast 0 at n0";
 const TWO = "    0 ms   broadcast 0 at n0\n    0 ms   broadcast 1 at n0";
 
-describe("a broadcast node in virtual time that", () => {
+describe("shrinking a buggy broadcast node in virtual time", () => {
   test.each([
+    ["no-retry", "n1 ends without value 0", CUT, "n0 told n1 once about 0. That message was lost"],
     [
-      "tells once",
+      "retry-limit",
       "n1 ends without value 0",
       CUT,
-      "n0 told n1 once about 0. That message was lost",
+      "n0 told n1 3 times about 0. All those messages",
     ],
-    ["gives up", "n1 ends without value 0", CUT, "n0 told n1 3 times about 0. All those messages"],
     [
-      "loses a race",
+      "lost-update",
       "n0 ends without value 0",
       TWO,
       "n0 got 0 from a client, but its last read shows [1].",
     ],
+    ["dedup-by-msg-id", "n0 ends without value 1", TWO, "n0 got 1 from a client, but its"],
+    ["ack-before-store", "n0 ends without value 0", TWO, "n0 got 0 from a client, but its last"],
     [
-      "knows messages by their number",
-      "n0 ends without value 1",
-      TWO,
-      "n0 got 1 from a client, but its",
-    ],
-    [
-      "answers before it stores",
-      "n0 ends without value 0",
-      TWO,
-      "n0 got 0 from a client, but its last",
-    ],
-    [
-      "tells only its children",
+      "children-only",
       "n0 ends without value 0",
       "    0 ms   broadcast 0 at n1",
       "n1 got 0 from a client, and told nobody.",
     ],
     [
-      "takes 0 for nothing",
+      "falsy-zero",
       "n0 ends without value 0",
       ONE,
       "With other values, such as 7 million, nothing went wrong.",
     ],
     [
-      "waits for its neighbours",
+      "blocking-rpc",
       "n0 did not answer the last read",
       CUT,
       "n0 sent nothing more after its gossip to n1. It never answered the broadcast of\na client.",
     ],
-  ])("%s is caught with as little as that takes", async (mistake, headline, steps, cause) => {
+  ])("finds the minimal run for the %s bug", async (bug, headline, steps, cause) => {
     const program = ["--virtual", "--bin", join(PROGRAMS, "gossip.ts")];
     const { tested, exitCode, output, paragraphs } = await shrink(
       [...program, ...LOAD, ...PARTITIONS],
-      [mistake],
+      [bug],
     );
     expect(tested.stdout).toMatch(/^Shrink: {2}.*eddy shrink \S+$/mu);
     expect(exitCode).toBe(0);
@@ -88,7 +78,7 @@ describe("a broadcast node in virtual time that", () => {
     expect(output).toMatch(/^Play: .* play --open --bin \S+gossip\.ts .*--scenario /mu);
   });
 
-  test("has no neighbours after a kill is caught with a restart", async () => {
+  test("keeps the restart after which a node has no topology", async () => {
     const kills = ["--nemesis", "kill", "--nemesis-interval", "2"];
     const program = ["--virtual", "--bin", join(PROGRAMS, "gossip.ts")];
     const { paragraphs } = await shrink([...program, ...LONGER, ...kills], []);
@@ -101,7 +91,7 @@ describe("a broadcast node in virtual time that", () => {
     );
   });
 
-  test("forgets when it is killed had the value from the first who told it", async () => {
+  test("traces a value lost in a crash to its first sender, not to a later ack", async () => {
     const kill = [
       "--node-count",
       "2",
@@ -113,26 +103,28 @@ describe("a broadcast node in virtual time that", () => {
       "0s broadcast 0 at n0; 500ms kill n0",
     ];
     const program = ["--virtual", "--bin", join(PROGRAMS, "gossip.ts")];
-    const { paragraphs } = await shrink([...program, ...kill], ["repeats it"]);
+    const { paragraphs } = await shrink([...program, ...kill], ["value-in-ack"]);
     expect(paragraphs[0]).toStartWith("n0 ends without value 0, with 2 nodes (");
     expect(paragraphs[2]).toBe(
       "n0 got 0 from a client, forgot it when it was killed, and nobody told it again.",
     );
   });
 
-  test("has room for twelve values is caught with thirteen", async () => {
+  test("needs thirteen values for a node that can store only twelve", async () => {
     const program = ["--virtual", "--bin", join(PROGRAMS, "gossip.ts")];
-    const { paragraphs } = await shrink([...program, ...LONGER], ["has room for twelve"]);
+    const { paragraphs } = await shrink([...program, ...LONGER], ["capacity-12"]);
     expect(paragraphs[0]).toStartWith("n0 ends without value 12, with 1 node (");
     expect(paragraphs[1]?.split("\n")).toHaveLength(13);
   });
 
-  test("shows a value twice, or one that nobody broadcast, is caught with who told it", async () => {
+  test("names the senders of a duplicate value and of one that was never broadcast", async () => {
     const program = ["--virtual", "--bin", join(PROGRAMS, "gossip.ts"), ...LOAD];
-    const twice = await shrink(program, ["keeps what comes again"]);
-    expect(twice.output).toStartWith("A read showed value 0 twice, with 4 nodes (");
-    expect(twice.paragraphs[2]).toMatch(/^n\d was told 0 by n\d and by n\d, \d\S* ms apart\.$/u);
-    const phantom = await shrink(program, ["keeps the number of a message"]);
+    const duplicate = await shrink(program, ["no-dedup"]);
+    expect(duplicate.output).toStartWith("A read showed value 0 twice, with 4 nodes (");
+    expect(duplicate.paragraphs[2]).toMatch(
+      /^n\d was told 0 by n\d and by n\d, \d\S* ms apart\.$/u,
+    );
+    const phantom = await shrink(program, ["stores-msg-id"]);
     expect(phantom.output).toStartWith(
       "A read showed value 1, which nobody had broadcast, with 2 nodes (",
     );
@@ -142,14 +134,14 @@ describe("a broadcast node in virtual time that", () => {
     ]);
   });
 
-  test("prints what is no message is caught with one value", async () => {
+  test("reduces a protocol violation to a single broadcast", async () => {
     const program = ["--virtual", "--bin", join(PROGRAMS, "gossip.ts"), ...LOAD];
-    const { output, paragraphs } = await shrink(program, ["prints what it learns"]);
+    const { output, paragraphs } = await shrink(program, ["logs-to-stdout"]);
     expect(output).toContain("    0 is new\n\nWith 2 nodes (");
     expect(paragraphs[2]).toBe(ONE);
   });
 
-  test("is only slow is acquitted", async () => {
+  test("reports that a node may be slow rather than incorrect", async () => {
     const cut = ["--rate", "10", "--time-limit", "5", "--scenario", "1s cut n1 from rest"];
     const program = ["--virtual", "--bin", join(PROGRAMS, "gossip.ts")];
     const { tested, exitCode, output } = await shrink(
@@ -158,7 +150,7 @@ describe("a broadcast node in virtual time that", () => {
     );
     expect(tested.exitCode).toBe(1);
     expect(exitCode).toBe(2);
-    expect(output).toContain("so the nodes may be slow, and not wrong.");
+    expect(output.replaceAll("\n", " ")).toContain("may be slow rather than incorrect.");
   });
 });
 
@@ -166,62 +158,62 @@ test.each([
   ["local", ONE, "n0 got 0 from a client, and told nobody."],
   ["relay", CUT, "n0 told n1 once about 0. That message was lost, and no other followed."],
 ])(
-  "%s fails with two nodes, again in eddy test, and eddy play shows it",
-  async (strategy, steps, story) => {
+  "shrinks the %s strategy to two nodes, with a repeat command and a playground link",
+  async (strategy, steps, cause) => {
     const args = ["--virtual", ...LOAD, ...PARTITIONS];
     const { paragraphs, output } = await shrink(args, ["--strategy", strategy]);
-    expect(paragraphs.slice(1, 3)).toEqual([steps, story]);
+    expect(paragraphs.slice(1, 3)).toEqual([steps, cause]);
     expect(output).toContain(` play --open '#strategy=${strategy}&nodes=2&`);
-    expect(output).toMatch(/^Picture: \/\S+\/messages\.svg$/mu);
+    expect(output).toMatch(/^Diagram: \/\S+\/messages\.svg$/mu);
     const [, command = ""] =
-      /^Run this again after your fix; it takes 1 s:\n +(.*)$/mu.exec(output) ?? [];
+      /^Run this to verify your fix \(about 1 s\):\n +(.*)$/mu.exec(output) ?? [];
     expect(Bun.spawnSync(["sh", "-c", command]).exitCode).toBe(1);
   },
 );
 
-test("a search that had no time does not say that no smaller run fails", async () => {
-  const store = `${folder}/hurried`;
+test("suggests a larger time budget if the search runs out of time", async () => {
+  const store = `${directory}/out-of-time`;
   const program = ["--command", `'${executable()}'`, "--seed", "3", "--rate", "20"];
   const short = ["--time-limit", "1", "--recovery", "1", "--store", store];
   await play("", ["test", ...program, ...short, "--", "--strategy", "local"]);
   const { exitCode, stdout } = await play("", ["shrink", "--time", "1", store]);
   expect(exitCode).toBe(2);
-  expect(stdout).toMatch(
-    /^No smaller run failed in the same way \(.*\)\. --time 5 tries more\.$/mu,
+  expect(stdout.replaceAll("\n", " ")).toMatch(
+    /^No smaller run failed in the same way \(.*\)\. Use --time 5 to search for longer\. $/u,
   );
-  const ended = Bun.spawn([executable(), "shrink", store], { stdout: "ignore" });
+  const child = Bun.spawn([executable(), "shrink", store], { stdout: "ignore" });
   await Bun.sleep(700);
-  ended.kill("SIGTERM");
-  expect(await ended.exited).toBe(143);
+  child.kill("SIGTERM");
+  expect(await child.exited).toBe(143);
 });
 
-describe("there is nothing to shrink", () => {
-  test("in a valid run", async () => {
+describe("nothing to shrink", () => {
+  test("a valid run", async () => {
     const { exitCode, output } = await shrink(["--virtual", ...LOAD], []);
     expect([exitCode, output]).toEqual([
       0,
-      "Nothing to shrink: no node lacks a value at the end of this run, and none is wrong.\n",
+      "Nothing to shrink: this run ended with no missing or invalid values.\n",
     ]);
   });
 
-  test("in runs of other workloads, and those of before", async () => {
+  test("a run with no recorded command line, or of an unsupported workload", async () => {
     const recorded = join(import.meta.dir, "../recorded/grid-5");
     const { exitCode, stderr } = await play("", ["shrink", recorded]);
     expect(exitCode).toBe(64);
-    expect(stderr).toContain("does not say how its test was started");
-    await play("", ["test", "--virtual", "-w", "echo", "--time-limit", "1", "--store", folder]);
-    const other = await play("", ["shrink", folder]);
+    expect(stderr).toContain("does not record the test's command line");
+    await play("", ["test", "--virtual", "-w", "echo", "--time-limit", "1", "--store", directory]);
+    const other = await play("", ["shrink", directory]);
     expect([other.exitCode, other.stderr]).toEqual([
       64,
-      "eddy shrink: only runs of broadcast and g-set shrink, not of echo\nTry: eddy shrink --help\n",
+      "eddy shrink: only broadcast and g-set runs can be shrunk, not echo\nTry: eddy shrink --help\n",
     ]);
   });
 });
 
-test("tries leave nothing behind", async () => {
-  const store = `${folder}/tidy`;
+test("removes its temporary directories", async () => {
+  const store = `${directory}/tidy`;
   await play("", ["test", "--virtual", ...LOAD, "--store", store, "--", "--strategy", "local"]);
-  const TMPDIR = `${folder}/tmp`;
+  const TMPDIR = `${directory}/tmp`;
   mkdirSync(TMPDIR);
   await play("", ["shrink", store], { env: { TMPDIR } });
   expect(readdirSync(TMPDIR)).toEqual([]);

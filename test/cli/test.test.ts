@@ -20,10 +20,10 @@ import { isAlive, until } from "../support/waiting.ts";
 import { emptyFolder } from "../support/folder.ts";
 import { FAILED, INVALID, IS_FOLDER, VALID } from "../support/said.ts";
 
-const folder = emptyFolder();
+const directory = emptyFolder();
 
 function start(args: readonly string[], script?: string): Run {
-  return startIn(folder, args, script);
+  return startIn(directory, args, script);
 }
 
 const VIRTUAL = ["--virtual", "--seed", "7", "--time-limit", "2", "--rate", "20"];
@@ -33,41 +33,43 @@ describe("--durable", () => {
   const load = ["--seed", "3", "--rate", "50", "--concurrency", "20n", "--recovery", "4"];
   const args = ["--durable", "--time-limit", "5", ...load, ...kills];
 
-  test("gives eddy's own nodes disks in virtual time, and nothing is lost", async () => {
+  test("gives the built-in node a disk in virtual time, so kills lose nothing", async () => {
     const { exitCode, output, errors } = await start(["--virtual", ...args]).ended;
     expect([exitCode, errors]).toEqual([0, ""]);
     expect(output).toContain(VALID);
-    expect(readFileSync(`${folder}/store/latest/results.edn`, "utf8")).toContain(":durable? true");
+    expect(readFileSync(`${directory}/store/latest/results.edn`, "utf8")).toContain(
+      ":durable? true",
+    );
   });
 
-  test("gives other programs a new folder to run in, so that no test finds files of another", async () => {
-    const bin = `${folder}/keeper`;
-    writeFileSync(bin, `#!/bin/sh\n: > "kept by $$"\nexec '${executable()}'\n`);
+  test("gives other programs a fresh working directory for each test", async () => {
+    const bin = `${directory}/node`;
+    writeFileSync(bin, `#!/bin/sh\n: > "written by $$"\nexec '${executable()}'\n`);
     chmodSync(bin, 0o755);
     for (const count of [1, 2]) {
       const short = ["--time-limit", "1", "--recovery", "1", "--node-count", `${count}`];
       await start(["--durable", "--bin", bin, ...short]).ended;
-      expect(readdirSync(`${folder}/store/latest/node-data`)).toHaveLength(count);
+      expect(readdirSync(`${directory}/store/latest/node-data`)).toHaveLength(count);
     }
   });
 
-  test("is what --data-dir is called in virtual time", async () => {
-    const given = ["--", "--data-dir", folder, "--run-id", "1"];
-    const { exitCode, errors } = await start(["--virtual", ...given]).ended;
+  test("is suggested in place of --data-dir in virtual time", async () => {
+    const nodeArgs = ["--", "--data-dir", directory, "--run-id", "1"];
+    const { exitCode, errors } = await start(["--virtual", ...nodeArgs]).ended;
     expect(exitCode).toBe(64);
-    expect(errors).toContain("with --virtual, use --durable to give nodes disks");
+    expect(errors).toContain("with --virtual, use --durable to give the nodes simulated disks");
   });
 });
 
-test("a workload that eddy's own node does not serve is refused, with an example that passes", async () => {
+test("rejects a workload that the built-in node lacks, and suggests an example node", async () => {
   const { exitCode, output, errors } = await start(["--challenge", "5b"]).ended;
   expect([exitCode, output]).toEqual([64, ""]);
-  expect(errors).toContain("eddy's own node does not serve kafka: name a node with --bin");
+  expect(errors).toContain("does not support the kafka workload; specify a node with --bin");
   expect(errors).toContain("test -w kafka --virtual --bin src/examples/log.ts");
 });
 
 describe("a test in virtual time", () => {
-  test("prints the seed first, then what the results mean, and leaves the rest in the store", async () => {
+  test("prints the seed and a summary, and saves the details in the store", async () => {
     const { exitCode, output, errors } = await start([...VIRTUAL, "--", "--strategy", "relay"])
       .ended;
     expect(errors).toBe("");
@@ -85,13 +87,13 @@ describe("a test in virtual time", () => {
       "  latency     median 0 ms, 95 % 0 ms, 99 % 0 ms, longest 0 ms until every read",
       "              shows a value",
       "",
-      `Results: ${folder}/store/broadcast/${readlinkSync(`${folder}/store/broadcast/latest`)}`,
+      `Results: ${directory}/store/broadcast/${readlinkSync(`${directory}/store/broadcast/latest`)}`,
       expect.stringMatching(
         /^\{:valid\? true, :ok-count \d+, .*:lost-count 0, :msgs-per-op \S+, .*:ok-fraction 1\.0, .*\}$/,
       ),
       "",
     ]);
-    const latest = `${folder}/store/latest`;
+    const latest = `${directory}/store/latest`;
     expect(readdirSync(latest).toSorted()).toEqual([
       "history.edn",
       "history.txt",
@@ -116,84 +118,84 @@ describe("a test in virtual time", () => {
     expect(results).toMatchObject({ "valid?": true });
   });
 
-  test("prints the results before that with --edn", async () => {
+  test("prints the full results before the summary with --edn", async () => {
     const { output } = await start([...VIRTUAL, "--edn"]).ended;
-    const results = readFileSync(`${folder}/store/latest/results.edn`, "utf8");
+    const results = readFileSync(`${directory}/store/latest/results.edn`, "utf8");
     expect(output).toStartWith(`Seed 7\n${results}\n${VALID}`);
   });
 
-  test("says what its faults did, and eddy check says the same", async () => {
+  test("summarises its faults, and eddy check agrees", async () => {
     const args = ["--virtual", "--seed", "13", "--challenge", "3c", "--", "--strategy", "flood"];
     const { exitCode, output } = await start(args).ended;
     expect(exitCode).toBe(0);
-    const said = "  faults      1 × partition for 10.4 s (n0, n1, n2, n3, n4); 116 messages\n";
-    expect(output).toContain(said);
-    const checked = await checkFile(`${folder}/store/latest`);
-    expect(summaryText(checked.summary)).toContain(said);
+    const faultsRow = "  faults      1 × partition for 10.4 s (n0, n1, n2, n3, n4); 116 messages\n";
+    expect(output).toContain(faultsRow);
+    const checked = await checkFile(`${directory}/store/latest`);
+    expect(summaryText(checked.summary)).toContain(faultsRow);
     expect(`${prettyEdn(resultsOf(checked.verdict))}\n`).toBe(
-      readFileSync(`${folder}/store/latest/results.edn`, "utf8"),
+      readFileSync(`${directory}/store/latest/results.edn`, "utf8"),
     );
   });
 
-  test("is the same again with the same seed, byte for byte", async () => {
+  test("is deterministic: the same seed produces identical files", async () => {
     const args = [...VIRTUAL, "--nemesis", "partition,kill,loss", "--nemesis-interval", "1"];
     await start(args).ended;
     await start(args).ended;
-    const [first = "", second = ""] = readdirSync(`${folder}/store/broadcast`);
+    const [first = "", second = ""] = readdirSync(`${directory}/store/broadcast`);
     expect(first).not.toBe(second);
     const files = ["history.edn", "history.txt", "results.edn", "journal.jsonl", "run.json"];
     for (const file of files) {
       const read = (run: string) =>
-        readFileSync(`${folder}/store/broadcast/${run}/${file}`, "utf8");
+        readFileSync(`${directory}/store/broadcast/${run}/${file}`, "utf8");
       expect(read(first)).toBe(read(second));
     }
   });
 
-  test("that fails tells the command that repeats it, and its verdict last", async () => {
+  test("on failure, prints the repeat command and then the verdict as EDN", async () => {
     const args = ["--virtual", "--time-limit", "5", "--rate=20", "--test-count", "3"];
     const { exitCode, output } = await start([...args, "--", "--strategy", "local"]).ended;
     expect(exitCode).toBe(1);
     const seed = /^Seed (\d+)\n/.exec(output)?.[1];
     expect(output).toContain(`\n${INVALID}\n  - `);
     expect(output).toContain(
-      `eddy test --virtual --time-limit 5 --rate=20 --store ${folder}/store --seed ${seed} -- --strategy local\n{:valid? false, `,
+      `eddy test --virtual --time-limit 5 --rate=20 --store ${directory}/store --seed ${seed} -- --strategy local\n{:valid? false, `,
     );
   });
 
-  test("goes on with the next seed as often as asked", async () => {
+  test("runs --test-count tests with consecutive seeds", async () => {
     const { exitCode, output } = await start([...VIRTUAL, "--test-count", "3"]).ended;
     expect(exitCode).toBe(0);
     expect(output.match(/^Seed \d+$/gm)).toEqual(["Seed 7", "Seed 8", "Seed 9"]);
     expect(output.match(/^Valid: /gm)).toHaveLength(3);
   });
 
-  test("judges a challenge's limits as well", async () => {
+  test("enforces a challenge's limits", async () => {
     const args = ["--virtual", "--seed", "1", "--challenge", "3d", "--time-limit", "1"];
     const { exitCode, output } = await start([...args, "--", "--strategy", "relay"]).ended;
     expect(exitCode).toBe(1);
     expect(output).toMatch(/ {2}- \d+ ms longest latency, the limit is 600\n/);
-    expect(readFileSync(`${folder}/store/latest/results.edn`, "utf8")).toMatch(
+    expect(readFileSync(`${directory}/store/latest/results.edn`, "utf8")).toMatch(
       / :challenge \{:valid\? false,\n {13}:name "3d",[^]*:valid\? false\}\n$/,
     );
-    const check = await checkFile(`${folder}/store/latest`);
+    const check = await checkFile(`${directory}/store/latest`);
     expect(exitCodeFor(check.summary.validity)).toBe(1);
     expect(`${prettyEdn(resultsOf(check.verdict))}\n`).toBe(
-      readFileSync(`${folder}/store/latest/results.edn`, "utf8"),
+      readFileSync(`${directory}/store/latest/results.edn`, "utf8"),
     );
   });
 });
 
-describe("wrong usage", () => {
+describe("usage errors", () => {
   test.each([
     ["--bin", "/nowhere", "--bin: /nowhere does not exist"],
     ["--bin", "/", `--bin: / ${IS_FOLDER}`],
-    ["--", "--nope", "the node's arguments: there is no option --nope"],
+    ["--", "--nope", "node arguments: unknown option --nope"],
     [
       "--bin",
       "/nowhere node.py",
-      "--bin: /nowhere node.py does not exist\nIf it is a program with arguments: --command '/nowhere node.py'\n",
+      "--bin: /nowhere node.py does not exist\nTo run a program with arguments, use --command '/nowhere node.py'\n",
     ],
-  ])("%s %s is refused with what it must be", async (option, value, text) => {
+  ])("rejects %s %s with an explanation", async (option, value, text) => {
     const { exitCode, output, errors } = await start([option, value]).ended;
     expect(exitCode).toBe(64);
     expect(output).toBe("");
@@ -202,33 +204,33 @@ describe("wrong usage", () => {
   });
 });
 
-describe("a test of processes", () => {
+describe("a test in real time", () => {
   let bin: string;
 
-  /** A node that does this at its start, and then what eddy does. */
+  /** Writes a node that runs `script` and then behaves like the built-in node. */
   function writeNode(script: string): void {
-    bin = `${folder}/node`;
+    bin = `${directory}/node`;
     writeFileSync(bin, `#!/bin/sh\n${script}\nexec '${executable()}'\n`);
     chmodSync(bin, 0o755);
   }
 
-  test("that cannot start a node again keeps its history, and says how to repeat it", async () => {
+  test("keeps the history and prints the repeat command if a node cannot be restarted", async () => {
     writeNode('rm "$0"');
     const kills = ["--nemesis", "kill", "--kill-groups", "one", "--nemesis-interval", "0.5"];
     const args = ["--bin", bin, "--node-count", "1", "--seed", "1", ...kills];
     const { exitCode, output, errors } = await start(args).ended;
     expect(exitCode).toBe(3);
     expect(errors).toBe(`eddy test: ${bin} does not exist\n`);
-    const run = `${folder}/store/broadcast/${readlinkSync(`${folder}/store/broadcast/latest`)}`;
+    const run = `${directory}/store/broadcast/${readlinkSync(`${directory}/store/broadcast/latest`)}`;
     const lines = output.split("\n");
-    expect(lines[1]).toBe(`${FAILED} Logs and history so far: ${run}`);
+    expect(lines[1]).toBe(`${FAILED} Partial logs and history: ${run}`);
     expect(lines[2]).toStartWith("Repeat: ");
-    expect(lines[2]).toEndWith(`--store ${folder}/store --seed 1`);
+    expect(lines[2]).toEndWith(`--store ${directory}/store --seed 1`);
     expect(readFileSync(`${run}/history.edn`, "utf8")).toContain(":f :kill, :value :one}\n");
     expect(readFileSync(`${run}/history.txt`, "utf8")).toContain(":kill\t:one\n");
   });
 
-  test("runs a line of the shell in the present folder, with the arguments behind it", async () => {
+  test("runs --command in the current directory, with the node arguments appended", async () => {
     const node = relative(process.cwd(), executable());
     const line = `test -f package.json && './${node}' --log error`;
     const load = ["--node-count", "1", "--rate", "20", "--time-limit", "1", "--recovery", "0"];
@@ -237,24 +239,32 @@ describe("a test of processes", () => {
     expect(exitCode).toBe(0);
   });
 
-  test("has the faults of a scenario at their times, and is repeated with its words", async () => {
+  test("injects a scenario's faults on schedule, and inlines it in the repeat command", async () => {
     writeNode("");
     const steps =
       '100ms cut n1 from rest; 0.2s heal; 200ms kill n3; 0.3s broadcast "it\'s" at n2; ' +
       "500ms restart n3; 700ms pause n2; 800ms resume n2; 800ms kill n3";
-    writeFileSync(`${folder}/steps.txt`, steps.replaceAll("; ", "\n"));
-    // Other operations would wait for the answers of n3.
+    writeFileSync(`${directory}/steps.txt`, steps.replaceAll("; ", "\n"));
+    // Use rate 0, because other operations would block waiting for n3.
     const load = ["--bin", bin, "--node-count", "4", "--rate", "0", "--time-limit", "1"];
-    const args = [...load, "--recovery", "1", "--seed", "1", "--scenario", `${folder}/steps.txt`];
+    const args = [
+      ...load,
+      "--recovery",
+      "1",
+      "--seed",
+      "1",
+      "--scenario",
+      `${directory}/steps.txt`,
+    ];
     const { exitCode } = await start(args).ended;
-    const entries = readHistory(readFileSync(`${folder}/store/latest/history.edn`));
-    const noted = entries
+    const entries = readHistory(readFileSync(`${directory}/store/latest/history.edn`));
+    const faults = entries
       .filter(({ process }) => process === "nemesis")
       .map(({ timeNs, f, value }) => ({ timeMs: timeNs / 1e6, text: `${f} ${writeEdn(value)}` }));
-    // On a busy machine n3 is up again only after further steps.
+    // On a busy machine, n3 may finish restarting only after later steps.
     const started = 'start {"n3" :started}';
-    expect(noted.filter(({ text }) => text === started)).toHaveLength(2);
-    expect(noted.map(({ text }) => text).filter((text) => text !== started)).toEqual([
+    expect(faults.filter(({ text }) => text === started)).toHaveLength(2);
+    expect(faults.map(({ text }) => text).filter((text) => text !== started)).toEqual([
       'start-cut "cut n1 from rest"',
       'start-cut [:isolated {"n0" #{"n1"}, "n1" #{"n0" "n2" "n3"}, "n2" #{"n1"}, "n3" #{"n1"}}]',
       "stop-cut nil",
@@ -271,28 +281,28 @@ describe("a test of processes", () => {
       'start ["n3"]',
     ]);
     const times = [100, 100, 200, 200, 200, 200, 500, 500, 700];
-    for (const [place, timeMs] of times.entries()) {
-      expect(noted[place]?.timeMs).toBeGreaterThanOrEqual(timeMs);
+    for (const [index, timeMs] of times.entries()) {
+      expect(faults[index]?.timeMs).toBeGreaterThanOrEqual(timeMs);
     }
     expect(exitCode).toBe(0);
-    const words = steps.replace("0.2s", "200ms").replace("0.3s", "300ms");
-    const { repeat } = JSON.parse(readFileSync(`${folder}/store/latest/run.json`, "utf8"));
-    expect(repeat).toContain(` --scenario '${words.replace("'", "'\\''")}' --seed 1`);
-    const page = readFileSync(`${folder}/store/latest/report.html`, "utf8");
-    const record = /id="record"[^>]*>([^<]+)</u.exec(page)?.[1] ?? "";
-    const shown = Bun.gunzipSync(Buffer.from(record, "base64"));
+    const inlined = steps.replace("0.2s", "200ms").replace("0.3s", "300ms");
+    const { repeat } = JSON.parse(readFileSync(`${directory}/store/latest/run.json`, "utf8"));
+    expect(repeat).toContain(` --scenario '${inlined.replace("'", "'\\''")}' --seed 1`);
+    const html = readFileSync(`${directory}/store/latest/report.html`, "utf8");
+    const record = /id="record"[^>]*>([^<]+)</u.exec(html)?.[1] ?? "";
+    const decoded = Bun.gunzipSync(Buffer.from(record, "base64"));
     expect(
-      new TextDecoder().decode(shown).includes("100ms cut n1 from rest; 200ms heal;"),
+      new TextDecoder().decode(decoded).includes("100ms cut n1 from rest; 200ms heal;"),
     ).toBeTrue();
   });
 });
 
-describe("no node outlives the tester", () => {
+describe("no node outlives the harness", () => {
   let bin: string;
   let pids: number[];
 
   beforeEach(() => {
-    bin = `${folder}/deaf`;
+    bin = `${directory}/unresponsive`;
     writeFileSync(bin, "#!/bin/sh\nsleep 60 &\necho $! >&2\necho $$ >&2\nwait\n");
     chmodSync(bin, 0o755);
     pids = [];
@@ -302,8 +312,8 @@ describe("no node outlives the tester", () => {
     for (const pid of pids) if (isAlive(pid)) process.kill(pid, "SIGKILL");
   });
 
-  /** Starts a test and waits for its nodes: five, with a child each. */
-  async function startDeaf(script?: string): Promise<Run> {
+  /** Starts a test and waits for its five nodes, each of which has a child process. */
+  async function startUnresponsive(script?: string): Promise<Run> {
     const run = start(["--bin", bin], script);
     await until(() => {
       pids = readPids();
@@ -317,48 +327,51 @@ describe("no node outlives the tester", () => {
     ["SIGINT", 130],
     ["SIGTERM", 143],
     ["SIGHUP", 129],
-  ] as const)("that is ended by %s", async (signal, code) => {
-    const run = await startDeaf();
+  ] as const)("when it receives %s", async (signal, code) => {
+    const run = await startUnresponsive();
     run.process.kill(signal);
     const { exitCode, output } = await run.ended;
     expect(exitCode).toBe(code);
-    // After Ctrl+C a shell ends its loop only if the program died of the signal.
+    // After Ctrl+C, a shell aborts a loop only if the program died of the signal.
     expect(run.process.signalCode).toBe(signal === "SIGINT" ? signal : null);
     expect(output).toContain("\nThe test was interrupted, so there is no verdict.");
-    expect(readdirSync(`${folder}/store/latest`)).toContain("report.html");
+    expect(readdirSync(`${directory}/store/latest`)).toContain("report.html");
     await until(() => !pids.some(isAlive));
   });
 
-  test.skipIf(process.platform !== "linux")("that goes on after SIGHUP under nohup", async () => {
-    const child = Bun.spawn(
-      ["nohup", executable(), "test", "--bin", bin, "--store", `${folder}/store`],
-      {
-        stdin: "ignore",
-        stdout: "pipe",
-        stderr: "ignore",
-      },
-    );
-    await until(() => readPids().length === 10);
-    pids = readPids();
-    child.kill("SIGHUP");
-    await Bun.sleep(200);
-    expect([child.exitCode, child.signalCode]).toEqual([null, null]);
-    child.kill("SIGTERM");
-    expect(await child.exited).toBe(143);
-    await until(() => !pids.some(isAlive));
-  });
+  test.skipIf(process.platform !== "linux")(
+    "when it ignores SIGHUP under nohup and is then terminated",
+    async () => {
+      const child = Bun.spawn(
+        ["nohup", executable(), "test", "--bin", bin, "--store", `${directory}/store`],
+        {
+          stdin: "ignore",
+          stdout: "pipe",
+          stderr: "ignore",
+        },
+      );
+      await until(() => readPids().length === 10);
+      pids = readPids();
+      child.kill("SIGHUP");
+      await Bun.sleep(200);
+      expect([child.exitCode, child.signalCode]).toEqual([null, null]);
+      child.kill("SIGTERM");
+      expect(await child.exited).toBe(143);
+      await until(() => !pids.some(isAlive));
+    },
+  );
 
-  test("that is ended by SIGKILL, and has no verdict", async () => {
-    const run = await startDeaf();
-    // The tester must have come to note the last node that it started.
+  test("when it is killed with SIGKILL, which leaves no verdict", async () => {
+    const run = await startUnresponsive();
+    // Give the harness time to register the last node that it started.
     await Bun.sleep(200);
-    const { summary, path } = await checkFile(`${folder}/store`);
+    const { summary, path } = await checkFile(`${directory}/store`);
     expect(summary.text).toBe("The test still runs, so there is no verdict yet.");
-    expect(path).toStartWith(realpathSync(`${folder}/store/latest`));
+    expect(path).toStartWith(realpathSync(`${directory}/store/latest`));
     run.process.kill("SIGKILL");
     await run.ended;
     await until(() => !pids.some(isAlive));
-    const { run: stored, summary: ended } = await checkFile(`${folder}/store`);
+    const { run: stored, summary: ended } = await checkFile(`${directory}/store`);
     expect(ended.text).toContain("was ended by force");
     expect(stored.end).toBe("running");
     expect(stored.test).toMatchObject({
@@ -367,25 +380,25 @@ describe("no node outlives the tester", () => {
     });
   });
 
-  test("that fails itself", async () => {
-    const run = await startDeaf(
-      `process.on("SIGUSR2", () => { throw new Error("a mistake of ours"); });\n${SCRIPT}`,
+  test("when it crashes", async () => {
+    const run = await startUnresponsive(
+      `process.on("SIGUSR2", () => { throw new Error("injected bug"); });\n${SCRIPT}`,
     );
     run.process.kill("SIGUSR2");
     const { exitCode, output, errors } = await run.ended;
     expect(exitCode).toBe(3);
-    expect(errors).toStartWith("eddy test: Error: a mistake of ours\n");
-    expect(output).toContain(`\n${FAILED} Logs and history so far: `);
+    expect(errors).toStartWith("eddy test: Error: injected bug\n");
+    expect(output).toContain(`\n${FAILED} Partial logs and history: `);
     expect(output).toContain("\nRepeat: ");
-    expect(readdirSync(`${folder}/store/latest`)).toContain("history.edn");
+    expect(readdirSync(`${directory}/store/latest`)).toContain("history.edn");
     await until(() => !pids.some(isAlive));
   });
 });
 
-/** What the nodes of the latest run wrote into their logs. */
+/** Reads the PIDs that the nodes of the latest run wrote to their logs. */
 function readPids(): number[] {
   try {
-    const logs = `${folder}/store/latest/node-logs`;
+    const logs = `${directory}/store/latest/node-logs`;
     const texts = readdirSync(logs).map((log) => readFileSync(`${logs}/${log}`, "utf8"));
     return texts.flatMap((text) => text.split("\n").filter(Boolean).map(Number));
   } catch {

@@ -9,23 +9,23 @@ const FILES = [
   { path: "a/long", bytes: Buffer.from("0123456789".repeat(10_000)) },
 ];
 
-const folder = emptyFolder();
+const directory = emptyFolder();
 
 function run(...command: readonly string[]): string {
-  const { stdout, stderr, exitCode } = Bun.spawnSync([...command], { cwd: folder });
+  const { stdout, stderr, exitCode } = Bun.spawnSync([...command], { cwd: directory });
   if (exitCode !== 0) throw new Error(stderr.toString());
   return stdout.toString();
 }
 
 function expectUnpacked(): void {
   for (const { path, bytes, isExecutable = false } of FILES) {
-    expect(readFileSync(`${folder}/${path}`).equals(bytes)).toBe(true);
-    expect(statSync(`${folder}/${path}`).mode & 0o777).toBe(isExecutable ? 0o755 : 0o644);
+    expect(readFileSync(`${directory}/${path}`).equals(bytes)).toBe(true);
+    expect(statSync(`${directory}/${path}`).mode & 0o777).toBe(isExecutable ? 0o755 : 0o644);
   }
 }
 
-test("tar unpacks what tarGz packed, modes included, and sees no owner and one time", () => {
-  writeFileSync(`${folder}/a.tar.gz`, tarGz(FILES));
+test("tar extracts a tarGz archive with its modes, no owner and a fixed timestamp", () => {
+  writeFileSync(`${directory}/a.tar.gz`, tarGz(FILES));
   run("tar", "-xzpf", "a.tar.gz");
   expectUnpacked();
   const listed = run("env", "TZ=UTC", "tar", "-tzvf", "a.tar.gz", "--numeric-owner");
@@ -33,8 +33,8 @@ test("tar unpacks what tarGz packed, modes included, and sees no owner and one t
     expect(line).toMatch(/ 0\/0 .* 2000-01-01 00:00 a\//);
 });
 
-test("Python's unzip unpacks what zip packed, modes included, and finds no error", () => {
-  writeFileSync(`${folder}/a.zip`, zip(FILES));
+test("Python's zipfile verifies and extracts a zip archive with its modes", () => {
+  writeFileSync(`${directory}/a.zip`, zip(FILES));
   const script = `import zipfile
 archive = zipfile.ZipFile("a.zip")
 print(*[oct(entry.external_attr >> 16) for entry in archive.infolist()])
@@ -43,20 +43,20 @@ archive.extractall()`;
   const output = run("python3", "-c", script);
   expect(output).toBe("0o100755 0o100644 0o100644\ndamaged: None\n");
   for (const { path, bytes } of FILES) {
-    expect(readFileSync(`${folder}/${path}`).equals(bytes)).toBe(true);
+    expect(readFileSync(`${directory}/${path}`).equals(bytes)).toBe(true);
   }
 });
 
-test("the same files give the same bytes at any time", () => {
+test("archives do not depend on the current time", () => {
   const packed = [tarGz(FILES), zip(FILES)];
   setSystemTime(new Date("2031-05-06T07:08:09"));
   expect([tarGz(FILES), zip(FILES)]).toEqual(packed);
   setSystemTime();
 });
 
-test("a name that the format cannot hold is refused", () => {
+test("rejects a path that does not fit in a tar header", () => {
   const path = "a".repeat(100);
   expect(() => tarGz([{ path, bytes: new Uint8Array() }])).toThrow(
-    `Too long for an archive: ${path}`,
+    `Path is too long for a tar header: ${path}`,
   );
 });

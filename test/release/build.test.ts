@@ -8,7 +8,7 @@ import { TARGETS } from "../../src/release/build.ts";
 
 const RUNTIMES = join(import.meta.dir, "../../src/release/runtimes");
 
-test("the runtimes are those of the targets, of the Bun of package.json, with their hashes", () => {
+test("every target has a runtime pinned by hash to the Bun version in package.json", () => {
   const version = packageJson.packageManager.replace("bun@", "");
   const names = TARGETS.map(({ runtime }) => `@oven/${runtime}`).toSorted();
   const { dependencies }: { dependencies: Record<string, string> } = JSON.parse(
@@ -21,7 +21,7 @@ test("the runtimes are those of the targets, of the Bun of package.json, with th
   }
 });
 
-test("NOTICES names Bun, JavaScriptCore and each package of the pages, with their licenses", async () => {
+test("NOTICES covers Bun, JavaScriptCore and every bundled package", async () => {
   const notices = await makeNotices();
   const packages = bundledPackages();
   expect(packages).toContain("uplot");

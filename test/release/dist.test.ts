@@ -6,19 +6,19 @@ import { emptyFolder } from "../support/folder.ts";
 
 const ROOT = join(import.meta.dir, "../..");
 
-const folder = emptyFolder();
+const directory = emptyFolder();
 
-test("make dist refuses a version of which nobody has kept what its users will have", () => {
-  cpSync(join(ROOT, "src"), join(folder, "src"), { recursive: true });
-  symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"));
+test("make dist rejects a version that has no recordings in test/releases", () => {
+  cpSync(join(ROOT, "src"), join(directory, "src"), { recursive: true });
+  symlinkSync(join(ROOT, "node_modules"), join(directory, "node_modules"));
   writeFileSync(
-    join(folder, "package.json"),
+    join(directory, "package.json"),
     JSON.stringify({ ...packageJson, version: "99.0.0" }),
   );
   const command = [process.execPath, "src/release/dist.ts", "dist"];
-  const { exitCode, stderr } = Bun.spawnSync(command, { cwd: folder });
+  const { exitCode, stderr } = Bun.spawnSync(command, { cwd: directory });
   expect(stderr.toString()).toBe(
-    "test/releases lacks the tests of version 99.0.0; its README says how to add it\n",
+    "test/releases has no recordings for version 99.0.0; see its README for how to add them\n",
   );
   expect(exitCode).toBe(1);
 });

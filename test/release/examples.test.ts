@@ -5,28 +5,28 @@ import { examples, vendoredLibrary } from "../../src/release/npm.ts";
 import { emptyFolder } from "../support/folder.ts";
 import { INIT_OK, init } from "../support/messages.ts";
 
-const folder = emptyFolder();
+const directory = emptyFolder();
 
-test("an example of an archive runs under Bun, and no registry is asked for eddy", async () => {
-  const asked: string[] = [];
+test("an example from a release archive runs under Bun without contacting a registry", async () => {
+  const requests: string[] = [];
   const registry = Bun.serve({
     port: 0,
     hostname: "127.0.0.1",
     fetch({ url }) {
-      asked.push(url);
+      requests.push(url);
       return new Response("{}", { status: 404 });
     },
   });
-  writeFileSync(`${folder}/archive`, tarGz([...examples(), ...(await vendoredLibrary())]));
-  Bun.spawnSync(["tar", "-xzf", "archive"], { cwd: folder });
+  writeFileSync(`${directory}/archive`, tarGz([...examples(), ...(await vendoredLibrary())]));
+  Bun.spawnSync(["tar", "-xzf", "archive"], { cwd: directory });
   const url = `http://127.0.0.1:${registry.port}`;
   const child = Bun.spawn([process.execPath, "examples/g-set.ts"], {
-    cwd: folder,
-    env: { ...process.env, BUN_CONFIG_REGISTRY: url, BUN_INSTALL_CACHE_DIR: `${folder}/cache` },
+    cwd: directory,
+    env: { ...process.env, BUN_CONFIG_REGISTRY: url, BUN_INSTALL_CACHE_DIR: `${directory}/cache` },
     stdin: Buffer.from(init(["n1"])),
   });
   const output = await child.stdout.text();
   await registry.stop(true);
-  expect(asked).toEqual([]);
+  expect(requests).toEqual([]);
   expect(JSON.parse(output)).toEqual(INIT_OK);
 });

@@ -4,29 +4,29 @@ import { join } from "node:path";
 import { executable } from "../support/executable.ts";
 import { emptyFolder } from "../support/folder.ts";
 
-const folder = emptyFolder();
+const directory = emptyFolder();
 
-/** Takes the executable that is there, whatever the times of the sources. */
+/** Runs make without rebuilding the executable, even if the sources are newer. */
 function make(...args: readonly string[]): void {
   const { exitCode, stderr } = Bun.spawnSync(["make", "--old-file=dist/eddy", ...args], {
     cwd: join(import.meta.dir, "../.."),
-    env: { ...process.env, HOME: folder },
+    env: { ...process.env, HOME: directory },
   });
   if (exitCode !== 0) throw new Error(stderr.toString());
 }
 
 test.each([
-  ["PREFIX/bin", ["PREFIX=/a b", `DESTDIR=${folder}`], "a b/bin/eddy"],
-  ["the home folder for a tilde that the shell left", ["PREFIX=~/.local"], ".local/bin/eddy"],
+  ["PREFIX/bin", ["PREFIX=/a b", `DESTDIR=${directory}`], "a b/bin/eddy"],
+  ["the home directory if PREFIX has an unexpanded tilde", ["PREFIX=~/.local"], ".local/bin/eddy"],
 ])(
-  "make install puts the executable into %s, and make uninstall takes it away",
-  (_, where, path) => {
+  "make install copies the executable to %s, and make uninstall removes it",
+  (_, variables, path) => {
     const bytes = statSync(executable()).size;
-    make("install", ...where);
-    const installed = join(folder, path);
+    make("install", ...variables);
+    const installed = join(directory, path);
     expect(statSync(installed).size).toBe(bytes);
     expect(statSync(installed).mode & 0o777).toBe(0o755);
-    make("uninstall", ...where);
+    make("uninstall", ...variables);
     expect(existsSync(installed)).toBe(false);
   },
 );

@@ -4,7 +4,7 @@ import { stripSignature } from "../../src/release/mach-o.ts";
 const CODE_BYTES = 8192;
 const SIGNATURE_BYTES = 16;
 
-/** The least that has a signature: the last segment, and the command of the signature. */
+/** A minimal signed Mach-O file: a __LINKEDIT segment and a code signature command. */
 function machO(): Buffer {
   const file = Buffer.alloc(CODE_BYTES + SIGNATURE_BYTES, "code");
   const header = [0xfeedfacf, 0x1000007, 0, 2, 2, 72 + 16, 0, 0];
@@ -18,16 +18,16 @@ function machO(): Buffer {
   return file;
 }
 
-test("a macOS executable loses its signature, with the command for it", () => {
+test("removes the signature and its load command", () => {
   const signed = machO();
-  const bare = stripSignature(signed);
-  expect([bare.readUInt32LE(16), bare.readUInt32LE(20)]).toEqual([1, 72]);
-  expect(bare.readBigUInt64LE(32 + 48)).toBe(BigInt(CODE_BYTES - 4096));
-  expect(bare.subarray(32 + 72, 32 + 72 + 16)).toEqual(Buffer.alloc(16));
-  expect(bare.subarray(32 + 72 + 16)).toEqual(signed.subarray(32 + 72 + 16, CODE_BYTES));
+  const stripped = stripSignature(signed);
+  expect([stripped.readUInt32LE(16), stripped.readUInt32LE(20)]).toEqual([1, 72]);
+  expect(stripped.readBigUInt64LE(32 + 48)).toBe(BigInt(CODE_BYTES - 4096));
+  expect(stripped.subarray(32 + 72, 32 + 72 + 16)).toEqual(Buffer.alloc(16));
+  expect(stripped.subarray(32 + 72 + 16)).toEqual(signed.subarray(32 + 72 + 16, CODE_BYTES));
 });
 
-test("what has no signature at its end is refused", () => {
+test("rejects a file that does not end with a signature", () => {
   for (const file of [Buffer.alloc(64), stripSignature(machO())]) {
     expect(() => stripSignature(file)).toThrow("the file does not end with one");
   }

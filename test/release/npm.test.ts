@@ -1,4 +1,4 @@
-/** The npm packages, installed into an empty folder without a network as a user would. */
+/** Installs the npm packages offline into an empty directory and exercises them as a user would. */
 
 import { beforeAll, expect, test } from "bun:test";
 import { cpSync, writeFileSync } from "node:fs";
@@ -11,39 +11,41 @@ import { executable } from "../support/executable.ts";
 import { sharedFolder } from "../support/folder.ts";
 import { INVALID } from "../support/said.ts";
 
-/** The targets that fit this machine, glibc's and musl's on Linux. */
-const HERE = TARGETS.filter(({ os, cpu }) => os === process.platform && cpu === process.arch);
+/** The targets that match this machine; on Linux, both glibc and musl. */
+const HOST_TARGETS = TARGETS.filter(
+  ({ os, cpu }) => os === process.platform && cpu === process.arch,
+);
 
 const OFFLINE = ["--offline", "--no-audit", "--no-fund", "--cache", "cache"];
 
-const folder = sharedFolder();
+const directory = sharedFolder();
 
 beforeAll(async () => {
-  writeFileSync(join(folder, "package.json"), "{}");
-  // As good as the executable itself, and packed in no time.
+  writeFileSync(join(directory, "package.json"), "{}");
+  // A wrapper script behaves like the executable and is much faster to pack.
   const script = Buffer.from(`#!/bin/sh\nexec '${executable()}' "$@"\n`);
-  const here = HERE.filter(({ libc }) => libc !== "musl");
+  const targets = HOST_TARGETS.filter(({ libc }) => libc !== "musl");
   const packages = [
     await mainPackage([]),
-    ...here.map((target) => platformPackage(target, script, [])),
+    ...targets.map((target) => platformPackage(target, script, [])),
   ];
   const archives = packages.map(write);
   run("npm", "install", ...OFFLINE, ...archives);
 });
 
 function write({ archive, files }: Package): string {
-  writeFileSync(join(folder, archive), tarGz(files));
+  writeFileSync(join(directory, archive), tarGz(files));
   return `./${archive}`;
 }
 
-/** Returns what the command printed. Throws with its words if it fails. */
+/** Runs a command and returns its stdout. Throws with its output if it fails. */
 function run(...command: readonly string[]): string {
-  const { stdout, stderr, exitCode } = Bun.spawnSync([...command], { cwd: folder });
+  const { stdout, stderr, exitCode } = Bun.spawnSync([...command], { cwd: directory });
   if (exitCode === 0) return stdout.toString();
   throw new Error(`${command.join(" ")}: ${stdout.toString()}${stderr.toString()}`);
 }
 
-test("npx eddy runs a test, and passes arguments and exit codes on", () => {
+test("npx eddy forwards arguments and the exit code", () => {
   const args = [
     "test",
     "--virtual",
@@ -56,34 +58,34 @@ test("npx eddy runs a test, and passes arguments and exit codes on", () => {
     "local",
   ];
   const command = ["npx", "--offline", "--cache", "cache", "eddy", ...args];
-  const { stdout, exitCode } = Bun.spawnSync(command, { cwd: folder });
+  const { stdout, exitCode } = Bun.spawnSync(command, { cwd: directory });
   const output = stdout.toString();
   expect(output).toContain("Seed 1\n");
   expect(output).toContain(`\n${INVALID}`);
   expect(exitCode).toBe(1);
 });
 
-test("the package brings examples, which the command tests", () => {
+test("the package includes examples that pass eddy test", () => {
   const example = "node_modules/eddy/examples/counter-seq-kv.ts";
   const options = ["--virtual", "-w", "g-counter", "--time-limit", "5", "--bin", example];
-  const eddy = join(folder, "node_modules/.bin/eddy");
+  const eddy = join(directory, "node_modules/.bin/eddy");
   expect(run(eddy, "test", ...options)).toContain("\nValid: ");
 });
 
-test("the command is a node as well, whose input ends it", () => {
+test("the command also runs as a node, and exits at end of input", () => {
   const init = { type: "init", msg_id: 1, node_id: "n1", node_ids: ["n1"] };
   const line = JSON.stringify({ src: "c1", dest: "n1", body: init });
-  const { stdout, exitCode } = Bun.spawnSync([join(folder, "node_modules/.bin/eddy")], {
+  const { stdout, exitCode } = Bun.spawnSync([join(directory, "node_modules/.bin/eddy")], {
     stdin: Buffer.from(`${line}\n`),
   });
   expect(stdout.toString()).toContain('"type":"init_ok"');
   expect(exitCode).toBe(0);
 });
 
-test("a program with eddy and eddy/testing runs under Bun", () => {
-  cpSync(join(folder, "node_modules/eddy/examples/g-set.ts"), join(folder, "g-set.ts"));
+test("a program that imports eddy and eddy/testing runs under Bun", () => {
+  cpSync(join(directory, "node_modules/eddy/examples/g-set.ts"), join(directory, "g-set.ts"));
   writeFileSync(
-    join(folder, "try.ts"),
+    join(directory, "try.ts"),
     `import { simulate } from "eddy/testing";
 import { makeNode } from "./g-set.ts";
 const { lost, operations } = await simulate({ workload: "g-set", timeLimitSeconds: 5 }, makeNode);
@@ -93,9 +95,9 @@ console.log(lost, operations > 10);
   expect(run(process.execPath, "try.ts")).toBe("0 true\n");
 });
 
-test("its types are whole, and need neither Bun's types nor an option of TypeScript", () => {
+test("the type declarations are complete, and need neither Bun's types nor special options", () => {
   writeFileSync(
-    join(folder, "types.ts"),
+    join(directory, "types.ts"),
     `import { Node, RpcError, StdioHost, type Message } from "eddy";
 import { MemoryHost, nodeNames, simulate, type Figures } from "eddy/testing";
 const node: Node = new Node(new MemoryHost());
@@ -119,19 +121,21 @@ export const code: number = new RpcError(10, "").code;
     moduleResolution: "bundler",
   };
   writeFileSync(
-    join(folder, "tsconfig.json"),
+    join(directory, "tsconfig.json"),
     JSON.stringify({ compilerOptions, files: ["types.ts"] }),
   );
   expect(run(process.execPath, "check")).toBe("");
 });
 
-test("npm ci installs the same again, and asks for nothing that is in no registry", () => {
+test("npm ci reinstalls the packages without needing a registry", () => {
   run("npm", "ci", ...OFFLINE);
-  expect(run(join(folder, "node_modules/.bin/eddy"), "--version")).toStartWith(packageJson.version);
+  expect(run(join(directory, "node_modules/.bin/eddy"), "--version")).toStartWith(
+    packageJson.version,
+  );
 });
 
-test("the package of each platform says where it fits", () => {
-  const fit = TARGETS.map((target) => {
+test("each platform package declares its os, cpu and libc", () => {
+  const platforms = TARGETS.map((target) => {
     const { files } = platformPackage(target, new Uint8Array(), []);
     const [first] = files;
     const { os, cpu, libc }: { os: unknown; cpu: unknown; libc?: unknown } = JSON.parse(
@@ -139,7 +143,7 @@ test("the package of each platform says where it fits", () => {
     );
     return [os, cpu, libc].flat().filter(Boolean).join(" ");
   });
-  expect(fit).toEqual([
+  expect(platforms).toEqual([
     "linux x64 glibc",
     "linux x64 musl",
     "linux arm64 glibc",

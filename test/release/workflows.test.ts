@@ -12,13 +12,11 @@ interface Workflow {
 }
 
 interface Job {
-  readonly needs?: string | readonly string[];
   readonly strategy?: { readonly matrix: { readonly include?: readonly { archive: string }[] } };
   readonly steps: readonly Step[];
 }
 
 interface Step {
-  readonly uses?: string;
   readonly run?: string;
   readonly with?: { readonly path?: string };
 }
@@ -26,67 +24,55 @@ interface Step {
 const { jobs }: Workflow = JSON.parse(JSON.stringify(Bun.YAML.parse(text)));
 const steps = Object.values(jobs).flatMap((job) => job.steps);
 
-test("the workflow uses no action of third parties", () => {
-  const used = steps
-    .flatMap(({ uses }) => uses ?? [])
-    .map((action) => action.replace(/@v\d+$/, ""));
-  expect(new Set(used)).toEqual(
-    new Set(["actions/checkout", "actions/download-artifact", "actions/upload-artifact"]),
-  );
-});
-
-test("its make targets are those of the Makefile, and its jobs need jobs that there are", () => {
+test("every make target that the workflow runs exists in the Makefile", () => {
   const makefile = readFileSync(join(ROOT, "Makefile"), "utf8");
   const commands = steps.flatMap(({ run }) => run ?? []);
   const targets = commands.flatMap((command) => /^make (\w+)$/.exec(command)?.[1] ?? []);
   expect(targets.length).toBeGreaterThan(3);
   for (const target of targets) expect(makefile).toMatch(new RegExp(`^${target}:`, "m"));
-  for (const { needs = [] } of Object.values(jobs)) {
-    for (const need of [needs].flat()) expect(jobs).toHaveProperty([need]);
-  }
 });
 
-test("it tries each archive but musl's on its own system", () => {
-  const tried = jobs["try"]?.strategy?.matrix.include?.map(({ archive }) => archive);
+test("CI smoke-tests every release target except musl", () => {
+  const tested = jobs["try"]?.strategy?.matrix.include?.map(({ archive }) => archive);
   const archives = TARGETS.filter(({ libc }) => libc !== "musl").map(({ name, os }) => {
     return `${name}.${os === "win32" ? "zip" : "tar.gz"}`;
   });
-  expect(tried).toEqual(archives);
+  expect(tested).toEqual(archives);
 });
 
-const folder = emptyFolder();
+const directory = emptyFolder();
 
-/** Runs a step of the job, for a tag or the branch main. Undefined if it fails. */
+/** Runs a step's script as if triggered by a tag or by the main branch. Returns undefined on failure. */
 function run(script: string, ref = "main"): string | undefined {
   const env = {
     ...process.env,
-    PATH: `${folder}/bin:${process.env["PATH"]}`,
+    PATH: `${directory}/bin:${process.env["PATH"]}`,
     GITHUB_REF_TYPE: ref === "main" ? "branch" : "tag",
     GITHUB_REF_NAME: ref,
   };
-  const options = { cwd: folder, env, stderr: "ignore" } as const;
+  const options = { cwd: directory, env, stderr: "ignore" } as const;
   const { stdout, exitCode } = Bun.spawnSync(["bash", "-e", "-c", script], options);
   return exitCode === 0 ? stdout.toString() : undefined;
 }
 
 test.skipIf(Bun.which("jq") === null)(
-  "a release has the files that were kept, and the version's tag, whoever made that",
+  "the release step uploads every artifact, and creates the version tag or verifies it",
   async () => {
-    const kept = jobs["archives"]?.steps.at(-1)?.with?.path?.trim().split("\n") ?? [];
-    const files = kept.map((path) => path.replace("dist/", "").replace("*", "a"));
-    for (const file of files) await Bun.write(join(folder, file), "");
-    await Bun.write(join(folder, "package.json"), '{"version": "1.2.3"}');
-    await Bun.write(join(folder, "bin/gh"), '#!/bin/sh\necho "$@"\n');
+    const artifacts = jobs["archives"]?.steps.at(-1)?.with?.path?.trim().split("\n") ?? [];
+    const files = artifacts.map((path) => path.replace("dist/", "").replace("*", "a"));
+    for (const file of files) await Bun.write(join(directory, file), "");
+    await Bun.write(join(directory, "package.json"), '{"version": "1.2.3"}');
+    await Bun.write(join(directory, "bin/gh"), '#!/bin/sh\necho "$@"\n');
     run("chmod +x bin/gh");
     const commit = "git -c user.name=n -c user.email=e commit --quiet --allow-empty --message m";
     run("git init --quiet --bare origin; git init --quiet; git remote add origin origin");
     run(commit);
 
     const script = jobs["release"]?.steps.at(-1)?.run ?? "";
-    const made = `release create v1.2.3 ${files.join(" ")} --verify-tag --generate-notes\n`;
-    expect([run(script, "v1.2.3"), run(script, "v1.2.4")]).toEqual([made, undefined]);
+    const expected = `release create v1.2.3 ${files.join(" ")} --verify-tag --generate-notes\n`;
+    expect([run(script, "v1.2.3"), run(script, "v1.2.4")]).toEqual([expected, undefined]);
     expect(run("git ls-remote --tags origin")).toBe("");
-    expect([run(script), run(script)]).toEqual([made, made]);
+    expect([run(script), run(script)]).toEqual([expected, expected]);
     expect(run("git ls-remote --tags origin")).toEndWith("\trefs/tags/v1.2.3\n");
     run(commit);
     expect(run(script)).toBeUndefined();

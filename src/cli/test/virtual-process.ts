@@ -73,7 +73,9 @@ export function makeProcess(host: Host): ProgramProcess {
     receive: (line) => runIn(process, () => program?.receive(line)),
     wake() {
       runIn(process, () => {
-        timers.run(host.now(), (error) => host.log("error", `timer: ${describe(error)}`));
+        timers.run(host.now(), (error) =>
+          host.log("error", `Timer callback failed: ${describe(error)}`),
+        );
         if (host.now() >= programWakeMs) {
           programWakeMs = Infinity;
           program?.wake();

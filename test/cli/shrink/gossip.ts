@@ -1,12 +1,12 @@
 /**
- * A broadcast node that sends each value again until each neighbour has answered. Its argument names a
- * mistake that it makes.
+ * A broadcast node that retransmits each value until every neighbour acknowledges it. Its argument
+ * selects a bug to inject.
  */
 
 import { type Body, type Host, type Message, Node, StdioHost } from "eddy";
 
-const [mistake] = process.argv.slice(2);
-const periodMs = mistake === "slow" ? 3000 : 300;
+const [bug] = process.argv.slice(2);
+const periodMs = bug === "slow" ? 3000 : 300;
 
 export function makeNode(host: Host): Node {
   const node = new Node(host);
@@ -14,45 +14,44 @@ export function makeNode(host: Host): Node {
   let values: readonly unknown[] = [];
   let pending: unknown;
   const seenIds = new Set<unknown>();
-  /** The handler of the message before has ended. */
+  /** Resolves when the previous message's handler has finished. */
   let ready = Promise.resolve();
 
-  function tell(neighbour: string, body: Body): void {
+  function gossip(neighbour: string, body: Body): void {
     let count = 0;
     const timer = node.every(periodMs, send);
     send();
     function send(): void {
-      if (mistake === "gives up" && ++count > 3) return timer.cancel();
+      if (bug === "retry-limit" && ++count > 3) return timer.cancel();
       node.rpc(neighbour, body).then(
         () => timer.cancel(),
         () => {},
       );
-      if (mistake === "tells once") timer.cancel();
+      if (bug === "no-retry") timer.cancel();
     }
   }
 
   async function learn({ src, body }: Message): Promise<void> {
     const { message: value, msg_id: id } = body;
-    if (mistake === "knows messages by their number" && seenIds.has(id)) return;
+    if (bug === "dedup-by-msg-id" && seenIds.has(id)) return;
     seenIds.add(id);
-    if (mistake === "has room for twelve" && values.length === 12) return;
-    if (mistake === "keeps what comes again" && values.includes(value)) values = [...values, value];
-    if (mistake === "prints what it learns" && src.startsWith("n")) host.write(`${value} is new`);
-    if (values.includes(value) || (mistake === "takes 0 for nothing" && !value)) return;
-    if (mistake === "keeps the number of a message" && src.startsWith("n"))
-      values = [...values, id];
-    if (mistake === "waits for its neighbours") {
+    if (bug === "capacity-12" && values.length === 12) return;
+    if (bug === "no-dedup" && values.includes(value)) values = [...values, value];
+    if (bug === "logs-to-stdout" && src.startsWith("n")) host.write(`${value} is new`);
+    if (values.includes(value) || (bug === "falsy-zero" && !value)) return;
+    if (bug === "stores-msg-id" && src.startsWith("n")) values = [...values, id];
+    if (bug === "blocking-rpc") {
       values = [...values, value];
       const others = neighbours.filter((name) => name !== src);
       const body = { type: "gossip", message: value };
       await Promise.all(others.map((name) => node.rpc(name, body, { timeoutMs: 60_000 })));
       return;
     }
-    if (mistake === "loses a race") {
+    if (bug === "lost-update") {
       const before = values;
       await new Promise<void>((resolve) => node.after(5, resolve));
       values = [...before, value];
-    } else if (mistake === "answers before it stores") {
+    } else if (bug === "ack-before-store") {
       pending = value;
       node.after(50, () => {
         if (!values.includes(pending)) values = [...values, pending];
@@ -60,23 +59,23 @@ export function makeNode(host: Host): Node {
     } else values = [...values, value];
     for (const neighbour of neighbours) {
       const isParent = neighbour < node.id;
-      if (neighbour === src || mistake === "tells nobody") continue;
-      if (mistake === "tells only its children" && isParent) continue;
-      tell(neighbour, { type: "gossip", message: value });
+      if (neighbour === src || bug === "no-forward") continue;
+      if (bug === "children-only" && isParent) continue;
+      gossip(neighbour, { type: "gossip", message: value });
     }
   }
 
   node.on("topology", (request) => {
-    const { topology } = request.body;
-    neighbours = Object(topology)[node.id];
+    const topology = request.body["topology"] as Record<string, string[]>;
+    neighbours = topology[node.id] ?? [];
     node.reply(request, { type: "topology_ok" });
   });
   for (const type of ["broadcast", "gossip"]) {
     node.on(type, async (request) => {
-      if (mistake === "waits for its neighbours") await (ready = ready.then(() => learn(request)));
+      if (bug === "blocking-rpc") await (ready = ready.then(() => learn(request)));
       else await learn(request);
       const { message } = request.body;
-      node.reply(request, { type: `${type}_ok`, ...(mistake === "repeats it" && { message }) });
+      node.reply(request, { type: `${type}_ok`, ...(bug === "value-in-ack" && { message }) });
     });
   }
   node.on("read", async (request) => {

@@ -1,6 +1,6 @@
 /**
- * Takes half a minute, since each try has ten seconds to recover, so `make soak` runs it, or
- * `bun test ./test/cli/shrink/lost-message.ts`.
+ * Takes half a minute, because each attempt has a ten-second recovery period. Run it with `make soak`
+ * or `bun test ./test/cli/shrink/lost-message.ts`.
  */
 
 import { expect, test } from "bun:test";
@@ -8,16 +8,25 @@ import { join } from "node:path";
 import { play } from "../../support/process.ts";
 import { sharedFolder } from "../../support/folder.ts";
 
-const folder = sharedFolder();
+const directory = sharedFolder();
 
 test.skipIf(Bun.which("python3") === null)(
-  "a node in Python that tells each neighbour once is caught with two processes",
+  "shrinks a Python node that never retransmits to two processes",
   async () => {
     const program = ["--command", `python3 ${join(import.meta.dir, "gossip.py")}`];
     const load = ["--seed", "3", "--rate", "20", "--time-limit", "3", "--recovery", "2"];
     const faults = ["--nemesis", "partition", "--nemesis-interval", "1"];
-    await play("", ["test", ...program, ...load, ...faults, "--store", folder, "--", "tells once"]);
-    const { stdout } = await play("", ["shrink", "--time", "150", folder]);
+    await play("", [
+      "test",
+      ...program,
+      ...load,
+      ...faults,
+      "--store",
+      directory,
+      "--",
+      "no-retry",
+    ]);
+    const { stdout } = await play("", ["shrink", "--time", "150", directory]);
     const [headline, steps, cause] = stdout.split("\n\n");
     expect(headline).toStartWith("n1 ends without value 0, with 2 nodes (");
     expect(steps).toBe("    0 ms   cut n0 from n1\n    0 ms   broadcast 0 at n0");

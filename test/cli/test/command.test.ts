@@ -10,21 +10,21 @@ import { outsideLoad, STEP_WITHOUT_TIME } from "../../support/said.ts";
 
 function parse(...args: readonly string[]): TestCommand {
   const command = parseTestArgs(args);
-  if (command === undefined) throw new Error("It asks for help");
+  if (command === undefined) throw new Error("Unexpected --help");
   return command;
 }
 
-const folder = sharedFolder();
+const directory = sharedFolder();
 
-/** A file with this text. */
+/** Writes a temporary file and returns its path. */
 function write(text: string): string {
-  const path = `${folder}/nodes`;
+  const path = `${directory}/nodes`;
   writeFileSync(path, text);
   return path;
 }
 
-describe("without options", () => {
-  test("a test is Maelstrom's, of eddy itself, with a seed of its own", () => {
+describe("defaults", () => {
+  test("match Maelstrom's, with the built-in node and a random seed", () => {
     const command = parse();
     expect(command).toEqual({
       ...DEFAULT_OPTIONS,
@@ -55,18 +55,18 @@ describe("without options", () => {
 });
 
 describe("nodes", () => {
-  test("are counted from 0, or named", () => {
+  test("are numbered from 0 by --node-count, or named explicitly", () => {
     expect(parse("--node-count", "3").nodes).toEqual(["n0", "n1", "n2"]);
-    // As in Maelstrom.
+    // As in Maelstrom, a count overrides names.
     const both = parse("--node-count", "2", "--nodes", "a,b,c");
     expect([both.nodes, both.notes]).toEqual([
       ["n0", "n1"],
-      ["the nodes are those of --node-count, not those that were named"],
+      ["--node-count overrides the given node names"],
     ]);
     expect(parse("-n", "a", "--node", "b", "--nodes", "x, y").nodes).toEqual(["x", "y", "a", "b"]);
   });
 
-  test("may be named in a file, one a line, and come in Maelstrom's order", () => {
+  test("can be listed in a file, and are ordered as in Maelstrom", () => {
     const file = write("n3\r\n\n  n1 \n");
     expect(parse("--nodes-file", file).nodes).toEqual(["n3", "n1"]);
     const all = parse("-n", "a", "--nodes", "x", "--nodes-file", file);
@@ -74,22 +74,22 @@ describe("nodes", () => {
     expect(parse("--challenge", "3b", "--nodes-file", file).nodes).toEqual(["n3", "n1"]);
   });
 
-  test("cannot be named in a file that is missing or empty", () => {
+  test("cannot come from a missing or empty file", () => {
     expect(() => parse("--nodes-file", "/nowhere/nodes")).toThrow(UsageError);
     expect(() => parse("--nodes-file", "/nowhere/nodes")).toThrow("--nodes-file: ENOENT: no such");
     const empty = write("\n \n");
     expect(() => parse("--nodes-file", empty)).toThrow(
-      `--nodes-file: ${empty} names no node; it must have one name on each line`,
+      `--nodes-file: ${empty} is empty; it must list one node name per line`,
     );
   });
 
-  test("have a worker each, or as many as asked for", () => {
+  test("get one client each unless --concurrency is given", () => {
     expect(parse("--node-count", "3").concurrency).toBe(3);
     expect(parse("--node-count", "3", "--concurrency", "2n").concurrency).toBe(6);
     expect(parse("--concurrency", "7").concurrency).toBe(7);
   });
 
-  test("get what follows --, even if it looks like an option of the test", () => {
+  test("receive everything after --, even if it looks like a test option", () => {
     const { nodeArgs, rate } = parse("--rate", "1", "--", "--rate", "2", "--", "x");
     expect(rate).toBe(1);
     expect(nodeArgs).toEqual(["--rate", "2", "--", "x"]);
@@ -97,7 +97,7 @@ describe("nodes", () => {
 });
 
 describe("options", () => {
-  test("become typed", () => {
+  test("are parsed into typed values", () => {
     const args = [
       ["--workload", "echo"],
       ["--time-limit", "3"],
@@ -135,7 +135,7 @@ describe("options", () => {
     });
   });
 
-  test("may have units, and names in capitals", () => {
+  test("accept unit suffixes and case-insensitive names", () => {
     const times = ["--time-limit", "1m", "--recovery", "1100ms", "--latency", "0.2s"];
     const faults = ["--nemesis", "Partition,LOSS", "--loss-probability", "35%"];
     const command = parse("--challenge", "3D", "--availability", "99%", ...times, ...faults);
@@ -150,14 +150,14 @@ describe("options", () => {
     });
   });
 
-  test("that are probably not what was meant are told, and followed", () => {
+  test("that look like mistakes are applied with a warning", () => {
     const { notes, nodes } = parse("--nodes", "3");
     expect([notes, nodes]).toEqual([
-      ["the test has one node, called 3; for 3 nodes: --node-count 3"],
+      ["testing a single node named 3; for 3 nodes, use --node-count 3"],
       ["3"],
     ]);
     const empty = write("# nothing yet\n");
-    expect(parse("--scenario", empty).notes).toEqual([`--scenario ${empty} has no step`]);
+    expect(parse("--scenario", empty).notes).toEqual([`--scenario ${empty} has no steps`]);
   });
 
   test.each([
@@ -172,12 +172,12 @@ describe("options", () => {
       ["--isolated-node", "n1", "--nemesis", "partition", "--partition-kinds", "majority"],
       "without --partition-kinds one",
     ],
-    [["--consistency-models", "x"], "on the workload broadcast"],
-  ])("that have no effect are told: %j", (args, why) => {
-    expect(parse(...args).notes).toEqual([`${args[0]} has no effect ${why}`]);
+    [["--consistency-models", "x"], "on the broadcast workload"],
+  ])("that have no effect produce a warning: %j", (args, reason) => {
+    expect(parse(...args).notes).toEqual([`${args[0]} has no effect ${reason}`]);
   });
 
-  test("of earlier versions that mean nothing are told", () => {
+  test("that are obsolete produce a warning", () => {
     const { notes } = parse("--hiccup-interval", "1", "--hiccup-targets", "bench,n1");
     expect(notes.map((text) => text.split(":")[0])).toEqual([
       "--hiccup-interval has no effect",
@@ -185,33 +185,42 @@ describe("options", () => {
     ]);
   });
 
-  test("say how available the nodes must be", () => {
+  test("set the availability goal", () => {
     expect(parse("--availability", "total").availability).toBe("total");
     expect(parse("--availability", "0.9").availability).toBe(0.9);
   });
 
-  test("may ask for help, whatever else they say", () => {
+  test("are not validated if --help is present", () => {
     expect(parseTestArgs(["--rate", "fast", "--help"])).toBeUndefined();
   });
 
   test.each([
-    [["--rate", "fast"], '--rate must be a number from 0 on, not "fast"'],
-    [["--concurrency", "n2"], "--concurrency must be a number of workers such as 10, or"],
-    [["--nodes", "n1,c1"], 'a node cannot be called "c1": names with a c are those of clients'],
-    [["--nodes", "n1,lin-kv"], 'a node cannot be called "lin-kv": that is the name of a service'],
-    [["--nodes", "n1,n1"], "--nodes names a node twice"],
+    [["--rate", "fast"], '--rate must be a number >= 0, not "fast"'],
+    [["--concurrency", "n2"], "--concurrency must be a number of clients such as 10, or"],
+    [
+      ["--nodes", "n1,c1"],
+      'invalid node name "c1": names starting with c are reserved for clients',
+    ],
+    [
+      ["--nodes", "n1,lin-kv"],
+      'invalid node name "lin-kv": it is reserved for a Maelstrom service',
+    ],
+    [["--nodes", "n1,n1"], "node names must be unique"],
     [["--seed", "-1"], "Option '--seed' argument is ambiguous"],
     [["--workload", "paxos"], "--workload must be one of broadcast, g-set, echo, unique-ids, g-"],
-    [["--command", " "], "--command must be a line for the shell, such as 'go run .'"],
-    [["--time-limit", "1.5"], '--time-limit must be a whole number from 0 on, not "1.5"'],
-    [["--node-count", "0"], '--node-count must be a whole number from 1 to 100000, not "0"'],
-    [["--concurrency", "100001"], '100000 at most, not "100001"'],
-    [["--max-txn-length", "1e8"], "--max-txn-length must be a whole number from 1 to 100000, not"],
-    [["--latency", ""], '--latency must be a number from 0 on, not ""'],
-    [["--seed", "9007199254740992"], "--seed must be a whole number from 0 to 9007199254740991,"],
+    [["--command", " "], "--command must be a shell command, such as 'go run .'"],
+    [["--time-limit", "1.5"], '--time-limit must be an integer >= 0, not "1.5"'],
+    [["--node-count", "0"], '--node-count must be an integer from 1 to 100000, not "0"'],
+    [["--concurrency", "100001"], 'up to 100000 in total, not "100001"'],
+    [["--max-txn-length", "1e8"], "--max-txn-length must be an integer from 1 to 100000, not"],
+    [["--latency", ""], '--latency must be a number >= 0, not ""'],
+    [["--seed", "9007199254740992"], "--seed must be an integer from 0 to 9007199254740991,"],
     [["--availability", "2"], '--availability must be a number from 0 to 1 or "total", not "2"'],
     [["--topology", "ring"], "--topology must be one of grid, line, total, tree, tree2, tree3,"],
-    [["--nemesis", "partition,,kill"], '--nemesis must be a list such as a,b, not "partition,,'],
+    [
+      ["--nemesis", "partition,,kill"],
+      '--nemesis must be a comma-separated list such as a,b, not "partition,,',
+    ],
     [["--nemesis", "flood"], "--nemesis must be one of partition, kill, pause, one-way, loss,"],
     [
       ["--nemesis", "partition", "--isolated-node", "n9"],
@@ -223,74 +232,83 @@ describe("options", () => {
     ],
     [
       ["--concurrency", "0n"],
-      "--concurrency must be a number of workers such as 10, or a multiple",
+      "--concurrency must be a number of clients such as 10, or a multiple",
     ],
     [
       ["-w", "lin-kv", "--concurrency", "3n", "--node-count", "5"],
       "needs 2 workers a node, or a multiple of that: give --concurrency 2n, which is 10, not 15",
     ],
-    [["--nodes", "n 1"], '"n 1" cannot be the name of a node: put commas between names'],
-    [["--nodes", "n1,.."], '".." cannot be the name of a node'],
-    [["--nodes", ".n1"], '".n1" cannot be the name of a node'],
+    [["--nodes", "n 1"], 'invalid node name "n 1"; separate names with commas'],
+    [["--nodes", "n1,.."], 'invalid node name ".."'],
+    [["--nodes", ".n1"], 'invalid node name ".n1"'],
     [
       ["--challenge", "constructor"],
       '--challenge must be one of 1, 2, 3a, 3b, 3c, 3d, 3e, 4, 5a, 5b, 5c, 6a, 6b, 6c, not "con',
     ],
-    [["--nemesis-interval", "0"], "--nemesis-interval must be a number from 0.001 on, not"],
+    [["--nemesis-interval", "0"], "--nemesis-interval must be a number >= 0.001, not"],
     [
       ["--seed", "9007199254740991", "--test-count", "2"],
       "--test-count 2 from seed 9007199254740991 would need seeds above 9007199254740991",
     ],
-    [["--bin", "./node", "--command", "./node"], "--bin and --command both name the node"],
-    [["--command", "./node", "--virtual"], "--command runs processes; leave out --virtual"],
+    [["--bin", "./node", "--command", "./node"], "--bin and --command both specify the node"],
+    [["--command", "./node", "--virtual"], "--command starts real processes; omit --virtual"],
     [
       ["--virtual", "--durable", "--bin", "./node.ts"],
-      "--durable with --virtual is for eddy's own nodes only: a program of --bin gets no disk there",
+      "--durable with --virtual works only for eddy's built-in node",
     ],
-    [["--rate", "10,5"], '--rate must be a number from 0 on, not "10,5": write 10.5 or 1000'],
-    [["--time-limit", "1,000"], 'a whole number from 0 on, not "1,000": write 10.5 or 1000'],
-    [["--time-limit", "500ms"], '--time-limit must be a whole number from 0 on, not "500ms"'],
-    [["–rate", "10"], '"–rate" begins with a dash that is no hyphen: type --rate'],
-    [["−w", "echo"], '"−w" begins with a dash that is no hyphen: type -w'],
-    [["--command", "“go", "run", ".”"], '"“go" begins with a quote that no shell knows: type'],
-    [["--time-limit", "1\u00a0--rate", "10"], "has a no-break space in it: type a plain one"],
-    [["--unknown"], "there is no option --unknown"],
-    [["--latncy", "3"], "there is no option --latncy; there is --latency, --latency-dist"],
+    [["--rate", "10,5"], '--rate must be a number >= 0, not "10,5"; write numbers without commas'],
+    [["--time-limit", "1,000"], 'an integer >= 0, not "1,000"; write numbers without commas'],
+    [["--time-limit", "500ms"], '--time-limit must be an integer >= 0, not "500ms"'],
+    [["–rate", "10"], '"–rate" starts with a typographic dash; type --rate'],
+    [["−w", "echo"], '"−w" starts with a typographic dash; type -w'],
+    [["--command", "“go", "run", ".”"], '"“go" starts with a typographic quote; type'],
+    [
+      ["--time-limit", "1\u00a0--rate", "10"],
+      "contains a non-breaking space; type a regular space instead",
+    ],
+    [["--unknown"], "unknown option --unknown"],
+    [["--latncy", "3"], "unknown option --latncy; did you mean --latency or --latency-dist?"],
     [
       ["--strategy", "flood"],
-      "there is no option --strategy; it is an option of eddy's own node: give it after --",
+      "unknown option --strategy; it is an option of eddy's built-in node, so pass it after --",
     ],
     [["--bin", ""], "--bin must be the path of an executable file, such as ./my-node"],
-  ])("%p are refused", (args, text) => {
+  ])("%p are rejected", (args, text) => {
     expect(() => parseTestArgs(args)).toThrow(UsageError);
     expect(() => parseTestArgs(args)).toThrow(text);
   });
 });
 
-describe("arguments of a node", () => {
+describe("positional arguments", () => {
   test.each([
     ["--bin ./node echo --node-count 1", "echo", "--bin ./node --node-count 1 -- echo"],
     ["a --command=x --rate=2 'b c' -- --d", "a 'b c'", "--command=x --rate=2 -- a 'b c' --d"],
-  ])("that do not follow --, as Maelstrom allows, are refused: %s", (given, named, right) => {
-    const args = (given.match(/'[^']*'|\S+/gu) ?? []).map((word) => word.replaceAll("'", ""));
-    const text =
-      `only options may come before --, not ${named}. To pass that to the node:\n` +
-      `    ${formatCommandLine(["test"])} ${right}`;
-    expect(() => parseTestArgs(args)).toThrow(new UsageError(text));
-  });
+  ])(
+    "are rejected, with a corrected command that puts them after --: %s",
+    (input, stray, corrected) => {
+      const args = (input.match(/'[^']*'|\S+/gu) ?? []).map((word) => word.replaceAll("'", ""));
+      const text =
+        `unexpected argument before --: ${stray}. To pass it to the node:\n` +
+        `    ${formatCommandLine(["test"])} ${corrected}`;
+      expect(() => parseTestArgs(args)).toThrow(new UsageError(text));
+    },
+  );
 
   test.each([
     ["./node --rate=2 -- --d", "--rate=2 --bin ./node -- --d"],
     ["python3 node.py", "--command 'python3 node.py'"],
-  ])("are a node without --bin if no other is given: %s", (given, right) => {
-    expect(() => parseTestArgs(given.split(" "))).toThrow(
-      `To test that program:\n    ${formatCommandLine(["test"])} ${right}`,
-    );
-  });
+  ])(
+    "prompt a suggestion to use --bin or --command if no node is given: %s",
+    (input, corrected) => {
+      expect(() => parseTestArgs(input.split(" "))).toThrow(
+        `To test that program:\n    ${formatCommandLine(["test"])} ${corrected}`,
+      );
+    },
+  );
 });
 
-describe("of a workload's own options", () => {
-  test("keys and lengths are counts, and models have Elle's names", () => {
+describe("workload-specific options", () => {
+  test("set key counts, transaction lengths and Elle's consistency models", () => {
     const args = ["--key-count", "3", "--max-txn-length", "5", "--max-writes-per-key=7"];
     const models = ["--consistency-models", "read-committed , PL-SI"];
     expect(parse("-w", "txn-rw-register", ...args, ...models)).toMatchObject({
@@ -304,14 +322,14 @@ describe("of a workload's own options", () => {
     );
   });
 
-  test("lin-kv has two workers a node, or a multiple of that", () => {
+  test("lin-kv defaults to two clients per node", () => {
     expect(parse("-w", "lin-kv", "--node-count", "3").concurrency).toBe(6);
     expect(parse("-w", "unique-ids", "--node-count", "3").concurrency).toBe(3);
   });
 });
 
-describe("of Maelstrom's other options", () => {
-  test("those that say nothing of these workloads are accepted and ignored", () => {
+describe("Maelstrom compatibility", () => {
+  test("SSH options are accepted and ignored", () => {
     const ignored = [
       ["--username", "root"],
       ["--password", "secret"],
@@ -327,22 +345,22 @@ describe("of Maelstrom's other options", () => {
   test.each([
     [
       ["--leave-db-running"],
-      "--leave-db-running exists in Maelstrom only: eddy stops all nodes with the test.",
+      "--leave-db-running is a Maelstrom option that eddy does not support: eddy always stops",
     ],
     [
       ["--logging-json"],
-      "--logging-json exists in Maelstrom only: eddy writes no log of the test itself.",
+      "--logging-json is a Maelstrom option that eddy does not support: the harness writes no log",
     ],
-    [["--store", ""], "--store must be a folder, such as store"],
-    [["--key-count", "0"], '--key-count must be a whole number from 1 to 100000, not "0"'],
-  ])("%p are refused", (args, text) => {
+    [["--store", ""], "--store must be a directory, such as store"],
+    [["--key-count", "0"], '--key-count must be an integer from 1 to 100000, not "0"'],
+  ])("%p are rejected", (args, text) => {
     expect(() => parseTestArgs(args)).toThrow(UsageError);
     expect(() => parseTestArgs(args)).toThrow(text);
   });
 });
 
 describe("a scenario", () => {
-  test("is given in words, or in a file", () => {
+  test("is given inline or in a file", () => {
     const steps = [
       { atMs: 2000, action: "cut", nodes: ["n1"], from: "rest" },
       { atMs: 6000, action: "heal" },
@@ -352,7 +370,7 @@ describe("a scenario", () => {
     expect(parse("--scenario", file).scenario).toEqual(steps);
   });
 
-  test("names the nodes of the test", () => {
+  test("may refer only to the test's nodes", () => {
     const args = ["--node-count", "2", "--scenario", "2s kill n1"];
     expect(parse(...args).scenario).toHaveLength(1);
     expect(() => parse("--node-count", "2", "--scenario", "2s kill n2")).toThrow(
@@ -360,11 +378,11 @@ describe("a scenario", () => {
     );
   });
 
-  test("that is neither a file nor right says both", () => {
+  test("that fails to parse notes whether it was read from a file", () => {
     expect(() => parse("--scenario", "/nowhere/steps.txt")).toThrow(UsageError);
     expect(() => parse("--scenario", "/nowhere/steps.txt")).toThrow(
       `--scenario: Step 1 (/nowhere/steps.txt): ${STEP_WITHOUT_TIME} ` +
-        "(there is no file of that name, so it is read as a scenario)",
+        "(no such file exists, so the argument was parsed as a scenario)",
     );
     const file = write("2s heal\nnow kill n1");
     expect(() => parse("--scenario", file)).toThrow(
@@ -372,19 +390,19 @@ describe("a scenario", () => {
     );
   });
 
-  test("may be longer than the name of a file can be", () => {
+  test("may be longer than the maximum file name length", () => {
     const steps = Array.from({ length: 1000 }, (_, step) => `${step}ms heal`);
     expect(parse("--scenario", steps.join("; ")).scenario).toHaveLength(1000);
   });
 
-  test("must fit the test", () => {
+  test("must fit within the time limit", () => {
     expect(() => parse("--scenario", "2s heal", "--time-limit", "1")).toThrow(UsageError);
     expect(() => parse("--scenario", "2s heal", "--time-limit", "1")).toThrow(
       outsideLoad("2s heal", 1),
     );
   });
 
-  test("is repeated in words, whatever file it came from", () => {
+  test("from a file is inlined in the repeat command", () => {
     const file = write("6s heal\n2s cut n1 from rest");
     for (const args of [["--scenario", file], [`--scenario=${file}`]]) {
       expect(parse("--rate", "2", ...args, "--virtual").repeatArgs).toEqual([
@@ -399,7 +417,7 @@ describe("a scenario", () => {
 });
 
 describe("a challenge", () => {
-  test("sets the options, which others may change", () => {
+  test("presets options, which explicit ones override", () => {
     const command = parse("--challenge", "3d", "--time-limit", "5");
     expect(command).toMatchObject({
       challenge: "3d",
@@ -410,29 +428,29 @@ describe("a challenge", () => {
     expect(command.nodes).toHaveLength(25);
   });
 
-  test("gives way to the nodes that are named", () => {
+  test("lets explicit nodes override its node count", () => {
     expect(parse("--challenge", "3b", "--nodes", "a1,b2").nodes).toEqual(["a1", "b2"]);
     expect(parse("--challenge", "3b", "-n", "a1").nodes).toEqual(["a1"]);
     expect(parse("--challenge", "3b", "--node-count", "2").nodes).toEqual(["n0", "n1"]);
   });
 
-  test("gives way to the faults that are chosen", () => {
+  test("lets explicit faults replace its own", () => {
     expect(parse("--challenge", "3c").faults).toEqual(["partition"]);
-    const given = ["--nemesis", "kill", "--nemesis", "loss"];
-    expect(parse("--challenge", "3c", ...given).faults).toEqual(["kill", "loss"]);
+    const input = ["--nemesis", "kill", "--nemesis", "loss"];
+    expect(parse("--challenge", "3c", ...input).faults).toEqual(["kill", "loss"]);
   });
 
-  test.each(["3a", "3b", "3c", "3d", "3e"])("%s takes 20 s", (name) => {
+  test.each(["3a", "3b", "3c", "3d", "3e"])("%s runs for 20 s", (name) => {
     expect(parse("--challenge", name).timeLimitSeconds).toBe(20);
   });
 });
 
-test("seeds may go up to the largest", () => {
+test("consecutive seeds may reach the maximum", () => {
   const { seed, testCount } = parse("--seed", "9007199254740990", "--test-count", "2");
   expect([seed, testCount]).toEqual([9007199254740990, 2]);
 });
 
-test("a repetition is told with its own seed", () => {
+test("the repeat arguments omit --seed, --test-count and the node arguments", () => {
   const args = [
     "--seed",
     "1",

@@ -6,13 +6,13 @@ import { until } from "../../support/waiting.ts";
 import { emptyFolder } from "../../support/folder.ts";
 import { STOPPED, VALID } from "../../support/said.ts";
 
-const folder = emptyFolder();
+const directory = emptyFolder();
 
 const VIRTUAL = ["--virtual", "--seed", "7", "--time-limit", "2", "--rate", "20"];
 
-/** What a run with --json printed: one line on standard output, an object. */
+/** Runs a test with --json, asserts that stdout is a single JSON line, and parses it. */
 async function runJson(args: readonly string[]) {
-  const { exitCode, output, errors } = await startIn(folder, ["--json", ...args]).ended;
+  const { exitCode, output, errors } = await startIn(directory, ["--json", ...args]).ended;
   expect(output.split("\n")).toEqual([expect.stringMatching(/^\{.*\}$/), ""]);
   const { run, ...results } = JSON.parse(output);
   expect(run["exit-code"]).toBe(exitCode);
@@ -32,7 +32,7 @@ const KEYS = [
   "error",
 ];
 
-test("--json prints results.json and more on standard output, and all else on standard error", async () => {
+test("--json prints the results and run details on stdout, and everything else on stderr", async () => {
   const { run, results, errors } = await runJson(VIRTUAL);
   expect(Object.keys(run)).toEqual(KEYS);
   const { store, repeat, "duration-ms": durationMs, ...others } = run;
@@ -46,27 +46,27 @@ test("--json prints results.json and more on standard output, and all else on st
     error: null,
   });
   expect(durationMs).toBeGreaterThan(11_000);
-  expect(repeat).toEndWith(`--time-limit 2 --rate 20 --store ${folder}/store --seed 7`);
+  expect(repeat).toEndWith(`--time-limit 2 --rate 20 --store ${directory}/store --seed 7`);
   expect(results).toEqual(JSON.parse(readFileSync(`${store}/results.json`, "utf8")));
   expect(results["valid?"]).toBe(true);
   expect(errors).toStartWith(`Seed 7\n${VALID}`);
 });
 
-test("--json tells an invalid test, the first of several", async () => {
+test("--json reports the first invalid test of several", async () => {
   const args = [...VIRTUAL, "--test-count", "3", "--", "--strategy", "local"];
   const { run, results } = await runJson(args);
   expect([run.end, run["exit-code"], run["test-count"], run.seed]).toEqual(["complete", 1, 1, 7]);
   expect([results["valid?"], results["workload"]["lost-count"] > 0]).toEqual([false, true]);
-  expect(run.repeat).toEndWith(` --store ${folder}/store --seed 7 -- --strategy local`);
+  expect(run.repeat).toEndWith(` --store ${directory}/store --seed 7 -- --strategy local`);
 });
 
-test("--json tells the last of several valid tests", async () => {
+test("--json reports the last of several valid tests", async () => {
   const { run } = await runJson([...VIRTUAL, "--test-count", "2"]);
   expect([run.seed, run["test-count"]]).toEqual([8, 2]);
 });
 
-test("--json tells what rule a node broke, and where to look", async () => {
-  const bin = `${folder}/broken`;
+test("--json reports a protocol violation and the run directory", async () => {
+  const bin = `${directory}/broken`;
   writeFileSync(bin, "#!/bin/sh\nread -r line; echo hello; sleep 60\n");
   chmodSync(bin, 0o755);
   const { run, results, errors } = await runJson(["--bin", bin, "--node-count", "1"]);
@@ -84,17 +84,17 @@ test("--json tells what rule a node broke, and where to look", async () => {
   expect(errors).toContain(`\n${STOPPED}`);
 });
 
-test("a run in which no node answers a request as it should is invalid, also when it is checked", async () => {
-  const bin = `${folder}/odd.mjs`;
+test("a run in which no read gets a valid reply is invalid, and eddy check agrees", async () => {
+  const bin = `${directory}/wrong-field.mjs`;
   writeFileSync(
     bin,
     `import { Node } from "eddy";
 export function makeNode(host) {
   const node = new Node(host);
-  const answer = (body) => (request) => node.reply(request, body);
-  node.on("topology", answer({ type: "topology_ok" }));
-  node.on("broadcast", answer({ type: "broadcast_ok" }));
-  node.on("read", answer({ type: "read_ok", values: [] }));
+  const replyWith = (body) => (request) => node.reply(request, body);
+  node.on("topology", replyWith({ type: "topology_ok" }));
+  node.on("broadcast", replyWith({ type: "broadcast_ok" }));
+  node.on("read", replyWith({ type: "read_ok", values: [] }));
   return node;
 }`,
   );
@@ -107,14 +107,14 @@ export function makeNode(host) {
   expect(await check.exited).toBe(1);
 });
 
-test("--json tells each kind of warning once", async () => {
-  const bin = `${folder}/odd`;
+test("--json reports each kind of warning once", async () => {
+  const bin = `${directory}/trailing-text`;
   writeFileSync(bin, `#!/bin/sh\n'${executable()}' | sed -u 's/$/ x/'\n`);
   chmodSync(bin, 0o755);
   const short = ["--node-count", "1", "--time-limit", "1", "--recovery", "0"];
   const { run, results } = await runJson(["--bin", bin, ...short, "-w", "echo", "--rate", "9"]);
   expect(results["valid?"]).toBe(true);
-  // A busy machine may add that the rate was low.
+  // A busy machine may add a low-rate warning.
   const warnings = run.warnings.filter(({ kind }: { kind: string }) => kind !== "low-rate");
   expect(warnings).toEqual([
     {
@@ -128,14 +128,14 @@ test("--json tells each kind of warning once", async () => {
   expect(warnings[0].count).toBeGreaterThan(1);
 });
 
-test("--json tells that it was interrupted", async () => {
-  const bin = `${folder}/deaf`;
+test("--json reports an interrupted run", async () => {
+  const bin = `${directory}/unresponsive`;
   writeFileSync(bin, "#!/bin/sh\necho up >&2; sleep 60\n");
   chmodSync(bin, 0o755);
-  const { process, ended } = startIn(folder, ["--bin", bin, "--json"]);
+  const { process, ended } = startIn(directory, ["--bin", bin, "--json"]);
   await until(() => {
     try {
-      return readFileSync(`${folder}/store/latest/node-logs/n1.log`, "utf8") !== "";
+      return readFileSync(`${directory}/store/latest/node-logs/n1.log`, "utf8") !== "";
     } catch {
       return false;
     }
@@ -147,9 +147,9 @@ test("--json tells that it was interrupted", async () => {
   expect(results).toEqual({ "valid?": null });
 });
 
-test("--json tells why the tester failed", async () => {
-  writeFileSync(`${folder}/file`, "");
-  const args = ["--virtual", "--json", "--store", `${folder}/file`, "--", "--log", "warn"];
+test("--json reports a failure of the harness", async () => {
+  writeFileSync(`${directory}/file`, "");
+  const args = ["--virtual", "--json", "--store", `${directory}/file`, "--", "--log", "warn"];
   const child = Bun.spawn([executable(), "test", "--seed", "1", ...args], {
     stdout: "pipe",
     stderr: "pipe",
@@ -157,11 +157,11 @@ test("--json tells why the tester failed", async () => {
   const { run, ...results } = JSON.parse(await child.stdout.text());
   expect(results).toEqual({ "valid?": null });
   expect(run).toMatchObject({ end: "failed", "exit-code": 3, seed: 1, store: null });
-  expect(run.error).toContain(`${folder}/file`);
+  expect(run.error).toContain(`${directory}/file`);
   expect(await child.exited).toBe(3);
 });
 
-test("--json prints nothing for wrong usage", async () => {
-  const { exitCode, output } = await startIn(folder, ["--json", "--rate", "fast"]).ended;
+test("--json prints nothing on stdout after a usage error", async () => {
+  const { exitCode, output } = await startIn(directory, ["--json", "--rate", "fast"]).ended;
   expect([exitCode, output]).toEqual([64, ""]);
 });

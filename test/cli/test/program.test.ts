@@ -6,34 +6,34 @@ import { loadProgram, findProgramProblem } from "../../../src/cli/test/program.t
 import { MemoryHost } from "../../../src/testing/memory-host.ts";
 import { INIT_OK, init, line, message } from "../../support/messages.ts";
 
-let folder: string;
+let directory: string;
 
 beforeEach(() => {
-  folder = realpathSync(mkdtempSync(join(tmpdir(), "eddy-program-")));
+  directory = realpathSync(mkdtempSync(join(tmpdir(), "eddy-program-")));
 });
 
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 function write(name: string, text: string): string {
-  const path = join(folder, name);
+  const path = join(directory, name);
   writeFileSync(path, text);
   return path;
 }
 
 const ECHO = `import { type Host, Node, type Message } from "eddy";
 import { MemoryHost } from "eddy/testing";
-import { once } from "./twice.ts";
+import { identity } from "./identity.ts";
 export function makeNode(host: Host): Node {
   const node = new Node(host);
   node.on("echo", (request: Message) => {
-    node.reply(request, { type: "echo_ok", echo: once(request.body["echo"]), name: MemoryHost.name });
+    node.reply(request, { type: "echo_ok", echo: identity(request.body["echo"]), name: MemoryHost.name });
   });
   return node;
 }
 `;
 
-test("a program runs with this copy of eddy and what it imports", async () => {
-  write("twice.ts", "export const once = (value: unknown): unknown => value;\n");
+test("resolves a program's own imports, and eddy to the running copy", async () => {
+  write("identity.ts", "export const identity = (value: unknown): unknown => value;\n");
   const makeNode = await loadProgram(write("node.ts", ECHO));
   const host = new MemoryHost();
   const node = makeNode(host);
@@ -43,35 +43,41 @@ test("a program runs with this copy of eddy and what it imports", async () => {
   expect(host.take()).toEqual([INIT_OK, message("c1", body)]);
 });
 
-/** A program whose node answers a read with what `kept` is, which each `add` changes. */
-const KEEPER = `import { type Host, Node, StdioHost } from "eddy";
-import { kept } from "./kept.ts";
-function makeKeeper(host: Host): Node {
+/** A program with module-level state: `add` appends to it after 500 ms, and `read` returns it. */
+const STATEFUL = `import { type Host, Node, StdioHost } from "eddy";
+import { state } from "./state.ts";
+function makeStatefulNode(host: Host): Node {
   const node = new Node(host);
-  node.on("add", () => void setTimeout((value: number) => kept.push(value), 500, 7));
-  node.on("read", (request) => node.reply(request, { type: "read_ok", kept }));
+  node.on("add", () => {
+    setTimeout((value: number) => state.push(value), 500, 7);
+  });
+  node.on("read", (request) => node.reply(request, { type: "read_ok", state }));
   return node;
 }
 `;
 
-function answer(kept: readonly number[]): unknown {
-  return [message("c1", { type: "read_ok", kept, in_reply_to: 2 })];
+function readOk(state: readonly number[]): unknown {
+  return [message("c1", { type: "read_ok", state, in_reply_to: 2 })];
 }
 
 test.each([
-  ["exports makeNode", "export const makeNode = makeKeeper;"],
-  ["runs its node", "await new StdioHost().run(makeKeeper(new StdioHost()));"],
-  ["runs it as the main module", "if (import.meta.main) await new StdioHost().run(makeKeeper);"],
-])("a program that %s has modules and timers of its own for each node", async (_, end) => {
-  write("kept.ts", "export const kept: number[] = [];\n");
-  const start = await loadProgram(write("node.ts", KEEPER + end));
-  const hosts = [new MemoryHost(), new MemoryHost()];
-  const [first, second] = hosts.map((host) => {
+  ["exports makeNode", "export const makeNode = makeStatefulNode;"],
+  ["runs its node", "await new StdioHost().run(makeStatefulNode(new StdioHost()));"],
+  [
+    "runs its node as the main module",
+    "if (import.meta.main) await new StdioHost().run(makeStatefulNode);",
+  ],
+])("a program that %s gets separate modules and timers for each node", async (_, end) => {
+  write("state.ts", "export const state: number[] = [];\n");
+  const start = await loadProgram(write("node.ts", STATEFUL + end));
+  const startNode = () => {
+    const host = new MemoryHost();
     const node = start(host);
     node.receive(init(["n1"]));
     return { host, node };
-  });
-  if (first === undefined || second === undefined) throw new Error("There are two");
+  };
+  const first = startNode();
+  const second = startNode();
   first.node.receive(line("c1", { type: "add" }));
   const read = ({ host, node }: typeof first, atMs: number): unknown => {
     host.pass(atMs - host.now(), node);
@@ -79,54 +85,59 @@ test.each([
     node.receive(line("c1", { type: "read", msg_id: 2 }));
     return host.take();
   };
-  expect(read(first, 499)).toEqual(answer([]));
-  expect(read(first, 500)).toEqual(answer([7]));
-  expect(read(second, 1000)).toEqual(answer([]));
+  expect(read(first, 499)).toEqual(readOk([]));
+  expect(read(first, 500)).toEqual(readOk([7]));
+  expect(read(second, 1000)).toEqual(readOk([]));
 });
 
-describe("a program that makes no node is refused with what is wrong and what to write:", () => {
-  const hint = "\nIn virtual time a program exports what makes a node:\n    import { type Host";
+describe("rejects, with a template to follow, a program", () => {
+  const hint =
+    "\nTo run in virtual time, a program must export a makeNode function:\n    import { type Host";
 
   test.each([
     [
-      "one without makeNode",
+      "without makeNode",
       "for await (const line of console) console.log(line);",
-      "has no makeNode",
+      "does not define makeNode",
     ],
-    ["one that does not export it", "const makeNode = 1; makeNode;", "does not export makeNode"],
-  ])("%s", async (_, text, why) => {
+    ["that does not export makeNode", "const makeNode = 1; makeNode;", "does not export makeNode"],
+  ])("%s", async (_, text, expected) => {
     const path = write("node.ts", text);
-    await expect(loadProgram(path)).rejects.toThrow(`${path} ${why}.${hint}`);
+    await expect(loadProgram(path)).rejects.toThrow(`${path} ${expected}.${hint}`);
   });
 
   test.each([
     ["nothing", "", "undefined"],
     ["a promise", "return Promise.resolve();", "Promise { <resolved> }"],
-  ])("one whose makeNode returns %s", async (_, text, shown) => {
+  ])("whose makeNode returns %s", async (_, text, shown) => {
     const path = write("node.ts", `export function makeNode() { ${text} }`);
     await expect(loadProgram(path)).rejects.toThrow(
-      `makeNode of ${path} returns ${shown}, which is not a node.${hint}`,
+      `makeNode in ${path} returned ${shown}, which is not a node.${hint}`,
     );
   });
 });
 
 test.each([
-  ["a syntax error", "makeNode = = 1;", /cannot be imported:\n[^]*node\.ts:1:12$/],
-  ["an error", "export const makeNode = 1;\nthrow new Error('oh');", /error: oh\n[^]*node\.ts:2:/],
+  ["a syntax error", "makeNode = = 1;", /cannot import \S+:\n[^]*node\.ts:1:12$/],
+  [
+    "an exception",
+    "export const makeNode = 1;\nthrow new Error('oh');",
+    /error: oh\n[^]*node\.ts:2:/,
+  ],
   [
     "a missing import",
     'import { makeNode } from "./gone.ts";\nmakeNode();',
     /'\.\/gone\.ts' from '\S+node\.ts'$/,
   ],
-])("a program with %s is refused with the place", async (_, text, why) => {
-  await expect(loadProgram(write("node.ts", text))).rejects.toThrow(why);
+])("reports the source location of %s", async (_, text, expected) => {
+  await expect(loadProgram(write("node.ts", text))).rejects.toThrow(expected);
 });
 
-test("a file that is not there, a folder, and another language are refused", () => {
-  expect(findProgramProblem(`${folder}/gone.ts`)).toBe(`${folder}/gone.ts does not exist`);
-  expect(findProgramProblem(folder)).toBe(`${folder} is a folder; it must be a file`);
+test("rejects a missing file, a directory, and other languages", () => {
+  expect(findProgramProblem(`${directory}/gone.ts`)).toBe(`${directory}/gone.ts does not exist`);
+  expect(findProgramProblem(directory)).toBe(`${directory} is a directory, not a file`);
   expect(findProgramProblem(write("node.py", ""))).toContain(
-    "Leave out --virtual to test it as a process",
+    "Omit --virtual to test it as a process",
   );
   for (const name of ["a.ts", "a.mts", "a.js", "a.cjs", "a.tsx"]) {
     expect(findProgramProblem(write(name, ""))).toBeUndefined();
