@@ -10,17 +10,17 @@
 import { formatScenario, nodeNames, parseScenario, ScenarioError } from "../tester/tester.ts";
 import {
   choice,
-  FIRST_EXPERIMENT,
+  DEFAULT_EXPERIMENT,
   number,
   SETTINGS,
-  textsOf,
+  formatSettings,
   type Experiment,
-  type Notation,
+  type Codec,
 } from "./experiment.ts";
 import { LESSONS, type Lesson } from "./lessons.ts";
 
 /** The UI state that a link carries in addition to the experiment. */
-interface Place {
+interface ViewState {
   readonly lesson?: Lesson | undefined;
   /** The playback position. */
   readonly atMs?: number | undefined;
@@ -32,7 +32,7 @@ const LESSON = choice(LESSONS.map(({ name }) => name));
 const AT = number(0, 360_000);
 
 /** Formats the experiment, lesson and playback position as a fragment, without the leading `#`. */
-export function pageAddressOf(experiment: Experiment, { lesson, atMs }: Place): string {
+export function formatPageFragment(experiment: Experiment, { lesson, atMs }: ViewState): string {
   return [
     ...(lesson === undefined ? [] : [`lesson=${lesson.name}`]),
     addressOf(experiment),
@@ -43,21 +43,21 @@ export function pageAddressOf(experiment: Experiment, { lesson, atMs }: Place): 
 /** Formats a fragment without the leading `#`. The result is canonical, so it can be used to test equality. */
 export function addressOf(experiment: Experiment): string {
   const { steps } = experiment;
-  const pairs = textsOf(experiment).map(([{ key }, text]) => [key, text] as const);
+  const pairs = formatSettings(experiment).map(([{ key }, text]) => [key, text] as const);
   return [...pairs, ...(steps.length === 0 ? [] : [["steps", formatScenario(steps)] as const])]
-    .map(([key, text]) => `${key}=${readable(text)}`)
+    .map(([key, text]) => `${key}=${encodeValue(text)}`)
     .join("&");
 }
 
 /** Percent-encodes a value, but keeps spaces, commas and semicolons readable. */
-function readable(text: string): string {
+function encodeValue(text: string): string {
   return encodeURIComponent(text)
     .replaceAll("%20", "+")
     .replaceAll("%2C", ",")
     .replaceAll("%3B", ";");
 }
 
-interface Address extends Place {
+interface ParsedFragment extends ViewState {
   readonly experiment: Experiment;
   /** An error message for each invalid parameter. */
   readonly problems: readonly string[];
@@ -67,14 +67,14 @@ interface Address extends Place {
  * Parses a fragment. Missing or invalid settings take their default values, except that a fragment with
  * only a lesson selects that lesson's experiment.
  */
-export function readAddress(fragment: string): Address {
+export function readAddress(fragment: string): ParsedFragment {
   // URLSearchParams decodes plus signs as spaces.
-  const given = new Map(new URLSearchParams(fragment.replace(/^#/u, "")));
+  const params = new Map(new URLSearchParams(fragment.replace(/^#/u, "")));
   const problems: string[] = [];
 
-  function take<Value>(key: string, { read, expected }: Notation<Value>): Value | undefined {
-    const text = given.get(key);
-    given.delete(key);
+  function take<Value>(key: string, { parse: read, expected }: Codec<Value>): Value | undefined {
+    const text = params.get(key);
+    params.delete(key);
     if (text === undefined) return undefined;
     const value = read(text);
     if (value === undefined) problems.push(`${key} must be ${expected}, not "${text}".`);
@@ -84,13 +84,13 @@ export function readAddress(fragment: string): Address {
   const name = take("lesson", LESSON);
   const lesson = LESSONS.find((each) => each.name === name);
   const atMs = take("at", AT);
-  let experiment = given.size === 0 && lesson ? lesson.experiment : FIRST_EXPERIMENT;
+  let experiment = params.size === 0 && lesson ? lesson.experiment : DEFAULT_EXPERIMENT;
   for (const [setting, notation] of Object.entries(SETTINGS)) {
     const value = take<unknown>(notation.key, notation);
     if (value !== undefined) experiment = { ...experiment, [setting]: value };
   }
-  const steps = given.get("steps");
-  given.delete("steps");
+  const steps = params.get("steps");
+  params.delete("steps");
   try {
     if (steps) {
       experiment = { ...experiment, steps: parseScenario(steps, nodeNames(experiment.nodeCount)) };
@@ -99,6 +99,6 @@ export function readAddress(fragment: string): Address {
     if (!(error instanceof ScenarioError)) throw error;
     problems.push(`The steps were ignored. ${error.message}.`);
   }
-  for (const key of given.keys()) problems.push(`Unknown parameter "${key}".`);
+  for (const key of params.keys()) problems.push(`Unknown parameter "${key}".`);
   return { experiment, lesson, atMs, problems };
 }

@@ -13,25 +13,25 @@ export interface Answer {
 }
 
 /** Counts the broadcast values that are missing from at least one node at the end of the run. */
-export function missingIn(run: Run): number {
+export function countMissing(run: Run): number {
   const { texts } = run.record.values;
-  return texts.filter((text) => holdersOfValue(run, text) < run.nodes.length).length;
+  return texts.filter((text) => countHolders(run, text) < run.nodes.length).length;
 }
 
-export function missingText(run: Run): string {
-  const missing = missingIn(run);
+export function describeMissing(run: Run): string {
+  const missing = countMissing(run);
   const values = plural(run.record.values.texts.length, "value");
   if (missing === 0) return `All ${values} reached every node.`;
   return `${missing} of ${values} did not reach every node.`;
 }
 
 /** Counts the nodes that have a value at the end of the run. */
-export function holdersOfValue(run: Run, value: string): number {
+export function countHolders(run: Run, value: string): number {
   return holdersOf(run, findValue(run, value)).size;
 }
 
 /** For example, "12.3 messages per operation, median latency 100 ms, max 200 ms". */
-export function costText(run: Run): string {
+export function describeCost(run: Run): string {
   const { perOperation = 0, medianLatencyMs = 0, longestLatencyMs = 0 } = figuresOf(run);
   return (
     `${perOperation.toFixed(1)} messages per operation, ` +
@@ -40,15 +40,15 @@ export function costText(run: Run): string {
 }
 
 /** A guess within this relative error counts as close enough. */
-const NEAR = 0.05;
+const TOLERANCE = 0.05;
 
 /** Returns the feedback to show for a guess. */
-export function gradeOf(guess: number | string, value: number | string, unit: string): string {
+export function gradeGuess(guess: number | string, value: number | string, unit: string): string {
   if (guess === value) return "Correct.";
   if (typeof guess !== "number" || typeof value !== "number") {
     return `Not quite. You guessed "${guess}".`;
   }
   const prefix = `Your guess of ${guess.toLocaleString("en")}${unit} is`;
-  if (Math.abs(guess - value) <= Math.abs(value) * NEAR) return `${prefix} close enough.`;
+  if (Math.abs(guess - value) <= Math.abs(value) * TOLERANCE) return `${prefix} close enough.`;
   return `${prefix} too ${guess < value ? "low" : "high"}.`;
 }

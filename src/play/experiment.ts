@@ -47,7 +47,7 @@ interface Settings {
 }
 
 /** Small enough to follow every message, and long enough to inject a fault. */
-export const FIRST_EXPERIMENT: Experiment = {
+export const DEFAULT_EXPERIMENT: Experiment = {
   strategy: "flood",
   nodeCount: 9,
   topology: "grid",
@@ -71,9 +71,9 @@ export function contendersOf(experiment: Experiment): readonly Experiment[] {
 }
 
 /** Describes how to parse a value from a string, and which form control edits it. */
-export interface Notation<Value> {
+export interface Codec<Value> {
   /** Returns undefined if the string is invalid. */
-  readonly read: (text: string) => Value | undefined;
+  readonly parse: (text: string) => Value | undefined;
   /** Describes the valid strings, for error messages. */
   readonly expected: string;
   /** Attributes for a number input. */
@@ -82,17 +82,17 @@ export interface Notation<Value> {
   readonly choices?: readonly (readonly [text: string, label: string])[];
 }
 
-interface Extras {
+interface FieldOptions {
   /** Shown after the field. */
   readonly unit?: string;
   readonly hint?: string;
   /** Shown while the field is empty. A field with a placeholder is optional. */
   readonly placeholder?: string;
   /** True if the setting applies, given the other settings. By default it always does. */
-  readonly isUsed?: (others: Partial<Settings>) => boolean;
+  readonly applies?: (others: Partial<Settings>) => boolean;
 }
 
-export interface Setting<Value> extends Notation<Value>, Extras {
+export interface Setting<Value> extends Codec<Value>, FieldOptions {
   /** The URL parameter. Shared links depend on it, so it must never change. */
   readonly key: string;
   /** The command-line flag of `eddy test`, or of the node under test. */
@@ -101,30 +101,36 @@ export interface Setting<Value> extends Notation<Value>, Extras {
   readonly label: string;
 }
 
-function row<Value>(
+function defineSetting<Value>(
   key: string,
   option: string,
   label: string,
-  notation: Notation<Value>,
-  extras: Extras = {},
+  codec: Codec<Value>,
+  extras: FieldOptions = {},
 ): Setting<Value> {
-  return { key, option, label, ...notation, ...extras };
+  return { key, option, label, ...codec, ...extras };
 }
 
 const STRATEGY = choice(STRATEGY_NAMES, (name) => `${name}: ${STRATEGIES[name].summary}`);
-const FIRST_STRATEGY: Notation<Settings["strategy"]> = {
+const FIRST_STRATEGY: Codec<Settings["strategy"]> = {
   ...STRATEGY,
-  read: (text) => (text === OWN ? OWN : STRATEGY.read(text)),
+  parse: (text) => (text === OWN ? OWN : STRATEGY.parse(text)),
 };
 const VERSUS = { ...STRATEGY, choices: [["", "none"] as const, ...STRATEGY.choices] };
 
 const FLUSH_MS = number(0, 60_000);
 const FANOUT = wholeNumber(1, 200);
-const OF_TREE: Extras = { placeholder: "auto", isUsed: ({ strategy }) => strategy === "tree" };
-const OF_OTHER_TREE: Extras = { placeholder: "auto", isUsed: ({ versus }) => versus === "tree" };
+const TREE_ONLY: FieldOptions = {
+  placeholder: "auto",
+  applies: ({ strategy }) => strategy === "tree",
+};
+const VERSUS_TREE_ONLY: FieldOptions = {
+  placeholder: "auto",
+  applies: ({ versus }) => versus === "tree",
+};
 
-const DISKS: Notation<boolean> = {
-  read: (text) => ({ yes: true, no: false })[text],
+const DISKS: Codec<boolean> = {
+  parse: (text) => ({ yes: true, no: false })[text],
   expected: "yes or no",
   choices: [["yes", "Give each node a disk that survives a kill"]],
 };
@@ -133,44 +139,57 @@ type Table = { readonly [Name in keyof Settings]-?: Setting<NonNullable<Settings
 
 /** Units match those of `eddy test`. The upper limits keep runs small enough to display. */
 export const SETTINGS: Table = {
-  strategy: row("strategy", "--strategy", "Strategy", FIRST_STRATEGY),
-  flushMs: row("flush", "--flush-ms", "Batch window", FLUSH_MS, { unit: "ms", ...OF_TREE }),
-  fanout: row("fanout", "--fanout", "Fanout", FANOUT, OF_TREE),
-  versus: row("versus", "--strategy", "Compare with", VERSUS),
-  versusFlushMs: row("versus-flush", "--flush-ms", "Batch window", FLUSH_MS, {
+  strategy: defineSetting("strategy", "--strategy", "Strategy", FIRST_STRATEGY),
+  flushMs: defineSetting("flush", "--flush-ms", "Batch window", FLUSH_MS, {
     unit: "ms",
-    ...OF_OTHER_TREE,
+    ...TREE_ONLY,
   }),
-  versusFanout: row("versus-fanout", "--fanout", "Fanout", FANOUT, OF_OTHER_TREE),
-  nodeCount: row("nodes", "--node-count", "Nodes", wholeNumber(1, 200)),
-  topology: row("topology", "--topology", "Topology", choice(TOPOLOGIES), {
+  fanout: defineSetting("fanout", "--fanout", "Fanout", FANOUT, TREE_ONLY),
+  versus: defineSetting("versus", "--strategy", "Compare with", VERSUS),
+  versusFlushMs: defineSetting("versus-flush", "--flush-ms", "Batch window", FLUSH_MS, {
+    unit: "ms",
+    ...VERSUS_TREE_ONLY,
+  }),
+  versusFanout: defineSetting("versus-fanout", "--fanout", "Fanout", FANOUT, VERSUS_TREE_ONLY),
+  nodeCount: defineSetting("nodes", "--node-count", "Nodes", wholeNumber(1, 200)),
+  topology: defineSetting("topology", "--topology", "Topology", choice(TOPOLOGIES), {
     hint: "Which nodes are neighbours. The direct and tree strategies ignore it",
   }),
-  latencyMs: row("latency", "--latency", "Network latency", number(0, 10_000), { unit: "ms" }),
-  latencyDistribution: row(
+  latencyMs: defineSetting("latency", "--latency", "Network latency", number(0, 10_000), {
+    unit: "ms",
+  }),
+  latencyDistribution: defineSetting(
     "distribution",
     "--latency-dist",
     "Distribution",
     choice(LATENCY_DISTRIBUTIONS),
     { hint: "How latency varies from message to message" },
   ),
-  rate: row("rate", "--rate", "Rate", number(0, 1000), { unit: "operations per second" }),
-  timeLimitSeconds: row("time", "--time-limit", "Time limit", wholeNumber(1, 300), { unit: "s" }),
-  recoverySeconds: row("recovery", "--recovery", "Recovery", number(0, 60), {
+  rate: defineSetting("rate", "--rate", "Rate", number(0, 1000), { unit: "operations per second" }),
+  timeLimitSeconds: defineSetting("time", "--time-limit", "Time limit", wholeNumber(1, 300), {
+    unit: "s",
+  }),
+  recoverySeconds: defineSetting("recovery", "--recovery", "Recovery", number(0, 60), {
     unit: "s without faults",
   }),
-  hasDisks: row("disks", "--durable", "", DISKS),
-  seed: row("seed", "--seed", "Random seed", wholeNumber(0, Number.MAX_SAFE_INTEGER)),
-  faults: row("faults", "--nemesis", "Random faults", some(FAULTS)),
-  nemesisIntervalSeconds: row("interval", "--nemesis-interval", "every", number(0.1, 60), {
-    unit: "s on average",
-    isUsed: ({ faults = [] }) => faults.length > 0,
-  }),
+  hasDisks: defineSetting("disks", "--durable", "", DISKS),
+  seed: defineSetting("seed", "--seed", "Random seed", wholeNumber(0, Number.MAX_SAFE_INTEGER)),
+  faults: defineSetting("faults", "--nemesis", "Random faults", subsetOf(FAULTS)),
+  nemesisIntervalSeconds: defineSetting(
+    "interval",
+    "--nemesis-interval",
+    "every",
+    number(0.1, 60),
+    {
+      unit: "s on average",
+      applies: ({ faults = [] }) => faults.length > 0,
+    },
+  ),
 };
 
-export function number(min: number, max: number, step: 1 | "any" = "any"): Notation<number> {
+export function number(min: number, max: number, step: 1 | "any" = "any"): Codec<number> {
   return {
-    read: (text) => {
+    parse: (text) => {
       const value = Number(text);
       const isNumber = text.trim() !== "" && value >= min && value <= max;
       return isNumber && (step === "any" || Number.isInteger(value)) ? value : undefined;
@@ -180,25 +199,25 @@ export function number(min: number, max: number, step: 1 | "any" = "any"): Notat
   };
 }
 
-function wholeNumber(min: number, max: number): Notation<number> {
+function wholeNumber(min: number, max: number): Codec<number> {
   return number(min, max, 1);
 }
 
 export function choice<Name extends string>(
   names: readonly Name[],
   labelOf: (name: Name) => string = String,
-): Required<Omit<Notation<Name>, "limits">> {
+): Required<Omit<Codec<Name>, "limits">> {
   return {
-    read: (text) => names.find((name) => name === text),
+    parse: (text) => names.find((name) => name === text),
     expected: `one of ${names.join(", ")}`,
     choices: names.map((name) => [name, labelOf(name)]),
   };
 }
 
-function some<Name extends string>(names: readonly Name[]): Notation<readonly Name[]> {
+function subsetOf<Name extends string>(names: readonly Name[]): Codec<readonly Name[]> {
   return {
     ...choice(names),
-    read: (text) => {
+    parse: (text) => {
       const given = text.split(",");
       const known = names.filter((name) => given.includes(name));
       return known.length === given.length ? known : undefined;
@@ -208,44 +227,44 @@ function some<Name extends string>(names: readonly Name[]): Notation<readonly Na
 }
 
 /** Pairs each setting that is set and applicable with its value as a string. */
-export function textsOf(
+export function formatSettings(
   values: Partial<Settings>,
 ): readonly (readonly [Setting<unknown>, string])[] {
   const given = new Map<string, unknown>(Object.entries(values));
   return Object.entries(SETTINGS).flatMap(([name, setting]) => {
     const value = given.get(name);
     const text = value === true ? "yes" : value === false ? "" : String(value ?? "");
-    return text === "" || setting.isUsed?.(values) === false ? [] : [[setting, text] as const];
+    return text === "" || setting.applies?.(values) === false ? [] : [[setting, text] as const];
   });
 }
 
 /** Returns the eddy arguments that reproduce a contender's run on the command line. */
-export function argsOf(contender: Experiment): readonly string[] {
-  return ["test", "--virtual", ...testArgsOf(contender), "--", ...optionsOf(contender, true)];
+export function commandArgs(contender: Experiment): readonly string[] {
+  return ["test", "--virtual", ...testArgsOf(contender), "--", ...formatOptions(contender, true)];
 }
 
 /** Returns the `eddy test` options for the cluster, load and faults, omitting the node's own options. */
 export function testArgsOf({ steps, ...contender }: Experiment): readonly string[] {
   const scenario = steps.length === 0 ? [] : ["--scenario", formatScenario(steps)];
-  return [...optionsOf(contender, false), ...scenario];
+  return [...formatOptions(contender, false), ...scenario];
 }
 
-const OF_NODE: ReadonlySet<unknown> = new Set([
+const NODE_SETTINGS: ReadonlySet<unknown> = new Set([
   SETTINGS.strategy,
   SETTINGS.flushMs,
   SETTINGS.fanout,
 ]);
 
-function optionsOf(values: Partial<Settings>, isOfNode: boolean): readonly string[] {
-  return textsOf(values)
-    .filter(([setting]) => OF_NODE.has(setting) === isOfNode)
+function formatOptions(values: Partial<Settings>, forNode: boolean): readonly string[] {
+  return formatSettings(values)
+    .filter(([setting]) => NODE_SETTINGS.has(setting) === forNode)
     .flatMap(([{ option }, text]) =>
       option === SETTINGS.hasDisks.option ? option : [option, text],
     );
 }
 
 /** Returns a display name such as "tree, 500 ms window". */
-export function nameOf({ strategy, flushMs, fanout }: Experiment): string {
+export function displayName({ strategy, flushMs, fanout }: Experiment): string {
   if (strategy !== "tree") return strategy;
   const options = [
     ...(flushMs === undefined ? [] : [`${flushMs} ms window`]),

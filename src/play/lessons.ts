@@ -5,8 +5,14 @@
 
 import { figuresOf } from "../view/run/figures.ts";
 import { type Run } from "../view/run/run.ts";
-import { FIRST_EXPERIMENT, type Experiment } from "./experiment.ts";
-import { costText, holdersOfValue, missingIn, missingText, type Answer } from "./answers.ts";
+import { DEFAULT_EXPERIMENT, type Experiment } from "./experiment.ts";
+import {
+  describeCost,
+  countHolders,
+  countMissing,
+  describeMissing,
+  type Answer,
+} from "./answers.ts";
 import { describeWay } from "../view/run/sentences.ts";
 import { spreadMs } from "../view/run/way.ts";
 import { plural, timeText } from "../view/run/words.ts";
@@ -23,36 +29,36 @@ export interface Lesson {
   readonly guess: { readonly unit: string } | { readonly choices: readonly string[] };
   readonly experiment: Experiment;
   /** The value to trace, as JSON. */
-  readonly follows?: string;
+  readonly tracedValue?: string;
   /** The challenge whose limits the latency chart should show. */
   readonly challenge?: string;
   /** Computes the answer from the contenders' runs. With a single contender, `other` is the same as `run`. */
   readonly measure: (run: Run, other: Run) => Answer;
   /** Explains the result of the unmodified experiment. Shown together with the answer. */
-  readonly why: string;
+  readonly explanation: string;
   /** A follow-up exercise. Text between asterisks is shown in bold. */
-  readonly task: string;
+  readonly exercise: string;
   readonly link: { readonly text: string; readonly url: string };
 }
 
 const CHAPTER = "https://github.com/jepsen-io/maelstrom/blob/main/doc/03-broadcast";
 
-function chapter(text: string, place: string): Lesson["link"] {
-  return { text: `Further reading in the Maelstrom guide: ${text}`, url: `${CHAPTER}/${place}` };
+function chapter(text: string, path: string): Lesson["link"] {
+  return { text: `Further reading in the Maelstrom guide: ${text}`, url: `${CHAPTER}/${path}` };
 }
 
 const LATE = "They arrive, but late";
 const LOST = "Some nodes never get them";
-const IN_TIME = "They arrive on time";
-const BACK = "Yes, on every node";
-const DEAD = "No, it is lost";
+const ON_TIME = "They arrive on time";
+const SURVIVES = "Yes, on every node";
+const DOES_NOT_SURVIVE = "No, it is lost";
 
 /** The value broadcast by the lessons that trace a single value. */
 export const VALUE = 1000;
 
 /** A single broadcast at n0 with no other load. Kept short because lessons play at one tenth speed. */
 const ONE_VALUE: Experiment = {
-  ...FIRST_EXPERIMENT,
+  ...DEFAULT_EXPERIMENT,
   nodeCount: 5,
   rate: 0,
   timeLimitSeconds: 1,
@@ -62,7 +68,7 @@ const ONE_VALUE: Experiment = {
 
 /** Partitions the first row of a 3×3 grid from the rest. */
 const PARTITION: Experiment = {
-  ...FIRST_EXPERIMENT,
+  ...DEFAULT_EXPERIMENT,
   strategy: "relay",
   timeLimitSeconds: 8,
   recoverySeconds: 3,
@@ -73,7 +79,7 @@ const PARTITION: Experiment = {
 };
 
 /** Describes how far VALUE spread. Empty if the user removed the step that broadcasts it. */
-function wayOfValue(run: Run): string {
+function describeSpread(run: Run): string {
   const value = findValue(run, `${VALUE}`);
   return value === undefined ? "" : describeWay(run, value);
 }
@@ -83,7 +89,7 @@ function measureMessages(run: Run): Answer {
   const { serverMessages } = figuresOf(run);
   return {
     value: serverMessages,
-    text: `${plural(serverMessages, "message")}. ${wayOfValue(run)}`,
+    text: `${plural(serverMessages, "message")}. ${describeSpread(run)}`,
   };
 }
 
@@ -111,13 +117,13 @@ export const LESSONS: readonly Lesson[] = [
     },
     measure: (run) => {
       const { values } = figuresOf(run);
-      const everywhere = values - missingIn(run);
+      const everywhere = values - countMissing(run);
       return { value: everywhere, text: `${everywhere} of ${values} values reached every node.` };
     },
-    why:
+    explanation:
       "Each value stays on the node that received it. The final reads from the other nodes do not return " +
       "it, so it counts as lost and the verdict at the top is Invalid.",
-    task:
+    exercise:
       "Open Settings and choose the *flood* strategy. The map now shows links between the nodes, and the " +
       "verdict changes to Valid.",
     link: chapter("broadcast and read", "01-broadcast.md#broadcast-and-read"),
@@ -134,10 +140,10 @@ export const LESSONS: readonly Lesson[] = [
     guess: { unit: "messages" },
     experiment: { ...ONE_VALUE, strategy: "storm", recoverySeconds: 0 },
     measure: measureMessages,
-    why:
+    explanation:
       "The rule has no stopping condition: every message triggers more messages, and many are still in " +
       "flight when the run ends. A number inside a dot shows how many messages it represents.",
-    task:
+    exercise:
       "Open Settings and raise the network latency to 200 ms, which halves the number of rounds. The " +
       "message count at the top falls by far more than half, because it grows exponentially with each round.",
     link: chapter("tell your neighbours", "01-broadcast.md#tell-your-friends-tell-your-neighbors"),
@@ -154,8 +160,9 @@ export const LESSONS: readonly Lesson[] = [
     guess: { unit: "messages" },
     experiment: ONE_VALUE,
     measure: measureMessages,
-    why: "Each node sends the value to each neighbour once, so all five links carry it in both directions.",
-    task:
+    explanation:
+      "Each node sends the value to each neighbour once, so all five links carry it in both directions.",
+    exercise:
       "Find an arrow in the diagram that carries the value back to the node it came from. That message is " +
       "wasted. Then click n4 on the map and broadcast another value there: the message count doubles.",
     link: chapter("tell your neighbours", "01-broadcast.md#tell-your-friends-tell-your-neighbors"),
@@ -172,10 +179,10 @@ export const LESSONS: readonly Lesson[] = [
     guess: { unit: "messages" },
     experiment: { ...ONE_VALUE, strategy: "relay" },
     measure: measureMessages,
-    why:
+    explanation:
       "Four nodes need the value, so the minimum is four messages. The extra ones reach nodes that have " +
       "already received it by another path.",
-    task:
+    exercise:
       "The topology determines which nodes are neighbours. Open Settings and choose the *line* topology. " +
       "The message count drops to the minimum, but the value takes longer to reach the last node.",
     link: chapter("how many messages?", "02-performance.md#how-many-messages"),
@@ -190,19 +197,19 @@ export const LESSONS: readonly Lesson[] = [
         "partition heals at 5 s.",
     ],
     question: "What happens to values that are broadcast during the partition?",
-    guess: { choices: [IN_TIME, LATE, LOST] },
+    guess: { choices: [ON_TIME, LATE, LOST] },
     experiment: PARTITION,
-    follows: "4",
+    tracedValue: "4",
     measure: (run) => {
       const { lost = 0 } = figuresOf(run);
       const verdict = lost > 0 ? ` The checker reports ${lost} of them as lost.` : "";
-      return { value: fateOf(run), text: `${missingText(run)}${verdict}` };
+      return { value: classifyDelivery(run), text: `${describeMissing(run)}${verdict}` };
     },
-    why:
+    explanation:
       "Relay sends each value once and never checks that it arrived, so dropped messages are not resent " +
       "after the partition heals. The checker follows Maelstrom's rule, which counts a value as lost only " +
       "if the last read does not return it.",
-    task:
+    exercise:
       "Click *All messages* and drag the slider below the map to 3 s. Draw a line between the first and " +
       "second columns of nodes to add another partition: more values are lost. Then open Settings and " +
       "click *Remove all steps*: nothing is lost.",
@@ -224,11 +231,12 @@ export const LESSONS: readonly Lesson[] = [
       const relayMessages = figuresOf(relay).serverMessages;
       const ratio = Number((retryMessages / relayMessages).toFixed(1));
       const sent = `${plural(retryMessages, "message")} versus ${relayMessages.toLocaleString("en")}`;
-      const missing = `Retry: ${missingText(retry)} Relay: ${missingText(relay)}`;
+      const missing = `Retry: ${describeMissing(retry)} Relay: ${describeMissing(relay)}`;
       return { value: ratio, text: `${sent}, ${ratio} times as many. ${missing}` };
     },
-    why: "Every message is now acknowledged, and during the partition the same values are resent every second.",
-    task:
+    explanation:
+      "Every message is now acknowledged, and during the partition the same values are resent every second.",
+    exercise:
       "Open Settings, change the second step from *5s heal* to *7s heal*, and click *Run these steps*. The " +
       "table shows that the longer the partition lasts, the more messages retry sends.",
     link: chapter("dealing with failure", "02-performance.md#dealing-with-failure"),
@@ -247,7 +255,7 @@ export const LESSONS: readonly Lesson[] = [
       "Each hop takes 100 ms. How long does a value take to travel from n0 to the far end of the line?",
     guess: { unit: "ms" },
     experiment: {
-      ...FIRST_EXPERIMENT,
+      ...DEFAULT_EXPERIMENT,
       strategy: "relay",
       nodeCount: 25,
       topology: "line",
@@ -256,16 +264,16 @@ export const LESSONS: readonly Lesson[] = [
       recoverySeconds: 3,
       steps: [{ atMs: 100, action: "broadcast", value: VALUE, node: "n0" }],
     },
-    follows: `${VALUE}`,
+    tracedValue: `${VALUE}`,
     challenge: "3d",
     measure: (run) => ({
       value: spreadMs(run, findValue(run, `${VALUE}`)) ?? 0,
-      text: `${wayOfValue(run)} Over the whole run: ${costText(run)}.`,
+      text: `${describeSpread(run)} Over the whole run: ${describeCost(run)}.`,
     }),
-    why:
+    explanation:
       "It takes 24 hops to get from one end to the other, so a line is cheap but slow. The maximum latency " +
       "is slightly lower because no client happened to read from the last node just before the value arrived.",
-    task:
+    exercise:
       "Open Settings and try the *grid*, *tree4* and *total* topologies. The new measurements appear here. " +
       "Only one of the three passes challenge 3d.",
     link: { text: "Gossip Glomers, challenge 3d", url: "https://fly.io/dist-sys/3d/" },
@@ -282,7 +290,7 @@ export const LESSONS: readonly Lesson[] = [
     question: "What percentage of the messages does batching save?",
     guess: { unit: "%" },
     experiment: {
-      ...FIRST_EXPERIMENT,
+      ...DEFAULT_EXPERIMENT,
       strategy: "tree",
       flushMs: 500,
       versus: "tree",
@@ -298,11 +306,11 @@ export const LESSONS: readonly Lesson[] = [
       const saved = Math.round((1 - ratio) * 100);
       return {
         value: saved,
-        text: `${saved}%. With batching: ${costText(batched)}. Without: ${costText(unbatched)}.`,
+        text: `${saved}%. With batching: ${describeCost(batched)}. Without: ${describeCost(unbatched)}.`,
       };
     },
-    why: "Batching trades latency for fewer messages. Each value waits once, at the root.",
-    task:
+    explanation: "Batching trades latency for fewer messages. Each value waits once, at the root.",
+    exercise:
       "Open Settings, set the first tree's batch window to 100 ms and then to 1000 ms, and watch the table. " +
       "Challenge 3e allows 20 messages per operation, a median latency of 1 s and a maximum of 2 s. Both " +
       "settings pass.",
@@ -317,9 +325,9 @@ export const LESSONS: readonly Lesson[] = [
     ],
     question:
       "What happens to values that are broadcast to the other nodes while the root is down?",
-    guess: { choices: [IN_TIME, LATE, LOST] },
+    guess: { choices: [ON_TIME, LATE, LOST] },
     experiment: {
-      ...FIRST_EXPERIMENT,
+      ...DEFAULT_EXPERIMENT,
       strategy: "tree",
       fanout: 3,
       nodeCount: 13,
@@ -332,13 +340,13 @@ export const LESSONS: readonly Lesson[] = [
     },
     measure: (run) => {
       const longest = timeText(figuresOf(run).longestLatencyMs ?? 0);
-      const text = `${missingText(run)} The maximum latency is ${longest}.`;
-      return { value: fateOf(run), text };
+      const text = `${describeMissing(run)} The maximum latency is ${longest}.`;
+      return { value: classifyDelivery(run), text };
     },
-    why:
+    explanation:
       "The root's children detect that it has stopped responding, choose a new parent and exchange the " +
       "values they are missing. Nothing is lost, but values broadcast during the failover are delayed.",
-    task:
+    exercise:
       "Drag the slider to 6.5 s, click n1 on the map and kill it too. Its three children find another route " +
       "to the rest of the cluster. The only missing value is one that a client sent to n1 while it was down.",
     link: chapter("dealing with failure", "02-performance.md#dealing-with-failure"),
@@ -353,9 +361,9 @@ export const LESSONS: readonly Lesson[] = [
       "In this first run, the nodes have no disks.",
     ],
     question: "Does the value survive?",
-    guess: { choices: [BACK, DEAD] },
+    guess: { choices: [SURVIVES, DOES_NOT_SURVIVE] },
     experiment: {
-      ...FIRST_EXPERIMENT,
+      ...DEFAULT_EXPERIMENT,
       strategy: "tree",
       nodeCount: 5,
       rate: 2,
@@ -369,29 +377,29 @@ export const LESSONS: readonly Lesson[] = [
         { atMs: 4000, action: "heal" },
       ],
     },
-    follows: `${VALUE}`,
+    tracedValue: `${VALUE}`,
     measure: (run) => {
-      const holders = holdersOfValue(run, `${VALUE}`);
+      const holders = countHolders(run, `${VALUE}`);
       const nodes = run.nodes.length;
       const text = `At the end, ${holders} of ${nodes} nodes ${holders === 1 ? "has" : "have"} it.`;
-      return { value: holders === nodes ? BACK : DEAD, text };
+      return { value: holders === nodes ? SURVIVES : DOES_NOT_SURVIVE, text };
     },
-    why:
+    explanation:
       "The only copy was in n4's memory. The verdict is still Valid, because no in-memory protocol could " +
       "have saved a value that never left the node. A node with a disk persists each value before " +
       "acknowledging it.",
-    task:
+    exercise:
       "Open Settings and give each node a disk. The thick line for n4 in the diagram shows that it keeps " +
       "the value through the crash. The value spreads once the network heals.",
     link: { text: "Gossip Glomers, challenge 3c", url: "https://fly.io/dist-sys/3c/" },
   },
 ];
 
-const TOO_LATE_MS = 1000;
+const LATE_THRESHOLD_MS = 1000;
 
 /** Picks the multiple-choice answer that describes what happened to the run's values. */
-function fateOf(run: Run): string {
+function classifyDelivery(run: Run): string {
   const { longestLatencyMs = 0 } = figuresOf(run);
-  if (missingIn(run) > 0) return LOST;
-  return longestLatencyMs > TOO_LATE_MS ? LATE : IN_TIME;
+  if (countMissing(run) > 0) return LOST;
+  return longestLatencyMs > LATE_THRESHOLD_MS ? LATE : ON_TIME;
 }

@@ -8,7 +8,7 @@ import {
   type WorkloadName,
 } from "../tester/tester.ts";
 import { addressOf } from "./address.ts";
-import { FIRST_EXPERIMENT, OWN, type Experiment } from "./experiment.ts";
+import { DEFAULT_EXPERIMENT, OWN, type Experiment } from "./experiment.ts";
 
 /** The description of the user's node that the server embeds in the page. */
 export interface OwnNode {
@@ -25,7 +25,7 @@ export interface OwnNode {
 
 /** The initial experiment for a user's node. It lasts long enough for nodes that sync once per second. */
 export const FIRST_OF_OWN: Experiment = {
-  ...FIRST_EXPERIMENT,
+  ...DEFAULT_EXPERIMENT,
   strategy: OWN,
   nodeCount: 3,
   topology: "line",
@@ -35,7 +35,7 @@ export const FIRST_OF_OWN: Experiment = {
 };
 
 export function firstSteps(workload: WorkloadName, nodes: readonly string[]): Scenario {
-  const { firstSteps = "" } = WORKLOADS[workload];
+  const { initialScenario: firstSteps = "" } = WORKLOADS[workload];
   return parseScenario(firstSteps.replace("LAST", nodes.at(-1) ?? ""), nodes);
 }
 
@@ -53,13 +53,14 @@ export interface OwnNews {
   readonly problem?: string;
 }
 
-export const ENDED = "Lost the connection to eddy. Restart eddy play to run your node again.";
+export const DISCONNECTED =
+  "Lost the connection to eddy. Restart eddy play to run your node again.";
 
 /**
  * Posts an experiment to the server and yields its updates. Journal lines are passed to `onJournalLine`
  * instead. Ends without an error if the connection is lost or `signal` aborts.
  */
-export async function* newsFrom(
+export async function* streamUpdates(
   url: string,
   experiment: Experiment,
   signal: AbortSignal | null = null,

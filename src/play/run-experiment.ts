@@ -21,26 +21,26 @@ import { makeRun, type Run } from "../view/run/run.ts";
 import { OWN, type Experiment } from "./experiment.ts";
 
 /** A few seconds of CPU time. For scale, 25 `retry` nodes produce 240,000 events in 20 s at rate 100. */
-const EVENTS_AT_MOST = 500_000;
+const MAX_EVENTS = 500_000;
 
 /** Reports progress every few tens of milliseconds of CPU time. */
-const EVENTS_A_REPORT = 5000;
+const EVENTS_PER_PROGRESS_REPORT = 5000;
 
 interface PlayOptions {
   /** Stops the run after this many network events. A message storm would otherwise exhaust memory. */
-  readonly eventsAtMost?: number;
+  readonly maxEvents?: number;
   /** Called periodically with the virtual time reached so far. */
-  readonly reached?: (timeMs: number) => void;
+  readonly onProgress?: (timeMs: number) => void;
   /** The challenge whose limits the latency chart should show. */
   readonly challenge?: string | undefined;
 }
 
 /** Runs the experiment's first strategy. Rejects if the options are invalid. */
 export async function play(experiment: Experiment, options: PlayOptions = {}): Promise<Run> {
-  const { eventsAtMost = EVENTS_AT_MOST, reached, challenge } = options;
+  const { maxEvents = MAX_EVENTS, onProgress, challenge } = options;
   const { strategy, flushMs, fanout, hasDisks } = experiment;
   if (strategy === OWN) throw new Error("Running your own node requires eddy play --bin");
-  const test = testOf(experiment);
+  const test = toTestOptions(experiment);
   const reader = messageReader();
   const keepsBody = makeBodyFilter();
   let eventCount = 0;
@@ -59,11 +59,11 @@ export async function play(experiment: Experiment, options: PlayOptions = {}): P
       body: isKept ? content : undefined,
       text: isKept ? body : undefined,
     });
-    if (++eventCount % EVENTS_A_REPORT === 0) reached?.(timeMs);
-    if (eventCount >= eventsAtMost) stop.abort();
+    if (++eventCount % EVENTS_PER_PROGRESS_REPORT === 0) onProgress?.(timeMs);
+    if (eventCount >= maxEvents) stop.abort();
   };
-  const makeGuest: MakeGuest = (host) => makeNode(host, { strategy, flushMs, fanout });
-  const outcome = await runVirtual(test, makeGuest, {
+  const makeProgram: MakeGuest = (host) => makeNode(host, { strategy, flushMs, fanout });
+  const outcome = await runVirtual(test, makeProgram, {
     observer: { network },
     signal: stop.signal,
     stormMessages: Infinity,
@@ -91,7 +91,7 @@ export async function play(experiment: Experiment, options: PlayOptions = {}): P
 }
 
 /** Converts an experiment to the test options that `eddy test` would parse from its command line. */
-export function testOf(contender: Experiment): TestOptions {
+export function toTestOptions(contender: Experiment): TestOptions {
   const { topology, latencyMs, latencyDistribution, rate, timeLimitSeconds, seed } = contender;
   const { nodeCount, recoverySeconds, faults, nemesisIntervalSeconds, steps } = contender;
   return completeOptions({

@@ -12,30 +12,30 @@ export function withSteps(steps: Scenario, added: Scenario): Scenario {
 }
 
 /** Formats one step per line, for the editor. */
-export function linesOf(steps: Scenario): string {
+export function formatLines(steps: Scenario): string {
   return steps.map(formatStep).join("\n");
 }
 
 /** Rounds the playback position up to a whole millisecond, so a new step cannot alter events already shown. */
-export function stepTimeOf(cursorMs: number): number {
+export function toStepTime(cursorMs: number): number {
   return Math.max(0, Math.ceil(cursorMs));
 }
 
 /** The state of a node and the network at the playback position. */
-interface Condition {
+interface FaultState {
   readonly isKilled: boolean;
   readonly isPaused: boolean;
   /** True if there is a network fault that a `heal` step would end. */
-  readonly isHurt: boolean;
+  readonly hasNetworkFault: boolean;
 }
 
 /** True if a scripted network fault is active at `atMs`. Random faults are ignored: a step cannot heal them. */
-export function isHurtAt(steps: Scenario, atMs: number): boolean {
-  const last = steps.findLast((step) => step.atMs <= atMs && ON_NETWORK.has(step.action));
+export function hasNetworkFaultAt(steps: Scenario, atMs: number): boolean {
+  const last = steps.findLast((step) => step.atMs <= atMs && NETWORK_ACTIONS.has(step.action));
   return last !== undefined && last.action !== "heal";
 }
 
-const ON_NETWORK: ReadonlySet<ScenarioAction["action"]> = new Set([
+const NETWORK_ACTIONS: ReadonlySet<ScenarioAction["action"]> = new Set([
   "cut",
   "cut-one-way",
   "isolate",
@@ -47,7 +47,7 @@ const ON_NETWORK: ReadonlySet<ScenarioAction["action"]> = new Set([
 /** Lists the actions available for a node, with their button labels. */
 export function actionsFor(
   node: string,
-  { isKilled, isPaused, isHurt }: Condition,
+  { isKilled, isPaused, hasNetworkFault }: FaultState,
 ): readonly (readonly [text: string, action: ScenarioAction])[] {
   const nodes = [node];
   const up: readonly (readonly [string, ScenarioAction])[] = [
@@ -57,7 +57,7 @@ export function actionsFor(
   return [
     ...(isKilled ? [["Restart", { action: "restart", nodes }] as const] : up),
     ["Isolate", { action: "isolate", nodes }],
-    ...(isHurt ? [["Heal the network", { action: "heal" }] as const] : []),
+    ...(hasNetworkFault ? [["Heal the network", { action: "heal" }] as const] : []),
   ];
 }
 
@@ -66,7 +66,7 @@ export function actionsFor(
  * type on the same link, because real-time runs are not deterministic. Returns no step if the message was
  * already lost, involves a client, or was sent outside the time limit.
  */
-export function dropOf({ messages, nodes }: Run, message: Message, endMs: number): Scenario {
+export function dropSteps({ messages, nodes }: Run, message: Message, endMs: number): Scenario {
   const { index, src, dest, type, sendMs, end } = message;
   const isBetweenNodes = nodes.includes(src) && nodes.includes(dest);
   if (end !== "recv" || !isBetweenNodes || sendMs <= 0 || sendMs > endMs) return [];
@@ -77,10 +77,10 @@ export function dropOf({ messages, nodes }: Run, message: Message, endMs: number
   return [{ atMs: 0, action: "drop", src, dest, picked: { type, count: similar.length } }];
 }
 
-export type Ask = Extract<Scenario[number], { action: "ask" }>;
+export type AskStep = Extract<Scenario[number], { action: "ask" }>;
 
 /** Describes the reply to the request that an `ask` step sent. */
-export function answerTo({ messages }: Run, { atMs, node, body }: Ask): string {
+export function describeReply({ messages }: Run, { atMs, node, body }: AskStep): string {
   // Allow 1 ms of slack, because the run's clock is aligned to its first message.
   const sent = messages.find(({ dest, type, sendMs }) => {
     return dest === node && type === body["type"] && sendMs >= atMs - 1;
@@ -93,7 +93,7 @@ export function answerTo({ messages }: Run, { atMs, node, body }: Ask): string {
 const REPAIR_SECONDS = 3;
 
 /** Extends the time limit to include `atMs`, and the recovery period so that the nodes can converge. */
-export function withTimeFor(experiment: Experiment, atMs: number): Experiment {
+export function extendToFit(experiment: Experiment, atMs: number): Experiment {
   const { timeLimitSeconds, recoverySeconds, latencyMs, nodeCount, steps } = experiment;
   const hasFaults = steps.some(({ action }) => action !== "broadcast" && action !== "ask");
   const repairSeconds = (hasFaults ? REPAIR_SECONDS : 1) + (latencyMs * nodeCount) / 1000;
@@ -119,7 +119,7 @@ type CutAction = Extract<ScenarioAction, { action: "cut" }>;
  * Returns the partition made by the line through two points: the smaller side is cut off from the rest.
  * Returns undefined if all nodes are on the same side.
  */
-export function cutBy(
+export function partitionByLine(
   from: Point,
   to: Point,
   nodes: readonly string[],

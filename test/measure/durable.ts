@@ -27,7 +27,7 @@ function command(strategy: string, isDurable: boolean): string[] {
 }
 
 /** Measures CPU microseconds per broadcast, taking the best of several rounds. */
-async function burst(strategy: string): Promise<string> {
+async function measureBurst(strategy: string): Promise<string> {
   const input = writeInput("burst", BURST, { line: (index) => broadcastLine(index, index) });
   const best = [Infinity, Infinity];
   for (let round = 0; round < ROUNDS; round++) {
@@ -43,7 +43,7 @@ async function burst(strategy: string): Promise<string> {
 }
 
 /** Measures throughput and latency while keeping `inFlight` requests outstanding. */
-async function waits(
+async function measureLatency(
   strategy: string,
   isDurable: boolean,
   { inFlight, total }: (typeof LOADS)[number],
@@ -54,7 +54,7 @@ async function waits(
     stderr: "inherit",
   });
   const sentAt = new Float64Array(total);
-  const millis: number[] = [];
+  const latenciesMs: number[] = [];
   let sent = 0;
   const sendUpTo = (count: number): void => {
     let text = "";
@@ -76,27 +76,27 @@ async function waits(
     const now = performance.now();
     for (const line of lines) {
       const id = /broadcast_ok","in_reply_to":(\d+)/u.exec(line)?.[1];
-      if (id !== undefined) millis.push(now - (sentAt[Number(id) - 10] ?? NaN));
+      if (id !== undefined) latenciesMs.push(now - (sentAt[Number(id) - 10] ?? NaN));
     }
-    if (millis.length === total) break;
-    sendUpTo(millis.length + inFlight);
+    if (latenciesMs.length === total) break;
+    sendUpTo(latenciesMs.length + inFlight);
   }
   const seconds = (performance.now() - startMs) / 1e3;
   await child.stdin.end();
   await child.exited;
-  millis.sort((a, b) => a - b);
+  latenciesMs.sort((a, b) => a - b);
   const at = (quantile: number): string =>
-    (millis[Math.floor(quantile * (total - 1))] ?? NaN).toPrecision(3);
+    (latenciesMs[Math.floor(quantile * (total - 1))] ?? NaN).toPrecision(3);
   return `${Math.round(total / seconds)}/s, p50 ${at(0.5)} ms, p99 ${at(0.99)} ms`;
 }
 
 try {
   for (const strategy of STRATEGIES) {
-    console.log(`${strategy}, burst of ${BURST}: ${await burst(strategy)}`);
+    console.log(`${strategy}, burst of ${BURST}: ${await measureBurst(strategy)}`);
     for (const load of LOADS) {
       for (const isDurable of [false, true]) {
         const where = isDurable ? "on disk" : "in memory";
-        const result = await waits(strategy, isDurable, load);
+        const result = await measureLatency(strategy, isDurable, load);
         console.log(`${strategy}, ${load.inFlight} in flight, ${where}: ${result}`);
       }
     }

@@ -52,7 +52,7 @@ async function countMessages(): Promise<readonly number[]> {
 
 /** Measures each node's CPU seconds over one idle minute. */
 async function measureProcesses(): Promise<readonly number[]> {
-  const folder = mkdtempSync(join(tmpdir(), "eddy-idle-"));
+  const directory = mkdtempSync(join(tmpdir(), "eddy-idle-"));
   const measured = Promise.withResolvers<readonly number[]>();
   const options = completeOptions({
     ...LOAD,
@@ -66,12 +66,12 @@ async function measureProcesses(): Promise<readonly number[]> {
         if (phase === "recover") measured.resolve(measureChildren());
       },
     };
-    const processes = { command: [executable()], logFolder: folder } as const;
+    const processes = { command: [executable()], logFolder: directory } as const;
     const outcome = await runReal(options, processes, { observer });
     if (outcome.end !== "complete") throw new Error(outcome.violations[0]?.message);
     return await measured.promise;
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 }
 

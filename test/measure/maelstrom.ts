@@ -18,28 +18,28 @@ interface Setting {
   readonly latencyDistribution?: LatencyDistribution;
   readonly rate: number;
   /** The p50, p95, p99 and max latency measured with Maelstrom, in ms. */
-  readonly real: readonly [number, number, number, number];
+  readonly reference: readonly [number, number, number, number];
 }
 
 const LARGE = { nodeCount: 25, latencyMs: 100, rate: 100 } as const;
 
 const SETTINGS: readonly Setting[] = [
-  { ...LARGE, title: "tree4", topology: "tree4", real: [361, 484, 503, 523] },
-  { ...LARGE, title: "grid", topology: "grid", real: [455, 688, 778, 863] },
+  { ...LARGE, title: "tree4", topology: "tree4", reference: [361, 484, 503, 523] },
+  { ...LARGE, title: "grid", topology: "grid", reference: [455, 688, 778, 863] },
   {
     ...LARGE,
     title: "grid, exponential",
     topology: "grid",
     latencyDistribution: "exponential",
-    real: [224, 453, 536, 799],
+    reference: [224, 453, 536, 799],
   },
-  { ...LARGE, title: "total", topology: "total", real: [70, 93, 96, 98] },
+  { ...LARGE, title: "total", topology: "total", reference: [70, 93, 96, 98] },
   {
     ...LARGE,
     title: "line, latency 10",
     topology: "line",
     latencyMs: 10,
-    real: [107, 187, 218, 238],
+    reference: [107, 187, 218, 238],
   },
   {
     title: "5 nodes, grid, no latency",
@@ -47,17 +47,17 @@ const SETTINGS: readonly Setting[] = [
     topology: "grid",
     latencyMs: 0,
     rate: 10,
-    real: [0, 0, 0, 53],
+    reference: [0, 0, 0, 53],
   },
 ];
 
 const SEEDS = [1, 2, 3, 4, 5];
 
-async function compare(setting: Setting, areReal: boolean): Promise<void> {
-  const { title, nodeCount, real, ...rest } = setting;
+async function compare(setting: Setting, includeRealTime: boolean): Promise<void> {
+  const { title, nodeCount, reference, ...rest } = setting;
   const nodes = nodeCount === 5 ? ["n1", "n2", "n3", "n4", "n5"] : nodeNames(nodeCount);
   const options = { ...rest, nodes, concurrency: nodeCount, timeLimitSeconds: 20 };
-  console.log(`${title.padEnd(28)} Maelstrom ${"".padStart(7)} ${real.map(cell).join("")}`);
+  console.log(`${title.padEnd(28)} Maelstrom ${"".padStart(7)} ${reference.map(cell).join("")}`);
   const virtual: Result[] = [];
   for (const seed of SEEDS) {
     virtual.push(
@@ -65,7 +65,7 @@ async function compare(setting: Setting, areReal: boolean): Promise<void> {
     );
   }
   print("virtual", virtual);
-  if (!areReal) return;
+  if (!includeRealTime) return;
   const processes: Result[] = [];
   for (const seed of SEEDS) {
     processes.push(await realRun({ ...options, seed }, ["--strategy", "relay"]));
@@ -83,7 +83,7 @@ function cell(value: number): string {
   return String(value).padStart(7);
 }
 
-const areReal = !process.argv.includes("--virtual");
+const includeRealTime = !process.argv.includes("--virtual");
 console.log(`relay, 20 s; median of ${SEEDS.length} seeds; latencies in ms\n`);
 console.log(`${"".padEnd(38)} msgs/bcast    p50    p95    p99    max`);
-for (const setting of SETTINGS) await compare(setting, areReal);
+for (const setting of SETTINGS) await compare(setting, includeRealTime);

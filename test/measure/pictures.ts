@@ -48,10 +48,10 @@ export async function pictureOf(strategy: StrategyName): Promise<string> {
 }
 
 if (import.meta.main) {
-  const folder = join(import.meta.dir, "../../.github/strategies");
-  mkdirSync(folder, { recursive: true });
+  const directory = join(import.meta.dir, "../../.github/strategies");
+  mkdirSync(directory, { recursive: true });
   for (const strategy of PICTURED) {
-    const path = join(folder, `${strategy}.svg`);
+    const path = join(directory, `${strategy}.svg`);
     writeFileSync(path, await pictureOf(strategy));
     console.log(path);
   }

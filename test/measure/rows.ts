@@ -34,7 +34,7 @@ function faulty(options: Partial<TestOptions>): Partial<TestOptions> {
 }
 
 /** A cluster that runs a scripted scenario. */
-function played(rate: number, steps: string, nodeCount = 25): Partial<TestOptions> {
+function scripted(rate: number, steps: string, nodeCount = 25): Partial<TestOptions> {
   return cluster(nodeCount, { rate, scenario: parseScenario(steps, nodeNames(nodeCount)) });
 }
 
@@ -69,12 +69,12 @@ export const ROWS: readonly Row[] = [
   ),
   // Every node parses the whole topology, and a line is the smallest one.
   { name: "1000 nodes, rate 20", options: cluster(1000, { rate: 20, topology: "line" }) },
-  { name: "1 % lost, rate 10", options: played(10, "0s lose 1%") },
-  { name: "10 % lost, rate 10", options: played(10, "0s lose 10%") },
-  { name: "30 % lost, rate 100", options: played(100, "0s lose 30%") },
-  { name: "n0 dies, rate 100", options: played(100, "10s kill n0") },
-  { name: "n0 pauses, rate 40", options: played(40, "10s pause n0") },
-  { name: "65 nodes, n1 dies, rate 40", options: played(40, "10s kill n1", 65) },
+  { name: "1 % lost, rate 10", options: scripted(10, "0s lose 1%") },
+  { name: "10 % lost, rate 10", options: scripted(10, "0s lose 10%") },
+  { name: "30 % lost, rate 100", options: scripted(100, "0s lose 30%") },
+  { name: "n0 dies, rate 100", options: scripted(100, "10s kill n0") },
+  { name: "n0 pauses, rate 40", options: scripted(40, "10s pause n0") },
+  { name: "65 nodes, n1 dies, rate 40", options: scripted(40, "10s kill n1", 65) },
   {
     name: "during ring partitions, rate 50",
     options: faulty({ rate: 50, faults: ["partition"], partitionKinds: ["majorities-ring"] }),
@@ -86,7 +86,7 @@ export const ROWS: readonly Row[] = [
   },
   {
     name: "a value, then silence for 300 s",
-    options: { ...played(0, "0s broadcast 1 at n3"), timeLimitSeconds: 300 },
+    options: { ...scripted(0, "0s broadcast 1 at n3"), timeLimitSeconds: 300 },
   },
   ...(["one", "majority", "minority-third", "majorities-ring"] as const).map((kind) => {
     return {

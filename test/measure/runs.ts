@@ -40,21 +40,21 @@ export async function realRun(
   options: Partial<TestOptions>,
   nodeArgs: readonly string[],
 ): Promise<Result> {
-  const folder = mkdtempSync(join(tmpdir(), "eddy-measure-"));
+  const directory = mkdtempSync(join(tmpdir(), "eddy-measure-"));
   try {
-    const args = ["test", "--store", folder, ...argsOf(options), "--", ...nodeArgs];
+    const args = ["test", "--store", directory, ...toArgs(options), "--", ...nodeArgs];
     const command = [executable(), ...args];
     const child = Bun.spawn(command, { stdout: "pipe", stderr: "inherit" });
     const text = await new Response(child.stdout).text();
     if ((await child.exited) > 2) throw new Error(text);
-    return toResult(await Bun.file(join(folder, "latest/results.json")).json());
+    return toResult(await Bun.file(join(directory, "latest/results.json")).json());
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 }
 
 /** Converts test options to command-line arguments. */
-function argsOf(options: Partial<TestOptions>): string[] {
+function toArgs(options: Partial<TestOptions>): string[] {
   return Object.entries(options).flatMap(([name, value]) => {
     const option = OPTIONS.get(name);
     if (option === undefined) throw new Error(`Option ${name} is not supported in real-time runs`);
@@ -63,20 +63,20 @@ function argsOf(options: Partial<TestOptions>): string[] {
 }
 
 function toResult(results: unknown): Result {
-  const workload = memberOf(results, "workload");
-  const latencies = memberOf(workload, "stable-latencies");
-  const quantile = (name: string): number => Number(memberOf(latencies, name));
+  const workload = field(results, "workload");
+  const latencies = field(workload, "stable-latencies");
+  const quantile = (name: string): number => Number(field(latencies, name));
   return {
-    perBroadcast: Number(memberOf(memberOf(results, "eddy"), "server-msgs-per-broadcast")),
+    perBroadcast: Number(field(field(results, "eddy"), "server-msgs-per-broadcast")),
     p50: quantile("0.5"),
     p95: quantile("0.95"),
     p99: quantile("0.99"),
     max: quantile("1"),
-    lost: Number(memberOf(workload, "lost-count")),
+    lost: Number(field(workload, "lost-count")),
   };
 }
 
-function memberOf(value: unknown, name: string): unknown {
+function field(value: unknown, name: string): unknown {
   if (!isRecord(value) || !(name in value)) throw new Error(`Missing ${name} in results.json`);
   return value[name];
 }

@@ -13,11 +13,8 @@ const NODE = join(ROOT, "src/examples/broadcast.mjs");
 const RUN = ["--node-count", "5", "--topology", "grid"];
 const SCENARIO = "0s cut n4 from rest; 100ms broadcast 7 at n0; 1s heal";
 
-const address = Promise.withResolvers<string>();
-const server = new Process(
-  ["play", "--bin", NODE, ...RUN, "--scenario", SCENARIO],
-  address.resolve,
-);
+const url = Promise.withResolvers<string>();
+const server = new Process(["play", "--bin", NODE, ...RUN, "--scenario", SCENARIO], url.resolve);
 const browser = await launchBrowser();
 try {
   // GitHub displays the image at about this width. The scale factor keeps it sharp on HiDPI screens.
@@ -26,7 +23,7 @@ try {
     deviceScaleFactor: 2,
     reducedMotion: "reduce",
   });
-  await page.goto(await address.promise);
+  await page.goto(await url.promise);
   await page.locator(".sides[data-run=done]").waitFor();
   await page.getByText("n4 ends without value 7").waitFor();
   // Use CDP to get WebP. Playwright's PNG screenshots are four times the size.

@@ -53,12 +53,12 @@ const WIDTHS = [32, 8, 22, 22, 20, 4];
 
 async function measure({ row, strategy, seed }: Job): Promise<Run> {
   const { options, flushMs, isPartitioned } = row;
-  if (asked.real) {
+  if (flags.real) {
     const nodeArgs = flushMs === undefined ? [] : ["--flush-ms", `${flushMs}`];
     const run = await realRun({ ...options, seed }, ["--strategy", strategy, ...nodeArgs]);
     return { ...run, spreadsMs: [], healsMs: [] };
   }
-  const path = resolve(asked.of, "test/support/nodes.ts");
+  const path = resolve(flags.of, "test/support/nodes.ts");
   const { openNodes }: typeof import("../support/nodes.ts") = await import(path);
   const nodes = openNodes({ strategy, flushMs });
   const spread = watchSpread(nodes, { ...options, isPartitioned });
@@ -105,7 +105,7 @@ function printCells(...cells: readonly string[]): void {
   console.log(`| ${padded.join(" | ")} |`);
 }
 
-const { values: asked } = parseArgs({
+const { values: flags } = parseArgs({
   options: {
     rows: { type: "string", default: "" },
     strategy: { type: "string" },
@@ -115,12 +115,12 @@ const { values: asked } = parseArgs({
     real: { type: "boolean", default: false },
   },
 });
-const strategies = asked.strategy?.split(",").map((name) => {
+const strategies = flags.strategy?.split(",").map((name) => {
   if (!isStrategyName(name)) throw new Error(`Unknown strategy: ${name}`);
   return name;
 });
-const pattern = new RegExp(asked.rows);
-const seeds = Array.from({ length: Number(asked.seeds) }, (_, index) => Number(asked.seed) + index);
+const pattern = new RegExp(flags.rows);
+const seeds = Array.from({ length: Number(flags.seeds) }, (_, index) => Number(flags.seed) + index);
 const lines: readonly Line[] = ROWS.filter(({ name }) => pattern.test(name)).flatMap((row) =>
   (strategies ?? [row.strategy ?? "tree"]).map((strategy) => {
     const name = strategies === undefined ? row.name : `${row.name} (${strategy})`;
@@ -144,5 +144,5 @@ await onAllCores({
       print(line);
     }
   },
-  ...(asked.real && { cores: 1 }),
+  ...(flags.real && { cores: 1 }),
 });

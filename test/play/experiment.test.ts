@@ -1,8 +1,13 @@
 import { expect, test } from "bun:test";
-import { argsOf, contendersOf, FIRST_EXPERIMENT, nameOf } from "../../src/play/experiment.ts";
+import {
+  commandArgs,
+  contendersOf,
+  DEFAULT_EXPERIMENT,
+  displayName,
+} from "../../src/play/experiment.ts";
 import { quoted } from "../../src/tester/history/text.ts";
 import { LESSONS } from "../../src/play/lessons.ts";
-import { testOf } from "../../src/play/run-experiment.ts";
+import { toTestOptions } from "../../src/play/run-experiment.ts";
 import { parseTestArgs } from "../../src/cli/test/command.ts";
 
 test("the command includes the test options, the steps and the node's options", () => {
@@ -12,7 +17,7 @@ test("the command includes the test options, the steps and the node's options", 
   ] as const;
   const faults = ["partition", "loss"] as const;
   const tree = { strategy: "tree", flushMs: 50, fanout: 2 } as const;
-  const args = argsOf({ ...FIRST_EXPERIMENT, steps, faults, ...tree });
+  const args = commandArgs({ ...DEFAULT_EXPERIMENT, steps, faults, ...tree });
   expect(args.map(quoted).join(" ")).toBe(
     "test --virtual --node-count 9 --topology grid --latency 100 --latency-dist constant " +
       "--rate 5 --time-limit 10 --recovery 5 --seed 1 --nemesis partition,loss --nemesis-interval 3 " +
@@ -22,15 +27,17 @@ test("the command includes the test options, the steps and the node's options", 
 });
 
 test("tree options are omitted for other strategies", () => {
-  const experiment = { ...FIRST_EXPERIMENT, strategy: "relay", flushMs: 50 } as const;
-  expect(nameOf(experiment)).toBe("relay");
-  expect(argsOf(experiment).slice(-3)).toEqual(["--", "--strategy", "relay"]);
+  const experiment = { ...DEFAULT_EXPERIMENT, strategy: "relay", flushMs: 50 } as const;
+  expect(displayName(experiment)).toBe("relay");
+  expect(commandArgs(experiment).slice(-3)).toEqual(["--", "--strategy", "relay"]);
 });
 
 test("the command parses to the same test that the page runs", () => {
   for (const { experiment } of LESSONS) {
     for (const contender of contendersOf(experiment)) {
-      expect(parseTestArgs(argsOf(contender).slice(1))).toMatchObject(testOf(contender));
+      expect(parseTestArgs(commandArgs(contender).slice(1))).toMatchObject(
+        toTestOptions(contender),
+      );
     }
   }
 });

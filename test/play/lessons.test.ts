@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { contendersOf, type Experiment } from "../../src/play/experiment.ts";
-import { gradeOf, holdersOfValue } from "../../src/play/answers.ts";
+import { gradeGuess, countHolders } from "../../src/play/answers.ts";
 import { LESSONS, VALUE, type Lesson } from "../../src/play/lessons.ts";
 import { withSteps } from "../../src/play/steps.ts";
 import { play } from "../../src/play/run-experiment.ts";
@@ -82,7 +82,7 @@ describe("lessons", () => {
       text: "5 of 16 values did not reach every node. The checker reports 2 of them as lost.",
     });
     const [run] = await runsOf(lesson("partition").experiment);
-    const traced = run.record.values.texts.indexOf(lesson("partition").follows ?? "");
+    const traced = run.record.values.texts.indexOf(lesson("partition").tracedValue ?? "");
     expect(run.record.values.fates[traced]).toBe("lost");
     expect(await measured("partition", { steps: [] })).toEqual({
       value: "They arrive on time",
@@ -112,7 +112,7 @@ describe("lessons", () => {
   test("latency: a line takes 24 hops, and only tree4 passes challenge 3d", async () => {
     const { experiment, measure } = lesson("latency");
     const { value } = measure(...(await runsOf(experiment)));
-    expect(gradeOf(2400, value, " ms")).toMatch(/Correct|close enough/u);
+    expect(gradeGuess(2400, value, " ms")).toMatch(/Correct|close enough/u);
     const [line] = await runsOf({ ...experiment, rate: 0 });
     expect(figuresOf(line).serverMessages).toBe(24);
     const topologies = ["grid", "tree4", "total"] as const;
@@ -153,7 +153,7 @@ describe("lessons", () => {
     const [run] = await runsOf({ ...experiment, steps: withSteps(experiment.steps, [second]) });
     const { texts, knownMs } = run.record.values;
     const missing = texts.flatMap((text, index) =>
-      holdersOfValue(run, text) < run.nodes.length ? [knownMs[index]] : [],
+      countHolders(run, text) < run.nodes.length ? [knownMs[index]] : [],
     );
     // The one missing value was never acknowledged.
     expect(missing).toEqual([null]);
@@ -162,7 +162,7 @@ describe("lessons", () => {
   test("disk: a value that only a killed node had survives only with a disk", async () => {
     const { experiment } = lesson("disk");
     const [without] = await runsOf(experiment);
-    expect([holdersOfValue(without, `${VALUE}`), without.record.verdict.validity]).toEqual([
+    expect([countHolders(without, `${VALUE}`), without.record.verdict.validity]).toEqual([
       0,
       "valid",
     ]);
@@ -177,9 +177,9 @@ describe("lessons", () => {
 });
 
 test("grades a guess as correct, close enough, too low, too high or wrong", () => {
-  expect(gradeOf(10, 10, " messages")).toBe("Correct.");
-  expect(gradeOf(2400, 2416, " ms")).toBe("Your guess of 2,400 ms is close enough.");
-  expect(gradeOf(4, 10, " messages")).toBe("Your guess of 4 messages is too low.");
-  expect(gradeOf(40, 10, " messages")).toBe("Your guess of 40 messages is too high.");
-  expect(gradeOf("late", "lost", "")).toBe('Not quite. You guessed "late".');
+  expect(gradeGuess(10, 10, " messages")).toBe("Correct.");
+  expect(gradeGuess(2400, 2416, " ms")).toBe("Your guess of 2,400 ms is close enough.");
+  expect(gradeGuess(4, 10, " messages")).toBe("Your guess of 4 messages is too low.");
+  expect(gradeGuess(40, 10, " messages")).toBe("Your guess of 40 messages is too high.");
+  expect(gradeGuess("late", "lost", "")).toBe('Not quite. You guessed "late".');
 });

@@ -25,8 +25,8 @@ const HOSTILE = `</script><img src=x onerror="document.title='1'">it's`;
 const SMALL =
   "strategy=flood&nodes=5&topology=grid&latency=50&distribution=constant&rate=10&time=3&recovery=1&seed=1";
 
-const folder = sharedFolder();
-const path = join(folder, "play.html");
+const directory = sharedFolder();
+const path = join(directory, "play.html");
 beforeAll(() => writeFileSync(path, playHtml()));
 
 test("the CSP of play.html allows only its own hashed script and style, and blob workers", () => {
@@ -81,12 +81,12 @@ async function eventsOf(page: Page, untilMs = Infinity): Promise<readonly string
   );
 }
 
-async function moveTo(page: Page, timeMs: number): Promise<void> {
+async function seek(page: Page, timeMs: number): Promise<void> {
   await page.locator(".tape").first().fill(`${timeMs}`);
 }
 
 /** Selects a node on the first map and clicks one of its actions. */
-async function press(page: Page, node: string, action: string): Promise<void> {
+async function applyAction(page: Page, node: string, action: string): Promise<void> {
   await page.getByRole("button", { name: node, exact: true }).first().click();
   await page.locator(".panel.is-kept").getByRole("button", { name: action }).click();
   await ready(page);
@@ -117,8 +117,8 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
   const load = sharedPage(SPY);
 
   /** Opens the page and waits until the first run is rendered. */
-  async function open(fragment: string, sight?: Sight): Promise<Page> {
-    const page = await load(`file://${path}#${fragment}`, sight);
+  async function open(fragment: string, display?: Sight): Promise<Page> {
+    const page = await load(`file://${path}#${fragment}`, display);
     await ready(page);
     return page;
   }
@@ -178,7 +178,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     await page.getByLabel("Your guess, messages").fill("8");
     await page.keyboard.press("Enter");
     // Steps can still be added after playback has passed the time limit.
-    await moveTo(page, 1500);
+    await seek(page, 1500);
     await page.getByRole("button", { name: "n4", exact: true }).click();
     await page.getByRole("button", { name: "Broadcast here" }).click();
     await ready(page);
@@ -238,7 +238,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
       expect(box.y + box.height).toBeLessThanOrEqual(viewport.height);
       expect(Math.min(box.width, box.height)).toBeGreaterThan(part === ".map-frame" ? 250 : 15);
     }
-    await moveTo(page, 1234);
+    await seek(page, 1234);
     await page.getByRole("button", { name: "Play", exact: true }).waitFor();
     expect(await page.locator(".map-facts").textContent()).toContain("broadcast by 1.234 s");
     const diagram = await page.locator(".diagram-canvas").boundingBox();
@@ -299,8 +299,8 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     await page.getByPlaceholder("a value").fill("3");
     await page.keyboard.press("Enter");
     await page.locator(".way", { hasText: "Value 3 reached" }).waitFor();
-    await moveTo(page, 1500);
-    await press(page, "n2", "Kill");
+    await seek(page, 1500);
+    await applyAction(page, "n2", "Kill");
     // The value is still being traced in the new run.
     await page.locator(".way", { hasText: "n2 lost value 3 when killed." }).waitFor();
     expect(await steps(page)).toBe("1500ms kill n2");
@@ -321,13 +321,13 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
 
   test("HTML in a value is shown as text, and the copied command reproduces the run", async () => {
     const page = await open(`${SMALL}&faults=partition&interval=1`);
-    await moveTo(page, 800);
+    await seek(page, 800);
     await page.getByRole("button", { name: "n3", exact: true }).click();
     await page.getByLabel("Value to broadcast").fill(HOSTILE);
     await page.getByRole("button", { name: "Broadcast here" }).click();
     await ready(page);
-    await moveTo(page, 1200);
-    await press(page, "n1", "Pause");
+    await seek(page, 1200);
+    await applyAction(page, "n1", "Pause");
     const record = await recordOf(page);
     const messages = await messagesOf(page);
     expect(record.values.texts).toContain(JSON.stringify(HOSTILE));
@@ -339,7 +339,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     await page.locator(".status", { hasText: "Command copied" }).waitFor();
     const command: string = await page.evaluate("navigator.clipboard.readText()");
     const shell = Bun.spawn(["sh", "-c", `eddy() { "${executable()}" "$@"; }\n${command}`], {
-      cwd: folder,
+      cwd: directory,
       stdout: "pipe",
       stderr: "pipe",
     });
@@ -354,13 +354,13 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     ]) {
       expect(output).toContain(text);
     }
-    const stored = readFileSync(join(folder, "store/latest/journal.jsonl"), "utf8");
+    const stored = readFileSync(join(directory, "store/latest/journal.jsonl"), "utf8");
     expect(makeRun(record, readJournal(stored)).messages).toEqual(messages);
   });
 
   test("drawing a line partitions the network, and a node's panel can heal it", async () => {
     const page = await open(SMALL);
-    await moveTo(page, 1000);
+    await seek(page, 1000);
     const box = await page.locator(".map-frame").boundingBox();
     if (box === null) throw new Error("Map not found");
     const middle = box.x + box.width / 2;
@@ -375,8 +375,8 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     expect(await page.locator(".map-facts").textContent()).toContain(
       "n0 and n3 are partitioned from",
     );
-    await moveTo(page, 2000);
-    await press(page, "n0", "Heal the network");
+    await seek(page, 2000);
+    await applyAction(page, "n0", "Heal the network");
     expect(await steps(page)).toBe("1s cut n0,n3 from rest\n2s heal");
     await page.mouse.move(box.x + 5, box.y + 5);
     await page.mouse.down();
@@ -421,7 +421,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     expect(await marks.count()).toBe(0);
     // A single slider controls both runs.
     expect(await page.locator(".tape:visible").count()).toBe(1);
-    await moveTo(page, 1234);
+    await seek(page, 1234);
     const facts = page.locator(".map-facts", { hasText: "broadcast by 1.234 s" });
     await facts.nth(1).waitFor();
     await page.getByRole("button", { name: "Close Settings" }).click();

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { parseScenario } from "../../src/tester/run/faults/scenario.ts";
 import { nodeNames } from "../../src/tester/workloads/test-options.ts";
-import { FIRST_EXPERIMENT, type Experiment } from "../../src/play/experiment.ts";
+import { DEFAULT_EXPERIMENT, type Experiment } from "../../src/play/experiment.ts";
 import { play } from "../../src/play/run-experiment.ts";
 import { heldBy } from "../../src/view/run/way.ts";
 import { outsideLoad } from "../support/said.ts";
@@ -10,7 +10,7 @@ const NODES = nodeNames(7);
 
 function experimentWith(strategy: Experiment["strategy"]): Experiment {
   return {
-    ...FIRST_EXPERIMENT,
+    ...DEFAULT_EXPERIMENT,
     strategy,
     nodeCount: NODES.length,
     latencyMs: 40,
@@ -26,7 +26,7 @@ function experimentWith(strategy: Experiment["strategy"]): Experiment {
 
 describe("running an experiment", () => {
   test("stops at the event limit, without a verdict", async () => {
-    const run = await play(experimentWith("storm"), { eventsAtMost: 20_000 });
+    const run = await play(experimentWith("storm"), { maxEvents: 20_000 });
     expect(run.eventMs.length).toBeWithin(20_000, 30_000);
     expect(run.record.verdict).toMatchObject({
       validity: "none",
@@ -38,7 +38,7 @@ describe("running an experiment", () => {
   test("shows the values on a killed node's disk, even if the run was stopped", async () => {
     const held: number[] = [];
     for (const hasDisks of [false, true]) {
-      const run = await play({ ...experimentWith("retry"), hasDisks }, { eventsAtMost: 1500 });
+      const run = await play({ ...experimentWith("retry"), hasDisks }, { maxEvents: 1500 });
       expect(run.record.verdict.validity).toBe("none");
       held.push(heldBy(run, "n1", 1500).length);
     }

@@ -1,15 +1,15 @@
 import { describe, expect, test } from "bun:test";
-import { FIRST_EXPERIMENT } from "../../src/play/experiment.ts";
+import { DEFAULT_EXPERIMENT } from "../../src/play/experiment.ts";
 import {
   actionsFor,
-  cutBy,
-  dropOf,
-  isHurtAt,
-  linesOf,
+  partitionByLine,
+  dropSteps,
+  hasNetworkFaultAt,
+  formatLines,
   nextValue,
-  stepTimeOf,
+  toStepTime,
   withSteps,
-  withTimeFor,
+  extendToFit,
 } from "../../src/play/steps.ts";
 import { FIRST_OF_OWN } from "../../src/play/own.ts";
 import { play } from "../../src/play/run-experiment.ts";
@@ -23,20 +23,20 @@ test("inserts a new step after existing steps with the same time", () => {
     ],
     [{ atMs: 1000, action: "kill", nodes: ["n2"] }],
   );
-  expect(linesOf(steps)).toBe("1s kill n1\n1s kill n2\n2s heal");
+  expect(formatLines(steps)).toBe("1s kill n1\n1s kill n2\n2s heal");
 });
 
 test("rounds the playback position up to a whole, non-negative millisecond", () => {
-  expect([-5, 0, 12.01, 13].map(stepTimeOf)).toEqual([0, 0, 13, 13]);
+  expect([-5, 0, 12.01, 13].map(toStepTime)).toEqual([0, 0, 13, 13]);
 });
 
 describe("node actions", () => {
-  const healthy = { isKilled: false, isPaused: false, isHurt: false };
+  const healthy = { isKilled: false, isPaused: false, hasNetworkFault: false };
   test.each([
     [healthy, ["Kill", "Pause", "Isolate"]],
     [{ ...healthy, isPaused: true }, ["Kill", "Resume", "Isolate"]],
     [{ ...healthy, isKilled: true }, ["Restart", "Isolate"]],
-    [{ ...healthy, isHurt: true }, ["Kill", "Pause", "Isolate", "Heal the network"]],
+    [{ ...healthy, hasNetworkFault: true }, ["Kill", "Pause", "Isolate", "Heal the network"]],
   ])("depend on the active faults: %j", (state, labels) => {
     expect(actionsFor("n1", state).map(([label]) => label)).toEqual(labels);
   });
@@ -48,7 +48,7 @@ test("a scripted network fault stays active until a heal step", () => {
     { atMs: 2000, action: "kill", nodes: ["n2"] },
     { atMs: 3000, action: "heal" },
   ] as const;
-  expect([999, 1000, 2500, 3000].map((atMs) => isHurtAt(steps, atMs))).toEqual([
+  expect([999, 1000, 2500, 3000].map((atMs) => hasNetworkFaultAt(steps, atMs))).toEqual([
     false,
     true,
     true,
@@ -57,10 +57,10 @@ test("a scripted network fault stays active until a heal step", () => {
 });
 
 test("suggests a value that neither the workload nor another step broadcasts", () => {
-  expect(nextValue(FIRST_EXPERIMENT)).toBe(1000);
+  expect(nextValue(DEFAULT_EXPERIMENT)).toBe(1000);
   const steps = [{ atMs: 1, action: "broadcast", value: 1000, node: "n1" }] as const;
-  expect(nextValue({ ...FIRST_EXPERIMENT, steps })).toBe(1001);
-  expect(nextValue({ ...FIRST_EXPERIMENT, rate: 100, timeLimitSeconds: 20 })).toBe(10_000);
+  expect(nextValue({ ...DEFAULT_EXPERIMENT, steps })).toBe(1001);
+  expect(nextValue({ ...DEFAULT_EXPERIMENT, rate: 100, timeLimitSeconds: 20 })).toBe(10_000);
 });
 
 describe("a line across the map", () => {
@@ -73,31 +73,31 @@ describe("a line across the map", () => {
 
   test("cuts off the smaller side, regardless of its direction", () => {
     const cut = { action: "cut", nodes: ["n0"], from: "rest" } as const;
-    expect(cutBy({ x: 5, y: -5 }, { x: 5, y: 5 }, nodes, points)).toEqual(cut);
-    expect(cutBy({ x: 5, y: 5 }, { x: 5, y: -5 }, nodes, points)).toEqual(cut);
+    expect(partitionByLine({ x: 5, y: -5 }, { x: 5, y: 5 }, nodes, points)).toEqual(cut);
+    expect(partitionByLine({ x: 5, y: 5 }, { x: 5, y: -5 }, nodes, points)).toEqual(cut);
   });
 
   test("cuts nothing if all nodes are on the same side", () => {
-    expect(cutBy({ x: 20, y: -5 }, { x: 20, y: 5 }, nodes, points)).toBeUndefined();
+    expect(partitionByLine({ x: 20, y: -5 }, { x: 20, y: 5 }, nodes, points)).toBeUndefined();
   });
 });
 
 test("drops exactly the selected server message", async () => {
-  const experiment = { ...FIRST_EXPERIMENT, timeLimitSeconds: 4, recoverySeconds: 0 };
+  const experiment = { ...DEFAULT_EXPERIMENT, timeLimitSeconds: 4, recoverySeconds: 0 };
   const run = await play(experiment);
   // Messages 118 and 120 are both sent from n8 to n5 at the same instant.
   const dropped = [60, 100, 120].map(async (index) => {
-    const steps = dropOf(run, itemAt(run.messages, index), 4000);
+    const steps = dropSteps(run, itemAt(run.messages, index), 4000);
     const { messages } = await play({ ...experiment, steps });
     expect(messages.findIndex(({ end }) => end === "drop")).toBe(index);
-    return linesOf(steps);
+    return formatLines(steps);
   });
   expect(await Promise.all(dropped)).toEqual([
     "0s drop n5 to n2 broadcast 1",
     "0s drop n7 to n8 broadcast 2",
     "0s drop n8 to n5 broadcast 3",
   ]);
-  expect(dropOf(run, itemAt(run.messages, 0), 4000)).toEqual([]);
+  expect(dropSteps(run, itemAt(run.messages, 0), 4000)).toEqual([]);
 });
 
 test.each([
@@ -106,7 +106,7 @@ test.each([
 ] as const)(
   "a late step extends the time limit, and a fault extends the recovery period: %j",
   (step, load, recovery) => {
-    const { timeLimitSeconds, recoverySeconds } = withTimeFor(
+    const { timeLimitSeconds, recoverySeconds } = extendToFit(
       { ...FIRST_OF_OWN, steps: [step] },
       step.atMs,
     );

@@ -4,7 +4,7 @@ import { element } from "../../view/page/dom.ts";
 import { figuresOf, type RunFigures } from "../../view/run/figures.ts";
 import { type Run } from "../../view/run/run.ts";
 import { timeText } from "../../view/run/words.ts";
-import { missingIn } from "../answers.ts";
+import { countMissing } from "../answers.ts";
 
 /** Lower is better in every column. */
 type Column = readonly [name: string, metric: keyof RunFigures, format: (value: number) => string];
@@ -23,7 +23,7 @@ const COLUMNS: readonly Column[] = [
 
 export function comparison(names: readonly string[], runs: readonly Run[]): HTMLElement {
   const metrics = runs.map(figuresOf);
-  const missing = runs.map(missingIn);
+  const missing = runs.map(countMissing);
   const headers = ["", ...COLUMNS.map(([name]) => name)].map((text) =>
     element("th", { scope: "col", text }),
   );

@@ -2,13 +2,13 @@
 
 import { type Run } from "../../view/run/run.ts";
 import { button, element, select } from "../../view/page/dom.ts";
-import { gradeOf, type Answer } from "../answers.ts";
+import { gradeGuess, type Answer } from "../answers.ts";
 import { LESSONS, type Lesson } from "../lessons.ts";
 
 /** Terms with their definitions. Each pair reads as one sentence. */
-type Signs = readonly (readonly [term: string, definition: string])[];
+type Glossary = readonly (readonly [term: string, definition: string])[];
 
-const PICTURES: Signs = [
+const LEGEND: Glossary = [
   ["Circles", "are nodes. Each is a program running on its own machine."],
   ["Dots", "are messages in flight."],
   ["Arrows", "in the diagram are the same messages. Time runs from left to right."],
@@ -16,7 +16,7 @@ const PICTURES: Signs = [
 ];
 
 /** Listed after the lessons, because a newcomer does not need them right away. */
-const FIGURES: Signs = [
+const TERMS: Glossary = [
   [
     "The top line",
     "shows the gossip strategy, such as flood, and the verdict: Valid if no value was lost.",
@@ -32,9 +32,9 @@ interface GuideOptions {
   /** The source code of each strategy, by name. */
   readonly code: Readonly<Record<string, string>>;
   /** Called when the user selects a lesson, or with undefined for the introduction. */
-  readonly chosen: (lesson: Lesson | undefined) => void;
+  readonly onSelect: (lesson: Lesson | undefined) => void;
   /** Called once the user has guessed, so that the run can be revealed. */
-  readonly guessed: () => void;
+  readonly onGuess: () => void;
 }
 
 interface Guide {
@@ -42,16 +42,16 @@ interface Guide {
   /** Shows a lesson or the introduction. With `isWaiting`, the answer stays hidden until the user guesses. */
   show(lesson: Lesson | undefined, isWaiting: boolean): void;
   /** Shows the answer for these runs. `isModified` is true if the user has changed the lesson's experiment. */
-  measured(run: Run, other: Run, isModified: boolean): void;
+  showResult(run: Run, other: Run, isModified: boolean): void;
 }
 
-export function makeGuide({ code, chosen, guessed }: GuideOptions): Guide {
+export function makeGuide({ code, onSelect, onGuess }: GuideOptions): Guide {
   const titles = LESSONS.map(({ name, title }, index) => [name, `${index + 1}. ${title}`] as const);
   const choice = select([["", "Introduction"], ...titles], "", (name) =>
-    chosen(LESSONS.find((each) => each.name === name)),
+    onSelect(LESSONS.find((each) => each.name === name)),
   );
   choice.setAttribute("aria-label", "Lesson");
-  const next = button("", {}, () => chosen(nextOf(lesson)));
+  const next = button("", {}, () => onSelect(nextLesson(lesson)));
   const body = element("div", { class: "lesson" });
   const root = element("aside", { class: "lessons", "aria-label": "Lessons" }, [
     element("div", { class: "group lessons-head" }, [choice, next]),
@@ -62,7 +62,7 @@ export function makeGuide({ code, chosen, guessed }: GuideOptions): Guide {
   let measured: Answer | undefined;
   let measuredWithChange: Answer | undefined;
   let answer = element("div");
-  let program = element("details");
+  let sourceCode = element("details");
 
   function show(shown: Lesson | undefined, isWaiting: boolean): void {
     lesson = shown;
@@ -71,23 +71,23 @@ export function makeGuide({ code, chosen, guessed }: GuideOptions): Guide {
     measuredWithChange = undefined;
     choice.value = lesson?.name ?? "";
     next.textContent = lesson === LESSONS.at(-1) ? "Done" : "Next";
-    next.title = nextOf(lesson)?.title ?? "Experiment on your own";
+    next.title = nextLesson(lesson)?.title ?? "Experiment on your own";
     const attributes = { class: "answer", "aria-live": "polite", tabindex: -1 };
     answer = element("div", { ...attributes, hidden: isWaiting });
-    program = element("details");
-    if (lesson !== undefined) showProgram(lesson.experiment.strategy);
+    sourceCode = element("details");
+    if (lesson !== undefined) showSourceCode(lesson.experiment.strategy);
     body.replaceChildren(
-      ...(lesson === undefined ? introduction(chosen) : partsOf(lesson, isWaiting)),
+      ...(lesson === undefined ? introduction(onSelect) : renderLesson(lesson, isWaiting)),
     );
     body.scrollTop = 0;
   }
 
-  function partsOf(lesson: Lesson, isWaiting: boolean): readonly HTMLElement[] {
+  function renderLesson(lesson: Lesson, isWaiting: boolean): readonly HTMLElement[] {
     const { url, text } = lesson.link;
     const form = guessForm(lesson.guess, (given) => {
       guess = given;
       form.remove();
-      guessed();
+      onGuess();
     });
     return [
       ...lesson.text.map(paragraph),
@@ -95,12 +95,12 @@ export function makeGuide({ code, chosen, guessed }: GuideOptions): Guide {
       ...(isWaiting ? [form] : []),
       answer,
       element("a", { href: url, target: "_blank", rel: "noreferrer", text }),
-      program,
+      sourceCode,
     ];
   }
 
-  function showProgram(strategy: string): void {
-    program.replaceChildren(
+  function showSourceCode(strategy: string): void {
+    sourceCode.replaceChildren(
       element("summary", { text: `Source code of the ${strategy} strategy` }),
       element("pre", { text: (code[strategy] ?? "").trim(), tabindex: 0 }),
     );
@@ -117,26 +117,26 @@ export function makeGuide({ code, chosen, guessed }: GuideOptions): Guide {
       parts.push(heading(measuredWithChange ? "Without your change" : "Result"));
       if (guess !== undefined) {
         const unit = "unit" in lesson.guess ? ` ${lesson.guess.unit}` : "";
-        const text = gradeOf(guess, measured.value, unit);
+        const text = gradeGuess(guess, measured.value, unit);
         parts.push(element("p", { class: "grade", text }));
       }
       parts.push(
         element("p", { class: "measured", text: measured.text }),
-        element("p", { text: lesson.why }),
+        element("p", { text: lesson.explanation }),
       );
     }
-    answer.replaceChildren(...parts, heading("Try it"), paragraph(lesson.task));
+    answer.replaceChildren(...parts, heading("Try it"), paragraph(lesson.exercise));
   }
 
   return {
     root,
     show,
-    measured: (run, other, isModified) => {
+    showResult: (run, other, isModified) => {
       if (lesson === undefined) return;
       const result = lesson.measure(run, other);
       measuredWithChange = isModified ? result : undefined;
       if (!isModified) measured = result;
-      showProgram(run.record.name);
+      showSourceCode(run.record.name);
       showAnswer();
       // When the answer is first revealed, move the focus to it for keyboard and screen reader users.
       if (!answer.hidden) return;
@@ -147,30 +147,33 @@ export function makeGuide({ code, chosen, guessed }: GuideOptions): Guide {
 }
 
 /** Cycles through the lessons. Undefined is the introduction, which comes first and follows the last lesson. */
-function nextOf(lesson: Lesson | undefined): Lesson | undefined {
+function nextLesson(lesson: Lesson | undefined): Lesson | undefined {
   return LESSONS[lesson === undefined ? 0 : LESSONS.indexOf(lesson) + 1];
 }
 
-function introduction(chosen: GuideOptions["chosen"]): readonly HTMLElement[] {
+function introduction(onSelect: GuideOptions["onSelect"]): readonly HTMLElement[] {
   const items = LESSONS.map((lesson) =>
-    element("li", {}, [button(lesson.title, { class: "link" }, () => chosen(lesson))]),
+    element("li", {}, [button(lesson.title, { class: "link" }, () => onSelect(lesson))]),
   );
   return [
     paragraph(
       "A client sends a value to one node. That node forwards it to others, which forward it in turn " +
         "until every node has it. This is called gossip.",
     ),
-    list(PICTURES),
+    list(LEGEND),
     paragraph("Try to break it, or work through ten short lessons:"),
     element("ol", {}, items),
-    list(FIGURES),
+    list(TERMS),
   ];
 }
 
 /** Builds a number input, or one button per choice for a multiple-choice question. */
-function guessForm(guess: Lesson["guess"], made: (guess: number | string) => void): HTMLElement {
+function guessForm(
+  guess: Lesson["guess"],
+  onSubmit: (guess: number | string) => void,
+): HTMLElement {
   if ("choices" in guess) {
-    const buttons = guess.choices.map((text) => button(text, {}, () => made(text)));
+    const buttons = guess.choices.map((text) => button(text, {}, () => onSubmit(text)));
     const attributes = { class: "guess", role: "group", "aria-label": "Your guess" };
     return element("div", attributes, buttons);
   }
@@ -187,7 +190,7 @@ function guessForm(guess: Lesson["guess"], made: (guess: number | string) => voi
   ]);
   form.addEventListener("submit", (event) => {
     event.preventDefault();
-    made(input.valueAsNumber);
+    onSubmit(input.valueAsNumber);
   });
   return form;
 }
@@ -196,8 +199,8 @@ function heading(text: string): HTMLElement {
   return element("h3", { text });
 }
 
-function list(signs: Signs): HTMLElement {
-  const items = signs.map(([term, definition]) =>
+function list(glossary: Glossary): HTMLElement {
+  const items = glossary.map(([term, definition]) =>
     element("li", {}, [element("strong", { text: term }), new Text(` ${definition}`)]),
   );
   return element("ul", {}, items);

@@ -8,7 +8,7 @@ import { type Point } from "../../view/page/map-layout.ts";
 import { pointIn, type ClusterMap } from "../../view/page/map.ts";
 import { type Actions } from "../../view/page/panel.ts";
 import { type State } from "../../view/page/state.ts";
-import { actionsFor, cutBy, dropOf, isHurtAt, stepTimeOf } from "../steps.ts";
+import { actionsFor, partitionByLine, dropSteps, hasNetworkFaultAt, toStepTime } from "../steps.ts";
 
 interface EditorOptions {
   /** The existing steps. */
@@ -16,32 +16,32 @@ interface EditorOptions {
   /** The time limit. A step added later than this is moved back to it. */
   readonly endMs: number;
   /** True if the time limit is extended automatically to fit new steps. */
-  readonly canBeLonger: boolean;
+  readonly canExtend: boolean;
   /** The suggested value to broadcast, or undefined if the workload has no broadcast operation. */
   readonly value: number | undefined;
   /** Called with new steps, the time they take effect, and the node they were chosen for, if any. */
-  readonly added: (steps: Scenario, atMs: number, node?: string) => void;
+  readonly onAdd: (steps: Scenario, atMs: number, node?: string) => void;
   /** Called with the reason when an edit is rejected. */
-  readonly refused: (text: string) => void;
+  readonly onReject: (text: string) => void;
 }
 
 /** A drag shorter than this is treated as a click. */
-const SHORTEST_LINE_PX = 12;
+const MIN_DRAG_PX = 12;
 
 /** Returns the time for a step added at the current playback position. */
-function stepMs({ view }: State, { endMs, canBeLonger }: EditorOptions): number {
-  return Math.min(stepTimeOf(view.cursorMs), canBeLonger ? endMs : endMs - 1);
+function stepMs({ view }: State, { endMs, canExtend }: EditorOptions): number {
+  return Math.min(toStepTime(view.cursorMs), canExtend ? endMs : endMs - 1);
 }
 
 /** Builds the action controls for the details panel of the selected node or message. */
-export function actionsIn(options: EditorOptions): Actions {
-  const { steps, endMs, canBeLonger, value, added, refused } = options;
+export function panelActions(options: EditorOptions): Actions {
+  const { steps, endMs, canExtend, value, onAdd, onReject } = options;
   return (state) => {
     const { run, view } = state;
     const { opened: node, selected } = view;
     if (selected !== undefined) {
-      const drop = dropOf(run, selected, canBeLonger ? Infinity : endMs);
-      const onDrop = (): void => added(drop, selected.sendMs);
+      const drop = dropSteps(run, selected, canExtend ? Infinity : endMs);
+      const onDrop = (): void => onAdd(drop, selected.sendMs);
       return drop.length === 0 ? [] : [button("Drop this message", {}, onDrop)];
     }
     // Faults cannot be injected into services.
@@ -51,9 +51,9 @@ export function actionsIn(options: EditorOptions): Actions {
     const condition = {
       isKilled: killed.has(node),
       isPaused: paused.has(node),
-      isHurt: isHurtAt(steps, atMs),
+      hasNetworkFault: hasNetworkFaultAt(steps, atMs),
     };
-    const choose = (action: ScenarioAction): void => added([{ atMs, ...action }], atMs, node);
+    const choose = (action: ScenarioAction): void => onAdd([{ atMs, ...action }], atMs, node);
     const actions = actionsFor(node, condition).map(([text, action]) =>
       button(text, {}, () => choose(action)),
     );
@@ -71,7 +71,7 @@ export function actionsIn(options: EditorOptions): Actions {
         try {
           choose(parseAction(input.value));
         } catch (error) {
-          refused(messageOf(error));
+          onReject(messageOf(error));
         }
       });
       return form;
@@ -82,10 +82,10 @@ export function actionsIn(options: EditorOptions): Actions {
         ? []
         : [
             actionForm("Value to broadcast", value, "Broadcast here", (text) => {
-              return { action: "broadcast", value: valueOf(text), node };
+              return { action: "broadcast", value: parseValue(text), node };
             }),
           ]),
-      ...(canBeLonger
+      ...(canExtend
         ? [
             actionForm("Request body", '{"type":"read"}', "Send", (text) => {
               return { action: "ask", node, body: JSON.parse(text) };
@@ -97,55 +97,55 @@ export function actionsIn(options: EditorOptions): Actions {
 }
 
 /** Lets the user partition the network by dragging a line across the map. */
-export function addCuts(state: State, map: ClusterMap, options: EditorOptions): void {
+export function enableDragToPartition(state: State, map: ClusterMap, options: EditorOptions): void {
   const { nodes } = state.run;
   const { frame } = map;
   const line = svgElement("line");
   /** The start of the current drag. */
-  let lineFrom: Point | undefined;
+  let dragStart: Point | undefined;
   /** True if the last press became a drag, in which case the click that follows it is suppressed. */
-  let wasLine = false;
+  let wasDrag = false;
 
   frame.classList.add("is-editable");
   frame.append(svgElement("svg", { class: "cut-line", "aria-hidden": "true" }, [line]));
   frame.addEventListener("pointerdown", (event) => {
     if (event.button !== 0) return;
-    wasLine = false;
-    lineFrom = pointIn(frame, event);
+    wasDrag = false;
+    dragStart = pointIn(frame, event);
   });
   frame.addEventListener("pointermove", (event) => {
-    if (lineFrom !== undefined) drawLine(event, lineFrom);
+    if (dragStart !== undefined) drawLine(event, dragStart);
   });
   frame.addEventListener("pointerup", (event) => {
-    const from = lineFrom;
+    const from = dragStart;
     endLine();
-    if (from === undefined || !wasLine) return;
-    const action = cutBy(from, pointIn(frame, event), nodes, map.points);
+    if (from === undefined || !wasDrag) return;
+    const action = partitionByLine(from, pointIn(frame, event), nodes, map.points);
     const atMs = stepMs(state, options);
-    if (action !== undefined) options.added([{ atMs, ...action }], atMs);
-    else options.refused("All nodes are on the same side of that line. Draw it between nodes.");
+    if (action !== undefined) options.onAdd([{ atMs, ...action }], atMs);
+    else options.onReject("All nodes are on the same side of that line. Draw it between nodes.");
   });
   frame.addEventListener("pointercancel", endLine);
-  const isOfLine = (event: MouseEvent): boolean => wasLine && event.detail > 0;
-  frame.addEventListener("click", (event) => isOfLine(event) && event.stopPropagation(), true);
+  const isDragClick = (event: MouseEvent): boolean => wasDrag && event.detail > 0;
+  frame.addEventListener("click", (event) => isDragClick(event) && event.stopPropagation(), true);
 
   /** Draws the line and highlights the nodes it would cut off. */
   function drawLine(event: PointerEvent, from: Point): void {
     const to = pointIn(frame, event);
-    if (!wasLine) {
-      if (Math.hypot(to.x - from.x, to.y - from.y) < SHORTEST_LINE_PX) return;
-      wasLine = true;
+    if (!wasDrag) {
+      if (Math.hypot(to.x - from.x, to.y - from.y) < MIN_DRAG_PX) return;
+      wasDrag = true;
       frame.setPointerCapture(event.pointerId);
       frame.classList.add("is-cutting");
       state.change({ isPlaying: false });
     }
     const ends = { x1: from.x, y1: from.y, x2: to.x, y2: to.y };
     for (const [name, value] of Object.entries(ends)) line.setAttribute(name, `${value}`);
-    mark(cutBy(from, to, nodes, map.points)?.nodes ?? []);
+    mark(partitionByLine(from, to, nodes, map.points)?.nodes ?? []);
   }
 
   function endLine(): void {
-    lineFrom = undefined;
+    dragStart = undefined;
     frame.classList.remove("is-cutting");
     mark([]);
   }
@@ -158,7 +158,7 @@ export function addCuts(state: State, map: ClusterMap, options: EditorOptions): 
 }
 
 /** Parses the text as an integer if it is one, and otherwise keeps it as a string. */
-function valueOf(text: string): ScenarioValue {
+function parseValue(text: string): ScenarioValue {
   const number = Number(text);
   return /^-?\d+$/u.test(text) && Number.isSafeInteger(number) ? number || 0 : text;
 }

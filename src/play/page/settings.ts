@@ -6,12 +6,12 @@
 import { nodeNames, parseScenario, ScenarioError } from "../../tester/tester.ts";
 import { button, element, labelled } from "../../view/page/dom.ts";
 import { readAddress } from "../address.ts";
-import { OWN, SETTINGS, textsOf, type Experiment, type Setting } from "../experiment.ts";
+import { OWN, SETTINGS, formatSettings, type Experiment, type Setting } from "../experiment.ts";
 import { type OwnNode } from "../own.ts";
-import { linesOf } from "../steps.ts";
+import { formatLines } from "../steps.ts";
 
 /** Random seeds stay below this, so that they are easy to read out. */
-const SEEDS = 10_000;
+const SEED_LIMIT = 10_000;
 
 interface Editor {
   readonly root: HTMLElement;
@@ -22,10 +22,10 @@ interface Editor {
  * Builds the form, which calls `changed` with the updated experiment after each edit. The strategy fields
  * are hidden for workloads other than broadcast, which eddy's strategies do not support.
  */
-export function settingsForm(changed: (experiment: Experiment) => void, own?: OwnNode): Editor {
+export function settingsForm(onChange: (experiment: Experiment) => void, own?: OwnNode): Editor {
   let experiment: Experiment;
-  const another = button("New seed", { title: "Run the same test with a different seed" }, () =>
-    changed({ ...experiment, seed: Math.floor(Math.random() * SEEDS) }),
+  const newSeed = button("New seed", { title: "Run the same test with a different seed" }, () =>
+    onChange({ ...experiment, seed: Math.floor(Math.random() * SEED_LIMIT) }),
   );
   const { strategy, flushMs, fanout, versus, versusFlushMs, versusFanout, ...test } = SETTINGS;
   const { hasDisks, seed, faults, nemesisIntervalSeconds, ...others } = test;
@@ -36,24 +36,24 @@ export function settingsForm(changed: (experiment: Experiment) => void, own?: Ow
     element("div", attributes, [{ ...strategy, choices }, flushMs, fanout].map(field)),
     element("div", attributes, [versus, versusFlushMs, versusFanout].map(field)),
     ...Object.values(others).map(field),
-    ...checks(hasDisks),
-    element("div", { class: "group" }, [field(seed), another]),
+    ...checkboxes(hasDisks),
+    element("div", { class: "group" }, [field(seed), newSeed]),
     element("fieldset", { class: "random-faults controls" }, [
       element("legend", { text: faults.label }),
-      ...checks(faults),
+      ...checkboxes(faults),
       field(nemesisIntervalSeconds),
     ]),
   ]);
   root.addEventListener("submit", (event) => event.preventDefault());
   root.addEventListener("change", () => {
-    if (root.reportValidity()) changed(read());
+    if (root.reportValidity()) onChange(read());
   });
 
   /** Fills in the form. Fields that do not apply are disabled, and the stylesheet hides them. */
   function show(next: Experiment): void {
     experiment = next;
-    const texts = new Map(textsOf(next).map(([{ key }, text]) => [key, text]));
-    for (const { key, isUsed } of Object.values(SETTINGS)) {
+    const texts = new Map(formatSettings(next).map(([{ key }, text]) => [key, text]));
+    for (const { key, applies: isUsed } of Object.values(SETTINGS)) {
       for (const input of root.querySelectorAll<HTMLInputElement>(`[name="${key}"]`)) {
         const text = texts.get(key) ?? "";
         if (input.type === "checkbox") input.checked = text.split(",").includes(input.value);
@@ -84,7 +84,7 @@ function field(setting: Setting<unknown>): HTMLElement {
   return wrapper;
 }
 
-function checks({ key, choices = [] }: Setting<unknown>): readonly HTMLElement[] {
+function checkboxes({ key, choices = [] }: Setting<unknown>): readonly HTMLElement[] {
   return choices.map(([value, text]) => {
     const box = element("input", { type: "checkbox", name: key, value });
     return element("label", {}, [box, element("span", { text })]);
@@ -96,7 +96,7 @@ const STEPS_NOTE =
   "node on the map or by drawing a line across it.";
 
 /** Builds a text editor for the steps, one per line. */
-export function stepsEditor(changed: (experiment: Experiment) => void): Editor {
+export function stepsEditor(onChange: (experiment: Experiment) => void): Editor {
   let experiment: Experiment;
   const text = element("textarea", {
     rows: 4,
@@ -113,7 +113,7 @@ export function stepsEditor(changed: (experiment: Experiment) => void): Editor {
     problem,
     element("div", { class: "group" }, [
       button("Run these steps", {}, read),
-      button("Remove all steps", {}, () => changed({ ...experiment, steps: [] })),
+      button("Remove all steps", {}, () => onChange({ ...experiment, steps: [] })),
     ]),
   ]);
   text.addEventListener("change", read);
@@ -124,15 +124,15 @@ export function stepsEditor(changed: (experiment: Experiment) => void): Editor {
   function read(): void {
     try {
       const steps = parseScenario(text.value, nodeNames(experiment.nodeCount));
-      tell("");
-      if (linesOf(steps) !== linesOf(experiment.steps)) changed({ ...experiment, steps });
+      showError("");
+      if (formatLines(steps) !== formatLines(experiment.steps)) onChange({ ...experiment, steps });
     } catch (error) {
       if (!(error instanceof ScenarioError)) throw error;
-      tell(`${error.message}.`);
+      showError(`${error.message}.`);
     }
   }
 
-  function tell(message: string): void {
+  function showError(message: string): void {
     problem.textContent = message;
     text.setAttribute("aria-invalid", `${message !== ""}`);
   }
@@ -141,9 +141,9 @@ export function stepsEditor(changed: (experiment: Experiment) => void): Editor {
     root,
     show: (next) => {
       experiment = next;
-      text.value = linesOf(experiment.steps);
+      text.value = formatLines(experiment.steps);
       text.rows = Math.min(12, Math.max(4, experiment.steps.length + 1));
-      tell("");
+      showError("");
     },
   };
 }

@@ -3,14 +3,14 @@
 import { quoted } from "../../tester/tester.ts";
 import { button, copyFrom, element } from "../../view/page/dom.ts";
 import { type Run } from "../../view/run/run.ts";
-import { argsOf, type Experiment } from "../experiment.ts";
+import { commandArgs, type Experiment } from "../experiment.ts";
 
-const IN_A_TERMINAL =
+const VIRTUAL_RUN_NOTE =
   "eddy test --virtual runs the same nodes, network and checker in virtual time, so it finishes within " +
   "a second. Your steps are passed in --scenario. The run is deterministic: it gives the same verdict, " +
   "and its journal contains the same messages, byte for byte.";
 
-const IN_PROCESSES =
+const OWN_NODE_NOTE =
   "The first command reopens this page. The second runs the same test without the browser.";
 
 interface Share {
@@ -19,31 +19,31 @@ interface Share {
 }
 
 /**
- * `linkOf` returns the URL of the current view. `eddy` is the command that the user runs eddy with, and is
+ * `currentLink` returns the URL of the current view. `eddy` is the command that the user runs eddy with, and is
  * set only when the page runs their own node. No link is offered then, since it would not work for others.
  */
 export function share(
-  linkOf: () => string,
+  currentLink: () => string,
   eddy: string | undefined,
-  told: (text: string) => void,
+  onStatus: (text: string) => void,
 ): Share {
   const commands = element("div", { class: "commands" });
   const link = element("code", { tabindex: 0 });
   const copy = button("Copy link", { title: "Opens this run at the current position" }, () => {
-    link.textContent = linkOf();
+    link.textContent = currentLink();
     void copyFrom(
       link,
       "Link copied. It includes the lesson, your steps and the playback position.",
-      told,
+      onStatus,
     );
   });
 
-  function commandOf(labelSuffix: string, args: readonly string[]): readonly HTMLElement[] {
+  function copyableCommand(labelSuffix: string, args: readonly string[]): readonly HTMLElement[] {
     // One span per argument, so that lines wrap between arguments and not at their hyphens.
     const spans = args.flatMap((text) => [element("span", { text }), new Text(" ")]);
     const command = element("code", { tabindex: 0 }, spans);
     const copy = button(`Copy command${labelSuffix}`, {}, () => {
-      void copyFrom(command, "Command copied. Paste it into a terminal.", told);
+      void copyFrom(command, "Command copied. Paste it into a terminal.", onStatus);
     });
     return [copy, command];
   }
@@ -52,7 +52,7 @@ export function share(
     parts: [
       ...(eddy ? [] : [element("h3", { text: "Link to this run" }), copy, link]),
       element("h3", { text: "Run in a terminal" }),
-      element("p", { class: "note", text: eddy ? IN_PROCESSES : IN_A_TERMINAL }),
+      element("p", { class: "note", text: eddy ? OWN_NODE_NOTE : VIRTUAL_RUN_NOTE }),
       commands,
     ],
     show: (contenders, runs) => {
@@ -62,12 +62,12 @@ export function share(
         if (repeat !== undefined) {
           const options = repeat.slice(`${eddy} test `.length).split(/ (?=-)/u);
           return [
-            ...commandOf(" for this page", [`${eddy} play --open`, ...options]),
-            ...commandOf("", [`${eddy} test`, ...options]),
+            ...copyableCommand(" for this page", [`${eddy} play --open`, ...options]),
+            ...copyableCommand("", [`${eddy} test`, ...options]),
           ];
         }
         const suffix = contenders.length > 1 ? ` for ${contender.strategy}` : "";
-        return commandOf(suffix, ["eddy", ...argsOf(contender)].map(quoted));
+        return copyableCommand(suffix, ["eddy", ...commandArgs(contender)].map(quoted));
       });
       commands.replaceChildren(...parts);
     },

@@ -13,48 +13,48 @@ import { listed, valueText, count } from "../history/text.ts";
 import { isEnded, operationOf, type Call, nodeText } from "../history/calls.ts";
 import { type Reason, type WorkloadInput, type WorkloadVerdict } from "../checkers/checker.ts";
 import { type Invocation } from "../run/runnable-workload.ts";
-import { onceEach, request, type Workload } from "./workload.ts";
+import { oncePerWorker, request, type Workload } from "./workload.ts";
 
 /** Deltas range from −5 to 4. */
-const LOWEST = -5;
-const DELTAS = 10;
+const MIN_DELTA = -5;
+const DELTA_COUNT = 10;
 
 const READ: Invocation = request({
   f: "read",
   value: null,
-  brings: { payload: "value", kind: INTEGER },
+  expects: { payload: "value", kind: INTEGER },
   failsOn: "nothing",
 });
 
 /** A pn-counter without negative deltas. */
 export const G_COUNTER: Workload = {
   ...counter(0),
-  admits: (operation) => counts(operation) && !(Number(operation.value) < 0),
+  accepts: (operation) => isCounterOperation(operation) && !(Number(operation.value) < 0),
 };
 
-export const PN_COUNTER: Workload = counter(LOWEST);
+export const PN_COUNTER: Workload = counter(MIN_DELTA);
 
-function counter(lowest: number): Workload {
+function counter(minDelta: number): Workload {
   return {
     example: "counter-gossip.ts",
-    firstSteps: '100ms ask n0 {"type":"add","delta":7}; 600ms ask LAST {"type":"read"}',
+    initialScenario: '100ms ask n0 {"type":"add","delta":7}; 600ms ask LAST {"type":"read"}',
     operations: ["add", "read"],
-    admits: counts,
+    accepts: isCounterOperation,
     makeGenerator: (random) => ({
       next() {
         for (;;) {
           if (random.chance(0.5)) return READ;
-          const delta = LOWEST + random.below(DELTAS);
-          if (delta >= lowest) return add(delta);
+          const delta = MIN_DELTA + random.below(DELTA_COUNT);
+          if (delta >= minDelta) return add(delta);
         }
       },
-      final: onceEach(READ),
+      final: oncePerWorker(READ),
     }),
     invocationFor: ({ type, delta }) => {
       if (type === "add" && Number.isSafeInteger(delta)) return add(Number(delta));
       return type === READ.f ? READ : undefined;
     },
-    judge: judgeCounter,
+    judge: checkCounter,
   };
 }
 
@@ -63,20 +63,20 @@ function add(delta: number): Invocation {
 }
 
 /** Tells a counter's history from a g-set's: both have `add` and `read`, but here reads return numbers. */
-function counts({ f, type, value }: Operation): boolean {
+function isCounterOperation({ f, type, value }: Operation): boolean {
   return f !== "read" || type !== "ok" || typeof value === "number" || typeof value === "bigint";
 }
 
 /** Throws a HistoryError if the value of an add is not an integer. */
-function judgeCounter({ calls, staleReads = [] }: WorkloadInput): WorkloadVerdict {
+function checkCounter({ calls, staleReads = [] }: WorkloadInput): WorkloadVerdict {
   // Like Maelstrom, ignore adds that never completed.
   const adds = calls.filter(
     (call) => call.completion.f === "add" && isEnded(call) && call.type !== "fail",
   );
-  const acceptable = acceptableOf(adds);
+  const acceptable = acceptableTotals(adds);
   const finalReads = calls.filter(({ type, completion }) => type === "ok" && completion.isFinal);
   const wrong = finalReads.filter(({ completion: { value } }) => {
-    const sum = integerOf(value);
+    const sum = toInteger(value);
     return sum === undefined || !acceptable.has(sum);
   });
   const validity = wrong.length === 0;
@@ -86,35 +86,35 @@ function judgeCounter({ calls, staleReads = [] }: WorkloadInput): WorkloadVerdic
       finalReads.length === 0
         ? "no final read succeeded, so there was nothing to check"
         : `${count(finalReads.length, "final read")} returned the expected total`,
-    reasons: validity ? [] : reasonsOf(wrong, adds, acceptable, staleReads),
+    reasons: validity ? [] : explainWrongReads(wrong, adds, acceptable, staleReads),
     toEdn: () =>
       ednMap({
         "valid?": validity,
         errors: validity ? null : new EdnList(wrong.map(operationOf)),
         "final-reads": new EdnList(finalReads.map(({ completion }) => completion.value)),
-        acceptable: new EdnList(rangesIn(acceptable).map((range) => range.map(fromJson))),
+        acceptable: new EdnList(toRanges(acceptable).map((range) => range.map(fromJson))),
       }),
   };
 }
 
 function deltaOf({ completion }: Call): bigint {
-  const delta = integerOf(completion.value);
+  const delta = toInteger(completion.value);
   if (delta !== undefined) return delta;
   throw new HistoryError(`The value of an add must be an integer: ${toEdnLine(completion)}`);
 }
 
-function integerOf(value: Edn): bigint | undefined {
+function toInteger(value: Edn): bigint | undefined {
   return typeof value === "number" || typeof value === "bigint" ? BigInt(value) : undefined;
 }
 
 /** Sums the acknowledged adds. */
-function sumOf(adds: readonly Call[]): bigint {
+function acknowledgedSum(adds: readonly Call[]): bigint {
   return adds.reduce((sum, add) => (add.type === "ok" ? sum + deltaOf(add) : sum), 0n);
 }
 
 /** Returns every valid total, given that each indeterminate add may or may not have taken effect. */
-function acceptableOf(adds: readonly Call[]): ReadonlySet<bigint> {
-  let sums = new Set([sumOf(adds)]);
+function acceptableTotals(adds: readonly Call[]): ReadonlySet<bigint> {
+  let sums = new Set([acknowledgedSum(adds)]);
   for (const add of adds.filter(({ type }) => type === "info")) {
     const delta = deltaOf(add);
     sums = sums.union(new Set(sums.values().map((sum) => sum + delta)));
@@ -123,7 +123,7 @@ function acceptableOf(adds: readonly Call[]): ReadonlySet<bigint> {
 }
 
 /** Merges consecutive totals into inclusive ranges. */
-function rangesIn(sums: ReadonlySet<bigint>): readonly (readonly [low: bigint, high: bigint])[] {
+function toRanges(sums: ReadonlySet<bigint>): readonly (readonly [low: bigint, high: bigint])[] {
   const ranges: [bigint, bigint][] = [];
   for (const sum of [...sums].toSorted((a, b) => Number(a - b))) {
     const last = ranges.at(-1);
@@ -134,13 +134,13 @@ function rangesIn(sums: ReadonlySet<bigint>): readonly (readonly [low: bigint, h
 }
 
 /** Explains the incorrect final reads, grouped by the value they returned. */
-function reasonsOf(
+function explainWrongReads(
   wrong: readonly Call[],
   adds: readonly Call[],
   acceptable: ReadonlySet<bigint>,
   staleReads: readonly StaleRead[],
 ): Reason[] {
-  const totals = rangesIn(acceptable).map(([low, high]) =>
+  const totals = toRanges(acceptable).map(([low, high]) =>
     low === high ? `${low}` : `${low} to ${high}`,
   );
   const addsByNode = Map.groupBy(adds, ({ node }) => nodeText(node));
@@ -150,7 +150,7 @@ function reasonsOf(
     const stale = staleReads.filter(({ node }) => nodes.includes(node));
     return [
       {
-        text: explain(reads[0]?.completion.value ?? null, nodes, acceptable, addsByNode),
+        text: describeWrongRead(reads[0]?.completion.value ?? null, nodes, acceptable, addsByNode),
         calls: reads,
       },
       ...stale.map(({ service, node, key, writesBehind }) => {
@@ -164,21 +164,21 @@ function reasonsOf(
 }
 
 /** Describes how far a read is from the nearest valid total, and whose adds it appears to be missing. */
-function explain(
+function describeWrongRead(
   value: Edn,
   nodes: readonly string[],
   acceptable: ReadonlySet<bigint>,
   addsByNode: ReadonlyMap<string, readonly Call[]>,
 ): string {
   const observed = `${nodes.join(", ")} read ${valueText(value)}`;
-  const read = integerOf(value);
+  const read = toInteger(value);
   if (read === undefined) return `${observed}, which is not an integer`;
   const distances = [...acceptable].map((sum) => Number(sum - read));
   const [nearest = 0] = distances.toSorted((a, b) => Math.abs(a) - Math.abs(b));
   const distance = nearest > 0 ? `${nearest} too low` : `${-nearest} too high`;
-  const missingFrom = nodes.every((node) => read === sumOf(addsByNode.get(node) ?? []))
+  const missingFrom = nodes.every((node) => read === acknowledgedSum(addsByNode.get(node) ?? []))
     ? "other nodes"
-    : [...addsByNode].find(([, adds]) => acceptable.has(read + sumOf(adds)))?.[0];
+    : [...addsByNode].find(([, adds]) => acceptable.has(read + acknowledgedSum(adds)))?.[0];
   const hint = missingFrom === undefined ? "" : `, as if the adds at ${missingFrom} were missing`;
   return `${observed} (${distance})${hint}`;
 }

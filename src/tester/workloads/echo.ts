@@ -7,32 +7,34 @@ import { count } from "../history/text.ts";
 import { type Invocation } from "../run/runnable-workload.ts";
 import { request, type Workload } from "./workload.ts";
 
-const TEXTS = 128;
+const PAYLOAD_COUNT = 128;
 
 export const ECHO: Workload = {
-  firstSteps: '100ms ask n0 {"type":"echo","echo":"Hello"}',
+  initialScenario: '100ms ask n0 {"type":"echo","echo":"Hello"}',
   operations: ["echo"],
   isLocal: true,
-  judge: judgeEcho,
+  judge: checkEcho,
   drawsWorkers: true,
-  makeGenerator: (random) => ({ next: () => ask(`Please echo ${random.below(TEXTS)}`) }),
+  makeGenerator: (random) => ({
+    next: () => echoRequest(`Please echo ${random.below(PAYLOAD_COUNT)}`),
+  }),
   invocationFor: ({ type, echo }) =>
-    type === "echo" && typeof echo === "string" ? ask(echo) : undefined,
+    type === "echo" && typeof echo === "string" ? echoRequest(echo) : undefined,
 };
 
-function ask(echo: string): Invocation {
+function echoRequest(echo: string): Invocation {
   return request({
     f: "echo",
     value: echo,
     fields: { echo },
-    brings: { payload: "echo" },
+    expects: { payload: "echo" },
     failsOn: "definite errors",
     toValue: fromBody,
   });
 }
 
 /** Every `:ok` must echo its request. A `:fail` counts as an error, but an `:info` (a timeout) does not. */
-function judgeEcho({ calls }: WorkloadInput): WorkloadVerdict {
+function checkEcho({ calls }: WorkloadInput): WorkloadVerdict {
   const wrong = calls
     .filter((call) => call.type !== "info" && !isEchoed(call))
     .toSorted((a, b) => a.invocation.index - b.invocation.index);

@@ -58,15 +58,17 @@ export function recognize(
   const names = given === undefined ? WORKLOAD_NAMES : [given];
   const candidates = names.filter((name) => kinds.isSubsetOf(new Set(WORKLOADS[name].operations)));
   const matches = candidates.filter((name) =>
-    clientOps.every((op) => WORKLOADS[name].admits?.(op) ?? true),
+    clientOps.every((op) => WORKLOADS[name].accepts?.(op) ?? true),
   );
   // If no candidate accepts the values, the first one's checker will report the malformed value.
   const found = matches.find((name) => name === directory) ?? matches[0] ?? candidates[0];
   if (found !== undefined) return found;
-  const expected = names.map((name) => `${name} (${keywords(WORKLOADS[name].operations)})`);
-  throw new HistoryError(`its operations (${keywords(kinds)}) do not match ${expected.join(", ")}`);
+  const expected = names.map((name) => `${name} (${formatKeywords(WORKLOADS[name].operations)})`);
+  throw new HistoryError(
+    `its operations (${formatKeywords(kinds)}) do not match ${expected.join(", ")}`,
+  );
 }
 
-function keywords(names: Iterable<string>): string {
+function formatKeywords(names: Iterable<string>): string {
   return [...names].map((name) => `:${name}`).join(", ");
 }

@@ -17,7 +17,7 @@ import {
   type Invocation,
   type KeyOptions,
 } from "../run/runnable-workload.ts";
-import { type DrawnStep, makeSteps } from "./micro-operations.ts";
+import { type MicroOp, makeMicroOpGenerator } from "./micro-operations.ts";
 import { request, type Workload } from "./workload.ts";
 
 /** Mean time between crashes of a single client. */
@@ -29,7 +29,7 @@ const UNSEEN_PROBABILITY = 1 / 3;
 /** Mean interval between a client's final polls. */
 const FINAL_POLL_MS = 200;
 /** Bounds the final phase, which would otherwise never end if messages were lost. */
-const FINAL_AT_MOST_MS = 10_000;
+const MAX_FINAL_PHASE_MS = 10_000;
 
 const CRASH: Invocation = {
   f: "crash",
@@ -40,24 +40,24 @@ const CRASH: Invocation = {
 
 export const KAFKA: Workload = {
   example: "log.ts",
-  firstSteps:
+  initialScenario:
     '100ms ask n0 {"type":"send","key":"a","msg":7}; 600ms ask LAST {"type":"poll","offsets":{"a":0}}',
   operations: ["send", "poll", "assign", "crash"],
   makeGenerator: makeKafkaGenerator,
   invocationFor({ type, key, msg, offsets }) {
     if (type === "send" && INTEGER.includes(msg)) return send(`${key}`, Number(msg));
     if (type !== "poll" || !OFFSETS.includes(offsets)) return undefined;
-    return poll((ask) => new KafkaClient(offsetsOf(offsets)).poll(ask));
+    return poll((ask) => new KafkaClient(parseOffsets(offsets)).poll(ask));
   },
   judge: judgeKafka,
 };
 
 /** A worker's progress through the final phase. */
-interface Final {
+interface FinalPhase {
   /** The offset that the worker has yet to reach for each key: the highest known when the phase began. */
   readonly missing: Map<string, Offset>;
   /** Operations to run before polling. */
-  readonly first: Invocation[];
+  readonly setup: Invocation[];
   nextPollMs: number;
 }
 
@@ -65,10 +65,10 @@ export function makeKafkaGenerator(
   random: Random,
   { concurrency, ...keys }: KeyOptions & { readonly concurrency: number },
 ): Required<Generator> {
-  const draw = makeSteps(random, keys);
+  const nextMicroOp = makeMicroOpGenerator(random, keys);
   let nextCrashMs = 0;
   /** The send or poll that was postponed to make way for an assign. */
-  let putOff: DrawnStep | undefined;
+  let postponed: MicroOp | undefined;
   /** Clients by worker index. A worker gets a new client after an indeterminate operation. */
   const clients = new Map<number, KafkaClient>();
   /** The highest offset observed for each key, by a send or a poll. */
@@ -76,35 +76,35 @@ export function makeKafkaGenerator(
   /** The highest sent and polled offsets of each key whose polls have not yet caught up with its sends. */
   const sent = new Map<string, Offset>();
   const polled = new Map<string, Offset>();
-  const finals = new Map<number, Final>();
+  const finals = new Map<number, FinalPhase>();
   let finalEndMs: number | undefined;
 
   const clientOf = ({ index }: Caller): KafkaClient =>
     clients.getOrInsertComputed(index, () => new KafkaClient());
 
-  function assign(caller: Caller, keys: readonly string[], isSeek: boolean): Invocation {
+  function assign(caller: Caller, keys: readonly string[], seekToBeginning: boolean): Invocation {
     const perform = async (ask: Ask): Promise<Edn> => {
-      await clientOf(caller).assign(ask, keys, isSeek);
+      await clientOf(caller).assign(ask, keys, seekToBeginning);
       return keys;
     };
-    const others: EdnEntry[] = isSeek ? [[Keyword.of("seek-to-beginning?"), true]] : [];
+    const others: EdnEntry[] = seekToBeginning ? [[Keyword.of("seek-to-beginning?"), true]] : [];
     return { f: "assign", value: keys, failsOn: "errors and timeouts", others, perform };
   }
 
   function pollNext(caller: Caller): Invocation {
     return poll(async (ask) => {
-      const shown = await clientOf(caller).poll(ask);
+      const result = await clientOf(caller).poll(ask);
       const missing = finals.get(caller.index)?.missing;
-      for (const [key, offset] of shown.highest) {
-        note(polled, key, offset);
+      for (const [key, offset] of result.highest) {
+        recordOffset(polled, key, offset);
         if (offset >= (missing?.get(key) ?? 0)) missing?.delete(key);
       }
-      return shown;
+      return result;
     });
   }
 
   /** Records an offset in `sent` or `polled`, and forgets the key once polls have caught up. */
-  function note(offsets: Map<string, Offset>, key: string, offset: Offset): void {
+  function recordOffset(offsets: Map<string, Offset>, key: string, offset: Offset): void {
     for (const map of [highest, offsets]) map.set(key, higher(map.get(key) ?? 0, offset));
     if ((polled.get(key) ?? -1) < (sent.get(key) ?? -1)) return;
     sent.delete(key);
@@ -117,31 +117,31 @@ export function makeKafkaGenerator(
         nextCrashMs = nowMs + random.float() * 2 * (CRASH_INTERVAL_MS / concurrency);
         return CRASH;
       }
-      const { key, value } = putOff ?? draw();
+      const { key, value } = postponed ?? nextMicroOp();
       const isAssign = random.chance(ASSIGN_PROBABILITY);
-      putOff = isAssign ? { key, value } : undefined;
+      postponed = isAssign ? { key, value } : undefined;
       if (isAssign) {
         const unseen = random.chance(UNSEEN_PROBABILITY) ? sent.keys() : [];
         return assign(caller, [...new Set([...unseen, `${key}`])], false);
       }
       if (value === undefined) return pollNext(caller);
-      return send(`${key}`, value, (offset) => note(sent, `${key}`, offset));
+      return send(`${key}`, value, (offset) => recordOffset(sent, `${key}`, offset));
     },
     inDoubt({ index }) {
       clients.delete(index);
     },
     /** Crashes, assigns all keys, then polls until it has seen every offset known at the start. */
     final(caller, nowMs) {
-      finalEndMs ??= nowMs + FINAL_AT_MOST_MS;
+      finalEndMs ??= nowMs + MAX_FINAL_PHASE_MS;
       const final = finals.getOrInsertComputed(caller.index, () => {
         const keys = [...highest.keys()].toSorted((left, right) => Number(left) - Number(right));
         const first = [CRASH, assign(caller, keys, true)];
-        return { missing: new Map(highest), first, nextPollMs: nowMs };
+        return { missing: new Map(highest), setup: first, nextPollMs: nowMs };
       });
       if (final.missing.size === 0 || Math.max(nowMs, final.nextPollMs) >= finalEndMs) {
         return undefined;
       }
-      const first = final.first.shift();
+      const first = final.setup.shift();
       if (first !== undefined) return first;
       if (nowMs < final.nextPollMs) return final.nextPollMs;
       final.nextPollMs = nowMs + random.float() * 2 * FINAL_POLL_MS;
@@ -150,25 +150,25 @@ export function makeKafkaGenerator(
   };
 }
 
-function send(key: string, msg: number, got: (offset: Offset) => void = () => {}): Invocation {
+function send(key: string, msg: number, onOffset: (offset: Offset) => void = () => {}): Invocation {
   const value = (sent: Edn): Edn => [[Keyword.of("send"), key, sent]];
   return request({
     f: "send",
     value: value(msg),
     fields: { key, msg },
-    brings: { payload: "offset", kind: INTEGER },
+    expects: { payload: "offset", kind: INTEGER },
     failsOn: "definite errors",
-    toValue(answer) {
-      const offset = toOffset(answer["offset"]);
-      got(offset);
+    toValue(reply) {
+      const offset = toOffset(reply["offset"]);
+      onOffset(offset);
       return value([offset, msg]);
     },
   });
 }
 
-function poll(pollBy: (ask: Ask) => Promise<Polled>): Invocation {
+function poll(runPoll: (ask: Ask) => Promise<PollResult>): Invocation {
   const perform = async (ask: Ask): Promise<Edn> => {
-    return [[Keyword.of("poll"), (await pollBy(ask)).messages]];
+    return [[Keyword.of("poll"), (await runPoll(ask)).messages]];
   };
   return { f: "poll", value: [[Keyword.of("poll")]], failsOn: "definite errors", perform };
 }
@@ -194,7 +194,7 @@ function isPair(value: unknown): boolean {
   return Array.isArray(value) && value.length === 2 && INTEGER.includes(value[0]);
 }
 
-interface Polled {
+interface PollResult {
   /** In the history's format: `{key [[offset message] …]}`. */
   readonly messages: EdnMap;
   /** The highest offset of each key that returned messages. */
@@ -211,17 +211,17 @@ export class KafkaClient {
   }
 
   /**
-   * Replaces the assigned keys. With `isSeek`, every key starts from offset 0. Otherwise a key keeps its
+   * Replaces the assigned keys. With `seekToBeginning`, every key starts from offset 0. Otherwise a key keeps its
    * current position, or starts from its committed offset if it is newly assigned.
    */
-  async assign(ask: Ask, keys: readonly string[], isSeek: boolean): Promise<void> {
-    if (isSeek) {
+  async assign(ask: Ask, keys: readonly string[], seekToBeginning: boolean): Promise<void> {
+    if (seekToBeginning) {
       this.#positions = new Map(keys.map((key) => [key, 0]));
       return;
     }
-    const brings = { payload: "offsets", kind: OFFSETS };
-    const { offsets } = await ask({ type: "list_committed_offsets", keys }, brings);
-    const committed = offsetsOf(offsets);
+    const expected = { payload: "offsets", kind: OFFSETS };
+    const { offsets } = await ask({ type: "list_committed_offsets", keys }, expected);
+    const committed = parseOffsets(offsets);
     const positions = keys.map((key): [string, Offset] => {
       return [key, this.#positions.get(key) ?? committed.get(key) ?? 0];
     });
@@ -229,7 +229,7 @@ export class KafkaClient {
   }
 
   /** Polls all assigned keys and commits the offsets received. */
-  async poll(ask: Ask): Promise<Polled> {
+  async poll(ask: Ask): Promise<PollResult> {
     const request = { type: "poll", offsets: offsetsToJson(this.#positions) };
     const { msgs } = await ask(request, { payload: "msgs", kind: MESSAGES });
     const lists = isObject(msgs) ? Object.entries(msgs) : [];
@@ -251,7 +251,7 @@ export class KafkaClient {
   }
 }
 
-function offsetsOf(value: unknown): ReadonlyMap<string, Offset> {
+function parseOffsets(value: unknown): ReadonlyMap<string, Offset> {
   const offsets = isObject(value) ? Object.entries(value) : [];
   return new Map(offsets.map(([key, offset]) => [key, toOffset(offset)]));
 }

@@ -38,28 +38,28 @@ import {
 import { request, type Workload } from "./workload.ts";
 
 /** Register values range from 0 to 4. */
-const VALUES = 5;
+const VALUE_COUNT = 5;
 const PROCESSES_PER_KEY = 20;
 const WORKERS_PER_NODE = 2;
-const TIMEOUT_AT_LEAST_MS = 1000;
+const MIN_TIMEOUT_MS = 1000;
 const LATENCIES_PER_TIMEOUT = 10;
 
 export const LIN_KV: Workload = {
   example: "lin-kv-proxy.ts",
-  firstSteps:
+  initialScenario:
     '100ms ask n0 {"type":"write","key":1,"value":7}; 600ms ask LAST {"type":"read","key":1}',
   operations: ["read", "write", "cas"],
-  admits: ({ value }) => isPair(value),
+  accepts: ({ value }) => isPair(value),
   workersPerNode: WORKERS_PER_NODE,
   keepsClients: true,
-  timeoutMs: (latencyMs) => Math.max(TIMEOUT_AT_LEAST_MS, LATENCIES_PER_TIMEOUT * latencyMs),
+  timeoutMs: (latencyMs) => Math.max(MIN_TIMEOUT_MS, LATENCIES_PER_TIMEOUT * latencyMs),
   makeGenerator,
   invocationFor({ type, key = null, value = null, from = null, to = null }) {
     if (type === "read") return read(key);
     if (type === "write") return write(key, value);
     return type === "cas" ? cas(key, from, to) : undefined;
   },
-  judge: judgeLinKv,
+  judge: checkLinKv,
 };
 
 interface Group {
@@ -86,8 +86,10 @@ function makeGenerator(random: Random, { nodes, concurrency }: OperationOptions)
       if (index % groupSize < groupSize / 2) return read(group.key);
       // A compare-and-set is twice as likely as a write.
       const isWrite = random.below(3) === 0;
-      const draw = (): number => random.below(VALUES);
-      return isWrite ? write(group.key, draw()) : cas(group.key, draw(), draw());
+      const randomValue = (): number => random.below(VALUE_COUNT);
+      return isWrite
+        ? write(group.key, randomValue())
+        : cas(group.key, randomValue(), randomValue());
     },
   };
 }
@@ -98,7 +100,7 @@ function read(key: unknown): Invocation {
     f: "read",
     value: [fromJson(key), null],
     fields: { key },
-    brings: { payload: "value" },
+    expects: { payload: "value" },
     failsOn: "errors and timeouts",
     toValue: ({ value }) => [fromJson(key), fromJson(value)],
   });
@@ -137,14 +139,14 @@ interface KeyVerdict {
 }
 
 /** Throws a HistoryError if an operation's value is not `[key value]`. */
-function judgeLinKv({ calls }: WorkloadInput): WorkloadVerdict {
+function checkLinKv({ calls }: WorkloadInput): WorkloadVerdict {
   const operations = calls
     .toSorted((a, b) => a.invocation.index - b.invocation.index)
     .map(toKeyOperation);
   const comparisons = newComparisons();
   const keys = [...Map.groupBy(operations, ({ key }) => keyOf(key)).values()]
     // All keys share one search budget. Check the expensive ones last so they cannot starve the rest.
-    .toSorted((a, b) => countInDoubt(a) - countInDoubt(b))
+    .toSorted((a, b) => countIndeterminate(a) - countIndeterminate(b))
     .map((keyOps): KeyVerdict => {
       // A read that did not succeed places no constraint on the register.
       const relevant = keyOps.filter(({ type, call }) => type === "ok" || call.kind !== "read");
@@ -155,13 +157,13 @@ function judgeLinKv({ calls }: WorkloadInput): WorkloadVerdict {
     })
     .toSorted((a, b) => compare(a.key, b.key));
   const validity = mergeValidity(keys.map(({ verdict }) => verdict.validity));
-  const givenUp = keys.flatMap(unknownMessage);
+  const unknowns = keys.flatMap(describeUnknown);
   return {
     validity,
     proof: `all operations on ${count(keys.length, "key")} are linearizable`,
-    unknown: givenUp[0],
-    doubts: validity === true ? unmatchedCas(calls) : givenUp,
-    reasons: keys.flatMap(failureMessage),
+    unknown: unknowns[0],
+    doubts: validity === true ? unmatchedCas(calls) : unknowns,
+    reasons: keys.flatMap(describeFailure),
     // Knossos races two algorithms and its per-key output depends on the winner, so it is not reproduced.
     toEdn: () =>
       ednMap({
@@ -176,7 +178,7 @@ function judgeLinKv({ calls }: WorkloadInput): WorkloadVerdict {
 function unmatchedCas(calls: readonly Call[]): string[] {
   const all = calls.filter(({ invocation }) => invocation.f === "cas");
   const isUnmatched = all.every(({ completion: { error = null } }) => {
-    return isVector(error) && MISMATCHES.some((code) => code === error[0]);
+    return isVector(error) && CAS_MISMATCH_ERRORS.some((code) => code === error[0]);
   });
   if (all.length === 0 || !isUnmatched) return [];
   return [
@@ -185,20 +187,22 @@ function unmatchedCas(calls: readonly Call[]): string[] {
   ];
 }
 
-const MISMATCHES = ["precondition-failed", "key-does-not-exist"].map((name) => Keyword.of(name));
+const CAS_MISMATCH_ERRORS = ["precondition-failed", "key-does-not-exist"].map((name) =>
+  Keyword.of(name),
+);
 
 function toKeyOperation(call: Call): KeyOperation {
   const { type, invocation, completion } = call;
-  const [key, asked] = askedBy(type === "ok" ? completion : invocation);
+  const [key, registerCall] = parseRegisterCall(type === "ok" ? completion : invocation);
   const completed = type === "ok" ? completion.index : undefined;
-  return { ...call, key, call: asked, invoked: invocation.index, completed };
+  return { ...call, key, call: registerCall, invoked: invocation.index, completed };
 }
 
-function countInDoubt(operations: readonly KeyOperation[]): number {
+function countIndeterminate(operations: readonly KeyOperation[]): number {
   return operations.filter(({ type, call }) => type === "info" && call.kind !== "read").length;
 }
 
-function askedBy(operation: Operation): readonly [key: Edn, RegisterCall] {
+function parseRegisterCall(operation: Operation): readonly [key: Edn, RegisterCall] {
   const { f, value: pair } = operation;
   const [key, value] = isPair(pair) ? pair : [];
   if (key !== undefined && value !== undefined) {
@@ -225,7 +229,7 @@ function registerToEdn(verdict: RegisterVerdict<Call>): EdnMap {
   return ednMap({ linearizable, "valid?": validity });
 }
 
-function unknownMessage({ key, verdict }: KeyVerdict): string[] {
+function describeUnknown({ key, verdict }: KeyVerdict): string[] {
   if (verdict.validity !== "unknown") return [];
   return [
     `gave up on key ${valueText(key)}: ${verdict.pendingCount} operations were pending or indeterminate ` +
@@ -235,12 +239,12 @@ function unknownMessage({ key, verdict }: KeyVerdict): string[] {
 }
 
 /** Describes the impossible reply, the values the register could have held, and the writes that set them. */
-function failureMessage({ key, operations, failed, verdict }: KeyVerdict): Reason[] {
+function describeFailure({ key, operations, failed, verdict }: KeyVerdict): Reason[] {
   if (verdict.validity !== false) return [];
   const { operation: wrong, possible } = verdict;
   const { call, completion } = wrong;
   const observed =
-    call.kind === "cas" ? `acknowledged a ${callText(call)}` : `read ${valueText(call.value)}`;
+    call.kind === "cas" ? `acknowledged a ${formatCall(call)}` : `read ${valueText(call.value)}`;
   const needed = call.kind === "cas" ? call.from : call.value;
   const values = listed(possible.map(valueText), "or");
   const isExplained = possible.some((value) => isEqual(value, needed));
@@ -254,19 +258,22 @@ function failureMessage({ key, operations, failed, verdict }: KeyVerdict): Reaso
   const changes = operations.filter(({ call }) => call.kind !== "read");
   const past = changes.filter((op) => op !== wrong && op.invoked < completion.index);
   const setters = possible.flatMap((value) => past.findLast((op) => sets(value, op)) ?? []);
-  if (setters.length > 0) sentences.push(`It was set by ${listed(setters.map(told), "or")}.`);
+  if (setters.length > 0)
+    sentences.push(`It was set by ${listed(setters.map(describeOperation), "or")}.`);
   const rejected = failed.findLast((op) => op.invoked < completion.index && sets(needed, op));
   if (!isExplained && rejected !== undefined && !changes.some((op) => sets(needed, op))) {
     const error = valueText(rejected.completion.error ?? null);
     sentences.push(
-      `Only the ${told(rejected)} could explain it, but that failed with ${error} and must not take effect.`,
+      `Only the ${describeOperation(rejected)} could explain it, but that failed with ${error} and must not take effect.`,
     );
   }
   const concurrent = past.filter(
     (op) => !setters.includes(op) && (op.completed ?? Infinity) > wrong.invoked,
   );
   if (concurrent.length > 0) {
-    sentences.push(`Concurrent operations: ${listed(concurrent.toReversed().map(told))}.`);
+    sentences.push(
+      `Concurrent operations: ${listed(concurrent.toReversed().map(describeOperation))}.`,
+    );
   }
   const source = past.findLast((op) => sets(needed, op));
   return [{ text: sentences.join(" "), calls: [...(source ? [source] : []), ...setters, wrong] }];
@@ -277,12 +284,12 @@ function sets(value: Edn, { call }: KeyOperation): boolean {
   return call.kind !== "read" && isEqual(call.kind === "cas" ? call.to : call.value, value);
 }
 
-function told(operation: KeyOperation): string {
+function describeOperation(operation: KeyOperation): string {
   const suffix = operation.type === "info" ? ", indeterminate" : "";
-  return `${callText(operation.call)} at ${nodeText(operation.node)} (${timesOf(operation)}${suffix})`;
+  return `${formatCall(operation.call)} at ${nodeText(operation.node)} (${timesOf(operation)}${suffix})`;
 }
 
-function callText(call: RegisterCall): string {
+function formatCall(call: RegisterCall): string {
   if (call.kind === "cas") return `cas from ${valueText(call.from)} to ${valueText(call.to)}`;
   return `${call.kind} ${valueText(call.value)}`;
 }

@@ -7,17 +7,17 @@
 import { type Random } from "../run/random.ts";
 import { type KeyOptions } from "../run/runnable-workload.ts";
 
-export interface DrawnStep {
+export interface MicroOp {
   readonly key: number;
   /** The value to write, or undefined for a read. */
   readonly value: number | undefined;
 }
 
 /** Returns a function that generates the next read or write on each call. */
-export function makeSteps(
+export function makeMicroOpGenerator(
   random: Random,
   { keyCount, maxWritesPerKey }: KeyOptions,
-): () => DrawnStep {
+): () => MicroOp {
   const keys = Array.from({ length: keyCount }, (_, key) => key);
   const writes = new Map<number, number>();
   return () => {

@@ -10,14 +10,14 @@ import { fromJson, isIntegers, itemsOf } from "../history/edn.ts";
 import { LIST } from "../run/clients.ts";
 import { judgeSet } from "../checkers/sets/set-checker.ts";
 import { type Invocation } from "../run/runnable-workload.ts";
-import { onceEach, request, type Workload } from "./workload.ts";
+import { oncePerWorker, request, type Workload } from "./workload.ts";
 
 export const BROADCAST: Workload = {
-  ...setOf({ adds: "broadcast", key: "message", shownAs: "messages", handlesErrors: true }),
+  ...setWorkload({ adds: "broadcast", key: "message", shownAs: "messages", handlesErrors: true }),
   hasTopology: true,
 };
 
-export const G_SET: Workload = setOf({
+export const G_SET: Workload = setWorkload({
   adds: "add",
   key: "element",
   shownAs: "value",
@@ -25,7 +25,7 @@ export const G_SET: Workload = setOf({
 });
 
 /** The protocol differences between broadcast and g-set. */
-interface Names {
+interface SetProtocol {
   /** The name of the operation that adds a value. */
   readonly adds: string;
   /** The request field that holds the value to add. */
@@ -36,11 +36,11 @@ interface Names {
   readonly handlesErrors: boolean;
 }
 
-function setOf({ adds, key, shownAs, handlesErrors }: Names): Workload {
+function setWorkload({ adds, key, shownAs, handlesErrors }: SetProtocol): Workload {
   const read = request({
     f: "read",
     value: null,
-    brings: { payload: shownAs, kind: LIST },
+    expects: { payload: shownAs, kind: LIST },
     failsOn: handlesErrors ? "errors and timeouts" : "nothing",
     // Reads are large and frequent, so skip the conversion for integer lists, which are already valid EDN.
     toValue: ({ [shownAs]: list }) => (isIntegers(list) ? list : fromJson(list)),
@@ -50,10 +50,10 @@ function setOf({ adds, key, shownAs, handlesErrors }: Names): Workload {
     return request({ f: adds, value, fields: { [key]: value }, failsOn });
   };
   return {
-    firstSteps: "100ms broadcast 7 at n0",
+    initialScenario: "100ms broadcast 7 at n0",
     operations: [adds, "read"],
     // A read is invoked with nil and returns a list, or nil, which Maelstrom also accepts.
-    admits: ({ f, type, value }) =>
+    accepts: ({ f, type, value }) =>
       f !== "read" || value === null || (type === "ok" && itemsOf(value) !== undefined),
     adds: { f: adds, key },
     invocationFor: ({ type, [key]: value }) => {
@@ -66,7 +66,7 @@ function setOf({ adds, key, shownAs, handlesErrors }: Names): Workload {
     judge: judgeSet,
     makeGenerator(random) {
       let next = 0;
-      return { next: () => (random.chance(0.5) ? read : add(next++)), final: onceEach(read) };
+      return { next: () => (random.chance(0.5) ? read : add(next++)), final: oncePerWorker(read) };
     },
   };
 }

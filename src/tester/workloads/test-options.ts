@@ -59,19 +59,19 @@ export const DEFAULT_OPTIONS: TestOptions = {
  * Fills in the defaults. Concurrency defaults to the workload's minimum. Throws on an unknown option or
  * workload, because JavaScript callers are not type-checked.
  */
-export function completeOptions(given: Partial<TestOptions>): TestOptions {
-  const unknown = Object.keys(given).find((name) => !Object.hasOwn(DEFAULT_OPTIONS, name));
+export function completeOptions(overrides: Partial<TestOptions>): TestOptions {
+  const unknown = Object.keys(overrides).find((name) => !Object.hasOwn(DEFAULT_OPTIONS, name));
   if (unknown !== undefined) throw new Error(`Unknown option: ${unknown}`);
-  if (given.hiccups !== undefined) {
+  if (overrides.hiccups !== undefined) {
     console.warn('The hiccups option has no effect. Use faults: ["pause"] instead.');
   }
-  const { workload = DEFAULT_OPTIONS.workload, nodes = DEFAULT_NODES } = given;
+  const { workload = DEFAULT_OPTIONS.workload, nodes = DEFAULT_NODES } = overrides;
   if (!WORKLOAD_NAMES.includes(workload)) throw new Error(`Unknown workload: ${workload}`);
-  return { ...DEFAULT_OPTIONS, concurrency: fewestWorkers(workload, nodes), ...given };
+  return { ...DEFAULT_OPTIONS, concurrency: minConcurrency(workload, nodes), ...overrides };
 }
 
 /** One worker per node, unless the workload needs more. */
-function fewestWorkers(workload: WorkloadName, nodes: readonly string[]): number {
+function minConcurrency(workload: WorkloadName, nodes: readonly string[]): number {
   return (WORKLOADS[workload].workersPerNode ?? 1) * nodes.length;
 }
 
@@ -84,11 +84,11 @@ export function checkOptions(options: TestOptions): void {
   if (!(nemesisIntervalSeconds > 0)) {
     throw new Error(`The nemesis interval must be positive, got ${nemesisIntervalSeconds} s`);
   }
-  const fewest = fewestWorkers(workload, nodes);
-  if (workersPerNode !== undefined && concurrency % fewest !== 0) {
+  const minimum = minConcurrency(workload, nodes);
+  if (workersPerNode !== undefined && concurrency % minimum !== 0) {
     throw new Error(
       `The ${workload} workload needs a multiple of ${workersPerNode} workers per node, but concurrency ` +
-        `is ${concurrency}. Use --concurrency ${workersPerNode}n (${fewest} workers)`,
+        `is ${concurrency}. Use --concurrency ${workersPerNode}n (${minimum} workers)`,
     );
   }
   checkScenario(options);

@@ -6,12 +6,12 @@
 import { fromJson, isVector, Keyword, type Edn } from "../history/edn.ts";
 import { type PayloadKind } from "../run/clients.ts";
 import { judgeTransactions } from "../checkers/txn/txn-checker.ts";
-import { makeSteps } from "./micro-operations.ts";
+import { makeMicroOpGenerator } from "./micro-operations.ts";
 import { type Invocation } from "../run/runnable-workload.ts";
 import { request, type Workload } from "./workload.ts";
 
 /** Describes the expected `txn` field of a reply, for each kind of write. */
-const ANSWERS = {
+const REPLY_FORMATS = {
   append: {
     name: 'a list of ["r", key, list] and ["append", key, element]',
     example: [
@@ -31,9 +31,9 @@ const ANSWERS = {
 export const TXN_LIST_APPEND: Workload = transactions("append", "lists.ts");
 export const TXN_RW_REGISTER: Workload = transactions("w", "registers.ts");
 
-function transactions(write: keyof typeof ANSWERS, example: string): Workload {
+function transactions(write: keyof typeof REPLY_FORMATS, example: string): Workload {
   const kind: PayloadKind = {
-    ...ANSWERS[write],
+    ...REPLY_FORMATS[write],
     includes: (txn) =>
       Array.isArray(txn) &&
       txn.every((step: unknown) => {
@@ -43,37 +43,37 @@ function transactions(write: keyof typeof ANSWERS, example: string): Workload {
         return f === "r" ? write === "w" || value === null || Array.isArray(value) : f === write;
       }),
   };
-  const begin = (txn: readonly (readonly unknown[])[]): Invocation =>
+  const txnRequest = (txn: readonly (readonly unknown[])[]): Invocation =>
     request({
       f: "txn",
       value: txn.map(toMicroOperation),
       fields: { txn },
-      brings: { payload: "txn", kind },
+      expects: { payload: "txn", kind },
       failsOn: "definite errors",
-      toValue: (answer) =>
-        Array.isArray(answer["txn"]) ? answer["txn"].map(toMicroOperation) : null,
+      toValue: (reply) => (Array.isArray(reply["txn"]) ? reply["txn"].map(toMicroOperation) : null),
     });
   const names: ReadonlySet<Edn | undefined> = new Set([Keyword.of("r"), Keyword.of(write)]);
   return {
     example,
-    firstSteps: `100ms ask n0 {"type":"txn","txn":[["${write}",1,7]]}; 600ms ask LAST {"type":"txn","txn":[["r",1,null]]}`,
+    initialScenario: `100ms ask n0 {"type":"txn","txn":[["${write}",1,7]]}; 600ms ask LAST {"type":"txn","txn":[["r",1,null]]}`,
     operations: ["txn"],
-    admits: ({ value }) =>
+    accepts: ({ value }) =>
       isVector(value) && value.every((step) => isVector(step) && names.has(step[0])),
     keepsClients: true,
     makeGenerator(random, { maxTxnLength, ...keys }) {
-      const draw = makeSteps(random, keys);
+      const nextMicroOp = makeMicroOpGenerator(random, keys);
       return {
         next() {
           const txn = Array.from({ length: 1 + random.below(maxTxnLength) }, () => {
-            const { key, value = null } = draw();
+            const { key, value = null } = nextMicroOp();
             return [value === null ? "r" : write, key, value];
           });
-          return begin(txn);
+          return txnRequest(txn);
         },
       };
     },
-    invocationFor: ({ txn }) => (Array.isArray(txn) && kind.includes(txn) ? begin(txn) : undefined),
+    invocationFor: ({ txn }) =>
+      Array.isArray(txn) && kind.includes(txn) ? txnRequest(txn) : undefined,
     judge: (input) => judgeTransactions(write, input),
   };
 }

@@ -13,19 +13,19 @@ import { request, type Workload } from "./workload.ts";
 const GENERATE: Invocation = request({
   f: "generate",
   value: null,
-  brings: { payload: "id" },
+  expects: { payload: "id" },
   failsOn: "definite errors",
 });
 
 export const UNIQUE_IDS: Workload = {
   example: "unique-ids.ts",
-  firstSteps: '100ms ask n0 {"type":"generate"}; 600ms ask LAST {"type":"generate"}',
+  initialScenario: '100ms ask n0 {"type":"generate"}; 600ms ask LAST {"type":"generate"}',
   operations: ["generate"],
   isLocal: true,
   keepsClients: true,
   makeGenerator: () => ({ next: () => GENERATE }),
   invocationFor: ({ type }) => (type === GENERATE.f ? GENERATE : undefined),
-  judge: judgeIds,
+  judge: checkUniqueIds,
 };
 
 /** An ID that was returned more than once, with the calls that received it in completion order. */
@@ -34,33 +34,33 @@ interface Duplicate {
   readonly calls: readonly Call[];
 }
 
-function judgeIds({ calls }: WorkloadInput): WorkloadVerdict {
-  const answered = calls.filter(({ type }) => type === "ok");
+function checkUniqueIds({ calls }: WorkloadInput): WorkloadVerdict {
+  const acknowledged = calls.filter(({ type }) => type === "ok");
   const duplicates = [
-    ...Map.groupBy(answered, ({ completion }) => keyOf(completion.value)).values(),
+    ...Map.groupBy(acknowledged, ({ completion }) => keyOf(completion.value)).values(),
   ]
     .filter(({ length }) => length > 1)
     .map((same): Duplicate => ({ id: same[0]?.completion.value ?? null, calls: same }));
-  const ids = answered.map(({ completion }) => completion.value).filter((id) => id !== null);
+  const ids = acknowledged.map(({ completion }) => completion.value).filter((id) => id !== null);
   const [first = null, ...others] = ids;
   let lowest = first;
   let highest = first;
   let breaks: string | undefined;
   for (const id of others) {
-    breaks ??= whyMaelstromBreaks(id, lowest) ?? whyMaelstromBreaks(id, highest);
+    breaks ??= describeMaelstromCrash(id, lowest) ?? describeMaelstromCrash(id, highest);
     if (compare(id, lowest) < 0) lowest = id;
     if (compare(id, highest) > 0) highest = id;
   }
   return {
     validity: duplicates.length === 0,
-    proof: `no duplicates among ${count(answered.length, "ID")}`,
-    reasons: reasonsOf(duplicates),
+    proof: `no duplicates among ${count(acknowledged.length, "ID")}`,
+    reasons: describeDuplicates(duplicates),
     breaks,
     toEdn: () =>
       ednMap({
         "valid?": duplicates.length === 0,
         "attempted-count": calls.length,
-        "acknowledged-count": answered.length,
+        "acknowledged-count": acknowledged.length,
         "duplicated-count": duplicates.length,
         duplicated: duplicatesToEdn(duplicates),
         range: [lowest, highest],
@@ -69,19 +69,19 @@ function judgeIds({ calls }: WorkloadInput): WorkloadVerdict {
 }
 
 /** Jepsen lists at most this many duplicates. */
-const LISTED_AT_MOST = 48;
+const MAX_LISTED_DUPLICATES = 48;
 
 /** Lists the most frequent duplicates, sorted by ID. As in Jepsen, ties in frequency go to the higher ID. */
 function duplicatesToEdn(duplicates: readonly Duplicate[]): EdnMap {
   const listed = duplicates
     .toSorted((a, b) => b.calls.length - a.calls.length || compare(b.id, a.id))
-    .slice(0, LISTED_AT_MOST)
+    .slice(0, MAX_LISTED_DUPLICATES)
     .toSorted((a, b) => compare(a.id, b.id));
   return new EdnMap(listed.map(({ id, calls }) => [id, calls.length]));
 }
 
 /** Describes the duplicates in order of first appearance, with the nodes that returned them. */
-function reasonsOf(duplicates: readonly Duplicate[]): readonly Reason[] {
+function describeDuplicates(duplicates: readonly Duplicate[]): readonly Reason[] {
   return few<Duplicate, Reason>(
     duplicates,
     ({ id, calls }) => {
@@ -94,7 +94,7 @@ function reasonsOf(duplicates: readonly Duplicate[]): readonly Reason[] {
 }
 
 /** Explains why Maelstrom's checker would crash on these two IDs, or returns undefined if it would not. */
-function whyMaelstromBreaks(id: Edn, other: Edn): string | undefined {
+function describeMaelstromCrash(id: Edn, other: Edn): string | undefined {
   if (areComparable(other, id)) return undefined;
   return (
     `its checker crashes because it cannot compare IDs ${valueText(other)} and ${valueText(id)}. ` +

@@ -19,14 +19,14 @@ export interface Workload extends RunnableWorkload {
   /** The `:f` values that appear in its histories. */
   readonly operations: readonly string[];
   /** True if the operation's value is well formed for this workload. By default any value is. */
-  admits?(operation: Operation): boolean;
+  accepts?(operation: Operation): boolean;
   /** A passing node in src/examples. Omitted if eddy's own node serves the workload. */
   readonly example?: string;
   /**
    * The short scenario that `eddy play` starts with for a user's own node. LAST is a placeholder for the
    * last node.
    */
-  readonly firstSteps?: string;
+  readonly initialScenario?: string;
   /** True if nodes can pass without communicating with each other. */
   readonly isLocal?: boolean;
   /** The default concurrency per node. The total must be a multiple of this times the node count. */
@@ -44,20 +44,20 @@ export function request({
   value,
   failsOn,
   fields,
-  brings,
-  toValue = (answer) => (brings?.payload ? fromJson(answer[brings.payload]) : value),
+  expects,
+  toValue = (reply) => (expects?.payload ? fromJson(reply[expects.payload]) : value),
 }: Pick<Invocation, "f" | "value" | "failsOn"> & {
   readonly fields?: PacketContent;
-  readonly brings?: AnswerForm;
-  readonly toValue?: (answer: PacketContent) => Edn;
+  readonly expects?: AnswerForm;
+  readonly toValue?: (reply: PacketContent) => Edn;
 }): Invocation {
   const perform = async (ask: Ask): Promise<Edn> =>
-    toValue(await ask({ type: f, ...fields }, brings));
+    toValue(await ask({ type: f, ...fields }, expects));
   return { f, value, failsOn, perform };
 }
 
 /** Returns a final-phase generator that gives each worker this operation exactly once. */
-export function onceEach(invocation: Invocation): (caller: Caller) => Invocation | undefined {
+export function oncePerWorker(invocation: Invocation): (caller: Caller) => Invocation | undefined {
   const done = new Set<number>();
   return ({ index }) => {
     if (done.has(index)) return undefined;

@@ -10,7 +10,7 @@ const REPORT_SECONDS = 10;
 const STEP_MS = 10;
 
 /** Latency is sampled for one in this many broadcasts. */
-const SAMPLED = 100;
+const SAMPLE_INTERVAL = 100;
 
 /** Routes messages between five node processes, and passes replies to clients to `onReply`. */
 class Cluster {
@@ -42,23 +42,24 @@ class Cluster {
 
 export async function measureFlood(): Promise<void> {
   const sentAtMs: number[] = [];
-  let millis: number[] = [];
+  let latenciesMs: number[] = [];
   let acknowledged = 0;
   let resolveReply: ((text: string) => void) | undefined;
   const cluster = new Cluster((text) => {
     if (!text.includes('"broadcast_ok"')) return resolveReply?.(text);
     acknowledged++;
     const id = Number(/"in_reply_to":(\d+)/u.exec(text)?.[1]);
-    if (id % SAMPLED === 0) millis.push(performance.now() - (sentAtMs[id / SAMPLED] ?? NaN));
+    if (id % SAMPLE_INTERVAL === 0)
+      latenciesMs.push(performance.now() - (sentAtMs[id / SAMPLE_INTERVAL] ?? NaN));
   });
-  const ask = (name: string, text: string): Promise<string> =>
+  const request = (name: string, text: string): Promise<string> =>
     new Promise((resolve) => {
       resolveReply = resolve;
       cluster.write(name, text);
     });
-  for (const name of FIVE) await ask(name, init(FIVE, name));
+  for (const name of FIVE) await request(name, init(FIVE, name));
   for (const name of FIVE) {
-    await ask(name, line("c1", { type: "topology", topology: {}, msg_id: 1 }, name));
+    await request(name, line("c1", { type: "topology", topology: {}, msg_id: 1 }, name));
   }
   let value = 0;
   const startMs = performance.now();
@@ -69,19 +70,19 @@ export async function measureFlood(): Promise<void> {
     const due = Math.min(RATE * SECONDS, Math.floor((RATE * elapsedMs) / 1000));
     const lines: string[] = [];
     for (; value < due; value++) {
-      if (value % SAMPLED === 0) sentAtMs[value / SAMPLED] = performance.now();
+      if (value % SAMPLE_INTERVAL === 0) sentAtMs[value / SAMPLE_INTERVAL] = performance.now();
       lines.push(line("c1", { type: "broadcast", message: value, msg_id: value }));
     }
     if (lines.length > 0) cluster.write("n1", ...lines);
     if (elapsedMs >= reportMs) {
       reportMs += REPORT_SECONDS * 1000;
-      millis.sort((a, b) => a - b);
+      latenciesMs.sort((a, b) => a - b);
       console.log(
         `${seconds()} s: ${value} sent, ${acknowledged} acknowledged, broadcast_ok ` +
-          `p50 ${quantile(millis, 0.5).toFixed(0)} ms, p99 ${quantile(millis, 0.99).toFixed(0)} ms, ` +
+          `p50 ${quantile(latenciesMs, 0.5).toFixed(0)} ms, p99 ${quantile(latenciesMs, 0.99).toFixed(0)} ms, ` +
           `${cluster.messages} server messages so far, RSS ${cluster.memory} MiB`,
       );
-      millis = [];
+      latenciesMs = [];
     }
     if (acknowledged === RATE * SECONDS) break;
     await Bun.sleep(STEP_MS);
@@ -89,7 +90,8 @@ export async function measureFlood(): Promise<void> {
   console.log(`all acknowledged after ${seconds()} s`);
   for (const name of FIVE) {
     const read = line("c1", { type: "read", msg_id: 2 }, name);
-    while (((await ask(name, read)).match(/,/gu)?.length ?? 0) - 3 < value) await Bun.sleep(100);
+    while (((await request(name, read)).match(/,/gu)?.length ?? 0) - 3 < value)
+      await Bun.sleep(100);
   }
   console.log(`all five nodes have ${value} values after ${seconds()} s`);
   await cluster.close();

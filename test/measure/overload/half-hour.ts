@@ -17,18 +17,18 @@ const LOAD = "--node-count 5 --rate 100 --latency 10 --concurrency 500 --recover
 const FAULTS = "--durable --nemesis partition,kill,pause,loss,duplicate,one-way";
 
 export async function measureHalfHour(): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), "eddy-half-hour-"));
+  const directory = mkdtempSync(join(tmpdir(), "eddy-half-hour-"));
   const report = setInterval(() => {
-    const memory = pidsWith(folder).map(residentMib).join(", ");
+    const memory = pidsWith(directory).map(residentMib).join(", ");
     console.log(`RSS (harness first, then nodes): ${memory} MiB`);
   }, REPORT_MINUTES * 60_000);
   try {
     const args = `${LOAD} ${FAULTS} --time-limit ${60 * MINUTES} --history compact`.split(" ");
-    const command = [executable(), "test", ...args, "--store", folder];
+    const command = [executable(), "test", ...args, "--store", directory];
     await Bun.spawn(command, { stdout: "inherit", stderr: "ignore" }).exited;
   } finally {
     clearInterval(report);
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 }
 

@@ -23,13 +23,16 @@ export async function measureHour(): Promise<void> {
 
 async function measure(minutes: number): Promise<void> {
   /** The latest incarnation of each node. */
-  const lives = new Map<string, { detach: () => void; node: Node; server: BroadcastServer }>();
+  const incarnations = new Map<
+    string,
+    { detach: () => void; node: Node; server: BroadcastServer }
+  >();
   const windows: { messages: number; bytes: number }[] = [];
-  const makeGuest = (host: Host): Guest => {
-    const { loose, detach } = loosen(host);
-    const node = new Node(loose);
+  const makeProgram = (host: Host): Guest => {
+    const { wrapper, detach } = detachableHost(host);
+    const node = new Node(wrapper);
     const server = new BroadcastServer(node, (context) => tree(context));
-    node.onInit(() => lives.set(node.id, { detach, node, server }));
+    node.onInit(() => incarnations.set(node.id, { detach, node, server }));
     return node;
   };
   const options = completeOptions({
@@ -41,13 +44,13 @@ async function measure(minutes: number): Promise<void> {
     faults: ["partition", "kill", "pause", "loss", "duplicate", "one-way"],
     seed: 1,
   });
-  const { history } = await runVirtual(options, makeGuest, {
+  const { history } = await runVirtual(options, makeProgram, {
     hasDisks: true,
     observer: {
       network: (event, { src, dest, body }, timeMs) => {
         if (event !== "send" || isClient(src) || isClient(dest)) return;
-        const place = Math.floor(timeMs / WINDOW_MS);
-        const window = (windows[place] ??= { messages: 0, bytes: 0 });
+        const index = Math.floor(timeMs / WINDOW_MS);
+        const window = (windows[index] ??= { messages: 0, bytes: 0 });
         window.messages++;
         window.bytes += body.length;
       },
@@ -56,20 +59,20 @@ async function measure(minutes: number): Promise<void> {
   const operations = history.filter(
     ({ type, process }) => type === "invoke" && process !== "nemesis",
   );
-  const sizes = new Set([...lives.values()].map(({ server }) => server.values.size));
+  const sizes = new Set([...incarnations.values()].map(({ server }) => server.values.size));
   const [size = 0] = sizes;
-  for (const { detach } of lives.values()) detach();
+  for (const { detach } of incarnations.values()) detach();
   const withNodes = await heapBytes();
-  lives.clear();
+  incarnations.clear();
   const bytes = (withNodes - (await heapBytes())) / options.nodes.length;
   console.log(
     `${minutes} virtual minutes: ${operations.length} operations, ${[...sizes].join(" or ")} values at each ` +
       `node, ${(bytes / 2 ** 20).toFixed(1)} MiB per node, ${(bytes / size).toFixed(0)} bytes per value`,
   );
-  for (const [place, { messages, bytes }] of windows.slice(0, minutes / 10).entries()) {
+  for (const [index, { messages, bytes }] of windows.slice(0, minutes / 10).entries()) {
     const perMessage = (bytes / messages).toFixed(0);
     console.log(
-      `  minutes ${10 * place} to ${10 * place + 10}: ${messages} messages, ${perMessage} bytes each`,
+      `  minutes ${10 * index} to ${10 * index + 10}: ${messages} messages, ${perMessage} bytes each`,
     );
   }
 }
@@ -78,21 +81,21 @@ async function measure(minutes: number): Promise<void> {
  * Wraps a host so that read replies omit their values. After `detach`, the node no longer references the
  * harness, so its own heap usage can be measured.
  */
-function loosen(host: Host): { readonly loose: Host; readonly detach: () => void } {
-  let held: Host | undefined = host;
-  let keep: Keep | undefined;
-  const loose: Host = Object.create(host);
-  loose.writeAround = (head, _bytes, tail) => held?.writeAround(head, NOTHING, tail);
-  loose.openDisk = (...args) => {
-    keep = held?.openDisk?.(...args);
-    return (record) => keep?.(record);
+function detachableHost(host: Host): { readonly wrapper: Host; readonly detach: () => void } {
+  let inner: Host | undefined = host;
+  let persist: Keep | undefined;
+  const wrapper: Host = Object.create(host);
+  wrapper.writeAround = (head, _bytes, tail) => inner?.writeAround(head, NOTHING, tail);
+  wrapper.openDisk = (...args) => {
+    persist = inner?.openDisk?.(...args);
+    return (record) => persist?.(record);
   };
   const detach = (): void => {
-    held = undefined;
-    keep = undefined;
-    Object.setPrototypeOf(loose, null);
+    inner = undefined;
+    persist = undefined;
+    Object.setPrototypeOf(wrapper, null);
   };
-  return { loose, detach };
+  return { wrapper, detach };
 }
 
 async function heapBytes(): Promise<number> {

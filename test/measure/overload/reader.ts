@@ -13,9 +13,9 @@ const FLOOD = 500_000;
 const STEP_MS = 10;
 
 export async function measureReader(): Promise<void> {
-  const folder = mkdtempSync(`${tmpdir()}/eddy-reader-`);
-  const pipe = `${folder}/pipe`;
-  const output = `${folder}/output`;
+  const directory = mkdtempSync(`${tmpdir()}/eddy-reader-`);
+  const pipe = `${directory}/pipe`;
+  const output = `${directory}/output`;
   Bun.spawnSync(["mkfifo", pipe]);
   const reader = Bun.spawn(["sh", "-c", `exec cat < '${pipe}' > '${output}'`]);
   const node = Bun.spawn([executable()], { stdin: "pipe", stdout: Bun.file(pipe) });
@@ -61,6 +61,6 @@ export async function measureReader(): Promise<void> {
   } finally {
     node.kill();
     reader.kill("SIGKILL");
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 }

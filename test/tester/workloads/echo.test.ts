@@ -5,7 +5,7 @@ import { writeEdn } from "../../../src/tester/history/edn.ts";
 import { historyOf } from "../verdict/histories.ts";
 
 /** Returns the workload's EDN result, followed by the overall validity. */
-function judgeLines(lines: string): string {
+function checkLines(lines: string): string {
   const verdict = judge(historyOf(lines), { workload: "echo" });
   return `${writeEdn(resultsOf(verdict).get("workload") ?? null)} ${verdict.validity}`;
 }
@@ -17,7 +17,7 @@ describe("echo", () => {
       1 invoke echo {:a 1, :b [2]}
       0 ok echo {:type "echo_ok", :echo "Please echo 3", :in_reply_to 1}
       1 ok echo {:echo {:b [2], :a 1}}`;
-    expect(judgeLines(lines)).toBe("{:valid? true, :errors ()} true");
+    expect(checkLines(lines)).toBe("{:valid? true, :errors ()} true");
   });
 
   test("counts a mismatched reply or a failure as an error, but not a timeout", () => {
@@ -29,14 +29,14 @@ describe("echo", () => {
       2 invoke echo "c"
       2 ok echo {:echo "C"}
       3 invoke echo "d"`;
-    expect(judgeLines(lines)).toBe(
+    expect(checkLines(lines)).toBe(
       '{:valid? false, :errors (["Expected a message with :echo" "b" "But received" "b"] ' +
         '["Expected a message with :echo" "c" "But received" {:echo "C"}])} false',
     );
   });
 
   test("is invalid overall if no echo succeeded", () => {
-    expect(judgeLines('0 invoke echo "a"\n 0 info echo "a"')).toBe(
+    expect(checkLines('0 invoke echo "a"\n 0 info echo "a"')).toBe(
       "{:valid? true, :errors ()} false",
     );
   });

@@ -3,7 +3,7 @@ import { readHistory } from "../verdict/histories.ts";
 import { recognize } from "../../../src/tester/workloads/index.ts";
 
 /** Infers the workload from `type f value` lines. Returns its name, or the error message. */
-function nameOf(lines: string, directory = ""): string {
+function infer(lines: string, directory = ""): string {
   const maps = lines
     .trim()
     .split("\n")
@@ -46,35 +46,35 @@ describe("workload inference", () => {
     ],
     ["txn-rw-register", "invoke txn [[:w 9 1] [:r 8 nil]]\n ok txn [[:w 9 1] [:r 8 2]]"],
   ])("recognises %s from its operations and values: %j", (name, lines) => {
-    expect(nameOf(lines)).toBe(name);
+    expect(infer(lines)).toBe(name);
   });
 
   test("uses the directory name when several workloads match", () => {
     const reads = "invoke read nil\n fail read nil";
-    expect(nameOf(reads)).toBe("broadcast");
-    expect(nameOf(reads, "g-set")).toBe("g-set");
-    expect(nameOf(reads, "pn-counter")).toBe("pn-counter");
+    expect(infer(reads)).toBe("broadcast");
+    expect(infer(reads, "g-set")).toBe("g-set");
+    expect(infer(reads, "pn-counter")).toBe("pn-counter");
     const repeated = "invoke add 5\n fail add 5\n invoke add 5\n fail add 5";
-    expect(nameOf(repeated, "g-set")).toBe("g-set");
-    expect(nameOf("", "lin-kv")).toBe("lin-kv");
-    expect(nameOf("", "elsewhere")).toBe("broadcast");
+    expect(infer(repeated, "g-set")).toBe("g-set");
+    expect(infer("", "lin-kv")).toBe("lin-kv");
+    expect(infer("", "elsewhere")).toBe("broadcast");
   });
 
   test("ignores the directory name if the values do not match it", () => {
-    expect(nameOf("invoke read [0 nil]\n ok read [0 1]", "broadcast")).toBe("lin-kv");
-    expect(nameOf("invoke add 1\n ok add 1\n invoke read nil\n ok read [1]", "g-counter")).toBe(
+    expect(infer("invoke read [0 nil]\n ok read [0 1]", "broadcast")).toBe("lin-kv");
+    expect(infer("invoke add 1\n ok add 1\n invoke read nil\n ok read [1]", "g-counter")).toBe(
       "g-set",
     );
   });
 
   test("falls back to the operation names if no workload accepts the values", () => {
-    expect(nameOf("invoke broadcast 1\n ok broadcast 1\n invoke read nil\n ok read 1")).toBe(
+    expect(infer("invoke broadcast 1\n ok broadcast 1\n invoke read nil\n ok read 1")).toBe(
       "broadcast",
     );
   });
 
   test("rejects operations that match no workload, and lists them", () => {
-    expect(nameOf("invoke echo 1\n invoke lock nil")).toStartWith(
+    expect(infer("invoke echo 1\n invoke lock nil")).toStartWith(
       "its operations (:echo, :lock) do not match broadcast (:broadcast, :read), g-set (:add, ",
     );
   });

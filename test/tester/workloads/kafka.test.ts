@@ -153,30 +153,30 @@ test("a send records its offset exactly, even beyond 2^53", async () => {
   const caller = { index: 0, node: "n0", process: 0 };
   const operations = Array.from({ length: 20 }, () => next(caller, 0));
   const send = operations.find(({ f }) => f === "send");
-  const { ask } = nodeWith('{"type":"send_ok","offset":1790000000000000001}');
+  const { ask } = scriptedNode('{"type":"send_ok","offset":1790000000000000001}');
   expect(writeEdn((await send?.perform(ask)) ?? null)).toMatch(
     /^\[\[:send "\d+" \[1790000000000000001 \d+\]\]\]$/u,
   );
 });
 
 /** A scripted node that returns these JSON replies in order and records the requests it receives. */
-function nodeWith(...replies: string[]): { ask: Ask; asked: string[] } {
-  const asked: string[] = [];
+function scriptedNode(...replies: string[]): { ask: Ask; requests: string[] } {
+  const requests: string[] = [];
   const ask: Ask = (body, form = {}) => {
-    asked.push(JSON.stringify(body));
+    requests.push(JSON.stringify(body));
     const text = replies.shift() ?? "{}";
     const reply = withExactNumbers(JSON.parse(text), text);
     const result = resultOf(reply, `${body["type"]}_ok`, form);
     return result instanceof Unanswered ? Promise.reject(result) : Promise.resolve(result);
   };
-  return { ask, asked };
+  return { ask, requests };
 }
 
 const COMMITTED = '{"type":"commit_offsets_ok"}';
 
 describe("KafkaClient", () => {
   test("commits the last offset it polled and resumes after it", async () => {
-    const { ask, asked } = nodeWith(
+    const { ask, requests } = scriptedNode(
       '{"type":"list_committed_offsets_ok","offsets":{"a":3}}',
       '{"type":"poll_ok","msgs":{"a":[[3,"x"],[5,"y"]],"b":[]}}',
       COMMITTED,
@@ -188,7 +188,7 @@ describe("KafkaClient", () => {
     await client.poll(ask);
     expect(writeEdn(messages)).toBe('{"a" [[3 "x"] [5 "y"]], "b" []}');
     expect(highest).toEqual(new Map([["a", 5]]));
-    expect(asked).toEqual([
+    expect(requests).toEqual([
       '{"type":"list_committed_offsets","keys":["a","b"]}',
       '{"type":"poll","offsets":{"a":3,"b":0}}',
       '{"type":"commit_offsets","offsets":{"a":5}}',
@@ -197,7 +197,7 @@ describe("KafkaClient", () => {
   });
 
   test("keeps its position in a reassigned key, and seeks without sending a request", async () => {
-    const { ask, asked } = nodeWith(
+    const { ask, requests } = scriptedNode(
       '{"type":"poll_ok","msgs":{"a":[[7,1]]}}',
       COMMITTED,
       '{"type":"list_committed_offsets_ok","offsets":{"a":2,"b":4}}',
@@ -211,7 +211,7 @@ describe("KafkaClient", () => {
     await client.poll(ask);
     await client.assign(ask, ["a"], true);
     await client.poll(ask);
-    expect(asked.filter((body) => body.includes('"poll"'))).toEqual([
+    expect(requests.filter((body) => body.includes('"poll"'))).toEqual([
       '{"type":"poll","offsets":{"a":0}}',
       '{"type":"poll","offsets":{"b":4,"a":8}}',
       '{"type":"poll","offsets":{"a":0}}',
@@ -219,7 +219,7 @@ describe("KafkaClient", () => {
   });
 
   test("handles offsets beyond 2^53 exactly", async () => {
-    const { ask, asked } = nodeWith(
+    const { ask, requests } = scriptedNode(
       '{"type":"poll_ok","msgs":{"a":[[1790000000000000001,1]]}}',
       COMMITTED,
       '{"type":"poll_ok","msgs":{}}',
@@ -228,7 +228,7 @@ describe("KafkaClient", () => {
     await client.assign(ask, ["a"], true);
     await client.poll(ask);
     await client.poll(ask);
-    expect(asked.slice(1)).toEqual([
+    expect(requests.slice(1)).toEqual([
       '{"type":"commit_offsets","offsets":{"a":1790000000000000001}}',
       '{"type":"poll","offsets":{"a":1790000000000000002}}',
     ]);
@@ -244,7 +244,7 @@ describe("KafkaClient", () => {
     ['{"type":"poll_ok","msgs":{"a":{}}}', '"msgs" must be'],
     ['{"type":"poll_ok"}', 'it lacks the key "msgs"'],
   ])("rejects the malformed reply %s", async (reply, reason) => {
-    const polled = new KafkaClient().poll(nodeWith(reply).ask);
+    const polled = new KafkaClient().poll(scriptedNode(reply).ask);
     await expect(polled).rejects.toMatchObject({
       kind: "malformed",
       message: expect.stringContaining(reason),
@@ -253,7 +253,7 @@ describe("KafkaClient", () => {
 
   test("treats null as an empty list, as Maelstrom does", async () => {
     const { messages, highest } = await new KafkaClient().poll(
-      nodeWith('{"type":"poll_ok","msgs":{"a":null}}').ask,
+      scriptedNode('{"type":"poll_ok","msgs":{"a":null}}').ask,
     );
     expect([writeEdn(messages), highest.size]).toEqual(['{"a" nil}', 0]);
   });

@@ -1,12 +1,12 @@
 import { expect, test } from "bun:test";
 import { Random } from "../../../src/tester/run/random.ts";
-import { makeSteps } from "../../../src/tester/workloads/micro-operations.ts";
+import { makeMicroOpGenerator } from "../../../src/tester/workloads/micro-operations.ts";
 
 test("writes 1, 2, 3, … to each key, and replaces a key that reaches its limit", () => {
-  const draw = makeSteps(new Random(1, "keys"), { keyCount: 3, maxWritesPerKey: 4 });
+  const next = makeMicroOpGenerator(new Random(1, "keys"), { keyCount: 3, maxWritesPerKey: 4 });
   const written = new Map<number, number[]>();
   for (let count = 0; count < 1000; count++) {
-    const { key, value } = draw();
+    const { key, value } = next();
     if (value !== undefined) written.set(key, [...(written.get(key) ?? []), value]);
   }
   const full = [...written.values()].filter((values) => values.length === 4);
@@ -21,11 +21,11 @@ test("writes 1, 2, 3, … to each key, and replaces a key that reaches its limit
 
 test("generates writes half of the time, and picks each key twice as often as the previous one", () => {
   const options = { keyCount: 4, maxWritesPerKey: Infinity };
-  const draw = makeSteps(new Random(1, "keys"), options);
+  const next = makeMicroOpGenerator(new Random(1, "keys"), options);
   const counts = [0, 0, 0, 0];
   let writes = 0;
   for (let count = 0; count < 15_000; count++) {
-    const { key, value } = draw();
+    const { key, value } = next();
     counts[key] = (counts[key] ?? 0) + 1;
     if (value !== undefined) writes++;
   }

@@ -16,12 +16,12 @@ const OPTIONS: Partial<TestOptions> = {
   seed: 1,
 };
 
-function makeGuest(host: Host): Node {
+function makeProgram(host: Host): Node {
   return makeNode(host, { strategy: "tree", workload: "g-set" });
 }
 
 function run(options: Partial<TestOptions> = {}): Promise<Outcome> {
-  return runVirtual(completeOptions({ ...OPTIONS, ...options }), makeGuest);
+  return runVirtual(completeOptions({ ...OPTIONS, ...options }), makeProgram);
 }
 
 function validityOf({ history }: Outcome): unknown {

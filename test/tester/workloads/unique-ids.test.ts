@@ -34,9 +34,9 @@ describe("recorded unique-ids histories", () => {
       return [name, verdict.validity, verdict.breaks];
     });
     expect(results).toEqual([
-      ["maps-dup", false, remark('{"a" 1}', '{"a" 1}')],
-      ["mixed", true, remark("1", '"1"')],
-      ["uid-mixeddup", false, remark("[3 [3]]", "11.5")],
+      ["maps-dup", false, crashNote('{"a" 1}', '{"a" 1}')],
+      ["mixed", true, crashNote("1", '"1"')],
+      ["uid-mixeddup", false, crashNote("[3 [3]]", "11.5")],
     ]);
   });
 });
@@ -97,7 +97,7 @@ describe("areComparable", () => {
   });
 });
 
-function remark(a: string, b: string): string {
+function crashNote(a: string, b: string): string {
   return (
     `its checker crashes because it cannot compare IDs ${a} and ${b}. ` +
     "Use only numbers or only strings as IDs"

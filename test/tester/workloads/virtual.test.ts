@@ -13,26 +13,28 @@ import { type Guest, type Host } from "../../../src/node/host.ts";
 import { type Message } from "../../../src/node/message.ts";
 import { Node } from "../../../src/node/node.ts";
 
-type Answer = (request: Message, node: Node) => { readonly type: string; [key: string]: unknown };
+type Handler = (request: Message, node: Node) => { readonly type: string; [key: string]: unknown };
 
 /** Builds nodes that never talk to each other. `makeHandlers` is called once per node. */
-function guestsOf(makeAnswers: () => Readonly<Record<string, Answer>>): (host: Host) => Guest {
+function standaloneNodes(
+  makeHandlers: () => Readonly<Record<string, Handler>>,
+): (host: Host) => Guest {
   return (host) => {
     const node = new Node(host);
-    for (const [type, answer] of Object.entries(makeAnswers())) {
-      node.on(type, (request) => node.reply(request, answer(request, node)));
+    for (const [type, handler] of Object.entries(makeHandlers())) {
+      node.on(type, (request) => node.reply(request, handler(request, node)));
     }
     return node;
   };
 }
 
-async function verdictOn(
+async function runAndCheck(
   options: Partial<TestOptions>,
-  makeAnswers: () => Readonly<Record<string, Answer>>,
+  makeHandlers: () => Readonly<Record<string, Handler>>,
 ): Promise<Verdict> {
   const small = { nodes: nodeNames(1), rate: 50, timeLimitSeconds: 5, recoverySeconds: 1, seed: 1 };
   const test = completeOptions({ ...small, ...options });
-  const outcome = await runVirtual(test, guestsOf(makeAnswers));
+  const outcome = await runVirtual(test, standaloneNodes(makeHandlers));
   expect(outcome.warnings).toEqual([]);
   return judge(outcome.history, { ...test, ...outcome });
 }
@@ -42,7 +44,7 @@ function headlineOf({ validity, work }: Verdict): unknown {
 }
 
 /** Generates IDs from a local counter, optionally prefixed with the node's name. */
-function idsWith(hasName: boolean): () => Record<string, Answer> {
+function idGenerator(hasName: boolean): () => Record<string, Handler> {
   return () => {
     let count = 0;
     return {
@@ -58,14 +60,14 @@ describe("unique-ids", () => {
   const options = { workload: "unique-ids", nodes: nodeNames(2) } as const;
 
   test("passes if IDs combine the node's name with a counter", async () => {
-    expect(headlineOf(await verdictOn(options, idsWith(true)))).toEqual([
+    expect(headlineOf(await runAndCheck(options, idGenerator(true)))).toEqual([
       true,
       "no duplicates among 265 IDs",
     ]);
   });
 
   test("reports both nodes that returned a duplicate", async () => {
-    expect(headlineOf(await verdictOn(options, idsWith(false)))).toEqual([
+    expect(headlineOf(await runAndCheck(options, idGenerator(false)))).toEqual([
       false,
       expect.stringMatching(
         /^ID 0 was returned twice: by n[01] \(process [01], .* and by n[01] \(/,
@@ -75,7 +77,7 @@ describe("unique-ids", () => {
 });
 
 /** A counter. With `isLossy`, it ignores every tenth add. */
-function counter(isLossy: boolean): Record<string, Answer> {
+function counter(isLossy: boolean): Record<string, Handler> {
   let sum = 0;
   let adds = 0;
   return {
@@ -89,13 +91,13 @@ function counter(isLossy: boolean): Record<string, Answer> {
 
 describe.each(["g-counter", "pn-counter"] as const)("%s", (workload) => {
   test("passes if every add is counted", async () => {
-    expect(headlineOf(await verdictOn({ workload, concurrency: 3 }, () => counter(false)))).toEqual(
-      [true, "3 final reads returned the expected total"],
-    );
+    expect(
+      headlineOf(await runAndCheck({ workload, concurrency: 3 }, () => counter(false))),
+    ).toEqual([true, "3 final reads returned the expected total"]);
   });
 
   test("reports the expected total if adds are lost", async () => {
-    expect(headlineOf(await verdictOn({ workload }, () => counter(true)))).toEqual([
+    expect(headlineOf(await runAndCheck({ workload }, () => counter(true)))).toEqual([
       false,
       expect.stringMatching(/^expected a final value of -?\d+$/),
     ]);
@@ -103,7 +105,7 @@ describe.each(["g-counter", "pn-counter"] as const)("%s", (workload) => {
 });
 
 /** A local key-value store. With `isBuggy`, it applies every seventh update but reports it as aborted. */
-function store(isBuggy: boolean): Record<string, Answer> {
+function store(isBuggy: boolean): Record<string, Handler> {
   const values = new Map<unknown, unknown>();
   let changes = 0;
   const change = (key: unknown, value: unknown, type: string): { type: string } => {
@@ -145,7 +147,7 @@ describe("lin-kv", () => {
 
   test("passes on a single node, and exercises every operation", async () => {
     const options = { workload, concurrency: 4, rate: 100 } as const;
-    const verdict = await verdictOn(options, () => store(false));
+    const verdict = await runAndCheck(options, () => store(false));
     expect(headlineOf(verdict)).toEqual([true, "all operations on 2 keys are linearizable"]);
     expect(verdict.stats.byF.map(([f, { ok }]) => [f, ok > 0])).toEqual([
       ["cas", true],
@@ -155,7 +157,7 @@ describe("lin-kv", () => {
   });
 
   test("detects an aborted update that took effect", async () => {
-    expect(headlineOf(await verdictOn({ workload, rate: 100 }, () => store(true)))).toEqual([
+    expect(headlineOf(await runAndCheck({ workload, rate: 100 }, () => store(true)))).toEqual([
       false,
       expect.stringMatching(/^key 0 is not linearizable: n0 (?:read|acknowledged) /),
     ]);
@@ -175,14 +177,14 @@ describe("lin-kv", () => {
   });
 
   test("requires a multiple of two workers per node", async () => {
-    await expect(verdictOn({ workload, concurrency: 3 }, () => store(false))).rejects.toThrow(
+    await expect(runAndCheck({ workload, concurrency: 3 }, () => store(false))).rejects.toThrow(
       "The lin-kv workload needs a multiple of 2 workers per node, but concurrency is 3. Use --concurrency 2n (2 workers)",
     );
   });
 });
 
 /** A local database that runs list and register transactions serially. */
-function database(): Record<string, Answer> {
+function database(): Record<string, Handler> {
   const values = new Map<unknown, unknown>();
   const step = ([f, key, value]: readonly unknown[]): unknown => {
     if (f === "r") return [f, key, values.get(key) ?? null];
@@ -200,7 +202,7 @@ describe.each([
   ["txn-rw-register", "G2-item"],
 ] as const)("%s", (workload, anomaly) => {
   test("passes on a single node", async () => {
-    expect(headlineOf(await verdictOn({ workload, concurrency: 3 }, database))).toEqual([
+    expect(headlineOf(await runAndCheck({ workload, concurrency: 3 }, database))).toEqual([
       true,
       "nothing that strong-serializable forbids was found",
     ]);
@@ -208,7 +210,7 @@ describe.each([
 
   test("reports anomalies if nodes do not replicate", async () => {
     const options = { workload, nodes: nodeNames(2), keyCount: 3 } as const;
-    const { validity, work } = await verdictOn(options, database);
+    const { validity, work } = await runAndCheck(options, database);
     expect(validity).toBe(false);
     expect(work.reasons.some(({ text }) => text.startsWith(`${anomaly}: `))).toBeTrue();
     expect(work.reasons.at(-1)?.text).toBe(

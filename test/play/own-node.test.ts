@@ -22,9 +22,9 @@ const FLOOD = readFileSync(join(import.meta.dir, "../../src/examples/broadcast.p
 const SILENT = FLOOD.replace("in neighbours:", "in []:");
 
 /** A node that records its PID and never replies. */
-const DEAF = '#!/bin/sh\necho $$ >> "$0.pids"\nexec cat > /dev/null\n';
+const UNRESPONSIVE = '#!/bin/sh\necho $$ >> "$0.pids"\nexec cat > /dev/null\n';
 
-const folder = emptyFolder();
+const directory = emptyFolder();
 let servers: Process[] = [];
 afterEach(async () => {
   for (const server of servers) server.signal("SIGKILL");
@@ -38,7 +38,7 @@ async function serve(
   args: readonly string[] = ["--recovery", "0.2"],
   file = "node.py",
 ): Promise<{ readonly url: string; readonly path: string; readonly server: Process }> {
-  const path = join(folder, file);
+  const path = join(directory, file);
   writeFileSync(path, source);
   chmodSync(path, 0o755);
   return { ...(await start("--bin", path, ...args)), path };
@@ -65,8 +65,8 @@ const EXPERIMENT =
 
 describe("the server for a user's node", () => {
   test("serves the page only at its secret path, and only to local same-origin requests", async () => {
-    const { url, path } = await serve(DEAF);
-    const other = await serve(DEAF);
+    const { url, path } = await serve(UNRESPONSIVE);
+    const other = await serve(UNRESPONSIVE);
     const { port, host } = new URL(url);
     expect(new URL(url).pathname).toMatch(/^\/[\da-f-]{36}\/$/u);
     expect(new URL(url).pathname).not.toBe(new URL(other.url).pathname);
@@ -109,21 +109,23 @@ describe("the server for a user's node", () => {
 
   test("shrinks the last failing run, and reports a missing program", async () => {
     const gossip = readFileSync(join(import.meta.dir, "../cli/shrink/gossip.ts"), "utf8");
-    mkdirSync(join(folder, "node_modules"));
-    symlinkSync(join(import.meta.dir, "../.."), join(folder, "node_modules/eddy"));
+    mkdirSync(join(directory, "node_modules"));
+    symlinkSync(join(import.meta.dir, "../.."), join(directory, "node_modules/eddy"));
     const { url, path } = await serve(
       `#!${process.execPath}\n${gossip}`,
       ["--", "tells nobody"],
       "node.ts",
     );
-    const lastOf = async (job: string): Promise<unknown> => {
+    const finalUpdate = async (job: string): Promise<unknown> => {
       const body = `${EXPERIMENT}&steps=0s+broadcast+5+at+n0`;
       const output = await (await fetch(url + job, { method: "POST", body })).text();
       expect(output).not.toMatch(/\b1 (?:tries|attempts|runs|nodes)\b/u);
       return JSON.parse(output.trim().split("\n").at(-1) ?? "");
     };
-    expect(await lastOf("run")).toMatchObject({ record: { verdict: { validity: "invalid" } } });
-    expect(await lastOf("smallest")).toEqual({
+    expect(await finalUpdate("run")).toMatchObject({
+      record: { verdict: { validity: "invalid" } },
+    });
+    expect(await finalUpdate("smallest")).toEqual({
       smallest: {
         address: expect.stringMatching(/^strategy=own&nodes=2&.*&steps=0s\+broadcast\+0\+at\+n0$/u),
         cause: "n0 received 0 from a client and never forwarded it.",
@@ -131,14 +133,14 @@ describe("the server for a user's node", () => {
     });
     renameSync(path, `${path}.old`);
     const missing = { problem: `--bin: ${path} does not exist` };
-    expect(await lastOf("smallest")).toEqual(missing);
-    expect(await lastOf("run")).toEqual(missing);
+    expect(await finalUpdate("smallest")).toEqual(missing);
+    expect(await finalUpdate("run")).toEqual(missing);
     renameSync(`${path}.old`, path);
-    expect(await lastOf("run")).toHaveProperty("record");
+    expect(await finalUpdate("run")).toHaveProperty("record");
   });
 
   test("stops the nodes when the page disconnects or the server exits or is killed", async () => {
-    const { url, path, server } = await serve(DEAF);
+    const { url, path, server } = await serve(UNRESPONSIVE);
     const started = async (count: number): Promise<void> =>
       until(() => {
         try {
@@ -163,7 +165,7 @@ describe("the server for a user's node", () => {
     server.signal("SIGINT");
     expect(await server.ended).toBe(130);
     expect(pids(path).some(isAlive)).toBe(false);
-    const again = await serve(DEAF);
+    const again = await serve(UNRESPONSIVE);
     await fetch(`${again.url}run`, { method: "POST", body: EXPERIMENT });
     await started(9);
     again.server.signal("SIGKILL");
@@ -211,7 +213,7 @@ describe.skipIf(!hasBrowser)("a user's node in the browser", () => {
   });
 
   test("shows build errors in every open page, and recovers once they are fixed", async () => {
-    const path = join(folder, "node.mjs");
+    const path = join(directory, "node.mjs");
     const source = readFileSync(join(import.meta.dir, "../../src/examples/broadcast.mjs"), "utf8");
     writeFileSync(path, source);
     const command = `${process.execPath} ${path}`;
@@ -277,7 +279,7 @@ describe.skipIf(!hasBrowser)("a user's node in the browser", () => {
   });
 
   test("rejects a run request from another origin", async () => {
-    const { url, path } = await serve(DEAF);
+    const { url, path } = await serve(UNRESPONSIVE);
     const page = await browser.newPage();
     using other = Bun.serve({ hostname: "127.0.0.1", port: 0, fetch: () => new Response("") });
     await page.goto(other.url.href);

@@ -7,17 +7,17 @@ import {
   type Scenario,
 } from "../../src/tester/tester.ts";
 import { STRATEGY_NAMES, type StrategyName } from "../../src/broadcast/strategies/index.ts";
-import { addressOf, pageAddressOf, readAddress } from "../../src/play/address.ts";
+import { addressOf, formatPageFragment, readAddress } from "../../src/play/address.ts";
 import { LESSONS } from "../../src/play/lessons.ts";
 import {
-  FIRST_EXPERIMENT,
+  DEFAULT_EXPERIMENT,
   SETTINGS,
   type Experiment,
   type Setting,
 } from "../../src/play/experiment.ts";
 import { ANY_CHARACTER } from "../support/any-character.ts";
 
-function numberOf({ limits }: Setting<number>): fc.Arbitrary<number> {
+function numberWithin({ limits }: Setting<number>): fc.Arbitrary<number> {
   if (limits === undefined) throw new Error("Not a numeric setting");
   const { min, max, step } = limits;
   if (step === 1) return fc.integer({ min, max });
@@ -32,8 +32,8 @@ const contender: fc.Arbitrary<
   fc.record(
     {
       strategy: fc.constant("tree" as const),
-      flushMs: numberOf(SETTINGS.flushMs),
-      fanout: numberOf(SETTINGS.fanout),
+      flushMs: numberWithin(SETTINGS.flushMs),
+      fanout: numberWithin(SETTINGS.fanout),
     },
     { requiredKeys: ["strategy"] },
   ),
@@ -56,17 +56,17 @@ const experiment: fc.Arbitrary<Experiment> = fc
     contender,
     fc.option(contender),
     fc.record({
-      nodeCount: numberOf(SETTINGS.nodeCount),
+      nodeCount: numberWithin(SETTINGS.nodeCount),
       topology: fc.constantFrom(...TOPOLOGIES),
-      latencyMs: numberOf(SETTINGS.latencyMs),
+      latencyMs: numberWithin(SETTINGS.latencyMs),
       latencyDistribution: fc.constantFrom(...LATENCY_DISTRIBUTIONS),
-      rate: numberOf(SETTINGS.rate),
-      timeLimitSeconds: numberOf(SETTINGS.timeLimitSeconds),
-      recoverySeconds: numberOf(SETTINGS.recoverySeconds),
+      rate: numberWithin(SETTINGS.rate),
+      timeLimitSeconds: numberWithin(SETTINGS.timeLimitSeconds),
+      recoverySeconds: numberWithin(SETTINGS.recoverySeconds),
       faults: fc.subarray([...FAULTS]),
-      nemesisIntervalSeconds: fc.constant(FIRST_EXPERIMENT.nemesisIntervalSeconds),
+      nemesisIntervalSeconds: fc.constant(DEFAULT_EXPERIMENT.nemesisIntervalSeconds),
       hasDisks: fc.boolean(),
-      seed: numberOf(SETTINGS.seed),
+      seed: numberWithin(SETTINGS.seed),
       steps,
     }),
   )
@@ -95,7 +95,7 @@ describe("URL fragments", () => {
     if (lesson === undefined) throw new Error("No lessons are defined");
     const { experiment } = lesson;
     const place = { lesson, atMs: 1234 };
-    const address = pageAddressOf({ ...experiment, rate: 7 }, place);
+    const address = formatPageFragment({ ...experiment, rate: 7 }, place);
     expect(address).toMatch(/^lesson=alone&strategy=local&.*&at=1234$/u);
     const changed = { ...experiment, rate: 7 };
     expect(readAddress(address)).toEqual({ experiment: changed, ...place, problems: [] });
@@ -108,13 +108,15 @@ describe("URL fragments", () => {
   test("does not restore a lesson's steps after they were removed", () => {
     for (const lesson of LESSONS) {
       const experiment = { ...lesson.experiment, steps: [] };
-      expect(readAddress(pageAddressOf(experiment, { lesson })).experiment).toEqual(experiment);
+      expect(readAddress(formatPageFragment(experiment, { lesson })).experiment).toEqual(
+        experiment,
+      );
     }
   });
 
   test("stays human-readable", () => {
     const experiment: Experiment = {
-      ...FIRST_EXPERIMENT,
+      ...DEFAULT_EXPERIMENT,
       strategy: "tree",
       flushMs: 50,
       versus: "relay",
@@ -133,7 +135,7 @@ describe("URL fragments", () => {
 
   test("parses an empty fragment as the default experiment", () => {
     for (const fragment of ["", "#"]) {
-      expect(readAddress(fragment)).toEqual({ experiment: FIRST_EXPERIMENT, problems: [] });
+      expect(readAddress(fragment)).toEqual({ experiment: DEFAULT_EXPERIMENT, problems: [] });
     }
   });
 
@@ -161,6 +163,6 @@ describe("URL fragments", () => {
       'The steps were ignored. Step 1 (2s kill n77): there is no node "n77"; the nodes are n0, n1, n2, n3, n4, n5, n6, n7, n8.',
     ],
   ])("reports %s as invalid and uses the default", (fragment, problem) => {
-    expect(readAddress(fragment)).toEqual({ experiment: FIRST_EXPERIMENT, problems: [problem] });
+    expect(readAddress(fragment)).toEqual({ experiment: DEFAULT_EXPERIMENT, problems: [problem] });
   });
 });
