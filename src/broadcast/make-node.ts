@@ -1,16 +1,16 @@
-/** The node that the executable is: the workloads broadcast, g-set and echo. */
+/** Assembles eddy's node, which serves the broadcast, g-set and echo workloads. */
 
 import { BroadcastServer, type ServedWorkload } from "./server.ts";
 import { DEFAULT_STRATEGY, STRATEGIES, type StrategyName } from "./strategies/index.ts";
 import { type TreeOptions } from "./strategies/tree.ts";
-import { ErrorCode, RpcError } from "../node/errors.ts";
+import { malformed } from "../node/errors.ts";
 import { type Host } from "../node/host.ts";
 import { memberText, withoutSpace } from "../node/json.ts";
 import { Node } from "../node/node.ts";
 
 export interface NodeOptions extends TreeOptions {
   readonly strategy: StrategyName;
-  /** Which form of `read_ok` clients expect. */
+  /** Selects the format of `read_ok`. Defaults to broadcast. */
   readonly workload?: ServedWorkload | undefined;
 }
 
@@ -21,7 +21,7 @@ export function makeNode(host: Host, { strategy, workload, ...options }: NodeOpt
   new BroadcastServer(node, (context) => STRATEGIES[strategy].make(context, options), workload);
   node.on("echo", (request) => {
     const echo = memberText(request.line, ["body", "echo"]);
-    if (echo === undefined) throw new RpcError(ErrorCode.malformedRequest, "echo needs an echo");
+    if (echo === undefined) throw malformed('echo requires an "echo" field');
     node.reply(request, `{"type":"echo_ok","echo":${withoutSpace(echo)}}`);
   });
   return node;

@@ -1,90 +1,98 @@
-/**
- * This node's neighbours in Maelstrom's topology, to which the strategies of the chapter send. A
- * node that is restarted during a test gets no topology: after some time it takes the grid.
- */
+/** This node's neighbours in the topology that Maelstrom suggests. */
 
 import { malformed } from "../node/errors.ts";
 import { isObject } from "../node/json.ts";
 import { type Node } from "../node/node.ts";
 import { grid } from "../node/topology.ts";
 
-/** Maelstrom sends the topologies right after the last `init`, so none comes after this time. */
-const WAIT_FOR_TOPOLOGY_MS = 1000;
+/** Maelstrom sends `topology` right after the last `init`. If it takes this long, none is coming. */
+const TOPOLOGY_TIMEOUT_MS = 1000;
 
-/** How many ignored names are logged. */
-const LOGGED_AT_MOST = 20;
+/** Limits the length of the warning about invalid neighbours. */
+const MAX_LOGGED_IDS = 20;
 
+/** An immutable list of node IDs. */
 export class Neighbours {
-  readonly #node: Node;
-  readonly #changed: (added: readonly string[]) => void;
-  #names: readonly string[] = [];
-  #areKnown = false;
-  /** For each neighbour, the list of the other neighbours. */
-  readonly #others = new Map<string, readonly string[]>();
+  readonly all: readonly string[];
+  /** Results of `except`, cached because it is called for every forwarded value. */
+  readonly #allExcept = new Map<string, readonly string[]>();
 
-  /**
-   * Calls `changed` with the added neighbours whenever there is a topology, the grid included.
-   * `earlier` is what an earlier life was told.
-   */
-  constructor(
-    node: Node,
-    changed: (added: readonly string[]) => void,
-    earlier?: readonly string[],
-  ) {
+  constructor(nodeIds: readonly string[]) {
+    this.all = nodeIds;
+  }
+
+  /** All neighbours other than `id`, which need not be a neighbour. */
+  except(id: string): readonly string[] {
+    if (!this.all.includes(id)) return this.all;
+    let others = this.#allExcept.get(id);
+    if (others === undefined) {
+      others = this.all.filter((neighbour) => neighbour !== id);
+      this.#allExcept.set(id, others);
+    }
+    return others;
+  }
+}
+
+export type TopologyListener = (neighbours: Neighbours, added: Neighbours) => void;
+
+/**
+ * Tracks the current neighbours. Maelstrom does not resend `topology` to a node that restarts, so
+ * that node uses the neighbours restored from its disk, or else falls back to the default grid.
+ */
+export class Topology {
+  readonly #node: Node;
+  readonly #onChange: TopologyListener;
+  /** Undefined until the first topology is known. */
+  #neighbours: Neighbours | undefined;
+
+  constructor(node: Node, restored: readonly string[] | undefined, onChange: TopologyListener) {
     this.#node = node;
-    this.#changed = changed;
+    this.#onChange = onChange;
     node.onUp(() => {
-      if (earlier !== undefined && !this.#areKnown) this.#set(earlier);
-      node.after(WAIT_FOR_TOPOLOGY_MS, () => {
-        if (!this.#areKnown) this.#set(grid(node.nodeIds).get(node.id) ?? []);
+      if (restored !== undefined) this.#setNeighbours(restored);
+      node.after(TOPOLOGY_TIMEOUT_MS, () => {
+        if (this.#neighbours !== undefined) return;
+        this.#setNeighbours(grid(node.nodeIds).get(node.id) ?? []);
       });
     });
   }
 
-  get names(): readonly string[] {
-    return this.#names;
-  }
-
-  /** All neighbours but `name`, if that is given and one of them. */
-  except(name?: string): readonly string[] {
-    if (name === undefined || !this.#names.includes(name)) return this.#names;
-    let others = this.#others.get(name);
-    if (others === undefined) {
-      others = this.#names.filter((neighbour) => neighbour !== name);
-      this.#others.set(name, others);
-    }
-    return others;
-  }
-
   /**
-   * Takes this node's list from a topology, `{node: [neighbour, …], …}`. Throws error 12 if
-   * malformed.
+   * Applies the `topology` field of a request, `{node: [neighbour, …], …}`, and returns the new
+   * neighbours. Throws a malformed-request error if it is invalid.
    */
-  learn(topology: unknown): void {
-    if (!isObject(topology)) throw malformed("topology must be a map of lists of names");
-    let own: readonly string[] = [];
-    for (const name of Object.keys(topology)) {
-      const list = topology[name];
-      if (!isNames(list)) throw malformed(`the neighbours of ${name} must be a list of names`);
-      if (name === this.#node.id) own = list;
+  update(topology: unknown): Neighbours {
+    if (!isObject(topology)) throw malformed("topology must map node IDs to arrays of node IDs");
+    let ownNeighbours: readonly string[] = [];
+    for (const [id, neighbours] of Object.entries(topology)) {
+      if (!isStringArray(neighbours)) {
+        throw malformed(`the neighbours of ${id} must be an array of node IDs`);
+      }
+      if (id === this.#node.id) ownNeighbours = neighbours;
     }
-    this.#set(own);
+    return this.#setNeighbours(ownNeighbours);
   }
 
-  #set(names: readonly string[]): void {
-    const given = new Set(names);
-    const known = [...given].filter((name) => this.#node.isOther(name));
-    const ignored = [...given.difference(new Set(known))].slice(0, LOGGED_AT_MOST);
-    if (ignored.length > 0) this.#node.log("warn", `Ignored as neighbours: ${ignored.join(", ")}`);
-    const before = new Set(this.#names);
-    this.#names = known;
-    this.#others.clear();
-    this.#areKnown = true;
-    this.#node.log("info", `neighbours: ${this.#names.join(", ") || "none"}`);
-    this.#changed(this.#names.filter((name) => !before.has(name)));
+  #setNeighbours(ids: readonly string[]): Neighbours {
+    const node = this.#node;
+    const unique = [...new Set(ids)];
+    const valid = unique.filter((id) => node.isOther(id));
+    const invalid = unique.filter((id) => !node.isOther(id)).slice(0, MAX_LOGGED_IDS);
+    if (invalid.length > 0) {
+      node.log(
+        "warn",
+        `Ignoring neighbours that are not peers of this node: ${invalid.join(", ")}`,
+      );
+    }
+    node.log("info", `neighbours: ${valid.join(", ") || "none"}`);
+
+    const previous = new Set(this.#neighbours?.all);
+    this.#neighbours = new Neighbours(valid);
+    this.#onChange(this.#neighbours, new Neighbours(valid.filter((id) => !previous.has(id))));
+    return this.#neighbours;
   }
 }
 
-export function isNames(list: unknown): list is readonly string[] {
-  return Array.isArray(list) && list.every((name) => typeof name === "string");
+export function isStringArray(value: unknown): value is readonly string[] {
+  return Array.isArray(value) && value.every((item) => typeof item === "string");
 }

@@ -1,45 +1,52 @@
 /**
- * A strategy decides how a node passes values on. It gets the verbs below, and says once what is to be
- * done with a value; flood.ts shows all there is to it. The server (server.ts) reads, stores and
- * answers.
+ * The interface between the server and a strategy. The server (server.ts) stores values, acknowledges
+ * them and serves reads. The strategy decides how values reach the other nodes. See
+ * strategies/flood.ts for a minimal example.
  */
 
 import { type Node } from "../node/node.ts";
-import { type Archive } from "./archive.ts";
-import { type Value, type Values } from "./values.ts";
+import { type DurableLog } from "./durable-log.ts";
+import { type Neighbours } from "./neighbours.ts";
+import { type Value, type ValueSet } from "./values.ts";
 
-/** It is called at `init`, when the node knows its name and the others. */
-export type Strategy = (verbs: Verbs) => void;
+/** Called once, on `init`, when the node knows its own ID and those of its peers. */
+export type Strategy = (context: Verbs) => void;
 
-/** `source` is a client or a node. It may send the same value twice. */
-export type ValueHandler = (value: Value, source: string) => void;
+/**
+ * Propagates a value that has already been stored and acknowledged.
+ *
+ * @param isNew False for a duplicate of a value that was handled before.
+ * @param neighbours The nodes to which the value may be forwarded.
+ * @param source The client or node that sent the value.
+ */
+export type ValueHandler = (
+  value: Value,
+  isNew: boolean,
+  neighbours: Neighbours,
+  source: string,
+) => void;
 
-/** What a strategy can say and do. */
+/** The facilities that the server provides to a strategy. */
 export interface Verbs {
   /**
-   * Sets what is done with each value that is broadcast here. It happens once the neighbours are
-   * known. If a later topology adds some, it happens again for each value, with only these for
-   * neighbours and this node for the source.
+   * Sets the handler for broadcast values. Values are held back until the topology is known. If a
+   * later topology adds neighbours, every stored value is handled again as new, with just the added
+   * neighbours and with this node as its source.
    */
   onValue(handler: ValueHandler): void;
-  /**
-   * Stores a value, and acknowledges its broadcast. Returns whether it is to be told: if it is new here, or
-   * new to those that `neighbours` gives.
-   */
-  add(value: Value): boolean;
-  /** This node's neighbours, but for one. */
-  neighbours(except?: string): readonly string[];
-  /** Tells nodes a value. They do not answer. */
-  send(names: readonly string[], value: Value): void;
-  /** Tells a node a value, and resolves when it has answered. Rejects with an RpcError. */
-  ask(name: string, value: Value): Promise<void>;
+  /** Sends a value to the given nodes, without asking for an acknowledgement. */
+  send(nodeIds: readonly string[], value: Value): void;
+  /** Sends a value to one node. Resolves on its acknowledgement, or rejects with an `RpcError`. */
+  rpc(nodeId: string, value: Value): Promise<void>;
   sleep(durationMs: number): Promise<void>;
 
-  /** For strategies with messages of their own. */
+  // For strategies with a protocol of their own:
+
   readonly node: Node;
-  readonly values: Values;
-  /** Where values outlive this process; undefined if they do not. */
-  readonly archive?: Archive | undefined;
-  /** For strategies that go by the list of nodes: no value waits for the neighbours. */
+  /** The set that clients read. */
+  readonly values: ValueSet;
+  /** Undefined if the node has no disk. */
+  readonly durableLog: DurableLog | undefined;
+  /** Declares that the strategy picks its own peers, so values need not wait for a topology. */
   ignoreTopology(): void;
 }

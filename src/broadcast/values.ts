@@ -1,168 +1,190 @@
-/** The values that a node has seen: a Set, and the bytes of the next `read_ok`. */
+/** Broadcast values: their representation, the set that stores them, and parsing from requests. */
 
 import { malformed } from "../node/errors.ts";
-import { type Body, type Message } from "../node/message.ts";
 import { memberText, withoutSpace } from "../node/json.ts";
+import { type Body, type Message } from "../node/message.ts";
 import { cutBelow } from "../node/nesting.ts";
 import { canonicalText } from "./canonical-text.ts";
 
 /**
- * A broadcast value: a number if it was written as an integer and is exact, else its JSON text
- * without white space. In both cases `${value}` is its JSON, and it has no raw control character.
+ * Any JSON value. A safe integer that was written as an integer is held as a number. Everything else
+ * is held as its JSON text without whitespace, so that it is never rounded or reformatted. Either
+ * way, `${value}` is valid JSON that contains no raw control characters.
  */
 export type Value = number | string;
 
-/**
- * The longest JSON text of a value. A message has 2 ** 20 characters of values and one value more.
- * In a push a character takes at most three bytes: so it fits in a line that a node reads.
- */
-const VALUE_LENGTH_AT_MOST = 2 ** 19;
+/** Longest value, in characters of JSON. A push that carries one still fits in an input line. */
+const MAX_VALUE_CHARS = 2 ** 19;
 
-/** How deep a value may be nested. Below LEVELS_AT_MOST, so that a `read_ok` can be read. */
-const VALUE_LEVELS_AT_MOST = 900;
+/** Deepest nesting in a value. Below the limit for messages, to leave room for the envelope. */
+const MAX_VALUE_DEPTH = 900;
 
-/** New values are turned into bytes in groups of this size, which costs less than one by one. */
-const UNWRITTEN_AT_MOST = 1024;
+/** New values are encoded in batches of this size, which is cheaper than one at a time. */
+const ENCODE_BATCH_SIZE = 1024;
 
-const FIRST_CAPACITY_BYTES = 4096;
+const INITIAL_BUFFER_BYTES = 4096;
 
-/** A UTF-16 unit takes at most three bytes of UTF-8. */
-const BYTES_PER_UNIT_AT_MOST = 3;
+/** A UTF-16 code unit takes at most three bytes in UTF-8. */
+const MAX_BYTES_PER_CHAR = 3;
 
-const COMMA = 44;
-const MINUS = 45;
-const USUAL_HEAD = ',"body":{"type":"broadcast","message":';
-const USUAL_ID = ',"msg_id":';
+const COMMA = 0x2c;
+const MINUS = 0x2d;
+const DIGIT_0 = 0x30;
+const DIGIT_9 = 0x39;
+
+const BROADCAST_BODY_PREFIX = ',"body":{"type":"broadcast","message":';
+const MSG_ID_PREFIX = ',"msg_id":';
 const INTEGER = /^(?:0|-?[1-9]\d*)$/;
 
-/** The only part of the platform that the core uses. Every host has it. */
+/** Declared here because the core is compiled without platform types. Every host provides it. */
 declare const TextEncoder: new () => {
   encodeInto(text: string, bytes: Uint8Array): { written: number };
 };
 
-export class Values {
+/**
+ * A grow-only set of values. It also keeps them encoded as UTF-8, so that a read copies bytes
+ * instead of serialising the whole set again.
+ */
+export class ValueSet {
   readonly #integers = new Set<number>();
-  /** By canonical text. */
+  /** All other values as they were first written, keyed by their canonical text. */
   readonly #texts = new Map<string, string>();
   readonly #encoder = new TextEncoder();
-  #bytes = new Uint8Array(FIRST_CAPACITY_BYTES);
-  #length = 0;
-  #unwritten: Value[] = [];
+  #buffer = new Uint8Array(INITIAL_BUFFER_BYTES);
+  #byteLength = 0;
+  /** Values that are not in the buffer yet. */
+  #unencoded: Value[] = [];
 
   get size(): number {
     return this.#integers.size + this.#texts.size;
   }
 
-  /** Adds a value. Returns false, and keeps the first spelling, if there is an equal one. */
+  /** Adds a value. Returns false if the set already has an equal one. */
   add(value: Value): boolean {
     if (typeof value === "number") {
-      const size = this.#integers.size;
-      if (this.#integers.add(value).size === size) return false;
+      // Comparing sizes takes one hash lookup, where `has` and `add` would take two.
+      const oldSize = this.#integers.size;
+      if (this.#integers.add(value).size === oldSize) return false;
     } else {
-      const canonical = canonicalText(value);
-      if (this.#texts.has(canonical)) return false;
-      this.#texts.set(canonical, value);
+      const key = canonicalText(value);
+      if (this.#texts.has(key)) return false;
+      this.#texts.set(key, value);
     }
-    this.#unwritten.push(value);
-    if (this.#unwritten.length === UNWRITTEN_AT_MOST) this.#writeDown();
+    this.#unencoded.push(value);
+    if (this.#unencoded.length === ENCODE_BATCH_SIZE) this.#encodeBatch();
     return true;
   }
 
-  /** All values, integers first. */
+  /** Yields all values, integers first. */
   *[Symbol.iterator](): Generator<Value> {
     yield* this.#integers;
     yield* this.#texts.values();
   }
 
-  /** All values as JSON, separated by commas. Valid until the next value is added. */
+  /** All values as comma-separated JSON, in insertion order. Valid until the next `add`. */
   bytes(): Uint8Array {
-    this.#writeDown();
-    return this.#bytes.subarray(0, this.#length);
+    this.#encodeBatch();
+    return this.#buffer.subarray(0, this.#byteLength);
   }
 
-  #writeDown(): void {
-    if (this.#unwritten.length === 0) return;
-    const text = this.#unwritten.join();
-    const needed = this.#length + 1 + text.length * BYTES_PER_UNIT_AT_MOST;
-    if (needed > this.#bytes.length) {
-      const larger = new Uint8Array(Math.max(needed, 2 * this.#bytes.length));
-      larger.set(this.#bytes.subarray(0, this.#length));
-      this.#bytes = larger;
-    }
-    if (this.#length > 0) this.#bytes[this.#length++] = COMMA;
-    this.#length += this.#encoder.encodeInto(text, this.#bytes.subarray(this.#length)).written;
-    this.#unwritten = [];
+  #encodeBatch(): void {
+    if (this.#unencoded.length === 0) return;
+    const json = this.#unencoded.join();
+    this.#unencoded = [];
+    this.#reserve(1 + json.length * MAX_BYTES_PER_CHAR);
+    if (this.#byteLength > 0) this.#buffer[this.#byteLength++] = COMMA;
+    const { written } = this.#encoder.encodeInto(json, this.#buffer.subarray(this.#byteLength));
+    this.#byteLength += written;
+  }
+
+  #reserve(extraBytes: number): void {
+    const needed = this.#byteLength + extraBytes;
+    if (needed <= this.#buffer.length) return;
+    const larger = new Uint8Array(Math.max(needed, 2 * this.#buffer.length));
+    larger.set(this.#buffer.subarray(0, this.#byteLength));
+    this.#buffer = larger;
   }
 }
 
-/** The value of a `broadcast`, undefined if there is none. */
-export function valueOf({ body, line }: Message): Value | undefined {
+/** Converts valid JSON text to a value. */
+export function toValue(json: string): Value {
+  const compact = withoutSpace(json);
+  const number = Number(compact);
+  return INTEGER.test(compact) && isExactInteger(number) ? number : compact;
+}
+
+/** True if a number survives a round trip through JSON as an integer, which -0 does not. */
+export function isExactInteger(number: number): boolean {
+  return Number.isSafeInteger(number) && !Object.is(number, -0);
+}
+
+/**
+ * Throws a malformed-request error if JSON text exceeds the limits for a value. Clients and peers
+ * must be held to the same limits: a node that rejected a value accepted by a peer would also reject
+ * every other value in the same push.
+ */
+export function validateValueText(json: string): void {
+  // UTF-8 cannot encode a lone surrogate, so reads would return a different value.
+  if (!json.isWellFormed()) throw malformed("value is not well-formed Unicode");
+  if (json.length > MAX_VALUE_CHARS) {
+    throw malformed(`value is longer than ${MAX_VALUE_CHARS} characters`);
+  }
+  if (cutBelow(MAX_VALUE_DEPTH, json) !== json) {
+    throw malformed(`value is nested more than ${MAX_VALUE_DEPTH} levels deep`);
+  }
+}
+
+/** Returns the `message` field of a `broadcast` request, or undefined if it is missing. */
+export function parseBroadcastValue({ body, line }: Message): Value | undefined {
   const parsed = body["message"];
-  if (typeof parsed === "number" && isExact(parsed) && endsAsUsual(line, body)) return parsed;
-  return memberOf(line, "message");
+  if (
+    typeof parsed === "number" &&
+    isExactInteger(parsed) &&
+    endsWithIntegerBroadcast(line, body)
+  ) {
+    return parsed;
+  }
+  return parseField(line, "message");
 }
 
-/** The element of an `add`, undefined if there is none. */
-export function elementOf({ line }: Message): Value | undefined {
-  return memberOf(line, "element");
+/** Returns the `element` field of an `add` request, or undefined if it is missing. */
+export function parseAddElement({ line }: Message): Value | undefined {
+  return parseField(line, "element");
 }
 
-function memberOf(line: string, name: string): Value | undefined {
-  const text = memberText(line, ["body", name]);
-  if (text === undefined) return undefined;
-  checkText(text);
-  return toValue(text);
+/** Takes a body field from the source text, since the parsed body has lost the form of its numbers. */
+function parseField(line: string, field: string): Value | undefined {
+  const json = memberText(line, ["body", field]);
+  if (json === undefined) return undefined;
+  validateValueText(json);
+  return toValue(json);
 }
 
 /**
- * Throws error 12 if a JSON text cannot be a value. Clients and nodes are held to the same: if a
- * node refused what another had accepted, it would refuse all other values of the same message.
+ * Fast path for the layout that Maelstrom and most nodes write, with or without the `msg_id`:
+ *
+ *     …,"body":{"type":"broadcast","message":7,"msg_id":1}}
+ *
+ * A match proves that the value was written as an integer, rather than as 7.0 or 7e0. It cannot be
+ * a nested or duplicate "body" key, because the last two braces close the real body and the message.
+ * This takes 50 ns, against 150 ns for a regular expression and more for `parseField`.
  */
-export function checkText(text: string): void {
-  // Half of a surrogate pair cannot be written: a read would show another value.
-  if (!text.isWellFormed()) throw malformed("a value must be well-formed text");
-  if (text.length > VALUE_LENGTH_AT_MOST) {
-    throw malformed(`a value must have at most ${VALUE_LENGTH_AT_MOST} characters`);
-  }
-  if (cutBelow(VALUE_LEVELS_AT_MOST, text) !== text) {
-    throw malformed(`a value must have at most ${VALUE_LEVELS_AT_MOST} levels`);
-  }
-}
-
-/**
- * Whether the line ends as in the spelling of Maelstrom and most nodes, with an integer as the
- * value of a broadcast. This is exact: the last two braces close the body and the message, so the
- * body that was found is the last one, which counts. It takes 50 ns. A regular expression takes
- * 150, and finding the value's text takes more.
- */
-function endsAsUsual(line: string, body: Body): boolean {
-  let at = skipDigitsBack(line, line.length - "}}".length);
+function endsWithIntegerBroadcast(line: string, body: Body): boolean {
+  let index = integerStart(line, line.length - "}}".length);
   if (body.msg_id !== undefined) {
-    if (!line.startsWith(USUAL_ID, at - USUAL_ID.length)) return false;
-    at = skipDigitsBack(line, at - USUAL_ID.length);
+    if (!line.startsWith(MSG_ID_PREFIX, index - MSG_ID_PREFIX.length)) return false;
+    index = integerStart(line, index - MSG_ID_PREFIX.length);
   }
-  return line.startsWith(USUAL_HEAD, at - USUAL_HEAD.length);
+  return line.startsWith(BROADCAST_BODY_PREFIX, index - BROADCAST_BODY_PREFIX.length);
 }
 
-/** The start of the integer that ends before `end`. */
-function skipDigitsBack(line: string, end: number): number {
-  let at = end;
-  while (isDigit(line.charCodeAt(at - 1))) at--;
-  return line.charCodeAt(at - 1) === MINUS ? at - 1 : at;
+/** Scans backwards from `end` to the start of the integer that ends there. */
+function integerStart(line: string, end: number): number {
+  let index = end;
+  while (isDigit(line.charCodeAt(index - 1))) index--;
+  return line.charCodeAt(index - 1) === MINUS ? index - 1 : index;
 }
 
 function isDigit(code: number): boolean {
-  return code >= 48 && code <= 57;
-}
-
-/** The value of a JSON text. White space is not part of it. */
-export function toValue(text: string): Value {
-  const compact = withoutSpace(text);
-  const number = Number(compact);
-  return INTEGER.test(compact) && isExact(number) ? number : compact;
-}
-
-/** Whether a number is an integer that was not rounded. */
-export function isExact(number: number): boolean {
-  return Number.isSafeInteger(number) && !Object.is(number, -0);
+  return code >= DIGIT_0 && code <= DIGIT_9;
 }

@@ -1,38 +1,23 @@
-/** Properties of a whole node: what comes in is stored as it was written, whatever comes between. */
+/** Property tests of a whole node: values keep their exact JSON, however the request is formatted. */
 
 import { expect, test } from "bun:test";
 import fc from "../support/properties.ts";
-import {
-  isStrategyName,
-  STRATEGIES,
-  type StrategyName,
-} from "../../src/broadcast/strategies/index.ts";
-import { makeNode } from "../../src/broadcast/make-node.ts";
-import { type Node } from "../../src/node/node.ts";
+import { STRATEGY_NAMES } from "../../src/broadcast/strategies/index.ts";
 import { isRecord } from "../support/json.ts";
-import { MemoryHost } from "../../src/testing/memory-host.ts";
-import { init, line, push, topology } from "../support/messages.ts";
-
-function started(strategy: StrategyName = "flood"): { host: MemoryHost; node: Node } {
-  const host = new MemoryHost("error");
-  const node = makeNode(host, { strategy });
-  node.receive(init(["n1", "n2"]));
-  node.receive(topology(["n2"]));
-  host.lines.length = 0;
-  return { host, node };
-}
+import { line, push } from "../support/messages.ts";
+import { startNode } from "./fixtures.ts";
 
 const space = fc.constantFrom("", " ", "\t", "  ");
 
-/** A broadcast with its keys in any order, white space anywhere, and keys that mean nothing. */
-const spelling = fc.record({ space, order: fc.boolean(), extra: fc.option(fc.json()) });
+/** Variations in the format of a broadcast: whitespace, key order and an unknown key. */
+const format = fc.record({ space, isReversed: fc.boolean(), extra: fc.option(fc.json()) });
 
-test("any JSON value survives broadcast and read, and goes on as it was written", () => {
+test("forwards and reads back any JSON value exactly as it was written", () => {
   fc.assert(
-    fc.property(fc.json(), spelling, (value, { space: gap, order, extra }) => {
-      const { host, node } = started();
+    fc.property(fc.json(), format, (value, { space: gap, isReversed, extra }) => {
+      const { host, node } = startNode("flood", ["n2"]);
       const members = [`"message"${gap}:${gap}${value}`, `"type":${gap}"broadcast"`];
-      if (order) members.reverse();
+      if (isReversed) members.reverse();
       if (extra !== null) members.push(`"x":${extra}`);
       const body = `{${members.join(`${gap},${gap}`)}${gap}}`;
       node.receive(`{"body":${body},"src":"c1","dest":"n1"}`);
@@ -45,63 +30,64 @@ test("any JSON value survives broadcast and read, and goes on as it was written"
   );
 });
 
-/** A string, a number or literal, or a punctuation mark of a JSON text. */
+/** One JSON token: a string, a number or literal, or a punctuation mark. */
 const TOKEN = /"(?:[^"\\]|\\.)*"|[^\s",:[\]{}]+|[,:[\]{}]/g;
 
-/** Pieces of JSON's white space. */
-const gaps = fc.array(fc.constantFrom("", " ", "\t", "\r", "\n"), { minLength: 1, maxLength: 8 });
+const paddings = fc.array(fc.constantFrom("", " ", "\t", "\r", "\n"), {
+  minLength: 1,
+  maxLength: 8,
+});
 
-/** A JSON text with these gaps between its tokens, used over and over, and around it. */
-function spread(text: string, between: readonly string[]): string {
+/** Puts whitespace around every token of a JSON text, cycling through `padding`. */
+function padTokens(text: string, padding: readonly string[]): string {
   const tokens = ["", ...(text.match(TOKEN) ?? [])];
-  return tokens.map((token, place) => token + between[place % between.length]).join("");
+  return tokens.map((token, position) => token + padding[position % padding.length]).join("");
 }
 
-/** A message to n1 whose body is this text. */
-function raw(src: string, body: string): string {
+/** A message to n1 with the given JSON text as its body. */
+function rawLine(src: string, body: string): string {
   return `{"src":"${src}","dest":"n1","body":${body}}`;
 }
 
-/** Each way in which a value can come in. `id` makes each message differ from all others. */
-const WAYS_IN: readonly ((value: string, id: number) => string)[] = [
-  (value, id) => raw("c1", `{"type":"broadcast","message":${value},"msg_id":${id}}`),
-  (value) => raw("n2", `{"type":"broadcast","message":${value}}`),
-  (value) => raw("n2", `{"type":"broadcast","g_id":${value},"message":${value}}`),
-  // Each is the first value of an incarnation.
+/** One builder for each kind of message that can carry a value. `id` must be unique. */
+const CARRIERS: readonly ((value: string, id: number) => string)[] = [
+  (value, id) => rawLine("c1", `{"type":"broadcast","message":${value},"msg_id":${id}}`),
+  (value) => rawLine("n2", `{"type":"broadcast","message":${value}}`),
+  (value) => rawLine("n2", `{"type":"broadcast","g_id":${value},"message":${value}}`),
+  // A new incarnation each time, so that index 0 is always the next one.
   (value, id) => push([["n2", id, 0, [value]]]),
 ];
 
-const STRATEGY_NAMES = Object.keys(STRATEGIES).filter(isStrategyName);
-
-test.each(STRATEGY_NAMES)("no line of %s ever holds a raw control character", (strategy) => {
+test.each(STRATEGY_NAMES)("%s never writes a raw control character", (strategy) => {
   fc.assert(
-    fc.property(fc.array(fc.tuple(fc.json(), gaps), { maxLength: 5 }), (values) => {
-      const { host, node } = started(strategy);
-      for (const [index, [value, between]] of values.entries()) {
-        const text = spread(value, between);
-        for (const [place, way] of WAYS_IN.entries()) node.receive(way(text, 10 * index + place));
-        node.receive(raw("c1", `{"type":"echo","echo":${text},"msg_id":1}`));
+    fc.property(fc.array(fc.tuple(fc.json(), paddings), { maxLength: 5 }), (values) => {
+      const { host, node } = startNode(strategy, ["n2"]);
+      for (const [index, [value, padding]] of values.entries()) {
+        const text = padTokens(value, padding);
+        for (const [position, carrier] of CARRIERS.entries())
+          node.receive(carrier(text, 10 * index + position));
+        node.receive(rawLine("c1", `{"type":"echo","echo":${text},"msg_id":1}`));
         node.receive(line("n3", { type: "broadcast", message: index }));
         node.receive(line("c1", { type: "read", msg_id: 1 }));
       }
       host.pass(2000, node);
-      for (const each of host.lines) {
+      for (const output of host.lines) {
         // oxlint-disable-next-line no-control-regex
-        expect(each).not.toMatch(/[\u0000-\u001f]/);
-        expect(isRecord(JSON.parse(each))).toBe(true);
+        expect(output).not.toMatch(/[\u0000-\u001f]/);
+        expect(isRecord(JSON.parse(output))).toBe(true);
       }
     }),
   );
 });
 
-test("values that differ in white space only are one value, by whichever way they come", () => {
-  const way = fc.constantFrom(...WAYS_IN);
-  const twice = fc.array(fc.tuple(way, gaps), { minLength: 2, maxLength: 5 });
+test("deduplicates values that differ only in whitespace, whichever message carries them", () => {
+  const carrier = fc.constantFrom(...CARRIERS);
+  const repeats = fc.array(fc.tuple(carrier, paddings), { minLength: 2, maxLength: 5 });
   fc.assert(
-    fc.property(fc.json(), twice, (value, comings) => {
-      const { host, node } = started("tree");
-      for (const [id, [wayIn, between]] of comings.entries()) {
-        node.receive(wayIn(spread(value, between), id));
+    fc.property(fc.json(), repeats, (value, arrivals) => {
+      const { host, node } = startNode("tree", ["n2"]);
+      for (const [id, [carry, padding]] of arrivals.entries()) {
+        node.receive(carry(padTokens(value, padding), id));
       }
       node.receive(line("c1", { type: "read", msg_id: 99 }));
       const body = `{"type":"read_ok","messages":[${value}],"in_reply_to":99}`;

@@ -1,51 +1,39 @@
 import { expect, test } from "bun:test";
 import { BroadcastServer } from "../../src/broadcast/server.ts";
-import { STRATEGIES, type StrategyName } from "../../src/broadcast/strategies/index.ts";
+import { STRATEGIES } from "../../src/broadcast/strategies/index.ts";
 import { Node } from "../../src/node/node.ts";
 import { MemoryHost } from "../../src/testing/memory-host.ts";
 import { init, line, message, topology } from "../support/messages.ts";
+import { startNode } from "./fixtures.ts";
 
-function started(
-  strategy: StrategyName,
-  neighbours: readonly string[] = ["n2", "n3"],
-): { host: MemoryHost; node: Node } {
-  const host = new MemoryHost();
-  const node = new Node(host);
-  new BroadcastServer(node, STRATEGIES[strategy].make);
-  node.receive(init());
-  node.receive(topology(neighbours));
-  host.take();
-  return { host, node };
-}
-
-/** What n1 asks another node with `retry`. */
-function asked(dest: string, msgId: number): unknown {
+/** The request with which `retry` forwards the value 5. */
+function request(dest: string, msgId: number): unknown {
   return message(dest, { type: "broadcast", message: 5, msg_id: msgId });
 }
 
-test("retry asks again every second, in a new request, until the neighbour answered", () => {
-  const { host, node } = started("retry");
+test("retry sends a new request every second until the neighbour acknowledges", () => {
+  const { host, node } = startNode("retry", ["n2", "n3"]);
   node.receive(line("c2", { type: "broadcast", message: 5 }));
-  expect(host.take()).toEqual([asked("n2", 1), asked("n3", 2)]);
+  expect(host.take()).toEqual([request("n2", 1), request("n3", 2)]);
   node.receive(line("n3", { type: "broadcast_ok", in_reply_to: 2 }));
   host.pass(999, node);
   expect(host.take()).toEqual([]);
   host.pass(1001, node);
-  expect(host.take()).toEqual([asked("n2", 3), asked("n2", 4)]);
+  expect(host.take()).toEqual([request("n2", 3), request("n2", 4)]);
   node.receive(line("n2", { type: "broadcast_ok", in_reply_to: 1 }));
   host.pass(60_000, node);
   expect([host.take(), host.wakeMs]).toEqual([[], Infinity]);
 });
 
 test("retry never gives up, however long a partition lasts", () => {
-  const { host, node } = started("retry", ["n2"]);
+  const { host, node } = startNode("retry", ["n2"]);
   node.receive(line("c2", { type: "broadcast", message: 5 }));
   host.pass(600_000, node);
   expect(host.take().length).toBe(601);
 });
 
-test("retry takes an error for no acknowledgement and asks again", async () => {
-  const { host, node } = started("retry", ["n2"]);
+test("retry does not treat an error reply as an acknowledgement", async () => {
+  const { host, node } = startNode("retry", ["n2"]);
   node.receive(line("c2", { type: "broadcast", message: 5 }));
   host.take();
   node.receive(line("n2", { type: "error", in_reply_to: 1, code: 11, text: "not yet" }));
@@ -54,29 +42,29 @@ test("retry takes an error for no acknowledgement and asks again", async () => {
   expect(host.take()).toEqual([message("n2", { type: "broadcast", message: 5, msg_id: 2 })]);
 });
 
-test("a broadcast with a g_id is answered by gossip_ok with the same", () => {
-  const { host, node } = started("flood", []);
+test("acknowledges a broadcast that has a g_id with gossip_ok", () => {
+  const { host, node } = startNode("flood", []);
   node.receive(line("n2", { type: "broadcast", message: 1, g_id: 7 }));
   expect(host.take()).toEqual([message("n2", { type: "gossip_ok", g_id: 7 })]);
 });
 
-test("resend tells again every second until the gossip_ok with its g_id comes from that neighbour", () => {
-  const { host, node } = started("resend");
+test("resend retries every second until that neighbour acknowledges that g_id", () => {
+  const { host, node } = startNode("resend", ["n2", "n3"]);
   node.receive(line("c2", { type: "broadcast", message: 5 }));
-  const toSecond = message("n2", { type: "broadcast", message: 5, g_id: 1 });
-  const toThird = message("n3", { type: "broadcast", message: 5, g_id: 2 });
-  expect(host.take()).toEqual([toSecond, toThird]);
+  const toN2 = message("n2", { type: "broadcast", message: 5, g_id: 1 });
+  const toN3 = message("n3", { type: "broadcast", message: 5, g_id: 2 });
+  expect(host.take()).toEqual([toN2, toN3]);
   node.receive(line("n3", { type: "gossip_ok", g_id: 2 }));
   node.receive(line("n3", { type: "gossip_ok", g_id: 1 }));
   node.receive(line("n2", { type: "gossip_ok", g_id: 77 }));
   host.pass(1000, node);
-  expect(host.take()).toEqual([toSecond]);
+  expect(host.take()).toEqual([toN2]);
   node.receive(line("n2", { type: "gossip_ok", g_id: 1 }));
   host.pass(60_000, node);
   expect([host.take(), host.wakeMs]).toEqual([[], Infinity]);
 });
 
-test("every strategy acknowledges a plain broadcast, one with a msg_id and one with a g_id", () => {
+test("every strategy stores each broadcast, and acknowledges those with a msg_id or g_id", () => {
   for (const [name, { make }] of Object.entries(STRATEGIES)) {
     const host = new MemoryHost();
     const node = new Node(host);
@@ -88,8 +76,8 @@ test("every strategy acknowledges a plain broadcast, one with a msg_id and one w
     node.receive(line("n2", { type: "broadcast", message: 2, msg_id: 8 }));
     node.receive(line("n2", { type: "broadcast", message: 3, g_id: 9 }));
     node.receive(line("c1", { type: "read", msg_id: 4 }));
-    const answers = host.take().filter((each) => /_ok/.test(JSON.stringify(each)));
-    expect([name, ...answers]).toEqual([
+    const replies = host.take().filter((sent) => /_ok/.test(JSON.stringify(sent)));
+    expect([name, ...replies]).toEqual([
       name,
       message("n2", { type: "broadcast_ok", in_reply_to: 8 }),
       message("n2", { type: "gossip_ok", g_id: 9 }),
@@ -98,12 +86,12 @@ test("every strategy acknowledges a plain broadcast, one with a msg_id and one w
   }
 });
 
-/** What n2 tells another node. */
-function told(dest: string): unknown {
+/** The message with which n2 forwards the value 5. */
+function forwarded(dest: string): unknown {
   return message(dest, { type: "broadcast", message: 5 }, "n2");
 }
 
-test("a node that never gets a topology waits a second for it, then uses the grid", () => {
+test("falls back to the grid after a second without a topology, then updates added neighbours", () => {
   const host = new MemoryHost();
   const node = new Node(host);
   new BroadcastServer(node, STRATEGIES.relay.make);
@@ -114,29 +102,28 @@ test("a node that never gets a topology waits a second for it, then uses the gri
   host.pass(999, node);
   expect(host.take()).toEqual([]);
   host.pass(1, node);
-  expect(host.take()).toEqual([told("n5"), told("n3")]);
+  expect(host.take()).toEqual([forwarded("n5"), forwarded("n3")]);
   node.receive(topology(["n3", "n4"], "n2"));
   expect(host.take()).toEqual([
-    told("n4"),
+    forwarded("n4"),
     message("c1", { type: "topology_ok", in_reply_to: 1 }, "n2"),
   ]);
 });
 
-test("storm says on stderr what it is", () => {
-  expect(started("storm").host.logged).toEqual([
-    "warn storm never falls silent: requests will time out",
+test("storm logs a warning when it starts", () => {
+  expect(startNode("storm").host.logged).toEqual([
+    "warn The storm strategy forwards every value forever. Expect requests to time out.",
   ]);
 });
 
-test("neighbours that are none are logged, and the neighbours at level info", () => {
+test("logs the neighbours, and warns about invalid ones", () => {
   const host = new MemoryHost("info");
   const node = new Node(host);
   new BroadcastServer(node, STRATEGIES.flood.make);
   node.receive(init(["n1", "n2"]));
   node.receive(topology(["n1", "n9", "n2"]));
-  expect(host.logged).toEqual([
-    "info node n1 initialized, one of 2",
-    "warn Ignored as neighbours: n1, n9",
+  expect(host.logged.slice(1)).toEqual([
+    "warn Ignoring neighbours that are not peers of this node: n1, n9",
     "info neighbours: n2",
   ]);
 });

@@ -1,17 +1,17 @@
 import { expect, test } from "bun:test";
 import fc from "../support/properties.ts";
 import { parseMessage } from "../../src/node/message.ts";
-import { toValue, type Value, valueOf, Values } from "../../src/broadcast/values.ts";
+import { toValue, type Value, parseBroadcastValue, ValueSet } from "../../src/broadcast/values.ts";
 
-function fromBody(body: string): Value | undefined {
-  return valueOf(parseMessage(`{"src":"c1","dest":"n1","body":${body}}`));
+function parseBody(body: string): Value | undefined {
+  return parseBroadcastValue(parseMessage(`{"src":"c1","dest":"n1","body":${body}}`));
 }
 
-function textOf(values: Values): string {
+function decode(values: ValueSet): string {
   return new TextDecoder().decode(values.bytes());
 }
 
-test("a plain integer is a number, in whatever order and spelling the keys come", () => {
+test("parses a plain integer as a number, whatever the key order and whitespace", () => {
   const bodies = [
     '{"type":"broadcast","message":-17,"msg_id":1}',
     '{"type":"broadcast","message":-17}',
@@ -19,14 +19,14 @@ test("a plain integer is a number, in whatever order and spelling the keys come"
     '{"type":"broadcast","msg_id":1,"message" : -17 }',
     '{"type":"broadcast","message":1.5,"message":-17,"x":1e5}',
   ];
-  for (const body of bodies) expect(fromBody(body)).toBe(-17);
+  for (const body of bodies) expect(parseBody(body)).toBe(-17);
   expect([
-    fromBody('{"type":"broadcast"}'),
-    fromBody('{"type":"broadcast","message":null}'),
+    parseBody('{"type":"broadcast"}'),
+    parseBody('{"type":"broadcast","message":null}'),
   ]).toEqual([undefined, "null"]);
 });
 
-test("what is not written like an integer, or is not exact as one, stays text", () => {
+test("keeps everything but plain safe integers as text", () => {
   const texts = [
     "1.0",
     "-0",
@@ -40,21 +40,21 @@ test("what is not written like an integer, or is not exact as one, stays text", 
     "[1]",
   ];
   for (const text of texts) {
-    expect(fromBody(`{"type":"broadcast","message":${text},"msg_id":5}`)).toBe(text);
-    expect(fromBody(`{"type":"broadcast","message":${text}}`)).toBe(text);
+    expect(parseBody(`{"type":"broadcast","message":${text},"msg_id":5}`)).toBe(text);
+    expect(parseBody(`{"type":"broadcast","message":${text}}`)).toBe(text);
   }
 });
 
-test("a body that only looks like the message's own does not count", () => {
+test("is not fooled by a decoy body at the end of the line", () => {
   const decoy = '"x":{"body":{"type":"broadcast","message":1,"msg_id":2}}';
   const line = `{"src":"c1","dest":"n1","body":{"type":"broadcast","message":1.0,"msg_id":2},${decoy}}`;
-  expect(valueOf(parseMessage(line))).toBe("1.0");
+  expect(parseBroadcastValue(parseMessage(line))).toBe("1.0");
   const quoted = String.raw`{"src":"c1","dest":"n1","bod\u0079":{"type":"broadcast","message":1.0},"a,\"body":{"type":"broadcast","message":1}}`;
-  expect(valueOf(parseMessage(quoted))).toBe("1.0");
+  expect(parseBroadcastValue(parseMessage(quoted))).toBe("1.0");
 });
 
-test("values are the same when only white space, key order and the spelling of strings differ", () => {
-  const same: readonly (readonly [string, string])[] = [
+test("deduplicates values that differ only in whitespace, key order or string escapes", () => {
+  const equalPairs: readonly (readonly [string, string])[] = [
     ['"\\u0041"', '"A"'],
     ['{"a":1,"b":[2,3]}', '{ "b" : [2, 3], "a" : 1 }'],
     ['{"2":1,"1":{"y":1,"x":2}}', '{"1":{"x":2,"y":1},"2":1}'],
@@ -63,18 +63,18 @@ test("values are the same when only white space, key order and the spelling of s
     ['"\\ud800"', '"\\uD800"'],
     ['"\\/"', '"/"'],
   ];
-  for (const [one, other] of same) {
-    const values = new Values();
-    expect([values.add(toValue(one)), values.add(toValue(other)), values.size]).toEqual([
+  for (const [original, variant] of equalPairs) {
+    const values = new ValueSet();
+    expect([values.add(toValue(original)), values.add(toValue(variant)), values.size]).toEqual([
       true,
       false,
       1,
     ]);
-    expect(textOf(values)).toBe(one);
+    expect(decode(values)).toBe(original);
   }
 });
 
-test("numbers compare as they are written", () => {
+test("compares numbers by their source text", () => {
   const texts = [
     "1",
     "1.0",
@@ -95,51 +95,50 @@ test("numbers compare as they are written", () => {
     "{}",
     '{"__proto__":{}}',
   ];
-  const values = new Values();
+  const values = new ValueSet();
   for (const text of texts) expect(values.add(toValue(text))).toBe(true);
   for (const text of texts) expect(values.add(toValue(text))).toBe(false);
-  expect(textOf(values)).toBe(texts.join());
+  expect(decode(values)).toBe(texts.join());
   expect([...values].map(String).toSorted()).toEqual(texts.toSorted());
 });
 
-test("any JSON value comes back as it was first written", () => {
+test("returns any JSON value as it was first written", () => {
   fc.assert(
     fc.property(fc.array(fc.json({ maxDepth: 5 })), (texts) => {
-      const values = new Values();
+      const values = new ValueSet();
       const first = texts.filter((text) => values.add(toValue(text)));
-      expect(textOf(values)).toBe(first.join());
+      expect(decode(values)).toBe(first.join());
     }),
   );
 });
 
-/** The dumb model: a list of canonical texts. */
-test("adding and reading in any order does as a list does", () => {
+test("behaves like a list without duplicates under any mix of adds and reads", () => {
   const text = fc.oneof(
     fc.integer({ min: -5, max: 2000 }).map(String),
     fc.constantFrom("1.0", '"é"', '"\ud83d\ude00"', '{"a":1}'),
   );
   fc.assert(
     fc.property(fc.array(fc.tuple(text, fc.boolean()), { maxLength: 300 }), (steps) => {
-      const values = new Values();
+      const values = new ValueSet();
       const model: string[] = [];
-      for (const [each, isRead] of steps) {
-        const isNew = !model.includes(each);
-        expect(values.add(toValue(each))).toBe(isNew);
-        if (isNew) model.push(each);
-        if (isRead) expect(textOf(values)).toBe(model.join());
+      for (const [json, isRead] of steps) {
+        const isNew = !model.includes(json);
+        expect(values.add(toValue(json))).toBe(isNew);
+        if (isNew) model.push(json);
+        if (isRead) expect(decode(values)).toBe(model.join());
       }
       expect(values.size).toBe(model.length);
     }),
   );
 });
 
-test("many values are read as they were added, however few reads there are", () => {
-  const values = new Values();
+test("preserves insertion order across many encoding batches", () => {
+  const values = new ValueSet();
   for (let value = 0; value < 50_000; value++) values.add(value);
-  expect(textOf(values)).toBe(Array.from({ length: 50_000 }, (_, value) => value).join());
+  expect(decode(values)).toBe(Array.from({ length: 50_000 }, (_, value) => value).join());
 });
 
-test("half of a surrogate pair is no value, but its escape is", () => {
-  expect(() => fromBody('{"type":"broadcast","message":"\ud800"}')).toThrow("well-formed");
-  expect(fromBody('{"type":"broadcast","message":"\\ud800"}')).toBe('"\\ud800"');
+test("rejects a lone surrogate, but accepts its escape sequence", () => {
+  expect(() => parseBody('{"type":"broadcast","message":"\ud800"}')).toThrow("well-formed");
+  expect(parseBody('{"type":"broadcast","message":"\\ud800"}')).toBe('"\\ud800"');
 });

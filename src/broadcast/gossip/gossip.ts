@@ -1,263 +1,322 @@
 /**
- * Anti-entropy by version vectors, after Scuttlebutt (van Renesse et al., "Efficient Reconciliation and
- * Flow Control for Anti-Entropy Protocols", 2008): finds out what another node lacks, tells it, and
- * repairs what was lost. Whom to tell, and when, is up to a strategy: direct.ts and tree.ts.
+ * Anti-entropy with version vectors, after Scuttlebutt (van Renesse et al., "Efficient
+ * Reconciliation and Flow Control for Anti-Entropy Protocols", 2008).
+ *
+ * New values travel in deltas, which are sent once. If a peer reports values that this node lacks,
+ * or an acknowledgement is overdue, the two nodes sync: they exchange version vectors, and each sends
+ * what the other is missing. Only sync requests are retried.
+ *
+ * This file is the mechanism. Which peers get deltas, and when, is decided by a `GossipPolicy`: see
+ * strategies/tree.ts and strategies/direct.ts.
  */
 
 import { malformed } from "../../node/errors.ts";
 import { type Message } from "../../node/message.ts";
 import { type Node } from "../../node/node.ts";
 import { type Verbs } from "../strategy.ts";
-import { type Log, Logs } from "./logs.ts";
+import {
+  ACK_TIMEOUT_TICKS,
+  BACKOFF_DIVISOR,
+  DEAD_TICKS,
+  EAGER_RETRY_TICKS,
+  INITIAL_RTT_MS,
+  MAX_BACKOFF_MS,
+  MAX_PUSH_CHARS,
+  MAX_SYNC_REQUEST_CHARS,
+  MAX_TICK_MS,
+  MIN_RTT_SAMPLES,
+  MIN_TICK_MS,
+  STALL_THRESHOLD_MS,
+  SUSPECT_TICKS,
+} from "./config.ts";
+import { type Log, LogStore } from "./logs.ts";
 import { Peer } from "./peer.ts";
-import { Usual } from "./usual.ts";
-import { PROTOCOL, type Push, pushText, readPush, type Run } from "./wire.ts";
+import { RttEstimator } from "./rtt-estimator.ts";
+import {
+  decodePush,
+  encodePush,
+  type LogSegment,
+  PROTOCOL,
+  type PushHeader,
+  type PushKind,
+} from "./wire.ts";
 
-/** A tick is the time within which an answer usually comes, within these bounds. */
-const TICK_AT_LEAST_MS = 250;
-const TICK_AT_MOST_MS = 3500;
-
-/** It counts until one is known. With it the first tick takes 700 ms. */
-const GUESSED_ROUND_TRIP_MS = 140;
-
-/** Of fewer round trips none may have been a long one. */
-const FEW_ROUND_TRIPS = 3;
-
-/** An acknowledgement comes within so many ticks: up, with the next batch, and down. */
-const ACK_TICKS = 3;
-
-/** Who has not answered for so many ticks seems to be dead. */
-const DEAD_TICKS = 6;
-
-/** Longest interval between retries. Leaves time to converge in Maelstrom's 10 s recovery period. */
-const MAX_BACKOFF_MS = 7000;
-
-/** Characters of the runs of a push: more than the longest run has, and they fit into a line. */
-const LENGTH_AT_MOST = 2 ** 21;
-
-/** The same of a question: who is asked may know them by then, and asks for more if not. */
-const QUESTION_LENGTH_AT_MOST = 2 ** 14;
-
-export interface Plan {
-  /** Whether this node passes on what others tell it. */
+export interface GossipPolicy {
+  /** True if deltas include values from other nodes, and not just from this node's own clients. */
   readonly relays: boolean;
-  /** How long an acknowledgement may wait for news to travel with. */
+  /** How long a peer may hold back an acknowledgement in order to piggyback it on a delta. */
   readonly ackDelayMs: number;
-  /** The root of the tree in which others may follow this node. */
-  readonly root?: () => string | undefined;
-  /** There are new values, from a client of this node or from a peer. */
-  readonly news: (source?: Peer) => void;
-  /** A peer has answered a question: messages pass both ways, and it is known what it has. */
-  readonly answered: (peer: Peer) => void;
-  readonly tick: () => void;
+  /** The tree root to advertise, if peers may adopt this node as their parent. */
+  advertisedRoot?(): string | undefined;
+  /** Called after new values were stored. `source` is undefined if they came from a client. */
+  onNewValues(source?: Peer): void;
+  /** Called on a sync response, which proves that the link works in both directions. */
+  onSynced(peer: Peer): void;
+  onTick(): void;
 }
 
 export class Gossip {
-  readonly logs: Logs;
-  readonly roundTrip: Usual = new Usual(GUESSED_ROUND_TRIP_MS);
+  /** One estimate for all peers, so that a rarely contacted peer gets a sensible timeout too. */
+  readonly rtt: RttEstimator = new RttEstimator(INITIAL_RTT_MS);
   readonly peers: Map<string, Peer> = new Map();
   readonly #node: Node;
-  readonly #plan: Plan;
-  /** When the next tick is due. */
-  #tickDueMs = Infinity;
+  readonly #policy: GossipPolicy;
+  readonly #store: LogStore;
+  #nextTickMs = Infinity;
 
-  constructor(verbs: Verbs, plan: Plan) {
-    this.logs = new Logs(verbs);
-    this.#node = verbs.node;
-    this.#plan = plan;
-    verbs.ignoreTopology();
-    verbs.onValue((value) => {
-      if (!verbs.add(value)) return;
-      this.logs.addOwn(value);
-      plan.news();
+  constructor(context: Verbs, policy: GossipPolicy) {
+    this.#node = context.node;
+    this.#policy = policy;
+    this.#store = new LogStore(context);
+    context.ignoreTopology();
+    context.onValue((value, isNew) => {
+      if (!isNew) return;
+      this.#store.appendLocal(value);
+      policy.onNewValues();
     });
     this.#node.on("push", (message) => this.#receive(message));
     this.#node.onUp(() => this.#tick());
   }
 
-  /** What this node knows of another one; nothing, if that was never spoken of. */
+  get logs(): readonly Log[] {
+    return this.#store.logs;
+  }
+
+  /** Number of values in all logs. */
+  get total(): number {
+    return this.#store.total;
+  }
+
+  /** Returns the state for a peer, creating it on first use. */
   peer(name: string): Peer {
     let peer = this.peers.get(name);
     if (peer === undefined) {
-      this.peers.set(name, (peer = new Peer(name, !this.#plan.relays, this.#node.now())));
+      // Without relaying, only the origin can notice a lost delta, so every peer must acknowledge.
+      const mustAck = !this.#policy.relays;
+      peer = new Peer(name, mustAck, this.#node.now());
+      this.peers.set(name, peer);
     }
     return peer;
   }
 
-  /** Whether there is a value to tell a peer. */
-  hasNewsFor(peer: Peer): boolean {
-    for (const log of this.logs) if (this.#isNews(log, peer)) return true;
+  // Sending
+
+  /** True if a delta to the peer would contain values. */
+  hasValuesFor(peer: Peer): boolean {
+    for (const log of this.logs) {
+      if (this.#hasUnsentValues(log, peer)) return true;
+    }
     return false;
   }
 
-  /** Whether a peer waits for an acknowledgement. */
+  /** True if the peer is waiting for this node to acknowledge values. */
   owesAck(peer: Peer): boolean {
-    for (const log of this.logs) if (this.#isAckDue(log, peer)) return true;
-    return false;
+    return this.logs.some((log) => this.#needsAck(log, peer));
   }
 
-  #isNews(log: Log, peer: Peer): boolean {
-    return peer.firstNews(log) < log.length && (this.#plan.relays || log === this.logs.own);
+  /** Sends the peer its unsent values and pending acknowledgements. An empty delta is a heartbeat. */
+  sendDelta(peer: Peer): void {
+    this.#push(peer, "delta");
   }
 
-  #isAckDue(log: Log, peer: Peer): boolean {
+  /** Starts a sync, or retries a pending one. The request resends unacknowledged values. */
+  requestSync(peer: Peer): void {
+    peer.syncWaitTicks ||= 1;
+    peer.rewindToAcked();
+    this.#push(peer, "syncRequest");
+  }
+
+  #hasUnsentValues(log: Log, peer: Peer): boolean {
+    return peer.nextIndex(log) < log.length && (this.#policy.relays || log === this.#store.local);
+  }
+
+  /** True if the peer has all of `log` but has not been informed that this node does too. */
+  #needsAck(log: Log, peer: Peer): boolean {
     if (!peer.wantsAcks || (peer.sent.get(log) ?? 0) >= log.length) return false;
     return (peer.has.get(log) ?? 0) >= log.length;
   }
 
-  /** Tells a peer what is new to it, and acknowledges what it said. Questions and answers name all logs. */
-  tell(peer: Peer, kind: Push["kind"] = "news"): void {
-    const runs: string[] = [];
-    let room = kind === "question" ? QUESTION_LENGTH_AT_MOST : LENGTH_AT_MOST;
+  #push(peer: Peer, kind: PushKind): void {
+    const segments = this.#takeSegments(peer, kind);
+    const now = this.#node.now();
+    const body = encodePush(segments, {
+      kind,
+      total: this.#policy.relays ? this.total : 0,
+      at: Math.round(now),
+      echo: peer.clockOffsetMs === undefined ? undefined : Math.round(now + peer.clockOffsetMs),
+      root: this.#policy.advertisedRoot?.(),
+      ack: peer.mustAck,
+    });
+    peer.lastSentMs = now;
+    this.#node.send(peer.name, body);
+  }
+
+  /** Encodes the segments for the next push to a peer, and records them as sent. */
+  #takeSegments(peer: Peer, kind: PushKind): string[] {
+    const segments: string[] = [];
+    let budget = kind === "syncRequest" ? MAX_SYNC_REQUEST_CHARS : MAX_PUSH_CHARS;
     for (const log of this.logs) {
       if (log.length === 0) continue;
-      if (kind === "news" && !this.#isNews(log, peer) && !this.#isAckDue(log, peer)) continue;
-      const first = peer.firstNews(log);
-      const run = first < log.length ? log.write(first) : undefined;
-      const fits = run !== undefined && run.text.length <= room;
+      if (kind === "delta" && !this.#hasUnsentValues(log, peer) && !this.#needsAck(log, peer))
+        continue;
+      const first = peer.nextIndex(log);
+      const segment = first < log.length ? log.encodeFrom(first) : undefined;
+      const fits = segment !== undefined && segment.json.length <= budget;
       if (fits) {
-        runs.push(run.text);
-        room -= run.text.length;
+        segments.push(segment.json);
+        budget -= segment.json.length;
       }
-      // Who sees that a log is longer here asks for the rest.
-      if (!fits || run.end < log.length) runs.push(log.writeLength());
-      peer.tell(log, run !== undefined);
+      // Always convey the log's full length. If values were left out, the peer syncs to get them.
+      if (!fits || segment.end < log.length) segments.push(log.encodeLength());
+      peer.recordSent(log, segment !== undefined);
     }
+    return segments;
+  }
+
+  // Receiving
+
+  #receive({ src, body }: Message): void {
+    if (!this.#node.isOther(src)) throw malformed("push is only accepted from other nodes");
+    const peer = this.peer(src);
+    if (body["v"] !== PROTOCOL) {
+      this.#onVersionMismatch(peer);
+      return;
+    }
+    const push = decodePush(body, this.#node);
+    this.#onHeader(peer, push);
+    switch (push.kind) {
+      case "delta":
+        this.#onDelta(peer, push.segments);
+        break;
+      case "syncRequest":
+        this.#onSyncRequest(peer, push.segments);
+        break;
+      case "syncResponse":
+        this.#onSyncResponse(peer, push.segments);
+        break;
+    }
+  }
+
+  #onVersionMismatch(peer: Peer): void {
+    if (peer.isIncompatible) return;
+    peer.isIncompatible = true;
+    this.#node.log(
+      "warn",
+      `Ignoring ${peer.name}: it uses a different protocol version. Run the same version of eddy on all nodes.`,
+    );
+  }
+
+  #onHeader(peer: Peer, { at, echo, total, root, ack }: PushHeader): void {
     const now = this.#node.now();
-    const total = this.#plan.relays ? this.logs.total : 0;
-    const root = this.#plan.root?.();
-    const echo = peer.aheadMs === undefined ? undefined : Math.round(now + peer.aheadMs);
-    const push = { kind, total, at: Math.round(now), echo, root, ack: peer.mustAck };
-    peer.toldMs = now;
-    this.#node.send(peer.name, pushText(runs, push));
-  }
-
-  /** Compares logs with a peer: each side finds out what it lacks, and gets it. */
-  ask(peer: Peer): void {
-    peer.silentTicks ||= 1;
-    peer.takeBack();
-    this.tell(peer, "question");
-  }
-
-  #receive(message: Message): void {
-    if (!this.#node.isOther(message.src)) throw malformed("only another node can push");
-    const peer = this.peer(message.src);
-    if (message.body["v"] !== PROTOCOL) return this.#refuse(peer);
-    const push = readPush(message.body, this.#node);
-    this.#hear(peer, push);
-    if (push.kind === "question") this.#question(peer, push.runs);
-    else if (push.kind === "answer") this.#answer(peer, push.runs);
-    else this.#news(peer, push.runs);
-  }
-
-  /** A peer runs another version, which means something else by the same words. */
-  #refuse(peer: Peer): void {
-    const text = `${peer.name} runs another version of eddy, and is not heard: all nodes must run the same`;
-    if (!peer.isForeign) this.#node.log("warn", text);
-    peer.isForeign = true;
-  }
-
-  #question(peer: Peer, runs: readonly Run[]): void {
-    if (this.#compare(peer, runs)) this.#plan.news(peer);
-    this.tell(peer, "answer");
-  }
-
-  #answer(peer: Peer, runs: readonly Run[]): void {
-    const hasNews = this.#compare(peer, runs);
-    peer.silentTicks = 0;
-    this.#plan.answered(peer);
-    if (hasNews) this.#plan.news(peer);
-  }
-
-  #news(peer: Peer, runs: readonly Run[]): void {
-    if (this.#learn(peer, runs)) this.#plan.news(peer);
-  }
-
-  /** A peer lives, and its push may show how long a round trip takes. */
-  #hear(peer: Peer, { at, echo, total, root, ack }: Push): void {
-    const now = this.#node.now();
-    peer.heardMs = now;
-    peer.aheadMs = at - now;
+    peer.lastReceivedMs = now;
+    peer.clockOffsetMs = at - now;
     peer.total = total;
     peer.root = root;
     peer.wantsAcks = ack;
-    // A late tick shows that this process stood still, and not the message.
-    const stoodStill = now > this.#tickDueMs + TICK_AT_LEAST_MS;
-    // What is echoed from an earlier life may be later than now.
-    const roundTripMs = now - (echo ?? Infinity);
-    if (roundTripMs >= 0 && !stoodStill) this.roundTrip.add(Math.min(roundTripMs, TICK_AT_MOST_MS));
+    if (echo !== undefined) this.#sampleRtt(now, echo);
   }
 
-  /** A peer tells values, and how far it has some logs. Returns whether there is anything new. */
-  #learn(peer: Peer, runs: readonly Run[]): boolean {
-    let hasNews = false;
-    for (const run of runs) {
-      const log = this.logs.logOf(run);
-      if (this.logs.add(log, run)) hasNews = true;
-      peer.says(log, run.first + run.values.length);
+  #sampleRtt(nowMs: number, echoMs: number): void {
+    // After a stall, the sample would measure the stall rather than the network.
+    if (nowMs > this.#nextTickMs + STALL_THRESHOLD_MS) return;
+    // A timestamp from the future was taken from the clock of an earlier incarnation.
+    if (echoMs > nowMs) return;
+    this.rtt.addSample(Math.min(nowMs - echoMs, MAX_TICK_MS));
+  }
+
+  #onDelta(peer: Peer, segments: readonly LogSegment[]): void {
+    if (this.#merge(peer, segments)) this.#policy.onNewValues(peer);
+  }
+
+  #onSyncRequest(peer: Peer, segments: readonly LogSegment[]): void {
+    if (this.#reconcile(peer, segments)) this.#policy.onNewValues(peer);
+    this.#push(peer, "syncResponse");
+  }
+
+  #onSyncResponse(peer: Peer, segments: readonly LogSegment[]): void {
+    const hasNewValues = this.#reconcile(peer, segments);
+    peer.syncWaitTicks = 0;
+    this.#policy.onSynced(peer);
+    if (hasNewValues) this.#policy.onNewValues(peer);
+  }
+
+  /** Merges a peer's segments and advances its version vector. Returns true if any log grew. */
+  #merge(peer: Peer, segments: readonly LogSegment[]): boolean {
+    let hasNewValues = false;
+    for (const segment of segments) {
+      const log = this.#store.logFor(segment);
+      if (this.#store.merge(log, segment)) hasNewValues = true;
+      peer.recordHas(log, segment.first + segment.values.length);
     }
-    return hasNews;
+    return hasNewValues;
   }
 
-  /** The same from a question or an answer, which have a run for each log: so it lacks all else. */
-  #compare(peer: Peer, runs: readonly Run[]): boolean {
+  /**
+   * Like `#merge`, for the complete version vector in a sync. It replaces the old one, because a peer
+   * that restarted has less than it reported before.
+   */
+  #reconcile(peer: Peer, segments: readonly LogSegment[]): boolean {
     peer.has.clear();
-    const hasNews = this.#learn(peer, runs);
-    peer.takeBack(peer.sent.keys());
-    return hasNews;
+    const hasNewValues = this.#merge(peer, segments);
+    peer.rewindToAcked(peer.sent.keys());
+    return hasNewValues;
+  }
+
+  // Timeouts and failure detection
+
+  /** True if the peer is dead, or is overdue with a sync response and has sent nothing for a tick. */
+  isSuspect(peer: Peer): boolean {
+    if (this.isDead(peer)) return true;
+    return (
+      peer.syncWaitTicks > SUSPECT_TICKS &&
+      this.#node.now() - peer.lastReceivedMs >= this.#tickMs &&
+      this.rtt.sampleCount >= MIN_RTT_SAMPLES
+    );
+  }
+
+  /** True if the peer is presumed dead. It still gets sync requests, and revives when it responds. */
+  isDead(peer: Peer): boolean {
+    return peer.syncWaitTicks > DEAD_TICKS;
   }
 
   /**
-   * Asks again who owes an answer, and who has something that is missing here. Time is counted in ticks,
-   * so that a standstill of this process is one tick, and not the silence of all others.
+   * Exponential backoff: true if a pending sync request should be retried on this tick. Intervals
+   * are powers of two, so their schedules line up and a change of interval cannot open a longer gap.
    */
-  #tick(): void {
-    const tickMs = this.#tickMs;
-    this.#tickDueMs = this.#node.now() + tickMs;
-    this.#node.after(tickMs, () => this.#tick());
-    for (const peer of this.peers.values()) {
-      if (peer.unackedTicks > 0) peer.unackedTicks++;
-      if (peer.silentTicks > 0) peer.silentTicks++;
-      if (this.#isDue(peer)) this.ask(peer);
-    }
-    this.#plan.tick();
-  }
-
-  /** Whether a peer is to be asked in this tick. */
-  #isDue(peer: Peer): boolean {
-    const isAhead = peer.isAhead(this.logs.total);
-    const patienceTicks = ACK_TICKS + Math.ceil(this.#plan.ackDelayMs / this.#tickMs);
-    if (peer.silentTicks === 0) return isAhead || peer.unackedTicks > patienceTicks;
-    return (isAhead || peer.mustAck || peer.wantsAcks) && this.isRetryDue(peer);
-  }
-
-  /**
-   * Exponential backoff: true if an unanswered request should be retried on this tick. Intervals are
-   * powers of two, so a change of interval never skips a retry that both intervals would make.
-   */
-  isRetryDue({ silentTicks }: Peer): boolean {
-    if (silentTicks < 4) return true;
-    const maxTicks = MAX_BACKOFF_MS / this.#tickMs;
-    const intervalTicks = 2 ** Math.floor(Math.log2(clamp(silentTicks / 16, 2, maxTicks)));
-    return (silentTicks - 1) % intervalTicks === 0;
-  }
-
-  /** Whether a peer has neither answered nor said anything else for a tick: it may be dead. */
-  isLate(peer: Peer): boolean {
-    const isSilent = peer.silentTicks > 2 && this.#node.now() - peer.heardMs >= this.#tickMs;
-    return this.seemsDead(peer) || (isSilent && this.roundTrip.count > FEW_ROUND_TRIPS);
-  }
-
-  /** Whether a peer has owed an answer for so long that it seems to be dead. */
-  seemsDead({ silentTicks }: Peer): boolean {
-    return silentTicks > DEAD_TICKS;
+  isRetryDue({ syncWaitTicks }: Peer): boolean {
+    if (syncWaitTicks <= EAGER_RETRY_TICKS) return true;
+    const targetTicks = clamp(syncWaitTicks / BACKOFF_DIVISOR, 2, MAX_BACKOFF_MS / this.#tickMs);
+    const intervalTicks = 2 ** Math.floor(Math.log2(targetTicks));
+    return (syncWaitTicks - 1) % intervalTicks === 0;
   }
 
   get #tickMs(): number {
-    return clamp(this.roundTrip.atMostMs, TICK_AT_LEAST_MS, TICK_AT_MOST_MS);
+    return clamp(this.rtt.timeoutMs, MIN_TICK_MS, MAX_TICK_MS);
+  }
+
+  #tick(): void {
+    const tickMs = this.#tickMs;
+    this.#nextTickMs = this.#node.now() + tickMs;
+    this.#node.after(tickMs, () => this.#tick());
+    for (const peer of this.peers.values()) {
+      if (peer.ackWaitTicks > 0) peer.ackWaitTicks++;
+      if (peer.isSyncPending) peer.syncWaitTicks++;
+      if (this.#isSyncDue(peer)) this.requestSync(peer);
+    }
+    this.#policy.onTick();
+  }
+
+  #isSyncDue(peer: Peer): boolean {
+    const isAhead = peer.isAhead(this.total);
+    if (peer.isSyncPending) {
+      // A one-off probe is not retried unless this node has a reason to reach that peer.
+      return (isAhead || peer.mustAck || peer.wantsAcks) && this.isRetryDue(peer);
+    }
+    const ackTimeoutTicks = ACK_TIMEOUT_TICKS + Math.ceil(this.#policy.ackDelayMs / this.#tickMs);
+    return isAhead || peer.ackWaitTicks > ackTimeoutTicks;
   }
 }
 
-function clamp(value: number, atLeast: number, atMost: number): number {
-  return Math.min(Math.max(value, atLeast), atMost);
+function clamp(value: number, min: number, max: number): number {
+  return Math.min(Math.max(value, min), max);
 }

@@ -1,24 +1,32 @@
 /**
- * What a node has. A value is named by its origin, a node in one incarnation, and by its index there.
- * A node keeps a log for each origin, without holes: a value that overtook an earlier one waits for
- * it. So the lengths of the logs, a version vector, say all that a node has.
+ * The replicated state: one append-only log per origin. A value is identified by its origin and its
+ * index in that origin's log. Logs have no gaps, because a value that arrives out of order is
+ * buffered until its predecessors arrive. The log lengths therefore form a version vector that
+ * describes exactly which values a node has.
  */
 
-import { type Archive, drawIncarnation } from "../archive.ts";
+import { type DurableLog, randomIncarnation } from "../durable-log.ts";
 import { type Verbs } from "../strategy.ts";
-import { type Value, type Values } from "../values.ts";
-import { type Origin, type Run, runText, valueText } from "./wire.ts";
+import { type Value, type ValueSet } from "../values.ts";
+import { MAX_SEGMENT_CHARS } from "./config.ts";
+import { encodeSegment, encodeValue, type LogSegment, type Origin } from "./wire.ts";
 
-/** Characters of a run, without its last value. What is beyond them comes with a later message. */
-const RUN_LENGTH_AT_MOST = 2 ** 19;
+export interface EncodedSegment {
+  readonly json: string;
+  /** Index of the first value. */
+  readonly first: number;
+  /** Index after the last value. */
+  readonly end: number;
+}
 
+/** The values from one origin, in the order in which it accepted them. */
 export class Log {
   readonly origin: Origin;
+  /** Values that arrived ahead of a gap, by index. */
+  readonly outOfOrder: Map<number, Value> = new Map();
   readonly #values: Value[] = [];
-  /** By index, the values that wait for an earlier one. */
-  readonly early: Map<number, Value> = new Map();
-  /** The run that was written last: most nodes are told the same. */
-  #written = { first: -1, length: 0, end: 0, text: "" };
+  /** The last result of `encodeFrom`, until the log grows. Most peers need the same segment. */
+  #cachedSegment: EncodedSegment | undefined;
 
   constructor(origin: Origin) {
     this.origin = origin;
@@ -28,98 +36,127 @@ export class Log {
     return this.#values.length;
   }
 
-  /** Takes values from an index on, and returns those that have none missing before them now. */
-  add(first: number, values: readonly Value[]): readonly Value[] {
-    const before = this.length;
+  append(value: Value): void {
+    this.#values.push(value);
+    this.#cachedSegment = undefined;
+  }
+
+  /**
+   * Merges in the values that start at index `first`. Returns the values by which the log grew,
+   * including buffered ones whose gap has now been filled.
+   */
+  merge(first: number, values: readonly Value[]): readonly Value[] {
+    const oldLength = this.length;
     let index = first;
     for (const value of values) {
-      if (index > this.length) this.early.set(index, value);
-      else if (index === this.length) {
-        this.early.delete(index);
-        this.#values.push(value);
+      if (index > this.length) {
+        this.outOfOrder.set(index, value);
+      } else if (index === this.length) {
+        this.outOfOrder.delete(index);
+        this.append(value);
       }
       index++;
     }
-    for (let next; (next = this.early.get(this.length)) !== undefined; this.#values.push(next)) {
-      this.early.delete(this.length);
-    }
-    return this.#values.slice(before);
+    this.#drainOutOfOrder();
+    return this.#values.slice(oldLength);
   }
 
-  /** The JSON of the run from an index on, and where it ends. */
-  write(first: number): { readonly text: string; readonly end: number } {
-    const { length } = this;
-    if (this.#written.first === first && this.#written.length === length) return this.#written;
-    const texts: string[] = [];
-    let room = RUN_LENGTH_AT_MOST;
+  /** Encodes the values from index `first` on, stopping early at `MAX_SEGMENT_CHARS`. */
+  encodeFrom(first: number): EncodedSegment {
+    if (this.#cachedSegment?.first === first) return this.#cachedSegment;
+    const encoded: string[] = [];
+    let chars = 0;
     for (const value of this.#values.slice(first)) {
-      if (room <= 0) break;
-      const text = valueText(value);
-      texts.push(text);
-      room -= text.length;
+      if (chars >= MAX_SEGMENT_CHARS) break;
+      const json = encodeValue(value);
+      encoded.push(json);
+      chars += json.length;
     }
-    const text = runText(this.origin, first, texts.join());
-    this.#written = { first, length, end: first + texts.length, text };
-    return this.#written;
+    const json = encodeSegment(this.origin, first, encoded.join());
+    this.#cachedSegment = { json, first, end: first + encoded.length };
+    return this.#cachedSegment;
   }
 
-  /** The JSON of a run without values, which says how long this log is. */
-  writeLength(): string {
-    return runText(this.origin, this.length, "");
+  /** Encodes an empty segment at the end of the log, which reports just its length. */
+  encodeLength(): string {
+    return encodeSegment(this.origin, this.length, "");
+  }
+
+  #drainOutOfOrder(): void {
+    for (;;) {
+      const next = this.outOfOrder.get(this.length);
+      if (next === undefined) return;
+      this.outOfOrder.delete(this.length);
+      this.append(next);
+    }
   }
 }
 
-export class Logs {
-  /** What this node's own clients have said since it started. */
-  readonly own: Log;
-  /** How many values this node has, in all logs. */
+/** All of a node's logs. Keeps the set that clients read, and the disk, in step with them. */
+export class LogStore {
+  /** Every log, in order of creation. */
+  readonly logs: Log[] = [];
+  /** The log of values that this incarnation accepted from its own clients. */
+  readonly local: Log;
+  /** Sum of the lengths of all logs. */
   total = 0;
-  readonly #logs = new Map<string, Log>();
-  readonly #values: Values;
-  readonly #archive: Archive | undefined;
+  readonly #logsByOrigin = new Map<string, Log>();
+  readonly #values: ValueSet;
+  readonly #durableLog: DurableLog | undefined;
 
-  /** Begins with what the archive has of earlier lives, under the names that it had there. */
-  constructor({ node, values, archive }: Verbs) {
+  /** Restores the logs of earlier incarnations from disk, if the node has one. */
+  constructor({ node, values, durableLog }: Verbs) {
     this.#values = values;
-    for (const run of archive?.takeRestored() ?? []) this.add(this.logOf(run), run);
-    this.#archive = archive;
-    const incarnation = archive?.incarnation ?? drawIncarnation(node);
-    this.own = this.logOf({ name: node.id, incarnation });
-    // Earlier versions kept values behind a hole. It may never be filled, so they get new names.
-    for (const { early } of this.#logs.values()) {
-      for (const value of early.values()) {
-        if (!values.add(value)) continue;
-        archive?.keepOwn(value);
-        this.addOwn(value);
-      }
+    for (const segment of durableLog?.takeRestored() ?? []) {
+      this.merge(this.logFor(segment), segment);
     }
+    // Assigned only now, so that restored segments are not written back to disk.
+    this.#durableLog = durableLog;
+    const incarnation = durableLog?.incarnation ?? randomIncarnation(node);
+    this.local = this.logFor({ name: node.id, incarnation });
+    this.#adoptStrandedValues();
   }
 
-  [Symbol.iterator](): Iterator<Log> {
-    return this.#logs.values();
-  }
-
-  logOf({ name, incarnation }: Origin): Log {
+  /** Returns the log of an origin, creating it on first use. */
+  logFor({ name, incarnation }: Origin): Log {
     const key = `${incarnation} ${name}`;
-    let log = this.#logs.get(key);
-    if (log === undefined) this.#logs.set(key, (log = new Log({ name, incarnation })));
+    let log = this.#logsByOrigin.get(key);
+    if (log === undefined) {
+      log = new Log({ name, incarnation });
+      this.#logsByOrigin.set(key, log);
+      this.logs.push(log);
+    }
     return log;
   }
 
-  /** Names a value of this node's own client; it is stored already. */
-  addOwn(value: Value): void {
-    this.own.add(this.own.length, [value]);
+  /** Appends to the local log. The caller has already stored and persisted the value. */
+  appendLocal(value: Value): void {
+    this.local.append(value);
     this.total++;
   }
 
-  /** Takes what another node has told, and returns whether the log has grown. */
-  add(log: Log, { first, values }: Run): boolean {
-    const from = log.length;
-    const added = log.add(first, values);
-    if (added.length === 0) return false;
-    this.total += added.length;
-    for (const value of added) this.#values.add(value);
-    this.#archive?.keep({ ...log.origin, first: from, values: added });
+  /** Merges a segment into its log, and stores and persists what is new. True if the log grew. */
+  merge(log: Log, { first, values }: LogSegment): boolean {
+    const oldLength = log.length;
+    const appended = log.merge(first, values);
+    if (appended.length === 0) return false;
+    this.total += appended.length;
+    for (const value of appended) this.#values.add(value);
+    this.#durableLog?.appendSegment({ ...log.origin, first: oldLength, values: appended });
     return true;
+  }
+
+  /**
+   * Data directories from older releases can contain values beyond a gap. The gap may never be
+   * filled, so these values are republished in the local log.
+   */
+  #adoptStrandedValues(): void {
+    for (const log of this.logs) {
+      for (const value of log.outOfOrder.values()) {
+        if (!this.#values.add(value)) continue;
+        this.#durableLog?.appendLocal(value);
+        this.appendLocal(value);
+      }
+    }
   }
 }

@@ -1,83 +1,93 @@
-/** What a node knows of another one. */
-
 import { type Log } from "./logs.ts";
 
+/** This node's view of another node: its replication progress and its liveness. */
 export class Peer {
   readonly name: string;
-  /** How many values of each log it was sent, or told that this node has. */
+
+  /** The length of each log as last sent to the peer. Optimistic: the push may have been lost. */
   readonly sent: Map<Log, number> = new Map();
-  /** How many values of each log it has said that it has. */
+  /** The peer's version vector: the length of each log that it has reported having. */
   readonly has: Map<Log, number> = new Map();
-  /** How many values it has in all, as it said last. */
+  /** The total that the peer reported in its last push. */
   total = 0;
-  /** The root of its tree, if others may follow it there. */
+  /** The root that the peer advertised in its last push. Undefined if it cannot be a parent. */
   root: string | undefined;
-  /** Whether it is to acknowledge what it is told. */
+
+  /** True if this node expects the peer to acknowledge values. */
   mustAck: boolean;
-  /** Whether it wants this node to acknowledge what it says. */
+  /** True if the peer expects this node to acknowledge values. */
   wantsAcks = false;
-  /** For how many ticks it has owed an acknowledgement; 0 if it owes none. */
-  unackedTicks = 0;
-  /** For how many ticks it has owed an answer to a question; 0 if it owes none. */
-  silentTicks = 0;
-  /** When this node last heard it. */
-  heardMs: number;
-  /** When this node last told it something. */
-  toldMs: number;
-  /** Whether it runs another version. */
-  isForeign = false;
-  /** How far its clock was ahead of this node's when its last push came; undefined until then. */
-  aheadMs: number | undefined;
-  /** Logs of which it has not acknowledged all that it was sent. */
-  readonly #unacked = new Set<Log>();
-  /** Logs of which it may have more than this node. */
-  readonly #longer = new Set<Log>();
+  /** Ticks spent waiting for an acknowledgement, counting the current one. 0 if none is pending. */
+  ackWaitTicks = 0;
+  /** Ticks spent waiting for a sync response, counting the current one. 0 if none is pending. */
+  syncWaitTicks = 0;
+
+  lastReceivedMs: number;
+  lastSentMs: number;
+  /** The timestamp of the peer's last push, minus the local time at which it arrived. */
+  clockOffsetMs: number | undefined;
+  /** True once the peer has sent a push of another protocol version. */
+  isIncompatible = false;
+
+  /** Logs with values that were sent to the peer and not yet acknowledged. */
+  readonly #unackedLogs = new Set<Log>();
+  /** Logs that may be longer at the peer than here. Saves `isAhead` from scanning every log. */
+  readonly #longerLogs = new Set<Log>();
 
   constructor(name: string, mustAck: boolean, nowMs: number) {
     this.name = name;
     this.mustAck = mustAck;
-    this.heardMs = nowMs;
-    this.toldMs = nowMs;
+    this.lastReceivedMs = nowMs;
+    this.lastSentMs = nowMs;
   }
 
-  /** Notes that it is told how far this node has a log, and whether that brings it values. */
-  tell(log: Log, hasValues: boolean): void {
-    this.sent.set(log, log.length);
-    if (!hasValues || !this.mustAck) return;
-    this.#unacked.add(log);
-    this.unackedTicks ||= 1;
+  /** True while a sync request to the peer is unanswered. */
+  get isSyncPending(): boolean {
+    return this.syncWaitTicks > 0;
   }
 
-  /** Notes how many values of a log it says that it has. */
-  says(log: Log, length: number): void {
-    if (length <= (this.has.get(log) ?? 0)) return;
-    this.has.set(log, length);
-    if (length > log.length) this.#longer.add(log);
-    if (!this.#unacked.has(log)) return;
-    if (length >= (this.sent.get(log) ?? 0)) this.#unacked.delete(log);
-    this.unackedTicks = Math.min(this.#unacked.size, 1);
-    this.silentTicks = 0;
-  }
-
-  /** What it was sent and has not said that it has may be lost. If it is still on its way, it comes twice. */
-  takeBack(logs: Iterable<Log> = this.#unacked): void {
-    for (const log of logs) this.sent.set(log, this.has.get(log) ?? 0);
-    this.#unacked.clear();
-    this.unackedTicks = 0;
-  }
-
-  /** The index of the first value of a log that it may lack. */
-  firstNews(log: Log): number {
+  /** Index of the first value in `log` that the peer neither has nor was sent. */
+  nextIndex(log: Log): number {
     return Math.max(this.sent.get(log) ?? 0, this.has.get(log) ?? 0);
   }
 
-  /** Whether it has a value that this node, which has so many in all, lacks. */
-  isAhead(total: number): boolean {
-    if (this.total > total) return true;
-    for (const log of this.#longer) {
+  /** True if the peer has reported values that this node lacks. */
+  isAhead(localTotal: number): boolean {
+    if (this.total > localTotal) return true;
+    for (const log of this.#longerLogs) {
       if ((this.has.get(log) ?? 0) > log.length) return true;
-      this.#longer.delete(log);
+      this.#longerLogs.delete(log);
     }
     return false;
+  }
+
+  /** Records that a push covered `log`, either with values or with just its length. */
+  recordSent(log: Log, hadValues: boolean): void {
+    this.sent.set(log, log.length);
+    if (!hadValues || !this.mustAck) return;
+    this.#unackedLogs.add(log);
+    this.ackWaitTicks ||= 1;
+  }
+
+  /** Records that the peer has the first `length` values of `log`, which also acknowledges them. */
+  recordHas(log: Log, length: number): void {
+    if (length <= (this.has.get(log) ?? 0)) return;
+    this.has.set(log, length);
+    if (length > log.length) this.#longerLogs.add(log);
+    if (!this.#unackedLogs.has(log)) return;
+    if (length >= (this.sent.get(log) ?? 0)) this.#unackedLogs.delete(log);
+    // Progress shows that the link works in both directions, so both timeouts start over.
+    this.ackWaitTicks = this.#unackedLogs.size > 0 ? 1 : 0;
+    this.syncWaitTicks = 0;
+  }
+
+  /**
+   * Treats the unacknowledged values in `logs` as lost, so that the next push resends them. Any that
+   * were still in flight arrive twice, which is harmless.
+   */
+  rewindToAcked(logs: Iterable<Log> = this.#unackedLogs): void {
+    for (const log of logs) this.sent.set(log, this.has.get(log) ?? 0);
+    this.#unackedLogs.clear();
+    this.ackWaitTicks = 0;
   }
 }

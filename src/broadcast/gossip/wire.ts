@@ -1,73 +1,86 @@
 /**
- * What nodes tell each other, and the one place where it is checked. There is one message:
+ * Encoding and validation of the gossip protocol's only message type, `push`:
  *
  *     {"type":"push","v":2,"runs":[["n3",4711,40,[7,9]],["n8",1234,2,[]]],"total":44,"at":91407,"ask":true}
  *
- * - `runs`: how far the sender has some logs. It has 42 values of n3 in its incarnation 4711; the last
- *   two are 7 and 9. It has two values of n8, which this receiver needs not be told.
- * - `ask`: answer with all that you have. The answer has `re`. Both have a run for each log.
- * - `total`: how many values the sender has in all logs.
- * - `at`: the clock of the sender. `echo`: that of the receiver in its last push, and the time since then.
- * - `root`: of which tree the receiver becomes a part, if it takes the sender for its parent.
- * - `ack`: acknowledge what I tell you. In a tree a node says that to its parent.
+ * - `runs`: log segments, as `[node, incarnation, first index, values]`. This sender has 42 values
+ *   from incarnation 4711 of n3, of which the last two are 7 and 9. The second segment is empty, and
+ *   only reports that the sender has two values from n8.
+ * - `ask` marks a sync request and `re` a sync response. A push with neither is a delta.
+ * - `total`, `at`, `echo`, `root` and `ack`: see `PushHeader`.
  *
- * An integer travels as it is, any other value as a string that holds its JSON, so that none is
- * rounded. Unknown keys are ignored. A message with a wrong run or number is refused as a whole.
+ * Integers are sent as numbers. Any other value is sent as a string containing its JSON, so that
+ * parsing cannot round it. Unknown keys are ignored. One invalid field rejects the whole push.
  */
 
 import { malformed } from "../../node/errors.ts";
 import { type Body } from "../../node/message.ts";
 import { type Node } from "../../node/node.ts";
-import { checkText, isExact, toValue, type Value } from "../values.ts";
+import { isExactInteger, toValue, validateValueText, type Value } from "../values.ts";
 
-/** Whoever changes what a push means counts on: a node listens to no other number. */
+/** Bump this when the meaning of a push changes. Nodes ignore pushes of any other version. */
 export const PROTOCOL = 2;
 
-/** A node in one of its lives. */
+/** One incarnation of a node, that is, one process from start to exit. */
 export interface Origin {
   readonly name: string;
-  /** The number of the life, which the node drew when it started. */
+  /** Chosen at random when the process starts. */
   readonly incarnation: number;
 }
 
-/** Consecutive values of one origin. */
-export interface Run extends Origin {
-  /** The index of the first value. */
+/** Consecutive values from one origin's log. */
+export interface LogSegment extends Origin {
+  /** Index of the first value in the log. */
   readonly first: number;
   readonly values: readonly Value[];
 }
 
-export interface Push {
-  readonly kind: "news" | "question" | "answer";
-  readonly runs: readonly Run[];
+/**
+ * A delta covers only the logs with something new to report. A sync request and its response cover
+ * every non-empty log, so each carries the sender's complete version vector.
+ */
+export type PushKind = "delta" | "syncRequest" | "syncResponse";
+
+export interface PushHeader {
+  readonly kind: PushKind;
+  /** Number of values in all of the sender's logs, or 0 if it does not relay values. */
   readonly total: number;
+  /** The sender's clock, in ms. */
   readonly at: number;
+  /** The last `at` that the sender received, plus the time since then. Yields an RTT sample. */
   readonly echo: number | undefined;
+  /** Root of the tree that the receiver would join by adopting the sender as its parent. */
   readonly root: string | undefined;
+  /** True if the sender wants its values acknowledged. In a tree, children set this. */
   readonly ack: boolean;
 }
 
-/** `runs` are texts of `runText`. */
-export function pushText(runs: readonly string[], push: Omit<Push, "runs">): string {
-  const { kind, total, at, echo, root, ack } = push;
-  let text = `{"type":"push","v":${PROTOCOL},"runs":[${runs.join()}],"total":${total},"at":${at}`;
-  if (kind !== "news") text += kind === "question" ? ',"ask":true' : ',"re":true';
-  if (echo !== undefined) text += `,"echo":${echo}`;
-  if (root !== undefined) text += `,"root":${JSON.stringify(root)}`;
-  if (ack) text += ',"ack":true';
-  return `${text}}`;
+export interface Push extends PushHeader {
+  readonly segments: readonly LogSegment[];
 }
 
-/** Throws error 12 if the push is malformed. */
-export function readPush(body: Body, node: Node): Push {
+/** Encodes the body of a push from results of `encodeSegment`. */
+export function encodePush(segments: readonly string[], header: PushHeader): string {
+  const { kind, total, at, echo, root, ack } = header;
+  let json = `{"type":"push","v":${PROTOCOL},"runs":[${segments.join()}],"total":${total},"at":${at}`;
+  if (kind === "syncRequest") json += ',"ask":true';
+  if (kind === "syncResponse") json += ',"re":true';
+  if (echo !== undefined) json += `,"echo":${echo}`;
+  if (root !== undefined) json += `,"root":${JSON.stringify(root)}`;
+  if (ack) json += ',"ack":true';
+  return `${json}}`;
+}
+
+/** Throws a malformed-request error if the push is invalid. */
+export function decodePush(body: Body, node: Node): Push {
   const { runs, total, at, echo, root } = body;
-  if (!Array.isArray(runs)) throw malformed("runs must be a list");
-  if (!isCount(total) || !isCount(at) || (echo !== undefined && !isCount(echo))) {
-    throw malformed("total, at and echo must be counts");
+  if (!Array.isArray(runs)) throw malformed("runs must be an array");
+  if (!isUint(total) || !isUint(at) || (echo !== undefined && !isUint(echo))) {
+    throw malformed("total, at and echo must be non-negative integers");
   }
   return {
-    kind: body["ask"] === true ? "question" : body["re"] === true ? "answer" : "news",
-    runs: runs.map((run: unknown) => readRun(run, node)),
+    kind: decodeKind(body),
+    segments: runs.map((segment: unknown) => decodeSegment(segment, node)),
     total,
     at,
     echo,
@@ -76,38 +89,47 @@ export function readPush(body: Body, node: Node): Push {
   };
 }
 
-/** Reads what `runText` writes. Throws error 12 if it is malformed. */
-export function readRun(run: unknown, node: Node): Run {
-  const [name, incarnation, first, values]: unknown[] = Array.isArray(run) ? run : [];
-  if (typeof name !== "string" || !node.isNode(name)) throw malformed("a run must be of a node");
-  if (!isCount(incarnation) || !isCount(first) || !Array.isArray(values)) {
-    throw malformed("a run must be [name, incarnation, first, values]");
+function decodeKind(body: Body): PushKind {
+  if (body["ask"] === true) return "syncRequest";
+  if (body["re"] === true) return "syncResponse";
+  return "delta";
+}
+
+/** Encodes a segment. `values` holds results of `encodeValue`, separated by commas. */
+export function encodeSegment(origin: Origin, first: number, values: string): string {
+  return `[${JSON.stringify(origin.name)},${origin.incarnation},${first},[${values}]]`;
+}
+
+/** Throws a malformed-request error if the segment is invalid. */
+export function decodeSegment(segment: unknown, node: Node): LogSegment {
+  const [name, incarnation, first, values]: unknown[] = Array.isArray(segment) ? segment : [];
+  if (typeof name !== "string" || !node.isNode(name)) {
+    throw malformed("a log segment must start with the ID of a node in this cluster");
   }
-  return { name, incarnation, first, values: values.map(readValue) };
+  if (!isUint(incarnation) || !isUint(first) || !Array.isArray(values)) {
+    throw malformed("a log segment must be [node, incarnation, first index, values]");
+  }
+  return { name, incarnation, first, values: values.map(decodeValue) };
 }
 
-/** `values` are texts of `valueText`. */
-export function runText({ name, incarnation }: Origin, first: number, values: string): string {
-  return `[${JSON.stringify(name)},${incarnation},${first},[${values}]]`;
+export function encodeValue(value: Value): string {
+  return typeof value === "number" ? `${value}` : JSON.stringify(value);
 }
 
-/** Reads what `valueText` writes. Throws error 12 if it is malformed. */
-export function readValue(value: unknown): Value {
-  if (typeof value === "number" && isExact(value)) return value;
-  if (typeof value !== "string") throw malformed("a value must be an integer or a text of JSON");
-  checkText(value);
+/** Throws a malformed-request error if the value is invalid. */
+export function decodeValue(value: unknown): Value {
+  if (typeof value === "number" && isExactInteger(value)) return value;
+  if (typeof value !== "string") throw malformed("a value must be an integer or a string of JSON");
+  validateValueText(value);
   try {
     JSON.parse(value);
   } catch {
-    throw malformed("a value's text must be JSON");
+    throw malformed("a string value must contain valid JSON");
   }
   return toValue(value);
 }
 
-export function valueText(value: Value): string {
-  return typeof value === "number" ? `${value}` : JSON.stringify(value);
-}
-
-export function isCount(value: unknown): value is number {
+/** True for a non-negative safe integer. */
+export function isUint(value: unknown): value is number {
   return typeof value === "number" && Number.isSafeInteger(value) && value >= 0;
 }

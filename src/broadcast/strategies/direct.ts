@@ -1,42 +1,60 @@
 /**
- * Direct mail: each node sends its own values to every other node at once, and nobody passes values on.
- * This has the lowest latency. If a node dies before it has reached all others, comparisons spread
- * its values.
+ * Direct mail: each node sends its clients' values straight to every other node, and nothing is
+ * relayed. One hop gives the lowest possible latency. If a node crashes after reaching only some of
+ * its peers, periodic anti-entropy spreads its values to the rest.
  */
 
-import { Gossip } from "../gossip/gossip.ts";
+import { type Node } from "../../node/node.ts";
+import { ANTI_ENTROPY_INTERVAL_MS, DIRECT_ACK_DELAY_MS } from "../gossip/config.ts";
+import { Gossip, type GossipPolicy } from "../gossip/gossip.ts";
 import { type Peer } from "../gossip/peer.ts";
-import { type Strategy } from "../strategy.ts";
+import { type Verbs } from "../strategy.ts";
 
-/** An acknowledgement waits for so long for a value to travel with. */
-const ACK_DELAY_MS = 3000;
+/** Starts the strategy. Returns the protocol state, for tests that inspect it. */
+export function direct(context: Verbs): Gossip {
+  return new DirectMail(context).gossip;
+}
 
-const COMPARE_MS = 6000;
+class DirectMail implements GossipPolicy {
+  readonly relays = false;
+  readonly ackDelayMs = DIRECT_ACK_DELAY_MS;
+  readonly gossip: Gossip;
+  readonly #node: Node;
+  readonly #peers: readonly Peer[];
+  #lastAntiEntropyMs: number;
 
-export const direct: Strategy = (verbs) => {
-  const { node } = verbs;
-  const gossip = new Gossip(verbs, {
-    relays: false,
-    ackDelayMs: ACK_DELAY_MS,
-    news(source) {
-      if (source === undefined) others.forEach(tell);
-    },
-    answered: tell,
-    tick() {
-      const now = node.now();
-      for (const peer of others) {
-        if (now - peer.toldMs > ACK_DELAY_MS && gossip.owesAck(peer)) gossip.tell(peer);
-      }
-      if (now - comparedMs < COMPARE_MS) return;
-      comparedMs = now;
-      const peer = others[node.random() % others.length];
-      if (peer !== undefined) gossip.ask(peer);
-    },
-  });
-  const others = node.nodeIds.filter((name) => name !== node.id).map((name) => gossip.peer(name));
-  let comparedMs = node.now();
-
-  function tell(peer: Peer): void {
-    if (!gossip.seemsDead(peer) && gossip.hasNewsFor(peer)) gossip.tell(peer);
+  constructor(context: Verbs) {
+    const { node } = context;
+    this.#node = node;
+    this.gossip = new Gossip(context, this);
+    this.#peers = node.nodeIds.filter((id) => id !== node.id).map((id) => this.gossip.peer(id));
+    this.#lastAntiEntropyMs = node.now();
   }
-};
+
+  onNewValues(source?: Peer): void {
+    if (source !== undefined) return;
+    for (const peer of this.#peers) this.#sendValues(peer);
+  }
+
+  onSynced(peer: Peer): void {
+    this.#sendValues(peer);
+  }
+
+  onTick(): void {
+    const now = this.#node.now();
+    // Send the acknowledgements that found no value to piggyback on.
+    for (const peer of this.#peers) {
+      const isIdle = now - peer.lastSentMs > DIRECT_ACK_DELAY_MS;
+      if (isIdle && this.gossip.owesAck(peer)) this.gossip.sendDelta(peer);
+    }
+    if (now - this.#lastAntiEntropyMs >= ANTI_ENTROPY_INTERVAL_MS) {
+      this.#lastAntiEntropyMs = now;
+      const randomPeer = this.#peers[this.#node.random() % this.#peers.length];
+      if (randomPeer !== undefined) this.gossip.requestSync(randomPeer);
+    }
+  }
+
+  #sendValues(peer: Peer): void {
+    if (!this.gossip.isDead(peer) && this.gossip.hasValuesFor(peer)) this.gossip.sendDelta(peer);
+  }
+}

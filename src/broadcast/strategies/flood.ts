@@ -1,7 +1,8 @@
 import { type Strategy } from "../strategy.ts";
 
-/** Tell all neighbours when it is new. */
-export const flood: Strategy = ({ onValue, add, neighbours, send }) =>
-  onValue((value) => {
-    if (add(value)) send(neighbours(), value);
+/** Forwards a value to all neighbours the first time it is seen. */
+export const flood: Strategy = ({ onValue, send }) => {
+  onValue((value, isNew, neighbours) => {
+    if (isNew) send(neighbours.all, value);
   });
+};

@@ -1,7 +1,6 @@
-/** The strategies by name, in the order of the chapter. */
+/** The strategies by name. The first six follow the broadcast chapter of Maelstrom's tutorial. */
 
 import { type Verbs } from "../strategy.ts";
-import { type TreeOptions } from "./tree.ts";
 import { direct } from "./direct.ts";
 import { flood } from "./flood.ts";
 import { local } from "./local.ts";
@@ -9,26 +8,27 @@ import { relay } from "./relay.ts";
 import { resend } from "./resend.ts";
 import { retry } from "./retry.ts";
 import { storm } from "./storm.ts";
-import { tree } from "./tree.ts";
+import { tree, type TreeOptions } from "./tree.ts";
 
 export type StrategyName =
   "local" | "storm" | "flood" | "relay" | "retry" | "resend" | "direct" | "tree";
 
-interface NamedStrategy {
-  /** The options are those of `tree`; the others ignore them. */
-  readonly make: (verbs: Verbs, options?: TreeOptions) => void;
+interface StrategyEntry {
+  /** Starts the strategy. Only `tree` uses the options. */
+  readonly make: (context: Verbs, options?: TreeOptions) => void;
+  /** One-line description, for `--help` and the web UI. */
   readonly summary: string;
 }
 
-export const STRATEGIES: Readonly<Record<StrategyName, NamedStrategy>> = {
-  local: { make: local, summary: "store and read, no communication" },
-  storm: { make: storm, summary: "tell all neighbours, always; never falls silent" },
-  flood: { make: flood, summary: "tell all neighbours when it is new" },
-  relay: { make: relay, summary: "flood, but not back to the sender" },
-  retry: { make: retry, summary: "relay, again until each neighbour answered" },
-  resend: { make: resend, summary: "as retry, in the format of the chapter's gossip" },
-  direct: { make: direct, summary: "tell every node at once; comparisons repair" },
-  tree: { make: tree, summary: "batches down a tree that heals itself" },
+export const STRATEGIES: Readonly<Record<StrategyName, StrategyEntry>> = {
+  local: { make: local, summary: "store values locally, without gossip" },
+  storm: { make: storm, summary: "forward everything, even duplicates; never stops" },
+  flood: { make: flood, summary: "forward new values to all neighbours" },
+  relay: { make: relay, summary: "like flood, but skip the sender" },
+  retry: { make: retry, summary: "like relay, but retry until acknowledged" },
+  resend: { make: resend, summary: "like retry, using g_id and gossip_ok messages" },
+  direct: { make: direct, summary: "send straight to every node, with anti-entropy" },
+  tree: { make: tree, summary: "send batches down a self-healing tree" },
 };
 
 export const DEFAULT_STRATEGY: StrategyName = "tree";

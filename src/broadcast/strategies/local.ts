@@ -1,4 +1,7 @@
 import { type Strategy } from "../strategy.ts";
 
-/** Store and read, no communication: almost everything is lost. The chapter's first server. */
-export const local: Strategy = ({ onValue, add }) => onValue((value) => add(value));
+/**
+ * No gossip. The server stores each value and nothing forwards it, so it stays on the node that
+ * received it. This is the first step in Maelstrom's tutorial.
+ */
+export const local: Strategy = () => {};

@@ -1,9 +1,11 @@
 import { type Strategy } from "../strategy.ts";
 
 /**
- * Flood, but not back to the sender: fewer messages, and still nothing that survives a partition.
+ * Like `flood`, but skips the sender, which already has the value. That saves messages, but a lost
+ * message is still never resent.
  */
-export const relay: Strategy = ({ onValue, add, neighbours, send }) =>
-  onValue((value, source) => {
-    if (add(value)) send(neighbours(source), value);
+export const relay: Strategy = ({ onValue, send }) => {
+  onValue((value, isNew, neighbours, source) => {
+    if (isNew) send(neighbours.except(source), value);
   });
+};

@@ -1,29 +1,33 @@
 import { type Strategy } from "../strategy.ts";
+import { type Value } from "../values.ts";
 import { RETRY_MS } from "./retry.ts";
 
 /**
- * The chapter's gossip in Clojure: like `retry`, with an id of its own instead of an RPC's, and
- * `gossip_ok` for an answer.
+ * Like `retry`, in the message format of the tutorial's Clojure node: a broadcast carries a `g_id`
+ * instead of a `msg_id`, and is acknowledged with `gossip_ok`.
  */
-export const resend: Strategy = ({ node, onValue, add, neighbours, sleep }) => {
-  /** By id the neighbour that has not answered yet. */
-  const unanswered = new Map<number, string>();
+export const resend: Strategy = ({ node, onValue, sleep }) => {
+  /** The recipient of each unacknowledged message, by `g_id`. */
+  const unacked = new Map<number, string>();
   let lastId = 0;
+
+  async function sendUntilAcked(neighbour: string, value: Value): Promise<void> {
+    const id = ++lastId;
+    const body = `{"type":"broadcast","message":${value},"g_id":${id}}`;
+    unacked.set(id, neighbour);
+    while (unacked.has(id)) {
+      node.send(neighbour, body);
+      await sleep(RETRY_MS);
+    }
+  }
 
   node.on("gossip_ok", ({ src, body }) => {
     const id = Number(body["g_id"]);
-    if (unanswered.get(id) === src) unanswered.delete(id);
+    if (unacked.get(id) === src) unacked.delete(id);
   });
 
-  const tell = async (name: string, body: string, id: number): Promise<void> => {
-    for (unanswered.set(id, name); unanswered.has(id); await sleep(RETRY_MS)) node.send(name, body);
-  };
-
-  onValue((value, source) => {
-    if (!add(value)) return;
-    for (const name of neighbours(source)) {
-      const id = ++lastId;
-      void tell(name, `{"type":"broadcast","message":${value},"g_id":${id}}`, id);
-    }
+  onValue((value, isNew, neighbours, source) => {
+    if (!isNew) return;
+    for (const neighbour of neighbours.except(source)) void sendUntilAcked(neighbour, value);
   });
 };

@@ -1,23 +1,21 @@
 import { type Strategy } from "../strategy.ts";
 
-/** As in the chapter. A partition lasts ten times as long, a round trip a fifth. */
+/** The tutorial's interval: well above an RTT (200 ms), and well below a partition (10 s). */
 export const RETRY_MS = 1000;
 
-/**
- * Relay by RPC, again every second until each neighbour has answered: nothing is lost. An error is no
- * answer.
- */
-export const retry: Strategy = ({ onValue, add, neighbours, ask, sleep }) =>
-  onValue(async (value, source) => {
-    if (!add(value)) return;
-    const unanswered = new Set(neighbours(source));
-    while (unanswered.size > 0) {
-      for (const name of unanswered) {
-        ask(name, value).then(
-          () => unanswered.delete(name),
-          () => {},
+/** Like `relay`, but retries until each neighbour acknowledges, so values survive partitions. */
+export const retry: Strategy = ({ onValue, rpc, sleep }) => {
+  onValue(async (value, isNew, neighbours, source) => {
+    if (!isNew) return;
+    const unacked = new Set(neighbours.except(source));
+    while (unacked.size > 0) {
+      for (const neighbour of unacked) {
+        rpc(neighbour, value).then(
+          () => unacked.delete(neighbour),
+          () => {}, // After an error or a timeout, the next round tries again.
         );
       }
       await sleep(RETRY_MS);
     }
   });
+};

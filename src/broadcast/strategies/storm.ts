@@ -1,13 +1,12 @@
 import { type Strategy } from "../strategy.ts";
 
 /**
- * Tell all neighbours, always: two neighbours tell each other the same value without end. The mistake
- * that the chapter makes to learn from it.
+ * Forwards every value to all neighbours, even a duplicate, so neighbours bounce each value back and
+ * forth forever. Maelstrom's tutorial makes this mistake on purpose.
  */
-export const storm: Strategy = ({ node, onValue, add, neighbours, send }) => {
-  node.log("warn", "storm never falls silent: requests will time out");
-  onValue((value) => {
-    add(value);
-    send(neighbours(), value);
+export const storm: Strategy = ({ node, onValue, send }) => {
+  node.log("warn", "The storm strategy forwards every value forever. Expect requests to time out.");
+  onValue((value, _isNew, neighbours) => {
+    send(neighbours.all, value);
   });
 };

@@ -1,169 +1,238 @@
 /**
- * Values go up a tree at once, and down in batches, so that few messages carry many values. Nobody is
- * elected: the parent of a node is the one that the sorted names give it or, while that does not answer,
- * the one that leads to the earliest root.
+ * Gossip over a self-healing spanning tree. Values go up to the root at once and come down in
+ * batches, so few messages carry many values.
+ *
+ * There is no election. Every node derives the same tree from the sorted node IDs, which gives it a
+ * preferred parent. While that parent is unreachable, the node adopts the peer that advertises the
+ * lowest root, or becomes a root itself.
  */
 
 import { compareNames } from "../../node/names.ts";
-import { Gossip } from "../gossip/gossip.ts";
-import { type Peer } from "../gossip/peer.ts";
-import { Usual } from "../gossip/usual.ts";
+import { type Node } from "../../node/node.ts";
 import { type Timer } from "../../node/timers.ts";
+import {
+  HEARTBEAT_MS,
+  LARGE_CLUSTER_FANOUT,
+  MAX_STAR_NODES,
+  MAX_WINDOW_MS,
+  PARENT_TIMEOUT_MS,
+  ROOT_CANDIDATES,
+  TAIL_LOSS_PROBE_MS,
+  WINDOW_RTT_FACTOR,
+  WINDOW_SLACK_MS,
+} from "../gossip/config.ts";
+import { Gossip, type GossipPolicy } from "../gossip/gossip.ts";
+import { type Peer } from "../gossip/peer.ts";
+import { RttEstimator } from "../gossip/rtt-estimator.ts";
 import { type Verbs } from "../strategy.ts";
 
-/** Up to so many nodes the tree is a star: two hops to each node, and one node makes the batches. */
-const STAR_NODES_AT_MOST = 64;
-const FANOUT_BEYOND = 32;
-
-/** Somebody waits for a value in a window. */
-const WINDOW_AT_MOST_MS = 1000;
-
-/** When there was no batch for so long, a parent asks whether its children got the last one. */
-const QUIET_MS = 2000;
-
-/** A parent tells each child something at least so often: a restarted node speaks only when it is spoken to. */
-const HEARTBEAT_MS = 8000;
-
-/** A parent that was not heard for so long is asked. */
-const SILENT_MS = 10_000;
-
-/** A node without a parent asks so many of the first names. */
-const FIRST_NAMES = 4;
-
 export interface TreeOptions {
-  /** How long a node collects values before it sends them down; by default a round trip. */
+  /** Batching window for parent-to-child gossip. Defaults to about one RTT. */
   readonly flushMs?: number | undefined;
-  /** Children of each node; the default depends on the number of nodes. */
+  /** Children per node. The default depends on the size of the cluster. */
   readonly fanout?: number | undefined;
 }
 
-export const tree = (verbs: Verbs, { flushMs, fanout }: TreeOptions = {}): Gossip => {
-  const { node } = verbs;
-  const plan = { relays: true, ackDelayMs: flushMs ?? 0, root, news, answered, tick };
-  const gossip = new Gossip(verbs, plan);
+/** Starts the strategy. Returns the protocol state, for tests that inspect it. */
+export function tree(context: Verbs, options: TreeOptions = {}): Gossip {
+  return new Tree(context, options).gossip;
+}
 
-  const names = node.nodeIds.toSorted(compareNames);
-  const index = names.indexOf(node.id);
-  const width = fanout ?? (names.length <= STAR_NODES_AT_MOST ? names.length : FANOUT_BEYOND);
-  const preferredName = names[Math.floor((index - 1) / width)];
-  const preferred = preferredName === undefined ? undefined : gossip.peer(preferredName);
-  const firstChildren = names
-    .slice(index * width + 1, (index + 1) * width + 1)
-    .map((name) => gossip.peer(name));
+class Tree implements GossipPolicy {
+  readonly relays = true;
+  readonly ackDelayMs: number;
+  readonly gossip: Gossip;
+  readonly #node: Node;
+  readonly #sortedIds: readonly string[];
 
-  let parent: Peer | undefined;
-  /** When the parent sent its last batch, and how long it usually takes to the next one. */
-  let batchMs = node.now();
-  const batchPause = new Usual(0);
-  /** When the parent is asked if there is no further batch. */
-  let batchDueMs = Infinity;
-  /** It rings when the window closes; undefined while none is open. */
-  let window: Timer | undefined;
-  let flushedMs = -Infinity;
+  /** The parent in the tree of sorted IDs. Undefined for the first node. */
+  readonly #preferredParent: Peer | undefined;
+  /** Undefined while this node is a root. */
+  #parent: Peer | undefined;
 
-  for (const child of firstChildren) child.wantsAcks = true;
-  follow(preferred);
-  node.onUp(() => {
-    const first = parent ?? firstChildren[0];
-    if (first !== undefined) gossip.ask(first);
-  });
+  /** The configured batching window, if any. */
+  readonly #flushMs: number | undefined;
+  /** Fires at the end of the batching window. Undefined while no window is open. */
+  #flushTimer: Timer | undefined;
+  #lastFlushMs = -Infinity;
 
-  /** The preferred parent goes on being asked: so the end of a cut is noticed. */
-  function follow(peer: Peer | undefined): void {
-    const left = parent;
-    if (peer !== undefined) peer.mustAck = true;
-    parent = peer;
-    if (left === undefined || left === preferred || left === peer) return;
-    left.mustAck = false;
-    // Else it would go on sending batches.
-    gossip.tell(left);
+  /** Applies the RTT estimator to the interval between the parent's batches, to notice when they stop. */
+  readonly #batchInterval = new RttEstimator(0);
+  #lastBatchMs: number;
+  #nextBatchDeadlineMs = Infinity;
+
+  constructor(context: Verbs, { flushMs, fanout }: TreeOptions) {
+    const { node } = context;
+    this.#node = node;
+    this.#flushMs = flushMs;
+    this.ackDelayMs = flushMs ?? 0;
+    this.gossip = new Gossip(context, this);
+    this.#lastBatchMs = node.now();
+
+    // The sorted IDs are laid out like an array-backed heap.
+    const ids = node.nodeIds.toSorted(compareNames);
+    const index = ids.indexOf(node.id);
+    const width = fanout ?? (ids.length <= MAX_STAR_NODES ? ids.length : LARGE_CLUSTER_FANOUT);
+    const parentId = ids[Math.floor((index - 1) / width)];
+    const childIds = ids.slice(index * width + 1, (index + 1) * width + 1);
+
+    this.#sortedIds = ids;
+    this.#preferredParent = parentId === undefined ? undefined : this.gossip.peer(parentId);
+    this.#setParent(this.#preferredParent);
+    const children = childIds.map((id) => this.gossip.peer(id));
+    for (const child of children) child.wantsAcks = true;
+
+    // An initial sync measures the RTT, and lets a restarted node catch up.
+    node.onUp(() => {
+      const peer = this.#parent ?? children[0];
+      if (peer !== undefined) this.gossip.requestSync(peer);
+    });
   }
 
-  /** News goes up at once, and down when a window closes. A batch of the parent closes it. */
-  function news(source?: Peer): void {
-    if (source !== undefined && source === parent) {
-      const now = node.now();
-      batchPause.add(Math.min(now - batchMs, SILENT_MS));
-      batchMs = now;
-      batchDueMs = now + batchPause.atMostMs;
-      return flush();
+  // Dissemination
+
+  onNewValues(source?: Peer): void {
+    const parent = this.#parent;
+    if (parent !== undefined && source === parent) {
+      this.#onParentBatch();
+      return;
     }
-    if (parent !== undefined && gossip.hasNewsFor(parent)) gossip.tell(parent);
-    if (window !== undefined) return;
-    // A batch makes clients go on: what they say next is here a round trip later, and is let in.
-    const roundTripMs = 1.04 * gossip.roundTrip.averageMs + 2;
-    const windowMs = flushMs ?? Math.min(roundTripMs, WINDOW_AT_MOST_MS);
-    const isIdle = node.now() - flushedMs > 2 * windowMs;
-    window = node.after(isIdle ? 0 : parent === undefined ? windowMs : 2 * windowMs, flush);
+    if (parent !== undefined && this.gossip.hasValuesFor(parent)) this.gossip.sendDelta(parent);
+    this.#flushTimer ??= this.#node.after(this.#flushDelayMs(), () => this.#flush());
   }
 
-  function flush(): void {
-    window?.cancel();
-    window = undefined;
-    flushedMs = node.now();
+  /** Forwards the parent's batch at once, so that a value waits for only one window on its way down. */
+  #onParentBatch(): void {
+    const now = this.#node.now();
+    this.#batchInterval.addSample(Math.min(now - this.#lastBatchMs, PARENT_TIMEOUT_MS));
+    this.#lastBatchMs = now;
+    this.#nextBatchDeadlineMs = now + this.#batchInterval.timeoutMs;
+    this.#flush();
+  }
+
+  #flushDelayMs(): number {
+    const adaptiveMs = WINDOW_RTT_FACTOR * this.gossip.rtt.smoothedMs + WINDOW_SLACK_MS;
+    const windowMs = this.#flushMs ?? Math.min(adaptiveMs, MAX_WINDOW_MS);
+    // After an idle period there is probably nothing to batch with.
+    const wasIdle = this.#node.now() - this.#lastFlushMs > 2 * windowMs;
+    if (wasIdle) return 0;
+    // An inner node normally flushes with its parent's next batch. Its own timer is a fallback.
+    return this.#parent === undefined ? windowMs : 2 * windowMs;
+  }
+
+  /** Closes the batching window, and sends each live child the values that it lacks. */
+  #flush(): void {
+    const { gossip } = this;
+    this.#flushTimer?.cancel();
+    this.#flushTimer = undefined;
+    this.#lastFlushMs = this.#node.now();
     for (const peer of gossip.peers.values()) {
-      if (isChild(peer) && !gossip.seemsDead(peer) && gossip.hasNewsFor(peer)) gossip.tell(peer);
+      if (isChild(peer) && !gossip.isDead(peer) && gossip.hasValuesFor(peer))
+        gossip.sendDelta(peer);
     }
   }
+
+  // Tree maintenance
 
   /**
-   * The root of the tree in which others may follow this node. There is none while it has another parent
-   * than the names give it: so there are no circles.
+   * A node with a substitute parent advertises no root, so it is never adopted as a substitute
+   * itself. This keeps the tree free of cycles.
    */
-  function root(): string | undefined {
-    if (parent === undefined) return node.id;
-    return parent === preferred ? parent.root : undefined;
+  advertisedRoot(): string | undefined {
+    if (this.#parent === undefined) return this.#node.id;
+    return this.#parent === this.#preferredParent ? this.#parent.root : undefined;
   }
 
-  function isBetter(peer: Peer): boolean {
-    if (peer === parent || parent === preferred) return false;
-    if (peer === preferred) return true;
+  onSynced(peer: Peer): void {
+    if (this.#isBetterParent(peer)) {
+      this.#setParent(peer);
+      // Even an empty delta carries the `ack` flag, from which the peer learns of its new child.
+      this.gossip.sendDelta(peer);
+    } else if (this.gossip.hasValuesFor(peer)) {
+      this.gossip.sendDelta(peer);
+    }
+  }
+
+  onTick(): void {
+    this.#checkParent();
+    this.#probeLinks();
+  }
+
+  /** Leaves a parent that has failed, and keeps looking for a better one. */
+  #checkParent(): void {
+    const preferred = this.#preferredParent;
+    if (this.#parent !== undefined && this.#shouldLeave(this.#parent)) {
+      this.#setParent(undefined);
+      this.#searchForParent();
+    }
+    if (preferred === undefined || this.#parent === preferred) return;
+    if (!preferred.isSyncPending) {
+      this.gossip.requestSync(preferred);
+    } else if (this.#parent === undefined && this.gossip.isRetryDue(preferred)) {
+      this.#searchForParent();
+    }
+  }
+
+  #shouldLeave(parent: Peer): boolean {
+    const isRootless = parent !== this.#preferredParent && parent.root === undefined;
+    return isRootless || this.gossip.isSuspect(parent);
+  }
+
+  /** Probes the first few nodes, plus a random one in case all of those are unreachable. */
+  #searchForParent(): void {
+    const ids = this.#sortedIds;
+    const randomId = ids[this.#node.random() % ids.length];
+    const candidates = new Set([...ids.slice(0, ROOT_CANDIDATES), randomId]);
+    for (const id of candidates) {
+      if (id === undefined || id === this.#node.id || id === this.#preferredParent?.name) continue;
+      const peer = this.gossip.peer(id);
+      if (!isChild(peer)) this.gossip.requestSync(peer);
+    }
+  }
+
+  #isBetterParent(peer: Peer): boolean {
+    if (peer === this.#parent || this.#parent === this.#preferredParent) return false;
+    if (peer === this.#preferredParent) return true;
     if (isChild(peer) || peer.root === undefined) return false;
-    return compareNames(peer.root, parent?.root ?? node.id) < 0;
+    return compareNames(peer.root, this.#parent?.root ?? this.#node.id) < 0;
   }
 
-  /** Who answers may be a better parent, or lack something. */
-  function answered(peer: Peer): void {
-    if (isBetter(peer)) follow(peer);
-    else if (!gossip.hasNewsFor(peer)) return;
-    gossip.tell(peer);
+  #setParent(parent: Peer | undefined): void {
+    const previous = this.#parent;
+    this.#parent = parent;
+    if (parent !== undefined) parent.mustAck = true;
+    // The preferred parent keeps `mustAck`, so that syncs with it are retried until it is back.
+    if (previous === undefined || previous === this.#preferredParent || previous === parent) return;
+    // A push without the `ack` flag stops the previous parent from sending batches.
+    previous.mustAck = false;
+    this.gossip.sendDelta(previous);
   }
 
-  function tick(): void {
-    const now = node.now();
-    const isAstray = parent !== preferred && parent?.root === undefined;
-    if (parent !== undefined && (isAstray || gossip.isLate(parent))) {
-      follow(undefined);
-      search();
-    }
-    if (preferred !== undefined && parent !== preferred) {
-      if (preferred.silentTicks === 0) gossip.ask(preferred);
-      else if (parent === undefined && gossip.isRetryDue(preferred)) search();
-    }
-    const isQuiet = now - flushedMs > QUIET_MS;
-    for (const peer of gossip.peers.values()) {
-      if (peer.silentTicks > 0 || (peer !== parent && !isChild(peer))) continue;
-      const isOverdue = now > batchDueMs && peer.heardMs < batchDueMs;
-      const isSilent = peer === parent && (isOverdue || now - peer.heardMs > SILENT_MS);
-      if (isSilent || (isQuiet && peer.total < gossip.logs.total)) gossip.ask(peer);
-      else if (peer !== parent && now - peer.toldMs > HEARTBEAT_MS) gossip.tell(peer);
-    }
-  }
-
-  /** Asks the first names and a random one: whoever has a root may be the parent. */
-  function search(): void {
-    const asked = new Set([...names.slice(0, FIRST_NAMES), names[node.random() % names.length]]);
-    for (const name of asked) {
-      if (name === undefined || name === node.id || name === preferredName) continue;
-      const peer = gossip.peer(name);
-      if (!isChild(peer)) gossip.ask(peer);
+  /** Syncs over tree links that may have lost a message, and sends heartbeats to idle children. */
+  #probeLinks(): void {
+    const now = this.#node.now();
+    const isQuiet = now - this.#lastFlushMs > TAIL_LOSS_PROBE_MS;
+    for (const peer of this.gossip.peers.values()) {
+      const isParent = peer === this.#parent;
+      if (peer.isSyncPending || !(isParent || isChild(peer))) continue;
+      const mayHaveLostTail = isQuiet && peer.total < this.gossip.total;
+      if (mayHaveLostTail || (isParent && this.#isOverdue(peer, now))) {
+        this.gossip.requestSync(peer);
+      } else if (!isParent && now - peer.lastSentMs > HEARTBEAT_MS) {
+        this.gossip.sendDelta(peer);
+      }
     }
   }
 
-  return gossip;
-};
+  /** True if the parent has missed its next batch or its heartbeat. */
+  #isOverdue(parent: Peer, nowMs: number): boolean {
+    const deadlineMs = this.#nextBatchDeadlineMs;
+    const missedBatch = nowMs > deadlineMs && parent.lastReceivedMs < deadlineMs;
+    return missedBatch || nowMs - parent.lastReceivedMs > PARENT_TIMEOUT_MS;
+  }
+}
 
-/** Only children want acknowledgements. */
+/** There is no join message: a node declares itself a child by setting `ack` in its pushes. */
 function isChild(peer: Peer): boolean {
   return peer.wantsAcks;
 }

@@ -1,148 +1,133 @@
-/** A few nodes with a clock and a network that a test drives by hand. */
+/** A small cluster with a manual clock and network, for tests that follow individual messages. */
 
 import { makeNode } from "../../../src/broadcast/make-node.ts";
 import { type StrategyName } from "../../../src/broadcast/strategies/index.ts";
 import { isClient } from "../../../src/node/message.ts";
-import { type Node } from "../../../src/node/node.ts";
-import { MemoryHost } from "../../../src/testing/memory-host.ts";
-import { isRecord } from "../../support/json.ts";
 import { init, line, topology } from "../../support/messages.ts";
+import {
+  type Envelope,
+  parseEnvelope,
+  readValues,
+  seededHost,
+  type TestNode,
+} from "../fixtures.ts";
 
 const LATENCY_MS = 100;
 
-interface Member {
-  readonly host: MemoryHost;
-  readonly node: Node;
-}
-
-interface Flying {
-  readonly atMs: number;
+interface InFlight {
+  readonly arrivalMs: number;
   readonly src: string;
   readonly dest: string;
-  readonly line: string;
+  readonly text: string;
 }
 
 export class Cluster {
-  /** Whether a message from one node to another gets lost. */
-  isLost: (src: string, dest: string) => boolean = () => false;
-  readonly #names: readonly string[];
+  /** Decides, on arrival, whether a message is lost. */
+  shouldDrop: (src: string, dest: string) => boolean = () => false;
+  readonly #ids: readonly string[];
   readonly #strategy: StrategyName;
-  readonly #members = new Map<string, Member>();
-  #flying: Flying[] = [];
-  #said: string[] = [];
+  readonly #running = new Map<string, TestNode>();
+  readonly #inFlight: InFlight[] = [];
+  readonly #trace: string[] = [];
   #nowMs = 0;
-  #lives = 0;
+  #startCount = 0;
 
-  /** Nodes that know each other, and have found out how long a round trip takes. */
-  constructor(names: readonly string[], strategy: StrategyName = "tree") {
-    this.#names = names;
+  /** Starts the nodes, and runs them long enough to complete their initial syncs. */
+  constructor(ids: readonly string[], strategy: StrategyName = "tree") {
+    this.#ids = ids;
     this.#strategy = strategy;
-    for (const name of names) this.start(name);
-    for (const name of names) this.#receive(name, topology([], name));
-    this.pass(1000);
-    this.said();
+    for (const id of ids) this.start(id);
+    for (const id of ids) this.#deliver(id, topology([], id));
+    this.advance(1000);
+    this.takeTrace();
   }
 
-  /** Starts a node without anything that an earlier life knew. */
-  start(name: string): void {
-    const host = new MemoryHost();
+  /** Starts a new incarnation of a node, with no state. */
+  start(id: string): void {
+    const host = seededHost(this.#startCount++);
     host.nowMs = this.#nowMs;
-    // Each life draws other numbers.
-    for (let drawn = this.#lives++; drawn > 0; drawn--) host.random();
-    this.#members.set(name, { host, node: makeNode(host, { strategy: this.#strategy }) });
-    this.#receive(name, init(this.#names, name));
+    this.#running.set(id, { host, node: makeNode(host, { strategy: this.#strategy }) });
+    this.#deliver(id, init(this.#ids, id));
   }
 
-  kill(name: string): void {
-    this.#members.delete(name);
+  kill(id: string): void {
+    this.#running.delete(id);
   }
 
-  /** A client broadcasts a value. */
-  broadcast(name: string, value: unknown): void {
-    this.#receive(name, line("c1", { type: "broadcast", message: value, msg_id: 1 }, name));
+  broadcast(id: string, value: unknown): void {
+    this.#deliver(id, line("c1", { type: "broadcast", message: value, msg_id: 1 }, id));
   }
 
-  read(name: string): unknown {
-    const { host, node } = this.#member(name);
-    node.receive(line("c1", { type: "read", msg_id: 1 }, name));
-    const answer = host.take().at(-1);
-    const body = isRecord(answer) ? answer["body"] : undefined;
-    return isRecord(body) ? body["messages"] : undefined;
+  read(id: string): unknown[] {
+    const node = this.#running.get(id);
+    if (node === undefined) throw new Error(`${id} is not running`);
+    return readValues(node);
   }
 
-  /** What a client reads at each node. */
-  reads(): unknown[] {
-    return this.#names.map((name) => this.read(name));
+  readAll(): unknown[][] {
+    return this.#ids.map((id) => this.read(id));
   }
 
-  pass(ms: number): void {
-    const endMs = this.#nowMs + ms;
+  /** Advances the clock, firing timers and delivering messages in order. */
+  advance(durationMs: number): void {
+    const endMs = this.#nowMs + durationMs;
     for (;;) {
-      const next = this.#flying[0];
-      const wakesMs = [...this.#members.values()].map(({ host }) => host.wakeMs);
-      this.#nowMs = Math.min(next?.atMs ?? Infinity, endMs, ...wakesMs);
-      for (const [name, { host, node }] of this.#members) {
+      const next = this.#inFlight[0];
+      const timersMs = [...this.#running.values()].map(({ host }) => host.wakeMs);
+      this.#nowMs = Math.min(next?.arrivalMs ?? Infinity, endMs, ...timersMs);
+      for (const [id, { host, node }] of this.#running) {
         host.pass(this.#nowMs - host.nowMs, node);
-        this.#send(name);
+        this.#collectOutput(id);
       }
-      if (next !== undefined && next.atMs <= this.#nowMs) {
-        this.#flying.shift();
-        if (!this.isLost(next.src, next.dest)) this.#receive(next.dest, next.line);
-      } else if (this.#nowMs === endMs) return;
+      if (next !== undefined && next.arrivalMs <= this.#nowMs) {
+        this.#inFlight.shift();
+        if (!this.shouldDrop(next.src, next.dest)) this.#deliver(next.dest, next.text);
+      } else if (this.#nowMs === endMs) {
+        return;
+      }
     }
   }
 
-  /** What nodes have said to each other since this was asked last, as `n3 → n1  push n3 0:[7], ack`. */
-  said(): string[] {
-    const said = this.#said;
-    this.#said = [];
-    return said;
+  /** Returns the messages sent between nodes since the last call. See `formatPush`. */
+  takeTrace(): string[] {
+    return this.#trace.splice(0);
   }
 
-  #member(name: string): Member {
-    const member = this.#members.get(name);
-    if (member === undefined) throw new Error(`${name} does not run`);
-    return member;
+  #deliver(id: string, text: string): void {
+    this.#running.get(id)?.node.receive(text);
+    this.#collectOutput(id);
   }
 
-  #receive(name: string, text: string): void {
-    this.#members.get(name)?.node.receive(text);
-    this.#send(name);
-  }
-
-  #send(name: string): void {
-    for (const text of this.#members.get(name)?.host.lines.splice(0) ?? []) {
-      const [, dest = ""] = /"dest":"([^"]*)"/u.exec(text) ?? [];
-      if (isClient(dest)) continue;
-      this.#said.push(messageText(text));
-      this.#flying.push({ atMs: this.#nowMs + LATENCY_MS, src: name, dest, line: text });
+  #collectOutput(id: string): void {
+    for (const text of this.#running.get(id)?.host.lines.splice(0) ?? []) {
+      const message = parseEnvelope(text);
+      if (isClient(message.dest)) continue;
+      this.#trace.push(formatPush(message));
+      this.#inFlight.push({
+        arrivalMs: this.#nowMs + LATENCY_MS,
+        src: id,
+        dest: message.dest,
+        text,
+      });
     }
   }
-}
-
-/** A line that a node wrote to another: `n3 → n1  push n3 0:[7], ack`. */
-function messageText(line: string): string {
-  const message: unknown = JSON.parse(line);
-  if (!isRecord(message) || !isRecord(message["body"])) throw new Error(`No message: ${line}`);
-  return `${message["src"]} → ${message["dest"]}  ${bodyText(message["body"])}`;
 }
 
 /**
- * The body of a message: `push n3 0:[7] n8 2, ask` has the first value of n3, and says that there are two
- * of n8. Incarnations and times are left out.
+ * Formats a push without its incarnations and timestamps. `n3 → n0  delta n3 0:[7] n8 2, ack` carries
+ * the value 7 at index 0 of n3's log, reports that n8's log has length 2, and sets the `ack` flag.
  */
-function bodyText(body: Readonly<Record<string, unknown>>): string {
-  const { type, runs, ask, re, ack } = body;
-  if (type !== "push") return String(type);
-  const words = [["push", ...(Array.isArray(runs) ? runs.map(runText) : [])].join(" ")];
-  if (ask !== undefined) words.push("ask");
-  if (re !== undefined) words.push("answer");
-  if (ack === true) words.push("ack");
-  return words.join(", ");
+function formatPush({ src, dest, body }: Envelope): string {
+  const { runs, ask, re, ack } = body;
+  let kind = "delta";
+  if (ask === true) kind = "sync";
+  if (re === true) kind = "sync-ok";
+  const segments = Array.isArray(runs) ? runs.map(formatSegment) : [];
+  return `${src} → ${dest}  ${[kind, ...segments].join(" ")}${ack === true ? ", ack" : ""}`;
 }
 
-function runText(run: unknown): string {
-  const [name, , first, values] = Array.isArray(run) ? run : [];
+function formatSegment(segment: unknown): string {
+  const [origin, , first, values] = Array.isArray(segment) ? segment : [];
   const hasValues = Array.isArray(values) && values.length > 0;
-  return hasValues ? `${name} ${first}:[${values.join(" ")}]` : `${name} ${first}`;
+  return hasValues ? `${origin} ${first}:[${values.join(" ")}]` : `${origin} ${first}`;
 }

@@ -1,25 +1,20 @@
 import { expect, test } from "bun:test";
-import { makeNode } from "../../../src/broadcast/make-node.ts";
-import { type Node } from "../../../src/node/node.ts";
-import { MemoryHost } from "../../../src/testing/memory-host.ts";
-import { init, line, message, push, topology } from "../../support/messages.ts";
+import { line, message, push } from "../../support/messages.ts";
+import { readValues, startNode, takeMessages } from "../fixtures.ts";
 
-function started(): { readonly host: MemoryHost; readonly node: Node } {
-  const host = new MemoryHost();
-  const node = makeNode(host, { strategy: "tree" });
-  node.receive(init(["n1", "n2", "n3"]));
-  node.receive(topology([]));
-  host.take();
-  return { host, node };
+interface PushResult {
+  /** The code of the error reply, if there was one. */
+  readonly errorCode: unknown;
+  /** What a client reads afterwards. */
+  readonly values: unknown[];
 }
 
-/** What a node answers to a push, after its own first question. */
-function answerTo({ runs, ...more }: { readonly runs?: unknown }): unknown {
-  const { host, node } = started();
-  node.receive(push(runs, { msg_id: 1, ...more }));
-  const [answer] = host.take();
-  node.receive(line("c1", { type: "read", msg_id: 2 }));
-  return [Object(Object(answer).body).code, Object(Object(host.take()[0]).body).messages];
+/** Sends a fresh node a push with the given fields. */
+function sendPush({ runs, ...fields }: { readonly runs?: unknown }): PushResult {
+  const { host, node } = startNode("tree");
+  node.receive(push(runs, { msg_id: 1, ...fields }));
+  const [reply] = takeMessages(host);
+  return { errorCode: reply?.body["code"], values: readValues({ host, node }) };
 }
 
 test.each([
@@ -35,38 +30,41 @@ test.each([
   [{ runs: [["n2", 1, 0, [7]]], at: "now" }],
   [{ runs: [["n2", 1, 0, [7]]], total: -1 }],
   [{ runs: [["n2", 1, 0, [7]]], echo: {} }],
-])("%j is refused as a whole", (body) => expect(answerTo(body)).toEqual([12, []]));
+])("rejects the whole of the invalid push %j", (body) => {
+  expect(sendPush(body)).toEqual({ errorCode: 12, values: [] });
+});
 
-test("a client cannot push", () => {
-  const { host, node } = started();
+test("rejects a push from a client", () => {
+  const { host, node } = startNode("tree");
   node.receive(line("c5", { type: "push", msg_id: 1, runs: [["n2", 1, 0, [7]]] }));
-  const body = { type: "error", code: 12, text: "only another node can push", in_reply_to: 1 };
+  const text = "push is only accepted from other nodes";
+  const body = { type: "error", code: 12, text, in_reply_to: 1 };
   expect(host.take()).toEqual([message("c5", body)]);
 });
 
-test("a time that no JSON number can hold is refused", () => {
-  const { host, node } = started();
+test("rejects a timestamp that overflows to infinity", () => {
+  const { host, node } = startNode("tree");
   node.receive(push([], { ask: true }).replace('"at":0', '"at":1e999'));
   expect(host.take()).toEqual([]);
 });
 
-test("a node of another version is not listened to, and named once in the log", () => {
-  const { host, node } = started();
-  // That of a98ff18 has no number.
+test("ignores pushes of another protocol version, and warns once", () => {
+  const { host, node } = startNode("tree");
+  // Early releases sent no version number.
   for (const v of [undefined, 1, 3]) node.receive(push([["n2", 1, 0, [7]]], { v, ask: true }));
   expect(host.logged).toEqual([
-    "warn n2 runs another version of eddy, and is not heard: all nodes must run the same",
+    expect.stringMatching(/^warn Ignoring n2: it uses a different protocol version/),
   ]);
   node.receive(line("c1", { type: "read", msg_id: 2 }));
   expect(host.take()).toEqual([message("c1", { type: "read_ok", messages: [], in_reply_to: 2 })]);
 });
 
-test("unknown keys are ignored", () => {
+test("ignores unknown keys", () => {
   const body = { runs: [["n2", 1, 0, [7, '"text"', "1.0"]]], path: ["n9"] };
-  expect(answerTo(body)).toEqual([undefined, [7, "text", 1]]);
+  expect(sendPush(body)).toEqual({ errorCode: undefined, values: [7, "text", 1] });
 });
 
-test("an index that is far away costs no more than its value", () => {
+test("buffers a value at a huge index without allocating the gap", () => {
   const runs = [["n2", 1, Number.MAX_SAFE_INTEGER, [7]]];
-  expect(answerTo({ runs })).toEqual([undefined, []]);
+  expect(sendPush({ runs })).toEqual({ errorCode: undefined, values: [] });
 });

@@ -1,0 +1,49 @@
+/** Crash recovery of whole clusters, in virtual time. A crash discards writes that were not synced. */
+
+import { expect, test } from "bun:test";
+import { FAULTS } from "../../src/tester/run/faults/kinds.ts";
+import { nodeNames, type TestOptions } from "../../src/tester/workloads/test-options.ts";
+import { simulate } from "../../src/tester/virtual.ts";
+import { makeNode } from "../../src/broadcast/make-node.ts";
+
+const BASE_OPTIONS: Partial<TestOptions> = {
+  nodes: nodeNames(5),
+  concurrency: 20,
+  latencyMs: 10,
+  rate: 50,
+  timeLimitSeconds: 20,
+  nemesisIntervalSeconds: 3,
+  // `make soak` covers other seeds.
+  seed: 1,
+};
+
+/** Counts lost values, including those that existed only on a node that was killed. */
+async function countLost(
+  strategy: "tree" | "direct" | "retry" | "resend",
+  options: Partial<TestOptions>,
+  hasDisks = true,
+): Promise<number> {
+  const metrics = await simulate(
+    { ...BASE_OPTIONS, ...options },
+    (host) => makeNode(host, { strategy }),
+    {
+      hasDisks,
+    },
+  );
+  return metrics.lostValues.length + metrics.lostWithNode;
+}
+
+const KILL_ALL: Partial<TestOptions> = { faults: ["kill"], killGroups: ["all"] };
+
+test.each(["tree", "direct", "retry", "resend"] as const)(
+  "%s loses nothing when all nodes are repeatedly killed at once",
+  async (strategy) => expect(await countLost(strategy, KILL_ALL)).toBe(0),
+);
+
+test("without disks the same kills lose values", async () => {
+  expect(await countLost("tree", KILL_ALL, false)).toBeGreaterThan(10);
+});
+
+test.each(["tree", "direct"] as const)("%s loses nothing under all faults", async (strategy) => {
+  expect(await countLost(strategy, { faults: FAULTS, recoverySeconds: 30 })).toBe(0);
+});

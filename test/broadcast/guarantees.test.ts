@@ -1,0 +1,64 @@
+/** Checks each cell of the table of delivery guarantees in the strategies' documentation. */
+
+import { describe, expect, test } from "bun:test";
+import { type FaultName } from "../../src/tester/run/faults/kinds.ts";
+import { completeOptions, nodeNames } from "../../src/tester/workloads/test-options.ts";
+import { type StrategyName } from "../../src/broadcast/strategies/index.ts";
+import { CALM } from "../simulator/surroundings.ts";
+import { runTrial, type Trial } from "../simulator/trial.ts";
+
+type Fault = FaultName | "none";
+
+const ALL_FAULTS = ["none", "duplicate", "pause", "loss", "partition", "one-way", "kill"] as const;
+
+interface Guarantee {
+  readonly strategy: StrategyName;
+  /** The faults after which all nodes converge. */
+  readonly tolerates: readonly Fault[];
+}
+
+/** `storm` is left out because it never quiesces, which test/explore/explorer.test.ts checks. */
+const GUARANTEES: readonly Guarantee[] = [
+  { strategy: "local", tolerates: [] },
+  { strategy: "flood", tolerates: ["none", "duplicate", "pause"] },
+  { strategy: "relay", tolerates: ["none", "duplicate", "pause"] },
+  { strategy: "retry", tolerates: ALL_FAULTS.filter((fault) => fault !== "kill") },
+  { strategy: "resend", tolerates: ALL_FAULTS.filter((fault) => fault !== "kill") },
+  { strategy: "direct", tolerates: ALL_FAULTS },
+  { strategy: "tree", tolerates: ALL_FAULTS },
+];
+
+/** With this seed, every fault that can defeat a strategy does. `make soak` covers other seeds. */
+const SEED = 2;
+
+async function runWithFault(strategy: StrategyName, fault: Fault): Promise<readonly string[]> {
+  const trial: Trial = {
+    ...CALM,
+    isCalm: false,
+    options: completeOptions({
+      nodes: nodeNames(5),
+      rate: 20,
+      timeLimitSeconds: 5,
+      latencyMs: 20,
+      faults: fault === "none" ? [] : [fault],
+      nemesisIntervalSeconds: 1,
+      lossProbability: 0.1,
+      seed: SEED,
+    }),
+    node: { strategy },
+    hasDisks: false,
+  };
+  const { failures } = await runTrial(trial, 14_000);
+  return failures;
+}
+
+describe.each(GUARANTEES)("$strategy", ({ strategy, tolerates }) => {
+  test.each(tolerates)("converges with fault: %s", async (fault) =>
+    expect(await runWithFault(strategy, fault)).toEqual([]),
+  );
+
+  test.each(ALL_FAULTS.filter((fault) => !tolerates.includes(fault)))(
+    "fails to converge with fault: %s",
+    async (fault) => expect(await runWithFault(strategy, fault)).not.toEqual([]),
+  );
+});
