@@ -218,9 +218,9 @@ function subsetOf<Name extends string>(names: readonly Name[]): Codec<readonly N
   return {
     ...choice(names),
     parse: (text) => {
-      const given = text.split(",");
-      const known = names.filter((name) => given.includes(name));
-      return known.length === given.length ? known : undefined;
+      const requested = text.split(",");
+      const known = names.filter((name) => requested.includes(name));
+      return known.length === requested.length ? known : undefined;
     },
     expected: `a comma-separated list of ${names.join(", ")}`,
   };
@@ -230,9 +230,9 @@ function subsetOf<Name extends string>(names: readonly Name[]): Codec<readonly N
 export function formatSettings(
   values: Partial<Settings>,
 ): readonly (readonly [Setting<unknown>, string])[] {
-  const given = new Map<string, unknown>(Object.entries(values));
+  const byName = new Map<string, unknown>(Object.entries(values));
   return Object.entries(SETTINGS).flatMap(([name, setting]) => {
-    const value = given.get(name);
+    const value = byName.get(name);
     const text = value === true ? "yes" : value === false ? "" : String(value ?? "");
     return text === "" || setting.applies?.(values) === false ? [] : [[setting, text] as const];
   });

@@ -246,7 +246,7 @@ export const LESSONS: readonly Lesson[] = [
     title: "Latency versus messages",
     text: [
       "Twenty-five nodes in a line use the relay strategy. Each value takes the minimum of 24 messages, " +
-        "but it travels one hop at a time. The latency of a value is the time from its broadcast until " +
+        "but it travels one hop at a time. The latency of a value is the time from its acknowledgement until " +
         "the last read that does not return it.",
       "Gossip Glomers is a series of distributed systems challenges. Challenge 3d allows 30 messages per " +
         "operation (a client's broadcast or read), a median latency of 400 ms and a maximum latency of 600 ms.",

@@ -35,8 +35,8 @@ export const FIRST_OF_OWN: Experiment = {
 };
 
 export function firstSteps(workload: WorkloadName, nodes: readonly string[]): Scenario {
-  const { initialScenario: firstSteps = "" } = WORKLOADS[workload];
-  return parseScenario(firstSteps.replace("LAST", nodes.at(-1) ?? ""), nodes);
+  const { initialScenario = "" } = WORKLOADS[workload];
+  return parseScenario(initialScenario.replace("LAST", nodes.at(-1) ?? ""), nodes);
 }
 
 /** A progress update or result, which the server sends as one line of JSON. */

@@ -95,15 +95,15 @@ export const ROWS: readonly Row[] = [
     };
   }),
   {
-    name: "partition of n0, again and again",
+    name: "repeated partitions of n0",
     options: faulty({ faults: ["partition"], partitionKinds: ["one"], isolatedNode: "n0" }),
   },
-  { name: "one-way cuts", options: faulty({ faults: ["one-way"] }) },
+  { name: "one-way partitions", options: faulty({ faults: ["one-way"] }) },
   { name: "kill", options: faulty({ faults: ["kill"] }) },
   { name: "pause", options: faulty({ faults: ["pause"] }) },
-  { name: "loss of 30 %", options: faulty({ faults: ["loss"], lossProbability: 0.3 }) },
+  { name: "30% loss", options: faulty({ faults: ["loss"], lossProbability: 0.3 }) },
   {
-    name: "half of all twice",
+    name: "50% duplicates",
     options: faulty({ faults: ["duplicate"], duplicateProbability: 0.5 }),
   },
 ];

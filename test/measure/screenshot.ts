@@ -25,7 +25,7 @@ try {
   });
   await page.goto(await url.promise);
   await page.locator(".sides[data-run=done]").waitFor();
-  await page.getByText("n4 ends without value 7").waitFor();
+  await page.getByText("n4 never received value 7").waitFor();
   // Use CDP to get WebP. Playwright's PNG screenshots are four times the size.
   const session = await page.context().newCDPSession(page);
   const { data } = await session.send("Page.captureScreenshot", { format: "webp", quality: 100 });

@@ -97,7 +97,7 @@ describe("the server for a user's node", () => {
       return (await response.text()).trim().split("\n").at(-1) ?? "";
     };
     expect(JSON.parse(await run(EXPERIMENT.replace("nodes=3", "nodes=26")))).toEqual({
-      problem: "A page runs at most 25 nodes of your own",
+      problem: "the playground can run at most 25 instances of your node",
     });
     expect(JSON.parse(await run("bin=/bin/sh"))).toEqual({
       problem: 'Unknown parameter "bin".',
@@ -113,7 +113,7 @@ describe("the server for a user's node", () => {
     symlinkSync(join(import.meta.dir, "../.."), join(directory, "node_modules/eddy"));
     const { url, path } = await serve(
       `#!${process.execPath}\n${gossip}`,
-      ["--", "tells nobody"],
+      ["--", "no-forward"],
       "node.ts",
     );
     const finalUpdate = async (job: string): Promise<unknown> => {

@@ -75,7 +75,7 @@ const experiment: fc.Arbitrary<Experiment> = fc
     return { ...first, versus, versusFlushMs, versusFanout, ...test };
   });
 
-describe("URL fragments", () => {
+describe("the URL fragment", () => {
   test("round-trips any experiment", () => {
     fc.assert(
       fc.property(experiment, (input) => {
@@ -94,11 +94,11 @@ describe("URL fragments", () => {
     const [lesson] = LESSONS;
     if (lesson === undefined) throw new Error("No lessons are defined");
     const { experiment } = lesson;
-    const place = { lesson, atMs: 1234 };
-    const address = formatPageFragment({ ...experiment, rate: 7 }, place);
-    expect(address).toMatch(/^lesson=alone&strategy=local&.*&at=1234$/u);
+    const viewState = { lesson, atMs: 1234 };
+    const fragment = formatPageFragment({ ...experiment, rate: 7 }, viewState);
+    expect(fragment).toMatch(/^lesson=alone&strategy=local&.*&at=1234$/u);
     const changed = { ...experiment, rate: 7 };
-    expect(readAddress(address)).toEqual({ experiment: changed, ...place, problems: [] });
+    expect(readAddress(fragment)).toEqual({ experiment: changed, ...viewState, problems: [] });
     expect(readAddress("lesson=alone").experiment).toEqual(experiment);
     expect(readAddress("lesson=none").problems[0]).toStartWith(
       "lesson must be one of alone, storm,",
@@ -160,7 +160,7 @@ describe("URL fragments", () => {
     ["<img>=1", 'Unknown parameter "<img>".'],
     [
       "steps=2s+kill+n77",
-      'The steps were ignored. Step 1 (2s kill n77): there is no node "n77"; the nodes are n0, n1, n2, n3, n4, n5, n6, n7, n8.',
+      'The steps were ignored. Step 1 (2s kill n77): unknown node "n77"; the nodes are n0, n1, n2, n3, n4, n5, n6, n7, n8.',
     ],
   ])("reports %s as invalid and uses the default", (fragment, problem) => {
     expect(readAddress(fragment)).toEqual({ experiment: DEFAULT_EXPERIMENT, problems: [problem] });

@@ -24,7 +24,7 @@ const TERMS: Glossary = [
   ["An operation", "is a client request: a broadcast or a read."],
   [
     "Latency",
-    "is the time from a broadcast until the last read that misses its value, or 0 ms if none does.",
+    "is the time from acknowledging a value until the last read that misses it, or 0 ms if none does.",
   ],
 ];
 
@@ -84,8 +84,8 @@ export function makeGuide({ code, onSelect, onGuess }: GuideOptions): Guide {
 
   function renderLesson(lesson: Lesson, isWaiting: boolean): readonly HTMLElement[] {
     const { url, text } = lesson.link;
-    const form = guessForm(lesson.guess, (given) => {
-      guess = given;
+    const form = guessForm(lesson.guess, (value) => {
+      guess = value;
       form.remove();
       onGuess();
     });

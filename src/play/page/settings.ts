@@ -66,8 +66,8 @@ export function settingsForm(onChange: (experiment: Experiment) => void, own?: O
   function read(): Experiment {
     const data = new FormData(root);
     const pairs = [...new Set(data.keys())].map((key) => [key, data.getAll(key).join(",")]);
-    const given = new URLSearchParams(pairs.filter(([, text]) => text !== ""));
-    return { ...readAddress(`${given}`).experiment, steps: experiment.steps };
+    const params = new URLSearchParams(pairs.filter(([, text]) => text !== ""));
+    return { ...readAddress(`${params}`).experiment, steps: experiment.steps };
   }
 
   return { root, show };

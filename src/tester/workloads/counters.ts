@@ -62,7 +62,7 @@ function add(delta: number): Invocation {
   return request({ f: "add", value: delta, fields: { delta }, failsOn: "nothing" });
 }
 
-/** Tells a counter's history from a g-set's: both have `add` and `read`, but here reads return numbers. */
+/** Distinguishes counters from g-set, which has the same operation names: here reads return numbers. */
 function isCounterOperation({ f, type, value }: Operation): boolean {
   return f !== "read" || type !== "ok" || typeof value === "number" || typeof value === "bigint";
 }

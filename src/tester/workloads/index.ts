@@ -46,16 +46,16 @@ export const ADD_NAMES: ReadonlySet<string> = new Set(
  * Infers the workload of a stored history from its operations and their values. If several match,
  * `directory` (the name of the run's parent directory in the store) breaks the tie. A history with no
  * client operations is treated as broadcast. Throws a HistoryError if the operations match no workload,
- * or do not match the `given` one.
+ * or do not match the `requested` one.
  */
 export function recognize(
   operations: readonly Operation[],
   directory: string,
-  given?: WorkloadName,
+  requested?: WorkloadName,
 ): WorkloadName {
   const clientOps = operations.filter(isByClient);
   const kinds = new Set(clientOps.map(({ f }) => f));
-  const names = given === undefined ? WORKLOAD_NAMES : [given];
+  const names = requested === undefined ? WORKLOAD_NAMES : [given];
   const candidates = names.filter((name) => kinds.isSubsetOf(new Set(WORKLOADS[name].operations)));
   const matches = candidates.filter((name) =>
     clientOps.every((op) => WORKLOADS[name].accepts?.(op) ?? true),

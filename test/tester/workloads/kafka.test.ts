@@ -242,7 +242,7 @@ describe("KafkaClient", () => {
     ['{"type":"poll_ok","msgs":{"a":[[1]]}}', '"msgs" must be'],
     ['{"type":"poll_ok","msgs":{"a":[[1.0,2]]}}', '"msgs" must be'],
     ['{"type":"poll_ok","msgs":{"a":{}}}', '"msgs" must be'],
-    ['{"type":"poll_ok"}', 'it lacks the key "msgs"'],
+    ['{"type":"poll_ok"}', 'missing key "msgs"'],
   ])("rejects the malformed reply %s", async (reply, reason) => {
     const polled = new KafkaClient().poll(scriptedNode(reply).ask);
     await expect(polled).rejects.toMatchObject({

@@ -73,8 +73,8 @@ describe("the lin-kv checker", () => {
       "key 0 is not linearizable: n2 acknowledged a cas from 1 to 3 (process 2, 0.003 to 0.006 s). " +
         "The value could have been 1, 2 or 4 at that point, but no ordering is consistent with both " +
         "this cas and the other replies. It was set by write 1 at n0 (process 0, 0.000 to 0.001 s), " +
-        "cas from 1 to 2 at n1 (process 1, 0.002 to 0.005 s) or write 4 at n0 (process 3, from " +
-        "0.004 s on, indeterminate).",
+        "cas from 1 to 2 at n1 (process 1, 0.002 to 0.005 s) or write 4 at n0 (process 3, invoked at " +
+        "0.004 s, indeterminate).",
     ]);
   });
 

@@ -56,6 +56,6 @@ describe("the g-set workload", () => {
   test("reports a node that replies to reads in the broadcast format", async () => {
     const options = completeOptions(OPTIONS);
     const { violations } = await runVirtual(options, guestOf("relay"));
-    expect(violations[0]?.message).toContain('it has the key "messages" instead of "value"');
+    expect(violations[0]?.message).toContain('found key "messages" instead of "value"');
   });
 });

@@ -204,7 +204,7 @@ describe.each([
   test("passes on a single node", async () => {
     expect(headlineOf(await runAndCheck({ workload, concurrency: 3 }, database))).toEqual([
       true,
-      "nothing that strong-serializable forbids was found",
+      "no anomalies found under strong-serializable",
     ]);
   });
 
@@ -214,7 +214,7 @@ describe.each([
     expect(validity).toBe(false);
     expect(work.reasons.some(({ text }) => text.startsWith(`${anomaly}: `))).toBeTrue();
     expect(work.reasons.at(-1)?.text).toBe(
-      "strong-serializable forbids that; --consistency-models names others",
+      "these anomalies violate strong-serializable; use --consistency-models to check a different model",
     );
   });
 });
