@@ -84,8 +84,8 @@ export async function play(experiment: Experiment, options: PlayOptions = {}): P
     return makeRun(recordOf(strategy, { run, history, verdict, summary }), reader);
   }
   const tooLong =
-    `No verdict: the test was stopped after ${(durationMs / 1000).toFixed(1)} s ` +
-    "because it produced too many messages to display.";
+    `The test was stopped after ${(durationMs / 1000).toFixed(1)} s, so there is no verdict. ` +
+    "It produced too many messages to display.";
   const summary = summaryWithoutVerdict(end, end === "aborted" ? tooLong : undefined);
   return makeRun(recordOf(strategy, { run, history, summary }), reader);
 }

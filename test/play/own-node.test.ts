@@ -156,7 +156,7 @@ describe("the server for a user's node", () => {
     let output = "";
     for await (const bytes of (await run).body ?? []) {
       output += new TextDecoder().decode(bytes);
-      if (output.includes("n0, n1 and n2 have not answered init for ")) break;
+      if (output.includes("n0, n1 and n2 have not replied to init after ")) break;
     }
     page.abort();
     await ended();
@@ -239,12 +239,12 @@ describe.skipIf(!hasBrowser)("a user's node in the browser", () => {
     );
     const { page } = await open(url);
     const lines = page.locator(".lines li");
-    expect(await lines.last().textContent()).toContain("Node n0 exited with code 1 in mid-test.");
+    expect(await lines.last().textContent()).toContain("Node n0 exited with code 1 during the test.");
     expect(await lines.nth(-2).textContent()).toContain("NameError: name 'nowhere' is not defined");
     expect(await page.locator(".verdict-line p").textContent()).toStartWith("Node n0 exited with");
     await page.getByText("n0 is stopped.").waitFor();
     // The log file is deleted with its temporary directory, so the output is quoted instead.
-    expect(await page.locator("main").textContent()).toContain("The end of its stderr:");
+    expect(await page.locator("main").textContent()).toContain("Last lines of stderr:");
     writeFileSync(path, `#!/bin/sh\necho '\u001b[31m<b>hello' >&2\necho hi\n`);
     await page.getByText("node.py saved: still stopped").waitFor();
     await page.getByPlaceholder("Search").fill("hello");

@@ -473,7 +473,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     expect(JSON.parse(topology)["n0"]).toEqual(["n1"]);
     await page.locator(".steps textarea").fill("1s kill n1\n2s fly n2");
     await page.keyboard.press("Control+Enter");
-    expect(await page.locator("#steps-problem").textContent()).toContain("there is no such action");
+    expect(await page.locator("#steps-problem").textContent()).toContain("unknown action");
     await page.locator(".steps textarea").fill("4s heal");
     await page.keyboard.press("Control+Enter");
     await page

@@ -31,7 +31,7 @@ describe("running an experiment", () => {
     expect(run.record.verdict).toMatchObject({
       validity: "none",
       headline:
-        "No verdict: the test was stopped after 0.5 s because it produced too many messages to display.",
+        "The test was stopped after 0.5 s, so there is no verdict. It produced too many messages to display.",
     });
   });
 
