@@ -1,10 +1,13 @@
-/** What `import … from "eddy"` gives: the node abstraction, and the host that runs it on stdio. */
+/** The `eddy` entry point: the node library, and the host that runs a node on stdin and stdout. */
 
 export { ErrorCode, RpcError } from "./node/errors.ts";
-export { type Guest, type Host, LOG_LEVELS, type LogLevel } from "./node/host.ts";
+export { type Host, LOG_LEVELS, type LogLevel, type Guest as NodeProgram } from "./node/host.ts";
 export { type CompareAndSetOptions, KV, TimestampOracle } from "./node/kv.ts";
 export { type Body, isClient, type Message } from "./node/message.ts";
 export { type Handler, Node, type RpcOptions } from "./node/node.ts";
 export { type ServiceName } from "./node/services.ts";
 export { StdioHost } from "./node/stdio/host.ts";
 export { type Timer } from "./node/timers.ts";
+
+// The original name of `NodeProgram`, kept for compatibility.
+export { type Guest } from "./node/host.ts";

@@ -1,4 +1,4 @@
-/** The executable. Without arguments it is a node, and loads nothing of what only commands need. */
+/** The executable. With no arguments it runs a node, and skips loading the CLI to start faster. */
 
 import { serve } from "./cli/serve.ts";
 

@@ -1,7 +1,7 @@
 /**
- * What `import … from "eddy/testing"` gives: what it takes to test a node of your own.
+ * The `eddy/testing` entry point: tools for testing your own node.
  *
- * With a `MemoryHost` a test hands a node its lines, lets time pass and sees what it wrote:
+ * `MemoryHost` lets a unit test feed a node input, advance its clock and inspect its output:
  *
  *     const host = new MemoryHost();
  *     const node = makeNode(host);
@@ -9,15 +9,15 @@
  *     host.pass(1000, node);
  *     expect(host.take()).toEqual([initOk]);
  *
- * `simulate` runs a whole test of Maelstrom's in virtual time: clients, a network with faults, and
- * the verdict. The same options and seed give the same run.
+ * `simulate` runs a complete Maelstrom test in virtual time, with clients, network faults and a
+ * checker. It is deterministic: the same options and seed produce the same run.
  *
  *     const { lostValues, p99 } = await simulate(
  *       { nodes: nodeNames(25), latencyMs: 100, rate: 100, faults: ["partition"], seed: 7 },
  *       (host) => makeNode(host),
  *     );
  *
- * Both need Bun. They stand as whole programs in src/node/README.md, where a test runs them.
+ * Both require Bun. See src/node/README.md for complete examples.
  */
 
 export {
@@ -30,7 +30,7 @@ export {
 } from "./tester/tester.ts";
 export { MemoryHost } from "./testing/memory-host.ts";
 
-// TypeScript 5.9 lacks these, and checks the sources with the program that imports them.
+// Users type-check these sources along with their own, and TypeScript 5.9 lacks these methods.
 declare global {
   interface Map<K, V> {
     getOrInsert(key: K, value: V): V;

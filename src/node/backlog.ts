@@ -1,56 +1,61 @@
 /**
- * The input that waited while the process stood still, as under SIGSTOP. The clients that sent it
- * have given up and left the network. A real Maelstrom mutes a node that answers such a client.
+ * Tracks the input that queued up while the process was stalled, for example by SIGSTOP.
+ *
+ * After a long stall, the clients that sent this input have timed out and left the network, and
+ * Maelstrom stops reading from a node that replies to such a client. Messages carry no timestamps,
+ * so all input is treated as stale for a short window after the stall.
  */
 
 /**
- * Maelstrom's clients wait for 5 s. Half a second is left for the answer: after a standstill that
- * is shorter than this, even the oldest request is answered in time.
+ * The shortest stall that opens the window. Maelstrom's clients time out after 5 s, which leaves
+ * 500 ms to reply to the oldest request after any shorter stall.
  */
-export const STANDSTILL_MS = 4500;
+export const MIN_STALL_MS = 4500;
 
 /**
- * The next piece of what waited comes within this time: a pipe holds 64 KiB, and the sender writes
- * more when it is emptied.
+ * How long the window stays open for the next chunk. A pipe holds only 64 KiB, so the rest of a
+ * large backlog arrives as the sender refills it.
  */
-const PIECE_MS = 200;
+const WINDOW_MS = 200;
+
+/** The window closes after this long even under sustained input, so that clients are served again. */
+const MAX_WINDOW_MS = 5000;
 
 /**
- * If more time than this passes between two ticks of the host, the process was held up again and
- * may have read nothing meanwhile. The limit must lie between OPEN_TICK_MS and PIECE_MS.
+ * A gap this long while the window is open means that the process stalled again, perhaps before
+ * reading anything. Must lie between BACKLOG_TICK_MS and WINDOW_MS.
  */
-const HELD_UP_MS = 100;
+const MIN_REPEAT_STALL_MS = 100;
 
-/** How often a host must see the process run while its backlog is open: well below HELD_UP_MS. */
-export const OPEN_TICK_MS = 50;
-
-/** After this time new requests are answered, however much of the backlog still comes. */
-const BACKLOG_AT_MOST_MS = 5000;
+/** The interval at which a host must call `noteGap` while the window is open. */
+export const BACKLOG_TICK_MS = 50;
 
 export class Backlog {
-  #untilMs = -Infinity;
-  #atMostMs = -Infinity;
+  #closesAtMs = -Infinity;
+  #latestCloseMs = -Infinity;
 
-  /** The process was not seen to run between these two times. */
+  /** Records an interval in which the process was not seen running. */
   stoodStill(fromMs: number, toMs: number): void {
-    const lengthMs = toMs - fromMs;
-    if (lengthMs >= STANDSTILL_MS) {
-      this.#untilMs = toMs + PIECE_MS;
-      this.#atMostMs = toMs + BACKLOG_AT_MOST_MS;
-    } else if (lengthMs >= HELD_UP_MS && this.isOpen(fromMs)) this.#extend(toMs);
+    const gapMs = toMs - fromMs;
+    if (gapMs >= MIN_STALL_MS) {
+      this.#latestCloseMs = toMs + MAX_WINDOW_MS;
+      this.#extend(toMs);
+    } else if (gapMs >= MIN_REPEAT_STALL_MS && this.isOpen(fromMs)) {
+      this.#extend(toMs);
+    }
   }
 
-  /** Notes that a piece of input filled the buffer, so that more is waiting. */
+  /** Records that a read filled its buffer, which suggests that more input is queued. */
   goesOn(nowMs: number): void {
     if (this.isOpen(nowMs)) this.#extend(nowMs);
   }
 
-  /** Whether input that is read now may have waited while the process stood still. */
+  /** True if input read at `nowMs` may have queued up during a stall. */
   isOpen(nowMs: number): boolean {
-    return nowMs < this.#untilMs;
+    return nowMs < this.#closesAtMs;
   }
 
   #extend(nowMs: number): void {
-    this.#untilMs = Math.min(nowMs + PIECE_MS, this.#atMostMs);
+    this.#closesAtMs = Math.min(nowMs + WINDOW_MS, this.#latestCloseMs);
   }
 }

@@ -1,4 +1,4 @@
-/** Maelstrom's error codes (doc/protocol.md, "Errors"). */
+/** Maelstrom's error codes (its doc/protocol.md, "Errors"). */
 export const ErrorCode = {
   timeout: 0,
   nodeNotFound: 1,
@@ -14,36 +14,36 @@ export const ErrorCode = {
   transactionConflict: 30,
 } as const;
 
-const KNOWN: ReadonlySet<number> = new Set(Object.values(ErrorCode));
+const KNOWN_CODES: ReadonlySet<number> = new Set(Object.values(ErrorCode));
 
-/** Whether a request with this error did not and will not happen. Unknown codes do not say so. */
+/** True if the code guarantees that the request had no effect. Unknown codes are indeterminate. */
 export function isDefinite(code: number): boolean {
-  return KNOWN.has(code) && code !== ErrorCode.timeout && code !== ErrorCode.crash;
+  return KNOWN_CODES.has(code) && code !== ErrorCode.timeout && code !== ErrorCode.crash;
 }
 
-/** The text of a thrown value, for the log. Never throws, although anything can be thrown. */
+/** Formats any thrown value for the log, with its stack trace if it has one. Never throws. */
 export function describe(error: unknown): string {
   try {
     if (error instanceof RpcError) return `${error.message} (error ${error.code})`;
     return error instanceof Error ? String(error.stack ?? error.message) : String(error);
   } catch {
-    return "an error that cannot be turned into text";
+    return "an error that cannot be converted to a string";
   }
 }
 
-/** What a thrown value says to a user. Never throws either. */
+/** Returns the message of any thrown value, without a stack trace. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? String(error.message) : describe(error);
 }
 
-/** The code of an error of the system, such as "ENOENT"; undefined if it has none. */
+/** Returns the code of a system error, such as "ENOENT", or undefined if it has none. */
 export function codeOf(error: unknown): unknown {
   return error instanceof Error && "code" in error ? error.code : undefined;
 }
 
 /**
- * An error with a code of Maelstrom's. A handler throws it to answer with its code and text, and an
- * `rpc` rejects with it when the answer is an error.
+ * An error with a Maelstrom error code. A handler throws one to send an error reply, and `rpc`
+ * rejects with one when it receives an error reply or times out.
  */
 export class RpcError extends Error {
   override readonly name = "RpcError";
@@ -54,13 +54,13 @@ export class RpcError extends Error {
     this.code = code;
   }
 
-  /** True if the request did not and will not happen. */
+  /** True if the request had no effect and never will. */
   get definite(): boolean {
     return isDefinite(this.code);
   }
 }
 
-/** The error for a request with missing or invalid fields. */
+/** Creates the error for a request with missing or invalid fields. */
 export function malformed(text: string): RpcError {
   return new RpcError(ErrorCode.malformedRequest, text);
 }

@@ -1,46 +1,48 @@
-/** What a Node needs from its surroundings: a process, a simulator or a test. */
+/** The interface between a node and its environment: a process, a simulator or a test. */
 
 export const LOG_LEVELS = ["error", "warn", "info", "debug"] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];
 
+/** Provides a node with IO, time and randomness. */
 export interface Host {
-  /**
-   * Milliseconds, possibly fractional, on a clock that never goes back; its origin is arbitrary.
-   */
+  /** Monotonic time in milliseconds, possibly fractional, from an arbitrary origin. */
   now(): number;
 
-  /** The next of a sequence of uniform unsigned 32-bit integers. */
+  /** Returns a uniformly distributed unsigned 32-bit integer. */
   random(): number;
 
-  /** Sends messages: a line each, with a line feed between lines and none after the last. */
-  write(lines: string): void;
+  /**
+   * Sends one message per line. Lines are separated by line feeds, with none after the last.
+   *
+   * `canExpire` marks a reply to a client. A host that delays output, for example to commit to
+   * disk, withholds such a reply if the client has timed out in the meantime.
+   */
+  write(lines: string, canExpire?: boolean): void;
 
   /**
-   * Sends one message whose line is `head`, `bytes` (UTF-8) and `tail`. The bytes are read before
-   * this returns and may change afterwards.
+   * Like `write`, for one line made of `head`, `bytes` (UTF-8) and `tail`. The caller may reuse
+   * `bytes` as soon as this returns.
    */
-  writeAround(head: string, bytes: Uint8Array, tail: string): void;
+  writeAround(head: string, bytes: Uint8Array, tail: string, canExpire?: boolean): void;
 
-  /**
-   * Asks for a call of `Node.wake` at `timeMs` or soon after. Replaces the time asked for before.
-   */
+  /** Schedules a call to `wake` at or soon after `timeMs`, replacing any earlier request. */
   wakeAt(timeMs: number): void;
 
   /**
-   * Whether the process stood still for as long as clients wait for an answer, and the input that
-   * is handed over now may have come before or during that time. Undefined: it never does.
+   * True while the host delivers input that may have queued up during a stall long enough for
+   * clients to time out. A host that never stalls can omit it.
    */
   readonly isBacklog?: boolean;
 
-  /** The most detailed level that is logged. */
+  /** The most verbose level that is logged. */
   readonly logLevel: LogLevel;
 
-  /** Logs something for a person to read. The log is not part of the protocol. */
+  /** Writes a human-readable log line. The log is not part of the protocol. */
   log(level: LogLevel, text: string): void;
 
   /**
-   * Opens what outlives the process of the node `name`: hands each record that was kept before to
-   * `restore`, in order, and returns what takes further ones. Undefined where nothing is kept.
+   * Opens the durable storage of node `name` and replays its records, in order, through `restore`.
+   * Returns a function that appends a record, or undefined if the host has no storage.
    */
   openDisk?(
     name: string,
@@ -50,20 +52,20 @@ export interface Host {
 }
 
 /**
- * Takes a record, a text without control characters. What is written to the host after that is sent
- * only once the record is on disk.
+ * Appends a record, which must not contain control characters. The host holds back all later output
+ * until the record is durable.
  */
 export type Keep = (record: string) => void;
 
-/** What a host runs, such as a Node. */
+/** A program that a host runs, such as a `Node`. */
 export interface Guest {
-  /** Takes one line of input, without its line feed. */
+  /** Handles one line of input, given without its line feed. */
   receive(line: string): void;
-  /** The time that `wakeAt` asked for has come. */
+  /** Called once the time passed to `Host.wakeAt` is reached. */
   wake(): void;
 }
 
-/** Whether a host that logs up to `limit` logs at `level`. */
+/** True if messages at `level` are logged when the log level is `limit`. */
 export function isLogged(level: LogLevel, limit: LogLevel): boolean {
   return LOG_LEVELS.indexOf(level) <= LOG_LEVELS.indexOf(limit);
 }

@@ -1,58 +1,60 @@
-/** Finds parts of a JSON text in their original spelling, which `JSON.parse` does not keep. */
+/** Helpers that work on JSON source text, to preserve details that `JSON.parse` loses, such as 1.0. */
 
 import { endOfString, endOfValue, skipSpace } from "./scan.ts";
 
-const SPACES = /[ \t\r\n]+/g;
+const WHITESPACE = /[ \t\r\n]+/g;
 
-// ECMAScript 2026 (proposal-json-parse-with-source), ahead of TypeScript's library.
+// ECMAScript 2026 (proposal-json-parse-with-source), not yet in TypeScript's lib.
 declare global {
   interface JSON {
     parse(
       text: string,
-      reviver: (key: string, value: unknown, context: Source) => unknown,
+      reviver: (key: string, value: unknown, context: ReviverContext) => unknown,
     ): unknown;
     rawJSON(text: string): object;
     isRawJSON(value: unknown): boolean;
   }
 }
 
-interface Source {
-  /** The text of a number, string, boolean or null; objects and lists have none. */
+interface ReviverContext {
+  /** The source text of a primitive value. Absent for objects and arrays. */
   readonly source: string;
 }
 
-/** Whether a parsed value is an object: neither null nor a list. */
+/** True for a JSON object, which excludes null and arrays. */
 export function isObject(value: unknown): value is { readonly [key: string]: unknown } {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /**
- * The text of the member at `path` of a JSON text, undefined if there is none. If several members
- * have the same name the last one counts, as in `JSON.parse`. The text must be valid JSON.
+ * Returns the source text of the member at `path`, or undefined if there is none. The last of any
+ * duplicate keys wins, as in `JSON.parse`. `text` must be valid JSON.
  */
 export function memberText(text: string, path: readonly string[]): string | undefined {
-  return path.reduce<string | undefined>((found, name) => found && member(found, name), text);
+  let found: string | undefined = text;
+  for (const name of path) found &&= findMember(found, name);
+  return found;
 }
 
 /**
- * A JSON text without the white space around and between its tokens. A carriage return or a line
- * feed would end the line that the text is sent in. The text must be valid JSON.
+ * Removes all whitespace outside strings, so that the result is safe to embed in a line-delimited
+ * message. `text` must be valid JSON.
  */
 export function withoutSpace(text: string): string {
-  if (text.search(SPACES) < 0) return text;
-  let tokens = "";
+  if (text.search(WHITESPACE) < 0) return text;
+  let compact = "";
   let at = 0;
   for (;;) {
     const quote = text.indexOf('"', at);
-    if (quote < 0) return tokens + text.slice(at).replace(SPACES, "");
+    if (quote < 0) return compact + text.slice(at).replace(WHITESPACE, "");
     const end = endOfString(text, quote);
-    tokens += text.slice(at, quote).replace(SPACES, "") + text.slice(quote, end);
+    compact += text.slice(at, quote).replace(WHITESPACE, "") + text.slice(quote, end);
     at = end;
   }
 }
 
-/** The text of the last member called `name`, undefined if there is none or this is no object. */
-function member(text: string, name: string): string | undefined {
+/** Returns the source text of the last member called `name`, if `text` is an object that has one. */
+function findMember(text: string, name: string): string | undefined {
   let at = skipSpace(text, 0);
   if (text[at] !== "{") return undefined;
   let found: string | undefined;

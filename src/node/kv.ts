@@ -1,13 +1,13 @@
 /**
- * Clients of Maelstrom's services (doc/services.md): key-value stores and a timestamp oracle, which
- * all nodes share, and which no fault of a test stops or cuts off.
+ * Clients for Maelstrom's services (its doc/services.md): three key-value stores and a timestamp
+ * oracle. The services are shared by all nodes and are never crashed or partitioned.
  *
  *     const store = new KV(node, "lin-kv");
  *     await store.write("name", ["any", "JSON"]);
  *     await store.compareAndSet("count", 1, 2);
  *
- * All reject with an RpcError: `ErrorCode.keyDoesNotExist`, `ErrorCode.preconditionFailed`, or
- * `ErrorCode.timeout`, after which nobody knows whether it was done.
+ * Failures reject with an RpcError: `ErrorCode.keyDoesNotExist`, `ErrorCode.preconditionFailed`, or
+ * `ErrorCode.timeout`, after which the outcome is indeterminate.
  */
 
 import { ErrorCode, RpcError } from "./errors.ts";
@@ -16,17 +16,17 @@ import { type Node, type RpcOptions } from "./node.ts";
 import { type ServiceName } from "./services.ts";
 
 export interface CompareAndSetOptions {
-  /** Whether a missing key is set as well, whatever is expected. lww-kv never does that. */
+  /** Create the key if it is missing, regardless of `from`. lww-kv ignores this option. */
   readonly createIfNotExists?: boolean;
 }
 
 /**
- * A store with any JSON for keys and values.
+ * A key-value store. Keys and values can be any JSON.
  *
- * - `lin-kv` is linearizable: a read sees every write that was answered before.
- * - `seq-kv` is sequentially consistent: a read may see an older state, but never an older one than
- *   this node has seen. A write that changes something sees the newest, and so do reads after it.
- * - `lww-kv` answers from one of two replicas, which never agree.
+ * - `lin-kv` is linearizable: a read sees every write that completed before it began.
+ * - `seq-kv` is sequentially consistent: a read may be stale, but never older than a state this
+ *   node has already seen. A write that changes the state brings the node up to date.
+ * - `lww-kv` serves each request from one of two replicas, which never converge.
  */
 export class KV {
   readonly #node: Node;
@@ -36,7 +36,7 @@ export class KV {
   constructor(
     node: Node,
     service: Exclude<ServiceName, "lin-tso">,
-    /** How long each request waits for its answer, and whether it is sent again. */
+    /** Timeout and resend interval for every request. */
     options: RpcOptions = {},
   ) {
     this.#node = node;
@@ -44,35 +44,35 @@ export class KV {
     this.#options = options;
   }
 
-  /** The value of a key. Rejects with error 20 if there is none. */
+  /** Reads a key. Rejects with error 20 if it does not exist. */
   async read(key: unknown): Promise<unknown> {
-    const { value } = await this.#ask({ type: "read", key });
+    const { value } = await this.#request({ type: "read", key });
     return value;
   }
 
   /**
-   * The value of a key that holds an integer, or `missing` for a key that does not exist. Rejects
-   * with error 13 for any other value.
+   * Reads a key that holds an integer. Resolves with `fallback`, if given, when the key does not
+   * exist. Rejects with error 13 if the value is not an integer.
    */
-  async readInteger(key: unknown, missing?: number): Promise<number> {
+  async readInteger(key: unknown, fallback?: number): Promise<number> {
     const value = await this.read(key).catch((error: unknown) => {
       const isMissing = error instanceof RpcError && error.code === ErrorCode.keyDoesNotExist;
-      if (isMissing && missing !== undefined) return missing;
+      if (isMissing && fallback !== undefined) return fallback;
       throw error;
     });
     if (typeof value === "number" && Number.isSafeInteger(value)) return value;
-    const what = `${JSON.stringify(value)} for ${JSON.stringify(key)}, which is not an integer`;
-    throw new RpcError(ErrorCode.crash, `${this.#service} has ${what}`);
+    const found = `${JSON.stringify(value)} for ${JSON.stringify(key)}`;
+    throw new RpcError(ErrorCode.crash, `${this.#service} has ${found}, which is not an integer`);
   }
 
   /** Sets the value of a key. */
   async write(key: unknown, value: unknown): Promise<void> {
-    await this.#ask({ type: "write", key, value });
+    await this.#request({ type: "write", key, value });
   }
 
   /**
-   * Sets the value of a key from one value to another. Rejects with error 22 if it holds something
-   * else, and with error 20 if it does not exist.
+   * Atomically changes a key's value from `from` to `to`. Rejects with error 22 if the key holds
+   * another value, and with error 20 if it does not exist.
    */
   async compareAndSet(
     key: unknown,
@@ -80,15 +80,15 @@ export class KV {
     to: unknown,
     { createIfNotExists = false }: CompareAndSetOptions = {},
   ): Promise<void> {
-    await this.#ask({ type: "cas", key, from, to, create_if_not_exists: createIfNotExists });
+    await this.#request({ type: "cas", key, from, to, create_if_not_exists: createIfNotExists });
   }
 
-  #ask(body: Body): Promise<Body> {
+  #request(body: Body): Promise<Body> {
     return this.#node.rpc(this.#service, body, this.#options);
   }
 }
 
-/** `lin-tso`: integers from 0, each once, and larger than all that were answered before. */
+/** A client for `lin-tso`, which issues unique, strictly increasing integers starting at 0. */
 export class TimestampOracle {
   readonly #node: Node;
   readonly #options: RpcOptions;

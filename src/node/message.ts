@@ -1,6 +1,6 @@
 /**
- * Maelstrom's messages (doc/protocol.md, "Messages"). `parseMessage` is the one place where a line
- * of input is checked: what it returns need not be checked again.
+ * Maelstrom's message format (its doc/protocol.md, "Messages"). `parseMessage` validates the
+ * envelope once, so the rest of the node can trust it.
  */
 
 import { messageOf } from "./errors.ts";
@@ -8,12 +8,12 @@ import { isObject } from "./json.ts";
 import { isName } from "./names.ts";
 import { cutBelow, LEVELS_AT_MOST } from "./nesting.ts";
 
-/** The payload of a message. Keys other than these three belong to the workload. */
+/** The payload of a message. All other keys are defined by the workload. */
 export interface Body {
   readonly type: string;
-  /** Present when the sender wants an answer; unique per sender. */
+  /** Set if the sender expects a reply. Unique per sender. */
   readonly msg_id?: number | null | undefined;
-  /** Present in an answer: the `msg_id` of its request. */
+  /** Set on a reply: the `msg_id` of the request. */
   readonly in_reply_to?: number | null | undefined;
   readonly [key: string]: unknown;
 }
@@ -22,15 +22,15 @@ export interface Message {
   readonly src: string;
   readonly dest: string;
   readonly body: Body;
-  /** The line as it came, for values that `JSON.parse` cannot represent, such as 1.0. */
+  /** The raw line, which preserves values that `JSON.parse` alters, such as 1.0. */
   readonly line: string;
-  /** Whether this node has answered it. */
+  /** True once this node has replied. */
   answered: boolean;
-  /** Whether its sender no longer waits for the answer. */
+  /** True if the sender may have timed out, in which case the reply is withheld. */
   isExpired?: boolean;
 }
 
-/** A line that is no message. `src`, `dest` and `msgId` are set where they could be read. */
+/** Thrown for an invalid line. `src`, `dest` and `msgId` are set if they could be recovered. */
 export class MalformedMessage extends Error {
   override readonly name = "MalformedMessage";
   readonly src: string | undefined;
@@ -46,27 +46,28 @@ export class MalformedMessage extends Error {
   }
 }
 
-/** Whether a name is a client's. Maelstrom's statistics tell clients from nodes in the same way. */
+/** True for a client's name. Maelstrom's statistics use the same rule. */
 export function isClient(name: string): boolean {
   return name.startsWith("c");
 }
 
 /**
- * Reads one line, `{"src", "dest", "body": {"type", …}}`. Throws a MalformedMessage that says what
- * is wrong with it. Some serializers write null for an absent `msg_id` or `in_reply_to`.
+ * Parses one line of the form `{"src", "dest", "body": {"type", …}}`, or throws a MalformedMessage.
+ * A null `msg_id` or `in_reply_to` is accepted, because some serializers write absent fields as null.
  */
 export function parseMessage(line: string): Message {
-  const shallow = cutBelow(LEVELS_AT_MOST, line);
-  const envelope = parseJson(shallow);
+  // Truncate first: JSON.parse needs about 100 bytes of memory per level of nesting.
+  const truncated = cutBelow(LEVELS_AT_MOST, line);
+  const envelope = parseJson(truncated);
   if (!isObject(envelope)) throw new MalformedMessage("a message must be an object");
-  if (shallow !== line) {
+  if (truncated !== line) {
     throw new MalformedMessage(`nested more than ${LEVELS_AT_MOST} levels deep`, envelope);
   }
   const { src, dest, body } = envelope;
-  if (!isName(src)) throw new MalformedMessage("src must be a name", envelope);
-  if (!isName(dest)) throw new MalformedMessage("dest must be a name", envelope);
+  if (!isName(src)) throw new MalformedMessage("src must be a non-empty string", envelope);
+  if (!isName(dest)) throw new MalformedMessage("dest must be a non-empty string", envelope);
   if (!isObject(body)) throw new MalformedMessage("body must be an object", envelope);
-  if (!isBody(body)) throw new MalformedMessage(whatIsWrong(body), envelope);
+  if (!isBody(body)) throw new MalformedMessage(describeInvalidBody(body), envelope);
   return { src, dest, body, line, answered: false, isExpired: false };
 }
 
@@ -79,15 +80,19 @@ function parseJson(line: string): unknown {
 }
 
 function isBody(body: { readonly [key: string]: unknown }): body is Body {
-  return typeof body["type"] === "string" && isId(body["msg_id"]) && isId(body["in_reply_to"]);
+  return (
+    typeof body["type"] === "string" &&
+    isOptionalId(body["msg_id"]) &&
+    isOptionalId(body["in_reply_to"])
+  );
 }
 
-function whatIsWrong(body: { readonly [key: string]: unknown }): string {
+function describeInvalidBody(body: { readonly [key: string]: unknown }): string {
   if (typeof body["type"] !== "string") return "body.type must be a string";
-  return `${isId(body["msg_id"]) ? "in_reply_to" : "msg_id"} must be an integer below 2^53`;
+  return `${isOptionalId(body["msg_id"]) ? "in_reply_to" : "msg_id"} must be an integer below 2^53`;
 }
 
-/** `JSON.parse` rounds integers beyond 2^53, so an answer would name another request. */
-function isId(value: unknown): boolean {
+/** `JSON.parse` rounds integers beyond 2^53, so a reply would refer to the wrong request. */
+function isOptionalId(value: unknown): boolean {
   return value === undefined || value === null || Number.isSafeInteger(value);
 }

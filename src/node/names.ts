@@ -1,4 +1,6 @@
-/** The names of a cluster's nodes: in the order of `init`, and as a Set to look one up. */
+/** Node names: validation, ordering and the cluster's membership list. */
+
+/** The names of a cluster's nodes, both in `init` order and as a set for lookups. */
 export interface Names {
   readonly list: readonly string[];
   readonly set: ReadonlySet<string>;
@@ -10,24 +12,26 @@ export function isName(value: unknown): value is string {
   return typeof value === "string" && value !== "";
 }
 
-/** n2 comes before n10, as a person expects. */
-export function compareNames(one: string, other: string): number {
-  return one.length - other.length || (one < other ? -1 : 1);
+/** Orders names by length, then alphabetically, so that n2 sorts before n10. */
+export function compareNames(a: string, b: string): number {
+  return a.length - b.length || (a < b ? -1 : 1);
 }
 
-/** What `namesOf` returned last. */
-let latest = NO_NAMES;
-
 /**
- * The names of a list that came from outside, undefined if it is no list of different names. Nodes that
- * share a process get the same: a simulated cluster of 10,000 would hold 100 million names otherwise.
+ * The last result of `parseNames`, shared by all nodes in this process. Without it, a simulated
+ * cluster of 10,000 nodes would hold 100 million names.
  */
-export function namesOf(list: unknown): Names | undefined {
+let cached = NO_NAMES;
+
+/** Validates `node_ids`. Returns undefined unless it is a non-empty array of distinct names. */
+export function parseNames(list: unknown): Names | undefined {
   if (!Array.isArray(list) || list.length === 0) return undefined;
-  const { list: known } = latest;
-  const isKnown =
-    list.length === known.length && list.every((name, index) => name === known[index]);
-  if (isKnown) return latest;
+  const known = cached.list;
+  if (list.length === known.length && list.every((name, index) => name === known[index])) {
+    return cached;
+  }
   const set = new Set(list);
-  return list.every(isName) && set.size === list.length ? (latest = { list, set }) : undefined;
+  if (!list.every(isName) || set.size !== list.length) return undefined;
+  cached = { list, set };
+  return cached;
 }

@@ -1,58 +1,61 @@
 /**
- * A node of a Maelstrom cluster: handlers by message type, `send`, `reply`, `rpc` and timers
- * (Maelstrom's chapter 2). It is driven by `receive` and `wake`, and acts through its Host. It does
- * no IO and reads no clock, so the same object runs behind stdin and stdout, in a simulator and in
- * a test.
+ * A node in a Maelstrom cluster: message handlers, `send`, `reply`, `rpc` and timers.
+ *
+ * The node does no IO and reads no clock. Its Host drives it through `receive` and `wake`, so the
+ * same code runs on stdin and stdout, in a deterministic simulation and in a unit test.
  */
 
 import { describe, ErrorCode, malformed, messageOf, RpcError } from "./errors.ts";
 import { type Host, isLogged, type Keep, type LogLevel } from "./host.ts";
 import { type Body, isClient, MalformedMessage, type Message, parseMessage } from "./message.ts";
-import { type Names, namesOf, NO_NAMES } from "./names.ts";
+import { type Names, NO_NAMES, parseNames } from "./names.ts";
 import { isService } from "./services.ts";
 import { type Timer, Timers } from "./timers.ts";
 
 /**
- * Handles a message. If it throws an RpcError, the sender gets its code and text; else error 13.
+ * Handles one message. If it throws an RpcError, the sender receives that error's code and text.
+ * Any other exception becomes error 13 (crash).
  */
 export type Handler = (message: Message) => void | Promise<void>;
 
 export interface RpcOptions {
-  /** After this time the promise rejects with error 0. Infinity: it never does. */
+  /** Reject with error 0 (timeout) after this long. Defaults to 5 s; Infinity disables it. */
   readonly timeoutMs?: number;
-  /** How often the same request is resent until it is answered or given up. Without it: never. */
+  /** Resend the request at this interval until it settles. By default it is sent once. */
   readonly resendMs?: number;
 }
 
-/** Maelstrom's clients wait this long for an answer. */
-const RPC_TIMEOUT_MS = 5000;
+/** The same timeout as Maelstrom's clients use. */
+const DEFAULT_RPC_TIMEOUT_MS = 5000;
 
-/** A second init cannot mend a node: some of its listeners would run again. */
-const INIT_FAILED = "the init of this node failed; restart its process";
+/** A failed init cannot be retried, because the listeners that succeeded would run twice. */
+const INIT_FAILED = "this node failed to initialize; restart its process";
 
-/** Characters of a line that are logged. */
-const EXCERPT_LENGTH = 200;
+/** Longer lines are truncated in the log. */
+const MAX_EXCERPT_LENGTH = 200;
 
 export class Node {
   readonly #host: Host;
-  readonly #timers = new Timers();
+  readonly #isDebug: boolean;
   readonly #handlers = new Map<string, Handler>();
-  /** What takes the answer to each request of this node that waits for one, by `msg_id`. */
-  readonly #calls = new Map<number, (answer: Message) => void>();
-  #lastMsgId = 0;
   readonly #initListeners: (() => void)[] = [];
   readonly #upListeners: (() => void)[] = [];
+
   #id: string | undefined;
-  /** Set once all listeners of `onInit` are done. If one throws, the node is half made for good. */
-  #isInitialized = false;
   #names: Names = NO_NAMES;
-  /** How each line of this node begins, up to the receiver's name. Empty before `init`. */
-  #source = "";
-  /** By receiver how a line begins, up to its body: for nodes and services, since clients come and go. */
-  readonly #envelopes = new Map<string, string>();
-  readonly #isDebug: boolean;
+  /** Set once every `onInit` listener has returned. Stays false for good if one throws. */
+  #isInitialized = false;
   #isUp = false;
   #wasUp = false;
+
+  /** Reply callbacks of outstanding RPCs, by `msg_id`. */
+  readonly #pendingRpcs = new Map<number, (reply: Message) => void>();
+  #lastMsgId = 0;
+  /** Serialized envelopes for nodes and services, by destination. */
+  readonly #envelopes = new Map<string, string>();
+
+  readonly #timers = new Timers();
+  /** The time last passed to `Host.wakeAt`. */
   #wakeMs = Infinity;
 
   constructor(host: Host) {
@@ -67,179 +70,195 @@ export class Node {
     return this.#id;
   }
 
-  /** The names of all nodes, this one included, in the order in which `init` gave them. */
+  /** The names of all nodes, including this one, in the order given by `init`. */
   get nodeIds(): readonly string[] {
     return this.#names.list;
   }
 
-  /** Whether `name` is a node of this cluster. */
+  /** True if `name` is a node in this cluster. */
   isNode(name: string): boolean {
     return this.#names.set.has(name);
   }
 
-  /** Whether `name` is a node of this cluster, and not this one. */
+  /** True if `name` is a node in this cluster other than this one. */
   isOther(name: string): boolean {
     return name !== this.#id && this.isNode(name);
   }
 
   /**
-   * Whether the other nodes are known to be in the network. Maelstrom adds them one by one, and
-   * mutes a node that sends to another too early. It sends nothing but `init` until all are there,
-   * so the first other message shows that they are. So does what an earlier life has heard.
+   * True once every node is known to have joined the network.
+   *
+   * Maelstrom adds nodes one at a time, and stops reading from a node that sends to a peer too
+   * early. It sends only `init` until all have joined, so any other message proves that they have.
    */
   get isUp(): boolean {
     return this.#isUp;
   }
 
-  /** For listeners of `onInit`: an earlier life was up, so this one is after `init_ok`. */
+  /**
+   * Declares that an earlier incarnation saw the cluster up, so this one may send as soon as it has
+   * replied to `init`. Call it from an `onInit` listener.
+   */
   wasUp(): void {
     this.#wasUp = true;
   }
 
+  /** The host's monotonic time in milliseconds. */
   now(): number {
     return this.#host.now();
   }
 
+  /** A random unsigned 32-bit integer from the host. */
   random(): number {
     return this.#host.random();
   }
 
-  /** Sets the handler of a message type. Throws if the type has one already, as `init` has. */
+  /** Registers the handler for a message type. Throws if there is one already, as for `init`. */
   on(type: string, handler: Handler): void {
-    if (this.#handlers.has(type)) throw new Error(`Cannot handle ${type} twice`);
+    if (this.#handlers.has(type)) throw new Error(`A handler for ${type} is already registered`);
     this.#handlers.set(type, handler);
   }
 
   /**
-   * Calls `listener` when this node learns its name, before `init_ok` is sent. If it throws, `init`
-   * is answered with the error, and this node serves nothing, no further `init` either.
+   * Calls `listener` once this node knows its name, before `init_ok` is sent. If the listener
+   * throws, `init` fails with that error and the node rejects every later request.
    */
   onInit(listener: () => void): void {
     this.#initListeners.push(listener);
   }
 
-  /** Calls `listener` when `isUp` becomes true, before the message that shows it is handled. */
+  /** Calls `listener` when `isUp` becomes true, before the message that proved it is handled. */
   onUp(listener: () => void): void {
     this.#upListeners.push(listener);
   }
 
   /**
-   * Opens this node's disk: hands `restore` each record that an earlier life kept, and returns what
-   * takes further ones; undefined if the host has no disk. For listeners of `onInit`.
+   * Opens this node's durable storage and replays the records of earlier incarnations through
+   * `restore`. Returns a function that appends a record, or undefined if the host has no storage.
+   * Call it from an `onInit` listener.
    */
   openDisk(restore: (record: string) => void): Keep | undefined {
     return this.#host.openDisk?.(this.id, this.nodeIds, restore);
   }
 
   /**
-   * Sends a body, an object or its JSON text, to one node or to many. Throws where Maelstrom would
-   * mute this node: if a name is no node and no service, or before the cluster is known to be up.
+   * Sends a body, given as an object or as JSON, to one or more destinations. Throws if a
+   * destination is neither a node nor a service, or if the cluster is not up yet: in both cases
+   * Maelstrom would stop reading from this node.
    */
   send(dest: string | Iterable<string>, body: Body | string): void {
-    const text = typeof body === "string" ? body : JSON.stringify(body);
+    const json = serialize(body);
     let lines = "";
     for (const name of typeof dest === "string" ? [dest] : dest) {
-      const line = `${this.#envelopeTo(name)}${text}}`;
+      const line = `${this.#sendEnvelope(name)}${json}}`;
       lines = lines === "" ? line : `${lines}\n${line}`;
     }
-    if (lines !== "") this.#write(lines);
+    if (lines !== "") this.#write(lines, false);
   }
 
   /**
-   * Answers a request with a body or its JSON text. Nothing is sent if the request has no `msg_id`
-   * or if its client no longer waits. Throws if the request was answered before.
+   * Replies to a request with a body, given as an object or as JSON. Sends nothing if the request
+   * has no `msg_id` or has expired. Throws on a second reply to the same request.
    */
   reply(request: Message, body: Body | string): void {
-    const text = typeof body === "string" ? body : JSON.stringify(body);
-    if (!this.#mayAnswer(request)) return;
-    const head = this.#envelopeOf(request) + text.slice(0, -1);
-    this.#write(`${head},"in_reply_to":${request.body.msg_id}}}`);
+    const json = serialize(body);
+    if (!this.#claimReply(request)) return;
+    const head = this.#replyEnvelope(request) + json.slice(0, -1);
+    this.#write(`${head},"in_reply_to":${request.body.msg_id}}}`, canExpire(request));
   }
 
-  /** Like `reply`, with a body whose JSON text is `head`, `bytes` and `tail` in a row. */
+  /**
+   * Like `reply`, for a body whose JSON is `head`, `bytes` and `tail` concatenated. This avoids
+   * copying a large payload that is already encoded.
+   */
   replyAround(request: Message, head: string, bytes: Uint8Array, tail: string): void {
-    if (!this.#mayAnswer(request)) return;
+    if (!this.#claimReply(request)) return;
     if (this.#isDebug) this.log("debug", `to ${request.src}: ${head}…${tail}`);
     this.#host.writeAround(
-      this.#envelopeOf(request) + head,
+      this.#replyEnvelope(request) + head,
       bytes,
       `${tail.slice(0, -1)},"in_reply_to":${request.body.msg_id}}}`,
+      canExpire(request),
     );
   }
 
   /**
-   * Sends a request and promises the body of its answer. Rejects with an RpcError: with the code
-   * and text of an error answer, or with error 0 if no answer came in time. Late and second answers
-   * are ignored.
+   * Sends a request and resolves with the body of the reply. Rejects with an RpcError if the reply
+   * is an error or the request times out. Late and duplicate replies are ignored.
    */
   rpc(dest: string, body: Body | string, options: RpcOptions = {}): Promise<Body> {
-    const { timeoutMs = RPC_TIMEOUT_MS, resendMs } = options;
+    const { timeoutMs = DEFAULT_RPC_TIMEOUT_MS, resendMs } = options;
     if (resendMs !== undefined && !(resendMs > 0)) {
       return Promise.reject(new Error(`Cannot resend every ${resendMs} ms`));
     }
     const msgId = ++this.#lastMsgId;
-    const plain = typeof body === "string" ? body : JSON.stringify(body);
-    const text = `${plain.slice(0, -1)},"msg_id":${msgId}}`;
+    const request = `${serialize(body).slice(0, -1)},"msg_id":${msgId}}`;
     return new Promise((resolve, reject) => {
-      this.send(dest, text);
+      this.send(dest, request);
       const timers: Timer[] = [];
-      const settle = (answer: Body): void => {
-        this.#calls.delete(msgId);
+      const settle = (reply: Body): void => {
+        this.#pendingRpcs.delete(msgId);
         for (const timer of timers) timer.cancel();
-        if (answer.type === "error") reject(toRpcError(answer));
-        else resolve(answer);
+        if (reply.type === "error") reject(toRpcError(reply));
+        else resolve(reply);
       };
-      // Nobody else can answer.
-      this.#calls.set(msgId, ({ src, body: answer }) => void (src === dest && settle(answer)));
-      if (resendMs !== undefined) timers.push(this.every(resendMs, () => this.send(dest, text)));
+      this.#pendingRpcs.set(msgId, (reply) => {
+        if (reply.src === dest) settle(reply.body);
+      });
+      if (resendMs !== undefined) timers.push(this.every(resendMs, () => this.send(dest, request)));
       if (timeoutMs === Infinity) return;
-      const late = `${dest} did not answer in ${timeoutMs} ms`;
-      const giveUp = (): void => settle({ type: "error", code: ErrorCode.timeout, text: late });
-      timers.push(this.after(timeoutMs, giveUp));
+      const timeOut = (): void => {
+        const text = `${dest} did not reply within ${timeoutMs} ms`;
+        settle({ type: "error", code: ErrorCode.timeout, text });
+      };
+      timers.push(this.after(timeoutMs, timeOut));
     });
   }
 
   /** Runs `callback` once, `delayMs` from now. */
   after(delayMs: number, callback: () => void): Timer {
     if (Number.isNaN(delayMs)) throw new Error("Cannot wait for NaN ms");
-    return this.#set(delayMs, 0, callback);
+    return this.#setTimer(delayMs, 0, callback);
   }
 
-  /** Runs `callback` every `periodMs`, first in `periodMs`. A period that was missed is skipped. */
+  /** Runs `callback` every `periodMs`, starting one period from now. Missed periods are skipped. */
   every(periodMs: number, callback: () => void): Timer {
     if (!(periodMs > 0)) throw new Error(`Cannot repeat every ${periodMs} ms`);
-    return this.#set(periodMs, periodMs, callback);
+    return this.#setTimer(periodMs, periodMs, callback);
   }
 
-  /** Handles one line of input. Never throws: errors are logged, and sent back where possible. */
+  /** Handles one line of input. Errors are logged and, where possible, returned to the sender. */
   receive(line: string): void {
     let message: Message;
     try {
       message = parseMessage(line);
     } catch (error) {
       if (!(error instanceof MalformedMessage)) throw error;
-      this.#refuse(error, line);
+      this.#rejectMalformed(error, line);
       return;
     }
     if (this.#isDebug) this.log("debug", `received ${excerpt(line)}`);
-    // The client that sends `init` waits for longer than the others.
-    message.isExpired =
-      this.#host.isBacklog === true && isClient(message.src) && message.body.type !== "init";
-    if (!this.#isInitialized && message.body.type !== "init") this.#receiveEarly(message);
-    else if (this.#id !== undefined && message.dest !== this.#id) {
-      this.#fail(message, malformed(`${message.dest} is not this node, ${this.#id}`));
+    message.isExpired = this.#host.isBacklog === true && canExpire(message);
+
+    const isInit = message.body.type === "init";
+    if (!this.#isInitialized && !isInit) {
+      this.#rejectBeforeInit(message);
+    } else if (this.#id !== undefined && message.dest !== this.#id) {
+      this.#fail(message, malformed(`dest is ${message.dest}, but this node is ${this.#id}`));
     } else {
-      if (!this.#isUp && message.body.type !== "init") this.#goUp();
-      const { in_reply_to: requestId } = message.body;
-      if (typeof requestId === "number") this.#calls.get(requestId)?.(message);
-      else this.#handle(message);
+      if (!this.#isUp && !isInit) this.#markUp();
+      const requestId = message.body.in_reply_to;
+      if (typeof requestId === "number") this.#pendingRpcs.get(requestId)?.(message);
+      else this.#dispatch(message);
     }
   }
 
   /** Runs the timers that are due. */
   wake(): void {
-    this.#timers.run(this.#host.now(), (error) => this.log("error", `timer: ${describe(error)}`));
-    this.#askToWake();
+    this.#timers.run(this.#host.now(), (error) => {
+      this.log("error", `Timer callback failed: ${describe(error)}`);
+    });
+    this.#scheduleWake();
   }
 
   log(level: LogLevel, text: string): void {
@@ -248,126 +267,145 @@ export class Node {
 
   #init(message: Message): void {
     const { node_id: id, node_ids: ids } = message.body;
-    const names = namesOf(ids);
-    if (names === undefined) throw malformed("node_ids must be a list of different names");
+    const names = parseNames(ids);
+    if (names === undefined) throw malformed("node_ids must be a list of distinct names");
     if (typeof id !== "string" || !names.set.has(id)) {
       throw malformed("node_id must be one of node_ids");
     }
-    if (id !== message.dest) throw malformed(`init of ${id} was sent to ${message.dest}`);
+    if (id !== message.dest) throw malformed(`init for ${id} was sent to ${message.dest}`);
     if (this.#id === undefined) {
       this.#id = id;
       this.#names = names;
-      this.#source = sourceOf(id);
-      this.log("info", `node ${id} initialized, one of ${names.list.length}`);
+      this.log("info", `node ${id} initialized, cluster size ${names.list.length}`);
       for (const listener of this.#initListeners) listener();
       this.#isInitialized = true;
     } else if (!this.#isInitialized) {
       throw new Error(INIT_FAILED);
     } else if (names.set.symmetricDifference(this.#names.set).size > 0) {
-      throw malformed("this node has been initialized with other node_ids");
+      throw malformed("this node is already initialized with different node_ids");
     }
     this.reply(message, '{"type":"init_ok"}');
-    if (this.#wasUp && !this.#isUp) this.#goUp();
+    if (this.#wasUp && !this.#isUp) this.#markUp();
   }
 
-  #receiveEarly(message: Message): void {
-    if (isClient(message.src)) {
-      const why = this.#id === undefined ? "waiting for init" : INIT_FAILED;
-      this.#fail(message, new RpcError(ErrorCode.temporarilyUnavailable, why));
-    } else {
-      this.log("warn", `Dropped before init: ${excerpt(message.line)}`);
-    }
-  }
-
-  #goUp(): void {
+  #markUp(): void {
     this.#isUp = true;
     for (const listener of this.#upListeners) {
       try {
         listener();
       } catch (error) {
-        this.log("error", `A listener of onUp failed: ${describe(error)}`);
+        this.log("error", `onUp listener failed: ${describe(error)}`);
       }
     }
   }
 
-  #handle(message: Message): void {
+  #dispatch(message: Message): void {
     const { type } = message.body;
     try {
       const handler = this.#handlers.get(type);
-      if (!handler) throw new RpcError(ErrorCode.notSupported, `no handler of ${excerpt(type)}`);
-      const done = handler(message);
-      if (done instanceof Promise) done.catch((error: unknown) => this.#fail(message, error));
+      if (!handler) throw new RpcError(ErrorCode.notSupported, `no handler for ${excerpt(type)}`);
+      const result = handler(message);
+      if (result instanceof Promise) this.#failOnRejection(message, result);
     } catch (error) {
       this.#fail(message, error);
     }
   }
 
-  /** Logs why a message was not served, and answers its sender with the error. */
+  /** A separate method, because a closure in `#dispatch` would allocate a scope for every message. */
+  #failOnRejection(message: Message, result: Promise<void>): void {
+    result.catch((error: unknown) => this.#fail(message, error));
+  }
+
+  /** Logs why a message could not be handled, and replies with the error. */
   #fail(message: Message, error: unknown): void {
-    const isCoded = error instanceof RpcError;
-    // A missing key or a failed cas is an answer like any other.
-    const isAnswer = isCoded && error.code >= ErrorCode.keyDoesNotExist;
-    this.log(
-      isAnswer ? "debug" : isCoded ? "warn" : "error",
-      `Cannot serve ${excerpt(message.line)}: ${describe(error)}`,
-    );
+    this.log(errorLogLevel(error), `Cannot handle ${excerpt(message.line)}: ${describe(error)}`);
     if (message.answered) return;
-    const code = isCoded ? error.code : ErrorCode.crash;
+    const code = error instanceof RpcError ? error.code : ErrorCode.crash;
     this.reply(message, { type: "error", code, text: messageOf(error) });
   }
 
-  #refuse(error: MalformedMessage, line: string): void {
+  #rejectBeforeInit(message: Message): void {
+    if (isClient(message.src)) {
+      const reason = this.#id === undefined ? "waiting for init" : INIT_FAILED;
+      this.#fail(message, new RpcError(ErrorCode.temporarilyUnavailable, reason));
+    } else {
+      this.log("warn", `Dropped a message received before init: ${excerpt(message.line)}`);
+    }
+  }
+
+  #rejectMalformed(error: MalformedMessage, line: string): void {
     this.log("warn", `Cannot parse line: ${error.message}: ${excerpt(line)}`);
     const { src, dest = this.#id, msgId } = error;
     if (src === undefined || dest === undefined || msgId === undefined) return;
-    // As with other requests: see receive.
-    if (isClient(src) ? this.#host.isBacklog : this.#id === undefined) return;
-    const request = { src, dest, line, body: { type: "", msg_id: msgId }, answered: false };
-    const { message: text } = error;
-    this.reply(request, { type: "error", code: ErrorCode.malformedRequest, text });
+    // As for well-formed messages, only clients get a reply before init.
+    if (this.#id === undefined && !isClient(src)) return;
+    const request: Message = {
+      src,
+      dest,
+      line,
+      body: { type: "", msg_id: msgId },
+      answered: false,
+    };
+    request.isExpired = this.#host.isBacklog === true && canExpire(request);
+    this.reply(request, { type: "error", code: ErrorCode.malformedRequest, text: error.message });
   }
 
-  #mayAnswer(request: Message): boolean {
-    if (request.answered) throw new Error(`Cannot answer twice: ${excerpt(request.line)}`);
+  /** Marks a request as answered. Returns false if no reply should be sent. */
+  #claimReply(request: Message): boolean {
+    if (request.answered) throw new Error(`Cannot reply twice to ${excerpt(request.line)}`);
     if (typeof request.body.msg_id !== "number") return false;
     request.answered = true;
     return !request.isExpired;
   }
 
-  #envelopeTo(dest: string): string {
-    const known = this.#envelopes.get(dest);
-    if (known !== undefined) return known;
+  #sendEnvelope(dest: string): string {
+    const cached = this.#envelopes.get(dest);
+    if (cached !== undefined) return cached;
     if (!this.isNode(dest) && !isService(dest)) {
-      throw new Error(`Cannot send to ${dest}: not a node of this cluster`);
+      throw new Error(`Cannot send to ${dest}: not a node in this cluster`);
     }
     if (!this.#isUp) throw new Error(`Cannot send to ${dest} before the cluster is up`);
-    const made = envelope(this.#source, dest);
-    this.#envelopes.set(dest, made);
-    return made;
+    const envelope = formatEnvelope(this.id, dest);
+    this.#envelopes.set(dest, envelope);
+    return envelope;
   }
 
-  #write(lines: string): void {
+  /** Before `init`, the node replies under the name that the request was addressed to. */
+  #replyEnvelope({ src, dest }: Message): string {
+    return this.#envelopes.get(src) ?? formatEnvelope(this.#id ?? dest, src);
+  }
+
+  #write(lines: string, isExpirable: boolean): void {
     if (this.#isDebug) {
       for (const line of lines.split("\n")) this.log("debug", `sent ${excerpt(line)}`);
     }
-    this.#host.write(lines);
+    this.#host.write(lines, isExpirable);
   }
 
-  /** How the answer to a request begins. Before `init` a node has the name that the request was sent to. */
-  #envelopeOf({ src, dest }: Pick<Message, "src" | "dest">): string {
-    return this.#envelopes.get(src) ?? envelope(this.#source || sourceOf(dest), src);
-  }
-
-  #set(delayMs: number, periodMs: number, callback: () => void): Timer {
+  #setTimer(delayMs: number, periodMs: number, callback: () => void): Timer {
     const timer = this.#timers.set(this.now() + Math.max(0, delayMs), periodMs, callback);
-    if (this.#timers.next !== this.#wakeMs) this.#askToWake();
+    if (this.#timers.next !== this.#wakeMs) this.#scheduleWake();
     return timer;
   }
 
-  #askToWake(): void {
+  #scheduleWake(): void {
     this.#wakeMs = this.#timers.next;
     this.#host.wakeAt(this.#wakeMs);
   }
+}
+
+/** True for client requests, which time out after 5 s. The client that sends `init` waits longer. */
+function canExpire({ src, body }: Message): boolean {
+  return isClient(src) && body.type !== "init";
+}
+
+function serialize(body: Body | string): string {
+  return typeof body === "string" ? body : JSON.stringify(body);
+}
+
+/** Serializes the start of a message, up to its body. */
+function formatEnvelope(src: string, dest: string): string {
+  return `{"src":${JSON.stringify(src)},"dest":${JSON.stringify(dest)},"body":`;
 }
 
 function toRpcError({ code, text }: Body): RpcError {
@@ -377,15 +415,12 @@ function toRpcError({ code, text }: Body): RpcError {
   );
 }
 
-function sourceOf(name: string): string {
-  return `{"src":${JSON.stringify(name)},"dest":`;
-}
-
-/** The beginning of a line, up to the body. */
-function envelope(source: string, target: string): string {
-  return `${source}${JSON.stringify(target)},"body":`;
+function errorLogLevel(error: unknown): LogLevel {
+  if (!(error instanceof RpcError)) return "error";
+  // Codes from 20 up are routine outcomes, such as a missing key or a failed compare-and-set.
+  return error.code >= ErrorCode.keyDoesNotExist ? "debug" : "warn";
 }
 
 function excerpt(text: string): string {
-  return text.length <= EXCERPT_LENGTH ? text : `${text.slice(0, EXCERPT_LENGTH)}…`;
+  return text.length <= MAX_EXCERPT_LENGTH ? text : `${text.slice(0, MAX_EXCERPT_LENGTH)}…`;
 }

@@ -1,34 +1,34 @@
-/** Walks over a JSON text without parsing it: where its tokens and values end. */
+/** Finds token and value boundaries in JSON text without parsing it. */
 
 const SPACE = 32;
 export const QUOTE = 34;
 const BACKSLASH = 92;
-/** Brackets with this bit are braces, which are treated alike. */
-const BRACE = 32;
-const OPENING = 123;
-const CLOSING = 125;
+const OPEN_BRACE = 123;
+const CLOSE_BRACE = 125;
+/** Setting this bit maps `[` to `{` and `]` to `}`, so one comparison matches both. */
+const BRACE_BIT = 32;
 
-/** Behind a number or a literal. */
+/** Matches just past a number, `true`, `false` or `null`. */
 const END_OF_SCALAR = /[\s,\]}]|$/u;
 
-/** Whether a list or an object begins with this character code. */
+/** True for the character code of `[` or `{`. */
 export function isOpening(code: number): boolean {
-  return (code | BRACE) === OPENING;
+  return (code | BRACE_BIT) === OPEN_BRACE;
 }
 
-/** Whether a list or an object ends with this character code. */
+/** True for the character code of `]` or `}`. */
 export function isClosing(code: number): boolean {
-  return (code | BRACE) === CLOSING;
+  return (code | BRACE_BIT) === CLOSE_BRACE;
 }
 
-/** The index of the first character from `from` on that is no white space, of a valid JSON text. */
+/** Returns the index of the first non-whitespace character at or after `from` in valid JSON. */
 export function skipSpace(text: string, from: number): number {
   let at = from;
   while (text.charCodeAt(at) <= SPACE) at++;
   return at;
 }
 
-/** The index behind the string that begins at `from`; at most behind the end of the text. */
+/** Returns the index just past the string at `from`, or `text.length` if it is unterminated. */
 export function endOfString(text: string, from: number): number {
   for (let at = from + 1; at < text.length; at++) {
     const code = text.charCodeAt(at);
@@ -38,10 +38,7 @@ export function endOfString(text: string, from: number): number {
   return text.length;
 }
 
-/**
- * The index behind the value that begins at `from`; the end of the text if its brackets are not
- * balanced.
- */
+/** Returns the index just past the value at `from`, or `text.length` if it is unterminated. */
 export function endOfValue(text: string, from: number): number {
   let depth = 0;
   for (let at = from; at < text.length; at++) {

@@ -1,4 +1,4 @@
-/** The services that Maelstrom's network has beside the nodes (doc/services.md). */
+/** The built-in services on Maelstrom's network (its doc/services.md). */
 
 import { isClient } from "./message.ts";
 
@@ -6,7 +6,7 @@ import { isClient } from "./message.ts";
 export const SERVICE_NAMES = ["seq-kv", "lin-kv", "lww-kv", "lin-tso"] as const;
 export type ServiceName = (typeof SERVICE_NAMES)[number];
 
-/** Whether a name is neither a service's nor a client's. */
+/** True if `name` belongs to neither a service nor a client. */
 export function isServer(name: string): boolean {
   return !isService(name) && !isClient(name);
 }

@@ -1,13 +1,13 @@
 /**
- * What is due at some time, in the order of (time, sequence): a binary heap. Each item knows its
- * index in it, so that one can be taken out before its time.
+ * A priority queue ordered by (time, sequence), implemented as a binary min-heap. Each item stores
+ * its own heap index, so it can be removed early in O(log n).
  */
 
 export interface Due {
   timeMs: number;
-  /** Different for each item; of the same time the lower comes first. */
+  /** Unique per item. Breaks ties between equal times, lowest first. */
   sequence: number;
-  /** The queue's own. */
+  /** The item's position in the heap, maintained by the queue. */
   index: number;
 }
 
@@ -18,45 +18,45 @@ export class TimeQueue<Item extends Due> {
     return this.#heap.length;
   }
 
-  /** The item that comes first, undefined if there is none. */
+  /** The earliest item, or undefined if the queue is empty. */
   get first(): Item | undefined {
     return this.#heap[0];
   }
 
   add(item: Item): void {
     this.#heap.push(item);
-    this.#rise(item, this.#heap.length - 1);
+    this.#siftUp(item, this.#heap.length - 1);
   }
 
-  /** Takes out the item that comes first, undefined if there is none. */
+  /** Removes and returns the earliest item, or undefined if the queue is empty. */
   take(): Item | undefined {
     const first = this.#heap[0];
     if (first !== undefined) this.remove(first);
     return first;
   }
 
-  /** Takes an item out. Does nothing if it is not in the queue. */
+  /** Removes an item. Does nothing if it is not in the queue. */
   remove(item: Item): void {
     if (this.#heap[item.index] !== item) return;
     const last = this.#heap.pop();
     if (last === undefined || last === item) return;
-    this.#rise(last, item.index);
-    this.#sink(last, last.index);
+    this.#siftUp(last, item.index);
+    this.#siftDown(last, last.index);
   }
 
-  #rise(item: Item, from: number): void {
+  #siftUp(item: Item, from: number): void {
     let index = from;
     while (index > 0) {
-      const above = (index - 1) >> 1;
-      const parent = this.#heap[above];
+      const parentIndex = (index - 1) >> 1;
+      const parent = this.#heap[parentIndex];
       if (parent === undefined || !isBefore(item, parent)) break;
-      this.#put(parent, index);
-      index = above;
+      this.#place(parent, index);
+      index = parentIndex;
     }
-    this.#put(item, index);
+    this.#place(item, index);
   }
 
-  #sink(item: Item, from: number): void {
+  #siftDown(item: Item, from: number): void {
     let index = from;
     for (;;) {
       const left = this.#heap[2 * index + 1];
@@ -64,14 +64,14 @@ export class TimeQueue<Item extends Due> {
       const child =
         right !== undefined && left !== undefined && isBefore(right, left) ? right : left;
       if (child === undefined || !isBefore(child, item)) break;
-      const below = child.index;
-      this.#put(child, index);
-      index = below;
+      const childIndex = child.index;
+      this.#place(child, index);
+      index = childIndex;
     }
-    this.#put(item, index);
+    this.#place(item, index);
   }
 
-  #put(item: Item, index: number): void {
+  #place(item: Item, index: number): void {
     this.#heap[index] = item;
     item.index = index;
   }

@@ -1,12 +1,12 @@
 /**
- * Timers as data. Those of the same time run in the order in which they were set. No clock is read
- * here: the time is passed in.
+ * A deterministic timer queue. The caller supplies the time, and timers with the same deadline fire
+ * in the order in which they were set.
  */
 
 import { type Due, TimeQueue } from "./time-queue.ts";
 
 export interface Timer {
-  /** Removes the timer. Does nothing if it has run or has been cancelled. */
+  /** Cancels the timer. Does nothing if it is no longer pending. */
   cancel(): void;
 }
 
@@ -14,7 +14,7 @@ export class Timers {
   readonly #queue = new TimeQueue<Entry>();
   #sequence = 0;
 
-  /** The time of the next timer in ms, Infinity without one. */
+  /** The earliest deadline in milliseconds, or Infinity if no timer is pending. */
   get next(): number {
     return this.#queue.first?.timeMs ?? Infinity;
   }
@@ -23,7 +23,7 @@ export class Timers {
     return this.#queue.size;
   }
 
-  /** Runs `callback` at `timeMs`, and every `periodMs` from then on unless that is 0. */
+  /** Schedules `callback` for `timeMs`, then every `periodMs` unless that is 0. */
   set(timeMs: number, periodMs: number, callback: () => void): Timer {
     const entry: Entry = {
       timeMs,
@@ -38,21 +38,21 @@ export class Timers {
   }
 
   /**
-   * Runs what is due at `nowMs`. A timer that is set during the call waits for the next call, even
-   * if it is due already, so that this always ends.
+   * Fires the timers that are due at `nowMs`. Timers set by their callbacks wait for the next call,
+   * even if already due, which guarantees termination.
    */
-  run(nowMs: number, failed: (error: unknown) => void): void {
-    const end = this.#sequence;
-    while (this.next <= nowMs && (this.#queue.first?.sequence ?? end) < end) {
+  run(nowMs: number, onError: (error: unknown) => void): void {
+    const sequenceLimit = this.#sequence;
+    while (this.next <= nowMs && (this.#queue.first?.sequence ?? sequenceLimit) < sequenceLimit) {
       try {
         this.runNext(nowMs);
       } catch (error) {
-        failed(error);
+        onError(error);
       }
     }
   }
 
-  /** Runs the next timer, whether or not it is due. Missed periods are skipped. */
+  /** Fires the earliest timer, whether or not it is due. Missed periods are skipped. */
   runNext(nowMs: number): void {
     const entry = this.#queue.take();
     if (entry !== undefined && entry.periodMs > 0) {

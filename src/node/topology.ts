@@ -1,45 +1,45 @@
 /**
- * Maelstrom's topologies (its workload/broadcast.clj): the neighbours of each node of a list, in
- * the same order as Maelstrom's.
+ * Maelstrom's broadcast topologies (its workload/broadcast.clj). Each function maps every node to
+ * its neighbours, listed in the same order as in Maelstrom.
  */
 
 export type Topology = ReadonlyMap<string, readonly string[]>;
 
-/** Row-major on a square of side ⌈√n⌉: below, above, right, left. */
+const NO_NEIGHBOUR = -1;
+
+/** A square of side ⌈√n⌉, filled row by row. Neighbour order: below, above, right, left. */
 export function grid(names: readonly string[]): Topology {
   const side = Math.ceil(Math.sqrt(names.length));
-  return link(names, (index) => [
+  return fromIndices(names, (index) => [
     index + side,
     index - side,
-    (index + 1) % side > 0 ? index + 1 : NOBODY,
-    index % side > 0 ? index - 1 : NOBODY,
+    (index + 1) % side > 0 ? index + 1 : NO_NEIGHBOUR,
+    index % side > 0 ? index - 1 : NO_NEIGHBOUR,
   ]);
 }
 
 /** Each node is linked to the next. The topology of a single node is empty, as in Maelstrom. */
 export function line(names: readonly string[]): Topology {
   if (names.length === 1) return new Map();
-  return link(names, (index) => [index - 1, index + 1]);
+  return fromIndices(names, (index) => [index - 1, index + 1]);
 }
 
 /** Each node is linked to all others. */
 export function total(names: readonly string[]): Topology {
-  return link(names, (index) => [...names.keys()].filter((other) => other !== index));
+  return fromIndices(names, (index) => [...names.keys()].filter((other) => other !== index));
 }
 
-/** The parent of the node at index i is at ⌊(i−1)/fanout⌋: the parent, then the children. */
+/** The parent of node i is node ⌊(i−1)/fanout⌋. Neighbour order: parent, then children. */
 export function tree(names: readonly string[], fanout: number): Topology {
-  return link(names, (index) => [
+  return fromIndices(names, (index) => [
     Math.floor((index - 1) / fanout),
     ...Array.from({ length: fanout }, (_, child) => fanout * index + 1 + child),
   ]);
 }
 
-const NOBODY = -1;
-
-/** Makes a topology from the indices of neighbours. Those that no node has are left out. */
-function link(names: readonly string[], neighboursOf: (index: number) => number[]): Topology {
+/** Builds a topology from neighbour indices, ignoring any that are out of range. */
+function fromIndices(names: readonly string[], neighbours: (index: number) => number[]): Topology {
   return new Map(
-    names.map((name, index) => [name, neighboursOf(index).flatMap((other) => names[other] ?? [])]),
+    names.map((name, index) => [name, neighbours(index).flatMap((other) => names[other] ?? [])]),
   );
 }

@@ -1,4 +1,4 @@
-/** A Host that a test drives by hand: its own clock, and what was written and logged as lists. */
+/** A Host for unit tests, with a manual clock and in-memory output, log and storage. */
 
 import { drainMicrotasks } from "bun:jsc";
 import { type Host, type Keep, type LogLevel } from "../node/host.ts";
@@ -6,17 +6,17 @@ import { xorshift32 } from "./xorshift.ts";
 
 export class MemoryHost implements Host {
   readonly logLevel: LogLevel;
-  /** What was written, a message each; `take` empties it. */
+  /** The node's output, one message per element. Cleared by `take`. */
   readonly lines: string[] = [];
-  /** What was logged, each with its level in front. */
+  /** The node's log lines, each prefixed with its level. */
   readonly logged: string[] = [];
   nowMs = 0;
   isBacklog = false;
-  /** The records of the node's disk: hand the list to the next life. Undefined: it has no disk. */
+  /** Durable records, or undefined for no storage. Pass them to a new host to simulate a restart. */
   disk: string[] | undefined;
-  /** When the node asked to be woken; Infinity if it did not. */
+  /** The requested wake-up time, or Infinity if there is none. */
   wakeMs: number = Infinity;
-  #state = 1;
+  #randomState = 1;
 
   constructor(logLevel: LogLevel = "warn") {
     this.logLevel = logLevel;
@@ -26,9 +26,10 @@ export class MemoryHost implements Host {
     return this.nowMs;
   }
 
-  /** Gives the same numbers in each test. */
+  /** Deterministic: every MemoryHost produces the same sequence. */
   random(): number {
-    return (this.#state = xorshift32(this.#state));
+    this.#randomState = xorshift32(this.#randomState);
+    return this.#randomState;
   }
 
   write(lines: string): void {
@@ -49,27 +50,30 @@ export class MemoryHost implements Host {
     restore: (record: string) => void,
   ): Keep | undefined {
     const { disk } = this;
-    disk?.forEach((record) => restore(record));
-    return disk && ((record) => void disk.push(record));
+    if (disk === undefined) return undefined;
+    disk.forEach((record) => restore(record));
+    return (record) => {
+      disk.push(record);
+    };
   }
 
   log(level: LogLevel, text: string): void {
     this.logged.push(`${level} ${text}`);
   }
 
-  /** Lets time pass, waking `guest` at each time that it asked for. Its promises go on by then. */
-  pass(ms: number, guest: { wake(): void }): void {
+  /** Advances the clock by `ms`, waking `program` at each deadline and draining microtasks. */
+  pass(ms: number, program: { wake(): void }): void {
     const endMs = this.nowMs + ms;
     drainMicrotasks();
     while (this.wakeMs <= endMs) {
       this.nowMs = Math.max(this.nowMs, this.wakeMs);
-      guest.wake();
+      program.wake();
       drainMicrotasks();
     }
     this.nowMs = endMs;
   }
 
-  /** The messages that were written since the last call, parsed. */
+  /** Returns the messages written since the last call, parsed. */
   take(): unknown[] {
     return this.lines.splice(0).map((line): unknown => JSON.parse(line));
   }

@@ -1,7 +1,4 @@
-/**
- * The number that follows another in Marsaglia's xorshift32, a 32-bit integer without a sign: the same
- * numbers in each test. No other follows 0.
- */
+/** One step of Marsaglia's xorshift32. Returns an unsigned 32-bit integer. `state` must not be 0. */
 export function xorshift32(state: number): number {
   let next = state;
   next ^= next << 13;

@@ -1,21 +1,23 @@
 import { expect, test } from "bun:test";
 import { Backlog } from "../../src/node/backlog.ts";
 
-test("a process that stood still for as long as clients wait has a backlog, for a moment", () => {
+test("a stall as long as the client timeout opens the window for 200 ms", () => {
   const backlog = new Backlog();
   backlog.stoodStill(1000, 6000);
   expect([6000, 6199, 6200].map((timeMs) => backlog.isOpen(timeMs))).toEqual([true, true, false]);
 });
 
-test("a shorter standstill makes none, nor does an idle minute of a process that ticks", () => {
+test("neither a shorter stall nor a minute of idle ticks opens the window", () => {
   const backlog = new Backlog();
   backlog.stoodStill(0, 4400);
-  for (let timeMs = 5000; timeMs < 65_000; timeMs += 1000)
+  expect(backlog.isOpen(4400)).toBeFalse();
+  for (let timeMs = 5000; timeMs < 65_000; timeMs += 1000) {
     backlog.stoodStill(timeMs, timeMs + 1000);
-  expect(backlog.isOpen(4400) || backlog.isOpen(65_000)).toBeFalse();
+  }
+  expect(backlog.isOpen(65_000)).toBeFalse();
 });
 
-test("it goes on while full pieces come, up to a limit", () => {
+test("full chunks keep the window open, for at most five seconds", () => {
   const backlog = new Backlog();
   backlog.goesOn(100);
   expect(backlog.isOpen(100)).toBeFalse();
@@ -28,14 +30,14 @@ test("it goes on while full pieces come, up to a limit", () => {
   ]);
 });
 
-test("a process that is held up again before it has read what waited still has its backlog", () => {
+test("a second stall before the backlog is read extends the window", () => {
   const backlog = new Backlog();
   backlog.stoodStill(0, 6000);
   backlog.stoodStill(6000, 6400);
   expect([6400, 6599, 6600].map((timeMs) => backlog.isOpen(timeMs))).toEqual([true, true, false]);
 });
 
-test("a process that runs again leaves its backlog behind, however often it is seen", () => {
+test("regular ticks do not extend the window, and a later short stall does not reopen it", () => {
   const backlog = new Backlog();
   backlog.stoodStill(0, 6000);
   for (let timeMs = 6000; timeMs < 6200; timeMs += 50) backlog.stoodStill(timeMs, timeMs + 50);

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import fc from "../support/properties.ts";
 import { memberText, withoutSpace } from "../../src/node/json.ts";
 
-test("a member is found in its own spelling, whatever surrounds it", () => {
+test("memberText returns the exact source text of a member", () => {
   const cases: readonly (readonly [string, string | undefined])[] = [
     ['{"body":{"message":1.0}}', "1.0"],
     ['{"body" : { "message" :\t-0 } }', "-0"],
@@ -17,7 +17,7 @@ test("a member is found in its own spelling, whatever surrounds it", () => {
   for (const [text, found] of cases) expect(memberText(text, ["body", "message"])).toBe(found);
 });
 
-test("the member of any object, spelled with any white space, is the text that was put there", () => {
+test("memberText finds any value among other members and arbitrary whitespace", () => {
   const space = fc
     .array(fc.constantFrom(" ", "\t", "\r"), { maxLength: 3 })
     .map((list) => list.join(""));
@@ -38,7 +38,7 @@ test("the member of any object, spelled with any white space, is the text that w
   );
 });
 
-test("white space goes, but for that within strings", () => {
+test("strips whitespace except inside strings", () => {
   const cases: readonly (readonly [string, string])[] = [
     [" 7\t", "7"],
     ["[1,\r\n2 ]", "[1,2]"],
@@ -49,7 +49,7 @@ test("white space goes, but for that within strings", () => {
   for (const [text, compact] of cases) expect(withoutSpace(text)).toBe(compact);
 });
 
-test("a text that was indented in any way loses just that", () => {
+test("stripping whitespace undoes any indentation", () => {
   const indent = fc.constantFrom(1, 7, "\t", "\r", " \n");
   fc.assert(
     fc.property(fc.jsonValue(), indent, (value, space) => {

@@ -3,16 +3,16 @@ import fc from "../support/properties.ts";
 import { MalformedMessage, parseMessage } from "../../src/node/message.ts";
 import { ANY_CHARACTER } from "../support/any-character.ts";
 
-function problemOf(line: string): MalformedMessage {
+function parseError(line: string): MalformedMessage {
   try {
     parseMessage(line);
   } catch (error) {
     if (error instanceof MalformedMessage) return error;
   }
-  throw new Error(`Not refused: ${line}`);
+  throw new Error(`Expected a MalformedMessage for: ${line}`);
 }
 
-test("a message keeps its names, its body and its line", () => {
+test("parses the envelope and body, and keeps the raw line", () => {
   const line =
     '{"id":22,"src":"c11","dest":"n2","body":{"type":"broadcast","message":0,"msg_id":1}}';
   expect(parseMessage(line)).toEqual({
@@ -25,14 +25,14 @@ test("a message keeps its names, its body and its line", () => {
   });
 });
 
-test("what is wrong with a line is said", () => {
+test("explains why a line is malformed", () => {
   const problems: readonly (readonly [string, string])[] = [
     ["null", "a message must be an object"],
     ["[1]", "a message must be an object"],
     ["7", "a message must be an object"],
-    ["{}", "src must be a name"],
-    ['{"src":"","dest":"n1","body":{"type":"a"}}', "src must be a name"],
-    ['{"src":"c1","dest":5,"body":{"type":"a"}}', "dest must be a name"],
+    ["{}", "src must be a non-empty string"],
+    ['{"src":"","dest":"n1","body":{"type":"a"}}', "src must be a non-empty string"],
+    ['{"src":"c1","dest":5,"body":{"type":"a"}}', "dest must be a non-empty string"],
     ['{"src":"c1","dest":"n1"}', "body must be an object"],
     ['{"src":"c1","dest":"n1","body":[]}', "body must be an object"],
     ['{"src":"c1","dest":"n1","body":{}}', "body.type must be a string"],
@@ -45,17 +45,17 @@ test("what is wrong with a line is said", () => {
       "in_reply_to must be an integer below 2^53",
     ],
   ];
-  for (const [line, problem] of problems) expect(problemOf(line).message).toBe(problem);
+  for (const [line, problem] of problems) expect(parseError(line).message).toBe(problem);
 });
 
-test("a malformed request names its sender and itself as far as they can be read", () => {
-  const { src, dest, msgId } = problemOf('{"src":"c1","dest":"n1","body":{"msg_id":3}}');
+test("recovers src, dest and msg_id from a malformed request where possible", () => {
+  const { src, dest, msgId } = parseError('{"src":"c1","dest":"n1","body":{"msg_id":3}}');
   expect([src, dest, msgId]).toEqual(["c1", "n1", 3]);
-  const nobody = problemOf('{"src":5,"dest":"n1","body":{"msg_id":9007199254740993}}');
-  expect([nobody.src, nobody.dest, nobody.msgId]).toEqual([undefined, "n1", undefined]);
+  const anonymous = parseError('{"src":5,"dest":"n1","body":{"msg_id":9007199254740993}}');
+  expect([anonymous.src, anonymous.dest, anonymous.msgId]).toEqual([undefined, "n1", undefined]);
 });
 
-test("any text is a message or is refused as malformed", () => {
+test("any input either parses or throws MalformedMessage", () => {
   const text = fc.oneof(fc.string({ unit: ANY_CHARACTER }), fc.json());
   fc.assert(
     fc.property(text, (line) => {

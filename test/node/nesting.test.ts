@@ -3,7 +3,7 @@ import fc from "../support/properties.ts";
 import { cutBelow } from "../../src/node/nesting.ts";
 import { ANY_CHARACTER } from "../support/any-character.ts";
 
-test("what is nested too deeply gives way to null", () => {
+test("replaces values that are nested too deeply with null", () => {
   const cases: readonly (readonly [string, string])[] = [
     ['{"a":[[1],[2,[3]]],"b":{"c":{}}}', '{"a":[null],"b":{"c":null}}'],
     ['{"a":[1,2],"b":{"c":3}}', '{"a":[1,2],"b":{"c":3}}'],
@@ -13,10 +13,10 @@ test("what is nested too deeply gives way to null", () => {
     ['{"a":"[[[', '{"a":"[[['],
     ['{"a":"\\', '{"a":"\\'],
   ];
-  for (const [text, cut] of cases) expect(cutBelow(2, text)).toBe(cut);
+  for (const [text, expected] of cases) expect(cutBelow(2, text)).toBe(expected);
 });
 
-test("a text that is not too deep stays as it is", () => {
+test("leaves shallow JSON unchanged, and never throws on arbitrary text", () => {
   fc.assert(
     fc.property(fc.json({ maxDepth: 3 }), fc.string({ unit: ANY_CHARACTER }), (json, text) => {
       expect(cutBelow(9, json)).toBe(json);

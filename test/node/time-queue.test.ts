@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import fc from "../support/properties.ts";
 import { type Due, TimeQueue } from "../../src/node/time-queue.ts";
 
-test("what is left comes in the order of time and sequence, whatever is added, taken or removed", () => {
+test("behaves like a sorted list under random adds, takes and removals", () => {
   const step = fc.oneof(
     fc.record({ add: fc.nat(20) }),
     fc.constant("take" as const),
@@ -19,7 +19,7 @@ test("what is left comes in the order of time and sequence, whatever is added, t
           const item = { timeMs: step.add, sequence, index: 0 };
           queue.add(item);
           model.push(item);
-          model.sort((one, other) => one.timeMs - other.timeMs || one.sequence - other.sequence);
+          model.sort((a, b) => a.timeMs - b.timeMs || a.sequence - b.sequence);
         } else {
           const item = model[step.remove % Math.max(1, model.length)];
           if (item === undefined) continue;

@@ -2,73 +2,72 @@ import { expect, test } from "bun:test";
 import fc from "../support/properties.ts";
 import { type Timer, Timers } from "../../src/node/timers.ts";
 
-function never(error: unknown): void {
+function rethrow(error: unknown): void {
   throw error;
 }
 
-test("timers run by time, and those of one time in the order in which they were set", () => {
+test("fires timers in deadline order, breaking ties by creation order", () => {
   const timers = new Timers();
-  const ran: string[] = [];
+  const fired: string[] = [];
   for (const [timeMs, name] of [
     [5, "a"],
     [1, "b"],
     [5, "c"],
     [1, "d"],
   ] as const) {
-    timers.set(timeMs, 0, () => ran.push(name));
+    timers.set(timeMs, 0, () => fired.push(name));
   }
-  timers.run(1, never);
-  expect(ran).toEqual(["b", "d"]);
-  timers.run(9, never);
-  expect(ran).toEqual(["b", "d", "a", "c"]);
+  timers.run(1, rethrow);
+  expect(fired).toEqual(["b", "d"]);
+  timers.run(9, rethrow);
+  expect(fired).toEqual(["b", "d", "a", "c"]);
   expect(timers.next).toBe(Infinity);
 });
 
-test("a period that was missed is not caught up", () => {
+test("skips missed periods", () => {
   const timers = new Timers();
   let count = 0;
   timers.set(10, 10, () => count++);
-  timers.run(1000, never);
-  timers.run(1001, never);
+  timers.run(1000, rethrow);
+  timers.run(1001, rethrow);
   expect([count, timers.next]).toEqual([1, 1010]);
 });
 
-test("a timer that sets itself anew for now does not hold up the caller", () => {
+test("a timer that reschedules itself immediately waits for the next run", () => {
   const timers = new Timers();
   let count = 0;
-  const again = (): void => {
+  const reschedule = (): void => {
     count++;
-    timers.set(0, 0, again);
+    timers.set(0, 0, reschedule);
   };
-  again();
-  timers.run(5, never);
+  reschedule();
+  timers.run(5, rethrow);
   expect(count).toBe(2);
 });
 
-test("a failing timer is reported and the next ones run", () => {
+test("reports a callback's exception and fires the remaining timers", () => {
   const timers = new Timers();
   const errors: unknown[] = [];
-  let ran = false;
+  let fired = false;
   timers.set(1, 0, () => {
     throw new Error("one");
   });
   timers.set(2, 0, () => {
-    ran = true;
+    fired = true;
   });
   timers.run(2, (error) => errors.push(error));
   expect(errors).toEqual([new Error("one")]);
-  expect(ran).toBe(true);
+  expect(fired).toBe(true);
 });
 
-test("a cancelled timer leaves nothing behind", () => {
+test("removes cancelled timers from the queue", () => {
   const timers = new Timers();
-  const set = Array.from({ length: 100 }, (_, index) => timers.set(index % 7, 0, () => {}));
-  for (const timer of set) timer.cancel();
+  const handles = Array.from({ length: 100 }, (_, index) => timers.set(index % 7, 0, () => {}));
+  for (const timer of handles) timer.cancel();
   expect(timers.size).toBe(0);
 });
 
-/** A list that is searched from the front: the dumb model. */
-test("timers set, cancelled and run at random do as a sorted list does", () => {
+test("behaves like a sorted list under random sets, cancellations and runs", () => {
   const step = fc.oneof(
     fc.record({ set: fc.nat(20) }),
     fc.record({ cancel: fc.nat(30) }),
@@ -78,28 +77,28 @@ test("timers set, cancelled and run at random do as a sorted list does", () => {
     fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
       const timers = new Timers();
       const handles: Timer[] = [];
-      const ran: number[] = [];
+      const fired: number[] = [];
       const expected: number[] = [];
-      let list: { id: number; timeMs: number }[] = [];
-      for (const each of steps) {
-        if ("set" in each) {
+      let model: { id: number; timeMs: number }[] = [];
+      for (const action of steps) {
+        if ("set" in action) {
           const id = handles.length;
-          handles.push(timers.set(each.set, 0, () => ran.push(id)));
-          list.push({ id, timeMs: each.set });
-        } else if ("cancel" in each) {
-          handles[each.cancel]?.cancel();
-          list = list.filter(({ id }) => id !== each.cancel);
+          handles.push(timers.set(action.set, 0, () => fired.push(id)));
+          model.push({ id, timeMs: action.set });
+        } else if ("cancel" in action) {
+          handles[action.cancel]?.cancel();
+          model = model.filter(({ id }) => id !== action.cancel);
         } else {
-          timers.run(each.run, never);
-          const due = list.filter(({ timeMs }) => timeMs <= each.run);
-          due.sort((one, other) => one.timeMs - other.timeMs || one.id - other.id);
+          timers.run(action.run, rethrow);
+          const due = model.filter(({ timeMs }) => timeMs <= action.run);
+          due.sort((a, b) => a.timeMs - b.timeMs || a.id - b.id);
           expected.push(...due.map(({ id }) => id));
-          list = list.filter(({ timeMs }) => timeMs > each.run);
+          model = model.filter(({ timeMs }) => timeMs > action.run);
         }
-        expect(timers.size).toBe(list.length);
-        expect(timers.next).toBe(Math.min(Infinity, ...list.map(({ timeMs }) => timeMs)));
+        expect(timers.size).toBe(model.length);
+        expect(timers.next).toBe(Math.min(Infinity, ...model.map(({ timeMs }) => timeMs)));
       }
-      expect(ran).toEqual(expected);
+      expect(fired).toEqual(expected);
     }),
   );
 });

@@ -1,197 +1,228 @@
 /**
- * The disk of a node: an SQLite database, which is part of Bun. A row is a commit: the records of a
- * whole chunk of input. Row 0, the title, says whose values these are.
+ * A node's durable storage: an append-only table in Bun's built-in SQLite. Row 0 is the header, and
+ * each further row is one commit, typically the records from one chunk of input.
  *
- * SQLite takes back what was interrupted, but does not notice a bit that changed. So each row has
- * the CRC-32 of all rows up to it. A write-ahead log would sync once a commit, the rollback journal
- * does so four times. But a killed process leaves up to 4 MiB of values in the log, and SQLite
- * silently drops all that follows a changed bit there.
+ * SQLite rolls back interrupted commits but does not detect flipped bits, so each row carries a
+ * running CRC-32 of all rows up to and including it.
+ *
+ * The database uses a rollback journal, although that syncs four times per commit and a write-ahead
+ * log only once. A killed process leaves up to 4 MiB of values in a write-ahead log, and SQLite
+ * silently discards everything after a flipped bit there.
  */
 
 import { Database, SQLiteError } from "bun:sqlite";
 import { accessSync, constants, existsSync, mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { messageOf } from "../errors.ts";
-import { readFirstFormat } from "./first-format.ts";
-import { type Disk, type OpenDisk } from "./host.ts";
-import { checkTitle, type Title, titleText } from "./title.ts";
+import { type Disk, type OpenDisk } from "./durable-output.ts";
+import { checkHeader, type FileHeader, formatHeader } from "./file-header.ts";
+import { readLegacyFile } from "./legacy-file.ts";
 
-const TABLE =
+const SCHEMA =
   "CREATE TABLE commits (id INTEGER PRIMARY KEY, crc INTEGER NOT NULL, records TEXT NOT NULL)";
 
 /**
- * A node that was killed may still be writing and have the lock, so its next life waits for 2 s. On
- * macOS a plain fsync does not empty the drive's own cache.
+ * The busy timeout lets a restarted node wait for its killed predecessor to release the lock.
+ * `fullfsync` is for macOS, where a plain fsync does not flush the drive's cache.
  */
-const SETUP = `
+const PRAGMAS = `
   PRAGMA busy_timeout = 2000;
   PRAGMA locking_mode = EXCLUSIVE;
   PRAGMA journal_mode = DELETE;
   PRAGMA synchronous = FULL;
   PRAGMA fullfsync = ON`;
 
-/** What SQLite says of a file that is none of its own, or is damaged. */
-const DAMAGE: ReadonlySet<unknown> = new Set(["SQLITE_CORRUPT", "SQLITE_ERROR", "SQLITE_NOTADB"]);
+/** SQLite's error codes for a file that is corrupt or is not a database. */
+const CORRUPTION_CODES: ReadonlySet<unknown> = new Set([
+  "SQLITE_CORRUPT",
+  "SQLITE_ERROR",
+  "SQLITE_NOTADB",
+]);
 
-/** Between records of a row. They have no control characters. */
+/** Separates the records in a row. Records never contain control characters. */
 const SEPARATOR = "\t";
 
-/** Records are written by themselves when they are more than this, as when a node only listens. */
-const WAITING_CHARACTERS_AT_MOST = 1024 * 1024;
+/** Bounds the buffer of a node that only receives, and so has no output to trigger a commit. */
+const MAX_UNCOMMITTED_LENGTH = 1024 * 1024;
 
-/** `--data-dir`: a folder with a file for each node, since all nodes get the same arguments. */
 export interface DataOptions {
+  /** `--data-dir`. All nodes get the same arguments, so each creates its own file here. */
   readonly folder: string;
-  /** Tells the test from an earlier one with nodes of the same names. */
+  /** `--run-id`. Distinguishes this run from earlier ones that used the same node names. */
   readonly runId: string;
 }
 
-export function dataFolder({ folder, runId }: DataOptions): OpenDisk {
-  return (name, nodeIds, restore, warn) => {
-    // Names may hold anything, such as a slash.
-    const path = join(folder, encodeURIComponent(name.toWellFormed()));
-    const title = { node: name, nodes: nodeIds, run: runId };
-    const first = `${path}.values`;
-    const found = existsSync(first) ? first : undefined;
-    return openDataFile(`${path}.sqlite`, title, restore, warn, found);
-  };
+export interface DataFileOptions {
+  readonly path: string;
+  readonly header: FileHeader;
+  /** Called with each stored record, in order. */
+  readonly restore: (record: string) => void;
+  readonly warn: (text: string) => void;
+  /**
+   * The node's file in the legacy format, if it has one. An older eddy may have appended to it since
+   * the last start, so any commits missing from the database are imported every time.
+   */
+  readonly legacyPath?: string | undefined;
 }
 
-export interface DataFile extends Disk {
-  close(): void;
-}
-
-/**
- * Opens or makes the file, and hands `restore` each record. `first` is the node's file in the first
- * format, if it has one: an old eddy may have added to it since, so commits that are not here are
- * carried over. Throws an Error that says what is wrong; then nothing else has changed.
- */
-export function openDataFile(
-  path: string,
-  title: Title,
-  restore: (record: string) => void,
-  warn: (text: string) => void,
-  first?: string,
-): DataFile {
-  mkdirSync(dirname(path), { recursive: true });
-  // SQLite would only say that it cannot open its journal, and not before the first commit.
-  accessSync(dirname(path), constants.W_OK);
-  const isNew = !existsSync(path);
-  const database = explaining(() => new Database(path));
-  let rowCount = 0;
-  /** The checksum of the last row. */
-  let crc = 0;
-  let waiting = "";
-  /** The title and the commits of `first`. Those that are not here yet are its last ones. */
-  let lines: readonly string[] = [];
-  let carriedCount = 1;
-  try {
-    explaining(() => {
-      database.run(SETUP);
-      // What an old eddy locks while it runs. From here on this process has both locks.
-      if (first !== undefined) database.run("ATTACH ? AS first", [`${first}.lock`]);
-      database.run("BEGIN EXCLUSIVE");
-      if (first !== undefined) lines = readFirstFormat(first, title);
-      // In a transaction, where SQLite has made the first page.
-      if (ask("PRAGMA page_count") === 1 && ask(TABLES) === null) fill();
-      else load();
-      for (const records of lines.slice(carriedCount)) {
-        restoreAll(records);
-        insert(records);
-      }
-      database.run("COMMIT");
-    });
-  } catch (error) {
-    database.close();
-    throw error;
-  }
-  return { append, commit, close: () => database.close() };
-
-  function append(record: string): void {
-    waiting = waiting === "" ? record : `${waiting}${SEPARATOR}${record}`;
-    if (waiting.length > WAITING_CHARACTERS_AT_MOST) commit();
-  }
-
-  function commit(): void {
-    if (waiting === "") return;
-    explaining(() => insert(waiting));
-    waiting = "";
-  }
-
-  function fill(): void {
-    const found = first ?? (isNew ? undefined : path);
-    if (found !== undefined && lines.length === 0) {
-      warn(`${found} was empty, so this node starts without values`);
-    }
-    database.run(TABLE);
-    insert(titleText(title));
-  }
-
-  function load(): void {
-    if (ask(TABLES) !== TABLE) throw damaged("its tables are not those of eddy");
-    if (ask("PRAGMA quick_check") !== "ok") throw damaged("its pages do not fit");
-    const rows = database.query<Row, []>("SELECT id, crc, records FROM commits ORDER BY id");
-    for (const { id, crc: found, records } of rows.iterate()) {
-      const isWhole = id === rowCount && typeof records === "string";
-      if (!isWhole || found !== Bun.hash.crc32(records, crc)) {
-        throw damaged(`row ${rowCount} is not as it was written`);
-      }
-      if (rowCount === 0) checkTitle(path, records, title);
-      else restoreAll(records);
-      if (records === lines[carriedCount]) carriedCount++;
-      rowCount++;
-      crc = found;
-    }
-    if (rowCount === 0) throw damaged("it has no title");
-  }
-
-  function restoreAll(records: string): void {
-    try {
-      for (const record of records.split(SEPARATOR)) restore(record);
-    } catch (error) {
-      throw damaged(`row ${rowCount} makes no sense, ${messageOf(error)}`);
-    }
-  }
-
-  function insert(records: string): void {
-    const next = Bun.hash.crc32(records, crc);
-    database.query("INSERT INTO commits VALUES (?, ?, ?)").run(rowCount, next, records);
-    rowCount++;
-    crc = next;
-  }
-
-  /** The first column of the first row. */
-  function ask(sql: string): unknown {
-    return database.query(sql).values()[0]?.[0];
-  }
-
-  /** Says of an error of SQLite's what it means for the file. */
-  function explaining<Result>(work: () => Result): Result {
-    try {
-      return work();
-    } catch (error) {
-      if (!(error instanceof SQLiteError)) throw error;
-      const { code, message } = error;
-      if (DAMAGE.has(code)) throw damaged(message);
-      const isBusy = code === "SQLITE_BUSY";
-      const why = isBusy ? "is in use by another node" : `cannot be opened or written: ${message}`;
-      throw new Error(`${path} ${why}`, { cause: error });
-    }
-  }
-
-  function damaged(why: string): Error {
-    return new Error(
-      `${path} is damaged, or not a data file of eddy: ${why}. eddy changed nothing. ` +
-        "Put back an intact copy, or remove the file to start without its values",
-    );
-  }
-}
-
-const TABLES = "SELECT group_concat(sql) FROM sqlite_schema";
-
-/** As a damaged file may have it. */
+/** A row as read back. A corrupt file can hold any type in any column. */
 interface Row {
   readonly id: unknown;
   readonly crc: unknown;
   readonly records: unknown;
+}
+
+/** Returns a function that opens a node's file in the data directory. */
+export function dataFolder({ folder, runId }: DataOptions): OpenDisk {
+  return (name, nodeIds, restore, warn) => {
+    // A node name can contain any character, including a slash.
+    const stem = join(folder, encodeURIComponent(name.toWellFormed()));
+    return new DataFile({
+      path: `${stem}.sqlite`,
+      header: { node: name, nodes: nodeIds, run: runId },
+      restore,
+      warn,
+      legacyPath: existsSync(`${stem}.values`) ? `${stem}.values` : undefined,
+    });
+  };
+}
+
+export class DataFile implements Disk {
+  readonly #options: DataFileOptions;
+  readonly #database: Database;
+  #rowCount = 0;
+  #lastCrc = 0;
+  #uncommitted = "";
+
+  /** Opens or creates the file, locks it and replays it. On failure the file is left unchanged. */
+  constructor(options: DataFileOptions) {
+    const { path } = options;
+    this.#options = options;
+    mkdirSync(dirname(path), { recursive: true });
+    // Fail early. SQLite would report only that it cannot open its journal, at the first commit.
+    accessSync(dirname(path), constants.W_OK);
+    const existed = existsSync(path);
+    this.#database = this.#translateErrors(() => new Database(path));
+    try {
+      this.#translateErrors(() => this.#recover(existed));
+    } catch (error) {
+      this.close();
+      throw error;
+    }
+  }
+
+  append(record: string): void {
+    this.#uncommitted += this.#uncommitted === "" ? record : SEPARATOR + record;
+    if (this.#uncommitted.length > MAX_UNCOMMITTED_LENGTH) this.commit();
+  }
+
+  commit(): void {
+    if (this.#uncommitted === "") return;
+    this.#translateErrors(() => this.#insert(this.#uncommitted));
+    this.#uncommitted = "";
+  }
+
+  close(): void {
+    this.#database.close();
+  }
+
+  #recover(existed: boolean): void {
+    const { path, header, legacyPath, warn } = this.#options;
+    this.#database.run(PRAGMAS);
+    // An older eddy locks this file while it runs. Attaching it makes the transaction lock both.
+    if (legacyPath !== undefined) this.#database.run("ATTACH ? AS legacy", [`${legacyPath}.lock`]);
+    this.#database.run("BEGIN EXCLUSIVE");
+
+    const legacyRows = legacyPath === undefined ? [] : readLegacyFile(legacyPath, header);
+    const legacyCommits = legacyRows.slice(1);
+    let importedCount = 0;
+    if (this.#isEmpty()) {
+      if (legacyRows.length === 0 && (existed || legacyPath !== undefined)) {
+        warn(`${legacyPath ?? path} was empty, so this node starts without values`);
+      }
+      this.#database.run(SCHEMA);
+      this.#insert(formatHeader(header));
+    } else {
+      importedCount = this.#replay(legacyCommits);
+    }
+    for (const records of legacyCommits.slice(importedCount)) {
+      this.#restoreRow(records);
+      this.#insert(records);
+    }
+    this.#database.run("COMMIT");
+  }
+
+  /** Must run inside a transaction, where SQLite has already created the first page. */
+  #isEmpty(): boolean {
+    return this.#queryValue("PRAGMA page_count") === 1 && this.#readSchema() === null;
+  }
+
+  /** Verifies and restores every row. Returns how many of `legacyCommits` are already imported. */
+  #replay(legacyCommits: readonly string[]): number {
+    if (this.#readSchema() !== SCHEMA) throw this.#corruptionError("unexpected schema");
+    if (this.#queryValue("PRAGMA quick_check") !== "ok") {
+      throw this.#corruptionError("SQLite's integrity check failed");
+    }
+    let importedCount = 0;
+    const rows = this.#database.query<Row, []>("SELECT id, crc, records FROM commits ORDER BY id");
+    for (const { id, crc, records } of rows.iterate()) {
+      const isWellFormed = id === this.#rowCount && typeof records === "string";
+      if (!isWellFormed || crc !== Bun.hash.crc32(records, this.#lastCrc)) {
+        throw this.#corruptionError(`row ${this.#rowCount} is missing or fails its checksum`);
+      }
+      if (this.#rowCount === 0) checkHeader(this.#options.path, records, this.#options.header);
+      else this.#restoreRow(records);
+      if (records === legacyCommits[importedCount]) importedCount++;
+      this.#rowCount++;
+      this.#lastCrc = crc;
+    }
+    if (this.#rowCount === 0) throw this.#corruptionError("the header is missing");
+    return importedCount;
+  }
+
+  #restoreRow(records: string): void {
+    try {
+      for (const record of records.split(SEPARATOR)) this.#options.restore(record);
+    } catch (error) {
+      throw this.#corruptionError(`row ${this.#rowCount} is invalid (${messageOf(error)})`);
+    }
+  }
+
+  #insert(records: string): void {
+    const crc = Bun.hash.crc32(records, this.#lastCrc);
+    this.#database.query("INSERT INTO commits VALUES (?, ?, ?)").run(this.#rowCount, crc, records);
+    this.#rowCount++;
+    this.#lastCrc = crc;
+  }
+
+  #readSchema(): unknown {
+    return this.#queryValue("SELECT group_concat(sql) FROM sqlite_schema");
+  }
+
+  /** Returns the first column of the first row. */
+  #queryValue(sql: string): unknown {
+    return this.#database.query(sql).values()[0]?.[0];
+  }
+
+  /** Runs `action`, rethrowing SQLite errors with a message that names the file and the cause. */
+  #translateErrors<Result>(action: () => Result): Result {
+    try {
+      return action();
+    } catch (error) {
+      if (!(error instanceof SQLiteError)) throw error;
+      if (CORRUPTION_CODES.has(error.code)) throw this.#corruptionError(error.message);
+      const problem =
+        error.code === "SQLITE_BUSY"
+          ? "is in use by another node"
+          : `cannot be opened or written: ${error.message}`;
+      throw new Error(`${this.#options.path} ${problem}`, { cause: error });
+    }
+  }
+
+  #corruptionError(reason: string): Error {
+    return new Error(
+      `${this.#options.path} is corrupt or is not an eddy data file: ${reason}. The file was not ` +
+        "modified. Restore an intact copy, or remove it to start without its values",
+    );
+  }
 }

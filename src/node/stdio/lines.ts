@@ -1,65 +1,85 @@
-/** Cuts a stream of bytes into lines. Lines and characters may span chunks. */
+/** Splits a byte stream into lines. Both lines and UTF-8 characters may span chunks. */
 
 /**
- * The longest line that is processed. More than the longest push and the topology of a thousand
- * nodes that are all neighbours. Whatever is in it, to parse it takes less than 300 MiB.
+ * Longer lines are skipped. The limit is above the largest gossip message and the topology of a
+ * fully connected cluster of 1,000 nodes. Parsing any line of this size takes less than 300 MiB.
  */
-export const LINE_BYTES_AT_MOST: number = 8 * 1024 * 1024;
+export const MAX_LINE_BYTES: number = 8 * 1024 * 1024;
 
 const LINE_FEED = 10;
 
-// A method of Node.js and Bun that their types lack. It takes half the time of `toString`.
+// Node.js and Bun have this method, but their typings omit it. It is twice as fast as `toString`.
 declare global {
   interface Buffer {
     utf8Slice(start: number, end: number): string;
   }
 }
 
-/**
- * Calls `received` with each line that is not blank, without white space around it, and `tooLong`
- * once for each that is skipped because it has more than LINE_BYTES_AT_MOST bytes.
- */
-export function makeLineReader(received: (line: string) => void, tooLong: () => void) {
-  /** Begins with the bytes of a line whose end has not come. */
-  let rest = Buffer.alloc(0);
-  /** How many these are. More than LINE_BYTES_AT_MOST: the line is skipped. */
-  let length = 0;
+export class LineSplitter {
+  readonly #onLine: (line: string) => void;
+  readonly #onOverlong: () => void;
+  /** Holds the start of a line whose line feed has not arrived yet. */
+  #partial = Buffer.alloc(0);
+  /** The length of that line so far. Above MAX_LINE_BYTES, the line is being discarded. */
+  #partialLength = 0;
 
-  function keep(piece: Buffer): void {
-    if (length > LINE_BYTES_AT_MOST) return;
-    const start = length;
-    length += piece.length;
-    if (length > LINE_BYTES_AT_MOST) return tooLong();
-    if (length > rest.length) rest = Buffer.concat([rest], 2 * length);
-    piece.copy(rest, start);
+  /**
+   * `onLine` receives each non-blank line, trimmed. `onOverlong` is called once for each line that
+   * exceeds MAX_LINE_BYTES.
+   */
+  constructor(onLine: (line: string) => void, onOverlong: () => void) {
+    this.#onLine = onLine;
+    this.#onOverlong = onOverlong;
   }
 
-  function take(bytes: Buffer, start: number, end: number): void {
-    // A byte order mark counts as white space.
-    const line = bytes.utf8Slice(start, end).trim();
-    if (line !== "") received(line);
-  }
-
-  function endLine(): void {
-    const end = length;
-    length = 0;
-    if (end <= LINE_BYTES_AT_MOST) take(rest, 0, end);
-  }
-
-  return {
-    push(chunk: Buffer): void {
-      let start = 0;
-      for (let end = chunk.indexOf(LINE_FEED); end >= 0; end = chunk.indexOf(LINE_FEED, start)) {
-        if (length === 0 && end - start <= LINE_BYTES_AT_MOST) take(chunk, start, end);
-        else {
-          keep(chunk.subarray(start, end));
-          endLine();
-        }
-        start = end + 1;
+  /** Emits every line that `bytes` completes, and buffers the remainder. */
+  push(bytes: Uint8Array): void {
+    const chunk = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    let start = 0;
+    for (let end = chunk.indexOf(LINE_FEED); end >= 0; end = chunk.indexOf(LINE_FEED, start)) {
+      if (this.#partialLength === 0 && end - start <= MAX_LINE_BYTES) {
+        this.#emit(chunk, start, end);
+      } else {
+        this.#appendPartial(chunk.subarray(start, end));
+        this.#emitPartial();
       }
-      if (start < chunk.length) keep(chunk.subarray(start));
-    },
-    /** The input has ended: the last line may lack its line feed. */
-    end: (): void => endLine(),
-  };
+      start = end + 1;
+    }
+    if (start < chunk.length) this.#appendPartial(chunk.subarray(start));
+  }
+
+  /** Emits the last line if the input ended without a line feed. */
+  end(): void {
+    this.#emitPartial();
+  }
+
+  #appendPartial(bytes: Buffer): void {
+    if (this.#partialLength > MAX_LINE_BYTES) return;
+    const offset = this.#partialLength;
+    this.#partialLength += bytes.length;
+    if (this.#partialLength > MAX_LINE_BYTES) {
+      this.#onOverlong();
+      return;
+    }
+    if (this.#partialLength > this.#partial.length) {
+      this.#partial = Buffer.concat([this.#partial], 2 * this.#partialLength);
+    }
+    bytes.copy(this.#partial, offset);
+  }
+
+  #emitPartial(): void {
+    const length = this.#partialLength;
+    this.#partialLength = 0;
+    if (length <= MAX_LINE_BYTES) this.#emit(this.#partial, 0, length);
+  }
+
+  /**
+   * Each line is decoded separately. A slice of a decoded chunk would keep the whole chunk in memory
+   * for as long as the node stores a value from it.
+   */
+  #emit(bytes: Buffer, start: number, end: number): void {
+    // Trimming also removes a carriage return and a byte order mark.
+    const line = bytes.utf8Slice(start, end).trim();
+    if (line !== "") this.#onLine(line);
+  }
 }

@@ -1,36 +1,39 @@
 /**
- * Writes to standard error. A log must not stop a node: where nobody reads it, lines are dropped
- * instead of waiting for room.
+ * Non-blocking logging to stderr. Logging must never stall the node, so lines are dropped when the
+ * reader falls too far behind.
  */
 
-/** Characters that may wait for a reader. A burst of bad input writes some hundred thousand. */
-const WAITING_AT_MOST = 1024 * 1024;
+/** The most characters that may be queued. A burst of bad input logs a few hundred thousand. */
+const MAX_QUEUED_LENGTH = 1024 * 1024;
 
-/** How long the end of the process waits for a reader. */
-const LAST_WAIT_MS = 200;
+/** How long an exiting process waits for the reader. */
+const FLUSH_TIMEOUT_MS = 200;
 
 export class Log {
-  #waiting = 0;
-  #dropped = 0;
+  #queuedLength = 0;
+  #droppedLines = 0;
 
   write(line: string): void {
-    if (this.#waiting > WAITING_AT_MOST) {
-      this.#dropped++;
+    if (this.#queuedLength > MAX_QUEUED_LENGTH) {
+      this.#droppedLines++;
       return;
     }
-    const gap =
-      this.#dropped === 0 ? "" : `(${this.#dropped} lines were dropped: nobody read them)\n`;
-    this.#dropped = 0;
-    const text = `${gap}${line}\n`;
-    this.#waiting += text.length;
-    // After an error nobody reads the log, so the error cannot be reported.
+    let text = `${line}\n`;
+    if (this.#droppedLines > 0) {
+      text = `(log lines dropped because stderr was not being read: ${this.#droppedLines})\n${text}`;
+      this.#droppedLines = 0;
+    }
+    this.#queuedLength += text.length;
+    // Ignore errors on stderr: there is nowhere left to report them.
     if (process.stderr.listenerCount("error") === 0) process.stderr.on("error", () => {});
-    process.stderr.write(text, () => (this.#waiting -= text.length));
+    process.stderr.write(text, () => {
+      this.#queuedLength -= text.length;
+    });
   }
 
-  /** Waits until all is written, but not for long. */
+  /** Waits for queued lines to be written, for at most FLUSH_TIMEOUT_MS. */
   async flush(): Promise<void> {
-    const endMs = performance.now() + LAST_WAIT_MS;
-    while (this.#waiting > 0 && performance.now() < endMs) await Bun.sleep(1);
+    const deadlineMs = performance.now() + FLUSH_TIMEOUT_MS;
+    while (this.#queuedLength > 0 && performance.now() < deadlineMs) await Bun.sleep(1);
   }
 }

@@ -1,85 +1,84 @@
 /**
- * Collects lines and writes them in batches, since one write for each line costs twenty times as
- * much. Writing blocks while the reader is slow, so that a stopped reader stops this process
- * instead of filling its memory.
+ * Batched, blocking output. Writing line by line costs about twenty times as much CPU as writing in
+ * batches. Blocking provides backpressure: a slow reader pauses this process instead of filling its
+ * memory.
  */
 
 import { writeSync } from "node:fs";
 import { codeOf } from "../errors.ts";
 
-/** A longer batch is written before its end. */
-const BATCH_CHARACTERS_AT_MOST = 64 * 1024;
+/** A batch is flushed early once it exceeds this many UTF-16 code units. */
+const MAX_BATCH_LENGTH = 64 * 1024;
 
-/** Where each batch costs a commit it may be longer: one is to serve a whole chunk of input. */
-const COMMITTED_CHARACTERS_AT_MOST = 1024 * 1024;
+/** A UTF-16 code unit encodes to at most three bytes of UTF-8. */
+const MAX_BYTES_PER_CODE_UNIT = 3;
 
-/** A UTF-16 unit takes at most three bytes of UTF-8. */
-const BYTES_PER_UNIT_AT_MOST = 3;
+/** From this size up, a separate write is cheaper than copying the payload into the batch. */
+export const MIN_ZERO_COPY_BYTES: number = 32 * 1024;
 
-/** From this size on a copy costs more than a separate write. */
-const LARGE_BYTES = 32 * 1024;
-
+/** The pause before retrying a write to a full non-blocking pipe. */
 const RETRY_MS = 1;
 
+/** A buffered sink for lines. See `Host.write` and `Host.writeAround` for the parameters. */
+export interface Output {
+  /** Buffers `lines` and a final line feed. */
+  write(lines: string, canExpire?: boolean): void;
+  writeAround(head: string, bytes: Uint8Array, tail: string, canExpire?: boolean): void;
+  /** Blocks until everything buffered has been written. */
+  flush(): void;
+}
+
 /**
- * Writes to a file descriptor. `closed` is called when nobody reads it any more, and with an error when it
- * cannot be written. `commit` is called before any bytes are written, and returns those of the lines that
- * still leave. It gets only the beginning of a long one.
+ * Creates an Output for a file descriptor. `onClose` is called without an argument if the reader has
+ * closed the pipe, and with the error if a write fails for any other reason.
  */
-export function makeOutput(
-  fileDescriptor: number,
-  closed: (error?: Error) => void,
-  commit?: (lines: string) => string,
-) {
-  /** Reused, since a new buffer for each batch costs a page fault every 4 KiB. */
-  const buffer = Buffer.allocUnsafeSlow(4 * BATCH_CHARACTERS_AT_MOST);
-  const charactersAtMost = commit ? COMMITTED_CHARACTERS_AT_MOST : BATCH_CHARACTERS_AT_MOST;
+export function makeOutput(fd: number, onClose: (error?: Error) => void): Output {
+  // Reused, because a fresh buffer for each batch costs a page fault every 4 KiB.
+  const buffer = Buffer.allocUnsafeSlow(4 * MAX_BATCH_LENGTH);
   let batch = "";
 
   function write(lines: string): void {
     batch = `${batch}${lines}\n`;
-    if (batch.length > charactersAtMost) flush();
+    if (batch.length > MAX_BATCH_LENGTH) flush();
+  }
+
+  function writeAround(head: string, bytes: Uint8Array, tail: string): void {
+    if (bytes.length < MIN_ZERO_COPY_BYTES) {
+      write(joinLine(head, bytes, tail));
+      return;
+    }
+    flush();
+    writeAll(Buffer.from(head));
+    writeAll(bytes);
+    writeAll(Buffer.from(`${tail}\n`));
   }
 
   function flush(): void {
     if (batch === "") return;
-    const text = commit?.(batch) ?? batch;
+    const text = batch;
     batch = "";
-    const isShort = text.length * BYTES_PER_UNIT_AT_MOST <= buffer.length;
-    writeBytes(isShort ? buffer.subarray(0, buffer.write(text)) : Buffer.from(text));
+    const fitsBuffer = text.length * MAX_BYTES_PER_CODE_UNIT <= buffer.length;
+    writeAll(fitsBuffer ? buffer.subarray(0, buffer.write(text)) : Buffer.from(text));
   }
 
-  function writeBytes(bytes: Uint8Array): void {
-    let start = 0;
-    while (start < bytes.length) {
+  function writeAll(bytes: Uint8Array): void {
+    let offset = 0;
+    while (offset < bytes.length) {
       try {
-        start += writeSync(fileDescriptor, bytes, start);
+        offset += writeSync(fd, bytes, offset);
       } catch (error) {
         const code = codeOf(error);
-        if (code === "EAGAIN") Atomics.wait(PAUSE, 0, 0, RETRY_MS);
-        else if (code === "EPIPE") return closed();
-        else if (code !== "EINTR") return closed(error instanceof Error ? error : undefined);
+        if (code === "EAGAIN") Bun.sleepSync(RETRY_MS);
+        else if (code === "EPIPE") return onClose();
+        else if (code !== "EINTR") return onClose(error instanceof Error ? error : undefined);
       }
     }
   }
 
-  return {
-    /** Writes lines, the last of which gets its line feed here. */
-    write: (lines: string): void => write(lines),
-    writeAround(head: string, bytes: Uint8Array, tail: string): void {
-      if (bytes.length < LARGE_BYTES) {
-        const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
-        return write(`${head}${text}${tail}`);
-      }
-      flush();
-      if (commit?.(head) === "") return;
-      writeBytes(Buffer.from(head));
-      writeBytes(bytes);
-      writeBytes(Buffer.from(`${tail}\n`));
-    },
-    /** Returns when everything has been written. */
-    flush: (): void => flush(),
-  };
+  return { write, writeAround, flush };
 }
 
-const PAUSE = new Int32Array(new SharedArrayBuffer(4));
+/** Concatenates the arguments of `writeAround` into one string. */
+export function joinLine(head: string, bytes: Uint8Array, tail: string): string {
+  return head + Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString() + tail;
+}

@@ -1,36 +1,36 @@
 import { Database } from "bun:sqlite";
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { chmodSync, existsSync, mkdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
-import { openDataFile } from "../../../src/node/stdio/data-file.ts";
-import { type Title } from "../../../src/node/stdio/title.ts";
-import { Lives, TITLE } from "./lives.ts";
+import { DataFile } from "../../../src/node/stdio/data-file.ts";
+import { type FileHeader } from "../../../src/node/stdio/file-header.ts";
+import { TempDataFile, HEADER } from "./temp-data-file.ts";
 import { startsWithoutValues } from "../../support/said.ts";
 
-let lives: Lives;
+let data: TempDataFile;
 
 beforeEach(() => {
-  lives = new Lives();
+  data = new TempDataFile();
 });
 
-afterEach(() => lives.remove());
+afterEach(() => data.remove());
 
-test("what was committed comes back in its order, life after life", () => {
-  lives.keep(["1", '"ä😀"'], ["2"]);
-  lives.keep(["3"]);
-  expect(lives.keep()).toEqual({ records: ["1", '"ä😀"', "2", "3"], warnings: [] });
+test("replays committed records in order across restarts", () => {
+  data.session(["1", '"ä😀"'], ["2"]);
+  data.session(["3"]);
+  expect(data.session()).toEqual({ records: ["1", '"ä😀"', "2", "3"], warnings: [] });
 });
 
-test("what was not committed is gone", () => {
-  lives.keep(["1"]);
-  const { file } = lives.open();
+test("discards uncommitted records", () => {
+  data.session(["1"]);
+  const { file } = data.open();
   file.append("2");
   file.close();
-  expect(lives.keep().records).toEqual(["1"]);
+  expect(data.session().records).toEqual(["1"]);
 });
 
-test("a commit is one row, and without records none", () => {
-  lives.keep(["1", "2"], [], ["3"]);
-  const database = new Database(lives.path);
+test("writes one row per non-empty commit", () => {
+  data.session(["1", "2"], [], ["3"]);
+  const database = new Database(data.path);
   const rows = database.query("SELECT id, records FROM commits").values();
   database.close();
   expect(rows).toEqual([
@@ -40,138 +40,144 @@ test("a commit is one row, and without records none", () => {
   ]);
 });
 
-test("records are written by themselves when more than 1 MiB of them wait, and none is too long", () => {
+test("commits automatically once more than 1 MiB is buffered", () => {
   const long = JSON.stringify("€".repeat(500_000));
-  const { file } = lives.open();
+  const { file } = data.open();
   for (let count = 0; count < 3; count++) file.append(long);
   file.close();
-  expect(lives.keep().records).toEqual([long, long, long]);
+  expect(data.session().records).toEqual([long, long, long]);
 });
 
-test("a file that is there and empty begins anew with a warning, a new one without", () => {
-  expect(lives.keep().warnings).toEqual([]);
-  truncateSync(lives.path);
-  expect(lives.keep(["1"])).toEqual({
+test("warns about an existing empty file, but not about a new one", () => {
+  expect(data.session().warnings).toEqual([]);
+  truncateSync(data.path);
+  expect(data.session(["1"])).toEqual({
     records: [],
-    warnings: [startsWithoutValues(lives.path)],
+    warnings: [startsWithoutValues(data.path)],
   });
-  expect(lives.keep().records).toEqual(["1"]);
+  expect(data.session().records).toEqual(["1"]);
 });
 
-type Refused = [what: string, prepare: () => void, title: Partial<Title>, message: string];
+type Rejection = [name: string, tamper: () => void, header: Partial<FileHeader>, message: string];
 
-const DAMAGED = "is damaged, or not a data file of eddy: ";
+const CORRUPT = "is corrupt or is not an eddy data file: ";
 
-describe("is refused and left as it is:", () => {
-  const cases: readonly Refused[] = [
+describe("rejects, and does not modify,", () => {
+  const cases: readonly Rejection[] = [
     [
-      "a foreign file",
-      () => writeFileSync(lives.path, "hello\n"),
+      "a file that is not a database",
+      () => writeFileSync(data.path, "hello\n"),
       {},
-      `${DAMAGED}file is not a database`,
+      `${CORRUPT}file is not a database`,
     ],
-    ["one of zeros", () => writeFileSync(lives.path, Buffer.alloc(5000)), {}, DAMAGED],
+    ["a zero-filled file", () => writeFileSync(data.path, Buffer.alloc(5000)), {}, CORRUPT],
     [
-      "another database",
-      () => lives.change("CREATE TABLE a (b)"),
+      "a database with another schema",
+      () => data.execute("CREATE TABLE a (b)"),
       {},
-      `${DAMAGED}its tables are not those of eddy`,
+      `${CORRUPT}unexpected schema`,
     ],
     [
-      "one of another format",
-      () => retitle('{"eddy":3}'),
+      "a file in a newer format",
+      () => replaceHeader('{"eddy":3}'),
       {},
-      "was written by a newer eddy: use that, or another --data-dir",
+      "was written by a newer version of eddy. Upgrade, or use another --data-dir",
     ],
-    ["another run's", () => {}, { run: "8" }, 'has the values of another run, "7", not of "8"'],
+    ["another run's file", () => {}, { run: "8" }, 'belongs to run "7", not "8"'],
     [
-      "another node's",
+      "another node's file",
       () => {},
       { node: "n2" },
-      'is that of the node "n1" of the cluster ["n1","n2"]',
+      'belongs to node "n1" of cluster ["n1","n2"]',
     ],
     [
-      "another cluster's",
+      "another cluster's file",
       () => {},
       { nodes: ["n1", "n3"] },
-      'is that of the node "n1" of the cluster ["n1","n2"]',
+      'belongs to node "n1" of cluster ["n1","n2"]',
     ],
     [
-      "one with a changed title",
-      () => lives.change("UPDATE commits SET records = replace(records, 'n2', 'n3') WHERE id = 0"),
+      "a file with a modified header",
+      () => data.execute("UPDATE commits SET records = replace(records, 'n2', 'n3') WHERE id = 0"),
       {},
-      `${DAMAGED}row 0 is not as it was written`,
+      `${CORRUPT}row 0 is missing or fails its checksum`,
     ],
     [
-      "one with a changed row",
-      () => lives.change(`UPDATE commits SET records = '"owt"' WHERE id = 2`),
+      "a file with a modified row",
+      () => data.execute(`UPDATE commits SET records = '"owt"' WHERE id = 2`),
       {},
-      `${DAMAGED}row 2 is not as it was written. eddy changed nothing.`,
+      `${CORRUPT}row 2 is missing or fails its checksum. The file was not modified.`,
     ],
     [
-      "one with a changed row and its own checksum",
+      "a file with a modified row whose checksum is not chained",
       () =>
-        lives.change(
+        data.execute(
           `UPDATE commits SET (crc, records) = (${Bun.hash.crc32("5")}, '5') WHERE id = 2`,
         ),
       {},
-      `${DAMAGED}row 2 is not as it was written`,
+      `${CORRUPT}row 2 is missing or fails its checksum`,
     ],
     [
-      "one that lacks a row",
-      () => lives.change("DELETE FROM commits WHERE id = 2"),
+      "a file with a missing row",
+      () => data.execute("DELETE FROM commits WHERE id = 2"),
       {},
-      `${DAMAGED}row 2 is not as it was written`,
+      `${CORRUPT}row 2 is missing or fails its checksum`,
     ],
     [
-      "one without rows",
-      () => lives.change("DELETE FROM commits"),
+      "a file with no rows",
+      () => data.execute("DELETE FROM commits"),
       {},
-      `${DAMAGED}it has no title`,
+      `${CORRUPT}the header is missing`,
     ],
   ];
 
-  test.each(cases)("%s", (_what, prepare, title, message) => {
-    lives.keep(["1"], ['"two"'], ["3"]);
-    prepare();
-    const before = lives.bytes;
-    expect(() => lives.open(title)).toThrow(`${lives.path} ${message}`);
-    expect(lives.bytes).toEqual(before);
+  test.each(cases)("%s", (_name, tamper, header, message) => {
+    data.session(["1"], ['"two"'], ["3"]);
+    tamper();
+    const before = data.bytes;
+    expect(() => data.open(header)).toThrow(`${data.path} ${message}`);
+    expect(data.bytes).toEqual(before);
   });
 });
 
-/** As another version of eddy would. */
-function retitle(title: string): void {
-  rmSync(lives.path);
-  lives.change(
+/** Recreates the file with the given header, as another version of eddy might write it. */
+function replaceHeader(header: string): void {
+  rmSync(data.path);
+  data.execute(
     "CREATE TABLE commits (id INTEGER PRIMARY KEY, crc INTEGER NOT NULL, records TEXT NOT NULL)",
-    `INSERT INTO commits VALUES (0, ${Bun.hash.crc32(title)}, '${title}')`,
+    `INSERT INTO commits VALUES (0, ${Bun.hash.crc32(header)}, '${header}')`,
   );
 }
 
-function refuse(): never {
+function rejectRecord(): never {
   throw new Error("a record must be a value");
 }
 
-test("a record that makes no sense is told with its place", () => {
-  lives.keep(["1"]);
-  expect(() => openDataFile(lives.path, TITLE, refuse, () => {})).toThrow(
-    `${lives.path} ${DAMAGED}row 1 makes no sense, a record must be a value`,
+test("reports the row of an invalid record", () => {
+  data.session(["1"]);
+  const options = { path: data.path, header: HEADER, restore: rejectRecord, warn: () => {} };
+  expect(() => new DataFile(options)).toThrow(
+    `${data.path} ${CORRUPT}row 1 is invalid (a record must be a value)`,
   );
 });
 
 const MODULE = `${import.meta.dir}/../../../src/node/stdio/data-file.ts`;
 
 /**
- * What another process says that opens the file and commits two records. It is nobody's if this one
- * is root's, and runs under this command.
+ * Opens the file in a child process, appends a large record and tries twice to commit it. Returns
+ * the error messages. The child drops root privileges, so that file permissions apply.
  */
-function other(command: readonly string[] = []): string {
+function commitInChild(wrapper: readonly string[] = []): string {
   const script = `
-    const { openDataFile } = await import(${JSON.stringify(MODULE)});
+    const { DataFile } = await import(${JSON.stringify(MODULE)});
     if (process.getuid() === 0) process.setuid(65534);
     try {
-      const file = openDataFile(process.argv.at(-1), ${JSON.stringify(TITLE)}, () => {}, () => {});
+      const file = new DataFile({
+        path: process.argv.at(-1),
+        header: ${JSON.stringify(HEADER)},
+        restore() {},
+        warn() {},
+      });
       file.append('"' + "x".repeat(300_000) + '"');
       for (let count = 0; count < 2; count++) {
         try {
@@ -183,55 +189,55 @@ function other(command: readonly string[] = []): string {
     } catch (error) {
       console.log(error.message);
     }`;
-  const { stdout } = Bun.spawnSync([...command, process.execPath, "-e", script, lives.path]);
+  const { stdout } = Bun.spawnSync([...wrapper, process.execPath, "-e", script, data.path]);
   return stdout.toString().trim();
 }
 
-/** Gives everybody what the test made, since a process of nobody's shall have it. */
-function share(fileMode: number, folderMode: number): void {
-  chmodSync(lives.folder, 0o755);
-  if (existsSync(lives.path)) chmodSync(lives.path, fileMode);
-  chmodSync(`${lives.folder}/in`, folderMode);
+/** Sets the permissions that the unprivileged child process sees. */
+function setModes(fileMode: number, directoryMode: number): void {
+  chmodSync(data.directory, 0o755);
+  if (existsSync(data.path)) chmodSync(data.path, fileMode);
+  chmodSync(`${data.directory}/data`, directoryMode);
 }
 
-test("a file that is open has a lock, until it is closed", () => {
-  const { file } = lives.open();
-  expect(() => lives.change("BEGIN EXCLUSIVE")).toThrow("database is locked");
+test("holds an exclusive lock until it is closed", () => {
+  const { file } = data.open();
+  expect(() => data.execute("BEGIN EXCLUSIVE")).toThrow("database is locked");
   file.close();
-  lives.change("BEGIN EXCLUSIVE");
+  data.execute("BEGIN EXCLUSIVE");
 });
 
-test("a commit that finds no room throws, again and again, and leaves what was committed before", () => {
-  lives.keep(["1"]);
-  share(0o666, 0o777);
-  const limited = ["sh", "-c", 'trap "" XFSZ; ulimit -f 200; exec "$@"', "sh"];
-  const message = `${lives.path} cannot be opened or written: disk I/O error`;
-  expect(other(limited)).toBe(`${message}\n${message}`);
-  expect(lives.keep()).toEqual({ records: ["1"], warnings: [] });
+test("on a full disk every commit throws, and earlier commits survive", () => {
+  data.session(["1"]);
+  setModes(0o666, 0o777);
+  const withFileSizeLimit = ["sh", "-c", 'trap "" XFSZ; ulimit -f 200; exec "$@"', "sh"];
+  const message = `${data.path} cannot be opened or written: disk I/O error`;
+  expect(commitInChild(withFileSizeLimit)).toBe(`${message}\n${message}`);
+  expect(data.session()).toEqual({ records: ["1"], warnings: [] });
 });
 
-describe("a file that cannot be had is told with its path:", () => {
-  test("a folder", () => {
-    mkdirSync(lives.path, { recursive: true });
-    expect(() => lives.open()).toThrow(`${lives.path} cannot be opened or written: `);
+describe("names the path when it cannot open", () => {
+  test("a directory", () => {
+    mkdirSync(data.path, { recursive: true });
+    expect(() => data.open()).toThrow(`${data.path} cannot be opened or written: `);
   });
 
-  test("a name that is too long", () => {
-    lives.path = `${lives.folder}/in/${"n".repeat(300)}.sqlite`;
-    expect(() => lives.open()).toThrow(`${lives.path} cannot be opened or written: `);
+  test("a file whose name is too long", () => {
+    data.path = `${data.directory}/data/${"n".repeat(300)}.sqlite`;
+    expect(() => data.open()).toThrow(`${data.path} cannot be opened or written: `);
   });
 
-  test("one that may only be read", () => {
-    lives.keep();
-    share(0o444, 0o777);
-    expect(other()).toStartWith(
-      `${lives.path} cannot be opened or written: attempt to write a readonly database`,
+  test("a read-only file", () => {
+    data.session();
+    setModes(0o444, 0o777);
+    expect(commitInChild()).toStartWith(
+      `${data.path} cannot be opened or written: attempt to write a readonly database`,
     );
   });
 
-  test("one in a folder that may only be read", () => {
-    lives.keep();
-    share(0o666, 0o555);
-    expect(other()).toBe(`EACCES: permission denied, access '${lives.folder}/in'`);
+  test("a file in a read-only directory", () => {
+    data.session();
+    setModes(0o666, 0o555);
+    expect(commitInChild()).toBe(`EACCES: permission denied, access '${data.directory}/data'`);
   });
 });

@@ -7,17 +7,27 @@ import { init, INIT_OK, line, message } from "../../support/messages.ts";
 import { Process } from "../../support/process.ts";
 import { until } from "../../support/waiting.ts";
 
-const folder = emptyFolder();
+const directory = emptyFolder();
 
-/** A node that runs for itself, by a script beside this file, and all that it writes. */
-function start(script: string, ...args: readonly string[]): { node: Process; written: unknown[] } {
+interface Started {
+  readonly node: Process;
+  /** The messages that the node has written so far, parsed. */
+  readonly written: unknown[];
+}
+
+function fixturePath(script: string): string {
+  return join(import.meta.dir, "fixtures", script);
+}
+
+/** Runs a fixture in a child process. */
+function start(script: string, ...args: readonly string[]): Started {
   const written: unknown[] = [];
-  const wrote = (text: string): void => void written.push(JSON.parse(text));
-  const node = new Process([join(import.meta.dir, script), ...args], wrote, process.execPath);
+  const onLine = (text: string): number => written.push(JSON.parse(text));
+  const node = new Process([fixturePath(script), ...args], onLine, process.execPath);
   return { node, written };
 }
 
-test("what an async handler says is written when it is said, while the input stays open", async () => {
+test("flushes an async handler's reply without waiting for more input", async () => {
   const { node, written } = start("async-node.ts");
   node.write(
     init(["n1"]),
@@ -33,7 +43,7 @@ test("what an async handler says is written when it is said, while the input sta
   ]);
 });
 
-test("a rejection that nobody handles and a throwing timer are logged, and the node goes on", async () => {
+test("logs unhandled rejections and uncaught exceptions, and keeps running", async () => {
   const { node, written } = start("async-node.ts");
   node.write(
     init(["n1"]),
@@ -45,21 +55,20 @@ test("a rejection that nobody handles and a throwing timer are logged, and the n
   expect(await node.close()).toBe(0);
   expect(written).toEqual([INIT_OK, message("c1", { type: "later_ok", in_reply_to: 4 })]);
   const stderr = await node.stderr;
-  expect(stderr).toContain("nobody listens");
-  expect(stderr).toContain("in a timer of its own");
+  expect(stderr).toContain("unhandled rejection");
+  expect(stderr).toContain("uncaught exception");
 });
 
-test("an error of the guest itself is logged, and the next line of the same input is read", async () => {
+test("logs an exception from the program and continues with the next line", async () => {
   const { node, written } = start("async-node.ts");
   node.write(line("c1", { type: "break", msg_id: 1 }), init(["n1"]));
   await until(() => written.length === 1);
   expect([await node.close(), written]).toEqual([0, [INIT_OK]]);
-  expect(await node.stderr).toContain("what a pity");
+  expect(await node.stderr).toContain("receive failed");
 });
 
-test("a last line without line feed gets the answer that an async handler gives at once", async () => {
-  const script = join(import.meta.dir, "async-node.ts");
-  const child = Bun.spawn([process.execPath, script], {
+test("lets an async handler reply to an unterminated last line", async () => {
+  const child = Bun.spawn([process.execPath, fixturePath("async-node.ts")], {
     stdin: Buffer.from(`${init(["n1"])}\n${line("c1", { type: "soon", msg_id: 2 })}`),
     stdout: "pipe",
   });
@@ -70,82 +79,82 @@ test("a last line without line feed gets the answer that an async handler gives 
   ]);
 });
 
-/** The requests of the client c1 that were answered. */
-function answeredIds(written: readonly unknown[]): readonly unknown[] {
-  const answers = written.filter(isRecord).filter(({ dest }) => dest === "c1");
-  return answers.map(({ body }) => isRecord(body) && body["in_reply_to"]);
+/** The `msg_id` of every request from client c1 that got a reply. */
+function repliedIds(written: readonly unknown[]): readonly unknown[] {
+  const replies = written.filter(isRecord).filter(({ dest }) => dest === "c1");
+  return replies.map(({ body }) => isRecord(body) && body["in_reply_to"]);
 }
 
-/** Asks until the node has noticed that it stood still: on a busy machine that takes seconds. */
-async function askUntilAnswered(
+/** Repeats a request until the backlog window has closed, which can take seconds under load. */
+async function requestUntilReply(
   node: Process,
   type: string,
   written: readonly unknown[],
 ): Promise<void> {
-  for (let id = 10; answeredIds(written).length === 0; id++) {
+  for (let id = 10; repliedIds(written).length === 0; id++) {
     node.write(line("c1", { type, msg_id: id }));
     await Bun.sleep(100);
   }
 }
 
-test("a process that was stopped for longer than clients wait leaves what waited unanswered", async () => {
-  const { node, written } = start("async-node.ts", `${folder}/jump`);
+test("withholds replies to requests that queued up during a long pause", async () => {
+  const { node, written } = start("async-node.ts", `${directory}/jump`);
   node.write(init(["n1"]));
   await until(() => written.length === 1);
   node.signal("SIGSTOP");
   node.write(line("c1", { type: "soon", msg_id: 2 }));
-  writeFileSync(`${folder}/jump`, "");
+  writeFileSync(`${directory}/jump`, "");
   node.signal("SIGCONT");
-  await askUntilAnswered(node, "soon", written);
+  await requestUntilReply(node, "soon", written);
   await node.close();
   expect(written[0]).toEqual(INIT_OK);
-  expect(answeredIds(written)).not.toContain(2);
+  expect(repliedIds(written)).not.toContain(2);
 });
 
 test.each(["commit", "append"])(
-  "a node whose disk is full ends with exit code 3, and says nothing that relies on it: %s",
-  async (failing) => {
-    const { node, written } = start("full-disk.ts", failing);
+  "exits with code 3, without acknowledging the record, if %s fails on a full disk",
+  async (method) => {
+    const { node, written } = start("full-disk.ts", method);
     node.write(init(["n1"]));
     for (let msgId = 2; msgId <= 4; msgId++) {
       await until(() => written.length === msgId - 1);
-      node.write(line("c1", { type: "keep", msg_id: msgId }));
+      node.write(line("c1", { type: "store", msg_id: msgId }));
     }
     expect(await node.ended).toBe(3);
     expect(written).toEqual([
       INIT_OK,
-      message("c1", { type: "keep_ok", in_reply_to: 2 }),
-      message("c1", { type: "keep_ok", in_reply_to: 3 }),
+      message("c1", { type: "store_ok", in_reply_to: 2 }),
+      message("c1", { type: "store_ok", in_reply_to: 3 }),
     ]);
     expect(await node.stderr).toEndWith(
-      "error Cannot keep values: ENOSPC: no space left on device, write\n",
+      "error Cannot store values: ENOSPC: no space left on device, write\n",
     );
   },
 );
 
-test("answers that waited for the disk for longer than clients wait are dropped", async () => {
-  const { node, written } = start("slow-disk.ts", `${folder}/jump`);
+test("replies that waited for the disk for longer than clients wait are dropped", async () => {
+  const { node, written } = start("slow-disk.ts", `${directory}/jump`);
   node.write(init(["n1", "n2"]));
   await until(() => written.length === 1);
   node.write(
-    line("c1", { type: "keep", msg_id: 2 }),
+    line("c1", { type: "store", msg_id: 2 }),
     line("c1", { type: "read", msg_id: 3 }),
-    line("n2", { type: "keep", msg_id: 4 }),
+    line("n2", { type: "store", msg_id: 4 }),
   );
   await until(() => written.length >= 4);
-  // What comes next shows the node that it stood still: for a moment clients have left.
-  node.write(line("n2", { type: "keep", msg_id: 5 }));
+  // The next chunk reveals the stall and opens the backlog window. Peers still get replies.
+  node.write(line("n2", { type: "store", msg_id: 5 }));
   await until(() => written.length >= 6);
   const before = written.splice(0);
-  await askUntilAnswered(node, "keep", written);
+  await requestUntilReply(node, "store", written);
   await node.close();
-  const kept = message("n2", { type: "kept" });
+  const stored = message("n2", { type: "stored" });
   expect(before).toEqual([
     INIT_OK,
-    kept,
-    message("n2", { type: "keep_ok", in_reply_to: 4 }),
-    kept,
-    message("n2", { type: "keep_ok", in_reply_to: 5 }),
-    kept,
+    stored,
+    message("n2", { type: "store_ok", in_reply_to: 4 }),
+    stored,
+    message("n2", { type: "store_ok", in_reply_to: 5 }),
+    stored,
   ]);
 });

@@ -1,29 +1,29 @@
 import { expect, test } from "bun:test";
 import fc from "../../support/properties.ts";
-import { LINE_BYTES_AT_MOST, makeLineReader } from "../../../src/node/stdio/lines.ts";
+import { LineSplitter, MAX_LINE_BYTES } from "../../../src/node/stdio/lines.ts";
 import { ANY_CHARACTER } from "../../support/any-character.ts";
 
-/** Every line of a stream that arrives in these chunks, and how many were too long. */
-function read(chunks: Iterable<Uint8Array>): { lines: string[]; tooLong: number } {
+/** Feeds `chunks` to a LineSplitter and collects the results. */
+function read(chunks: Iterable<Uint8Array>): { lines: string[]; overlongCount: number } {
   const lines: string[] = [];
-  let tooLong = 0;
-  const reader = makeLineReader(
+  let overlongCount = 0;
+  const splitter = new LineSplitter(
     (line) => lines.push(line),
-    () => tooLong++,
+    () => overlongCount++,
   );
-  for (const chunk of chunks) reader.push(Buffer.from(chunk));
-  reader.end();
-  return { lines, tooLong };
+  for (const chunk of chunks) splitter.push(chunk);
+  splitter.end();
+  return { lines, overlongCount };
 }
 
-/** Cuts bytes before each of these places. */
-function cut(bytes: Uint8Array, places: readonly number[]): Uint8Array[] {
-  const sorted = [0, ...places.map((place) => place % (bytes.length + 1)), bytes.length];
-  sorted.sort((one, other) => one - other);
+/** Divides `bytes` into chunks at the given offsets, which wrap around. */
+function toChunks(bytes: Uint8Array, offsets: readonly number[]): Uint8Array[] {
+  const sorted = [0, ...offsets.map((offset) => offset % (bytes.length + 1)), bytes.length];
+  sorted.sort((a, b) => a - b);
   return sorted.slice(1).map((end, index) => bytes.subarray(sorted[index], end));
 }
 
-test("any splitting of any bytes gives the same lines as no splitting", () => {
+test("chunk boundaries never change the result, even for invalid UTF-8", () => {
   const bytes = fc.oneof(
     fc.uint8Array({ maxLength: 200 }),
     fc.string({ unit: ANY_CHARACTER, maxLength: 60 }).map((text) => new TextEncoder().encode(text)),
@@ -32,51 +32,51 @@ test("any splitting of any bytes gives the same lines as no splitting", () => {
       .map((list) => Uint8Array.from(list)),
   );
   fc.assert(
-    fc.property(bytes, fc.array(fc.nat(), { maxLength: 20 }), (all, places) => {
-      expect(read(cut(all, places))).toEqual(read([all]));
+    fc.property(bytes, fc.array(fc.nat(), { maxLength: 20 }), (all, offsets) => {
+      expect(read(toChunks(all, offsets))).toEqual(read([all]));
     }),
   );
 });
 
-test("the lines are those that were written, without white space around them, split anywhere", () => {
+test("emits exactly the lines that were written, trimmed", () => {
   const line = fc
     .string({ unit: "grapheme", minLength: 1 })
     .filter((text) => text.trim() !== "" && !text.includes("\n"));
   fc.assert(
-    fc.property(fc.array(line), fc.array(fc.nat(), { maxLength: 20 }), (lines, places) => {
+    fc.property(fc.array(line), fc.array(fc.nat(), { maxLength: 20 }), (lines, offsets) => {
       const bytes = new TextEncoder().encode(lines.map((text) => `${text}\n`).join(""));
-      expect(read(cut(bytes, places)).lines).toEqual(lines.map((text) => text.trim()));
+      expect(read(toChunks(bytes, offsets)).lines).toEqual(lines.map((text) => text.trim()));
     }),
   );
 });
 
-test("a byte order mark, empty lines, CRLF and a missing last line feed do no harm", () => {
+test("accepts a byte order mark, blank lines, CRLF and a missing final line feed", () => {
   const { lines } = read([Buffer.from('\uFEFF{"a":1}\r\n\n\r\n  \n{"b":"\u00e9"}')]);
   expect(lines).toEqual(['{"a":1}', '{"b":"\u00e9"}']);
 });
 
-test("a line at the limit is processed, a longer one is skipped, and the next one is read", () => {
-  const longest = Buffer.alloc(LINE_BYTES_AT_MOST, "x");
-  const feed = Buffer.from("\n");
+test("accepts a line at the limit, and skips a longer one without losing the next", () => {
+  const longest = Buffer.alloc(MAX_LINE_BYTES, "x");
+  const lineFeed = Buffer.from("\n");
   const after = Buffer.from('{"next":true}\n');
-  const atLimit = read([longest, feed, after]);
+  const atLimit = read([longest, lineFeed, after]);
   const lengths = atLimit.lines.map(({ length }) => length);
-  expect([lengths, atLimit.tooLong]).toEqual([[LINE_BYTES_AT_MOST, 13], 0]);
+  expect([lengths, atLimit.overlongCount]).toEqual([[MAX_LINE_BYTES, 13], 0]);
   for (const chunks of [
     [longest, Buffer.from("x\n"), after],
     [Buffer.concat([longest, Buffer.from("x\n"), after])],
   ]) {
-    expect(read(chunks)).toEqual({ lines: ['{"next":true}'], tooLong: 1 });
+    expect(read(chunks)).toEqual({ lines: ['{"next":true}'], overlongCount: 1 });
   }
 });
 
-test("a line without end is not held in memory", () => {
+test("reports an endless line once", () => {
   const chunk = Buffer.alloc(1024 * 1024, "x");
-  let tooLong = 0;
-  const reader = makeLineReader(
+  let overlongCount = 0;
+  const splitter = new LineSplitter(
     () => {},
-    () => tooLong++,
+    () => overlongCount++,
   );
-  for (let count = 0; count < 1024; count++) reader.push(chunk);
-  expect(tooLong).toBe(1);
+  for (let count = 0; count < 1024; count++) splitter.push(chunk);
+  expect(overlongCount).toBe(1);
 });

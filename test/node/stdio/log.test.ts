@@ -1,18 +1,21 @@
 import { expect, spyOn, test } from "bun:test";
 import { Log } from "../../../src/node/stdio/log.ts";
 
-test("lines that were dropped are told of once", () => {
+test("drops lines while the reader is behind, and reports the count once", () => {
   const written: unknown[] = [];
-  const reads: unknown[] = [];
-  const write = spyOn(process.stderr, "write").mockImplementation((...[text, read]: unknown[]) => {
+  const callbacks: unknown[] = [];
+  const write = spyOn(process.stderr, "write").mockImplementation((...[text, done]: unknown[]) => {
     written.push(text);
-    return reads.push(read) > 0;
+    return callbacks.push(done) > 0;
   });
   const log = new Log();
   for (const line of ["x".repeat(2 ** 20), "dropped"]) log.write(line);
-  const [read] = reads;
-  if (typeof read === "function") read();
+  const [finishFirstWrite] = callbacks;
+  if (typeof finishFirstWrite === "function") finishFirstWrite();
   for (const line of ["a", "b"]) log.write(line);
   write.mockRestore();
-  expect(written.slice(1)).toEqual(["(1 lines were dropped: nobody read them)\na\n", "b\n"]);
+  expect(written.slice(1)).toEqual([
+    "(log lines dropped because stderr was not being read: 1)\na\n",
+    "b\n",
+  ]);
 });

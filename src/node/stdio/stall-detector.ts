@@ -1,0 +1,55 @@
+/**
+ * Detects stalls of this process, such as SIGSTOP or a slow disk. The detector reads the clock on
+ * every chunk of input and on a periodic tick, so a long gap between readings means a stall.
+ * See backlog.ts for why stalls matter.
+ */
+
+import { Backlog, BACKLOG_TICK_MS, MIN_STALL_MS } from "../backlog.ts";
+
+/** The tick interval of an idle process. */
+const IDLE_TICK_MS = 1000;
+
+/** The most that Bun reads from a pipe at once. */
+const FULL_CHUNK_BYTES = 64 * 1024;
+
+export class StallDetector {
+  readonly #now: () => number;
+  readonly #backlog = new Backlog();
+  #lastSeenMs: number;
+
+  constructor(now: () => number) {
+    this.#now = now;
+    this.#lastSeenMs = now();
+  }
+
+  /** Starts the tick, which does not keep the process alive. */
+  start(): void {
+    this.#tick();
+  }
+
+  /** Records a chunk of input. Returns true if it may have queued up during a stall. */
+  observeInput(byteCount: number): boolean {
+    const nowMs = this.#observe();
+    if (byteCount >= FULL_CHUNK_BYTES) this.#backlog.goesOn(nowMs);
+    return this.#backlog.isOpen(nowMs);
+  }
+
+  /** True if the event loop has been blocked for so long that clients may have timed out. */
+  isStalled(): boolean {
+    return this.#now() - this.#lastSeenMs >= MIN_STALL_MS;
+  }
+
+  #tick(): void {
+    const nowMs = this.#observe();
+    const delayMs = this.#backlog.isOpen(nowMs) ? BACKLOG_TICK_MS : IDLE_TICK_MS;
+    setTimeout(() => this.#tick(), delayMs).unref();
+  }
+
+  /** Records that the process is running, and returns the current time. */
+  #observe(): number {
+    const nowMs = this.#now();
+    this.#backlog.stoodStill(this.#lastSeenMs, nowMs);
+    this.#lastSeenMs = nowMs;
+    return nowMs;
+  }
+}

@@ -1,0 +1,32 @@
+/** The single `setTimeout` behind all of a node's timers. */
+
+/** The longest delay that `setTimeout` accepts. */
+const MAX_DELAY_MS = 2 ** 31 - 1;
+
+export class WakeTimer {
+  readonly #onFire: () => void;
+  #timeout: NodeJS.Timeout | undefined;
+  #armedForMs = Infinity;
+
+  constructor(onFire: () => void) {
+    this.#onFire = onFire;
+  }
+
+  /**
+   * Makes sure that the timer fires by `timeMs`, on the clock of `performance.now()`. It may fire
+   * earlier, so `onFire` must check the time and re-arm it. That is cheaper than replacing the
+   * timeout whenever a deadline is postponed.
+   */
+  fireBy(timeMs: number): void {
+    if (timeMs >= this.#armedForMs) return;
+    clearTimeout(this.#timeout);
+    this.#armedForMs = timeMs;
+    const delayMs = Math.max(0, Math.ceil(timeMs - performance.now()));
+    this.#timeout = setTimeout(() => this.#fire(), Math.min(delayMs, MAX_DELAY_MS));
+  }
+
+  #fire(): void {
+    this.#armedForMs = Infinity;
+    this.#onFire();
+  }
+}

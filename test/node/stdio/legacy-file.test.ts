@@ -1,0 +1,138 @@
+import { Database } from "bun:sqlite";
+import { expect, test } from "bun:test";
+import {
+  appendFileSync,
+  cpSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import { DataFile, dataFolder } from "../../../src/node/stdio/data-file.ts";
+import { type Disk } from "../../../src/node/stdio/durable-output.ts";
+import { emptyFolder } from "../../support/folder.ts";
+import { startsWithoutValues } from "../../support/said.ts";
+import { type Recovery } from "./temp-data-file.ts";
+
+const directory = emptyFolder();
+const legacyPath = `${directory}/n1.values`;
+
+/** A file written by a release that predates SQLite. */
+const LEGACY_SAMPLE = join(import.meta.dir, "../../releases/388d081/data/odd/n1.values");
+
+function open(name: string, nodes = [name], runId = "7"): Disk {
+  return dataFolder({ folder: directory, runId })(
+    name,
+    nodes,
+    () => {},
+    () => {},
+  );
+}
+
+test("escapes any node name to make its file name", () => {
+  for (const name of ["n1", "../a b", "\ud800"]) open(name);
+  const files = readdirSync(directory).filter((file) => !file.endsWith("-journal"));
+  expect(files.toSorted()).toEqual(["%EF%BF%BD.sqlite", "..%2Fa%20b.sqlite", "n1.sqlite"]);
+});
+
+/** Opens n1's data, commits each of `newRecords` separately, and closes it. */
+function session(run = "A", ...newRecords: readonly string[]): Recovery {
+  const records: string[] = [];
+  const warnings: string[] = [];
+  const file = new DataFile({
+    path: `${directory}/n1.sqlite`,
+    header: { node: "n1", nodes: ["n1", "n2"], run },
+    restore: (record) => records.push(record),
+    warn: (text) => warnings.push(text),
+    legacyPath: existsSync(legacyPath) ? legacyPath : undefined,
+  });
+  for (const record of newRecords) {
+    file.append(record);
+    file.commit();
+  }
+  file.close();
+  return { records, warnings };
+}
+
+/** Appends commits to the legacy file, as an older eddy would. */
+function appendLegacy(...commits: readonly string[]): void {
+  for (const text of commits) {
+    const numbers = [Buffer.byteLength(text), Bun.hash.crc32(text)];
+    const prefix = numbers.map((number) => number.toString(16).padStart(8, "0")).join(" ");
+    appendFileSync(legacyPath, `${prefix} ${text}\n`);
+  }
+}
+
+test("imports a legacy file once, in full, without modifying it", () => {
+  cpSync(LEGACY_SAMPLE, legacyPath);
+  const { records, warnings } = session();
+  expect([records[1], records.at(-1), warnings]).toEqual(["1", '"{\\"\\":{}}"', []]);
+  expect(readFileSync(legacyPath)).toEqual(readFileSync(LEGACY_SAMPLE));
+  expect(session()).toEqual({ records, warnings });
+  writeFileSync(legacyPath, "");
+  expect(session()).toEqual({ records, warnings });
+});
+
+test("imports new legacy commits when old and new versions take turns", () => {
+  cpSync(LEGACY_SAMPLE, legacyPath);
+  const { records } = session("A", '{"life":1}', "1");
+  appendLegacy('{"life":2}\t1', "2");
+  session("A", '{"life":3}\t3');
+  appendLegacy('{"life":4}', "1");
+  const later = ['{"life":1}', "1", '{"life":2}', "1", "2", '{"life":3}', "3", '{"life":4}', "1"];
+  for (let restart = 0; restart < 2; restart++) {
+    expect(session()).toEqual({ records: [...records, ...later], warnings: [] });
+  }
+});
+
+test("holds the legacy lock while the file is open", () => {
+  cpSync(LEGACY_SAMPLE, legacyPath);
+  const disk = open("n1", ["n1", "n2"], "A");
+  const lock = new Database(`${legacyPath}.lock`);
+  for (const record of ["1", "2"]) {
+    expect(() => lock.run("BEGIN EXCLUSIVE")).toThrow("database is locked");
+    disk.append(record);
+    disk.commit();
+  }
+  lock.close();
+});
+
+test.each([
+  ["truncated", 0],
+  ["zero-filled", 4096],
+])("imports all earlier commits if the last one is %s", (_, zeros) => {
+  cpSync(LEGACY_SAMPLE, legacyPath);
+  const { length } = readFileSync(LEGACY_SAMPLE);
+  truncateSync(legacyPath, length - 3);
+  if (zeros > 0) truncateSync(legacyPath, length + zeros);
+  const { records, warnings } = session();
+  expect([records.length, records.at(-1), warnings]).toEqual([
+    14,
+    '"{\\"b\\":2,\\"a\\":[1,{\\"x\\":null}]}"',
+    [],
+  ]);
+});
+
+test("starts without values if the legacy file is empty or ends inside its header", () => {
+  for (const text of ["", "00000034 416a36c4 {"]) {
+    writeFileSync(legacyPath, text);
+    const warnings = [startsWithoutValues(legacyPath)];
+    expect(session()).toEqual({ records: [], warnings });
+    rmSync(`${directory}/n1.sqlite`);
+  }
+});
+
+test("rejects a corrupt legacy file or another run's, and can still import a valid one", () => {
+  writeFileSync(
+    legacyPath,
+    readFileSync(LEGACY_SAMPLE, "latin1").replace("1e400", "1e401"),
+    "latin1",
+  );
+  expect(() => session()).toThrow(`${legacyPath} is corrupt at byte 71`);
+  cpSync(LEGACY_SAMPLE, legacyPath);
+  expect(() => session("B")).toThrow(`${legacyPath} belongs to run "A", not "B"`);
+  expect(session().records.length).toBe(15);
+});
