@@ -1,7 +1,6 @@
 /**
- * `eddy check FILE`: the verdict on a stored history, of a real Maelstrom or of our own. FILE is a
- * history.edn, or a folder of the store that holds one; symbolic links such as `latest` are
- * followed.
+ * Implements `eddy check PATH`: loads a history stored by Maelstrom or eddy and checks it. PATH is a
+ * history.edn or a store directory that contains one. Symbolic links such as `latest` are followed.
  */
 
 import { realpathSync } from "node:fs";
@@ -20,68 +19,81 @@ import { summaryWithoutVerdict } from "../verdict/summary.ts";
 import { recognize } from "../workloads/index.ts";
 import { printable } from "../history/text.ts";
 
-/** There is no history to judge: the file is missing, is no EDN, or makes no sense. */
+/** The input cannot be checked: the file is missing, is not EDN, or is not a well-formed history. */
 export class BrokenInput extends Error {
   override readonly name = "BrokenInput";
 }
 
-/** These options count before what the stored run says, and before what history and folder show. */
-interface CheckOptions extends Partial<JudgeOptions> {
-  /** Hears how far the history was read. */
+/** These options override the ones stored with the run or inferred from its files. */
+interface CheckFileOptions extends Partial<JudgeOptions> {
+  /** Called as the history file is read. */
   readonly progress?: ReadingProgress | undefined;
 }
 
 export interface Check extends Required<JudgedRun> {
-  /** The path of the history that was read. */
+  /** Path of the history file that was read. */
   readonly path: string;
 }
 
-/** Throws BrokenInput, whose message names the path and what is wrong with it. */
-export async function checkFile(path: string, options: CheckOptions = {}): Promise<Check> {
+const NO_METADATA: KnownRun = { end: "complete", judgedWith: {} };
+
+const STILL_RUNNING = "The test is still running, so there is no verdict yet.";
+
+/** Placeholder key for a single-register history. */
+const ONLY_KEY = new EdnSymbol("(the only one here)");
+
+/** Throws BrokenInput, with a message that names the path and the problem. */
+export async function checkFile(path: string, options: CheckFileOptions = {}): Promise<Check> {
   try {
-    return await check(path, options);
+    return await loadAndCheck(path, options);
   } catch (error) {
     throw toBrokenInput(path, error);
   }
 }
 
-async function check(path: string, { progress, ...asked }: CheckOptions): Promise<Check> {
-  const folder = findRun(path);
-  const beside = isHistory(path) ? readBeside : () => NOTHING_KNOWN;
-  const known = folder === undefined ? beside(dirname(path)) : readFolder(folder);
-  const historyPath = folder === undefined ? path : findHistory(folder, known);
-  const { load, challenge, countedOperations = 0 } = known;
-  const judgedWith = { challenge, ...known.judgedWith, ...asked };
-  // Reads of one node have much in common. If the nodes are unknown, each process has its own key.
-  const nodeOf = assignmentOf(judgedWith.nodes, judgedWith.concurrency);
-  const read = await readHistoryFile(historyPath, nodeOf, known.end !== "complete", progress);
-  const history = isOfOneKey(read) ? read.map(withKey) : read;
-  const ended = read.filter((operation) => isByClient(operation) && operation.type !== "invoke");
-  const isCutOff = known.end === "complete" && ended.length < countedOperations;
+async function loadAndCheck(path: string, options: CheckFileOptions): Promise<Check> {
+  const { progress, ...overrides } = options;
+  const { historyPath, metadata } = locateHistory(path);
+  const { load, challenge, countedOperations = 0 } = metadata;
+  const checkOptions = { challenge, ...metadata.judgedWith, ...overrides };
+  const isComplete = metadata.end === "complete";
+  // Successive reads of one node are similar, so they are stored as deltas per node. If the nodes are
+  // unknown, each process is treated as its own node.
+  const nodeForProcess = assignmentOf(checkOptions.nodes, checkOptions.concurrency);
+  const stored = await readHistoryFile(historyPath, nodeForProcess, !isComplete, progress);
+  const history = isSingleRegister(stored) ? stored.map(addPlaceholderKey) : stored;
+  const completions = stored.filter((entry) => isByClient(entry) && entry.type !== "invoke");
+  const isTruncated = isComplete && completions.length < countedOperations;
   const run: KnownRun & { readonly judgedWith: JudgeOptions } = {
-    ...known,
-    end: isCutOff ? "cut off" : known.end,
-    challenge: judgedWith.challenge,
+    ...metadata,
+    end: isTruncated ? "cut off" : metadata.end,
+    challenge: checkOptions.challenge,
     judgedWith: {
-      ...judgedWith,
-      workload: recognize(history, nameAbove(historyPath), judgedWith.workload),
-      pace: judgedWith.pace ?? (load && paceIn(history, load)),
+      ...checkOptions,
+      workload: recognize(history, workloadDirectoryName(historyPath), checkOptions.workload),
+      pace: checkOptions.pace ?? (load && paceIn(history, load)),
     },
   };
-  const judged = judgeRun(history, run);
+  const checked = judgeRun(history, run);
   const isRunning = run.end === "running" && run.pid !== undefined && isAlive(run.pid);
-  const summary = isRunning ? summaryWithoutVerdict(run.end, STILL_RUNNING) : judged.summary;
-  return { ...judged, summary, path: historyPath };
+  const summary = isRunning ? summaryWithoutVerdict(run.end, STILL_RUNNING) : checked.summary;
+  return { ...checked, summary, path: historyPath };
 }
 
-const NOTHING_KNOWN: KnownRun = { end: "complete", judgedWith: {} };
+function locateHistory(path: string): { historyPath: string; metadata: KnownRun } {
+  const directory = findRun(path);
+  if (directory === undefined) {
+    const metadata = hasHistoryName(path) ? readBeside(dirname(path)) : NO_METADATA;
+    return { historyPath: path, metadata };
+  }
+  const metadata = readFolder(directory);
+  return { historyPath: findHistory(directory, metadata), metadata };
+}
 
-/** The name of the folder that holds the one of the run: in a store that of the workload. */
-function nameAbove(historyPath: string): string {
+/** A store is laid out as `<workload>/<time>/history.edn`, so the path hints at the workload. */
+function workloadDirectoryName(historyPath: string): string {
   return basename(dirname(dirname(realpathSync(historyPath))));
 }
-
-const STILL_RUNNING = "The test is still running, so there is no verdict yet.";
 
 function isAlive(pid: number): boolean {
   try {
@@ -91,44 +103,43 @@ function isAlive(pid: number): boolean {
   }
 }
 
-/** Jepsen keeps the operations of each key of `lin-kv` once more, without the key. */
-function isOfOneKey(history: readonly Operation[]): boolean {
+/** For lin-kv, Jepsen also stores one history per key, with the key stripped from the values. */
+function isSingleRegister(history: readonly Operation[]): boolean {
   const writes = history.filter(({ f, type }) => f === "write" && type === "invoke");
   return writes.length > 0 && !writes.some(({ value }) => isVector(value));
 }
 
-function withKey(operation: Operation): Operation {
+function addPlaceholderKey(operation: Operation): Operation {
   return isByClient(operation) ? { ...operation, value: [ONLY_KEY, operation.value] } : operation;
 }
 
-const ONLY_KEY = new EdnSymbol("(the only one here)");
-
-/** Anything else is a fault of this program, and thrown as it is. */
+/** Wraps errors caused by the input. Any other error is a bug and is rethrown. */
 function toBrokenInput(path: string, error: unknown): BrokenInput {
-  const isKnown =
+  const isInputError =
     error instanceof EdnError ||
     error instanceof HistoryError ||
     error instanceof UnreadableFile ||
     isSystemError(error);
-  if (!isKnown) throw error;
-  const isOther = error instanceof EdnError || error instanceof NoOperation;
-  const problem = isOther && !isHistory(path) ? whatToCheck(path, error.message) : error.message;
+  if (!isInputError) throw error;
+  const isParseError = error instanceof EdnError || error instanceof NoOperation;
+  const problem =
+    isParseError && !hasHistoryName(path) ? describeWrongFile(path, error.message) : error.message;
   return new BrokenInput(printable(`Cannot check ${path}: ${problem}`), { cause: error });
 }
 
-/** For another file of a run, to which a shell completes as easily. */
-function whatToCheck(path: string, reason: string): string {
-  const folder = dirname(path);
-  const isBeside = findFile(folder, "history.edn") !== undefined;
-  const suggestion = isBeside ? folder : "history.edn or the run's directory";
+/** Tab completion makes it easy to pass another of the run's files, such as history.txt. */
+function describeWrongFile(path: string, reason: string): string {
+  const directory = dirname(path);
+  const hasHistory = findFile(directory, "history.edn") !== undefined;
+  const suggestion = hasHistory ? directory : "history.edn or the run's directory";
   return `not a history file (${reason}). Pass ${suggestion} instead`;
 }
 
-function isHistory(path: string): boolean {
+function hasHistoryName(path: string): boolean {
   return basename(path).startsWith("history.edn");
 }
 
-/** ENOENT, EACCES and the like. */
+/** True for errors with a code such as ENOENT or EACCES. */
 function isSystemError(error: unknown): error is Error {
   return typeof codeOf(error) === "string";
 }

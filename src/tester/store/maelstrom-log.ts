@@ -1,44 +1,44 @@
-/** jepsen.log, which a real Maelstrom leaves beside a history: what was asked for, and how it ended. */
+/** Parses Maelstrom's jepsen.log for the test's options and for signs that it ended abnormally. */
 
 import { EdnError, itemsOf, readAllEdn } from "../history/edn.ts";
 import { printable } from "../history/text.ts";
 import { parseModels } from "../checkers/txn/models.ts";
 import { type KnownRun } from "../verdict/judged-run.ts";
 
-/** What of the test's options matters to its verdict. Undefined if the log does not tell. */
+/** Extracts the options that affect the verdict. Returns undefined if the log has no command line. */
 export function askedIn(log: string): Pick<KnownRun, "judgedWith" | "load"> | undefined {
   const start = /^ :argv\s+(?=\()/mu.exec(log);
   if (start === null) return undefined;
-  const args = firstStrings(log.slice(start.index + start[0].length));
-  const valueOf = (option: string): string | undefined => {
+  const args = readStringList(log.slice(start.index + start[0].length));
+  const optionValue = (option: string): string | undefined => {
     const index = args.findLastIndex((arg) => arg === option || arg.startsWith(`${option}=`));
     return args[index] === option ? args[index + 1] : args[index]?.slice(option.length + 1);
   };
-  const availability = valueOf("--availability");
-  // What was not given is Maelstrom's default.
+  const availability = optionValue("--availability");
+  // The fallbacks are Maelstrom's defaults.
   return {
     judgedWith: {
-      consistencyModels: parseModels(valueOf("--consistency-models") ?? "strict-serializable"),
+      consistencyModels: parseModels(optionValue("--consistency-models") ?? "strict-serializable"),
       availability:
         availability === "total" || availability === undefined
           ? availability
           : Number(availability),
     },
     load: {
-      rate: Number(valueOf("--rate") ?? 5),
-      timeLimitSeconds: Number(valueOf("--time-limit") ?? 60),
+      rate: Number(optionValue("--rate") ?? 5),
+      timeLimitSeconds: Number(optionValue("--time-limit") ?? 60),
       concurrency: Number(/^ :concurrency (\d+)/mu.exec(log)?.[1] ?? Infinity),
     },
   };
 }
 
-/** The strings of the list with which a text begins. */
-function firstStrings(text: string): readonly string[] {
+/** Returns the strings in the EDN list at the start of `text`. */
+function readStringList(text: string): readonly string[] {
   try {
     const { value } = readAllEdn(text).next();
     return (itemsOf(value ?? null) ?? []).filter((item) => typeof item === "string");
   } catch (error) {
-    // A log that was cut off there.
+    // The log was truncated in the middle of the list.
     if (error instanceof EdnError) return [];
     throw error;
   }
@@ -47,33 +47,36 @@ function firstStrings(text: string): readonly string[] {
 const CRASHED = /\bjepsen\.core:? Test crashed![ \t]*\n/gu;
 const ABORTED = /\bjepsen\.core:? SIGTERM caught; aborting/u;
 
-/** Where a node crashed, its own standard error may have lines like those of the JVM's stack. */
-const STACK_AFTER_LOGS = /(?<=^Full STDERR logs are available in .*)\n[^]*/mu;
+/**
+ * Everything after a node's crash report. The report quotes the node's stderr, which may contain a
+ * stack trace of its own, so AFTER_MESSAGE would cut it short.
+ */
+const AFTER_CRASH_REPORT = /(?<=^Full STDERR logs are available in .*)\n[^]*/mu;
 
-/** The stack of the exception, and what was logged after it, in the present form or the former. */
-const STACK_OR_NEXT =
+/** Everything from the stack trace or the next log entry on, in the current or the older log format. */
+const AFTER_MESSAGE =
   /\n(?:\s+at |\s+\.\.\. \d+ |Caused by: |\d{4}-\d\d-\d\d [\d:,.]+|[A-Z]+ \[\d{4}-\d\d-\d\d )[^]*/u;
 
-/** `clojure.lang.ExceptionInfo: `, also of an exception within another. */
-const CLASSES = /^(?:[a-z][\w$]*(?:\.[\w$]+)+: )+/u;
+/** A prefix such as `clojure.lang.ExceptionInfo: `, repeated for nested exceptions. */
+const CLASS_PREFIXES = /^(?:[a-z][\w$]*(?:\.[\w$]+)+: )+/u;
 
-/** The length to which a message is cut: a node may have written long lines before it crashed. */
-const CHARACTERS_AT_MOST = 4000;
+/** A crash report quotes the node's output, which can be arbitrarily long. */
+const MAX_MESSAGE_LENGTH = 4000;
 
-/** Why a test did not come to its end. Undefined if the log does not say that it was cut off. */
+/** Returns how the test ended if it crashed or was aborted, and undefined otherwise. */
 export function cutOffIn(log: string): Pick<KnownRun, "end" | "reason"> | undefined {
   const crash = [...log.matchAll(CRASHED)].at(-1);
   if (crash !== undefined) {
-    return { end: "failed", reason: messageIn(log.slice(crash.index + crash[0].length)) };
+    return { end: "failed", reason: exceptionMessage(log.slice(crash.index + crash[0].length)) };
   }
   return ABORTED.test(log) ? { end: "aborted" } : undefined;
 }
 
-/** The message of the exception at the beginning of the text. */
-function messageIn(text: string): string | undefined {
-  const rest = STACK_AFTER_LOGS.test(text) ? STACK_AFTER_LOGS : STACK_OR_NEXT;
-  const message = `\n${text}`.replace(rest, "").trim().replace(CLASSES, "");
+/** Extracts the message of the exception that `text` starts with. */
+function exceptionMessage(text: string): string | undefined {
+  const tail = AFTER_CRASH_REPORT.test(text) ? AFTER_CRASH_REPORT : AFTER_MESSAGE;
+  const message = `\n${text}`.replace(tail, "").trim().replace(CLASS_PREFIXES, "");
   if (message === "") return undefined;
-  const isLong = message.length > CHARACTERS_AT_MOST;
-  return printable(isLong ? `${message.slice(0, CHARACTERS_AT_MOST)}…` : message);
+  const isTooLong = message.length > MAX_MESSAGE_LENGTH;
+  return printable(isTooLong ? `${message.slice(0, MAX_MESSAGE_LENGTH)}…` : message);
 }

@@ -1,4 +1,4 @@
-/** A verdict as results.edn has it: Maelstrom's map, with our own part under `:eddy`. */
+/** Converts a verdict to Maelstrom's results map. eddy's additions go under the `:eddy` key. */
 
 import {
   EdnMap,
@@ -17,65 +17,69 @@ import { extrasToEdn } from "../checkers/sets/extras.ts";
 import { validityToEdn } from "../checkers/validity.ts";
 import { type Verdict } from "../verdict/verdict.ts";
 
-/** The results as their files have them. */
 export interface Results {
+  /** The contents of results.edn. */
   readonly edn: string;
-  /** The verdict and all figures in one line, for scripts that look for `:valid? true`. */
+  /** The verdict and its metrics as one line of EDN, for scripts that grep for `:valid? true`. */
   readonly line: string;
+  /** The contents of results.json. */
   readonly json: { readonly [key: string]: Json };
 }
 
 export function formatResults(verdict: Verdict): Results {
   const results = resultsOf(verdict);
-  return { edn: prettyEdn(results), line: lineOf(results), json: toJsonObject(results) };
+  return { edn: prettyEdn(results), line: formatLine(results), json: toJsonObject(results) };
 }
 
-function lineOf(results: EdnMap): string {
-  const parts = ["stats", "availability", "workload"].map((name) => results.mapAt(name));
-  const numbers = parts
-    .flatMap((part) => part?.entries ?? [])
-    .filter(([, value]) => typeof value === "number" || value instanceof Float);
-  const [stats, , work] = parts;
-  const first = ednMap({
+function formatLine(results: EdnMap): string {
+  const stats = results.mapAt("stats");
+  const workload = results.mapAt("workload");
+  const leading = ednMap({
     "valid?": results.get("valid?"),
     "ok-count": stats?.get("ok-count"),
     "fail-count": stats?.get("fail-count"),
     "info-count": stats?.get("info-count"),
-    "lost-count": work?.get("lost-count"),
+    "lost-count": workload?.get("lost-count"),
     "msgs-per-op": results.mapAt("net")?.mapAt("servers")?.get("msgs-per-op"),
   });
-  // The map gives each key once.
-  return writeEdn(new EdnMap([...new Map([...first.entries, ...numbers])]));
+  const metrics = [stats, results.mapAt("availability"), workload]
+    .flatMap((section) => section?.entries ?? [])
+    .filter(([, value]) => typeof value === "number" || value instanceof Float);
+  // Passing the entries through a Map removes duplicate keys.
+  return writeEdn(new EdnMap([...new Map([...leading.entries, ...metrics])]));
 }
 
 export function resultsOf(verdict: Verdict): EdnMap {
   const { exceptions, stats, availability, net, operationCount, challenge } = verdict;
   return ednMap({
-    ...DRAWN,
+    ...PLOT_CHECKERS,
     exceptions,
     stats: statsToEdn(stats),
     availability: availabilityToEdn(availability),
     net: net && netToEdn(net, operationCount),
     workload: verdict.work.toEdn(),
-    eddy: ours(verdict),
+    eddy: extensionsToEdn(verdict),
     challenge: challenge && challengeToEdn(challenge),
     "valid?": validityToEdn(verdict.validity),
   });
 }
 
-/** Maelstrom's checkers that draw pictures: they never object, but have a place in the results. */
 const VALID = ednMap({ "valid?": true });
-const DRAWN = {
+
+/** Maelstrom's plotting checkers always pass, but they appear in its results. */
+const PLOT_CHECKERS = {
   perf: ednMap({ "latency-graph": VALID, "rate-graph": VALID, "valid?": true }),
   timeline: VALID,
 };
 
-/** Undefined if there is nothing to say that Maelstrom does not. */
-function ours({ values, pace, faultSums, faultCounts, isDurable }: Verdict): EdnMap | undefined {
-  const more = ednMap({
+/** The `:eddy` section, or undefined if it would be empty. */
+function extensionsToEdn(verdict: Verdict): EdnMap | undefined {
+  const { values, pace, faultTotals, faultCounts, isDurable } = verdict;
+  const setEntries = values ? extrasToEdn(values, isDurable).entries : [];
+  const common = ednMap({
     load: pace && paceToEdn(pace),
-    nemesis: faultSums && faultSumsToEdn(faultSums, faultCounts),
+    nemesis: faultTotals && faultSumsToEdn(faultTotals, faultCounts),
   });
-  const entries = [...(values ? extrasToEdn(values, isDurable).entries : []), ...more.entries];
+  const entries = [...setEntries, ...common.entries];
   return entries.length === 0 ? undefined : new EdnMap(entries);
 }

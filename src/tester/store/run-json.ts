@@ -1,6 +1,6 @@
 /**
- * run.json: what eddy test knows of a run, and its history does not tell. With it eddy check and eddy
- * report say the same of a run as the test itself did. A real Maelstrom writes none.
+ * run.json holds the facts about a run that its history does not record, so that `eddy check` and
+ * `eddy report` reach the same verdict as `eddy test` did. Maelstrom does not write this file.
  */
 
 import { messageOf } from "../../node/errors.ts";
@@ -11,28 +11,26 @@ import { STOPPED } from "../verdict/summary.ts";
 import { type Circumstances } from "../checkers/checker.ts";
 import { UnreadableFile } from "./text-file.ts";
 
-/** Grows with each change of what the file holds. */
-const FORM = 2;
+/** Stored as `form`. Increment it whenever the format changes. */
+const FORMAT_VERSION = 2;
 
 export function formatRun(run: StoredRun): string {
-  return `${JSON.stringify({ form: FORM, ...run }, undefined, 2)}\n`;
+  return `${JSON.stringify({ form: FORMAT_VERSION, ...run }, undefined, 2)}\n`;
 }
 
 /**
- * Throws an UnreadableFile for a text that was cut off, as by a full disk: nobody knows then whether the
- * test came to its end. `readResults` gives the results.json beside it, which the first form needs.
+ * Throws UnreadableFile if the text is corrupt or truncated, for example by a full disk, because the
+ * test may then not have finished. `readResults` returns the run's results.json, which is only needed
+ * for version 1.
  */
 export function parseRun(text: string, readResults = (): string => "{}"): StoredRun {
   try {
-    JSON.parse(text, (key, value) => {
-      if (value === null) throw new Error(`${key} is null`);
-      return value;
-    });
+    JSON.parse(text, rejectNull);
     const run: StoredRun = JSON.parse(text);
     if (run.end !== "complete" && !Object.hasOwn(STOPPED, run.end)) {
       throw new Error(`unknown end ${JSON.stringify(run.end)}`);
     }
-    return "exit-code" in run ? fromFirstForm(text, readResults()) : run;
+    return "exit-code" in run ? migrateVersion1(text, readResults()) : run;
   } catch (error) {
     throw new UnreadableFile(
       `run.json is corrupt (${messageOf(error)}), so the test may not have finished. ` +
@@ -41,8 +39,14 @@ export function parseRun(text: string, readResults = (): string => "{}"): Stored
   }
 }
 
-/** The part of results.json that the first form needs; missing if the test was cut off. */
-interface FirstResults {
+/** A JSON reviver. No field of run.json is nullable. */
+function rejectNull(key: string, value: unknown): unknown {
+  if (value === null) throw new Error(`${key} is null`);
+  return value;
+}
+
+/** The fields of results.json that version 1 relies on. An unfinished test has none of them. */
+interface Version1Results {
   readonly challenge?: { readonly name: string };
   readonly eddy?: {
     readonly durable?: boolean;
@@ -52,14 +56,14 @@ interface FirstResults {
   };
 }
 
-/** Half of what a verdict needs stood in results.json then, and all had names like `late-fraction`. */
-function fromFirstForm(run: string, results: string): StoredRun {
-  const first: Omit<StoredRun, "judgedWith"> & Circumstances = JSON.parse(withNewNames(run));
-  const { nodes, concurrency, consistencyModels, ...others } = first;
-  const { challenge, eddy = {} }: FirstResults = JSON.parse(withNewNames(results));
+/** Version 1 kept some of the checkers' options in results.json, and used kebab-case keys. */
+function migrateVersion1(run: string, results: string): StoredRun {
+  const old: Omit<StoredRun, "judgedWith"> & Circumstances = JSON.parse(camelCaseKeys(run));
+  const { nodes, concurrency, consistencyModels, ...rest } = old;
+  const { challenge, eddy = {} }: Version1Results = JSON.parse(camelCaseKeys(results));
   const { nemesis, staleReads } = eddy;
   return {
-    ...others,
+    ...rest,
     judgedWith: {
       nodes,
       concurrency,
@@ -73,9 +77,9 @@ function fromFirstForm(run: string, results: string): StoredRun {
   };
 }
 
-/** Turns the names `late-fraction` into lateFraction, and `durable?` into durable. */
-function withNewNames(json: string): string {
-  return json.replaceAll(/"[a-z-]+\??"(?=:)/gu, (name) =>
-    name.replace("?", "").replaceAll(/-(.)/gu, (_, letter: string) => letter.toUpperCase()),
+/** Renames keys in JSON text: `late-fraction` becomes `lateFraction`, and `durable?` becomes `durable`. */
+function camelCaseKeys(json: string): string {
+  return json.replaceAll(/"[a-z-]+\??"(?=:)/gu, (key) =>
+    key.replace("?", "").replaceAll(/-(.)/gu, (_, letter: string) => letter.toUpperCase()),
   );
 }

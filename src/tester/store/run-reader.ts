@@ -1,4 +1,4 @@
-/** The folder of a run, a real Maelstrom's or our own: where it is, and what it tells beside its history. */
+/** Locates a run directory written by Maelstrom or eddy, and reads the metadata stored in it. */
 
 import { Glob } from "bun";
 import { readdirSync, statSync } from "node:fs";
@@ -14,105 +14,128 @@ import { type KnownRun } from "../verdict/judged-run.ts";
 import { parseRun } from "./run-json.ts";
 import { findFile, readText, UnreadableFile } from "./text-file.ts";
 
-/** Files of which a run has at least one, even if it crashed. They may be packed. */
+/** Every run has at least one of these files, even if it crashed. They may be compressed. */
 const RUN_FILES = "{history.edn,run.json,jepsen.log,journal.jsonl}*";
 
-/** Links to the newest run, which copies of a store lack, or have as copies of an old one. */
-const LINKS: readonly string[] = ["latest", "current"];
+/** Links to the newest run. In a copied store they may be missing, or be stale copies of an old run. */
+const LINK_NAMES: readonly string[] = ["latest", "current"];
+
+/** results.edn records that the availability goal was missed, but not the goal. This one always fails. */
+const UNREACHABLE_GOAL: AvailabilityGoal = Number.POSITIVE_INFINITY;
 
 /**
- * The folder itself, or the newest run in it, as for `store` and `store/broadcast`. Undefined for a
- * file; throws an error of the system where there is nothing.
+ * Returns `path` if it is a run directory, or else the newest run below it, as for `store` or
+ * `store/broadcast`. Returns undefined for a file, and throws if the path does not exist.
  */
 export function findRun(path: string): string | undefined {
   if (!statSync(path).isDirectory()) return undefined;
-  const [own = [], ...inner] = ["", "*/", "*/*/"].map((folders) => [
-    ...new Glob(folders + RUN_FILES).scanSync({ cwd: path, followSymlinks: true }),
+  const [own = [], ...nested] = ["", "*/", "*/*/"].map((prefix) => [
+    ...new Glob(prefix + RUN_FILES).scanSync({ cwd: path, followSymlinks: true }),
   ]);
   if (own.length > 0) return path;
-  const runs = inner.flat().filter((file) => !file.split(sep).some((name) => LINKS.includes(name)));
-  const folders = [...new Set(runs.map((file) => join(path, dirname(file))))];
-  const [newest] = folders.toSorted((one, other) => startMsOf(other) - startMsOf(one));
-  const link = LINKS.map((name) => join(path, name)).find(isFolder);
+  const files = nested
+    .flat()
+    .filter((file) => !file.split(sep).some((name) => LINK_NAMES.includes(name)));
+  const runs = [...new Set(files.map((file) => join(path, dirname(file))))];
+  const [newest] = runs.toSorted((a, b) => startTimeMs(b) - startTimeMs(a));
+  const link = LINK_NAMES.map((name) => join(path, name)).find(isDirectory);
   return newest ?? (link === undefined ? path : findRun(link));
 }
 
-function isFolder(path: string): boolean {
+function isDirectory(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
 }
 
-/** `20261121T103755.768Z`, or with `-0000` at the end; a folder that was renamed tells by its age. */
-function startMsOf(run: string): number {
-  const name = basename(run);
-  const time = name.replace(
+/**
+ * Parses a directory name such as `20261121T103755.768Z` or `20261121T103755.768-0000`. Falls back to
+ * the modification time if the directory was renamed.
+ */
+function startTimeMs(directory: string): number {
+  const name = basename(directory);
+  const timestamp = name.replace(
     /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)([\d.]+(?:Z|[+-]\d{4}))$/u,
     "$1-$2-$3T$4:$5:$6",
   );
-  return time === name ? statSync(run).mtimeMs : Date.parse(time);
+  return timestamp === name ? statSync(directory).mtimeMs : Date.parse(timestamp);
 }
 
-/** Throws a HistoryError where there is nothing to judge. */
-export function findHistory(folder: string, { settings, reason }: KnownRun): string {
-  const path = findFile(folder, "history.edn");
+/** Returns the path of the run's history. Throws a HistoryError if it has none. */
+export function findHistory(directory: string, { settings, reason }: KnownRun): string {
+  const path = findFile(directory, "history.edn");
   if (path !== undefined) return path;
   if (settings?.some(([name, text]) => name === "history" && text === "none")) {
     throw new HistoryError("the directory has no history.edn: the test ran with --history none");
   }
-  // A test of eddy writes one whatever its nodes do.
-  const isMaelstroms = settings === undefined && reason !== undefined;
-  const why = isMaelstroms ? `, because the test crashed:\n${reason}` : "";
-  throw new HistoryError(`the directory has no history.edn${why}`);
+  // eddy writes a history even if a node crashes, so a crash explains its absence only for Maelstrom.
+  if (settings === undefined && reason !== undefined) {
+    throw new HistoryError(
+      `the directory has no history.edn, because the test crashed:\n${reason}`,
+    );
+  }
+  throw new HistoryError("the directory has no history.edn");
 }
 
 /**
- * What is known of the run in a folder. Throws an UnreadableFile for what may say that the test did not
- * come to its end.
+ * Reads all metadata in a run directory. Throws UnreadableFile rather than skip a file that might show
+ * that the test did not finish.
  */
-export function readFolder(folder: string): KnownRun {
-  const beside = readBeside(folder);
-  const results = readResults(folder);
-  const told = results instanceof EdnMap ? toldBy(results) : undefined;
-  const isNoted = beside.repeat !== undefined;
-  const known = {
-    ...told,
-    ...beside,
-    ...(isNoted || told ? {} : endWithoutResults(folder)),
-    judgedWith: { ...told?.judgedWith, nodes: readNodes(folder), ...beside.judgedWith },
+export function readFolder(directory: string): KnownRun {
+  const settings = readBeside(directory);
+  const results = readResults(directory);
+  const fromResults = results instanceof EdnMap ? extractMetadata(results) : undefined;
+  const hasRunJson = settings.repeat !== undefined;
+  const metadata = {
+    ...fromResults,
+    ...settings,
+    ...(hasRunJson || fromResults ? {} : inferEnd(directory)),
+    judgedWith: {
+      ...fromResults?.judgedWith,
+      nodes: inferNodes(directory),
+      ...settings.judgedWith,
+    },
   };
-  if (known.end === "complete" && results instanceof UnreadableFile) throw results;
-  return known;
+  if (metadata.end === "complete" && results instanceof UnreadableFile) throw results;
+  return metadata;
 }
 
-/** What counts for a history.edn that is judged by itself, without the results beside it. */
-export function readBeside(folder: string): KnownRun {
-  const [run, results] = ["run.json", "results.json"].map((name) => findFile(folder, name));
-  if (run === undefined) return { end: "complete", judgedWith: {}, ...askedIn(readLog(folder)) };
-  const stored = parseRun(readText(run), () => (results === undefined ? "{}" : readText(results)));
+/** Reads run.json, or else jepsen.log. Ignores results.edn, so it suits checking a bare history.edn. */
+export function readBeside(directory: string): KnownRun {
+  const runPath = findFile(directory, "run.json");
+  if (runPath === undefined) {
+    return { end: "complete", judgedWith: {}, ...askedIn(readLog(directory)) };
+  }
+  const resultsPath = findFile(directory, "results.json");
+  const stored = parseRun(readText(runPath), () =>
+    resultsPath === undefined ? "{}" : readText(resultsPath),
+  );
   return { ...stored, reason: stored.reason && printable(stored.reason) };
 }
 
-function readLog(folder: string): string {
-  const path = findFile(folder, "jepsen.log");
+function readLog(directory: string): string {
+  const path = findFile(directory, "jepsen.log");
   return path === undefined ? "" : readText(path);
 }
 
-/** Eddy's first release wrote no run.json, but a journal from the start, and results at the end. */
-function endWithoutResults(folder: string): Pick<KnownRun, "end" | "reason"> | undefined {
-  const isOurs = findFile(folder, "journal.jsonl") !== undefined;
-  return cutOffIn(readLog(folder)) ?? (isOurs ? { end: "running" } : undefined);
+/**
+ * Infers how a run with neither run.json nor results ended. eddy's first release wrote no run.json. It
+ * created the journal at the start and the results at the end, so a journal alone means unfinished.
+ */
+function inferEnd(directory: string): Pick<KnownRun, "end" | "reason"> | undefined {
+  const hasJournal = findFile(directory, "journal.jsonl") !== undefined;
+  return cutOffIn(readLog(directory)) ?? (hasJournal ? { end: "running" } : undefined);
 }
 
-function toldBy(results: EdnMap): Omit<KnownRun, "end"> {
+function extractMetadata(results: EdnMap): Omit<KnownRun, "end"> {
   const net = results.mapAt("net");
   const isDurable = results.mapAt("eddy")?.get("durable?");
-  const isMissed = results.mapAt("availability")?.get("valid?") === false;
+  const missedAvailability = results.mapAt("availability")?.get("valid?") === false;
   const challenge = results.mapAt("challenge")?.get("name");
   const count = results.mapAt("stats")?.get("count");
   return {
     judgedWith: {
       net: net && netCountsOf(net),
       isDurable: typeof isDurable === "boolean" ? isDurable : undefined,
-      availability: isMissed ? MISSED : undefined,
+      availability: missedAvailability ? UNREACHABLE_GOAL : undefined,
     },
     challenge: typeof challenge === "string" ? challenge : undefined,
     recorded: validityOfEdn(results.get("valid?")),
@@ -120,12 +143,9 @@ function toldBy(results: EdnMap): Omit<KnownRun, "end"> {
   };
 }
 
-/** Where the goal is not known, but that it was missed: no run reaches this one. */
-const MISSED: AvailabilityGoal = Number.POSITIVE_INFINITY;
-
-/** The error is for a file that was cut off, with the test or later. */
-function readResults(folder: string): EdnMap | UnreadableFile | undefined {
-  const path = findFile(folder, "results.edn");
+/** Returns a parse error instead of throwing it: a truncated file is expected if the test crashed. */
+function readResults(directory: string): EdnMap | UnreadableFile | undefined {
+  const path = findFile(directory, "results.edn");
   if (path === undefined) return undefined;
   try {
     const results = readEdn(readText(path));
@@ -139,13 +159,14 @@ function readResults(folder: string): EdnMap | UnreadableFile | undefined {
 }
 
 /**
- * Every node has a log. Only for the names that a test gives by itself, from n0 or n1 on: the order of
- * others is known from run.json only.
+ * Infers the nodes from their log files. This works only for the default names, numbered from n0 or
+ * n1, because the order of custom names is recorded only in run.json.
  */
-function readNodes(folder: string): readonly string[] | undefined {
-  const logFolder = join(folder, "node-logs");
-  const files = isFolder(logFolder) ? readdirSync(logFolder) : [];
+function inferNodes(directory: string): readonly string[] | undefined {
+  const logDirectory = join(directory, "node-logs");
+  const files = isDirectory(logDirectory) ? readdirSync(logDirectory) : [];
   const count = files.filter((name) => name.endsWith(".log")).length;
-  const known = [nodeNames(count), nodeNames(count + 1).slice(1)];
-  return known.find((names) => count > 0 && names.every((name) => files.includes(`${name}.log`)));
+  if (count === 0) return undefined;
+  const candidates = [nodeNames(count), nodeNames(count + 1).slice(1)];
+  return candidates.find((names) => names.every((name) => files.includes(`${name}.log`)));
 }

@@ -1,6 +1,6 @@
 /**
- * Where a run leaves what it found: `store/<workload>/<time>/`, laid out as Maelstrom's, with the
- * links `store/<workload>/latest` and `store/latest`.
+ * Writes a run to `store/<workload>/<time>/`, in the same layout as Maelstrom, and maintains the links
+ * `store/<workload>/latest` and `store/latest`.
  */
 
 import { lstatSync, mkdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
@@ -17,34 +17,34 @@ import { formatRun } from "./run-json.ts";
 import { replaceFile, replaceText, TextFile, writeText } from "./text-file.ts";
 
 /**
- * How much of the history is stored. In full its files are Maelstrom's; in the compact form a read of
- * a set is kept as what is new in it (../history/reads.ts).
+ * How the history is stored. "full" matches Maelstrom's files. "compact" stores each read of a set as
+ * a delta from an earlier read (see ../history/reads.ts).
  */
 export const HISTORY_FORMS = ["full", "compact", "none"] as const;
 export type HistoryForm = (typeof HISTORY_FORMS)[number];
 
+/** The output directory of one run. */
 export class Store {
   readonly path: string;
-  /** What clients and nemesis did. */
   readonly history: HistoryFiles;
   readonly journal: EventJournal;
-  /** What could not be done, for the person who waits for the results. */
+  /** Non-fatal problems with setting up the directory, to be shown to the user. */
   readonly notes: readonly string[];
 
-  /** Makes the folder in `root`, which need not exist, and sets the links to it, if it can. */
-  constructor(root: string, workload: string, startedAt: Date, form: HistoryForm = "full") {
-    const group = join(root, workload);
-    mkdirSync(group, { recursive: true });
-    const name = makeFolder(group, startedAt);
-    this.path = join(group, name);
-    this.history = openHistory(this.path, form);
+  /** Creates the run's directory, and `root` if necessary, then points the `latest` links at it. */
+  constructor(root: string, workload: string, startedAt: Date, format: HistoryForm = "full") {
+    const workloadDirectory = join(root, workload);
+    mkdirSync(workloadDirectory, { recursive: true });
+    const name = createRunDirectory(workloadDirectory, startedAt);
+    this.path = join(workloadDirectory, name);
+    this.history = openHistory(this.path, format);
     this.journal = makeJournal(
       new TextFile(join(this.path, "journal.jsonl")),
       new TextFile(join(this.path, "logs.jsonl")),
     );
     this.notes = [
-      ...link(name, join(group, "latest")),
-      ...link(join(workload, name), join(root, "latest")),
+      ...replaceLink(name, join(workloadDirectory, "latest")),
+      ...replaceLink(join(workload, name), join(root, "latest")),
     ];
   }
 
@@ -53,18 +53,18 @@ export class Store {
     writeText(join(this.path, "results.json"), `${JSON.stringify(json, undefined, 2)}\n`);
   }
 
-  /** On a full disk the one from the start stays. */
+  /** Replaces run.json atomically, so a full disk leaves the previous version intact. */
   writeRun(run: StoredRun): void {
     replaceText(join(this.path, "run.json"), formatRun(run));
   }
 }
 
-/** `20261121T103755.768Z`, or the next millisecond that no other run has taken. */
-function makeFolder(group: string, startedAt: Date): string {
+/** Returns the new directory's name: a timestamp like `20261121T103755.768Z`, incremented until unique. */
+function createRunDirectory(parent: string, startedAt: Date): string {
   for (let timeMs = startedAt.getTime(); ; timeMs++) {
     const name = new Date(timeMs).toISOString().replaceAll(/[-:]/gu, "");
     try {
-      mkdirSync(join(group, name));
+      mkdirSync(join(parent, name));
       return name;
     } catch (error) {
       if (codeOf(error) !== "EEXIST") throw error;
@@ -73,19 +73,19 @@ function makeFolder(group: string, startedAt: Date): string {
 }
 
 /**
- * Replaces a link in one step, so that nobody ever finds it missing. On Windows there are none: most
- * users there may not make them. A run is worth having without: a store out of an archive has a
- * folder in the place of the link, and some file systems have no links. Returns what to say of that.
+ * Replaces a symbolic link atomically, so that readers never find it missing. Failure only returns a
+ * warning: some file systems have no links, and a store extracted from an archive may have a directory
+ * in the link's place. Does nothing on Windows, where most users are not allowed to create links.
  */
-function link(target: string, path: string): string[] {
+function replaceLink(target: string, path: string): string[] {
   if (process.platform === "win32") return [];
-  const next = `${path}.${process.pid}`;
+  const temporary = `${path}.${process.pid}`;
   try {
-    symlinkSync(target, next);
-    renameSync(next, path);
+    symlinkSync(target, temporary);
+    renameSync(temporary, path);
     return [];
   } catch (error) {
-    rmSync(next, { force: true });
+    rmSync(temporary, { force: true });
     if (lstatSync(path, { throwIfNoEntry: false })?.isDirectory()) {
       return [
         `Cannot link ${path} to this run: it is a directory, perhaps a copy of an older run. Remove it`,
@@ -95,24 +95,26 @@ function link(target: string, path: string): string[] {
   }
 }
 
-/** history.edn and history.txt, written as the operations come. */
+/** Streams operations to history.edn and history.txt. */
 interface HistoryFiles {
-  /** Notes an operation, with its value in full and as the tester keeps it. */
-  note(operation: Operation, kept: Operation): void;
+  /** `operation` has its full value. `inMemory` is the same operation with a read reduced to a delta. */
+  note(operation: Operation, inMemory: Operation): void;
   close(): void;
 }
 
-export function openHistory(folder: string, form: HistoryForm): HistoryFiles {
-  if (form === "none") return { note() {}, close() {} };
-  const edn = new TextFile(join(folder, "history.edn"));
-  const text = new TextFile(join(folder, "history.txt"));
-  const compact = makeCompactWriter();
+export function openHistory(directory: string, format: HistoryForm): HistoryFiles {
+  if (format === "none") return { note() {}, close() {} };
+  const edn = new TextFile(join(directory, "history.edn"));
+  const text = new TextFile(join(directory, "history.txt"));
+  const encodeDelta = makeCompactWriter();
   return {
     note(operation, { read }) {
-      const isShort = form === "compact" && read !== undefined;
-      const written = isShort ? { ...operation, value: compact(read, operation.index) } : operation;
-      edn.add(toEdnLine(written));
-      text.add(toTextLine(written));
+      const stored =
+        format === "compact" && read !== undefined
+          ? { ...operation, value: encodeDelta(read, operation.index) }
+          : operation;
+      edn.add(toEdnLine(stored));
+      text.add(toTextLine(stored));
     },
     close() {
       edn.flush();
@@ -121,28 +123,30 @@ export function openHistory(folder: string, form: HistoryForm): HistoryFiles {
   };
 }
 
-/** Writes a history.edn in full. Of a read that was kept in short it shows each value once. */
+/** Writes a history.edn in the full format. A read that was held as a delta lists each value once. */
 export function writeHistory(path: string, operations: readonly Operation[]): void {
-  replaceFile(path, (next) => {
-    const file = new TextFile(next);
+  replaceFile(path, (temporary) => {
+    const file = new TextFile(temporary);
     for (const operation of operations) file.add(toEdnLine(operation));
     file.flush();
   });
 }
 
-const NOTED_BYTES = 1e9;
+const SIZE_WARNING_BYTES = 1e9;
 
-/** Warns, before it begins, of a run that will write more than 1 GB of history. */
-export function noteOnSize(form: HistoryForm, test: TestOptions): string[] {
+/** Returns a warning if the test is expected to write more than 1 GB of history. */
+export function noteOnSize(format: HistoryForm, test: TestOptions): string[] {
   const { workload, rate, timeLimitSeconds } = test;
-  if (form !== "full" || WORKLOADS[workload].adds === undefined) return [];
-  // Half of the operations are reads, which show half of the other half on average, in two files.
-  const values = (rate * timeLimitSeconds) / 2;
-  const bytes = values * values * (1 + Math.ceil(Math.log10(values + 1)));
-  if (bytes <= NOTED_BYTES) return [];
-  const size = (bytes / 1e9).toFixed(1);
+  if (format !== "full" || WORKLOADS[workload].adds === undefined) return [];
+  // Half of the operations add a value and half are reads. The average read returns half of the
+  // values and is written to two files.
+  const valueCount = (rate * timeLimitSeconds) / 2;
+  const bytesPerValue = 1 + Math.ceil(Math.log10(valueCount + 1));
+  const bytes = valueCount * valueCount * bytesPerValue;
+  if (bytes <= SIZE_WARNING_BYTES) return [];
+  const gigabytes = (bytes / 1e9).toFixed(1);
   return [
-    `This test will write about ${size} GB of history, because every read is stored in full. ` +
+    `This test will write about ${gigabytes} GB of history, because every read is stored in full. ` +
       "Use --history compact to store only the changes between reads.",
   ];
 }

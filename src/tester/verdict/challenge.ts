@@ -1,4 +1,4 @@
-/** The challenges of Gossip Glomers (https://fly.io/dist-sys/), as their pages set them. */
+/** The Gossip Glomers challenges (https://fly.io/dist-sys/): their test options and performance limits. */
 
 import { quantile } from "../checkers/sets/set-full.ts";
 import { mergeValidity, validityToEdn, type Validity } from "../checkers/validity.ts";
@@ -7,9 +7,9 @@ import { ednMap, Float, type EdnMap } from "../history/edn.ts";
 export interface Challenge {
   readonly name: string;
   readonly title: string;
-  /** The options of `eddy test` that set it. */
+  /** The `eddy test` arguments that run the challenge. */
   readonly args: readonly string[];
-  /** The run's figures must stay below these. Without limits a valid run is enough. */
+  /** Exclusive upper bounds on the run's metrics. Without limits, any valid run passes. */
   readonly limits: Limits | undefined;
 }
 
@@ -21,16 +21,16 @@ export interface Limits {
 
 export interface LimitVerdict {
   readonly name: "server-msgs-per-op" | "median-latency-ms" | "max-latency-ms";
-  /** Undefined if the run has no such figure. */
+  /** Undefined if the metric was not measured. */
   readonly actual: number | undefined;
-  /** A run at the limit misses it. */
+  /** Exclusive: a run exactly at the limit fails. */
   readonly limit: number;
-  /** Unknown where the run has no such figure, or where a slow tester may have spoilt it. */
+  /** Unknown if the metric was not measured, or if a lagging harness may have inflated it. */
   readonly validity: Validity;
 }
 
-/** The fraction of the time for which a tester may be late and still measure latencies. */
-const LATE_AT_MOST = 0.05;
+/** Latencies are unreliable if the harness ran behind schedule for more than this share of the run. */
+const MAX_LATE_FRACTION = 0.05;
 
 const SMALL = "--node-count 5 --time-limit 20 --rate 10";
 const LARGE = "--node-count 25 --time-limit 20 --rate 100 --latency 100";
@@ -97,40 +97,46 @@ export interface ChallengeVerdict {
   readonly validity: Validity;
 }
 
-/** Undefined for a challenge without limits, or if there is none of that name. */
+/** Returns undefined if the challenge is unknown or has no limits. `latenciesMs` must be sorted. */
 export function judgeChallenge(
   name: string | undefined,
   messagesPerOperation: number | undefined,
   latenciesMs: readonly number[] = [],
   lateFraction: number = 0,
 ): ChallengeVerdict | undefined {
-  const asked = limitsOf(name);
-  if (name === undefined || asked === undefined) return undefined;
+  const bounds = limitsOf(name);
+  if (name === undefined || bounds === undefined) return undefined;
   const latency = (fraction: number): number | undefined =>
     latenciesMs.length > 0 ? quantile(latenciesMs, fraction) : undefined;
-  // A late tester may itself have caused latencies that are too long.
-  const isLate = lateFraction > LATE_AT_MOST;
-  const judged = (
-    name: LimitVerdict["name"],
-    actual: number | undefined,
-    limit: number,
-  ): LimitVerdict => {
-    const missed = isLate && name.endsWith("latency-ms") ? "unknown" : false;
-    const validity = actual === undefined ? "unknown" : actual < limit || missed;
-    return { name, actual, limit, validity };
-  };
+  // A lagging harness inflates latencies, so the nodes may not be to blame for them.
+  const ifTooSlow = lateFraction > MAX_LATE_FRACTION ? "unknown" : false;
   const limits = [
-    judged("server-msgs-per-op", messagesPerOperation, asked.serverMessagesPerOperation),
-    judged("median-latency-ms", latency(0.5), asked.medianLatencyMs),
-    judged("max-latency-ms", latency(1), asked.maxLatencyMs),
+    checkLimit(
+      "server-msgs-per-op",
+      messagesPerOperation,
+      bounds.serverMessagesPerOperation,
+      false,
+    ),
+    checkLimit("median-latency-ms", latency(0.5), bounds.medianLatencyMs, ifTooSlow),
+    checkLimit("max-latency-ms", latency(1), bounds.maxLatencyMs, ifTooSlow),
   ];
   return { name, limits, validity: mergeValidity(limits.map(({ validity }) => validity)) };
 }
 
+function checkLimit(
+  name: LimitVerdict["name"],
+  actual: number | undefined,
+  limit: number,
+  ifExceeded: Validity,
+): LimitVerdict {
+  if (actual === undefined) return { name, actual, limit, validity: "unknown" };
+  return { name, actual, limit, validity: actual < limit ? true : ifExceeded };
+}
+
 export function challengeToEdn({ name, limits, validity }: ChallengeVerdict): EdnMap {
   const entries = limits.map(({ name, actual = null, limit, validity }) => {
-    const figure = actual === null || Number.isInteger(actual) ? actual : new Float(actual);
-    return [name, ednMap({ "valid?": validityToEdn(validity), actual: figure, below: limit })];
+    const value = actual === null || Number.isInteger(actual) ? actual : new Float(actual);
+    return [name, ednMap({ "valid?": validityToEdn(validity), actual: value, below: limit })];
   });
   return ednMap({
     "valid?": validityToEdn(validity),

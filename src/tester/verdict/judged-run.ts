@@ -1,4 +1,4 @@
-/** A run with its verdict, whether it has just ended or was stored, and what run.json keeps of it. */
+/** A run together with its verdict, and the metadata that run.json stores about it. */
 
 import { type Validity } from "../checkers/validity.ts";
 import { type Operation } from "../history/history.ts";
@@ -6,53 +6,54 @@ import { type AskedLoad } from "../run/pace.ts";
 import { type STOPPED, type Summary, summaryOf, summaryWithoutVerdict } from "./summary.ts";
 import { judge, type JudgeOptions, type Verdict } from "./verdict.ts";
 
-/** What run.json says. */
+/** The contents of run.json. Member names are part of the stored format. */
 export interface StoredRun {
-  /** "running" stands there from the start, and stays if the test is ended by force. */
+  /** Written as "running" when the test starts, and left that way if the harness is killed. */
   readonly end: "complete" | keyof typeof STOPPED;
-  /** Of the program that runs the test, until its end. */
+  /** Process id of the harness while the test is running. */
   readonly pid?: number;
-  /** What the test exited with: 3 also if it came to its end, but a node exited early. */
+  /** The harness's exit code. Even a complete test exits with 3 if a node exited early. */
   readonly exitCode: number;
-  /** The first violation, or why the tester failed; undefined if there was neither. */
+  /** The first protocol violation or the harness's own error, if there was one. */
   readonly reason?: string | undefined;
+  /** The options that the checkers ran with. */
   readonly judgedWith: Partial<JudgeOptions>;
-  /** The name of the one whose limits counted. */
+  /** Name of the challenge whose limits applied. */
   readonly challenge?: string | undefined;
-  /** What was asked for, as a list of names and texts. */
+  /** The test's options, formatted for display. */
   readonly settings: readonly (readonly [name: string, text: string])[];
-  /** What nodes did wrong. */
+  /** Protocol violations and warnings, formatted for display. */
   readonly remarks: readonly string[];
-  /** When the history began, on the clock of the journal; not in old runs. */
+  /** The journal time at which the history starts. Absent from older runs. */
   readonly originMs?: number | undefined;
-  /** The command that runs the test again. */
+  /** The shell command that reruns the test. */
   readonly repeat: string;
-  /** What `repeat` has after the name of eddy, and the folder in which that counts; not in old runs. */
+  /** The arguments of `repeat` and their working directory. Absent from older runs. */
   readonly test?: { readonly args: readonly string[]; readonly folder: string } | undefined;
 }
 
-/** What is known of a run besides its history. Without a run.json the files beside it tell some of it. */
+/** Everything known about a run besides its history, from run.json or the run's other files. */
 export interface KnownRun extends Partial<StoredRun> {
   readonly end: StoredRun["end"];
   readonly judgedWith: StoredRun["judgedWith"];
-  /** The load that a real Maelstrom was asked for. */
+  /** The load options of a run recorded by Maelstrom itself. */
   readonly load?: AskedLoad | undefined;
-  /** What the folder's own results.edn says, if it has one. */
+  /** The validity in the run's results.edn, if it has one. */
   readonly recorded?: Validity | undefined;
-  /** How many operations of clients ended, by that file. */
+  /** The number of completed client operations according to results.edn. */
   readonly countedOperations?: number | undefined;
 }
 
-/** A run that has just ended, or that was stored, and what is said of it. */
+/** A run, fresh or loaded from the store, with its verdict and summary. */
 export interface JudgedRun {
   readonly run: KnownRun;
   readonly history: readonly Operation[];
-  /** Worth nothing if the test did not come to its end; then it need not be there. */
+  /** Meaningless, and possibly absent, unless the test ran to completion. */
   readonly verdict?: Verdict;
   readonly summary: Summary;
 }
 
-/** Throws a HistoryError where an operation of the history makes no sense. */
+/** Throws a HistoryError if the history contains a malformed operation. */
 export function judgeRun(
   history: readonly Operation[],
   run: KnownRun & { readonly judgedWith: JudgeOptions },

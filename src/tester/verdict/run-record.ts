@@ -1,11 +1,11 @@
-/** A run apart from its network, as a page shows it. */
+/** Converts a checked run to the plain data that the web UI displays. Messages come from the journal. */
 
-import { callsIn, type Call, type NodeName } from "../history/calls.ts";
+import { callsIn, type NodeName } from "../history/calls.ts";
 import { limitsOf, type Limits } from "./challenge.ts";
 import { killsIn, livesOf, readsIn } from "../checkers/sets/lives.ts";
 import { elementsOf } from "../checkers/sets/set-full.ts";
 import { type Reason, type ValuesVerdict } from "../checkers/checker.ts";
-import { type JudgeOptions, type Verdict } from "./verdict.ts";
+import { type JudgeOptions } from "./verdict.ts";
 import { jsonText, keyOf, type Edn } from "../history/edn.ts";
 import { faultsIn, type FaultRecord } from "../run/faults/fault-book.ts";
 import { isByClient, type Operation } from "../history/history.ts";
@@ -13,38 +13,38 @@ import { type JudgedRun, type StoredRun } from "./judged-run.ts";
 import { type Summary } from "./summary.ts";
 import { ADD_NAMES, WORKLOADS } from "../workloads/index.ts";
 
-/** A run as a page shows it: plain JSON, its times in milliseconds since the first operation. */
+/** JSON-serialisable. Times are in milliseconds since the start of the history. */
 export interface RunRecord
   extends Pick<JudgeOptions, "nodes" | "isDurable">, Pick<StoredRun, "originMs"> {
-  /** What the run is called: the path of its folder. */
+  /** The display name, usually the path of the run's directory. */
   readonly name: string;
   readonly settings: StoredRun["settings"];
   readonly repeat?: string | undefined;
   readonly verdict: VerdictRecord;
-  /** Why there is no verdict, and below that the last words of a node; undefined if there is one. */
+  /** Why the test stopped early, followed by the offending node's final log lines. */
   readonly stopped?: string | undefined;
   readonly values: ValuesRecord;
   readonly faults: readonly FaultRecord[];
-  readonly shown: ShownRecord;
-  /** When the first operation began; undefined if there was none. */
+  readonly shown: ObservationsRecord;
+  /** Start of the first client operation, if there was one. */
   readonly firstOperationMs?: number | undefined;
-  /** When the last one ended. */
+  /** Time of the last entry in the history. */
   readonly lastOperationMs: number;
-  /** What the challenge asks for, if there is one that has limits. */
+  /** The limits of the run's challenge, if it has any. */
   readonly challenge?: (Limits & { readonly name: string }) | undefined;
 }
 
 interface VerdictRecord extends Omit<Summary, "validity" | "doubts" | "reasons"> {
   readonly validity: "valid" | "invalid" | "unknown" | "none";
   readonly reasons: readonly ReasonRecord[];
-  /** What puts the verdict in doubt, and what nodes did wrong. */
+  /** The summary's caveats, followed by protocol violations and warnings. */
   readonly remarks: readonly string[];
-  /** Values worth a look, as JSON, by what is wrong with them: "lost", "phantom", … */
+  /** Anomalous values as JSON, grouped by anomaly: "lost", "phantom" and so on. */
   readonly suspects: readonly Suspects[];
 }
 
 interface ReasonRecord extends Omit<Reason, "calls"> {
-  /** The operations that it names. */
+  /** The operations that the reason refers to. */
   readonly operations: readonly OperationRecord[];
 }
 
@@ -60,41 +60,39 @@ export interface Suspects {
   readonly values: readonly string[];
 }
 
-/** Columns: of each value that was broadcast, sorted by the time of its broadcast. */
+/** Parallel arrays with one entry per broadcast value, ordered by first broadcast. */
 interface ValuesRecord {
-  /** The values, as JSON. */
+  /** Each value as JSON. */
   readonly texts: readonly string[];
   readonly broadcastMs: readonly number[];
-  /** When it was first acknowledged, or shown by a read; null for never. */
+  /** When the value was first acknowledged or read; null if it never was. */
   readonly knownMs: readonly (number | null)[];
-  /** From `knownMs` until every read showed the value; null if it is not stable. */
+  /** Stable latency, measured from `knownMs`; null if the value never became stable. */
   readonly latencyMs: readonly (number | null)[];
+  /** "gone" means that the value was held only by nodes that were killed. */
   readonly fates: readonly ("stable" | "lost" | "gone" | "unread")[];
 }
 
-/**
- * Which read was the first to show a value, on each node and in each of its lives: three columns,
- * in the order of time.
- */
-interface ShownRecord {
+/** Parallel arrays, ordered by time: when each incarnation of each node first returned each value. */
+interface ObservationsRecord {
   readonly timeMs: readonly number[];
-  /** Indices in `nodes`, or numbers of workers where the nodes are unknown. */
+  /** Index into the run's nodes, or the worker number if the nodes are unknown. */
   readonly node: readonly number[];
-  /** An integer as such, any other value as JSON text. */
+  /** Integers are stored as numbers, other values as JSON text. */
   readonly value: readonly (number | string)[];
-  /** Whether there were more entries than are kept. */
+  /** True if observations beyond MAX_OBSERVATIONS were dropped. */
   readonly isCutOff: boolean;
 }
 
-export function recordOf(name: string, { run, history, summary, ...judged }: JudgedRun): RunRecord {
-  const { settings = [], repeat, challenge, reason, remarks = [reason ?? []].flat() } = run;
+export function recordOf(name: string, checked: JudgedRun): RunRecord {
+  const { run, history, summary } = checked;
+  const { settings = [], repeat, challenge, reason } = run;
   const { nodes, concurrency, isDurable } = run.judgedWith;
-  const { validity, doubts, reasons, ...said } = summary;
-  const verdict = run.end === "complete" ? judged.verdict : undefined;
-  const faults = verdict?.faults ?? faultsIn(history);
-  const first = history.find(isByClient);
-  const { workload = "broadcast" } = judged.verdict ?? run.judgedWith;
+  const { workload = "broadcast" } = checked.verdict ?? run.judgedWith;
   const isSet = WORKLOADS[workload].adds !== undefined;
+  const verdict = run.end === "complete" ? checked.verdict : undefined;
+  const remarks = run.remarks ?? (reason === undefined ? [] : [reason]);
+  const first = history.find(isByClient);
   const limits = limitsOf(challenge);
   return {
     name,
@@ -105,22 +103,18 @@ export function recordOf(name: string, { run, history, summary, ...judged }: Jud
     originMs: run.originMs,
     stopped: run.end === "complete" ? undefined : reason,
     verdict: {
-      validity: VALIDITIES[`${validity}`],
-      ...said,
-      reasons: reasons.map(({ calls = [], ...reason }) => {
-        const operations = calls.map(({ node, invocation: { f, timeNs } }) => {
-          return { f, node, startMs: timeNs / 1e6 };
-        });
-        return { ...reason, operations };
-      }),
-      remarks: [...doubts, ...remarks],
-      suspects: verdict?.values ? suspectsIn(verdict.values) : [],
+      validity: VALIDITIES[`${summary.validity}`],
+      headline: summary.headline,
+      title: summary.title,
+      text: summary.text,
+      rows: summary.rows,
+      reasons: summary.reasons.map(toReasonRecord),
+      remarks: [...summary.doubts, ...remarks],
+      suspects: verdict?.values ? groupSuspects(verdict.values) : [],
     },
-    values: valuesIn(isSet ? history : [], verdict),
-    faults,
-    shown: isSet
-      ? shownIn(callsIn(history, nodes, concurrency), killsIn(history), nodes)
-      : NOTHING_SHOWN,
+    values: toValuesRecord(isSet ? history : [], verdict?.values),
+    faults: verdict?.faults ?? faultsIn(history),
+    shown: isSet ? findObservations(history, nodes, concurrency) : NOTHING_SHOWN,
     firstOperationMs: first && first.timeNs / 1e6,
     lastOperationMs: (history.at(-1)?.timeNs ?? 0) / 1e6,
     challenge: limits && { name: challenge ?? "", ...limits },
@@ -136,12 +130,22 @@ export const NOTHING_SHOWN: RunRecord["shown"] = {
 
 const VALIDITIES = { true: "valid", false: "invalid", unknown: "unknown", none: "none" } as const;
 
-/** Each value that was broadcast, in the order of its first broadcast. */
-function valuesIn(operations: readonly Operation[], verdict: Verdict | undefined): ValuesRecord {
-  const judged = verdict?.values;
-  const outcomes = new Map(judged?.outcomes.map((outcome) => [keyOf(outcome.element), outcome]));
-  const gone = new Set(judged?.lostWithNode.map(keyOf));
-  const adds = operations.filter(({ f, type }) => type === "invoke" && ADD_NAMES.has(f));
+function toReasonRecord({ calls = [], ...reason }: Reason): ReasonRecord {
+  const operations = calls.map(({ node, invocation }) => ({
+    f: invocation.f,
+    node,
+    startMs: invocation.timeNs / 1e6,
+  }));
+  return { ...reason, operations };
+}
+
+function toValuesRecord(
+  history: readonly Operation[],
+  verdict: ValuesVerdict | undefined,
+): ValuesRecord {
+  const outcomes = new Map(verdict?.outcomes.map((outcome) => [keyOf(outcome.element), outcome]));
+  const lostWithNode = new Set(verdict?.lostWithNode.map(keyOf));
+  const adds = history.filter(({ f, type }) => type === "invoke" && ADD_NAMES.has(f));
   const values = [...Map.groupBy(adds, ({ value }) => keyOf(value))].flatMap(([key, [first]]) => {
     return first === undefined ? [] : [{ key, first, outcome: outcomes.get(key) }];
   });
@@ -151,67 +155,67 @@ function valuesIn(operations: readonly Operation[], verdict: Verdict | undefined
     knownMs: values.map(({ outcome }) => (outcome?.known ? outcome.known.timeNs / 1e6 : null)),
     latencyMs: values.map(({ outcome }) => (outcome?.kind === "stable" ? outcome.latencyMs : null)),
     fates: values.map(({ key, outcome }) =>
-      gone.has(key) ? "gone" : FATES[outcome?.kind ?? "never-read"],
+      lostWithNode.has(key) ? "gone" : FATES[outcome?.kind ?? "never-read"],
     ),
   };
 }
 
 const FATES = { stable: "stable", lost: "lost", "never-read": "unread" } as const;
 
-/** Each value once: it may be missing on several nodes, or have vanished from them. */
-function textsOf(values: readonly Edn[]): Set<string> {
-  return new Set(values.map(jsonText));
-}
-
-/** The groups that have a value in them, the worst first. */
-function suspectsIn(verdict: ValuesVerdict): Suspects[] {
-  const lost = textsOf(elementsOf(verdict.lost));
-  const missing = textsOf(verdict.missing.flatMap(({ values }) => values)).difference(lost);
-  const vanished = textsOf(verdict.vanished.map(({ element }) => element));
-  const repeated = textsOf(verdict.duplicates.map(([value]) => value));
-  const stale = verdict.stale.toSorted((one, other) => other.latencyMs - one.latencyMs);
+/** Returns the non-empty groups, most severe first. */
+function groupSuspects(verdict: ValuesVerdict): Suspects[] {
+  const lost = toJsonSet(elementsOf(verdict.lost));
+  const missing = toJsonSet(verdict.missing.flatMap(({ values }) => values)).difference(lost);
+  const lostWithNode = toJsonSet(verdict.lostWithNode);
+  const phantoms = toJsonSet(verdict.phantoms);
+  const duplicates = toJsonSet(verdict.duplicates.map(([value]) => value));
+  const vanished = toJsonSet(verdict.vanished.map(({ element }) => element));
+  const stale = toJsonSet(elementsOf(verdict.stale.toSorted((a, b) => b.latencyMs - a.latencyMs)));
+  const neverRead = toJsonSet(elementsOf(verdict.neverRead));
   const groups: readonly (readonly [name: string, explanation: string, values: Set<string>])[] = [
     ["lost", "acknowledged or read, but missing from the final reads", lost],
     ["missing", "absent from some node's final read, though stable by Maelstrom's rules", missing],
-    ["lost with node", "held only by nodes that were killed", textsOf(verdict.lostWithNode)],
-    ["phantom", "read but never broadcast", textsOf(verdict.phantoms)],
-    ["duplicate", "returned more than once in a single read", repeated],
+    ["lost with node", "held only by nodes that were killed", lostWithNode],
+    ["phantom", "read but never broadcast", phantoms],
+    ["duplicate", "returned more than once in a single read", duplicates],
     ["vanished", "returned by a node, then missing from a later read of that node", vanished],
-    [
-      "stale",
-      "missing from a read after being acknowledged or read, slowest first",
-      textsOf(elementsOf(stale)),
-    ],
-    ["never read", "neither lost nor stable", textsOf(elementsOf(verdict.neverRead))],
+    ["stale", "missing from a read after being acknowledged or read, slowest first", stale],
+    ["never read", "neither lost nor stable", neverRead],
   ];
   return groups
     .filter(([, , values]) => values.size > 0)
     .map(([name, explanation, values]) => ({ name, explanation, values: [...values] }));
 }
 
-/** A thousand nodes with some thousand values: what a page can hold. */
-const ENTRIES_AT_MOST = 500_000;
+/** Deduplicates, because one value can be reported for several nodes. */
+function toJsonSet(values: readonly Edn[]): Set<string> {
+  return new Set(values.map(jsonText));
+}
 
-/** A killed node has forgotten what it showed: it is noted again. */
-function shownIn(
-  calls: readonly Call[],
-  killsOf: ReturnType<typeof killsIn>,
-  nodes: readonly string[] = [],
-): ShownRecord {
-  const { book, reads } = readsIn(calls);
-  const readings = livesOf(reads, killsOf)
+/** Bounds the size of a report: a thousand nodes with thousands of values would overwhelm a browser. */
+const MAX_OBSERVATIONS = 500_000;
+
+/** A restarted node may have lost its state, so each incarnation reports its values again. */
+function findObservations(
+  history: readonly Operation[],
+  nodes: readonly string[] | undefined,
+  concurrency: number | undefined,
+): ObservationsRecord {
+  const { book, reads } = readsIn(callsIn(history, nodes, concurrency));
+  const readings = livesOf(reads, killsIn(history))
     .flatMap(({ readings }) => readings)
-    .toSorted((one, other) => one.completion.index - other.completion.index);
-  const all = readings.values().flatMap(({ node, completion, added }) => {
+    .toSorted((a, b) => a.completion.index - b.completion.index);
+  const observations = readings.values().flatMap(({ node, completion, added }) => {
     const timeMs = Math.round(completion.timeNs / 1e5) / 10;
-    return added.values().map((number) => ({ timeMs, node, value: book.valueOf(number) }));
+    return added.values().map((id) => ({ timeMs, node, value: book.valueOf(id) }));
   });
-  const first = all.take(ENTRIES_AT_MOST + 1).toArray();
-  const shown = first.slice(0, ENTRIES_AT_MOST);
+  // Take one extra to detect truncation.
+  const taken = observations.take(MAX_OBSERVATIONS + 1).toArray();
+  const kept = taken.slice(0, MAX_OBSERVATIONS);
   return {
-    timeMs: shown.map(({ timeMs }) => timeMs),
-    node: shown.map(({ node }) => (typeof node === "number" ? node : nodes.indexOf(node))),
-    value: shown.map(({ value }) => (typeof value === "number" ? value : jsonText(value))),
-    isCutOff: first.length > shown.length,
+    timeMs: kept.map(({ timeMs }) => timeMs),
+    node: kept.map(({ node }) => (typeof node === "number" ? node : (nodes?.indexOf(node) ?? -1))),
+    value: kept.map(({ value }) => (typeof value === "number" ? value : jsonText(value))),
+    isCutOff: taken.length > kept.length,
   };
 }

@@ -1,6 +1,6 @@
 /**
- * What is counted in the history of any workload, after Maelstrom's checkers: how operations completed,
- * how many were ok, what failed and with which errors, and how many messages there were.
+ * The workload-independent checkers, ported from Maelstrom: completion counts, availability,
+ * exceptions and message counts. Also groups operation errors for the summary.
  */
 
 import {
@@ -26,43 +26,43 @@ import {
 } from "../history/calls.ts";
 import { type MessageCounts, type NetCounts } from "../run/network.ts";
 
-/** `:stats`: how many operations of each kind completed, and how. After jepsen.checker/stats. */
+/** `:stats` in results.edn: completions by operation and outcome. Follows jepsen.checker/stats. */
 export interface Stats {
   readonly validity: Validity;
   readonly all: Tally;
-  /** By the name of the operation, sorted. */
+  /** Sorted by operation name. */
   readonly byF: readonly (readonly [f: string, tally: Tally])[];
 }
 
 type Tally = Record<Call["type"], number>;
 
-/** What clients do that crash on purpose: never ok (jepsen.tests.kafka, `stats-checker`). */
+/** The `:f` of a deliberate client crash, which never succeeds (jepsen.tests.kafka, `stats-checker`). */
 export const CRASH = "crash";
 
-/** Invalid if no operation of some `:f` was ever ok. Nobody knows how what never ended went. */
+/** Invalid if some kind of operation never succeeded. Operations still pending are not counted. */
 export function judgeStats(calls: readonly Call[]): Stats {
-  const ended = calls.filter(isEnded);
-  const byF = [...Map.groupBy(ended, ({ invocation }) => invocation.f)]
-    .map(([f, ofF]) => [f, tallyOf(ofF)] as const)
-    .toSorted(([left], [right]) => (left < right ? -1 : 1));
-  return { validity: neverOk(byF).length === 0, all: tallyOf(ended), byF };
+  const completed = calls.filter(isEnded);
+  const byF = [...Map.groupBy(completed, ({ invocation }) => invocation.f)]
+    .map(([f, group]) => [f, countOutcomes(group)] as const)
+    .toSorted(([a], [b]) => (a < b ? -1 : 1));
+  return { validity: neverOk(byF).length === 0, all: countOutcomes(completed), byF };
 }
 
-function tallyOf(calls: readonly Call[]): Tally {
+function countOutcomes(calls: readonly Call[]): Tally {
   const tally: Tally = { ok: 0, fail: 0, info: 0 };
   for (const { type } of calls) tally[type]++;
   return tally;
 }
 
-/** The kinds of operation of which none succeeded although it should. */
+/** Names of the operations that never succeeded, not counting deliberate client crashes. */
 export function neverOk(byF: Stats["byF"]): string[] {
   return byF.filter(([f, { ok }]) => ok === 0 && f !== CRASH).map(([f]) => f);
 }
 
 export function statsToEdn({ validity, all, byF }: Stats): EdnMap {
   const parts = byF.map(([f, tally]) => [Keyword.of(f), tallyToEdn(tally, tally.ok > 0)] as const);
-  const whole = tallyToEdn(all, validity);
-  return new EdnMap([...whole.entries, [Keyword.of("by-f"), new EdnMap(parts)]]);
+  const totals = tallyToEdn(all, validity);
+  return new EdnMap([...totals.entries, [Keyword.of("by-f"), new EdnMap(parts)]]);
 }
 
 function tallyToEdn({ ok, fail, info }: Tally, validity: Validity): EdnMap {
@@ -75,28 +75,28 @@ function tallyToEdn({ ok, fail, info }: Tally, validity: Validity): EdnMap {
   });
 }
 
-/** From request to answer, of the calls that were ok, in whole ms; sorted. */
+/** Latencies of the successful calls, in whole milliseconds and ascending order. */
 export function answerTimesIn(calls: readonly Call[]): readonly number[] {
   return calls
     .filter(({ type }) => type === "ok")
     .map(({ invocation, completion }) => (completion.timeNs - invocation.timeNs) / 1e6)
     .map(Math.round)
-    .toSorted((one, other) => one - other);
+    .toSorted((a, b) => a - b);
 }
 
-/** "total": every operation must be ok. A number from 0 to 1: at least that part of them. */
+/** The minimum fraction of operations that must succeed, from 0 to 1. "total" means all of them. */
 export type AvailabilityGoal = "total" | number;
 
-/** `:availability`: the part of the invoked operations that were ok. After maelstrom.checker. */
+/** `:availability` in results.edn: the fraction of operations that succeeded. Follows maelstrom.checker. */
 export interface Availability {
   readonly validity: boolean;
-  /** From 0 to 1; undefined if nothing was invoked. */
+  /** From 0 to 1, or undefined if no operation completed. */
   readonly okFraction: number | undefined;
 }
 
 /**
- * Valid without a goal. One difference to Maelstrom: it compares a goal with the fraction as a
- * 32-bit float, so that 9 of 10 miss a goal of 0.9 by 2 in 10⁸; here they meet it.
+ * Always valid if there is no goal. Maelstrom rounds the fraction to a 32-bit float before comparing,
+ * so 9 successes out of 10 miss a goal of 0.9 by 2e-8. Here they meet it.
  */
 export function judgeAvailability(
   { all: { ok, fail, info } }: Stats,
@@ -107,84 +107,87 @@ export function judgeAvailability(
   return { validity: ok / count >= (goal === "total" ? 1 : (goal ?? 0)), okFraction: ok / count };
 }
 
-/** As in results.edn. Clojure's 1 is an integer where there was nothing to divide. */
+/** For an empty history Maelstrom writes the integer 1 rather than 1.0. */
 export function availabilityToEdn({ validity, okFraction }: Availability): EdnMap {
   const fraction = okFraction === undefined ? 1 : singleFloat(okFraction);
   return ednMap({ "valid?": validity, "ok-fraction": fraction });
 }
 
 /**
- * `:exceptions`: the operations that ended in an exception of Maelstrom's, such as a malformed
- * answer, by class, the commonest first, each with an example. They make no run invalid. After
- * jepsen.checker/unhandled-exceptions.
+ * `:exceptions` in results.edn: operations that ended in a Maelstrom exception, such as a malformed
+ * reply. They are grouped by class, most frequent first, with one example each, and never make a run
+ * invalid. Follows jepsen.checker/unhandled-exceptions.
  */
 export function exceptionsIn(history: readonly Operation[]): EdnMap {
   const thrown = history.filter(({ type, exception }) => type === "info" && exception);
-  const byClass = Map.groupBy(thrown, ({ exception }) => keyOf(classOf(exception)));
+  const byClass = Map.groupBy(thrown, ({ exception }) => keyOf(exceptionClass(exception)));
   const exceptions = [...byClass.values()]
-    .toSorted((left, right) => right.length - left.length)
-    .flatMap(([example, ...others]) => {
+    .toSorted((a, b) => b.length - a.length)
+    .flatMap((group) => {
+      const [example] = group;
       if (example === undefined) return [];
-      const [count, name] = [others.length + 1, classOf(example.exception)];
-      return [ednMap({ count, class: name, example: toTaggedOperation(example) })];
+      return ednMap({
+        count: group.length,
+        class: exceptionClass(example.exception),
+        example: toTaggedOperation(example),
+      });
     });
-  const listed = exceptions.length === 0 ? undefined : new EdnList(exceptions);
-  return ednMap({ "valid?": true, exceptions: listed });
+  const list = exceptions.length === 0 ? undefined : new EdnList(exceptions);
+  return ednMap({ "valid?": true, exceptions: list });
 }
 
-/** The class of the outermost exception: the `:type` of the first in `:via`. */
-function classOf(exception: Edn | undefined): Edn {
+/** The class of the outermost exception, which is the `:type` of the first entry in `:via`. */
+function exceptionClass(exception: Edn | undefined): Edn {
   const via = exception instanceof EdnMap ? exception.get("via") : undefined;
   const [first] = itemsOf(via ?? null) ?? [];
   return first instanceof EdnMap ? (first.get("type") ?? null) : null;
 }
 
 /**
- * An error that operations of one kind ended in, in which only numbers differ. No checker looks at errors,
- * though they say why nothing was ok.
+ * A group of errors from one kind of operation whose texts differ only in their numbers. Errors do not
+ * affect the verdict, but they explain why operations failed.
  */
 export interface ErrorCount {
-  /** What was asked: "broadcast". */
+  /** The operation that failed, such as "broadcast". */
   readonly f: string;
-  /** The first such error: `txn-conflict "CAS failed"`, or `no answer in time`. */
+  /** The first error in the group, such as `txn-conflict "CAS failed"` or `timeout`. */
   readonly text: string;
   readonly isTimeout: boolean;
   readonly count: number;
-  /** Who answered so. */
+  /** The nodes that the failed requests were sent to. */
   readonly nodes: readonly NodeName[];
-}
-
-/** The commonest first. */
-export function errorsIn(calls: readonly Call[]): readonly ErrorCount[] {
-  const failed = calls.filter(({ completion }) => completion.error !== undefined);
-  const alike = Map.groupBy(failed, ({ completion: { f, error = null } }) =>
-    `${f} ${textOf(error)}`.replaceAll(/\d+/gu, "0"),
-  );
-  return [...alike.values()]
-    .toSorted((left, right) => right.length - left.length)
-    .flatMap((same) => {
-      const { f, error } = same[0]?.completion ?? {};
-      if (f === undefined || error === undefined) return [];
-      const nodes = [...new Set(same.map(({ node }) => node))].toSorted(compareNodes);
-      const isTimeout = error === NET_TIMEOUT;
-      return [{ f, text: textOf(error), isTimeout, count: same.length, nodes }];
-    });
-}
-
-/** How many operations ended in these errors. */
-export function countOf(errors: readonly ErrorCount[]): number {
-  return errors.reduce((sum, { count }) => sum + count, 0);
 }
 
 const NET_TIMEOUT = Keyword.of("net-timeout");
 
-/** `[:txn-conflict "CAS failed"]` is the code that a node answered with, and its text. */
-function textOf(error: Edn): string {
+/** Groups the errors of all calls, most frequent first. */
+export function errorsIn(calls: readonly Call[]): readonly ErrorCount[] {
+  const failed = calls.filter(({ completion }) => completion.error !== undefined);
+  const groups = Map.groupBy(failed, ({ completion: { f, error = null } }) =>
+    `${f} ${formatError(error)}`.replaceAll(/\d+/gu, "0"),
+  );
+  return [...groups.values()]
+    .toSorted((a, b) => b.length - a.length)
+    .flatMap((group) => {
+      const { f, error } = group[0]?.completion ?? {};
+      if (f === undefined || error === undefined) return [];
+      const nodes = [...new Set(group.map(({ node }) => node))].toSorted(compareNodes);
+      const isTimeout = error === NET_TIMEOUT;
+      return [{ f, text: formatError(error), isTimeout, count: group.length, nodes }];
+    });
+}
+
+export function countOf(errors: readonly ErrorCount[]): number {
+  return errors.reduce((sum, { count }) => sum + count, 0);
+}
+
+/** Formats an operation's `:error`: a keyword, an exception message, or a node's `[code text]`. */
+function formatError(error: Edn): string {
   if (error === NET_TIMEOUT) return "timeout";
   if (typeof error === "string") {
-    // Maelstrom repeats the request and the whole schema before it says what is wrong.
-    const [, why = ""] = /This is malformed because:\s*([^]*?)\s*See doc\//u.exec(error) ?? [];
-    if (why !== "") return `malformed reply: ${why}`;
+    // Maelstrom prints the request and the whole schema before the cause. Keep only the cause.
+    const [, cause = ""] = /This is malformed because:\s*([^]*?)\s*See doc\//u.exec(error) ?? [];
+    if (cause !== "") return `malformed reply: ${cause}`;
     return error.replace(/^indeterminate: Malformed RPC response/u, "malformed reply");
   }
   return (isVector(error) ? error : [error])
@@ -194,8 +197,8 @@ function textOf(error: Edn): string {
 }
 
 /**
- * `:net`: how many messages were sent and received, after maelstrom.net.checker. `operationCount`:
- * the operations that clients invoked, reads and final reads included.
+ * `:net` in results.edn: message counts. Follows maelstrom.net.checker. `operationCount` covers every
+ * operation that clients invoked, including reads and final reads.
  */
 export function netToEdn({ all, clients, servers }: NetCounts, operationCount: number): EdnMap {
   return ednMap({
@@ -215,7 +218,7 @@ function countsToEdn({ sent, received, messages }: MessageCounts, operationCount
   });
 }
 
-/** The counts in the `:net` map of a results.edn; undefined if they are not all there. */
+/** Reads the `:net` map of a results.edn. Returns undefined if any count is missing. */
 export function netCountsOf(net: EdnMap): NetCounts | undefined {
   const [all, clients, servers] = ["all", "clients", "servers"].map((name) => {
     const keys = ["send-count", "recv-count", "msg-count"];

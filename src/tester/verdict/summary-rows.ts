@@ -93,8 +93,8 @@ function describeServerMessages({ serverMessagesPerOperation, net, values }: Ver
 }
 
 /** Stable latency for set workloads, request latency for all others. */
-function describeLatency({ values, answerTimesMs }: Verdict): string {
-  const sorted = values?.stableLatenciesMs ?? answerTimesMs;
+function describeLatency({ values, requestLatenciesMs }: Verdict): string {
+  const sorted = values?.stableLatenciesMs ?? requestLatenciesMs;
   if (sorted.length === 0) return values ? "no value became stable" : "";
   const [p50, p95, p99, max] = [0.5, 0.95, 0.99, 1].map((q) => quantile(sorted, q));
   return `p50 ${p50} ms, p95 ${p95} ms, p99 ${p99} ms, max ${max} ms`;
@@ -106,9 +106,9 @@ function describeCas(cas: CasCount): string {
   return `${count(cas.count, "request")} to ${cas.service}, ${failedPercent}% failed`;
 }
 
-function describeFaults({ faultSums, faultCounts, nodes }: Verdict): string {
-  if (faultSums === undefined) return "";
-  const parts = faultSums.map((total) => describeFault(total, nodes?.length));
+function describeFaults({ faultTotals, faultCounts, nodes }: Verdict): string {
+  if (faultTotals === undefined) return "";
+  const parts = faultTotals.map((total) => describeFault(total, nodes?.length));
   if (parts.length === 0) parts.push("none");
   if (faultCounts !== undefined) {
     parts.push(`${count(faultCounts.dropped, "message")} dropped`);

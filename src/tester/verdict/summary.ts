@@ -34,7 +34,7 @@ interface Headline {
   readonly text: string;
 }
 
-/** The headline for each way in which a run can end before it is checked. The keys are stored in run.json. */
+/** The headline for each state in which a run cannot be checked. The keys are stored in run.json. */
 export const STOPPED = {
   violation: "The test was stopped, so there is no verdict.",
   unanswered: "Invalid: the nodes did not reply correctly to a request, so the test was stopped.",
@@ -127,9 +127,9 @@ function explainStricterVerdict({ maelstromValidity, work, challenge }: Verdict)
   return `Maelstrom would report ${theirs}, but ${work.breaks ?? work.stricter ?? "eddy is stricter"}.`;
 }
 
-function explainUnknown({ work, pace, challenge, strange, workload }: Verdict): string {
-  if (isVector(strange)) {
-    const [node, body] = strange;
+function explainUnknown({ work, pace, challenge, unsupportedRequest, workload }: Verdict): string {
+  if (isVector(unsupportedRequest)) {
+    const [node, body] = unsupportedRequest;
     return `a client sent ${body} to ${node}. The ${workload} workload has no such request, so its effect cannot be checked.`;
   }
   if (work.validity === "unknown") return `${work.unknown ?? "there is nothing to check"}.`;
@@ -173,7 +173,7 @@ function listReasons(verdict: Verdict): Reason[] {
 }
 
 function listCaveats(verdict: Verdict): string[] {
-  const { validity, work, challenge, faultSums, values, unheard } = verdict;
+  const { validity, work, challenge, faultTotals, values, unrecoveredNodes } = verdict;
   // The headline already gives the checker's reason for an unknown verdict.
   const inHeadline = validity === "unknown" && work.validity === "unknown" ? work.unknown : "";
   const caveats = (work.doubts ?? []).filter((caveat) => caveat !== inHeadline);
@@ -186,13 +186,13 @@ function listCaveats(verdict: Verdict): string[] {
     if (limit.validity === "unknown") caveats.push(formatLimit(limit));
   }
   // A fault can be a no-op: the minority third of a three-node cluster is empty.
-  if (faultSums?.length === 0) {
+  if (faultTotals?.length === 0) {
     caveats.push("no fault took effect, so this run did not test fault tolerance");
   }
   // Set workloads report such nodes themselves, based on the final reads.
-  if (values === undefined && unheard.length > 0) {
+  if (values === undefined && unrecoveredNodes.length > 0) {
     caveats.push(
-      `no operation succeeded on ${nodesText(unheard)} after a kill, so this run did not test recovery there`,
+      `no operation succeeded on ${nodesText(unrecoveredNodes)} after a kill, so this run did not test recovery there`,
     );
   }
   return caveats;

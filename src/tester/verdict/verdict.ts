@@ -1,7 +1,7 @@
 /**
- * The whole verdict on a history: Maelstrom's checkers, and our own. Everything below is a pure
- * function of the history and of what the options add to it. store/results.ts writes it as
- * Maelstrom's map.
+ * Runs every checker over a history, Maelstrom's and eddy's own, and merges their results into one
+ * verdict. The verdict is a pure function of the history and the options. store/results.ts converts it
+ * to Maelstrom's results map.
  */
 
 import { type Edn, type EdnMap } from "../history/edn.ts";
@@ -17,7 +17,7 @@ import { type Pace } from "../run/pace.ts";
 import { type FaultCounts } from "../run/network.ts";
 import { type CasCount } from "../run/services.ts";
 import { WORKLOADS, type WorkloadName } from "../workloads/index.ts";
-import { callsIn, inferConcurrency } from "../history/calls.ts";
+import { callsIn, inferConcurrency, type Call } from "../history/calls.ts";
 import {
   countOf,
   judgeAvailability,
@@ -42,21 +42,21 @@ import { killsIn } from "../checkers/sets/lives.ts";
 export interface JudgeOptions extends Circumstances {
   readonly workload: WorkloadName;
   readonly availability?: AvailabilityGoal | undefined;
-  /** The name of the one whose limits count. */
+  /** Name of the Gossip Glomers challenge whose limits apply. */
   readonly challenge?: string | undefined;
   readonly faultCounts?: FaultCounts | undefined;
-  /** What became of the rate that was asked for. */
+  /** The operation rate achieved, compared with the target. */
   readonly pace?: Pace | undefined;
   readonly casCounts?: readonly CasCount[] | undefined;
 }
 
-/** What was found, with the options by which it was. */
+/** The results of all checkers, along with the options they ran with. */
 export interface Verdict extends Omit<JudgeOptions, "availability" | "challenge"> {
-  /** With the limits of the challenge. */
+  /** The overall result, including any challenge limits. */
   readonly validity: Validity;
-  /** The node that was sent a request which is none of the workload, and its body. */
-  readonly strange: Edn;
-  /** What Maelstrom would say, which does not look for what is under `:eddy`. */
+  /** `[node body]` of the first scenario request that the workload does not define, or null. */
+  readonly unsupportedRequest: Edn;
+  /** The result Maelstrom would report, which ignores the extra checks under `:eddy`. */
   readonly maelstromValidity: Validity;
   readonly operationCount: number;
   /** Operations that ended in `:net-timeout`. */
@@ -64,35 +64,36 @@ export interface Verdict extends Omit<JudgeOptions, "availability" | "challenge"
   readonly stats: Stats;
   readonly availability: Availability;
   readonly exceptions: EdnMap;
-  /** Undefined without counts of messages or without operations. */
+  /** Undefined if messages were not counted or no operations ran. */
   readonly serverMessagesPerOperation: number | undefined;
-  /** Undefined if there is none, or none with limits. */
+  /** Undefined unless the run was checked against a challenge that has limits. */
   readonly challenge: ChallengeVerdict | undefined;
+  /** The result of the workload's own checker. */
   readonly work: WorkloadVerdict;
-  /** Only of a workload whose clients add values to a set. */
+  /** Defined only for set workloads, such as broadcast. */
   readonly values: ValuesVerdict | undefined;
-  /** From request to answer, of the operations that were ok; sorted. */
-  readonly answerTimesMs: readonly number[];
-  /** The commonest first. */
+  /** Latencies of the successful operations, in ascending order. */
+  readonly requestLatenciesMs: readonly number[];
+  /** Most frequent first. */
   readonly errors: readonly ErrorCount[];
-  /** What nemesis and scenario did, in the order of its start. */
+  /** Faults injected by the nemesis or the scenario, ordered by start time. */
   readonly faults: readonly FaultRecord[];
-  /** Each kind of fault that hit something; undefined if no fault was asked for. */
-  readonly faultSums: readonly FaultSum[] | undefined;
-  /** Nodes that were killed and answered nothing after that. */
-  readonly unheard: readonly string[];
+  /** One total per kind of fault that took effect. Undefined if no faults were requested. */
+  readonly faultTotals: readonly FaultSum[] | undefined;
+  /** Nodes on which no operation succeeded after they were killed. */
+  readonly unrecoveredNodes: readonly string[];
 }
 
-/** Throws HistoryError where an operation of the history makes no sense. */
+/** Throws a HistoryError if the history contains a malformed operation. */
 export function judge(history: readonly Operation[], options: JudgeOptions): Verdict {
   const { workload, nodes, net, concurrency = inferConcurrency(history) } = options;
   const calls = callsIn(history, nodes, concurrency);
   const stats = judgeStats(calls);
   const availability = judgeAvailability(stats, options.availability);
   const work = WORKLOADS[workload].judge({ ...options, concurrency, calls, history });
-  const byMaelstrom =
+  const maelstromWorkloadValidity =
     work.breaks === undefined ? (work.maelstromValidity ?? work.validity) : "unknown";
-  const shared = [stats.validity, availability.validity];
+  const common = [stats.validity, availability.validity];
   const serverMessagesPerOperation =
     net && calls.length > 0 ? net.servers.messages / calls.length : undefined;
   const challenge = judgeChallenge(
@@ -101,23 +102,16 @@ export function judge(history: readonly Operation[], options: JudgeOptions): Ver
     work.values?.stableLatenciesMs,
     options.pace?.lateFraction,
   );
-  const killsOf = killsIn(history);
-  const answered = calls.filter(({ type }) => type === "ok");
-  const lastHeard = new Map(answered.map(({ node, invocation }) => [node, invocation.index]));
-  const unheard = nodes?.filter((name) => {
-    const [kill] = killsOf(name);
-    return kill !== undefined && kill.to > (lastHeard.get(name) ?? 0);
-  });
   const errors = errorsIn(calls);
   const faults = faultsIn(history);
-  const strange =
+  const unsupportedRequest =
     history.find(({ f, process }) => f === ASK && process === "nemesis")?.value ?? null;
-  const validity = mergeValidity([...shared, work.validity, challenge?.validity ?? true]);
+  const validity = mergeValidity([...common, work.validity, challenge?.validity ?? true]);
   return {
     ...options,
-    validity: strange === null ? validity : "unknown",
-    strange,
-    maelstromValidity: mergeValidity([...shared, byMaelstrom]),
+    validity: unsupportedRequest === null ? validity : "unknown",
+    unsupportedRequest,
+    maelstromValidity: mergeValidity([...common, maelstromWorkloadValidity]),
     operationCount: calls.length,
     timeoutCount: countOf(errors.filter(({ isTimeout }) => isTimeout)),
     stats,
@@ -127,10 +121,24 @@ export function judge(history: readonly Operation[], options: JudgeOptions): Ver
     challenge,
     work,
     values: work.values,
-    answerTimesMs: answerTimesIn(calls),
+    requestLatenciesMs: answerTimesIn(calls),
     errors,
     faults,
-    faultSums: faultSumsOf(history, faults),
-    unheard: unheard ?? [],
+    faultTotals: faultSumsOf(history, faults),
+    unrecoveredNodes: findUnrecoveredNodes(history, calls, nodes),
   };
+}
+
+function findUnrecoveredNodes(
+  history: readonly Operation[],
+  calls: readonly Call[],
+  nodes: readonly string[] = [],
+): string[] {
+  const killsByNode = killsIn(history);
+  const succeeded = calls.filter(({ type }) => type === "ok");
+  const lastSuccess = new Map(succeeded.map(({ node, invocation }) => [node, invocation.index]));
+  return nodes.filter((node) => {
+    const [firstKill] = killsByNode(node);
+    return firstKill !== undefined && firstKill.to > (lastSuccess.get(node) ?? 0);
+  });
 }
