@@ -1,7 +1,7 @@
 /**
- * Which nodes a fault hits: who is cut from whom in the four partitions of Maelstrom's nemesis
- * (jepsen.nemesis, jepsen.nemesis.combined/partition-specs) and in cuts of one direction, and who is
- * killed or paused (nemesis.combined, db-nodes).
+ * Chooses the targets of a fault: the links to cut for Maelstrom's four kinds of partition
+ * (jepsen.nemesis.combined/partition-specs) and for one-way partitions, and the nodes to kill or pause
+ * (jepsen.nemesis.combined/db-nodes).
  */
 
 import { type Cuts } from "../network.ts";
@@ -10,21 +10,21 @@ import { type Random } from "../random.ts";
 export const PARTITION_KINDS = ["one", "majority", "minority-third", "majorities-ring"] as const;
 export type PartitionKind = (typeof PARTITION_KINDS)[number];
 
-/** The sizes of the groups that are cut off in one direction: those of the partitions. */
+/** Group sizes for one-way partitions. They match the two-way partitions of the same name. */
 export const GROUP_KINDS = ["one", "majority", "minority-third"] as const;
 export type GroupKind = (typeof GROUP_KINDS)[number];
 
-/** Up to five nodes have a perfect ring; beyond that, Jepsen builds one at random. */
-const PERFECT_RING_AT_MOST = 5;
+/** Jepsen builds an exact majorities ring for clusters up to this size, and a stochastic one above. */
+const MAX_PERFECT_RING_SIZE = 5;
 
 export function partition(kind: PartitionKind, nodes: readonly string[], random: Random): Cuts {
   if (kind !== "majorities-ring") return cutOff(nodes, drawPart(kind, nodes, random), "rest");
-  return nodes.length <= PERFECT_RING_AT_MOST
+  return nodes.length <= MAX_PERFECT_RING_SIZE
     ? perfectRing(nodes, random)
-    : randomRing(nodes, random);
+    : stochasticRing(nodes, random);
 }
 
-/** A random part to cut off. A majority is cut off by cutting off the others. */
+/** Picks a random group to cut off. For a majority partition, that group is the minority. */
 export function drawPart(
   kind: GroupKind,
   nodes: readonly string[],
@@ -33,25 +33,25 @@ export function drawPart(
   return drawTargets(kind === "majority" ? "minority" : kind, nodes, random);
 }
 
-/** Cuts a group from others. It is deaf if it does not hear them, and mute if they do not hear it. */
+/** Cuts the links between `group` and `others`: inbound only if "deaf", outbound only if "mute". */
 export function cutOff(
   nodes: readonly string[],
   group: readonly string[],
   others: readonly string[] | "rest",
-  effect: "deaf" | "mute" | "both" = "both",
+  direction: "deaf" | "mute" | "both" = "both",
 ): Cuts {
   const inside = new Set(group);
   const outside = others === "rest" ? new Set(nodes).difference(inside) : new Set(others);
   return cutWhere(nodes, (receiver, source) => {
-    const isDeaf = inside.has(receiver) && outside.has(source);
-    const isMute = inside.has(source) && outside.has(receiver);
-    return (isDeaf && effect !== "mute") || (isMute && effect !== "deaf");
+    const isInbound = inside.has(receiver) && outside.has(source);
+    const isOutbound = inside.has(source) && outside.has(receiver);
+    return (isInbound && direction !== "mute") || (isOutbound && direction !== "deaf");
   });
 }
 
 /**
- * On a random ring each node hears the ⌊n/2⌋ + 1 consecutive nodes of which it is in the middle,
- * and so a majority, no two the same one (majorities-ring-perfect).
+ * Arranges the nodes in a random ring, where each receives only from the ⌊n/2⌋ + 1 nodes centred on
+ * itself. Every node sees a majority, and no two see the same one (Jepsen's majorities-ring-perfect).
  */
 function perfectRing(nodes: readonly string[], random: Random): Cuts {
   const ring = random.shuffle(nodes);
@@ -66,26 +66,26 @@ function perfectRing(nodes: readonly string[], random: Random): Cuts {
 }
 
 /**
- * Links the two least-connected nodes that are not linked yet, of equal ones any, until everybody
- * hears a majority, itself included (majorities-ring-stochastic).
+ * Repeatedly links the two least-connected unlinked nodes, breaking ties at random, until every node
+ * sees a majority, counting itself (Jepsen's majorities-ring-stochastic).
  */
-function randomRing(nodes: readonly string[], random: Random): Cuts {
+function stochasticRing(nodes: readonly string[], random: Random): Cuts {
   const majority = Math.floor(nodes.length / 2) + 1;
-  const heard = new Map(nodes.map((name) => [name, new Set([name])]));
-  const degree = (name: string): number => heard.get(name)?.size ?? 0;
+  const links = new Map(nodes.map((name) => [name, new Set([name])]));
+  const degree = (name: string): number => links.get(name)?.size ?? 0;
   for (;;) {
-    const byDegree = random.shuffle(nodes).toSorted((one, other) => degree(one) - degree(other));
+    const byDegree = random.shuffle(nodes).toSorted((a, b) => degree(a) - degree(b));
     const [first] = byDegree;
     if (first === undefined || degree(first) >= majority) break;
-    const second = byDegree.find((name) => heard.get(first)?.has(name) === false);
+    const second = byDegree.find((name) => links.get(first)?.has(name) === false);
     if (second === undefined) break;
-    heard.get(first)?.add(second);
-    heard.get(second)?.add(first);
+    links.get(first)?.add(second);
+    links.get(second)?.add(first);
   }
-  return cutWhere(nodes, (receiver, source) => heard.get(receiver)?.has(source) === false);
+  return cutWhere(nodes, (receiver, source) => links.get(receiver)?.has(source) === false);
 }
 
-/** Only receivers that miss somebody are listed. */
+/** Receivers with no cut links are omitted from the result. */
 function cutWhere(
   nodes: readonly string[],
   isCut: (receiver: string, source: string) => boolean,
@@ -98,7 +98,7 @@ function cutWhere(
   return cuts;
 }
 
-/** How many nodes are killed or paused. `some` is any number of nodes, at least one; Jepsen has nil for it. */
+/** Group sizes for kills and pauses. `some` is a random non-zero number, which Jepsen writes as nil. */
 export const TARGET_KINDS = [
   "some",
   "one",
@@ -109,15 +109,15 @@ export const TARGET_KINDS = [
 ] as const;
 export type TargetKind = (typeof TARGET_KINDS)[number];
 
-/** A random group of that kind, in the order of the nodes. */
+/** Picks a random group of the given size, preserving the order of `nodes`. */
 export function drawTargets(
   kind: TargetKind,
   nodes: readonly string[],
   random: Random,
 ): readonly string[] {
   const shuffled = random.shuffle(nodes);
-  const drawn = new Set(shuffled.slice(0, targetCount(kind, nodes.length, random)));
-  return nodes.filter((name) => drawn.has(name));
+  const picked = new Set(shuffled.slice(0, targetCount(kind, nodes.length, random)));
+  return nodes.filter((name) => picked.has(name));
 }
 
 function targetCount(kind: TargetKind, nodeCount: number, random: Random): number {

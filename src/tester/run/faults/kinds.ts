@@ -1,8 +1,9 @@
 /**
- * The kinds of fault that the nemesis starts and ends. `partition`, `kill` and `pause` are Maelstrom's
- * (jepsen.nemesis.combined); the others name their entries in the same way. A new kind is a name in
- * FAULTS and a row in FAULT_KINDS: options, history, verdict and pages follow from these. `eddy shrink`
- * repeats it if a scenario has actions for it.
+ * The kinds of fault that the nemesis can inject. `partition`, `kill` and `pause` come from Maelstrom
+ * (jepsen.nemesis.combined), and the others follow its naming for history entries.
+ *
+ * To add a kind, extend FAULTS and FAULT_KINDS. The options, the history, the verdict and the web UI
+ * all derive from them. `eddy shrink` can replay the new fault if it has scenario `actions`.
  */
 
 import { EdnMap, EdnSet, Float, Keyword, type Edn } from "../../history/edn.ts";
@@ -20,102 +21,106 @@ import {
 } from "./groups.ts";
 import { type Scenario } from "./scenario.ts";
 
-/** Maelstrom's, and then ours. */
+/** Maelstrom's faults, followed by eddy's own. */
 export const FAULTS = ["partition", "kill", "pause", "one-way", "loss", "duplicate"] as const;
 export type FaultName = (typeof FAULTS)[number];
 
-/** What verdict and pages know of a kind of fault. */
+/** How a kind of fault is displayed. */
 export interface FaultLook {
   readonly hits: "nodes" | "links" | "messages";
-  /** A colour of the pages' palette. */
+  /** A colour from the web UI's palette. */
   readonly colour: "bad" | "cut" | "loss" | "duplicate";
-  /** What the key of a diagram calls its mark. */
+  /** The label in a diagram's legend. */
   readonly mark: string;
 }
 
-/** A kind of fault: what the history calls its start and its end, and how to make one. */
 export interface FaultKind extends FaultLook {
-  /** Names one occurrence in the summary; the plural adds an "s". */
+  /** Names one occurrence in the summary. The plural adds an "s". */
   readonly noun: string;
-  /** What is true while it lasts, such as "20 % of …"; of nodes, what they are. */
+  /** Describes the active fault: a clause for network faults, or a state ("down") for node faults. */
   effect(detail: string): string;
+  /** The `:f` of the history entries that start the fault. */
   readonly startName: string;
+  /** The `:f` of the history entries that stop it. */
   readonly stopName: string;
-  /** The actions of a scenario that start and end it, if there are any. */
+  /** The scenario actions that start and stop the fault, if there are any. */
   readonly actions?: readonly [start: string, end: string];
-  /** Scenarios of some nodes from n0 on that show, with a broadcast at n0, who does not bear it. */
+  /** Minimal scenarios that `eddy shrink` tries first, each combined with a broadcast at n0. */
   readonly guesses?: readonly string[];
   make(context: FaultContext, random: Random): Fault;
 }
 
-/** The history has two entries for each start and each end: what is to be done, and what was done. */
+/** Each start and each stop produces two history entries: the request and the result. */
 export interface Fault {
-  /** Draws what to do, and does it. */
-  start(): readonly [drawn: Edn, done: Edn];
-  /** Ends the fault if it is active. The first entry is for all nodes, or has no value. */
+  /** Picks random parameters and injects the fault. Returns the values of both entries. */
+  start(): readonly [request: Edn, result: Edn];
+  /** Ends the fault if it is active. Returns only the result; the request is always `:all` or nil. */
   stop(): Edn | Promise<Edn>;
 }
 
-/** What nemesis and scenario work with. */
+/** The parts of the harness that the nemesis and the scenario player use. */
 export interface FaultContext {
   readonly clock: Clock;
   readonly network: Network;
   readonly control: NodeControl;
   readonly options: FaultOptions;
-  /** Writes an entry into the history. */
+  /** Appends a nemesis entry to the history. */
   record(f: string, value: Edn): void;
-  /** Lets a client of its own send a request; done when it has ended, or at once if it is none of the workload. */
+  /**
+   * Sends a request from a dedicated client. Resolves when the operation completes, or immediately if
+   * the workload does not define the request.
+   */
   ask(node: string, body: PacketContent): Promise<void>;
-  /** The tester itself failed. */
+  /** Reports an internal error in the harness. */
   failed(error: unknown): void;
 }
 
-/** What can be done to a node, by its name. */
+/** Controls the lifecycle of nodes, identified by name. */
 export interface NodeControl {
   kill(name: string): void;
-  /** Starts a killed node again; done when it has answered its `init`, or was killed before it did. */
+  /** Restarts a killed node. Resolves when it replies to `init`, or is killed again before that. */
   restart(name: string): Promise<void>;
   pause(name: string): void;
-  /** Does nothing to a node that is not paused. */
+  /** Has no effect unless the node is paused. */
   resume(name: string): void;
-  /** A node is starting until it has answered its `init`. */
+  /** A node is "starting" until it replies to `init`. */
   stateOf(name: string): "starting" | "up" | "paused" | "down";
 }
 
-/** What a test is asked that concerns faults. */
+/** The test options that control fault injection. */
 export interface FaultOptions {
   readonly seed: number;
   readonly nodes: readonly string[];
-  /** What is done at fixed times, besides what the nemesis draws. */
+  /** Steps that run at fixed times, in addition to the nemesis's random faults. */
   readonly scenario: Scenario;
   readonly faults: readonly FaultName[];
-  /** The mean time from the start of a fault to its end, and from there to its next start. */
+  /** The mean duration of a fault, and also the mean time between faults. */
   readonly nemesisIntervalSeconds: number;
-  /** The kinds of partition to draw from. */
+  /** Each partition is of a kind picked at random from this list. */
   readonly partitionKinds: readonly PartitionKind[];
-  /** If given, partitions of kind `one` cut this node instead of any. */
+  /** If set, partitions of kind `one` always isolate this node. */
   readonly isolatedNode: string | undefined;
-  /** How many nodes a cut in one direction separates from the rest, drawn each time. */
+  /** Possible sizes of the group that a one-way partition cuts off. */
   readonly oneWayGroups: readonly GroupKind[];
-  /** How many nodes are paused at once, drawn each time. */
+  /** Possible sizes of the group that is paused. */
   readonly pauseGroups: readonly TargetKind[];
-  /** How many nodes are killed at once. */
+  /** Possible sizes of the group that is killed. */
   readonly killGroups: readonly TargetKind[];
-  /** The fraction of the messages between servers that is lost while that fault lasts. */
+  /** Probability that a server message is dropped while `loss` is active. */
   readonly lossProbability: number;
-  /** The fraction that is delivered twice. */
+  /** Probability that a server message is delivered twice while `duplicate` is active. */
   readonly duplicateProbability: number;
 }
 
-/** What the history says was done to the network. */
+// Result values of network faults in the history.
 export const LOSING: Keyword = Keyword.of("loss");
 export const DUPLICATING: Keyword = Keyword.of("duplicate");
-/** A cut, or a loss, has ended: from here on the verdict counts how long the nodes take to heal. */
+/** Marks the end of a partition or of message loss. Convergence time is measured from this entry. */
 export const HEALED: Keyword = Keyword.of("network-healed");
 export const NOT_DUPLICATING: Keyword = Keyword.of("no-duplicates");
 
 export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
-  /** The network falls into parts that do not hear each other. */
+  /** Splits the network into groups that cannot communicate. */
   partition: {
     hits: "links",
     colour: "cut",
@@ -126,17 +131,18 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     stopName: "stop-partition",
     actions: ["cut", "heal"],
     guesses: ["0s cut n0 from rest"],
-    make: onNetwork("partition", HEALED, (options, random) => {
+    make: networkFault("partition", HEALED, (options, random) => {
       const { nodes, partitionKinds, isolatedNode } = options;
       const kind = random.pick(partitionKinds);
-      const drawn = partition(kind, nodes, random);
+      // Generated even if unused, so that `isolatedNode` does not shift the random stream.
+      const randomCuts = partition(kind, nodes, random);
       const isFixed = kind === "one" && isolatedNode !== undefined;
-      const cuts = isFixed ? cutOff(nodes, [isolatedNode], "rest") : drawn;
+      const cuts = isFixed ? cutOff(nodes, [isolatedNode], "rest") : randomCuts;
       return [Keyword.of(kind), { cuts }, isolated(cuts)];
     }),
   },
 
-  /** Some nodes are killed, and started again later. */
+  /** Kills some nodes and restarts them later. */
   kill: {
     hits: "nodes",
     colour: "bad",
@@ -154,14 +160,14 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
           const kind = random.pick(killGroups);
           killed = drawTargets(kind, nodes, random);
           for (const name of killed) control.kill(name);
-          return [nameOfTargets(kind), states(killed, () => "killed")];
+          return [targetKindToEdn(kind), states(killed, () => "killed")];
         },
         stop: () => restart(control, killed, nodes),
       };
     },
   },
 
-  /** Some nodes stand still, as under SIGSTOP. */
+  /** Suspends some nodes, as SIGSTOP does. */
   pause: {
     hits: "nodes",
     colour: "cut",
@@ -179,7 +185,7 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
           ["up", "paused"].includes(control.stateOf(name)),
         );
         for (const name of paused) control.pause(name);
-        return [nameOfTargets(kind), states(paused, () => "paused")];
+        return [targetKindToEdn(kind), states(paused, () => "paused")];
       },
       stop() {
         for (const name of nodes) control.resume(name);
@@ -188,7 +194,7 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     }),
   },
 
-  /** Some nodes hear nobody else, or are heard by nobody else. */
+  /** Drops all messages to a group of nodes, or all messages from it. */
   "one-way": {
     hits: "links",
     colour: "cut",
@@ -199,15 +205,15 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     stopName: "stop-one-way",
     actions: ["cut", "heal"],
     guesses: ["0s cut n0 to rest", "0s cut n1 to n0"],
-    make: onNetwork("one-way", HEALED, ({ nodes, oneWayGroups }, random) => {
+    make: networkFault("one-way", HEALED, ({ nodes, oneWayGroups }, random) => {
       const kind = random.pick(oneWayGroups);
-      const effect = random.pick(["deaf", "mute"] as const);
-      const cuts = cutOff(nodes, drawPart(kind, nodes, random), "rest", effect);
-      return [[Keyword.of(effect), Keyword.of(kind)], { cuts }, isolated(cuts)];
+      const direction = random.pick(["deaf", "mute"] as const);
+      const cuts = cutOff(nodes, drawPart(kind, nodes, random), "rest", direction);
+      return [[Keyword.of(direction), Keyword.of(kind)], { cuts }, isolated(cuts)];
     }),
   },
 
-  /** Messages between servers get lost. */
+  /** Drops server messages at random. */
   loss: {
     hits: "messages",
     colour: "loss",
@@ -218,12 +224,12 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     stopName: "stop-loss",
     actions: ["lose", "heal"],
     guesses: ["0s drop n0 to n1", "0s lose 50%"],
-    make: onNetwork("loss", HEALED, ({ lossProbability }) => {
+    make: networkFault("loss", HEALED, ({ lossProbability }) => {
       return [new Float(lossProbability), { lossProbability }, LOSING];
     }),
   },
 
-  /** Messages between servers are delivered twice. */
+  /** Delivers random server messages twice. */
   duplicate: {
     hits: "messages",
     colour: "duplicate",
@@ -234,32 +240,35 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     stopName: "stop-duplicate",
     actions: ["duplicate", "heal"],
     guesses: ["0s duplicate 100%"],
-    make: onNetwork("duplicate", NOT_DUPLICATING, ({ duplicateProbability }) => {
+    make: networkFault("duplicate", NOT_DUPLICATING, ({ duplicateProbability }) => {
       return [new Float(duplicateProbability), { duplicateProbability }, DUPLICATING];
     }),
   },
 };
 
-/** What makes a fault of the network: `draw` gives what is to be done, how, and what was done. */
-function onNetwork(
+/** Builds a network fault. `generate` returns the disturbance and the values of its history entries. */
+function networkFault(
   name: FaultName,
-  ended: Keyword,
-  draw: (options: FaultOptions, random: Random) => readonly [drawn: Edn, Disturbance, done: Edn],
+  endValue: Keyword,
+  generate: (
+    options: FaultOptions,
+    random: Random,
+  ) => readonly [request: Edn, Disturbance, result: Edn],
 ): FaultKind["make"] {
   return ({ network, options }, random) => ({
     start() {
-      const [drawn, disturbance, done] = draw(options, random);
+      const [request, disturbance, result] = generate(options, random);
       network.disturb(name, disturbance);
-      return [drawn, done];
+      return [request, result];
     },
     stop() {
       network.heal(name);
-      return ended;
+      return endValue;
     },
   });
 }
 
-/** `[:isolated {"n1" #{"n2"}}]`, as Jepsen notes by receiver whom it does not hear. */
+/** Jepsen's notation for a partition: `[:isolated {"n1" #{"n2"}}]` means that n1 cannot receive from n2. */
 export function isolated(cuts: Cuts): Edn {
   const receivers = [...cuts].map(
     ([receiver, sources]) => [receiver, new EdnSet([...sources])] as const,
@@ -267,23 +276,23 @@ export function isolated(cuts: Cuts): Edn {
   return [Keyword.of("isolated"), new EdnMap(receivers)];
 }
 
-/** Jepsen has nil for any number of nodes. */
-function nameOfTargets(kind: TargetKind): Edn {
+/** Jepsen writes nil for a random number of nodes. */
+function targetKindToEdn(kind: TargetKind): Edn {
   return kind === "some" ? null : Keyword.of(kind);
 }
 
-/** Starts those of the killed nodes that are still down, and says of all that were named what was done. */
+/** Restarts the `killed` nodes that are still down. Returns the result for every node in `reported`. */
 export async function restart(
   control: NodeControl,
   killed: readonly string[],
-  named: readonly string[] = killed,
+  reported: readonly string[] = killed,
 ): Promise<Edn> {
   const started = new Set(killed.filter((name) => control.stateOf(name) === "down"));
   await Promise.all([...started].map((name) => control.restart(name)));
-  return states(named, (name) => (started.has(name) ? "started" : "already-running"));
+  return states(reported, (name) => (started.has(name) ? "started" : "already-running"));
 }
 
-/** `{"n1" :killed, …}`, as Jepsen notes what was done to each node. */
-export function states(names: readonly string[], stateOf: (name: string) => string): Edn {
-  return new EdnMap(names.map((name) => [name, Keyword.of(stateOf(name))]));
+/** Jepsen's notation for a result per node: `{"n1" :killed, …}`. */
+export function states(names: readonly string[], result: (name: string) => string): Edn {
+  return new EdnMap(names.map((name) => [name, Keyword.of(result(name))]));
 }
