@@ -1,6 +1,6 @@
 /**
- * Reads a history.edn line by line, so that one of gigabytes takes little memory: of a read of a set
- * it keeps what is new in it, and parses only what follows the text of the last one.
+ * Streams a history.edn line by line, so that a file of several gigabytes needs little memory. Each
+ * read of a set is held as a delta, and only the text that differs from the previous read is parsed.
  */
 
 import {
@@ -17,90 +17,115 @@ import { makeCompactReader, ReadBook } from "../history/reads.ts";
 import { ADD_NAMES } from "../workloads/index.ts";
 import { linesOf, type ReadingProgress } from "./text-file.ts";
 
-/** A key for each process: the same for those whose reads are like each other. */
-type NodeOf = (process: number) => number | string;
+/** Maps a process to the node it reads from. Reads from the same node tend to be similar. */
+type NodeForProcess = (process: number) => number | string;
+
+/** Matches an operation up to the opening bracket of its value, and captures the process. */
+const OPERATION_PREFIX = /^\{[^"]*:process (\d+),?\s[^"]*:value \[$/u;
 
 /**
- * The operations of a file, which may end within one if it was cut off. Throws EdnError where it is no
- * EDN, HistoryError where it is no operation.
+ * Reads all operations of a file. With `allowTruncated`, reading stops quietly at the first line that
+ * is not complete EDN. Throws EdnError for invalid EDN and HistoryError for a malformed operation.
  */
 export async function readHistoryFile(
   path: string,
-  nodeOf: NodeOf = (process) => process,
-  isCutOff = false,
+  nodeForProcess: NodeForProcess = (process) => process,
+  allowTruncated = false,
   progress?: ReadingProgress,
 ): Promise<readonly Operation[]> {
-  const { operations, readLine, read } = makeHistoryReader(nodeOf);
-  let lineCount = 0;
-  const rest: string[] = [];
+  const parser = new HistoryParser(nodeForProcess);
+  let parsedLines = 0;
+  const remainder: string[] = [];
   for await (const line of linesOf(path, progress)) {
-    if (rest.length > 0 || !isWhole(() => readLine(line), lineCount + 1)) rest.push(line);
-    else lineCount++;
+    if (remainder.length === 0 && parser.tryParseLine(line, parsedLines + 1)) parsedLines++;
+    else remainder.push(line);
   }
-  // From here on the file is no EDN, and this says where; or it has operations over several lines.
-  if (!isCutOff) read("\n".repeat(lineCount) + rest.join("\n"));
-  return operations;
+  // The remainder is either invalid EDN or has operations that span lines, so parse it as a whole.
+  // The padding keeps the line numbers in errors correct.
+  if (!allowTruncated) parser.parseText("\n".repeat(parsedLines) + remainder.join("\n"));
+  return parser.operations;
 }
 
-/** Whether a line could be read by itself. */
-function isWhole(readLine: () => void, number: number): boolean {
-  try {
-    readLine();
-    return true;
-  } catch (error) {
-    if (error instanceof EdnError) return false;
-    if (error instanceof NoOperation) error.message = `line ${number}: ${error.message}`;
-    throw error;
-  }
-}
+class HistoryParser {
+  readonly operations: Operation[] = [];
+  readonly #nodeForProcess: NodeForProcess;
+  readonly #book = new ReadBook();
+  readonly #decodeDelta = makeCompactReader(this.#book);
+  /** Parses a long list incrementally, reusing the prefix it shares with the node's previous one. */
+  readonly #parseList = makeListReader<number | string>(/^[\s,]+/u, (items) =>
+    readEdn(`[${items}]`),
+  );
+  /** True for a set workload. Undefined until an operation reveals the kind of workload. */
+  #isSet: boolean | undefined;
 
-/** The start of a read of one process. */
-const HEAD = /^\{[^"]*:process (\d+),?\s[^"]*:value \[$/u;
-
-function makeHistoryReader(nodeOf: NodeOf) {
-  const operations: Operation[] = [];
-  const book = new ReadBook();
-  const compact = makeCompactReader(book);
-  const readList = makeListReader<number | string>(/^[\s,]+/u, (items) => readEdn(`[${items}]`));
-  /** Whether it is a set that is read: its clients add values. Undefined before that is known. */
-  let isSet: boolean | undefined;
-
-  function readLine(line: string): void {
-    const long = readList(line, sourceOf);
-    // Nothing of a line is taken that cannot be read to its end.
-    if (long === undefined) [...readAllEdn(line)].forEach(takeForm);
-    else take({ ...toOperation(readEdn(long.short), operations.length), value: long.list });
+  constructor(nodeForProcess: NodeForProcess) {
+    this.#nodeForProcess = nodeForProcess;
   }
 
-  function read(text: string): void {
-    for (const form of readAllEdn(text)) takeForm(form);
+  /** Returns false, and adds no operations, if the line is not complete EDN on its own. */
+  tryParseLine(line: string, lineNumber: number): boolean {
+    try {
+      this.#parseLine(line);
+      return true;
+    } catch (error) {
+      if (error instanceof EdnError) return false;
+      if (error instanceof NoOperation) error.message = `line ${lineNumber}: ${error.message}`;
+      throw error;
+    }
   }
 
-  function takeForm(form: Edn): void {
-    for (const item of itemsOf(form) ?? [form]) take(toOperation(item, operations.length));
+  parseText(text: string): void {
+    for (const form of readAllEdn(text)) this.#addForm(form);
   }
 
-  function take(operation: Operation): void {
-    const { process, f, value } = operation;
-    operations.push(isSet ? kept(operation) : operation);
-    const isCompact = value instanceof Tagged;
-    if (isSet !== undefined || typeof process !== "number" || (f === "read" && !isCompact)) return;
-    isSet = isCompact || ADD_NAMES.has(f);
-    // Also the reads that came before that was known.
-    if (isSet) for (const [index, early] of operations.entries()) operations[index] = kept(early);
+  #parseLine(line: string): void {
+    const parsed = this.#parseList(line, (prefix) => this.#nodeForPrefix(prefix));
+    if (parsed === undefined) {
+      // Parse the whole line first, so that a syntax error leaves no operations behind.
+      const forms = [...readAllEdn(line)];
+      for (const form of forms) this.#addForm(form);
+    } else {
+      const operation = toOperation(readEdn(parsed.short), this.operations.length);
+      this.#add({ ...operation, value: parsed.list });
+    }
   }
 
-  function kept(operation: Operation): Operation {
+  #nodeForPrefix(prefix: string): number | string | undefined {
+    const [, process] = OPERATION_PREFIX.exec(prefix) ?? [];
+    return process === undefined ? undefined : this.#nodeForProcess(Number(process));
+  }
+
+  /** A top-level form is one operation or a collection of them. */
+  #addForm(form: Edn): void {
+    for (const item of itemsOf(form) ?? [form]) {
+      this.#add(toOperation(item, this.operations.length));
+    }
+  }
+
+  #add(operation: Operation): void {
+    this.operations.push(this.#isSet ? this.#toDelta(operation) : operation);
+    if (this.#isSet !== undefined) return;
+    this.#isSet = detectSetWorkload(operation);
+    if (!this.#isSet) return;
+    // Convert the reads that were parsed before the workload was known.
+    for (const [index, earlier] of this.operations.entries()) {
+      this.operations[index] = this.#toDelta(earlier);
+    }
+  }
+
+  #toDelta(operation: Operation): Operation {
     const { process, value, index } = operation;
-    const read = compact(value, index);
+    const read = this.#decodeDelta(value, index);
     if (read !== undefined) return { ...operation, value: null, read };
-    return typeof process === "number" ? inShort(operation, nodeOf(process), book) : operation;
+    if (typeof process !== "number") return operation;
+    return inShort(operation, this.#nodeForProcess(process), this.#book);
   }
+}
 
-  function sourceOf(head: string): number | string | undefined {
-    const [, process] = HEAD.exec(head) ?? [];
-    return process === undefined ? undefined : nodeOf(Number(process));
-  }
-
-  return { operations, readLine, read };
+/** Returns undefined for nemesis entries and plain reads, which occur in other workloads too. */
+function detectSetWorkload({ process, f, value }: Operation): boolean | undefined {
+  if (typeof process !== "number") return undefined;
+  const isCompactRead = value instanceof Tagged;
+  if (isCompactRead) return true;
+  return f === "read" ? undefined : ADD_NAMES.has(f);
 }

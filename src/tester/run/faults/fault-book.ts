@@ -1,6 +1,6 @@
 /**
- * The faults of a history: nemesis and scenario note the start and the end of each with two
- * entries. The first says what is to be done, the second what was done.
+ * Reconstructs faults from a history. The nemesis and the scenario player record each start and each
+ * stop as two entries: first the request, then the result.
  */
 
 import { compareNames } from "../../../node/names.ts";
@@ -20,38 +20,49 @@ import { FAULT_KINDS, FAULTS, type FaultKind, type FaultLook, type FaultName } f
 import { ASK } from "./scenario.ts";
 import { DROP, SCENARIO_FAULTS } from "./scenario-player.ts";
 
-/** One fault of a run, as plain JSON. Times are since the first operation. */
+/** One fault, as plain JSON. Times are in milliseconds since the start of the history. */
 export interface FaultRecord extends FaultLook {
   readonly kind: FaultName;
-  /** "majorities-ring", "one", "20 %": which of its kind. */
+  /** The variant or parameter of the fault, such as "majorities-ring", "one" or "20%". */
   readonly detail: string;
-  /** What is true while it lasts, such as "20 % of …"; of nodes, what they are. */
+  /** Describes the fault while it is active. See `FaultKind.effect`. */
   readonly effect: string;
   readonly startMs: number;
-  /** Null if it lasted till the end. */
+  /** Null if the fault was still active when the history ended. */
   readonly endMs: number | null;
   /** The nodes that were killed or paused. */
   readonly nodes: readonly string[];
-  /** By receiver, the nodes that it did not hear. */
+  /** For each receiver, the nodes whose messages it could not receive. */
   readonly cuts: readonly (readonly [receiver: string, sources: readonly string[]])[];
 }
 
-type Open = { -readonly [Key in keyof FaultRecord]: FaultRecord[Key] };
+/** Totals over all faults of one kind. */
+export interface FaultSum {
+  readonly name: FaultName;
+  /** Number of times the fault started. */
+  readonly count: number;
+  /** Total time during which at least one such fault was active. */
+  readonly durationMs: number;
+  /** The affected nodes, sorted. Empty for faults that affect all messages. */
+  readonly nodes: readonly string[];
+}
 
-/** The names with which a history begins and ends faults of a kind; those without an end are over at once. */
-interface Entries
+type MutableFault = { -readonly [Key in keyof FaultRecord]: FaultRecord[Key] };
+
+/** The `:f` names that start and stop a fault. A fault without a `stopName` is instantaneous. */
+interface EntryType
   extends Pick<FaultKind, "startName">, Partial<Pick<FaultKind, "stopName" | "effect">> {
   readonly kind: FaultName;
 }
 
-const ENTRIES: readonly Entries[] = [
+const ENTRY_TYPES: readonly EntryType[] = [
   ...FAULTS.map((kind) => ({ ...FAULT_KINDS[kind], kind })),
   ...Object.values(SCENARIO_FAULTS),
   { startName: DROP, kind: "loss", effect: () => "a message is dropped" },
 ];
 
-/** What the history says where a scenario did nothing, since there was nothing to do. */
-const IDLE: ReadonlySet<string> = new Set([
+/** Results which mean that an action had no effect. */
+const NO_OP_RESULTS: ReadonlySet<string> = new Set([
   "already-down",
   "already-paused",
   "already-running",
@@ -61,92 +72,118 @@ const IDLE: ReadonlySet<string> = new Set([
   "starting",
 ]);
 
-/** Sorted by start, without those that hit nothing, such as a kill of nobody. */
+/** Returns the faults ordered by start time, omitting those with no effect, such as a kill of no nodes. */
 export function faultsIn(history: readonly Operation[]): readonly FaultRecord[] {
-  const faults: Open[] = [];
-  /** The faults that are on, with the names of their starts. */
-  const lasting = new Map<Open, string>();
-  /** The first of the two entries of a start, by name. */
-  const asked = new Map<string, Edn>();
-  /** When somebody began to start or to resume a node. */
-  const endsMs = new Map<string, number>();
-
-  function begunBy(startName: string): readonly Open[] {
-    return [...lasting.keys()].filter((fault) => lasting.get(fault) === startName);
-  }
-
-  function end(fault: Open, endMs: number): void {
-    fault.endMs = endMs;
-    lasting.delete(fault);
-  }
-
-  /** Ends the faults of these nodes that began before then; the others of a group keep theirs. */
-  function free(startName: string, names: readonly string[], endMs: number): void {
-    for (const fault of begunBy(startName).filter(({ startMs }) => startMs <= endMs)) {
-      const freed = fault.nodes.filter((name) => names.includes(name));
-      const held = fault.nodes.filter((name) => !names.includes(name));
-      if (held.length === 0) end(fault, endMs);
-      else if (freed.length > 0) {
-        fault.nodes = held;
-        faults.push({ ...fault, nodes: freed, endMs });
-      }
-    }
-  }
-
+  const tracker = new FaultTracker();
   for (const { process, f, value, timeNs } of history) {
-    if (process !== "nemesis") continue;
-    const entries = ENTRIES.find(({ startName, stopName }) => f === startName || f === stopName);
-    if (entries === undefined) continue;
-    const { startName, kind } = entries;
-    const timeMs = timeNs / 1e6;
-    if (f === startName && !asked.has(f)) asked.set(f, value);
-    else if (f === startName) {
-      const fault = faultOf(entries, asked.get(f) ?? null, value, timeMs);
-      asked.delete(f);
-      if (!IDLE.has(wordsOf(value))) faults.push(fault);
-      if (fault.endMs === null) lasting.set(fault, startName);
-      // The new process is not paused.
-      if (kind === "kill") free(FAULT_KINDS.pause.startName, fault.nodes, timeMs);
-    } else if (FAULT_KINDS[kind].hits !== "nodes") {
-      for (const fault of begunBy(startName)) end(fault, timeMs);
-    } else if (value instanceof EdnMap) {
-      const beganMs = (name: string): number => endsMs.get(`${f} ${name}`) ?? timeMs;
-      for (const [endMs, names] of Map.groupBy(actedOn(value), beganMs)) {
-        free(startName, names, endMs);
-      }
-    } else {
-      const all = begunBy(startName).flatMap(({ nodes }) => nodes);
-      for (const name of itemsOf(value)?.map(wordsOf) ?? all) endsMs.set(`${f} ${name}`, timeMs);
-    }
+    if (process === "nemesis") tracker.add(f, value, timeNs / 1e6);
   }
-  return faults.filter(hasEffect).toSorted((one, other) => one.startMs - other.startMs);
+  return tracker.faults.filter(hasEffect).toSorted((a, b) => a.startMs - b.startMs);
 }
 
-/** `asked` is what was to be done, and `done` what was done, at that time. */
-function faultOf(entries: Entries, asked: Edn, done: Edn, startMs: number): Open {
-  const { kind, stopName } = entries;
+/** Pairs up start and stop entries, which must be added in history order. */
+class FaultTracker {
+  readonly faults: MutableFault[] = [];
+  /** Active faults, each with the `:f` that started it. */
+  readonly #active = new Map<MutableFault, string>();
+  /** Start requests that are waiting for their result entry, keyed by `:f`. */
+  readonly #startRequests = new Map<string, Edn>();
+  /** When a node's restart or resume was last requested, keyed by `${f} ${node}`. */
+  readonly #stopRequestedMs = new Map<string, number>();
+
+  add(f: string, value: Edn, timeMs: number): void {
+    const type = ENTRY_TYPES.find(({ startName, stopName }) => f === startName || f === stopName);
+    if (type === undefined) return;
+    if (f === type.startName) {
+      this.#addStart(type, value, timeMs);
+    } else if (FAULT_KINDS[type.kind].hits === "nodes") {
+      this.#addNodeStop(type.startName, f, value, timeMs);
+    } else {
+      for (const fault of this.#startedBy(type.startName)) this.#end(fault, timeMs);
+    }
+  }
+
+  #addStart(type: EntryType, value: Edn, timeMs: number): void {
+    const { startName, kind } = type;
+    const request = this.#startRequests.get(startName);
+    if (request === undefined) {
+      this.#startRequests.set(startName, value);
+      return;
+    }
+    this.#startRequests.delete(startName);
+    const fault = makeFault(type, request, value, timeMs);
+    if (!NO_OP_RESULTS.has(formatValue(value))) this.faults.push(fault);
+    if (fault.endMs === null) this.#active.set(fault, startName);
+    // Killing a paused node ends the pause, because its next incarnation starts unpaused.
+    if (kind === "kill") this.#release(FAULT_KINDS.pause.startName, fault.nodes, timeMs);
+  }
+
+  /** A node fault ends at the time of the stop request, but only the result lists the affected nodes. */
+  #addNodeStop(startName: string, f: string, value: Edn, timeMs: number): void {
+    if (value instanceof EdnMap) {
+      const byRequestTime = Map.groupBy(
+        affectedNodes(value),
+        (node) => this.#stopRequestedMs.get(`${f} ${node}`) ?? timeMs,
+      );
+      for (const [endMs, nodes] of byRequestTime) this.#release(startName, nodes, endMs);
+    } else {
+      const allNodes = this.#startedBy(startName).flatMap(({ nodes }) => nodes);
+      for (const node of itemsOf(value)?.map(formatValue) ?? allNodes) {
+        this.#stopRequestedMs.set(`${f} ${node}`, timeMs);
+      }
+    }
+  }
+
+  /** Ends, for these nodes, the faults begun by `endMs`. A fault that also covers other nodes is split. */
+  #release(startName: string, nodes: readonly string[], endMs: number): void {
+    for (const fault of this.#startedBy(startName).filter(({ startMs }) => startMs <= endMs)) {
+      const released = fault.nodes.filter((node) => nodes.includes(node));
+      const remaining = fault.nodes.filter((node) => !nodes.includes(node));
+      if (remaining.length === 0) {
+        this.#end(fault, endMs);
+      } else if (released.length > 0) {
+        fault.nodes = remaining;
+        this.faults.push({ ...fault, nodes: released, endMs });
+      }
+    }
+  }
+
+  #startedBy(startName: string): readonly MutableFault[] {
+    return [...this.#active.keys()].filter((fault) => this.#active.get(fault) === startName);
+  }
+
+  #end(fault: MutableFault, endMs: number): void {
+    fault.endMs = endMs;
+    this.#active.delete(fault);
+  }
+}
+
+function makeFault(type: EntryType, request: Edn, result: Edn, startMs: number): MutableFault {
+  const { kind, stopName } = type;
   const { hits, colour, mark, effect } = FAULT_KINDS[kind];
-  const detail = wordsOf(asked);
-  const cuts = isVector(done) ? done[1] : undefined;
+  const detail = formatValue(request);
+  const cuts = isVector(result) ? result[1] : undefined;
   return {
     kind,
     hits,
     colour,
     mark,
     detail,
-    effect: (entries.effect ?? effect)(detail),
+    effect: (type.effect ?? effect)(detail),
     startMs,
     endMs: stopName === undefined ? startMs : null,
-    nodes: done instanceof EdnMap ? actedOn(done) : [],
+    nodes: result instanceof EdnMap ? affectedNodes(result) : [],
     cuts: (cuts instanceof EdnMap ? cuts.entries : []).map(([receiver, sources]) => {
-      return [wordsOf(receiver), (itemsOf(sources) ?? []).map(wordsOf)];
+      return [formatValue(receiver), (itemsOf(sources) ?? []).map(formatValue)];
     }),
   };
 }
 
-/** The nodes to which something was done: n1 in `{"n1" :killed, "n2" :already-down}`. */
-function actedOn({ entries }: EdnMap): readonly string[] {
-  return entries.filter(([, state]) => !IDLE.has(wordsOf(state))).map(([node]) => wordsOf(node));
+/** The nodes that an action changed: only n1 in `{"n1" :killed, "n2" :already-down}`. */
+function affectedNodes({ entries }: EdnMap): readonly string[] {
+  return entries
+    .filter(([, result]) => !NO_OP_RESULTS.has(formatValue(result)))
+    .map(([node]) => formatValue(node));
 }
 
 function hasEffect({ hits, nodes, cuts }: FaultRecord): boolean {
@@ -154,60 +191,71 @@ function hasEffect({ hits, nodes, cuts }: FaultRecord): boolean {
   return hits === "messages" || cuts.some(([, sources]) => sources.length > 0);
 }
 
-/** `[:deaf :one]` becomes "deaf, one", 0.2 becomes "20 %". */
-function wordsOf(value: Edn): string {
+/** `[:deaf :one]` becomes "deaf, one", and 0.2 becomes "20%". */
+function formatValue(value: Edn): string {
   if (value instanceof Keyword) return value.name;
   if (typeof value === "string") return value;
   if (value instanceof Float) return `${Math.round(value.value * 100)}%`;
-  if (isVector(value)) return value.map(wordsOf).join(", ");
+  if (isVector(value)) return value.map(formatValue).join(", ");
   return value === null ? "" : writeEdn(value);
 }
 
-export interface FaultSum {
-  readonly name: FaultName;
-  /** How often it began. */
-  readonly count: number;
-  /** How long it lasted in all; for faults of nodes, how long at least one was hit. */
-  readonly durationMs: number;
-  /** The nodes that were hit, sorted; none where a fault hits all messages. */
-  readonly nodes: readonly string[];
-}
-
-/** Undefined if no fault was asked for. */
+/** Returns one total per kind of fault that occurred, or undefined if no faults were requested. */
 export function faultSumsOf(
   history: readonly Operation[],
   faults: readonly FaultRecord[],
 ): readonly FaultSum[] | undefined {
   if (history.every((entry) => isByClient(entry) || entry.f === ASK)) return undefined;
-  const endMs = (history.at(-1)?.timeNs ?? 0) / 1e6;
+  const historyEndMs = (history.at(-1)?.timeNs ?? 0) / 1e6;
   const byKind = Map.groupBy(faults, ({ kind }) => kind);
   return FAULTS.flatMap((name) => {
-    const same = byKind.get(name);
-    return same === undefined ? [] : [sumOf(name, same, endMs)];
+    const group = byKind.get(name);
+    return group === undefined ? [] : [totalForKind(name, group, historyEndMs)];
   });
 }
 
-/** `faults` are in the order of their start. */
-function sumOf(name: FaultName, faults: readonly FaultRecord[], lastMs: number): FaultSum {
-  let [durationMs, untilMs] = [0, 0];
-  for (const { startMs, endMs } of faults) {
-    const end = endMs ?? lastMs;
-    durationMs += Math.max(0, end - Math.max(startMs, untilMs));
-    untilMs = Math.max(untilMs, end);
+/** `faults` must be ordered by start time. Overlapping intervals are counted once. */
+function totalForKind(
+  name: FaultName,
+  faults: readonly FaultRecord[],
+  historyEndMs: number,
+): FaultSum {
+  let durationMs = 0;
+  let coveredUntilMs = 0;
+  for (const fault of faults) {
+    const endMs = fault.endMs ?? historyEndMs;
+    durationMs += Math.max(0, endMs - Math.max(fault.startMs, coveredUntilMs));
+    coveredUntilMs = Math.max(coveredUntilMs, endMs);
   }
-  const nodes = new Set(faults.flatMap(({ nodes, cuts }) => [...nodes, ...isolatedBy(cuts)]));
+  const nodes = new Set(faults.flatMap(({ nodes, cuts }) => [...nodes, ...isolatedNodes(cuts)]));
   return {
     name,
-    // Nodes that were hit together may be free again at different times.
+    // A fault is split into several records if its nodes recover at different times.
     count: new Set(faults.map(({ startMs }) => startMs)).size,
     durationMs: Math.round(durationMs),
     nodes: [...nodes].toSorted(compareNames),
   };
 }
 
-/** As it stands in results.edn. */
-export function faultSumsToEdn(faults: readonly FaultSum[], counts?: FaultCounts): EdnMap {
-  const sums = faults.map(({ name, count, durationMs, nodes }) => [
+/**
+ * The nodes that a partition is attributed to: those that lost more than half as many links as the
+ * worst-affected node. Isolating one node thus affects only that node, while a majority/minority split
+ * affects both sides.
+ */
+function isolatedNodes(cuts: FaultRecord["cuts"]): readonly string[] {
+  const lostLinks = new Map<string, number>();
+  for (const [receiver, sources] of cuts) {
+    for (const node of sources.flatMap((source) => [receiver, source])) {
+      lostLinks.set(node, (lostLinks.get(node) ?? 0) + 1);
+    }
+  }
+  const maxLost = Math.max(...lostLinks.values());
+  return [...lostLinks].filter(([, lost]) => lost > maxLost / 2).map(([node]) => node);
+}
+
+/** `:nemesis` in the `:eddy` section of results.edn. */
+export function faultSumsToEdn(totals: readonly FaultSum[], counts?: FaultCounts): EdnMap {
+  const entries = totals.map(({ name, count, durationMs, nodes }) => [
     name,
     ednMap({
       count,
@@ -216,23 +264,8 @@ export function faultSumsToEdn(faults: readonly FaultSum[], counts?: FaultCounts
     }),
   ]);
   return ednMap({
-    faults: ednMap(Object.fromEntries(sums)),
+    faults: ednMap(Object.fromEntries(entries)),
     "dropped-count": counts?.dropped,
     "doubled-count": counts?.doubled,
   });
-}
-
-/**
- * The nodes that a cut hit: those that lost more than half as many links as the one that lost most. So
- * it is only the one that is cut from all others, but both sides where a majority is cut from the rest.
- */
-function isolatedBy(cuts: FaultRecord["cuts"]): readonly string[] {
-  const links = new Map<string, number>();
-  for (const [receiver, sources] of cuts) {
-    for (const name of sources.flatMap((source) => [receiver, source])) {
-      links.set(name, (links.get(name) ?? 0) + 1);
-    }
-  }
-  const most = Math.max(...links.values());
-  return [...links].filter(([, lost]) => lost > most / 2).map(([name]) => name);
 }

@@ -1,77 +1,110 @@
 /**
- * The nemesis: starts and ends faults. Each kind of fault alternates between its start and
- * its end, at intervals drawn uniformly from 0 to twice the nemesis interval, the first start at
- * once, from a generator of its own; so kinds overlap in every combination. As in Maelstrom, it does
- * one thing at a time, and `pause` and `kill` share one schedule (jepsen.nemesis.combined): each of
- * its turns starts or ends the one or the other.
+ * The nemesis injects faults at random. Each kind of fault starts immediately and then alternates
+ * between stopping and starting, at intervals uniformly distributed between 0 and twice the nemesis
+ * interval. Each schedule has its own random stream, so faults overlap in every combination.
+ *
+ * As in Maelstrom (jepsen.nemesis.combined), the nemesis does one thing at a time, and `pause` and
+ * `kill` share a schedule: each turn toggles one of the two.
  */
 
 import { Keyword } from "../../history/edn.ts";
-import { type FaultContext, FAULT_KINDS, FAULTS, type FaultName } from "./kinds.ts";
+import {
+  FAULT_KINDS,
+  FAULTS,
+  type Fault,
+  type FaultContext,
+  type FaultKind,
+  type FaultName,
+} from "./kinds.ts";
 import { Random } from "../random.ts";
 
-/** Maelstrom's schedules. They end first, as there. */
-const MAELSTROMS: readonly (readonly FaultName[])[] = [["partition"], ["pause", "kill"]];
+const MAELSTROM_GROUPS: readonly (readonly FaultName[])[] = [["partition"], ["pause", "kill"]];
 
-/** All schedules, in the order in which they end. Each fault that Maelstrom lacks has its own. */
-const SCHEDULES: readonly (readonly FaultName[])[] = [
-  ...MAELSTROMS,
-  ...FAULTS.filter((name) => !MAELSTROMS.flat().includes(name)).map((name) => [name]),
+/**
+ * The faults that share a schedule, in the order in which they are stopped at the end of a test.
+ * Maelstrom's come first, in its order. Every other fault has a schedule to itself.
+ */
+const SCHEDULE_GROUPS: readonly (readonly FaultName[])[] = [
+  ...MAELSTROM_GROUPS,
+  ...FAULTS.filter((name) => !MAELSTROM_GROUPS.flat().includes(name)).map((name) => [name]),
 ];
 
-export type Nemesis = ReturnType<typeof makeNemesis>;
+export interface Nemesis {
+  /** When the next turn is due. Infinity during a turn, or if no faults are enabled. */
+  readonly nextMs: number;
+  readonly isBusy: boolean;
+  /** Starts or stops the next fault. Resolves once the change has taken effect. */
+  turn(): Promise<void>;
+  /** Stops every fault in sequence, even inactive ones, as Jepsen does. */
+  end(): Promise<void>;
+}
 
-export function makeNemesis(context: FaultContext) {
+interface Schedule {
+  readonly random: Random;
+  readonly faults: readonly ScheduledFault[];
+  nextMs: number;
+}
+
+interface ScheduledFault {
+  readonly kind: FaultKind;
+  readonly fault: Fault;
+  isActive: boolean;
+}
+
+export function makeNemesis(context: FaultContext): Nemesis {
   const { clock, options, record } = context;
-  const schedules = SCHEDULES.map((names) => names.filter((name) => options.faults.includes(name)))
-    .filter(({ length }) => length > 0)
-    .map((names) => {
-      const random = new Random(options.seed, `fault ${names.join(" ")}`);
-      const faults = names.map((name) => {
-        const kind = FAULT_KINDS[name];
-        return { ...kind, ...kind.make(context, random), isOn: false };
-      });
-      return { random, faults, nextMs: clock.now() };
-    });
-  type Alternating = (typeof schedules)[number]["faults"][number];
+  const schedules = SCHEDULE_GROUPS.flatMap((group) => {
+    const enabled = group.filter((name) => options.faults.includes(name));
+    return enabled.length === 0 ? [] : [makeSchedule(enabled, context)];
+  });
   let isBusy = false;
 
-  const next = () => schedules.toSorted((one, other) => one.nextMs - other.nextMs)[0];
-
-  function start(fault: Alternating): void {
-    fault.isOn = true;
-    for (const value of fault.start()) record(fault.startName, value);
+  function nextSchedule(): Schedule | undefined {
+    return schedules.toSorted((a, b) => a.nextMs - b.nextMs)[0];
   }
 
-  async function stop(fault: Alternating): Promise<void> {
-    fault.isOn = false;
-    record(fault.stopName, fault.hits === "nodes" ? Keyword.of("all") : null);
-    record(fault.stopName, await fault.stop());
+  function start(scheduled: ScheduledFault): void {
+    const { kind, fault } = scheduled;
+    scheduled.isActive = true;
+    for (const value of fault.start()) record(kind.startName, value);
+  }
+
+  async function stop(scheduled: ScheduledFault): Promise<void> {
+    const { kind, fault } = scheduled;
+    scheduled.isActive = false;
+    record(kind.stopName, kind.hits === "nodes" ? Keyword.of("all") : null);
+    record(kind.stopName, await fault.stop());
   }
 
   return {
-    /** When the next fault starts or ends; Infinity while it is busy with one, or if there is none. */
-    get nextMs(): number {
-      return isBusy ? Infinity : (next()?.nextMs ?? Infinity);
+    get nextMs() {
+      return isBusy ? Infinity : (nextSchedule()?.nextMs ?? Infinity);
     },
-    get isBusy(): boolean {
+    get isBusy() {
       return isBusy;
     },
-    /** Starts or ends the fault that is next; done when that is done. */
-    async turn(): Promise<void> {
-      const schedule = next();
+    async turn() {
+      const schedule = nextSchedule();
       if (schedule === undefined) return;
       isBusy = true;
       const { random, faults } = schedule;
       schedule.nextMs = clock.now() + random.float() * 2 * options.nemesisIntervalSeconds * 1000;
-      const fault = faults.length > 1 ? random.pick(faults) : faults[0];
-      if (fault?.isOn) await stop(fault);
-      else if (fault !== undefined) start(fault);
+      const scheduled = faults.length > 1 ? random.pick(faults) : faults[0];
+      if (scheduled?.isActive) await stop(scheduled);
+      else if (scheduled !== undefined) start(scheduled);
       isBusy = false;
     },
-    /** Ends all faults, one after the other, whether they are on or not: so does Jepsen. */
-    async end(): Promise<void> {
-      for (const { faults } of schedules) for (const fault of faults) await stop(fault);
+    async end() {
+      for (const scheduled of schedules.flatMap(({ faults }) => faults)) await stop(scheduled);
     },
   };
+}
+
+function makeSchedule(names: readonly FaultName[], context: FaultContext): Schedule {
+  const random = new Random(context.options.seed, `fault ${names.join(" ")}`);
+  const faults = names.map((name) => {
+    const kind = FAULT_KINDS[name];
+    return { kind, fault: kind.make(context, random), isActive: false };
+  });
+  return { random, faults, nextMs: context.clock.now() };
 }

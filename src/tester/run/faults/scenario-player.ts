@@ -1,13 +1,11 @@
 /**
- * Carries out a scenario: each step at its time, whatever the load and the nemesis do. It draws
- * nothing and takes no turn of the load's workers. So until its first step a run is the same as
- * without it.
+ * Runs each step of a scenario at its scheduled time, independently of the workload and the nemesis.
+ * It uses no randomness and none of the workload's workers, so a run is unaffected until the first step.
  *
- * In the history its kills, restarts, pauses and resumes look like those of the nemesis. They act on
- * the state of a node: a restart also starts a node that the nemesis killed, and the nemesis may start
- * one that the scenario killed. A step that finds nothing to do, such as a kill of a node that is down,
- * says so in the history. What it does to the network has names of its own there: a heal of the
- * scenario leaves the partitions of the nemesis as they are, and the other way round.
+ * Kills, restarts, pauses and resumes are recorded like those of the nemesis and act on the same node
+ * state: a scenario can restart a node that the nemesis killed, and vice versa. A step with no effect,
+ * such as killing a node that is already down, is recorded as such. Network faults are tracked
+ * separately: a scenario's heal does not end the nemesis's partitions, nor the reverse.
  */
 
 import { Float, Keyword, type Edn } from "../../history/edn.ts";
@@ -26,178 +24,206 @@ import {
   type FaultContext,
   type FaultKind,
   type FaultName,
+  type NodeControl,
 } from "./kinds.ts";
 import { cutOff } from "./groups.ts";
-import { formatAction, type ScenarioAction } from "./scenario.ts";
+import { formatAction, type DropAction, type ScenarioAction } from "./scenario.ts";
+
+type NetworkAction = "cut" | "lose" | "duplicate";
 
 interface NetworkFault extends Pick<FaultKind, "startName" | "stopName"> {
   readonly kind: FaultName;
-  /** What the history says when it has ended. */
-  readonly ended: Keyword;
+  /** The value recorded in the history when the fault ends. */
+  readonly endValue: Keyword;
 }
 
-/** What the history calls the start and the end of what a scenario does to the network. */
-export const SCENARIO_FAULTS: Readonly<Record<"cut" | "lose" | "duplicate", NetworkFault>> = {
-  cut: { startName: "start-cut", stopName: "stop-cut", kind: "partition", ended: HEALED },
+/** The history entries for a scenario's network faults. */
+export const SCENARIO_FAULTS: Readonly<Record<NetworkAction, NetworkFault>> = {
+  cut: { startName: "start-cut", stopName: "stop-cut", kind: "partition", endValue: HEALED },
   lose: {
     startName: "start-scenario-loss",
     stopName: "stop-scenario-loss",
     kind: "loss",
-    ended: HEALED,
+    endValue: HEALED,
   },
   duplicate: {
     startName: "start-scenario-duplicate",
     stopName: "stop-scenario-duplicate",
     kind: "duplicate",
-    ended: NOT_DUPLICATING,
+    endValue: NOT_DUPLICATING,
   },
 };
 
-/** What the history calls the loss of one message. */
+/** The `:f` of the history entries for a single dropped message. */
 export const DROP = "drop";
 
-export function playScenario(context: FaultContext, adds: RunnableWorkload["adds"]) {
-  const { clock, network, control, record, failed } = context;
-  const { nodes, scenario } = context.options;
-  const { kill, pause } = FAULT_KINDS;
-  /** What is done to the network, by its name there. */
-  const disturbances = new Map<string, keyof typeof SCENARIO_FAULTS>();
-  /** Each ends the search for a message to drop, and notes what became of it. */
-  const drops = new Set<(state: string) => void>();
+/** `adds` describes the workload's request for adding a value, which `broadcast` steps send. */
+export function playScenario(
+  context: FaultContext,
+  adds: RunnableWorkload["adds"],
+): ScenarioPlayer {
+  return new ScenarioPlayer(context, adds);
+}
 
-  async function play(step: ScenarioAction, index: number): Promise<void> {
-    const name = `scenario ${index}`;
-    const cut = (cuts: Cuts): void =>
-      hitNetwork("cut", name, { cuts }, formatAction(step), isolated(cuts));
+export class ScenarioPlayer {
+  readonly #context: FaultContext;
+  readonly #adds: RunnableWorkload["adds"];
+  /** Active network faults, keyed by the id they are registered under in the network. */
+  readonly #networkFaults = new Map<string, NetworkAction>();
+  /** `drop` steps that are still waiting for their message, keyed likewise. */
+  readonly #pendingDrops = new Map<string, DropAction>();
+
+  constructor(context: FaultContext, adds: RunnableWorkload["adds"]) {
+    this.#context = context;
+    this.#adds = adds;
+  }
+
+  /** Runs the steps, with times measured from now. Resolves when all of them have completed. */
+  async play(): Promise<void> {
+    const { clock, options, failed } = this.#context;
+    const startMs = clock.now();
+    await Promise.all(
+      options.scenario.map(async (step, index) => {
+        await reached(clock, startMs + step.atMs);
+        await this.#runStep(step, `scenario ${index}`).catch(failed);
+      }),
+    );
+  }
+
+  /** Heals the network, resumes paused nodes and restarts killed ones. */
+  async end(): Promise<void> {
+    const { control, options } = this.#context;
+    if (this.#networkFaults.size > 0) this.#heal();
+    for (const [id, drop] of this.#pendingDrops) this.#finishDrop(id, drop, "no-message");
+    const paused = options.nodes.filter((node) => control.stateOf(node) === "paused");
+    if (paused.length > 0) this.#applyToNodes(FAULT_KINDS.pause.stopName, paused, resumeNode);
+    const down = options.nodes.filter((node) => control.stateOf(node) === "down");
+    if (down.length > 0) await this.#restart(down);
+  }
+
+  /** Cuts and drops accumulate, so each has its own `id`. A new loss rate replaces the previous one. */
+  async #runStep(step: ScenarioAction, id: string): Promise<void> {
+    const { nodes } = this.#context.options;
+    const { kill, pause } = FAULT_KINDS;
     switch (step.action) {
       case "cut":
-        return cut(cutOff(nodes, step.nodes, step.from));
+        return this.#cut(id, step, cutOff(nodes, step.nodes, step.from));
       case "cut-one-way":
-        return cut(cutOff(nodes, step.nodes, step.to, "mute"));
+        return this.#cut(id, step, cutOff(nodes, step.nodes, step.to, "mute"));
       case "isolate":
-        return cut(cutOff(nodes, step.nodes, nodes));
-      case "drop": {
-        const { src, dest, picked } = step;
-        let count = 0;
-        const isPicked = ({ content }: Packet): boolean =>
-          picked === undefined || (content["type"] === picked.type && ++count === picked.count);
-        const end = (state: string): void => {
-          drops.delete(end);
-          network.heal(name);
-          // It is told when the message is lost, and then that was the next one.
-          note(DROP, formatAction({ action: "drop", src, dest }), Keyword.of(state));
-        };
-        drops.add(end);
-        const way = `${src}>${dest}`;
-        return network.disturb(name, {
-          lossProbability: 1,
-          way,
-          isPicked,
-          lost: () => end("dropped"),
-        });
-      }
-      case "lose": {
-        const effect = { lossProbability: step.probability };
-        return hitNetwork("lose", "scenario lose", effect, new Float(step.probability), LOSING);
-      }
+        return this.#cut(id, step, cutOff(nodes, step.nodes, nodes));
+      case "drop":
+        return this.#startDrop(id, step);
+      case "lose":
+        this.#disturb("lose", "scenario lose", { lossProbability: step.probability });
+        return this.#record(SCENARIO_FAULTS.lose.startName, new Float(step.probability), LOSING);
       case "duplicate": {
         const { probability } = step;
-        const effect = { duplicateProbability: probability };
-        const asked = new Float(probability);
-        return hitNetwork("duplicate", "scenario duplicate", effect, asked, DUPLICATING);
+        const { startName } = SCENARIO_FAULTS.duplicate;
+        this.#disturb("duplicate", "scenario duplicate", { duplicateProbability: probability });
+        return this.#record(startName, new Float(probability), DUPLICATING);
       }
       case "heal":
-        return healAll();
+        return this.#heal();
       case "kill":
-        return note(kill.startName, step.nodes, states(step.nodes, killOne));
+        return this.#applyToNodes(kill.startName, step.nodes, killNode);
       case "restart":
-        return start(step.nodes);
+        return this.#restart(step.nodes);
       case "pause":
-        return note(pause.startName, step.nodes, states(step.nodes, pauseOne));
+        return this.#applyToNodes(pause.startName, step.nodes, pauseNode);
       case "resume":
-        return note(pause.stopName, step.nodes, states(step.nodes, resumeOne));
-      case "broadcast":
-        return context.ask(step.node, { type: adds?.f, [`${adds?.key}`]: step.value });
+        return this.#applyToNodes(pause.stopName, step.nodes, resumeNode);
+      case "broadcast": {
+        const body = { type: this.#adds?.f, [`${this.#adds?.key}`]: step.value };
+        return this.#context.ask(step.node, body);
+      }
       case "ask":
-        return context.ask(step.node, step.body);
+        return this.#context.ask(step.node, step.body);
       default:
         return step satisfies never;
     }
   }
 
-  /** The two entries of a step: what is to be done, and what was done. */
-  function note(f: string, asked: Edn, done: Edn): void {
-    record(f, asked);
-    record(f, done);
+  #cut(id: string, step: ScenarioAction, cuts: Cuts): void {
+    this.#disturb("cut", id, { cuts });
+    this.#record(SCENARIO_FAULTS.cut.startName, formatAction(step), isolated(cuts));
   }
 
-  function hitNetwork(
-    action: keyof typeof SCENARIO_FAULTS,
-    name: string,
-    disturbance: Disturbance,
-    asked: Edn,
-    done: Edn,
-  ): void {
-    disturbances.set(name, action);
-    network.disturb(name, disturbance);
-    note(SCENARIO_FAULTS[action].startName, asked, done);
+  #disturb(action: NetworkAction, id: string, disturbance: Disturbance): void {
+    this.#networkFaults.set(id, action);
+    this.#context.network.disturb(id, disturbance);
   }
 
-  function healAll(): void {
-    for (const [action, group] of Map.groupBy(disturbances, ([, action]) => action)) {
-      for (const [name] of group) network.heal(name);
-      note(SCENARIO_FAULTS[action].stopName, null, SCENARIO_FAULTS[action].ended);
+  #heal(): void {
+    if (this.#networkFaults.size === 0) {
+      this.#record(SCENARIO_FAULTS.cut.stopName, null, Keyword.of("not-cut"));
     }
-    if (disturbances.size === 0) note(SCENARIO_FAULTS.cut.stopName, null, Keyword.of("not-cut"));
-    disturbances.clear();
+    for (const [action, group] of Map.groupBy(this.#networkFaults, ([, action]) => action)) {
+      for (const [id] of group) this.#context.network.heal(id);
+      this.#record(SCENARIO_FAULTS[action].stopName, null, SCENARIO_FAULTS[action].endValue);
+    }
+    this.#networkFaults.clear();
   }
 
-  function killOne(name: string): string {
-    if (control.stateOf(name) === "down") return "already-down";
-    control.kill(name);
-    return "killed";
+  #startDrop(id: string, drop: DropAction): void {
+    const { src, dest, picked } = drop;
+    let seen = 0;
+    this.#pendingDrops.set(id, drop);
+    this.#context.network.disturb(id, {
+      lossProbability: 1,
+      way: `${src}>${dest}`,
+      isPicked: ({ content }: Packet) =>
+        picked === undefined || (content["type"] === picked.type && ++seen === picked.count),
+      lost: () => this.#finishDrop(id, drop, "dropped"),
+    });
   }
 
-  function pauseOne(name: string): string {
-    const state = control.stateOf(name);
-    if (state === "paused") return "already-paused";
-    // A killed node cannot be paused, and one that is starting has to answer in time.
-    if (state !== "up") return state;
-    control.pause(name);
-    return "paused";
+  #finishDrop(id: string, { src, dest }: DropAction, result: "dropped" | "no-message"): void {
+    this.#pendingDrops.delete(id);
+    this.#context.network.heal(id);
+    // The entry is timed at the drop itself, when the target is simply the next message on the link.
+    this.#record(DROP, formatAction({ action: "drop", src, dest }), Keyword.of(result));
   }
 
-  function resumeOne(name: string): string {
-    if (control.stateOf(name) !== "paused") return "not-paused";
-    control.resume(name);
-    return "resumed";
+  #applyToNodes(f: string, nodes: readonly string[], action: NodeAction): void {
+    const results = states(nodes, (node) => action(this.#context.control, node));
+    this.#record(f, nodes, results);
   }
 
-  /** Notes who is to be started, and then, when all are, who was. */
-  async function start(names: readonly string[]): Promise<void> {
-    record(kill.stopName, names);
-    record(kill.stopName, await restart(control, names));
+  /** Records the request immediately, and the result once every node is up. */
+  async #restart(nodes: readonly string[]): Promise<void> {
+    const { control, record } = this.#context;
+    record(FAULT_KINDS.kill.stopName, nodes);
+    record(FAULT_KINDS.kill.stopName, await restart(control, nodes));
   }
 
-  return {
-    /** From now on the times of the steps count; done when the last one has ended. */
-    async play(): Promise<void> {
-      const startMs = clock.now();
-      await Promise.all(
-        scenario.map(async (step, index) => {
-          await reached(clock, startMs + step.atMs);
-          await play(step, index).catch(failed);
-        }),
-      );
-    },
-    /** Heals, resumes and starts again what is still cut, paused or down. */
-    async end(): Promise<void> {
-      if (disturbances.size > 0) healAll();
-      for (const end of drops) end("no-message");
-      const paused = nodes.filter((name) => control.stateOf(name) === "paused");
-      if (paused.length > 0) note(pause.stopName, paused, states(paused, resumeOne));
-      const down = nodes.filter((name) => control.stateOf(name) === "down");
-      if (down.length > 0) await start(down);
-    },
-  };
+  /** Every nemesis operation has two history entries: the request and the result. */
+  #record(f: string, request: Edn, result: Edn): void {
+    this.#context.record(f, request);
+    this.#context.record(f, result);
+  }
+}
+
+/** Acts on one node and returns the result to record in the history. */
+type NodeAction = (control: NodeControl, node: string) => string;
+
+function killNode(control: NodeControl, node: string): string {
+  if (control.stateOf(node) === "down") return "already-down";
+  control.kill(node);
+  return "killed";
+}
+
+function pauseNode(control: NodeControl, node: string): string {
+  const state = control.stateOf(node);
+  if (state === "paused") return "already-paused";
+  // A node that is down has no process to pause, and one that is starting must not miss its init timeout.
+  if (state !== "up") return state;
+  control.pause(node);
+  return "paused";
+}
+
+function resumeNode(control: NodeControl, node: string): string {
+  if (control.stateOf(node) !== "paused") return "not-paused";
+  control.resume(node);
+  return "resumed";
 }

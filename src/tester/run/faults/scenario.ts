@@ -1,159 +1,177 @@
 /**
- * A scenario: what is done to the nodes and the network at which time of the load, step by step. This
- * is its language, as `eddy test --scenario` takes it:
+ * A scenario is a script of timed faults and requests. This file parses and formats the language that
+ * `eddy test --scenario` accepts:
  *
  *     2s cut n1,n2 from rest; 6s heal; 7s kill n3; 9s restart n3
  *
- * A step is a time and an action. Steps stand on lines of their own, or have semicolons between
- * them; `#` begins a comment. The times count from the start of the load. Names and texts that hold
- * white space or punctuation stand in double quotes, as in JSON.
+ * A step is a time, measured from the start of the workload, followed by an action. Steps are separated
+ * by newlines or semicolons, and `#` starts a comment. Names and values that contain whitespace or
+ * punctuation are written as JSON strings.
  */
 
 import { type PacketContent } from "../network.ts";
 import { excerpt } from "../../history/text.ts";
 
-/** Plain JSON, in the order of the times. Steps of the same time are carried out as they stand. */
+/** Plain JSON, ordered by time. Steps with the same time run in the order in which they were written. */
 export type Scenario = readonly ScenarioStep[];
 
 export type ScenarioStep = {
-  /** Milliseconds since the start of the load. */
+  /** Milliseconds since the start of the workload. */
   readonly atMs: number;
 } & ScenarioAction;
 
 export type ScenarioAction =
-  /** Messages between these nodes and the others are lost, in both directions. */
+  /** Drops messages between these nodes and the others, in both directions. */
   | { readonly action: "cut"; readonly nodes: readonly string[]; readonly from: Others }
-  /** What these nodes send to the others is lost. In the language: `cut n1 to n2`. */
+  /** Drops messages from these nodes to the others. Written as `cut n1 to n2`. */
   | { readonly action: "cut-one-way"; readonly nodes: readonly string[]; readonly to: Others }
-  /** Each of these nodes is cut from all others, these included. */
+  /** Cuts each of these nodes off from every other node, including each other. */
   | { readonly action: "isolate"; readonly nodes: readonly string[] }
-  | Drop
-  /** Each message between nodes is lost, or arrives twice, with this probability. */
+  | DropAction
+  /** Drops or duplicates each message between nodes with this probability. */
   | { readonly action: "lose" | "duplicate"; readonly probability: number }
-  /** Ends all cuts, losses and duplicates of the scenario. */
+  /** Ends all of the scenario's cuts, message loss and duplication. */
   | { readonly action: "heal" }
   | { readonly action: "kill" | "restart" | "pause" | "resume"; readonly nodes: readonly string[] }
-  /** A client of its own broadcasts this value at a node. */
+  /** Broadcasts this value at a node, from a dedicated client. */
   | { readonly action: "broadcast"; readonly value: ScenarioValue; readonly node: string }
-  /** A client of its own sends a node a request with this body. */
+  /** Sends a request with this body to a node, from a dedicated client. */
   | { readonly action: "ask"; readonly node: string; readonly body: PacketContent };
 
-/** The next message from one node to another is lost, or the one of this type with this number, from 1. */
-interface Drop {
+/** Drops one message from `src` to `dest`. */
+export interface DropAction {
   readonly action: "drop";
   readonly src: string;
   readonly dest: string;
+  /** Selects the `count`th message of this type, counting from 1. The default is the next message. */
   readonly picked?: { readonly type: string; readonly count: number };
 }
 
-/** Names of nodes; or "rest": all nodes that the step does not name. */
+/** A list of nodes, or "rest" for all nodes that the step does not name. */
 type Others = readonly string[] | "rest";
 
-/** What the history calls a request that is none of the workload: nobody knows what it did. */
+/** The `:f` recorded for a request that the workload does not define, and whose effect is unknown. */
 export const ASK = "ask";
 
-/** An integer or a text. One that the load broadcasts, too, is broadcast twice. */
+/** An integer or a string. If the workload generates the same value, it is broadcast twice. */
 export type ScenarioValue = number | string;
 
-/** What is wrong with a scenario, and where. */
+/** A scenario is invalid. The message identifies the step and the problem. */
 export class ScenarioError extends Error {
   override readonly name = "ScenarioError";
 }
 
-/** Without a choice for each character, since the engine gives up on some million of them. */
-const TEXT = String.raw`"[^"\\\r\n]*(?:\\.[^"\\\r\n]*)*"`;
-const NAME = String.raw`(?:${TEXT}|[^\s,;"]+)`;
+/** Nodes listed in an error message; any further ones are only counted. */
+const MAX_LISTED_NODES = 12;
+
+/** The longest string value that eddy's own node accepts. */
+const MAX_STRING_LENGTH = 524_288;
+
+/** An unrolled loop: with one alternation per character, the regex engine fails on very long strings. */
+const STRING = String.raw`"[^"\\\r\n]*(?:\\.[^"\\\r\n]*)*"`;
+const NAME = String.raw`(?:${STRING}|[^\s,;"]+)`;
 const NAMES = String.raw`${NAME}(?:\s*,\s*${NAME})*`;
 
-/** A comment with what is before it, or a text, in which a `#` begins none. */
-const COMMENT = new RegExp(String.raw`(${TEXT}|^|[\s;,])(?:#[^\r\n]*)?`, "gu");
-const STEP = new RegExp(String.raw`(?:${TEXT}|[^";\r\n]+|")+`, "gu");
+/** Captures a string or a separator, then skips any comment after it. A `#` inside a string is literal. */
+const COMMENT = new RegExp(String.raw`(${STRING}|^|[\s;,])(?:#[^\r\n]*)?`, "gu");
+const STEP = new RegExp(String.raw`(?:${STRING}|[^";\r\n]+|")+`, "gu");
 const TIME = /^(\d+(?:\.\d+)?(?:e[+-]?\d+)?)(ms|s|m)(?!\S)\s*/u;
 
-/** The words of an action, an example, and how to read what varies. */
-type Form = readonly [words: string, example: string, read: ReadAction];
-type ReadAction = (parts: readonly string[], nodes: readonly string[]) => ScenarioAction;
+/** One syntactic form of an action. */
+interface Rule {
+  /** A regular expression that starts with the action's verb. A space matches any whitespace. */
+  readonly pattern: string;
+  /** Shown in syntax errors. */
+  readonly example: string;
+  /** Builds the action from the pattern's capture groups. `nodes` are all nodes of the test. */
+  parse(groups: readonly string[], nodes: readonly string[]): ScenarioAction;
+}
 
-const FORMS: readonly Form[] = [
-  [
-    `cut (${NAMES}) from (${NAMES})`,
-    "cut n1,n2 from rest",
-    ([group = "", from = ""], nodes) => {
-      return { action: "cut", nodes: namesIn(group, nodes), from: othersIn(from, group, nodes) };
+const RULES: readonly Rule[] = [
+  {
+    pattern: `cut (${NAMES}) from (${NAMES})`,
+    example: "cut n1,n2 from rest",
+    parse: ([group = "", from = ""], nodes) => ({
+      action: "cut",
+      nodes: parseNodes(group, nodes),
+      from: parseOthers(from, group, nodes),
+    }),
+  },
+  {
+    pattern: `cut (${NAMES}) to (${NAMES})`,
+    example: "cut n1 to n2 (in one direction)",
+    parse([group = "", to = ""], nodes) {
+      const others = parseOthers(to, group, nodes);
+      return { action: "cut-one-way", nodes: parseNodes(group, nodes), to: others };
     },
-  ],
-  [
-    `cut (${NAMES}) to (${NAMES})`,
-    "cut n1 to n2 (in one direction)",
-    ([group = "", to = ""], nodes) => {
-      const others = othersIn(to, group, nodes);
-      return { action: "cut-one-way", nodes: namesIn(group, nodes), to: others };
+  },
+  nodeRule("isolate"),
+  {
+    pattern: `drop (${NAME}) to (${NAME})`,
+    example: "drop n1 to n2 (the next message)",
+    parse: ([src = "", dest = ""], nodes) => ({
+      action: "drop",
+      src: parseNode(src, nodes),
+      dest: parseNode(dest, nodes),
+    }),
+  },
+  {
+    pattern: String.raw`drop (${NAME}) to (${NAME}) (${NAME}) (\d+)`,
+    example: "drop n1 to n2 broadcast 3 (the third message of that type)",
+    parse([src = "", dest = "", type = "", count], nodes) {
+      const picked = { type: unquote(type), count: Number(count) };
+      return { action: "drop", src: parseNode(src, nodes), dest: parseNode(dest, nodes), picked };
     },
-  ],
-  onNodes("isolate"),
-  [
-    `drop (${NAME}) to (${NAME})`,
-    "drop n1 to n2 (the next message)",
-    ([src = "", dest = ""], nodes) => {
-      return { action: "drop", src: nameIn(src, nodes), dest: nameIn(dest, nodes) };
-    },
-  ],
-  [
-    String.raw`drop (${NAME}) to (${NAME}) (${NAME}) (\d+)`,
-    "drop n1 to n2 broadcast 3 (the third message of that type)",
-    ([src = "", dest = "", type = "", count], nodes) => {
-      const picked = { type: textIn(type), count: Number(count) };
-      return { action: "drop", src: nameIn(src, nodes), dest: nameIn(dest, nodes), picked };
-    },
-  ],
-  onMessages("lose"),
-  onMessages("duplicate"),
-  ["heal", "heal", () => ({ action: "heal" })],
-  onNodes("kill"),
-  onNodes("restart"),
-  onNodes("pause"),
-  onNodes("resume"),
-  [
-    String.raw`broadcast (-?\d+|${TEXT}) at (${NAME})`,
-    'broadcast 1000 at n3 or broadcast "a string" at n3',
-    ([value = "", node = ""], nodes) => {
-      return { action: "broadcast", value: valueIn(value), node: nameIn(node, nodes) };
-    },
-  ],
-  [
-    String.raw`ask (${NAME}) (\{.*\})`,
-    'ask n1 {"type":"read"}',
-    ([node = "", body = ""], nodes) => {
-      return { action: "ask", node: nameIn(node, nodes), body: bodyIn(body) };
-    },
-  ],
+  },
+  probabilityRule("lose"),
+  probabilityRule("duplicate"),
+  { pattern: "heal", example: "heal", parse: () => ({ action: "heal" }) },
+  nodeRule("kill"),
+  nodeRule("restart"),
+  nodeRule("pause"),
+  nodeRule("resume"),
+  {
+    pattern: String.raw`broadcast (-?\d+|${STRING}) at (${NAME})`,
+    example: 'broadcast 1000 at n3 or broadcast "a string" at n3',
+    parse: ([value = "", node = ""], nodes) => ({
+      action: "broadcast",
+      value: parseValue(value),
+      node: parseNode(node, nodes),
+    }),
+  },
+  {
+    pattern: String.raw`ask (${NAME}) (\{.*\})`,
+    example: 'ask n1 {"type":"read"}',
+    parse: ([node = "", body = ""], nodes) => ({
+      action: "ask",
+      node: parseNode(node, nodes),
+      body: parseBody(body),
+    }),
+  },
 ];
 
-function bodyIn(given: string): PacketContent {
-  try {
-    return JSON.parse(given);
-  } catch {
-    throw new ScenarioError(`${given} is not valid JSON`);
-  }
+const RULES_BY_VERB = Map.groupBy(RULES, ({ pattern }) => pattern.split(" ")[0]);
+
+function nodeRule(action: "isolate" | "kill" | "restart" | "pause" | "resume"): Rule {
+  return {
+    pattern: `${action} (${NAMES})`,
+    example: `${action} n3`,
+    parse: ([group = ""], nodes) => ({ action, nodes: parseNodes(group, nodes) }),
+  };
 }
 
-function onNodes(action: "isolate" | "kill" | "restart" | "pause" | "resume"): Form {
-  const read: ReadAction = ([group = ""], nodes) => ({ action, nodes: namesIn(group, nodes) });
-  return [`${action} (${NAMES})`, `${action} n3`, read];
+function probabilityRule(action: "lose" | "duplicate"): Rule {
+  return {
+    pattern: String.raw`${action} (\d*\.?\d+(?:e-\d+)?%?)`,
+    example: `${action} 20%`,
+    parse: ([text = ""]) => ({ action, probability: parseProbability(text) }),
+  };
 }
 
-function onMessages(action: "lose" | "duplicate"): Form {
-  const read: ReadAction = ([given = ""]) => ({ action, probability: probabilityIn(given) });
-  return [String.raw`${action} (\d*\.?\d+(?:e-\d+)?%?)`, `${action} 20%`, read];
-}
-
-/**
- * Reads a scenario for a test of these nodes. Throws a ScenarioError that shows the wrong step, and
- * says what would be right.
- */
+/** Parses a scenario for a test with these nodes. Throws a ScenarioError for the first invalid step. */
 export function parseScenario(text: string, nodes: readonly string[]): Scenario {
   const steps = text.replaceAll(COMMENT, "$1").match(STEP) ?? [];
-  return inOrder(
+  return sortByTime(
     steps
       .map((step) => step.trim())
       .filter((step) => step !== "")
@@ -161,96 +179,104 @@ export function parseScenario(text: string, nodes: readonly string[]): Scenario 
   );
 }
 
-function parseStep(step: string, number: number, nodes: readonly string[]): ScenarioStep {
-  const wrong = (why: string): ScenarioError =>
-    new ScenarioError(`Step ${number} (${excerpt(step)}): ${why}`);
-  const [time, digits, unit] = TIME.exec(step) ?? [];
-  if (time === undefined) throw wrong("a step must start with a time, such as 2s or 1500ms");
-  const words = step.slice(time.length);
-  const verb = words.split(/\s/u)[0]?.toLowerCase();
-  const forms = FORMS.filter(([pattern]) => pattern.split(" ")[0] === verb);
-  if (forms.length === 0) {
-    const verbs = new Set(FORMS.map(([pattern]) => pattern.split(" ")[0]));
-    throw wrong(`unknown action; expected one of ${[...verbs].join(", ")}`);
-  }
-  for (const [pattern, , read] of forms) {
-    const parts = new RegExp(`^${pattern.replaceAll(" ", String.raw`\s+`)}$`, "iu").exec(words);
-    if (parts === null) continue;
-    const unitMs = unit === "ms" ? 1 : unit === "s" ? 1000 : 60_000;
-    try {
-      // Rounded, since 2.3 times 1000 is a little less than 2300.
-      const atMs =
-        unitMs === 1 ? Number(digits) : Math.round(Number(digits) * unitMs * 1000) / 1000;
-      return { atMs, ...read(parts.slice(1), nodes) };
-    } catch (error) {
-      throw error instanceof ScenarioError ? wrong(error.message) : error;
+function parseStep(step: string, stepNumber: number, nodes: readonly string[]): ScenarioStep {
+  try {
+    const [time, amount, unit] = TIME.exec(step) ?? [];
+    if (time === undefined) {
+      throw new ScenarioError("a step must start with a time, such as 2s or 1500ms");
     }
+    const atMs = toMilliseconds(Number(amount), unit);
+    return { atMs, ...parseAction(step.slice(time.length), nodes) };
+  } catch (error) {
+    if (!(error instanceof ScenarioError)) throw error;
+    throw new ScenarioError(`Step ${stepNumber} (${excerpt(step)}): ${error.message}`);
   }
-  throw wrong(
-    `invalid syntax; expected a step like ${forms.map(([, example]) => example).join(" or ")}`,
-  );
 }
 
-function namesIn(group: string, nodes: readonly string[]): readonly string[] {
-  const names = (group.match(new RegExp(NAME, "gu")) ?? []).map((name) => nameIn(name, nodes));
-  const twice = names.find((name, index) => names.includes(name, index + 1));
-  if (twice !== undefined) throw new ScenarioError(`${twice} is listed twice`);
+function toMilliseconds(amount: number, unit: string | undefined): number {
+  if (unit === "ms") return amount;
+  const unitMs = unit === "s" ? 1000 : 60_000;
+  // Round to the microsecond, so that floating-point error cannot shift a step.
+  return Math.round(amount * unitMs * 1000) / 1000;
+}
+
+function parseAction(text: string, nodes: readonly string[]): ScenarioAction {
+  const rules = RULES_BY_VERB.get(text.split(/\s/u)[0]?.toLowerCase());
+  if (rules === undefined) {
+    const verbs = [...RULES_BY_VERB.keys()].join(", ");
+    throw new ScenarioError(`unknown action; expected one of ${verbs}`);
+  }
+  for (const rule of rules) {
+    const match = new RegExp(`^${rule.pattern.replaceAll(" ", String.raw`\s+`)}$`, "iu").exec(text);
+    if (match !== null) return rule.parse(match.slice(1), nodes);
+  }
+  const examples = rules.map(({ example }) => example).join(" or ");
+  throw new ScenarioError(`invalid syntax; expected a step like ${examples}`);
+}
+
+function parseNodes(text: string, nodes: readonly string[]): readonly string[] {
+  const names = (text.match(new RegExp(NAME, "gu")) ?? []).map((name) => parseNode(name, nodes));
+  const duplicate = names.find((name, index) => names.includes(name, index + 1));
+  if (duplicate !== undefined) throw new ScenarioError(`${duplicate} is listed twice`);
   return names;
 }
 
-function othersIn(others: string, group: string, nodes: readonly string[]): Others {
-  if (others === "rest") return others;
-  const names = namesIn(others, nodes);
-  const both = namesIn(group, nodes).find((name) => names.includes(name));
-  if (both !== undefined) throw new ScenarioError(`${both} cannot be cut from itself`);
+/** Parses the far side of a cut, which must not overlap `group`. */
+function parseOthers(text: string, group: string, nodes: readonly string[]): Others {
+  if (text === "rest") return text;
+  const names = parseNodes(text, nodes);
+  const overlap = parseNodes(group, nodes).find((name) => names.includes(name));
+  if (overlap !== undefined) throw new ScenarioError(`${overlap} cannot be cut from itself`);
   return names;
 }
 
-/** Names that a message lists before it only counts them. */
-const NAMES_AT_MOST = 12;
-
-function nameIn(given: string, nodes: readonly string[]): string {
-  const name = textIn(given);
+function parseNode(text: string, nodes: readonly string[]): string {
+  const name = unquote(text);
   if (nodes.includes(name)) return name;
-  const more = nodes.length - NAMES_AT_MOST;
-  const known = nodes.slice(0, NAMES_AT_MOST).join(", ") + (more > 0 ? ` and ${more} more` : "");
+  const more = nodes.length - MAX_LISTED_NODES;
+  const known = nodes.slice(0, MAX_LISTED_NODES).join(", ") + (more > 0 ? ` and ${more} more` : "");
   throw new ScenarioError(`unknown node ${JSON.stringify(name)}; the nodes are ${known}`);
 }
 
-/** eddy's own node takes no longer ones. */
-const TEXT_LENGTH_AT_MOST = 524_288;
-
-function valueIn(given: string): ScenarioValue {
-  if (given.length > TEXT_LENGTH_AT_MOST + 2) {
-    throw new ScenarioError(
-      `the string is too long; the limit is ${TEXT_LENGTH_AT_MOST} characters`,
-    );
+function parseValue(text: string): ScenarioValue {
+  // The two quotes do not count towards the limit.
+  if (text.length > MAX_STRING_LENGTH + 2) {
+    throw new ScenarioError(`the string is too long; the limit is ${MAX_STRING_LENGTH} characters`);
   }
-  if (given.startsWith('"')) return textIn(given);
-  // −0 is 0.
-  const value = Number(given) || 0;
+  if (text.startsWith('"')) return unquote(text);
+  // Normalise -0 to 0.
+  const value = Number(text) || 0;
   if (Number.isSafeInteger(value)) return value;
-  throw new ScenarioError(`${given} is out of range; the limit is ±${Number.MAX_SAFE_INTEGER}`);
+  throw new ScenarioError(`${text} is out of range; the limit is ±${Number.MAX_SAFE_INTEGER}`);
 }
 
-function probabilityIn(given: string): number {
-  const probability = given.endsWith("%") ? Number(given.slice(0, -1)) / 100 : Number(given);
+function parseProbability(text: string): number {
+  const probability = text.endsWith("%") ? Number(text.slice(0, -1)) / 100 : Number(text);
   if (probability <= 1) return probability;
-  throw new ScenarioError(`${given} is more than 100%; write a probability such as 20% or 0.2`);
+  throw new ScenarioError(`${text} is more than 100%; write a probability such as 20% or 0.2`);
 }
 
-function textIn(given: string): string {
-  if (!given.startsWith('"')) return given;
+function parseBody(text: string): PacketContent {
   try {
-    return String(JSON.parse(given));
+    return JSON.parse(text);
   } catch {
-    throw new ScenarioError(`${given} is not a JSON string`);
+    throw new ScenarioError(`${text} is not valid JSON`);
   }
 }
 
-/** The scenario on one line, as `parseScenario` reads it. */
+/** Decodes a JSON string. A bare word is returned unchanged. */
+function unquote(text: string): string {
+  if (!text.startsWith('"')) return text;
+  try {
+    return String(JSON.parse(text));
+  } catch {
+    throw new ScenarioError(`${text} is not a JSON string`);
+  }
+}
+
+/** Formats a scenario on one line. The result round-trips through `parseScenario`. */
 export function formatScenario(scenario: Scenario): string {
-  return inOrder(scenario).map(formatStep).join("; ");
+  return sortByTime(scenario).map(formatStep).join("; ");
 }
 
 export function formatStep(step: ScenarioStep): string {
@@ -266,13 +292,14 @@ export function formatAction(step: ScenarioAction): string {
       return `cut ${formatNames(step.nodes)} to ${formatNames(step.to)}`;
     case "drop": {
       const { src, dest, picked } = step;
-      const which = picked ? ` ${formatNames([picked.type])} ${picked.count}` : "";
-      return `drop ${formatNames([src])} to ${formatNames([dest])}${which}`;
+      const selector = picked ? ` ${formatNames([picked.type])} ${picked.count}` : "";
+      return `drop ${formatNames([src])} to ${formatNames([dest])}${selector}`;
     }
     case "lose":
     case "duplicate": {
       const percent = Math.round(step.probability * 1e4) / 100;
-      return `${step.action} ${percent / 100 === step.probability ? `${percent}%` : step.probability}`;
+      const isExact = percent / 100 === step.probability;
+      return isExact ? `${step.action} ${percent}%` : `${step.action} ${step.probability}`;
     }
     case "heal":
       return "heal";
@@ -285,6 +312,7 @@ export function formatAction(step: ScenarioAction): string {
   }
 }
 
+/** Names that need no quotes. */
 const PLAIN_NAME = /^(?!rest$)[^\s,;"#][^\s,;"]*$/u;
 
 function formatNames(names: Others): string {
@@ -292,6 +320,6 @@ function formatNames(names: Others): string {
   return names.map((name) => (PLAIN_NAME.test(name) ? name : JSON.stringify(name))).join(",");
 }
 
-function inOrder(scenario: Scenario): Scenario {
-  return scenario.toSorted((one, other) => one.atMs - other.atMs);
+function sortByTime(scenario: Scenario): Scenario {
+  return scenario.toSorted((a, b) => a.atMs - b.atMs);
 }
