@@ -32,10 +32,9 @@ describe("eddy check", () => {
   const SUMMARY = [
     noneLost(1),
     "",
-    "  operations  2, all ok",
-    "  messages    not counted",
-    "  latency     median 0 ms, 95 % 0 ms, 99 % 0 ms, longest 0 ms until every read",
-    "              shows a value",
+    "  operations       2 ok, 0 failed, 0 indeterminate",
+    "  server messages  not counted",
+    "  stable latency   p50 0 ms, p95 0 ms, p99 0 ms, max 0 ms",
     "{:valid? true, :ok-count 2, :fail-count 0, :info-count 0, :lost-count 0, :count 2, :ok-fraction 1.0, " +
       ":duplicated-count 0, :stable-count 1, :stale-count 0, :never-read-count 0, :attempt-count 1}",
     "",
@@ -68,7 +67,7 @@ describe("eddy check", () => {
         },
       },
     });
-    expect(errors).toStartWith(`${INVALID_HERE}a read must show`);
+    expect(errors).toStartWith(`${INVALID_HERE}a read returned the same value`);
   });
 
   test("with --json, reports why there is no verdict", async () => {
@@ -93,8 +92,8 @@ describe("eddy check", () => {
       return verdict.headline;
     };
     const headline = await headlineFor("true");
-    expect(headline).toEndWith("a client that counts them counts wrong.");
-    const disagreement = "results.edn says otherwise: :valid? :unknown.";
+    expect(headline).toEndWith("a read returned the same value more than once.");
+    const disagreement = "The stored results.edn disagrees: :valid? :unknown.";
     expect(await headlineFor(":unknown")).toBe(`${headline} ${disagreement}`);
   });
 

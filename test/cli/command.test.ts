@@ -22,7 +22,7 @@ test.each([60, 61, 62, 63, 64, 65])(
     const limit = `ulimit -n ${count}`;
     const problem = failureAfter(`cp /bin/cat "$0/node" && export TMPDIR="$0" && ${limit}`);
     expect(problem).toBe(
-      "eddy test: too many open files; try: ulimit -n 65536, or a smaller --node-count\n",
+      "eddy test: too many open files; try: ulimit -n 65536, or a lower --node-count\n",
     );
     expect(readdirSync(directory).filter((name) => name.startsWith("eddy-"))).toEqual([]);
   },
@@ -36,7 +36,7 @@ const canMount =
 test.skipIf(!canMount)("explains that the node is on a noexec mount", () => {
   const script = 'mount -t tmpfs -o noexec none "$0" && cp /bin/cat "$0/node"';
   const problem = failureAfter(script, ...NAMESPACE);
-  expect(problem).toContain("/node may not be run here: its file system is mounted with noexec");
+  expect(problem).toContain("/node cannot be executed: its file system is mounted noexec");
 });
 
 test.each([

@@ -66,7 +66,7 @@ test("warns about a damaged journal and shows the readable part", async () => {
   const lines = journal.trimEnd().split("\n");
   const damaged = `${path} is corrupt or truncated, so the diagrams are missing some messages.\n`;
   const compressed =
-    "Cannot draw the message diagram: journal.jsonl is packed (xz): unpack it with unxz\n";
+    "Cannot draw the message diagram: journal.jsonl is in xz format; extract it first with unxz\n";
   for (const [text, warning, leftOut] of [
     [journal, "", "0"],
     [journal.slice(0, journal.length / 2), damaged, expect.stringMatching(/^[1-9]\d+$/u)],

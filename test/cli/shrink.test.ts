@@ -31,38 +31,38 @@ const TWO = "    0 ms   broadcast 0 at n0\n    0 ms   broadcast 1 at n0";
 
 describe("shrinking a buggy broadcast node in virtual time", () => {
   test.each([
-    ["no-retry", "n1 ends without value 0", CUT, "n0 told n1 once about 0. That message was lost"],
-    [
-      "retry-limit",
-      "n1 ends without value 0",
-      CUT,
-      "n0 told n1 3 times about 0. All those messages",
-    ],
+    ["no-retry", "n1 is missing value 0", CUT, "n0 sent 0 to n1 once. That message was dropped"],
+    ["retry-limit", "n1 is missing value 0", CUT, "n0 sent 0 to n1 3 times. All of those messages"],
     [
       "lost-update",
-      "n0 ends without value 0",
+      "n0 is missing value 0",
       TWO,
-      "n0 got 0 from a client, but its last read shows [1].",
+      "n0 received 0 from a client, but its final read returned [1].",
     ],
-    ["dedup-by-msg-id", "n0 ends without value 1", TWO, "n0 got 1 from a client, but its"],
-    ["ack-before-store", "n0 ends without value 0", TWO, "n0 got 0 from a client, but its last"],
+    ["dedup-by-msg-id", "n0 is missing value 1", TWO, "n0 received 1 from a client, but its"],
+    [
+      "ack-before-store",
+      "n0 is missing value 0",
+      TWO,
+      "n0 received 0 from a client, but its final",
+    ],
     [
       "children-only",
-      "n0 ends without value 0",
+      "n0 is missing value 0",
       "    0 ms   broadcast 0 at n1",
-      "n1 got 0 from a client, and told nobody.",
+      "n1 received 0 from a client and never forwarded it.",
     ],
     [
       "falsy-zero",
-      "n0 ends without value 0",
+      "n0 is missing value 0",
       ONE,
-      "With other values, such as 7 million, nothing went wrong.",
+      "The failure depends on the values: it does not occur with values around 7",
     ],
     [
       "blocking-rpc",
-      "n0 did not answer the last read",
+      "n0 did not reply to the final read",
       CUT,
-      "n0 sent nothing more after its gossip to n1. It never answered the broadcast of\na client.",
+      "n0 sent nothing after its gossip to n1. It never replied to a client's\nbroadcast.",
     ],
   ])("finds the minimal run for the %s bug", async (bug, headline, steps, cause) => {
     const program = ["--virtual", "--bin", join(PROGRAMS, "gossip.ts")];
@@ -82,12 +82,12 @@ describe("shrinking a buggy broadcast node in virtual time", () => {
     const kills = ["--nemesis", "kill", "--nemesis-interval", "2"];
     const program = ["--virtual", "--bin", join(PROGRAMS, "gossip.ts")];
     const { paragraphs } = await shrink([...program, ...LONGER, ...kills], []);
-    expect(paragraphs[0]).toStartWith("n1 ends without value 0, with 2 nodes (");
+    expect(paragraphs[0]).toStartWith("n1 is missing value 0, with 2 nodes (");
     expect(paragraphs[1]).toBe(
       `    0 ms   kill n0\n    0 ms   restart n0\n  500 ms   broadcast 0 at n0`,
     );
     expect(paragraphs[2]).toBe(
-      "n0 was killed, got no topology after its restart, and told nobody.",
+      "n0 was killed, received no topology after restarting, and sent nothing to its\npeers.",
     );
   });
 
@@ -104,33 +104,33 @@ describe("shrinking a buggy broadcast node in virtual time", () => {
     ];
     const program = ["--virtual", "--bin", join(PROGRAMS, "gossip.ts")];
     const { paragraphs } = await shrink([...program, ...kill], ["value-in-ack"]);
-    expect(paragraphs[0]).toStartWith("n0 ends without value 0, with 2 nodes (");
+    expect(paragraphs[0]).toStartWith("n0 is missing value 0, with 2 nodes (");
     expect(paragraphs[2]).toBe(
-      "n0 got 0 from a client, forgot it when it was killed, and nobody told it again.",
+      "n0 received 0 from a client, lost it when it was killed, and never received it\nagain.",
     );
   });
 
   test("needs thirteen values for a node that can store only twelve", async () => {
     const program = ["--virtual", "--bin", join(PROGRAMS, "gossip.ts")];
     const { paragraphs } = await shrink([...program, ...LONGER], ["capacity-12"]);
-    expect(paragraphs[0]).toStartWith("n0 ends without value 12, with 1 node (");
+    expect(paragraphs[0]).toStartWith("n0 is missing value 12, with 1 node (");
     expect(paragraphs[1]?.split("\n")).toHaveLength(13);
   });
 
   test("names the senders of a duplicate value and of one that was never broadcast", async () => {
     const program = ["--virtual", "--bin", join(PROGRAMS, "gossip.ts"), ...LOAD];
     const duplicate = await shrink(program, ["no-dedup"]);
-    expect(duplicate.output).toStartWith("A read showed value 0 twice, with 4 nodes (");
+    expect(duplicate.output).toStartWith("A read returned value 0 twice, with 4 nodes (");
     expect(duplicate.paragraphs[2]).toMatch(
-      /^n\d was told 0 by n\d and by n\d, \d\S* ms apart\.$/u,
+      /^n\d received 0 from n\d and from n\d, \d\S* ms apart\.$/u,
     );
     const phantom = await shrink(program, ["stores-msg-id"]);
     expect(phantom.output).toStartWith(
-      "A read showed value 1, which nobody had broadcast, with 2 nodes (",
+      "A read returned value 1, which was never broadcast, with 2 nodes (",
     );
     expect(phantom.paragraphs.slice(1, 3)).toEqual([
       "    0 ms   broadcast 7000000 at n0",
-      'n1 showed 1 after this message of n0:\n    {"type":"gossip","message":7000000,"msg_id":1}',
+      'n1 returned 1 after receiving this from n0:\n    {"type":"gossip","message":7000000,"msg_id":1}',
     ]);
   });
 
@@ -155,8 +155,8 @@ describe("shrinking a buggy broadcast node in virtual time", () => {
 });
 
 test.each([
-  ["local", ONE, "n0 got 0 from a client, and told nobody."],
-  ["relay", CUT, "n0 told n1 once about 0. That message was lost, and no other followed."],
+  ["local", ONE, "n0 received 0 from a client and never forwarded it."],
+  ["relay", CUT, "n0 sent 0 to n1 once. That message was dropped, with no further retry."],
 ])(
   "shrinks the %s strategy to two nodes, with a repeat command and a playground link",
   async (strategy, steps, cause) => {

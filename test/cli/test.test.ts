@@ -78,14 +78,11 @@ describe("a test in virtual time", () => {
       "Seed 7",
       expect.stringContaining(VALID),
       "",
-      expect.stringMatching(/^ {2}operations {2}\d+, all ok$/),
-      expect.stringMatching(/^ {2}rate {8}\d+\.\d operations a second \(asked for: 20\)$/),
       expect.stringMatching(
-        /^ {2}messages {4}\d\.\d\d an operation between servers, 6 a broadcast; without batches$/,
+        /^ {2}operations {7}\d+ ok, 0 failed, 0 indeterminate \([\d.]+\/s, target 20\/s\)$/,
       ),
-      "              4 or more",
-      "  latency     median 0 ms, 95 % 0 ms, 99 % 0 ms, longest 0 ms until every read",
-      "              shows a value",
+      expect.stringMatching(/^ {2}server messages {2}\d\.\d\d per operation, 6 per broadcast$/),
+      "  stable latency   p50 0 ms, p95 0 ms, p99 0 ms, max 0 ms",
       "",
       `Results: ${directory}/store/broadcast/${readlinkSync(`${directory}/store/broadcast/latest`)}`,
       expect.stringMatching(
@@ -128,7 +125,7 @@ describe("a test in virtual time", () => {
     const args = ["--virtual", "--seed", "13", "--challenge", "3c", "--", "--strategy", "flood"];
     const { exitCode, output } = await start(args).ended;
     expect(exitCode).toBe(0);
-    const faultsRow = "  faults      1 × partition for 10.4 s (n0, n1, n2, n3, n4); 116 messages\n";
+    const faultsRow = "  faults           1 partition (10.4 s), 116 messages dropped\n";
     expect(output).toContain(faultsRow);
     const checked = await checkFile(`${directory}/store/latest`);
     expect(summaryText(checked.summary)).toContain(faultsRow);
@@ -173,7 +170,7 @@ describe("a test in virtual time", () => {
     const args = ["--virtual", "--seed", "1", "--challenge", "3d", "--time-limit", "1"];
     const { exitCode, output } = await start([...args, "--", "--strategy", "relay"]).ended;
     expect(exitCode).toBe(1);
-    expect(output).toMatch(/ {2}- \d+ ms longest latency, the limit is 600\n/);
+    expect(output).toMatch(/ {2}- max latency: \d+ ms \(must be below 600 ms\)\n/);
     expect(readFileSync(`${directory}/store/latest/results.edn`, "utf8")).toMatch(
       / :challenge \{:valid\? false,\n {13}:name "3d",[^]*:valid\? false\}\n$/,
     );
@@ -366,13 +363,13 @@ describe("no node outlives the harness", () => {
     // Give the harness time to register the last node that it started.
     await Bun.sleep(200);
     const { summary, path } = await checkFile(`${directory}/store`);
-    expect(summary.text).toBe("The test still runs, so there is no verdict yet.");
+    expect(summary.text).toBe("The test is still running, so there is no verdict yet.");
     expect(path).toStartWith(realpathSync(`${directory}/store/latest`));
     run.process.kill("SIGKILL");
     await run.ended;
     await until(() => !pids.some(isAlive));
     const { run: stored, summary: ended } = await checkFile(`${directory}/store`);
-    expect(ended.text).toContain("was ended by force");
+    expect(ended.text).toContain("was killed");
     expect(stored.end).toBe("running");
     expect(stored.test).toMatchObject({
       args: expect.arrayContaining(["--bin", bin]),

@@ -28,9 +28,9 @@ test.skipIf(Bun.which("python3") === null)(
     ]);
     const { stdout } = await play("", ["shrink", "--time", "150", directory]);
     const [headline, steps, cause] = stdout.split("\n\n");
-    expect(headline).toStartWith("n1 ends without value 0, with 2 nodes (");
+    expect(headline).toStartWith("n1 is missing value 0, with 2 nodes (");
     expect(steps).toBe("    0 ms   cut n0 from n1\n    0 ms   broadcast 0 at n0");
-    expect(cause).toBe("n0 told n1 once about 0. That message was lost, and no other followed.");
+    expect(cause).toBe("n0 sent 0 to n1 once. That message was dropped, with no further retry.");
   },
   180_000,
 );

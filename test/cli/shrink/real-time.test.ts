@@ -12,7 +12,7 @@ test.skipIf(Bun.which("python3") === null)(
     const store = join(directory, "crashes");
     await play("", ["test", ...program, "--store", store, "--", "crash-on-zero"]);
     const { stdout } = await play("", ["shrink", store]);
-    expect(stdout).toContain("\nThe end of its stderr, node-logs/n0.log:\n");
+    expect(stdout).toContain("\nLast lines of stderr (node-logs/n0.log):\n");
     expect(stdout).toMatch(/^With 1 node \(.*\):\n\n {4}0 ms {3}broadcast 0 at n0$/mu);
   },
   60_000,

@@ -236,7 +236,7 @@ describe("options", () => {
     ],
     [
       ["-w", "lin-kv", "--concurrency", "3n", "--node-count", "5"],
-      "needs 2 workers a node, or a multiple of that: give --concurrency 2n, which is 10, not 15",
+      "needs a multiple of 2 workers per node, but concurrency is 15. Use --concurrency 2n",
     ],
     [["--nodes", "n 1"], 'invalid node name "n 1"; separate names with commas'],
     [["--nodes", "n1,.."], 'invalid node name ".."'],
@@ -318,7 +318,7 @@ describe("workload-specific options", () => {
       consistencyModels: ["read-committed", "snapshot-isolation"],
     });
     expect(() => parse("-w", "txn-rw-register", "--consistency-models", "serialisable")).toThrow(
-      "--consistency-models: Unknown consistency model serialisable; the nearest are serializable",
+      "--consistency-models: Unknown consistency model serialisable; the closest matches are serializable",
     );
   });
 
@@ -374,7 +374,7 @@ describe("a scenario", () => {
     const args = ["--node-count", "2", "--scenario", "2s kill n1"];
     expect(parse(...args).scenario).toHaveLength(1);
     expect(() => parse("--node-count", "2", "--scenario", "2s kill n2")).toThrow(
-      '--scenario: Step 1 (2s kill n2): there is no node "n2"; the nodes are n0, n1',
+      '--scenario: Step 1 (2s kill n2): unknown node "n2"; the nodes are n0, n1',
     );
   });
 

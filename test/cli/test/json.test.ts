@@ -77,7 +77,7 @@ test("--json reports a protocol violation and the run directory", async () => {
       kind: "bad-line",
       node: "n0",
       "time-ms": expect.any(Number),
-      message: expect.stringContaining("is not a message: it is not JSON"),
+      message: expect.stringContaining("is not a valid message: invalid JSON"),
     },
   ]);
   expect(readdirSync(run.store)).toContain("history.edn");
@@ -102,7 +102,7 @@ export function makeNode(host) {
   expect([results["valid?"], run.end, run["exit-code"]]).toEqual([false, "unanswered", 1]);
   const check = Bun.spawn([executable(), "check", run.store], { stdout: "pipe" });
   expect(await check.stdout.text()).toMatch(
-    /^Invalid: the nodes do not answer .*\n[^]*Node n\d did not answer read /,
+    /^Invalid: the nodes did not reply correctly .*\n[^]*Node n\d did not reply to read /,
   );
   expect(await check.exited).toBe(1);
 });
@@ -122,7 +122,7 @@ test("--json reports each kind of warning once", async () => {
       count: expect.any(Number),
       node: "n0",
       "time-ms": expect.any(Number),
-      message: expect.stringContaining("The rest is:\n    x\nof the line:"),
+      message: expect.stringContaining("Ignored text:\n    x\nFull line:"),
     },
   ]);
   expect(warnings[0].count).toBeGreaterThan(1);

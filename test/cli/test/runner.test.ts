@@ -81,8 +81,8 @@ describe("usage errors", () => {
     const { exitCode, errors } = await startIn(directory, ["--bin", path]).ended;
     expect([exitCode, errors]).toEqual([
       64,
-      `eddy test: --bin: ${path} is no program by itself. Save these two lines as a file, make it ` +
-        "executable with chmod +x, and name it with --bin, here and in Maelstrom:\n" +
+      `eddy test: --bin: ${path} has no #! line, so neither eddy nor Maelstrom can run it directly. ` +
+        "Save this wrapper script, make it executable with chmod +x, and pass it to --bin:\n" +
         `    #!/bin/sh\n    exec bun ${path} "$@"\n` +
         "If it exports makeNode, use --virtual to run it as is\nTry: eddy test --help\n",
     ]);
