@@ -14,10 +14,10 @@
 
 import { parseArgs } from "node:util";
 import { parseDeviations } from "./explore/deviations.ts";
-import { describe, failuresOf, repeatCommand } from "./explore/describe.ts";
+import { describeSchedule, describeFailures, repeatCommand } from "./explore/describe.ts";
 import { explore } from "./explore/explorer.ts";
 import { runSchedule } from "./explore/schedule.ts";
-import { PROMISING, type Scenario, scenarioOf } from "./explore/scenarios.ts";
+import { RELIABLE_SCENARIOS, type Scenario, findScenario } from "./explore/scenarios.ts";
 import { walk } from "./explore/walk.ts";
 
 const { values: options } = parseArgs({
@@ -33,54 +33,59 @@ const { values: options } = parseArgs({
 });
 
 /** Total number of schedules run. */
-let count = 0;
+let scheduleCount = 0;
 
 function repeat(text: string): boolean {
   const [name = "", deviations = ""] = text.split(":");
-  const scenario = scenarioOf(name.trim());
+  const scenario = findScenario(name.trim());
   const parsed = parseDeviations(deviations);
-  console.log(describe(scenario, parsed));
+  console.log(describeSchedule(scenario, parsed));
   return runSchedule(scenario, parsed).failure === undefined;
 }
 
 function exploreAll(scenarios: readonly Scenario[], deviations: number): boolean {
-  let isGood = true;
+  let passed = true;
   for (const scenario of scenarios) {
     const startMs = performance.now();
-    const { schedules, slowestMs, failures } = explore(scenario, { deviations });
-    count += schedules;
+    const { schedules, maxConvergenceMs, failures } = explore(scenario, { deviations });
+    scheduleCount += schedules;
     const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
     console.log(
       `${failures.length > 0 ? "FAIL" : "ok  "} ${scenario.name}: ${schedules} schedules with up to ` +
-        `${deviations} deviations in ${seconds} s; converged within ${Math.round(slowestMs)} ms`,
+        `${deviations} deviations in ${seconds} s; converged within ${Math.round(maxConvergenceMs)} ms`,
     );
-    for (const text of failuresOf({ failures })) console.log(text);
-    isGood &&= failures.length === 0;
+    for (const text of describeFailures({ failures })) console.log(text);
+    passed &&= failures.length === 0;
   }
-  return isGood;
+  return passed;
 }
 
 function walkAll(scenarios: readonly Scenario[], deviations: number, seconds: number): boolean {
-  let isGood = true;
+  let passed = true;
   for (const scenario of scenarios) {
     const untilMs = performance.now() + (seconds * 1000) / scenarios.length;
-    const goesOn = (): boolean => performance.now() < untilMs;
-    const { schedules, failures } = walk(scenario, deviations, Number(options.seed), goesOn);
-    count += schedules;
+    const shouldContinue = (): boolean => performance.now() < untilMs;
+    const { schedules, failures } = walk(
+      scenario,
+      deviations,
+      Number(options.seed),
+      shouldContinue,
+    );
+    scheduleCount += schedules;
     const verdict = failures.length > 0 ? "FAIL" : "ok  ";
     console.log(`${verdict} ${scenario.name}: ${schedules} random schedules`);
-    for (const text of failuresOf({ failures })) console.log(text);
-    isGood &&= failures.length === 0;
+    for (const text of describeFailures({ failures })) console.log(text);
+    passed &&= failures.length === 0;
   }
-  return isGood;
+  return passed;
 }
 
 /** Prints the first failing schedule, trying fewer deviations and smaller clusters first. Returns true if none fails. */
-function findFirst(scenarios: readonly Scenario[], deviationsAtMost: number): boolean {
-  for (let deviations = 1; deviations <= deviationsAtMost; deviations++) {
+function findFirst(scenarios: readonly Scenario[], maxDeviations: number): boolean {
+  for (let deviations = 1; deviations <= maxDeviations; deviations++) {
     // Beyond one deviation, skip four-node clusters: they are slow, and smaller ones expose the same bugs.
     const small = scenarios.filter(({ nodes }) => deviations === 1 || nodes < 4);
-    for (const scenario of small.toSorted((one, other) => one.nodes - other.nodes)) {
+    for (const scenario of small.toSorted((a, b) => a.nodes - b.nodes)) {
       const [failure] = explore(scenario, { deviations }).failures;
       if (failure === undefined) continue;
       console.log(failure.text);
@@ -93,15 +98,16 @@ function findFirst(scenarios: readonly Scenario[], deviationsAtMost: number): bo
 
 function main(): boolean {
   if (options.repeat !== undefined) return repeat(options.repeat);
-  const scenarios = options.scenario === undefined ? PROMISING : [scenarioOf(options.scenario)];
+  const scenarios =
+    options.scenario === undefined ? RELIABLE_SCENARIOS : [findScenario(options.scenario)];
   const deviations = Number(options.deviations);
   if (options.first) return findFirst(scenarios, deviations);
-  const isGood = options.random || exploreAll(scenarios, deviations);
+  const passed = options.random || exploreAll(scenarios, deviations);
   const seconds = Number(options.seconds);
-  if (seconds === 0) return isGood;
-  return walkAll(scenarios, deviations + 1, seconds) && isGood;
+  if (seconds === 0) return passed;
+  return walkAll(scenarios, deviations + 1, seconds) && passed;
 }
 
-const isGood = main();
-console.log(`count: ${count} schedules`);
-process.exit(isGood ? 0 : 1);
+const passed = main();
+console.log(`count: ${scheduleCount} schedules`);
+process.exit(passed ? 0 : 1);

@@ -5,7 +5,7 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { variablesOfPalette } from "./palette.ts";
+import { paletteCss } from "./palette.ts";
 import { STRATEGIES } from "../broadcast/strategies/index.ts";
 
 interface Bundle {
@@ -14,7 +14,10 @@ interface Bundle {
 }
 
 export function reportBundle(): Bundle {
-  return { script: bundled("page/report-script.ts", "--minify"), style: styles("page/style.css") };
+  return {
+    script: bundleScript("page/report-script.ts", "--minify"),
+    style: bundleStyles("page/style.css"),
+  };
 }
 
 interface PlayBundle extends Bundle {
@@ -25,45 +28,49 @@ interface PlayBundle extends Bundle {
 
 export function playBundle(): PlayBundle {
   return {
-    code: Object.fromEntries(Object.keys(STRATEGIES).map((name) => [name, sourceOf(name)])),
-    script: bundled("../play/page/app.ts", "--minify"),
-    worker: bundled("../play/page/worker.ts", "--minify"),
-    style: styles("page/style.css", "../play/page/play.css"),
+    code: Object.fromEntries(
+      Object.keys(STRATEGIES).map((name) => [name, readStrategySource(name)]),
+    ),
+    script: bundleScript("../play/page/app.ts", "--minify"),
+    worker: bundleScript("../play/page/worker.ts", "--minify"),
+    style: bundleStyles("page/style.css", "../play/page/play.css"),
   };
 }
 
-function sourceOf(strategy: string): string {
+function readStrategySource(strategy: string): string {
   return readFileSync(join(import.meta.dir, `../broadcast/strategies/${strategy}.ts`), "utf8");
 }
 
 /** Licence texts of the bundled packages, which must be distributed with every page. */
 export function packageLicenses(): string {
-  const together = Map.groupBy(bundledPackages(), licenseOf);
-  return [...together].map(([text, group]) => `${group.join(", ")}:\n\n${text}\n`).join("\n");
+  const byLicense = Map.groupBy(bundledPackages(), readLicense);
+  return [...byLicense].map(([text, group]) => `${group.join(", ")}:\n\n${text}\n`).join("\n");
 }
 
 /** Names of the bundled packages, taken from the source path comments in an unminified bundle. */
 export function bundledPackages(): readonly string[] {
-  const pages = ["page/report-script.ts", "../play/page/app.ts"].map((path) => bundled(path));
+  const pages = ["page/report-script.ts", "../play/page/app.ts"].map((path) => bundleScript(path));
   const names = pages.join("\n").matchAll(/^\/\/ .*\bnode_modules\/([^/]+)/gmu);
   return [...new Set([...names].flatMap(([, name]) => name ?? []))].toSorted();
 }
 
-function licenseOf(name: string): string {
+function readLicense(name: string): string {
   return readFileSync(join(import.meta.dir, "../../node_modules", name, "LICENSE"), "utf8").trim();
 }
 
 /** Bundles an entry point. Throws with the bundler's error output on failure. */
-function bundled(path: string, ...options: readonly string[]): string {
-  const page = join(import.meta.dir, path);
-  const command = [process.execPath, "build", "--target=browser", ...options, page];
+function bundleScript(path: string, ...options: readonly string[]): string {
+  const entryPoint = join(import.meta.dir, path);
+  const command = [process.execPath, "build", "--target=browser", ...options, entryPoint];
   const { success, stdout, stderr } = Bun.spawnSync(command);
-  if (!success) throw new Error(`Cannot bundle ${page}: ${stderr.toString()}`);
+  if (!success) throw new Error(`Cannot bundle ${entryPoint}: ${stderr.toString()}`);
   return stdout.toString();
 }
 
-function styles(...paths: readonly string[]): string {
-  const chart = "../../node_modules/uplot/dist/uPlot.min.css";
-  const sheets = [chart, ...paths].map((path) => readFileSync(join(import.meta.dir, path), "utf8"));
-  return [variablesOfPalette(), ...sheets].join("\n");
+function bundleStyles(...paths: readonly string[]): string {
+  const chartStyles = "../../node_modules/uplot/dist/uPlot.min.css";
+  const sheets = [chartStyles, ...paths].map((path) =>
+    readFileSync(join(import.meta.dir, path), "utf8"),
+  );
+  return [paletteCss(), ...sheets].join("\n");
 }

@@ -19,12 +19,12 @@ interface PageParts {
 }
 
 export function pageHtml({ script, style, data = "", policy, needs }: PageParts): string {
-  const program = escaped(script);
-  const rules = escaped(style);
-  const whole = [
+  const inlineScript = escaped(script);
+  const inlineStyle = escaped(style);
+  const directives = [
     "default-src 'none'",
-    `script-src '${hashOf(program)}'`,
-    `style-src '${hashOf(rules)}'`,
+    `script-src '${cspHash(inlineScript)}'`,
+    `style-src '${cspHash(inlineStyle)}'`,
     ...(policy === undefined ? [] : [policy]),
     "base-uri 'none'",
     "form-action 'none'",
@@ -32,10 +32,10 @@ export function pageHtml({ script, style, data = "", policy, needs }: PageParts)
   return `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${whole}">
+<meta http-equiv="Content-Security-Policy" content="${directives}">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>eddy</title>
-<style>${rules}</style>
+<style>${inlineStyle}</style>
 <script type="text/plain" id="licenses">
 This page bundles the following third-party software:
 
@@ -43,7 +43,7 @@ ${escaped(licenses)}</script>
 ${data}
 <body>
 <p>${needs}</p>
-<script type="module">${program}</script>
+<script type="module">${inlineScript}</script>
 </body>
 </html>
 `;
@@ -54,6 +54,6 @@ export function escaped(text: string): string {
   return text.replaceAll("</", String.raw`<\/`);
 }
 
-function hashOf(text: string): string {
+function cspHash(text: string): string {
   return `sha256-${new Bun.CryptoHasher("sha256").update(text).digest("base64")}`;
 }

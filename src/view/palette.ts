@@ -30,20 +30,23 @@ export const PALETTE = {
 export type ColourName = keyof typeof PALETTE;
 
 export function mapPalette(
-  make: (pair: readonly [light: string, dark: string], name: string) => string,
+  transform: (pair: readonly [light: string, dark: string], name: string) => string,
 ): Record<ColourName, string> {
-  const entries = Object.entries(PALETTE).map(([name, pair]): string[] => [name, make(pair, name)]);
+  const entries = Object.entries(PALETTE).map(([name, pair]): string[] => [
+    name,
+    transform(pair, name),
+  ]);
   return Object.fromEntries(entries);
 }
 
 /** The palette as CSS custom properties. */
-export function variablesOfPalette(): string {
+export function paletteCss(): string {
   const rules = mapPalette(([light, dark], name) => `--${name}: light-dark(${light}, ${dark});`);
   return `:root { ${Object.values(rules).join(" ")} }`;
 }
 
 /** Fixed colours for common message kinds, so that they look the same in every report. */
-const KNOWN: ReadonlyMap<string, ColourName> = new Map([
+const FIXED_COLOURS: ReadonlyMap<string, ColourName> = new Map([
   ["node push", "kind-0"],
   ["node broadcast", "kind-0"],
   ["node gossip", "kind-0"],
@@ -55,11 +58,21 @@ const KNOWN: ReadonlyMap<string, ColourName> = new Map([
   ["client topology", "kind-6"],
 ]);
 
-const FREE = ["kind-0", "kind-1", "kind-2", "kind-3", "kind-4", "kind-5", "kind-6"] as const;
+const ASSIGNABLE_COLOURS = [
+  "kind-0",
+  "kind-1",
+  "kind-2",
+  "kind-3",
+  "kind-4",
+  "kind-5",
+  "kind-6",
+] as const;
 
 /** Assigns each kind its fixed colour, or else the next unused one in order of first appearance. */
-export function colourKinds(kinds: readonly { readonly id: string; colour: ColourName }[]): void {
-  const taken = new Set(kinds.map(({ id }) => KNOWN.get(id)));
-  const free = FREE.filter((colour) => !taken.has(colour));
-  for (const kind of kinds) kind.colour = KNOWN.get(kind.id) ?? free.shift() ?? "kind-7";
+export function assignKindColours(
+  kinds: readonly { readonly id: string; colour: ColourName }[],
+): void {
+  const taken = new Set(kinds.map(({ id }) => FIXED_COLOURS.get(id)));
+  const free = ASSIGNABLE_COLOURS.filter((colour) => !taken.has(colour));
+  for (const kind of kinds) kind.colour = FIXED_COLOURS.get(kind.id) ?? free.shift() ?? "kind-7";
 }

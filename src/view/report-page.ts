@@ -11,7 +11,7 @@ import { beginningOf, type Journal } from "./run/journal.ts";
 import { type RunRecord } from "../tester/tester.ts";
 
 /** Longer journals are truncated. This limit keeps the report to about 20 MB. */
-const JOURNAL_BYTES_AT_MOST = 200_000_000;
+const MAX_JOURNAL_BYTES = 200_000_000;
 
 const { script, style } = reportBundle();
 
@@ -21,18 +21,18 @@ interface ReportData {
 }
 
 export function reportHtml({ record, journal }: ReportData): string {
-  const kept = journal && beginningOf(journal, JOURNAL_BYTES_AT_MOST);
+  const embedded = journal && beginningOf(journal, MAX_JOURNAL_BYTES);
   const data = [
-    holder("record", new TextEncoder().encode(JSON.stringify(record))),
-    kept === undefined ? "" : holder("journal", kept.bytes, kept.leftOut),
-    kept?.logs === undefined ? "" : holder("logs", kept.logs),
+    dataBlock("record", new TextEncoder().encode(JSON.stringify(record))),
+    embedded === undefined ? "" : dataBlock("journal", embedded.bytes, embedded.leftOut),
+    embedded?.logs === undefined ? "" : dataBlock("logs", embedded.logs),
   ].join("\n");
   return pageHtml({ script, style, data, needs: "This report needs JavaScript." });
 }
 
 /** Embeds bytes in a script element that browsers neither run nor display. Base64 needs no escaping. */
-function holder(id: string, bytes: Uint8Array, leftOut = 0): string {
+function dataBlock(id: string, bytes: Uint8Array, leftOut = 0): string {
   const text = Buffer.from(gzipSync(bytes, { level: 3 })).toString("base64");
   const type = "application/octet-stream";
-  return `<script type="${type}" id="${id}" data-left-out="${leftOut}">${text}</script>`;
+  return `<script type="${type}" id="${id}" data-omitted-lines="${leftOut}">${text}</script>`;
 }

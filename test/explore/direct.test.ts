@@ -1,16 +1,16 @@
 /** Strategies other than `tree`. `bun test/explore.ts` goes further, with two deviations and four nodes. */
 
 import { describe, expect, test } from "bun:test";
-import { failuresOf } from "./describe.ts";
+import { describeFailures } from "./describe.ts";
 import { explore } from "./explorer.ts";
-import { PROMISING, scenarioOf } from "./scenarios.ts";
+import { RELIABLE_SCENARIOS, findScenario } from "./scenarios.ts";
 
-const NAMES = PROMISING.filter(({ strategy, nodes }) => strategy !== "tree" && nodes < 4).map(
-  ({ name }) => name,
-);
+const NAMES = RELIABLE_SCENARIOS.filter(
+  ({ strategy, nodes }) => strategy !== "tree" && nodes < 4,
+).map(({ name }) => name);
 
 describe("direct, retry and resend", () => {
   test.each(NAMES)("%s meets its guarantees in every schedule with one deviation", (name) => {
-    expect(failuresOf(explore(scenarioOf(name), { deviations: 1 }))).toEqual([]);
+    expect(describeFailures(explore(findScenario(name), { deviations: 1 }))).toEqual([]);
   });
 });

@@ -1,6 +1,6 @@
 /** Exhaustively runs a scenario's schedules, up to a given number of deviations. */
 
-import { type Deviation, type DeviationKind, isFor, type StepKind } from "./deviations.ts";
+import { type Deviation, type DeviationKind, canApply, type StepKind } from "./deviations.ts";
 import { runSchedule } from "./schedule.ts";
 import { type Scenario } from "./scenarios.ts";
 
@@ -13,7 +13,7 @@ export interface Failure {
 export interface Exploration {
   readonly schedules: number;
   /** The longest convergence time of any schedule. */
-  readonly slowestMs: number;
+  readonly maxConvergenceMs: number;
   /** In the order found, up to `maxFailures`. */
   readonly failures: readonly Failure[];
   /** False if the exploration stopped early. */
@@ -23,9 +23,9 @@ export interface Exploration {
 export interface Bounds {
   readonly deviations: number;
   /** Stop after this many failing schedules. Defaults to 1. */
-  readonly failuresAtMost?: number;
+  readonly maxFailures?: number;
   /** Called before each schedule. Return false to stop. */
-  readonly goesOn?: () => boolean;
+  readonly shouldContinue?: () => boolean;
 }
 
 /**
@@ -43,36 +43,36 @@ class Explorer {
   readonly #kinds: Readonly<Record<StepKind, readonly DeviationKind[]>>;
   readonly #failures: Failure[] = [];
   #schedules = 0;
-  #slowestMs = 0;
+  #maxConvergenceMs = 0;
   #isComplete = true;
 
   constructor(scenario: Scenario, bounds: Bounds) {
     this.#scenario = scenario;
     this.#bounds = bounds;
-    this.#kinds = kindsOf(scenario);
+    this.#kinds = allowedDeviations(scenario);
   }
 
   explore(): Exploration {
     for (let depth = 0; depth <= this.#bounds.deviations; depth++) this.#visit([], depth);
     return {
       schedules: this.#schedules,
-      slowestMs: this.#slowestMs,
+      maxConvergenceMs: this.#maxConvergenceMs,
       failures: this.#failures,
       isComplete: this.#isComplete,
     };
   }
 
   /** Runs every schedule that extends `deviations` by exactly `remaining` more. */
-  #visit(deviations: readonly Deviation[], more: number): void {
-    const { goesOn, failuresAtMost = 1 } = this.#bounds;
-    if (this.#failures.length >= failuresAtMost || goesOn?.() === false) {
+  #visit(deviations: readonly Deviation[], remaining: number): void {
+    const { shouldContinue, maxFailures = 1 } = this.#bounds;
+    if (this.#failures.length >= maxFailures || shouldContinue?.() === false) {
       this.#isComplete = false;
       return;
     }
     const run = runSchedule(this.#scenario, deviations);
-    if (more === 0) {
+    if (remaining === 0) {
       this.#schedules++;
-      this.#slowestMs = Math.max(this.#slowestMs, run.agreedAfterMs);
+      this.#maxConvergenceMs = Math.max(this.#maxConvergenceMs, run.convergenceMs);
       const text = run.failure;
       if (text !== undefined) this.#failures.push({ scenario: this.#scenario, deviations, text });
       return;
@@ -81,15 +81,15 @@ class Explorer {
     if (run.failure !== undefined) return;
     for (const { step, kind: stepKind } of run.choices) {
       for (const kind of this.#kinds[stepKind])
-        this.#visit([...deviations, { step, kind }], more - 1);
+        this.#visit([...deviations, { step, kind }], remaining - 1);
     }
   }
 }
 
 /** The deviations that a scenario allows for each kind of step. */
-export function kindsOf(scenario: Scenario): Record<StepKind, readonly DeviationKind[]> {
+export function allowedDeviations(scenario: Scenario): Record<StepKind, readonly DeviationKind[]> {
   const kindsFor = (step: StepKind): readonly DeviationKind[] =>
-    scenario.kinds.filter((kind) => isFor(kind, step));
+    scenario.kinds.filter((kind) => canApply(kind, step));
   return {
     message: kindsFor("message"),
     request: kindsFor("request"),

@@ -82,7 +82,7 @@ export const MUTATIONS: readonly Mutation[] = [
 ];
 
 /** Time limit per mutation. */
-const SECONDS_AT_MOST = 300;
+const TIMEOUT_SECONDS = 300;
 
 const ROOT = join(import.meta.dir, "../..");
 
@@ -105,10 +105,10 @@ export function runExplorer(mutation: Mutation, deviations = 2): string {
   const { stdout, stderr } = Bun.spawnSync([process.execPath, ...preload, ...args], {
     cwd: ROOT,
     env: { ...process.env, MUTATION: mutation.name },
-    timeout: SECONDS_AT_MOST * 1000,
+    timeout: TIMEOUT_SECONDS * 1000,
   });
-  const said = stdout.toString().trim();
-  const found = said.split("\n").findLast((line) => line.includes("--repeat"));
+  const output = stdout.toString().trim();
+  const found = output.split("\n").findLast((line) => line.includes("--repeat"));
   return found ?? (stderr.toString() || "not caught");
 }
 
@@ -132,7 +132,7 @@ function main(): void {
 }
 
 /** Registers the plugin that applies the mutation. Runs in the child process, which preloads this file. */
-function plant(mutation: Mutation): void {
+function registerMutation(mutation: Mutation): void {
   const path = join(ROOT, "src/broadcast", mutation.file);
   plugin({
     name: "mutation",
@@ -145,6 +145,6 @@ function plant(mutation: Mutation): void {
   });
 }
 
-const planted = MUTATIONS.find(({ name }) => name === process.env["MUTATION"]);
-if (planted !== undefined) plant(planted);
+const activeMutation = MUTATIONS.find(({ name }) => name === process.env["MUTATION"]);
+if (activeMutation !== undefined) registerMutation(activeMutation);
 else if (import.meta.main) main();

@@ -3,44 +3,44 @@
  * has been observed to quiesce. Nodes are deterministic, so the deviations fully determine the run.
  */
 
-import { Demands, SILENCE_MS } from "./demands.ts";
+import { Checker, QUIESCENCE_CHECK_MS } from "./checker.ts";
 import {
   CUT_MS,
   type Deviation,
   type DeviationKind,
   DOWN_MS,
   FREEZE_MS,
-  isBelief,
-  isFor,
+  isCorruption,
+  canApply,
   KILL_MS,
   LATE_MS,
   LATE_TIMER_MS,
   PAUSE_MS,
   type StepKind,
-  TWICE_MS,
+  DUPLICATE_DELAY_MS,
 } from "./deviations.ts";
-import { Member, type Surroundings } from "./member.ts";
+import { ExploredNode, type Environment } from "./explored-node.ts";
 import { type Scenario } from "./scenarios.ts";
 
 /** An event waiting to be delivered to a node. */
-interface Coming {
+interface PendingEvent {
   timeMs: number;
   /** Breaks ties between simultaneous events; lower goes first. */
   order: number;
   readonly kind: StepKind | "start";
-  readonly member: Member;
+  readonly node: ExploredNode;
   readonly source: string;
   readonly line: string;
 }
 
 /** A step at which a further deviation could be applied. */
-export interface Choice {
+export interface ChoicePoint {
   readonly step: number;
   readonly kind: StepKind;
 }
 
 /** An executed event, for display. */
-export interface Shown {
+export interface ExecutedEvent {
   readonly timeMs: number;
   /** Undefined for restarts, which do not count as steps. */
   readonly step: number | undefined;
@@ -51,106 +51,106 @@ export interface Shown {
   readonly deviation: DeviationKind | undefined;
 }
 
-export interface Run {
+export interface ScheduleResult {
   /** The first violation, if any. */
   readonly failure: string | undefined;
   /** True if every deviation applied to a step of a suitable kind, within the scenario's horizon. */
-  readonly isPossible: boolean;
+  readonly isApplicable: boolean;
   /** The steps after the last deviation that could take another. */
-  readonly choices: readonly Choice[];
+  readonly choices: readonly ChoicePoint[];
   /** Time from the end of the last fault to convergence. */
-  readonly agreedAfterMs: number;
+  readonly convergenceMs: number;
 }
 
 /** Delay before clients read every node, after a link is severed or a node restarts with a link severed. */
-const CLIENT_MS = 5000;
+const READ_DELAY_MS = 5000;
 
 /** Longer schedules are treated as non-terminating. Terminating ones take fewer than 400 steps. */
-const STEPS_AT_MOST = 2000;
+const MAX_STEPS = 2000;
 
 /** Timer events have no sender. */
-const TIMER = "";
+const NO_SOURCE = "";
 
 /** Runs a schedule, calling `onEvent` for each event as it happens. */
 export function runSchedule(
   scenario: Scenario,
   deviations: readonly Deviation[],
-  show?: (shown: Shown) => void,
-): Run {
-  return new Schedule(scenario, deviations, show).run();
+  onEvent?: (event: ExecutedEvent) => void,
+): ScheduleResult {
+  return new Schedule(scenario, deviations, onEvent).run();
 }
 
-class Schedule implements Surroundings {
+class Schedule implements Environment {
   nowMs = 0;
   readonly #scenario: Scenario;
   readonly #deviations: readonly Deviation[];
-  readonly #show: ((shown: Shown) => void) | undefined;
-  readonly #members: readonly Member[];
-  readonly #byName: ReadonlyMap<string, Member>;
-  readonly #coming: Coming[] = [];
-  readonly #choices: Choice[] = [];
-  readonly #demands: Demands;
+  readonly #onEvent: ((event: ExecutedEvent) => void) | undefined;
+  readonly #nodes: readonly ExploredNode[];
+  readonly #byName: ReadonlyMap<string, ExploredNode>;
+  readonly #pending: PendingEvent[] = [];
+  readonly #choices: ChoicePoint[] = [];
+  readonly #checker: Checker;
   /** When each cut link heals, keyed by "source dest". */
   readonly #cuts = new Map<string, number>();
   #isSevered = false;
   #order = 0;
   #step = 0;
-  #deviationsDone = 0;
-  #isPossible = true;
+  #deviationsApplied = 0;
+  #isApplicable = true;
   /** The time by which all client requests have been sent and all temporary faults have ended. */
-  #fairMs: number;
+  #faultsEndMs: number;
 
   constructor(
     scenario: Scenario,
     deviations: readonly Deviation[],
-    show: ((shown: Shown) => void) | undefined,
+    onEvent: ((event: ExecutedEvent) => void) | undefined,
   ) {
     this.#scenario = scenario;
     this.#deviations = deviations;
-    this.#show = show;
-    const names = Array.from({ length: scenario.nodes }, (_, place) => `n${place + 1}`);
-    this.#members = names.map((_, place) => new Member(place, names, scenario, this));
-    this.#byName = new Map(this.#members.map((member) => [member.name, member]));
-    this.#demands = new Demands(scenario, this.#members);
-    this.#fairMs = Math.max(...scenario.broadcasts.map(({ atMs }) => atMs));
-    for (const member of this.#members) member.start();
+    this.#onEvent = onEvent;
+    const names = Array.from({ length: scenario.nodes }, (_, index) => `n${index + 1}`);
+    this.#nodes = names.map((_, index) => new ExploredNode(index, names, scenario, this));
+    this.#byName = new Map(this.#nodes.map((node) => [node.name, node]));
+    this.#checker = new Checker(scenario, this.#nodes);
+    this.#faultsEndMs = Math.max(...scenario.broadcasts.map(({ atMs }) => atMs));
+    for (const node of this.#nodes) node.start();
     const topology = Object.fromEntries(
       names.map((name) => [name, names.filter((other) => other !== name)]),
     );
-    for (const member of this.#members) {
-      member.receive(request(member.name, { type: "topology", topology, msg_id: 1 }));
+    for (const node of this.#nodes) {
+      node.receive(request(node.name, { type: "topology", topology, msg_id: 1 }));
     }
-    for (const { atMs, node, value } of scenario.broadcasts) {
-      const member = this.#members[node];
-      if (member === undefined) throw new Error(`Cannot broadcast: no node has index ${node}`);
-      const line = request(member.name, { type: "broadcast", message: value, msg_id: 1 + value });
-      this.#add(atMs, "request", member, "c1", line);
+    for (const { atMs, node: index, value } of scenario.broadcasts) {
+      const node = this.#nodes[index];
+      if (node === undefined) throw new Error(`Cannot broadcast: no node has index ${index}`);
+      const line = request(node.name, { type: "broadcast", message: value, msg_id: 1 + value });
+      this.#enqueue(atMs, "request", node, "c1", line);
     }
   }
 
-  run(): Run {
-    const demands = this.#demands;
-    const { agreeWithinMs, settleMs, horizonMs } = this.#scenario;
-    while (!this.#isFair && this.#advance(Infinity));
-    if (this.#deviationsDone < this.#deviations.length) this.#isPossible = false;
+  run(): ScheduleResult {
+    const checker = this.#checker;
+    const { convergeWithinMs, settleMs, horizonMs } = this.#scenario;
+    while (!this.#areFaultsOver && this.#advance(Infinity));
+    if (this.#deviationsApplied < this.#deviations.length) this.#isApplicable = false;
     if (!this.#isConnected) return this.#result(0);
-    const fairMs = Math.max(this.nowMs, this.#fairMs);
-    while (!demands.areMet && this.#advance(fairMs + agreeWithinMs(this.#deviations)));
-    const agreedAfterMs = Math.max(0, this.nowMs - fairMs);
-    if (!demands.areMet) demands.fail(`Not converged after ${agreedAfterMs} ms: ${demands}`);
-    const settledMs = Math.max(this.nowMs + settleMs, fairMs + horizonMs);
+    const faultsEndMs = Math.max(this.nowMs, this.#faultsEndMs);
+    while (!checker.isConverged && this.#advance(faultsEndMs + convergeWithinMs(this.#deviations)));
+    const convergenceMs = Math.max(0, this.nowMs - faultsEndMs);
+    if (!checker.isConverged) checker.fail(`Not converged after ${convergenceMs} ms: ${checker}`);
+    const settledMs = Math.max(this.nowMs + settleMs, faultsEndMs + horizonMs);
     while (this.#advance(settledMs));
-    demands.watchSilence();
-    while (this.#advance(settledMs + SILENCE_MS));
+    checker.startQuiescenceCheck();
+    while (this.#advance(settledMs + QUIESCENCE_CHECK_MS));
     // Nodes keep probing a severed link, so such a cluster never fully quiesces.
-    if (!this.#isSevered) demands.endSilence();
-    demands.read();
-    return this.#result(agreedAfterMs);
+    if (!this.#isSevered) checker.endQuiescenceCheck();
+    checker.checkFinalReads();
+    return this.#result(convergenceMs);
   }
 
-  #result(agreedAfterMs: number): Run {
-    const { failure } = this.#demands;
-    return { failure, isPossible: this.#isPossible, choices: this.#choices, agreedAfterMs };
+  #result(convergenceMs: number): ScheduleResult {
+    const { failure } = this.#checker;
+    return { failure, isApplicable: this.#isApplicable, choices: this.#choices, convergenceMs };
   }
 
   /** True if the links that are not severed still connect all nodes. */
@@ -163,197 +163,202 @@ class Schedule implements Surroundings {
         if (!reached.has(other) && this.#cuts.get(`${name} ${other}`) !== Infinity) visit(other);
       }
     };
-    visit(this.#members[0]?.name ?? "");
-    return reached.size === this.#members.length;
+    visit(this.#nodes[0]?.name ?? "");
+    return reached.size === this.#nodes.length;
   }
 
-  wrote(member: Member, lines: string): void {
+  onOutput(node: ExploredNode, lines: string): void {
     for (const line of lines.split("\n")) {
       const start = line.indexOf('"dest":"') + '"dest":"'.length;
       const dest = line.slice(start, line.indexOf('"', start));
       const receiver = this.#byName.get(dest);
-      if (receiver === undefined) this.#demands.answered(member, line);
+      if (receiver === undefined) this.#checker.onClientReply(node, line);
       else {
-        this.#demands.said(member, dest, line, this.nowMs);
-        this.#add(this.nowMs + this.#scenario.latencyMs, "message", receiver, member.name, line);
+        this.#checker.onServerMessage(node, dest, line, this.nowMs);
+        this.#enqueue(this.nowMs + this.#scenario.latencyMs, "message", receiver, node.name, line);
       }
     }
   }
 
-  logged(member: Member, text: string): void {
-    this.#demands.fail(`${member.name} logged an error: ${text}`);
+  onLog(node: ExploredNode, text: string): void {
+    this.#checker.fail(`${node.name} logged an error: ${text}`);
   }
 
-  get #isFair(): boolean {
-    return this.#deviationsDone === this.#deviations.length && this.nowMs >= this.#fairMs;
+  get #areFaultsOver(): boolean {
+    return this.#deviationsApplied === this.#deviations.length && this.nowMs >= this.#faultsEndMs;
   }
 
   /** Runs the next event. Returns false if none is due by `untilMs`, or if the schedule has already failed. */
   #advance(untilMs: number): boolean {
-    if (this.#demands.failure !== undefined) return false;
-    const coming = this.#takeNext(untilMs);
-    if (coming === undefined) {
+    if (this.#checker.failure !== undefined) return false;
+    const event = this.#dequeue(untilMs);
+    if (event === undefined) {
       if (untilMs < Infinity) this.nowMs = Math.max(this.nowMs, untilMs);
       return false;
     }
-    if (coming.kind === "start") {
-      coming.member.start();
+    if (event.kind === "start") {
+      event.node.start();
       if (this.#isSevered) this.#readAll();
-      this.#tell(coming, undefined, undefined);
-    } else this.#take(coming, coming.kind);
-    if (this.#step > STEPS_AT_MOST)
-      this.#demands.fail(`Still running after ${STEPS_AT_MOST} steps`);
+      this.#emit(event, undefined, undefined);
+    } else this.#runStep(event, event.kind);
+    if (this.#step > MAX_STEPS) this.#checker.fail(`Still running after ${MAX_STEPS} steps`);
     return true;
   }
 
   /** Dequeues the next event and advances the clock. As in a real process, messages win ties with timers. */
-  #takeNext(untilMs: number): Coming | undefined {
-    let place = -1;
+  #dequeue(untilMs: number): PendingEvent | undefined {
+    let index = -1;
     let nextMs = Infinity;
-    for (let at = 0; at < this.#coming.length; at++) {
-      const timeMs = comesMs(this.#coming[at]);
-      if (timeMs >= nextMs && (timeMs > nextMs || !this.#isBefore(at, place))) continue;
+    for (let candidate = 0; candidate < this.#pending.length; candidate++) {
+      const timeMs = deliveryMs(this.#pending[candidate]);
+      if (timeMs >= nextMs && (timeMs > nextMs || !this.#isBefore(candidate, index))) continue;
       nextMs = timeMs;
-      place = at;
+      index = candidate;
     }
-    let waking: Member | undefined;
-    for (const member of this.#members) {
-      const timeMs = wakesMs(member);
+    let waking: ExploredNode | undefined;
+    for (const node of this.#nodes) {
+      const timeMs = nextTimerMs(node);
       if (timeMs >= nextMs) continue;
       nextMs = timeMs;
-      waking = member;
+      waking = node;
     }
     if (nextMs > untilMs || nextMs === Infinity) return undefined;
     this.nowMs = Math.max(this.nowMs, nextMs);
-    if (waking === undefined) return this.#coming.splice(place, 1)[0];
-    return { timeMs: nextMs, order: 0, kind: "timer", member: waking, source: TIMER, line: "" };
+    if (waking === undefined) return this.#pending.splice(index, 1)[0];
+    return { timeMs: nextMs, order: 0, kind: "timer", node: waking, source: NO_SOURCE, line: "" };
   }
 
-  #isBefore(one: number, other: number): boolean {
-    return (this.#coming[one]?.order ?? 0) < (this.#coming[other]?.order ?? 0);
+  #isBefore(a: number, b: number): boolean {
+    return (this.#pending[a]?.order ?? 0) < (this.#pending[b]?.order ?? 0);
   }
 
-  #take(coming: Coming, kind: StepKind): void {
+  #runStep(event: PendingEvent, kind: StepKind): void {
     const step = this.#step++;
-    const planned = this.#deviations[this.#deviationsDone];
+    const planned = this.#deviations[this.#deviationsApplied];
     const deviation = planned?.step === step ? planned.kind : undefined;
-    const isSoon = this.nowMs <= this.#fairMs + this.#scenario.horizonMs;
-    if (planned === undefined && isSoon) this.#choices.push({ step, kind });
-    this.#tell(coming, step, deviation);
-    if (deviation === undefined) this.#deliver(coming);
+    const isWithinHorizon = this.nowMs <= this.#faultsEndMs + this.#scenario.horizonMs;
+    if (planned === undefined && isWithinHorizon) this.#choices.push({ step, kind });
+    this.#emit(event, step, deviation);
+    if (deviation === undefined) this.#deliver(event);
     else {
-      this.#deviationsDone++;
-      if (!isSoon || !isFor(deviation, kind)) this.#isPossible = false;
-      this.#deviate(coming, deviation);
+      this.#deviationsApplied++;
+      if (!isWithinHorizon || !canApply(deviation, kind)) this.#isApplicable = false;
+      this.#deviate(event, deviation);
     }
   }
 
-  #deliver({ member, kind, source, line }: Coming): void {
-    if (member.isDown) return;
-    if (kind === "timer") member.wake();
-    else if (!this.#isCut(source, member)) member.receive(line);
-    this.#demands.acted(member);
+  #deliver({ node, kind, source, line }: PendingEvent): void {
+    if (node.isDown) return;
+    if (kind === "timer") node.wake();
+    else if (!this.#isCut(source, node)) node.receive(line);
+    this.#checker.afterStep(node);
   }
 
-  #isCut(source: string, { name }: Member): boolean {
+  #isCut(source: string, { name }: ExploredNode): boolean {
     return this.nowMs < (this.#cuts.get(`${source} ${name}`) ?? -Infinity);
   }
 
-  #deviate(coming: Coming, deviation: DeviationKind): void {
-    const { member } = coming;
-    if (isBelief(deviation)) {
-      member.err(coming.source, deviation);
-      this.#deliver(coming);
+  #deviate(event: PendingEvent, deviation: DeviationKind): void {
+    const { node } = event;
+    if (isCorruption(deviation)) {
+      node.corrupt(event.source, deviation);
+      this.#deliver(event);
       return;
     }
     switch (deviation) {
       case "drop":
         return;
       case "twice":
-        this.#deliver(coming);
-        return this.#again(coming, TWICE_MS);
+        this.#deliver(event);
+        return this.#redeliver(event, DUPLICATE_DELAY_MS);
       case "behind":
-        return this.#behind(coming);
+        return this.#reorder(event);
       case "late":
-        if (coming.kind !== "timer") return this.#again(coming, LATE_MS);
-        member.timersLateUntilMs = this.#endsIn(LATE_TIMER_MS);
+        if (event.kind !== "timer") return this.#redeliver(event, LATE_MS);
+        node.timersDelayedUntilMs = this.#extendFaults(LATE_TIMER_MS);
         return;
       case "cut":
       case "part":
-        this.#cut(coming.source, member.name, this.#endsIn(CUT_MS));
-        if (deviation === "part") this.#cut(member.name, coming.source, this.#endsIn(CUT_MS));
+        this.#cut(event.source, node.name, this.#extendFaults(CUT_MS));
+        if (deviation === "part") this.#cut(node.name, event.source, this.#extendFaults(CUT_MS));
         return;
       case "sever":
         this.#isSevered = true;
         this.#readAll();
-        this.#cut(coming.source, member.name, Infinity);
-        this.#cut(member.name, coming.source, Infinity);
+        this.#cut(event.source, node.name, Infinity);
+        this.#cut(node.name, event.source, Infinity);
         return;
       case "kill":
-        return this.#kill(member, KILL_MS);
+        return this.#kill(node, KILL_MS);
       case "down":
-        return this.#kill(member, DOWN_MS);
+        return this.#kill(node, DOWN_MS);
       case "pause":
       case "freeze":
-        member.stillUntilMs = this.#endsIn(deviation === "pause" ? PAUSE_MS : FREEZE_MS);
-        if (coming.kind !== "timer") this.#again(coming, 0);
+        node.pausedUntilMs = this.#extendFaults(deviation === "pause" ? PAUSE_MS : FREEZE_MS);
+        if (event.kind !== "timer") this.#redeliver(event, 0);
     }
   }
 
   /** Schedules a read on every node. A restarted node may stay silent until it gets a message, and its peers may send none. */
   #readAll(): void {
-    for (const member of this.#members) {
-      const line = request(member.name, { type: "read", msg_id: 1 });
-      this.#add(this.#endsIn(CLIENT_MS), "request", member, "c1", line);
+    for (const node of this.#nodes) {
+      const line = request(node.name, { type: "read", msg_id: 1 });
+      this.#enqueue(this.#extendFaults(READ_DELAY_MS), "request", node, "c1", line);
     }
   }
 
   #cut(source: string, dest: string, untilMs: number): void {
-    const way = `${source} ${dest}`;
-    this.#cuts.set(way, Math.max(untilMs, this.#cuts.get(way) ?? -Infinity));
+    const link = `${source} ${dest}`;
+    this.#cuts.set(link, Math.max(untilMs, this.#cuts.get(link) ?? -Infinity));
   }
 
   /** Returns the end time of a fault that starts now, and extends the faulty period to cover it. */
-  #endsIn(durationMs: number): number {
+  #extendFaults(durationMs: number): number {
     const endMs = this.nowMs + durationMs;
-    this.#fairMs = Math.max(this.#fairMs, endMs);
+    this.#faultsEndMs = Math.max(this.#faultsEndMs, endMs);
     return endMs;
   }
 
-  #again({ kind, member, source, line }: Coming, delayMs: number): void {
-    this.#add(this.#endsIn(delayMs), kind, member, source, line);
+  #redeliver({ kind, node, source, line }: PendingEvent, delayMs: number): void {
+    this.#enqueue(this.#extendFaults(delayMs), kind, node, source, line);
   }
 
   /** Reschedules a message to just after its node's next event, or one latency later if there is none. */
-  #behind(coming: Coming): void {
-    const { member } = coming;
-    let nextMs = wakesMs(member);
-    for (const other of this.#coming) {
-      if (other.member === member) nextMs = Math.min(nextMs, comesMs(other));
+  #reorder(event: PendingEvent): void {
+    const { node } = event;
+    let nextMs = nextTimerMs(node);
+    for (const other of this.#pending) {
+      if (other.node === node) nextMs = Math.min(nextMs, deliveryMs(other));
     }
     if (nextMs === Infinity) nextMs = this.nowMs + this.#scenario.latencyMs;
     // Add a fraction of a millisecond, because a message would win a tie with a timer.
-    this.#again(coming, nextMs - this.nowMs + 1 / 1024);
+    this.#redeliver(event, nextMs - this.nowMs + 1 / 1024);
   }
 
-  #kill(member: Member, durationMs: number): void {
-    if (member.isDown) return;
-    this.#demands.killed(member);
-    member.kill();
-    this.#add(this.#endsIn(durationMs), "start", member, "", "");
+  #kill(node: ExploredNode, durationMs: number): void {
+    if (node.isDown) return;
+    this.#checker.beforeKill(node);
+    node.kill();
+    this.#enqueue(this.#extendFaults(durationMs), "start", node, "", "");
   }
 
-  #add(timeMs: number, kind: Coming["kind"], member: Member, source: string, line: string): void {
-    this.#coming.push({ timeMs, order: this.#order++, kind, member, source, line });
+  #enqueue(
+    timeMs: number,
+    kind: PendingEvent["kind"],
+    node: ExploredNode,
+    source: string,
+    line: string,
+  ): void {
+    this.#pending.push({ timeMs, order: this.#order++, kind, node, source, line });
   }
 
-  #tell(coming: Coming, step: number | undefined, deviation: DeviationKind | undefined): void {
-    const { kind, member, source, line } = coming;
-    this.#show?.({
+  #emit(event: PendingEvent, step: number | undefined, deviation: DeviationKind | undefined): void {
+    const { kind, node, source, line } = event;
+    this.#onEvent?.({
       timeMs: this.nowMs,
       step,
       kind,
-      node: member.name,
+      node: node.name,
       source,
       line,
       deviation,
@@ -362,14 +367,14 @@ class Schedule implements Surroundings {
 }
 
 /** When an event will be delivered, allowing for its node being paused. */
-function comesMs(coming: Coming | undefined): number {
-  if (coming === undefined) return Infinity;
-  return Math.max(coming.timeMs, coming.member.stillUntilMs);
+function deliveryMs(event: PendingEvent | undefined): number {
+  if (event === undefined) return Infinity;
+  return Math.max(event.timeMs, event.node.pausedUntilMs);
 }
 
 /** When a node's timers will next fire. */
-function wakesMs({ wakeMs, stillUntilMs, timersLateUntilMs }: Member): number {
-  return Math.max(wakeMs, stillUntilMs, timersLateUntilMs);
+function nextTimerMs({ wakeMs, pausedUntilMs, timersDelayedUntilMs }: ExploredNode): number {
+  return Math.max(wakeMs, pausedUntilMs, timersDelayedUntilMs);
 }
 
 function request(dest: string, body: object): string {

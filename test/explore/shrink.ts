@@ -5,7 +5,7 @@ import { runSchedule } from "./schedule.ts";
 import { type Scenario } from "./scenarios.ts";
 
 /** Milder versions of each deviation. */
-const SIMPLER: Partial<Record<DeviationKind, readonly DeviationKind[]>> = {
+const MILDER: Partial<Record<DeviationKind, readonly DeviationKind[]>> = {
   part: ["cut", "drop"],
   cut: ["drop"],
   late: ["behind"],
@@ -17,7 +17,7 @@ const SIMPLER: Partial<Record<DeviationKind, readonly DeviationKind[]>> = {
 const SHIFTS = [0, -1, 1, -2, 2];
 
 /** Budget of schedules to run while shrinking one failure. */
-const RUNS_AT_MOST = 2000;
+const MAX_RUNS = 2000;
 
 /**
  * Repeatedly removes deviations, replaces them with milder ones or moves them earlier, as long as the schedule
@@ -27,7 +27,7 @@ export function shrink(scenario: Scenario, deviations: readonly Deviation[]): De
   let best = [...deviations];
   let runs = 0;
   const fails = (candidate: readonly Deviation[]): boolean =>
-    ++runs <= RUNS_AT_MOST && failsAsItShould(scenario, candidate);
+    ++runs <= MAX_RUNS && isGenuineFailure(scenario, candidate);
   for (;;) {
     const better = candidates(best).find(fails);
     if (better === undefined) return best;
@@ -36,27 +36,28 @@ export function shrink(scenario: Scenario, deviations: readonly Deviation[]): De
 }
 
 /** A failure counts only if every deviation applied to a suitable step. */
-function failsAsItShould(scenario: Scenario, deviations: readonly Deviation[]): boolean {
-  const { failure, isPossible } = runSchedule(scenario, deviations);
-  return failure !== undefined && isPossible;
+function isGenuineFailure(scenario: Scenario, deviations: readonly Deviation[]): boolean {
+  const { failure, isApplicable } = runSchedule(scenario, deviations);
+  return failure !== undefined && isApplicable;
 }
 
 /** Yields simpler schedules, biggest simplification first. */
 function* candidates(deviations: readonly Deviation[]): Generator<Deviation[]> {
-  for (const place of deviations.keys()) {
-    const rest = deviations.toSpliced(place, 1);
-    for (const shift of place < rest.length ? SHIFTS : [0]) {
-      yield rest.map((each, at) => (at < place ? each : { ...each, step: each.step + shift }));
+  for (const index of deviations.keys()) {
+    const rest = deviations.toSpliced(index, 1);
+    for (const shift of index < rest.length ? SHIFTS : [0]) {
+      yield rest.map((deviation, position) =>
+        position < index ? deviation : { ...deviation, step: deviation.step + shift },
+      );
     }
   }
-  for (const [place, { step, kind }] of deviations.entries()) {
-    for (const simpler of SIMPLER[kind] ?? [])
-      yield deviations.with(place, { step, kind: simpler });
+  for (const [index, { step, kind }] of deviations.entries()) {
+    for (const milder of MILDER[kind] ?? []) yield deviations.with(index, { step, kind: milder });
   }
-  for (const [place, { step, kind }] of deviations.entries()) {
-    const before = deviations[place - 1]?.step ?? -1;
+  for (const [index, { step, kind }] of deviations.entries()) {
+    const before = deviations[index - 1]?.step ?? -1;
     for (let earlier = before + 1; earlier < step; earlier++) {
-      yield deviations.with(place, { step: earlier, kind });
+      yield deviations.with(index, { step: earlier, kind });
     }
   }
 }

@@ -2,19 +2,21 @@
 
 import { describe, expect, test } from "bun:test";
 import { parseDeviations } from "./deviations.ts";
-import { failuresOf } from "./describe.ts";
+import { describeFailures } from "./describe.ts";
 import { explore } from "./explorer.ts";
-import { PROMISING, scenarioOf } from "./scenarios.ts";
+import { RELIABLE_SCENARIOS, findScenario } from "./scenarios.ts";
 import { runSchedule } from "./schedule.ts";
 
 describe("tree", () => {
-  const scenarios = PROMISING.filter(({ strategy, nodes }) => strategy === "tree" && nodes < 4);
+  const scenarios = RELIABLE_SCENARIOS.filter(
+    ({ strategy, nodes }) => strategy === "tree" && nodes < 4,
+  );
 
   test.each(scenarios.map(({ name }) => name))(
     "%s meets its guarantees in every schedule with one deviation",
     (name) => {
-      const exploration = explore(scenarioOf(name), { deviations: 1 });
-      expect(failuresOf(exploration)).toEqual([]);
+      const exploration = explore(findScenario(name), { deviations: 1 });
+      expect(describeFailures(exploration)).toEqual([]);
     },
   );
 
@@ -22,7 +24,7 @@ describe("tree", () => {
     ["does not wait too long for a missing heartbeat", 2, "18 behind, 22 kill"],
     ["resends the values that a restarted node lost", 3, "2 down, 12 kill"],
   ])("%s (%d nodes, %s)", (_, nodes, deviations) => {
-    const scenario = scenarioOf(`tree ${nodes} at 1000 ms`);
+    const scenario = findScenario(`tree ${nodes} at 1000 ms`);
     expect(runSchedule(scenario, parseDeviations(deviations)).failure).toBeUndefined();
   });
 });

@@ -2,11 +2,11 @@
 
 import { Random } from "../../src/tester/run/random.ts";
 import { type Deviation } from "./deviations.ts";
-import { type Failure, kindsOf } from "./explorer.ts";
+import { type Failure, allowedDeviations } from "./explorer.ts";
 import { runSchedule } from "./schedule.ts";
 import { type Scenario } from "./scenarios.ts";
 
-export interface Walks {
+export interface WalkResult {
   readonly schedules: number;
   readonly failures: readonly Failure[];
 }
@@ -19,12 +19,12 @@ export function walk(
   scenario: Scenario,
   deviations: number,
   seed: number,
-  goesOn: () => boolean,
-): Walks {
+  shouldContinue: () => boolean,
+): WalkResult {
   const random = new Random(seed, `walk ${scenario.name}`);
-  const kinds = kindsOf(scenario);
+  const kinds = allowedDeviations(scenario);
   let schedules = 0;
-  while (goesOn()) {
+  while (shouldContinue()) {
     let chosen: readonly Deviation[] = [];
     for (;;) {
       const { failure, choices: all } = runSchedule(scenario, chosen);

@@ -10,37 +10,37 @@ import { readerOf, recordRun } from "../support/view-run.ts";
 import { sharedFolder } from "../support/folder.ts";
 
 const ROOT = join(import.meta.dir, "../..");
-const SETTING = { latencyMs: 50, rate: 20, timeLimitSeconds: 3, seed: 1 };
-const HOSTILE = '</text><script>alert("1")</script>\u0000\ud800&';
+const OPTIONS = { latencyMs: 50, rate: 20, timeLimitSeconds: 3, seed: 1 };
+const MARKUP = '</text><script>alert("1")</script>\u0000\ud800&';
 
-function countOf(svg: string, part: string): number {
+function countOccurrences(svg: string, part: string): number {
   return svg.split(part).length - 1;
 }
 
-function crosses(svg: string): number {
-  return countOf(svg, 'class="s-bad" stroke-width="2"');
+function countCrosses(svg: string): number {
+  return countOccurrences(svg, 'class="s-bad" stroke-width="2"');
 }
 
 describe("messages.svg", () => {
   test("traces a value with an arrow per message and a dot per node", async () => {
     const svg = await pictureOf("flood");
     // The client's request and its reply, then n1-n2, n2-n3, n1-n4, n2-n5 and n4-n5 in both directions.
-    expect(countOf(svg, ">broadcast 0</text></g>")).toBe(11);
-    expect(countOf(svg, ">broadcast_ok</text></g>")).toBe(1);
-    expect(countOf(svg, 'class="f-good"')).toBe(5);
+    expect(countOccurrences(svg, ">broadcast 0</text></g>")).toBe(11);
+    expect(countOccurrences(svg, ">broadcast_ok</text></g>")).toBe(1);
+    expect(countOccurrences(svg, 'class="f-good"')).toBe(5);
     for (const name of ["n1", "n2", "n3", "n4", "n5"]) expect(svg).toContain(`>${name}</text>`);
   });
 
   test("omits init messages and reports truncation", async () => {
-    const { run } = await recordRun(SETTING, "relay");
-    const svg = messagesSvg(run, { eventsAtMost: 50 });
+    const { run } = await recordRun(OPTIONS, "relay");
+    const svg = messagesSvg(run, { maxEvents: 50 });
     expect(svg).not.toContain(">init</text>");
     expect(svg).toContain(">topology</text>");
     expect(svg).toMatch(/>The first 50 of [\d,]+ events\.<\/text>/u);
   });
 
   test("shows only the messages in the requested time range", async () => {
-    const { run } = await recordRun(SETTING, "relay");
+    const { run } = await recordRun(OPTIONS, "relay");
     const svg = messagesSvg(run, { fromMs: 1000, toMs: 1200 });
     const sent = [...svg.matchAll(/, sent at ([\d.]+) (m?s)/gu)].map(
       ([, time, unit]) => Number(time) * (unit === "s" ? 1000 : 1),
@@ -55,7 +55,7 @@ describe("messages.svg", () => {
   test("marks dropped messages, partitions and killed nodes", async () => {
     const faults = ["partition", "kill", "pause"] as const;
     const { run } = await recordRun(
-      { ...SETTING, timeLimitSeconds: 8, faults, nemesisIntervalSeconds: 1 },
+      { ...OPTIONS, timeLimitSeconds: 8, faults, nemesisIntervalSeconds: 1 },
       "relay",
     );
     const svg = messagesSvg(run);
@@ -65,48 +65,49 @@ describe("messages.svg", () => {
   });
 
   test("draws a dashed arrow for each duplicate", async () => {
-    const { run } = await recordRun({ ...SETTING, faults: ["duplicate"] }, "relay");
+    const { run } = await recordRun({ ...OPTIONS, faults: ["duplicate"] }, "relay");
     const copies = run.messages.flatMap((message) => message.copies);
     expect(copies.length).toBeGreaterThan(0);
-    expect(countOf(messagesSvg(run), 'stroke-dasharray="4 3"')).toBe(copies.length);
+    expect(countOccurrences(messagesSvg(run), 'stroke-dasharray="4 3"')).toBe(copies.length);
   });
 
   test("marks a kill only in ranges that contain it", async () => {
     const killGroups = ["all"] as const;
-    const setting = { ...SETTING, timeLimitSeconds: 8, killGroups, faults: ["kill"] as const };
-    const { run } = await recordRun({ ...setting, nemesisIntervalSeconds: 1 }, "relay");
+    const options = { ...OPTIONS, timeLimitSeconds: 8, killGroups, faults: ["kill"] as const };
+    const { run } = await recordRun({ ...options, nemesisIntervalSeconds: 1 }, "relay");
     const [kill] = run.faults;
     expect(kill?.nodes).toHaveLength(5);
     const { startMs = 0, endMs = 0 } = kill ?? {};
-    const before = run.faults[1]?.startMs ?? Infinity;
-    expect(crosses(messagesSvg(run, { fromMs: startMs - 1, toMs: startMs + 1 }))).toBe(5);
-    expect(before).toBeGreaterThan(endMs + 200);
+    const nextFaultMs = run.faults[1]?.startMs ?? Infinity;
+    expect(countCrosses(messagesSvg(run, { fromMs: startMs - 1, toMs: startMs + 1 }))).toBe(5);
+    expect(nextFaultMs).toBeGreaterThan(endMs + 200);
     const isAnyDropped = run.messages.some(
-      (message) => message.end === "drop" && message.endMs > endMs + 100 && message.endMs < before,
+      (message) =>
+        message.end === "drop" && message.endMs > endMs + 100 && message.endMs < nextFaultMs,
     );
     expect(isAnyDropped).toBeFalse();
-    expect(crosses(messagesSvg(run, { fromMs: endMs + 100, toMs: before - 1 }))).toBe(0);
+    expect(countCrosses(messagesSvg(run, { fromMs: endMs + 100, toMs: nextFaultMs - 1 }))).toBe(0);
   });
 
   test("includes events truncated from the journal in the total", async () => {
-    const { record, events, run } = await recordRun(SETTING, "relay");
-    expect(messagesSvg(run, { eventsAtMost: 10_000 })).not.toContain("The first ");
+    const { record, events, run } = await recordRun(OPTIONS, "relay");
+    expect(messagesSvg(run, { maxEvents: 10_000 })).not.toContain("The first ");
     const reader = readerOf(events.slice(0, 100));
-    reader.leaveOut(1_000);
-    const short = makeRun(record, reader);
-    const shown = /The first (\d+) of ([\d,]+) events\./u.exec(messagesSvg(short));
+    reader.addMissingEvents(1_000);
+    const truncated = makeRun(record, reader);
+    const shown = /The first (\d+) of ([\d,]+) events\./u.exec(messagesSvg(truncated));
     expect(Number(shown?.[2]?.replace(",", "")) - Number(shown?.[1])).toBe(1_000);
   });
 
   test("escapes markup in node output", async () => {
-    const { record, events } = await recordRun(SETTING, "relay");
-    const hostile = events.map((event) => ({
+    const { record, events } = await recordRun(OPTIONS, "relay");
+    const withMarkup = events.map((event) => ({
       ...event,
-      type: HOSTILE,
-      text: JSON.stringify({ type: HOSTILE }),
+      type: MARKUP,
+      text: JSON.stringify({ type: MARKUP }),
     }));
-    const run = makeRun(record, readerOf(hostile));
-    const svg = messagesSvg(run, { eventsAtMost: 20 });
+    const run = makeRun(record, readerOf(withMarkup));
+    const svg = messagesSvg(run, { maxEvents: 20 });
     expect(svg).not.toContain("<script");
     expect(svg).toContain(
       "&lt;/text&gt;&lt;script&gt;alert(&quot;1&quot;)&lt;/script&gt;\\u0000\\ud800&amp;",
@@ -115,15 +116,15 @@ describe("messages.svg", () => {
 });
 
 test("latency.svg plots each stable value and lists the percentiles", async () => {
-  const { run } = await recordRun(SETTING, "relay");
+  const { run } = await recordRun(OPTIONS, "relay");
   const svg = latencySvg(run);
   const stable = run.record.values.latencyMs.filter((latencyMs) => latencyMs !== null);
-  expect(countOf(svg, "h0")).toBe(stable.length);
+  expect(countOccurrences(svg, "h0")).toBe(stable.length);
   expect(svg).toMatch(/>p50 \d+ ms, p95 \d+ ms, p99 \d+ ms, max \d+ ms, measured from /u);
 });
 
 test("latency.svg marks lost values", async () => {
-  const { run } = await recordRun(SETTING, "local");
+  const { run } = await recordRun(OPTIONS, "local");
   expect(latencySvg(run)).toContain(">✕ lost</text>");
 });
 
@@ -136,11 +137,11 @@ test("every strategy diagram exists and is linked from the strategies README", (
 });
 
 describe("eddy report --svg", () => {
-  const folder = sharedFolder();
+  const directory = sharedFolder();
 
   test("writes both SVG files for a stored run, tracing the value given by --value", async () => {
-    await play("", ["test", "--virtual", "--seed", "1", "--time-limit", "2", "--store", folder]);
-    const latest = join(folder, "latest");
+    await play("", ["test", "--virtual", "--seed", "1", "--time-limit", "2", "--store", directory]);
+    const latest = join(directory, "latest");
     const { exitCode, stdout } = await play("", ["report", "--svg", "--value", "0", latest]);
     expect([exitCode, stdout]).toEqual([0, `${latest}/messages-0.svg\n${latest}/latency.svg\n`]);
     const svg = readFileSync(join(latest, "messages-0.svg"), "utf8");
@@ -148,21 +149,30 @@ describe("eddy report --svg", () => {
   });
 
   test("traces a value in the g-set workload", async () => {
-    const store = join(folder, "g-set");
-    const load = ["--virtual", "-w", "g-set", "--seed", "1", "--time-limit", "2"];
-    await play("", ["test", ...load, "--store", store]);
+    const store = join(directory, "g-set");
+    const testArgs = ["--virtual", "-w", "g-set", "--seed", "1", "--time-limit", "2"];
+    await play("", ["test", ...testArgs, "--store", store]);
     const args = ["report", "--svg", "--value=0", join(store, "latest")];
     expect((await play("", args)).exitCode).toBe(0);
     const svg = readFileSync(join(store, "latest/messages-0.svg"), "utf8");
-    expect([countOf(svg, ">add 0</text></g>"), countOf(svg, ">add_ok</text></g>")]).toEqual([1, 1]);
+    expect([
+      countOccurrences(svg, ">add 0</text></g>"),
+      countOccurrences(svg, ">add_ok</text></g>"),
+    ]).toEqual([1, 1]);
   });
 
   test("writes only latency.svg for a Maelstrom run, and explains why", async () => {
-    const real = join(ROOT, "test/recorded/tree4-25-partition");
-    const { exitCode, stdout } = await play("", ["report", "--svg", "-o", `${folder}/new`, real]);
+    const maelstromRun = join(ROOT, "test/recorded/tree4-25-partition");
+    const { exitCode, stdout } = await play("", [
+      "report",
+      "--svg",
+      "-o",
+      `${directory}/new`,
+      maelstromRun,
+    ]);
     expect(exitCode).toBe(0);
     expect(stdout).toStartWith("no messages.svg: it is made from journal.jsonl, ");
-    expect(stdout).toEndWith(`\n${folder}/new/latency.svg\n`);
+    expect(stdout).toEndWith(`\n${directory}/new/latency.svg\n`);
   });
 
   test.each([
@@ -173,8 +183,8 @@ describe("eddy report --svg", () => {
     [["--svg", "--from", "x"], '--from must be a number from 0 on, not "x"'],
     [["--svg", "--value", "nope"], "--value: no message or read of this run has nope"],
   ])("rejects %p with a usage error", async (args, text) => {
-    const real = join(ROOT, "test/recorded/grid-5");
-    const { exitCode, stderr } = await play("", ["report", ...args, real]);
+    const maelstromRun = join(ROOT, "test/recorded/grid-5");
+    const { exitCode, stderr } = await play("", ["report", ...args, maelstromRun]);
     expect(exitCode).toBe(64);
     expect(stderr).toBe(`eddy report: ${text}\nTry: eddy report --help\n`);
   });

@@ -5,7 +5,7 @@ import { type Locator, type Page } from "playwright-core";
 import { nodeNames } from "../../src/tester/workloads/test-options.ts";
 import { summaryOf, judge, recordOf } from "../../src/tester/tester.ts";
 import { type RunRecord } from "../../src/tester/verdict/run-record.ts";
-import { messagesWith, spreadOf } from "../../src/view/run/way.ts";
+import { messagesCarrying, propagationOf } from "../../src/view/run/way.ts";
 import { reportHtml } from "../../src/view/report-page.ts";
 import { historyOf } from "../tester/verdict/histories.ts";
 import {
@@ -18,17 +18,17 @@ import {
 import { play } from "../support/process.ts";
 import { recordRun, type Recorded } from "../support/view-run.ts";
 import { sharedFolder } from "../support/folder.ts";
-import { requestsOf } from "../../src/view/run/figures.ts";
+import { clientRequests } from "../../src/view/run/figures.ts";
 import { findValue } from "../../src/view/run/carried-values.ts";
 import { timeText } from "../../src/view/run/words.ts";
 
-const HOSTILE = '</script><img src=x onerror="document.title=1">';
+const MARKUP = '</script><img src=x onerror="document.title=1">';
 const RUN = { end: "complete", judgedWith: {} } as const;
 const RECORDED = join(import.meta.dir, "../recorded");
 
-const folder = sharedFolder();
+const directory = sharedFolder();
 
-const path = join(folder, "report.html");
+const path = join(directory, "report.html");
 let recorded: Recorded;
 
 // Most tests share one report, whose run name is an HTML injection attempt.
@@ -45,16 +45,16 @@ beforeAll(async () => {
     },
     "tree",
   );
-  writeFileSync(path, pageOf({ ...recorded.record, name: HOSTILE }));
+  writeFileSync(path, renderReport({ ...recorded.record, name: MARKUP }));
 });
 
-function pageOf(record: RunRecord, { events } = recorded): string {
-  const log = { time: 1234, event: "log", node: "n1", text: `\u001b[31m${HOSTILE}\u001b[0m` };
+function renderReport(record: RunRecord, { events } = recorded): string {
+  const log = { time: 1234, event: "log", node: "n1", text: `\u001b[31m${MARKUP}\u001b[0m` };
   const logs = new TextEncoder().encode(JSON.stringify(log));
-  return reportHtml({ record, journal: { bytes: journalOf(events), logs, leftOut: 0 } });
+  return reportHtml({ record, journal: { bytes: encodeJournal(events), logs, leftOut: 0 } });
 }
 
-function journalOf(events: Recorded["events"]): Uint8Array {
+function encodeJournal(events: Recorded["events"]): Uint8Array {
   const lines = events.map(({ timeMs, event, id, src, dest, type, text }) => {
     const head = { time: timeMs, event, id, src, dest, type };
     const body = event === "send" ? `,"body":${text}` : "";
@@ -96,18 +96,18 @@ describe("report.html", () => {
   });
 
   test("is reproducible byte for byte", () => {
-    expect(pageOf({ ...recorded.record, name: HOSTILE })).toBe(readFileSync(path, "utf8"));
+    expect(renderReport({ ...recorded.record, name: MARKUP })).toBe(readFileSync(path, "utf8"));
   });
 });
 
 /** Drags between two fractions of an element's width, and returns the diagram's new range in seconds. */
 async function drag(
   page: Page,
-  picture: Locator,
+  graphic: Locator,
   from: number,
   to: number,
 ): Promise<readonly [from: number, to: number]> {
-  const box = await picture.boundingBox();
+  const box = await graphic.boundingBox();
   if (box === null) throw new Error("The element to drag in is not visible");
   const y = box.y + box.height / 2;
   await page.mouse.move(box.x + from * box.width, y);
@@ -121,162 +121,162 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
   const load = sharedPage();
 
   async function open(path: string, sight?: Sight): Promise<Page> {
-    const opened = await load(`file://${path}`, sight);
-    await opened.waitForSelector("html[data-ready]", { state: "attached" });
-    return opened;
+    const page = await load(`file://${path}`, sight);
+    await page.waitForSelector("html[data-ready]", { state: "attached" });
+    return page;
   }
 
   test("the display options set the time range, event spacing and map layout", async () => {
     const page = await open(path);
     await page.getByRole("button", { name: "All messages" }).click();
-    const closer = page.getByRole("region", { name: "Display options" });
-    await closer.getByLabel("to", { exact: true }).fill("6");
-    await closer.getByLabel("from").fill("5");
-    await closer.getByLabel("from").press("Tab");
+    const displayOptions = page.getByRole("region", { name: "Display options" });
+    await displayOptions.getByLabel("to", { exact: true }).fill("6");
+    await displayOptions.getByLabel("from").fill("5");
+    await displayOptions.getByLabel("from").press("Tab");
     expect(await shownSeconds(page)).toEqual([5, 6]);
-    await closer.getByRole("button", { name: "Space events evenly" }).click();
+    await displayOptions.getByRole("button", { name: "Space events evenly" }).click();
     await page.getByText("Not to scale").waitFor();
     const node = page.getByRole("button", { name: /^n3\b/u });
     const before = await node.boundingBox();
-    await closer.getByLabel("Map layout").selectOption("circle");
+    await displayOptions.getByLabel("Map layout").selectOption("circle");
     await page.evaluate("new Promise(requestAnimationFrame)");
     expect(await node.boundingBox()).not.toEqual(before);
   });
 
   test("loads without errors or network requests, and is accessible on a phone in both themes", async () => {
-    const opened = await open(path, { viewport: { width: 400, height: 800 } });
-    expect(await opened.textContent("h1")).toBe(HOSTILE);
-    expect(await opened.locator("img").count()).toBe(0);
-    expect((await opened.locator("h2").allTextContents()).slice(0, 4)).toEqual([
+    const page = await open(path, { viewport: { width: 400, height: 800 } });
+    expect(await page.textContent("h1")).toBe(MARKUP);
+    expect(await page.locator("img").count()).toBe(0);
+    expect((await page.locator("h2").allTextContents()).slice(0, 4)).toEqual([
       "Event log",
       "Results",
       "Display options",
       "Charts",
     ]);
-    await opened.getByPlaceholder("Search").fill("n1 </SCRIPT>");
-    const line = opened.locator(".lines li");
+    await page.getByPlaceholder("Search").fill("n1 </SCRIPT>");
+    const line = page.locator(".lines li");
     await line.first().click();
-    expect(await line.allTextContents()).toEqual([`1.228 sn1${HOSTILE}`]);
-    expect(await opened.locator(".now").textContent()).toBe("1.228 s");
-    await opened.mouse.move(0, 0);
-    expect(await opened.evaluate("document.documentElement.scrollWidth")).toBe(400);
+    expect(await line.allTextContents()).toEqual([`1.228 sn1${MARKUP}`]);
+    expect(await page.locator(".now").textContent()).toBe("1.228 s");
+    await page.mouse.move(0, 0);
+    expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(400);
     for (const colorScheme of ["light", "dark"] as const) {
-      await opened.emulateMedia({ colorScheme });
-      expect(await seriousFindings(opened)).toEqual([]);
+      await page.emulateMedia({ colorScheme });
+      expect(await seriousFindings(page)).toEqual([]);
     }
-    await opened.fill('input[placeholder="a value"]', "3");
-    await opened.keyboard.press("Enter");
-    await opened.locator(".way", { hasText: "alue 3" }).waitFor();
+    await page.fill('input[placeholder="a value"]', "3");
+    await page.keyboard.press("Enter");
+    await page.locator(".way", { hasText: "alue 3" }).waitFor();
     // Filter by one node, then clear the filter.
-    await opened.getByLabel("Filter by node").selectOption("n1");
-    const all = opened.getByRole("button", { name: "Show all nodes" });
+    await page.getByLabel("Filter by node").selectOption("n1");
+    const all = page.getByRole("button", { name: "Show all nodes" });
     await all.click();
     await all.waitFor({ state: "hidden" });
   });
 
   test("dragging in a chart selects that time range", async () => {
-    const opened = await open(path);
-    const chart = opened.locator(".charts figure", { hasText: "Stable latency" });
+    const page = await open(path);
+    const chart = page.locator(".charts figure", { hasText: "Stable latency" });
     await chart.scrollIntoViewIfNeeded();
-    const [from, to] = await drag(opened, chart.locator(".u-over"), 0.25, 0.5);
+    const [from, to] = await drag(page, chart.locator(".u-over"), 0.25, 0.5);
     // The axis starts at 0 s.
     expect(from).toBeGreaterThan(1);
     expect(to).toBeCloseTo(2 * from, 1);
   });
 
   test("in the overview strip, dragging selects a range and clicking traces a value", async () => {
-    const opened = await open(path);
-    const strip = opened.locator(".whole");
-    const [from, to] = await drag(opened, strip, 0.5, 0.7);
-    const [nextFrom, nextTo] = await drag(opened, strip, 0.8, 0.7);
+    const page = await open(path);
+    const strip = page.locator(".overview");
+    const [from, to] = await drag(page, strip, 0.5, 0.7);
+    const [nextFrom, nextTo] = await drag(page, strip, 0.8, 0.7);
     expect(nextFrom).toBeCloseTo(to, 1);
     expect(nextTo - nextFrom).toBeCloseTo((to - from) / 2, 1);
     await strip.click({ position: { x: 100, y: 40 } });
-    await opened.locator(".way", { hasText: "alue 0 " }).waitFor();
+    await page.locator(".way", { hasText: "alue 0 " }).waitFor();
   });
 
   test("spaces events evenly only when their hops take no time", async () => {
     const cut = { atMs: 0, action: "isolate", nodes: ["n1"] } as const;
     const scenario = [cut, { atMs: 500, action: "broadcast", value: 7, node: "n1" }] as const;
-    const made = await recordRun(
+    const result = await recordRun(
       { latencyMs: 50, rate: 5, timeLimitSeconds: 2, scenario },
       "relay",
     );
-    const target = join(folder, "cut.html");
-    writeFileSync(target, pageOf(made.record, made));
-    const opened = await open(target);
-    const note = opened.locator(".diagram", { hasText: "Not to scale" });
-    await opened.fill('input[placeholder="a value"]', "7");
-    await opened.keyboard.press("Enter");
+    const target = join(directory, "cut.html");
+    writeFileSync(target, renderReport(result.record, result));
+    const page = await open(target);
+    const note = page.locator(".diagram", { hasText: "Not to scale" });
+    await page.fill('input[placeholder="a value"]', "7");
+    await page.keyboard.press("Enter");
     await note.waitFor();
     // Even an instantaneous trace can be played, because playback starts just before it.
-    const now = opened.locator(".now");
+    const now = page.locator(".now");
     const end = (await now.textContent()) ?? "";
-    const played = opened.evaluate(`new Promise((resolve) => {
+    const played = page.evaluate(`new Promise((resolve) => {
       const now = document.querySelector(".now");
       new MutationObserver(() => resolve(now.textContent)).observe(now, { childList: true });
     })`);
-    await opened.getByRole("button", { name: "Play", exact: true }).click();
+    await page.getByRole("button", { name: "Play", exact: true }).click();
     expect(await played).not.toBe(end);
-    await opened.locator(".now", { hasText: end }).waitFor();
-    await opened.getByRole("button", { name: "All messages" }).click();
+    await page.locator(".now", { hasText: end }).waitFor();
+    await page.getByRole("button", { name: "All messages" }).click();
     await note.waitFor({ state: "hidden" });
   });
 
   test("a value containing markup can be traced and is shown as text everywhere", async () => {
-    const value = JSON.stringify(`${HOSTILE}<!--\u2028`);
+    const value = JSON.stringify(`${MARKUP}<!--\u2028`);
     const body = { type: "broadcast", message: JSON.parse(value) };
     const [first] = recorded.events;
     if (first === undefined) throw new Error("The run has no events");
-    const sent = { ...first, timeMs: 2000, id: -1, src: "n1", dest: "n2", type: HOSTILE, body };
+    const sent = { ...first, timeMs: 2000, id: -1, src: "n1", dest: "n2", type: MARKUP, body };
     const events = [
       ...recorded.events,
       { ...sent, event: "send" as const, text: JSON.stringify(body) },
       { ...sent, event: "recv" as const, timeMs: 2050 },
     ];
-    const suspects = [{ name: "phantom", explanation: HOSTILE, values: [value] }];
+    const suspects = [{ name: "phantom", explanation: MARKUP, values: [value] }];
     const { record } = recorded;
-    const shown = { ...record, verdict: { ...record.verdict, remarks: [HOSTILE], suspects } };
-    const target = join(folder, "hostile.html");
-    writeFileSync(target, pageOf(shown, { ...recorded, events }));
-    const opened = await open(target);
-    await opened.click(".suspect .link");
-    await opened.locator(".way", { hasText: "No client broadcast value" }).waitFor();
-    await opened.keyboard.press("ArrowLeft");
-    await opened.locator(".panel", { hasText: "</script><img src=x" }).waitFor();
-    expect(await opened.textContent(".legend")).toContain(HOSTILE);
-    expect(await opened.locator("img").count()).toBe(0);
-    expect(await opened.title()).not.toBe("1");
+    const editedRecord = { ...record, verdict: { ...record.verdict, remarks: [MARKUP], suspects } };
+    const target = join(directory, "hostile.html");
+    writeFileSync(target, renderReport(editedRecord, { ...recorded, events }));
+    const page = await open(target);
+    await page.click(".suspect .link");
+    await page.locator(".way", { hasText: "No client broadcast value" }).waitFor();
+    await page.keyboard.press("ArrowLeft");
+    await page.locator(".panel", { hasText: "</script><img src=x" }).waitFor();
+    expect(await page.textContent(".legend")).toContain(MARKUP);
+    expect(await page.locator("img").count()).toBe(0);
+    expect(await page.title()).not.toBe("1");
   });
 
   test("an invalid run opens on the full trace of its first lost value, above the fold", async () => {
-    const given = { nodes: nodeNames(5), latencyMs: 50, rate: 20, timeLimitSeconds: 4, seed: 1 };
+    const options = { nodes: nodeNames(5), latencyMs: 50, rate: 20, timeLimitSeconds: 4, seed: 1 };
     const faults = ["partition"] as const;
-    const lossy = await recordRun({ ...given, faults, nemesisIntervalSeconds: 1 }, "relay");
+    const lossy = await recordRun({ ...options, faults, nemesisIntervalSeconds: 1 }, "relay");
     const { record, run } = lossy;
     const [lost = ""] = record.verdict.suspects.find(({ name }) => name === "lost")?.values ?? [];
-    const target = join(folder, "lost.html");
-    writeFileSync(target, pageOf(record, lossy));
-    const opened = await open(target);
-    const way = opened.locator(".way");
-    expect(await way.textContent()).toMatch(
+    const target = join(directory, "lost.html");
+    writeFileSync(target, renderReport(record, lossy));
+    const page = await open(target);
+    const caption = page.locator(".way");
+    expect(await caption.textContent()).toMatch(
       new RegExp(`^(n.* never|Only n.*) received value ${lost}: .*dropped`, "u"),
     );
     // The cursor starts at the end of the trace, so the map shows which nodes have the value.
-    expect(await opened.locator(".map-facts").textContent()).toMatch(
+    expect(await page.locator(".map-facts").textContent()).toMatch(
       new RegExp(`^Value ${lost} is on [1-4] of 5 nodes at `, "u"),
     );
-    for (const part of [way, opened.locator(".diagram-frame"), opened.locator(".map-frame")]) {
+    for (const part of [caption, page.locator(".diagram-frame"), page.locator(".map-frame")]) {
       const { y, height } = (await part.boundingBox()) ?? { y: Infinity, height: 0 };
       expect(y + height).toBeLessThan(720);
     }
-    const [from, to] = await shownSeconds(opened);
-    const carriers = messagesWith(run, findValue(run, lost) ?? -1);
+    const [from, to] = await shownSeconds(page);
+    const carriers = messagesCarrying(run, findValue(run, lost) ?? -1);
     expect(carriers.length).toBeGreaterThan(2);
     // The event log also lists when each node got it, for users who cannot see the diagram.
-    const { moments } = spreadOf(run, findValue(run, lost));
-    expect(await opened.locator(".lines .moment").allTextContents()).toEqual(
-      moments.map(({ node, timeMs }) => `${timeText(timeMs)}${node}has value ${lost}`),
+    const { changes } = propagationOf(run, findValue(run, lost));
+    expect(await page.locator(".lines .change").allTextContents()).toEqual(
+      changes.map(({ node, timeMs }) => `${timeText(timeMs)}${node}has value ${lost}`),
     );
     for (const message of carriers) {
       expect(message.sendMs / 1000).toBeWithin(from - 0.001, to + 0.001);
@@ -288,61 +288,61 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     const history = historyOf("0 invoke add 4 \n 0 ok add 4 \n 0 invoke read nil \n 0 ok read 4");
     const verdict = judge(history, { workload: "g-counter" });
     const record = recordOf("a run", { run: RUN, history, verdict, summary: summaryOf(verdict) });
-    const target = join(folder, "counter.html");
+    const target = join(directory, "counter.html");
     writeFileSync(target, reportHtml({ record, journal: undefined }));
-    const opened = await open(target);
-    expect(await opened.locator(".badge").textContent()).toBe("Valid");
-    expect(await opened.locator(".charts h3").count()).toBe(0);
+    const page = await open(target);
+    expect(await page.locator(".badge").textContent()).toBe("Valid");
+    expect(await page.locator(".charts h3").count()).toBe(0);
   });
 
   test("a workload without values opens on the failing operations", async () => {
-    const given = { nodes: nodeNames(3), latencyMs: 20, rate: 20, timeLimitSeconds: 3, seed: 1 };
-    const echoes = await recordRun({ ...given, workload: "echo" }, "local");
+    const options = { nodes: nodeNames(3), latencyMs: 20, rate: 20, timeLimitSeconds: 3, seed: 1 };
+    const echoes = await recordRun({ ...options, workload: "echo" }, "local");
     const { record, run } = echoes;
-    const story = "G0: two transactions\nT1 = write\nT2 = write";
-    const [first] = requestsOf(run);
+    const cycleReason = "G0: two transactions\nT1 = write\nT2 = write";
+    const [first] = clientRequests(run);
     if (first === undefined) throw new Error("The run has no client requests");
     const { message, latencyMs = NaN } = first;
-    const wrong = { f: "echo", node: message.dest, startMs: message.sendMs };
+    const failingOperation = { f: "echo", node: message.dest, startMs: message.sendMs };
     const reasons = [
       { text: "2 replies are wrong", operations: [] },
-      { text: "n1 echoed the wrong text", operations: [wrong] },
-      { text: story, operations: [] },
+      { text: "n1 echoed the wrong text", operations: [failingOperation] },
+      { text: cycleReason, operations: [] },
     ];
     const repeat = "eddy test --virtual -w echo --seed 1";
-    const shown = { ...record, repeat, verdict: { ...record.verdict, reasons } };
-    const target = join(folder, "echo.html");
-    writeFileSync(target, pageOf(shown, echoes));
-    const opened = await open(target);
-    const charts = opened.locator(".charts h3");
+    const editedRecord = { ...record, repeat, verdict: { ...record.verdict, reasons } };
+    const target = join(directory, "echo.html");
+    writeFileSync(target, renderReport(editedRecord, echoes));
+    const page = await open(target);
+    const charts = page.locator(".charts h3");
     expect(await charts.allTextContents()).toEqual(["Request latency"]);
-    expect(await opened.locator(".reasons li").nth(2).innerText()).toBe(story);
-    expect(await opened.getByPlaceholder("a value").count()).toBe(0);
-    expect(await opened.locator(".strip > .note:first-of-type").allTextContents()).toEqual([
+    expect(await page.locator(".reasons li").nth(2).innerText()).toBe(cycleReason);
+    expect(await page.getByPlaceholder("a value").count()).toBe(0);
+    expect(await page.locator(".strip > .note:first-of-type").allTextContents()).toEqual([
       "messages",
     ]);
-    expect(await opened.locator(".chip[aria-pressed=true]").allTextContents()).toContain("echo");
+    expect(await page.locator(".chip[aria-pressed=true]").allTextContents()).toContain("echo");
     // The cursor starts at the end of the first operation that a reason cites.
     const endMs = timeText(message.sendMs + latencyMs);
-    expect(await opened.locator(".now").textContent()).toBe(endMs);
-    const way = opened.locator(".way", { hasText: "n1 echoed the wrong text" });
-    expect(await way.getByRole("button").count()).toBe(0);
-    await opened.getByRole("button", { name: "All messages" }).click();
-    await way.getByRole("button").click();
-    await opened.locator("[aria-pressed=false]", { hasText: "All messages" }).waitFor();
+    expect(await page.locator(".now").textContent()).toBe(endMs);
+    const caption = page.locator(".way", { hasText: "n1 echoed the wrong text" });
+    expect(await caption.getByRole("button").count()).toBe(0);
+    await page.getByRole("button", { name: "All messages" }).click();
+    await caption.getByRole("button").click();
+    await page.locator("[aria-pressed=false]", { hasText: "All messages" }).waitFor();
     // The map is hidden because the nodes exchange no messages with each other.
-    expect(await opened.locator(".map-frame").isVisible()).toBe(false);
-    await opened.getByRole("button", { name: "Copy the command" }).click();
-    await opened.locator(".repetition", { hasText: "Copied." }).waitFor();
-    expect(await opened.evaluate<string>("navigator.clipboard.readText()")).toBe(repeat);
+    expect(await page.locator(".map-frame").isVisible()).toBe(false);
+    await page.getByRole("button", { name: "Copy the command" }).click();
+    await page.locator(".reproduce", { hasText: "Copied." }).waitFor();
+    expect(await page.evaluate<string>("navigator.clipboard.readText()")).toBe(repeat);
   });
 
   test("draws a dependency cycle with an arrow from each transaction to the next", async () => {
-    const target = join(folder, "cycle.html");
+    const target = join(directory, "cycle.html");
     writeFileSync(target, reportHtml({ record: recordWithCycle(), journal: undefined }));
-    const opened = await open(target);
-    const picture = opened.locator(".reasons li:first-child svg.cycle");
-    expect(await picture.locator("text").allTextContents()).toEqual([
+    const page = await open(target);
+    const graphic = page.locator(".reasons li:first-child svg.cycle");
+    expect(await graphic.locator("text").allTextContents()).toEqual([
       "process 0",
       "process 1",
       "T1",
@@ -350,7 +350,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
       "T2",
       "rw key 2: 6",
     ]);
-    const boxes = await picture
+    const boxes = await graphic
       .locator("rect")
       .evaluateAll((all) =>
         all.map((box) =>
@@ -361,7 +361,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
       boxes.findIndex(([left = 0, top = 0, width = 0, height = 0]) => {
         return left <= x && x <= left + width && top <= y && y <= top + height;
       });
-    const paths = await picture
+    const paths = await graphic
       .locator("path[marker-end]")
       .evaluateAll((all) => all.map((path) => `${path.getAttribute("d")}`));
     const ends = paths.map((path) => {
@@ -375,17 +375,17 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
   });
 
   test("a report of a Maelstrom run explains which parts need a journal", async () => {
-    const target = join(folder, "maelstrom.html");
+    const target = join(directory, "maelstrom.html");
     const report = await play("", ["report", "-o", target, join(RECORDED, "tree4-25-partition")]);
     expect([report.exitCode, report.stdout]).toEqual([0, `${target}\n`]);
-    const opened = await open(target);
-    expect(await opened.textContent("main")).toContain("need a readable journal.jsonl");
-    expect(await opened.textContent(".way")).toBe(
+    const page = await open(target);
+    expect(await page.textContent("main")).toContain("need a readable journal.jsonl");
+    expect(await page.textContent(".way")).toBe(
       "Only worker 2, worker 9 and worker 12 received value 1.",
     );
-    expect(await opened.locator(".strip > .note:first-of-type").allTextContents()).toEqual([
+    expect(await page.locator(".strip > .note:first-of-type").allTextContents()).toEqual([
       "values",
     ]);
-    expect(await opened.locator(".charts figure").count()).toBeGreaterThanOrEqual(2);
+    expect(await page.locator(".charts figure").count()).toBeGreaterThanOrEqual(2);
   });
 });

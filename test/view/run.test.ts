@@ -1,15 +1,15 @@
 import { describe, expect, test } from "bun:test";
 import { isServer } from "../../src/node/services.ts";
 import { nodeNames } from "../../src/tester/workloads/test-options.ts";
-import { colourKinds, type ColourName } from "../../src/view/palette.ts";
-import { CLIENTS, lanesOf } from "../../src/view/pictures/space-time.ts";
+import { assignKindColours, type ColourName } from "../../src/view/palette.ts";
+import { CLIENTS_LANE, layOutLanes } from "../../src/view/pictures/space-time.ts";
 import { faultsAt, hearingAt, parentsAt } from "../../src/view/run/cluster.ts";
 import { readJournal } from "../../src/view/run/journal.ts";
 import { type NetworkEvent } from "../../src/view/run/messages.ts";
 import { makeRun, type Run } from "../../src/view/run/run.ts";
-import { playedUntil, selectMessages } from "../../src/view/run/selection.ts";
-import { findValue, valueOfJson, valuesIn } from "../../src/view/run/carried-values.ts";
-import { holdersOf, messagesWith, spreadOf, wayAmong } from "../../src/view/run/way.ts";
+import { advancePlayback, selectMessages } from "../../src/view/run/selection.ts";
+import { findValue, valueFromJson, valuesIn } from "../../src/view/run/carried-values.ts";
+import { holdersOf, messagesCarrying, propagationOf, trimTrace } from "../../src/view/run/way.ts";
 import { isRecord } from "../support/json.ts";
 import { readerOf, recordRun } from "../support/view-run.ts";
 
@@ -28,7 +28,7 @@ describe("tracing a value", () => {
     }
     expect(carriers.size).toBeGreaterThan(50);
     for (const [value, ids] of carriers) {
-      const messages = messagesWith(run, findValue(run, value) ?? -1);
+      const messages = messagesCarrying(run, findValue(run, value) ?? -1);
       const shown = messages.filter(({ type }) => type === "push");
       expect(shown.length).toBeGreaterThanOrEqual(ids.size);
     }
@@ -40,23 +40,23 @@ describe("tracing a value", () => {
     ["relay", "broadcast", { topology: "tree4" }],
   ] as const)(
     "under %s, each node gains the value once after the %s",
-    async (strategy, type, setting) => {
-      const { run } = await recordRun({ ...TREE, ...setting }, strategy);
-      const { broadcastMs = NaN, moments } = spreadOf(run, 10);
-      expect(new Set(moments.map(({ node }) => node)).size).toBe(9);
-      expect(moments.every(({ isGain }) => isGain)).toBeTrue();
-      expect(holdersOf(run, 10, moments[0]?.timeMs).size).toBe(1);
+    async (strategy, type, options) => {
+      const { run } = await recordRun({ ...TREE, ...options }, strategy);
+      const { broadcastMs = NaN, changes } = propagationOf(run, 10);
+      expect(new Set(changes.map(({ node }) => node)).size).toBe(9);
+      expect(changes.every(({ isGain }) => isGain)).toBeTrue();
+      expect(holdersOf(run, 10, changes[0]?.timeMs).size).toBe(1);
       // A client request can queue behind a server message for up to one network latency.
-      expect((moments[0]?.timeMs ?? NaN) - broadcastMs).toBeLessThan(110);
-      expect(messagesWith(run, 10)[0]).toMatchObject({ type, kind: { isClient: true } });
+      expect((changes[0]?.timeMs ?? NaN) - broadcastMs).toBeLessThan(110);
+      expect(messagesCarrying(run, 10)[0]).toMatchObject({ type, kind: { isClient: true } });
     },
   );
 
   test("ignores retransmissions long after every node has the value", async () => {
     const { run } = await recordRun(TREE, "flood");
-    const messages = messagesWith(run, 10);
-    expect(wayAmong(run, 10, messages)).toEqual(messages);
-    expect(wayAmong(run, 10, [...messages, ...run.messages.slice(-1)])).toEqual(messages);
+    const messages = messagesCarrying(run, 10);
+    expect(trimTrace(run, 10, messages)).toEqual(messages);
+    expect(trimTrace(run, 10, [...messages, ...run.messages.slice(-1)])).toEqual(messages);
   });
 });
 
@@ -66,20 +66,25 @@ test.each([20, 100, 5000])(
     const scenario = [0, 60_000].map((atMs) => {
       return { atMs, action: "broadcast", node: "n0", value: atMs } as const;
     });
-    const setting = { ...TREE, nodes: nodeNames(2), rate: 0, latencyMs, scenario };
-    const { run } = await recordRun({ ...setting, timeLimitSeconds: 61 }, "relay");
+    const options = { ...TREE, nodes: nodeNames(2), rate: 0, latencyMs, scenario };
+    const { run } = await recordRun({ ...options, timeLimitSeconds: 61 }, "relay");
     const hiddenKinds = new Set(
       run.kinds.flatMap(({ id, name }) => (name === "broadcast" ? [] : id)),
     );
-    const wanted = { hiddenKinds, only: "", followed: undefined, told: undefined };
-    const selected = selectMessages(run, wanted);
+    const filter = {
+      hiddenKinds,
+      nodeFilter: "",
+      tracedValue: undefined,
+      pinnedMessages: undefined,
+    };
+    const selected = selectMessages(run, filter);
     expect(selected.hopMs).toBeWithin(latencyMs * 0.9, latencyMs + 3);
     let cursorMs = 0;
     /** Plays 20 ms frames until the cursor reaches `endMs`, and returns the playback time. */
     const playTo = (endMs: number): number => {
       let frames = 0;
       for (; cursorMs < endMs && frames < 1000; frames++) {
-        cursorMs = playedUntil(run, selected, cursorMs, 20);
+        cursorMs = advancePlayback(run, selected, cursorMs, 20);
       }
       return frames * 20;
     };
@@ -91,9 +96,9 @@ test.each([20, 100, 5000])(
 );
 
 test("findValue looks up values of any JSON type", () => {
-  const given = [1.5, 7, "7", null, 1e21, { a: [1] }];
-  const values = new Map(given.map((json) => [valueOfJson(json), json]));
-  const found = given.map((json) => findValue({ values }, JSON.stringify(json)));
+  const samples = [1.5, 7, "7", null, 1e21, { a: [1] }];
+  const values = new Map(samples.map((json) => [valueFromJson(json), json]));
+  const found = samples.map((json) => findValue({ values }, JSON.stringify(json)));
   expect(found).toEqual([...values.keys()]);
   expect(findValue({ values }, "1.25")).toBeUndefined();
 });
@@ -123,7 +128,7 @@ test("faults have a time span and name the affected nodes", async () => {
 test("a node with a protocol violation is shown as down for the rest of the run", async () => {
   const { record, events } = await recordRun({ ...TREE, timeLimitSeconds: 1 }, "tree");
   const reader = readerOf(events.filter(({ timeMs }) => timeMs < 800));
-  reader.log({ timeMs: 800, node: "n1", text: "Node n1 exited", isWrong: true });
+  reader.log({ timeMs: 800, node: "n1", text: "Node n1 exited", isViolation: true });
   const run = makeRun({ ...record, lastOperationMs: 0 }, reader);
   const [stop, ...others] = run.faults;
   expect(others).toEqual([]);
@@ -149,9 +154,9 @@ test("a message keeps its type when its body is oddly formatted or missing", asy
 
 test("parents are inferred for tree but not for relay, even when nodes are killed", async () => {
   const killGroups = ["one"] as const;
-  const setting = { ...TREE, faults: ["kill"], killGroups, nemesisIntervalSeconds: 1 } as const;
+  const options = { ...TREE, faults: ["kill"], killGroups, nemesisIntervalSeconds: 1 } as const;
   const hasTree = async (strategy: "tree" | "relay"): Promise<boolean> =>
-    parentsAt((await recordRun(setting, strategy)).run, [], Infinity).size > 0;
+    parentsAt((await recordRun(options, strategy)).run, [], Infinity).size > 0;
   expect([await hasTree("tree"), await hasTree("relay")]).toEqual([true, false]);
 });
 
@@ -165,21 +170,21 @@ function parentsOf(run: Run, atMs: number): unknown {
 }
 
 test("a node's parent is the peer it requests acks from, until it stops requesting them", async () => {
-  const { record: other } = await recordRun({ ...TREE, timeLimitSeconds: 0 }, "local");
-  const record = { ...other, originMs: 0 };
-  const asking = [push(0, "n1", "n0", true), push(1, "n2", "n1", true)];
-  const run = makeRun(record, readerOf([...asking, push(2, "n0", "n1"), push(3, "n1", "n0")]));
+  const { record: base } = await recordRun({ ...TREE, timeLimitSeconds: 0 }, "local");
+  const record = { ...base, originMs: 0 };
+  const ackRequests = [push(0, "n1", "n0", true), push(1, "n2", "n1", true)];
+  const run = makeRun(record, readerOf([...ackRequests, push(2, "n0", "n1"), push(3, "n1", "n0")]));
   expect(parentsOf(run, 2)).toEqual({ n1: "n0", n2: "n1" });
   expect(parentsOf(run, 3)).toEqual({ n1: undefined, n2: "n1" });
   // If every push requests an ack, there is no tree.
-  expect(parentsOf(makeRun(record, readerOf(asking)), 3)).toEqual({});
+  expect(parentsOf(makeRun(record, readerOf(ackRequests)), 3)).toEqual({});
 });
 
 test("message kinds named after Object.prototype members get a colour too", () => {
   const kinds: { id: string; colour: ColourName }[] = ["constructor", "push", "toString"].map(
     (name) => ({ id: `node ${name}`, colour: "muted" }),
   );
-  colourKinds(kinds);
+  assignKindColours(kinds);
   expect(kinds.map(({ colour }) => colour)).toEqual(["kind-1", "kind-0", "kind-2"]);
 });
 
@@ -197,7 +202,7 @@ test("a run without a journal has nodes and values but no messages", async () =>
   const run = makeRun(record);
   expect([run.hasJournal, run.messages.length]).toEqual([false, 0]);
   expect(run.nodes).toEqual(TREE.nodes);
-  expect(spreadOf(run, 10).moments).toHaveLength(9);
+  expect(propagationOf(run, 10).changes).toHaveLength(9);
 });
 
 /** The values in a push, extracted independently of `valuesIn`. */
@@ -216,7 +221,7 @@ test("a service is not counted as a node and gets the last lane", async () => {
   ]);
   const run = makeRun({ ...record, nodes: undefined }, reader);
   expect([run.clients, run.nodes, run.services]).toEqual([["c1"], ["n1", "n2"], ["lin-kv"]]);
-  const { labels, yOf } = lanesOf(run, [CLIENTS], 5, () => 20);
+  const { labels, yOf } = layOutLanes(run, [CLIENTS_LANE], 5, () => 20);
   expect(labels).toEqual(["clients", "n1", "n2", "lin-kv"]);
   expect(labels.filter(isServer)).toEqual(["n1", "n2"]);
   expect(["c1", "n1"].map(yOf)).toEqual([15, 35]);

@@ -1,7 +1,7 @@
 /** Charts of stable latency, request latency and message rate. */
 
 import uPlot from "uplot";
-import { latenciesOf, requestsOf } from "../run/figures.ts";
+import { stableLatencies, clientRequests } from "../run/figures.ts";
 import { itemAt } from "../run/lists.ts";
 import { type Kind } from "../run/messages.ts";
 import { findValue } from "../run/carried-values.ts";
@@ -16,7 +16,7 @@ const MARGIN_MS = 200;
 
 interface Chart {
   readonly title: string;
-  readonly text: string;
+  readonly description: string;
   /** Label of the x axis. */
   readonly label: string;
   /** True if the x axis is run time, in which case faults are shaded. */
@@ -25,7 +25,7 @@ interface Chart {
   readonly xs: readonly number[];
   readonly series: readonly Series[];
   /** Called with the data index of a clicked point. */
-  readonly clicked?: (index: number) => void;
+  readonly onClick?: (index: number) => void;
 }
 
 interface Series {
@@ -42,7 +42,7 @@ interface Charts {
 }
 
 /** `scrollToDiagram` is called after a click on a point changes the view. */
-export function chartsOf(state: State, show: () => void): Charts {
+export function mountCharts(state: State, scrollToDiagram: () => void): Charts {
   const root = element("div", { class: "charts" });
   let plots: uPlot[] = [];
   // `before` is undefined on the first render and after a theme change. Rebuild with the current colours.
@@ -50,18 +50,22 @@ export function chartsOf(state: State, show: () => void): Charts {
     if (before !== undefined) return;
     close();
     plots = [];
-    const charts = [...latencies(state), ...requests(state), ...rates(state)];
+    const charts = [
+      ...stableLatencyCharts(state),
+      ...requestLatencyCharts(state),
+      ...messageRateCharts(state),
+    ];
     root.replaceChildren(...charts.map(figure));
-    fit();
+    resize();
   });
-  new ResizeObserver(fit).observe(root);
+  new ResizeObserver(resize).observe(root);
   return { root, close };
 
   function close(): void {
     for (const plot of plots) plot.destroy();
   }
 
-  function fit(): void {
+  function resize(): void {
     for (const plot of plots) {
       const width = plot.root.parentElement?.clientWidth ?? 0;
       if (width > 0 && plot.width !== width) plot.setSize({ width, height: HEIGHT });
@@ -69,25 +73,29 @@ export function chartsOf(state: State, show: () => void): Charts {
   }
 
   function figure(chart: Chart): HTMLElement {
-    const { title, text, xs, series, clicked } = chart;
-    const body = element("div", { class: "plot", role: "img", "aria-label": `${title}. ${text}` });
+    const { title, description, xs, series, onClick } = chart;
+    const body = element("div", {
+      class: "plot",
+      role: "img",
+      "aria-label": `${title}. ${description}`,
+    });
     if (xs.length === 0) {
       body.append(element("p", { class: "note", text: "No data." }));
     } else {
       const data: uPlot.AlignedData = [[...xs], ...series.map(({ ys }) => [...ys])];
-      const plot = new uPlot(optionsOf(state, chart), data, body);
+      const plot = new uPlot(plotOptions(state, chart), data, body);
       plots.push(plot);
       plot.over.addEventListener("click", () => {
         const { idx: index } = plot.cursor;
-        if (clicked === undefined || typeof index !== "number") return;
-        clicked(index);
-        show();
+        if (onClick === undefined || typeof index !== "number") return;
+        onClick(index);
+        scrollToDiagram();
       });
     }
     return element("figure", {}, [
       element("figcaption", {}, [
         element("h3", { text: title }),
-        element("p", { class: "note", text }),
+        element("p", { class: "note", text: description }),
       ]),
       body,
     ]);
@@ -95,89 +103,86 @@ export function chartsOf(state: State, show: () => void): Charts {
 }
 
 /** A series that plots items with no latency (lost or unanswered) above all other points. */
-function endless(
+function missingLatencySeries(
   { colours }: State,
   label: string,
-  found: readonly { readonly latencyMs: number | undefined }[],
+  items: readonly { readonly latencyMs: number | undefined }[],
 ): Series {
-  const top = found.reduce((most, { latencyMs = 0 }) => Math.max(most, latencyMs), 1) * 1.08;
-  const ys = found.map(({ latencyMs }) => (latencyMs === undefined ? top : null));
+  const top = items.reduce((max, { latencyMs = 0 }) => Math.max(max, latencyMs), 1) * 1.08;
+  const ys = items.map(({ latencyMs }) => (latencyMs === undefined ? top : null));
   return { label, colour: colours.bad, shape: "points", ys };
 }
 
-function latencies(state: State): readonly Chart[] {
+function stableLatencyCharts(state: State): readonly Chart[] {
   const { colours, run } = state;
   const { values, challenge } = run.record;
   if (values.texts.length === 0) return [];
-  const found = latenciesOf(run.record).toSorted((one, other) => one.atMs - other.atMs);
-  const sorted = found
-    .flatMap(({ latencyMs }) => latencyMs ?? [])
-    .toSorted((one, other) => one - other);
+  const items = stableLatencies(run.record).toSorted((a, b) => a.atMs - b.atMs);
+  const sorted = items.flatMap(({ latencyMs }) => latencyMs ?? []).toSorted((a, b) => a - b);
   // Cumulative distribution, starting at 0 ms: latency → percentage of values at or below it.
-  const percents = new Map(sorted.length === 0 ? [] : [[0, 0]]);
+  const cdf = new Map(sorted.length === 0 ? [] : [[0, 0]]);
   for (const [index, latencyMs] of sorted.entries()) {
-    percents.set(latencyMs, ((index + 1) / sorted.length) * 100);
+    cdf.set(latencyMs, ((index + 1) / sorted.length) * 100);
   }
   const limits = challenge === undefined ? "" : `, with the limits of challenge ${challenge.name}`;
   return [
     {
       title: "Stable latency per value",
-      text: "Time from the acknowledgement until every read returns the value. Click a point to trace its value.",
+      description:
+        "Time from the acknowledgement until every read returns the value. Click a point to trace its value.",
       label: "known at",
       isTime: true,
       unit: "ms",
-      xs: found.map(({ atMs }) => atMs / 1000),
+      xs: items.map(({ atMs }) => atMs / 1000),
       series: [
         {
           label: "latency",
           colour: colours.accent,
           shape: "points",
-          ys: found.map(({ latencyMs }) => latencyMs ?? null),
+          ys: items.map(({ latencyMs }) => latencyMs ?? null),
         },
-        endless(state, "lost", found),
+        missingLatencySeries(state, "lost", items),
       ],
-      clicked: (index) => state.follow(findValue(run, itemAt(found, index).text)),
+      onClick: (index) => state.follow(findValue(run, itemAt(items, index).text)),
     },
     {
       title: "Latency distribution",
-      text: `Cumulative distribution of stable latency, excluding lost values${limits}.`,
+      description: `Cumulative distribution of stable latency, excluding lost values${limits}.`,
       label: "latency",
       isTime: false,
       unit: "%",
-      xs: [...percents.keys()],
-      series: [
-        { label: "values", colour: colours.accent, shape: "steps", ys: [...percents.values()] },
-      ],
+      xs: [...cdf.keys()],
+      series: [{ label: "values", colour: colours.accent, shape: "steps", ys: [...cdf.values()] }],
     },
   ];
 }
 
 /** Client request latencies, for workloads that do not broadcast values. */
-function requests(state: State): readonly Chart[] {
+function requestLatencyCharts(state: State): readonly Chart[] {
   const { run } = state;
-  const found = run.record.values.texts.length > 0 ? [] : requestsOf(run);
-  if (found.length === 0) return [];
-  const kinds = new Set(found.map(({ message }) => message.kind));
+  const items = run.record.values.texts.length > 0 ? [] : clientRequests(run);
+  if (items.length === 0) return [];
+  const kinds = new Set(items.map(({ message }) => message.kind));
   return [
     {
       title: "Request latency",
-      text: "Time from a client's request to the reply. Click a point to show the request.",
+      description: "Time from a client's request to the reply. Click a point to show the request.",
       label: "sent at",
       isTime: true,
       unit: "ms",
-      xs: found.map(({ message }) => message.sendMs / 1000),
+      xs: items.map(({ message }) => message.sendMs / 1000),
       series: [
         ...[...kinds].map((kind) => ({
-          ...lookOf(state, kind),
+          ...seriesStyle(state, kind),
           shape: "points" as const,
-          ys: found.map(({ message, latencyMs }) =>
+          ys: items.map(({ message, latencyMs }) =>
             message.kind === kind ? (latencyMs ?? null) : null,
           ),
         })),
-        endless(state, "no reply", found),
+        missingLatencySeries(state, "no reply", items),
       ],
-      clicked: (index) => {
-        const { message, latencyMs = 0 } = itemAt(found, index);
+      onClick: (index) => {
+        const { message, latencyMs = 0 } = itemAt(items, index);
         const { sendMs } = message;
         state.change({ selected: message, cursorMs: sendMs, isPlaying: false });
         state.showRange(sendMs - MARGIN_MS, sendMs + latencyMs + MARGIN_MS);
@@ -186,47 +191,52 @@ function requests(state: State): readonly Chart[] {
   ];
 }
 
-function lookOf({ colours }: State, { name, colour }: Kind): Pick<Series, "label" | "colour"> {
+function seriesStyle({ colours }: State, { name, colour }: Kind): Pick<Series, "label" | "colour"> {
   return { label: name, colour: colours[colour] };
 }
 
 /** More buckets than this would be too narrow to distinguish. */
-const INTERVALS_AT_MOST = 150;
+const MAX_BUCKETS = 150;
 
-const STEPS_MS = [10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 60_000, 600_000] as const;
+const BUCKET_WIDTHS_MS = [
+  10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 60_000, 600_000,
+] as const;
 
 /** Server messages sent per second, by kind. */
-function rates(state: State): readonly Chart[] {
+function messageRateCharts(state: State): readonly Chart[] {
   const { messages, kinds, eventMs, startMs, endMs } = state.run;
   const lastMs = eventMs.at(-1) ?? endMs;
-  const stepMs =
-    STEPS_MS.find((step) => (lastMs - startMs) / step <= INTERVALS_AT_MOST) ?? Infinity;
-  const stepOf = (timeMs: number): number => Math.floor(timeMs / stepMs);
-  const first = stepOf(startMs);
-  const steps = Array.from({ length: stepOf(lastMs) + 1 - first }, (_, step) => first + step);
+  const bucketMs =
+    BUCKET_WIDTHS_MS.find((bucket) => (lastMs - startMs) / bucket <= MAX_BUCKETS) ?? Infinity;
+  const bucketOf = (timeMs: number): number => Math.floor(timeMs / bucketMs);
+  const first = bucketOf(startMs);
+  const buckets = Array.from(
+    { length: bucketOf(lastMs) + 1 - first },
+    (_, bucket) => first + bucket,
+  );
   const series = kinds
     .filter(({ isClient }) => !isClient)
     .map((kind): Series => {
       const sent = messages.filter((message) => message.kind === kind);
-      const byStep = Map.groupBy(sent, ({ sendMs }) => stepOf(sendMs));
-      const ys = steps.map((step) => ((byStep.get(step)?.length ?? 0) * 1000) / stepMs);
-      return { ...lookOf(state, kind), ys };
+      const byBucket = Map.groupBy(sent, ({ sendMs }) => bucketOf(sendMs));
+      const ys = buckets.map((bucket) => ((byBucket.get(bucket)?.length ?? 0) * 1000) / bucketMs);
+      return { ...seriesStyle(state, kind), ys };
     });
   if (series.length === 0) return [];
   return [
     {
       title: "Server messages",
-      text: "Messages sent between nodes per second, by type.",
+      description: "Messages sent between nodes per second, by type.",
       label: "time",
       isTime: true,
       unit: "/s",
-      xs: steps.map((step) => ((step + 0.5) * stepMs) / 1000),
+      xs: buckets.map((bucket) => ((bucket + 0.5) * bucketMs) / 1000),
       series,
     },
   ];
 }
 
-function optionsOf(state: State, { label, isTime, unit, series }: Chart): uPlot.Options {
+function plotOptions(state: State, { label, isTime, unit, series }: Chart): uPlot.Options {
   const { colours, run } = state;
   const limitMs = isTime ? 0 : (run.record.challenge?.maxLatencyMs ?? 0);
   const axis: uPlot.Axis = {
@@ -241,9 +251,9 @@ function optionsOf(state: State, { label, isTime, unit, series }: Chart): uPlot.
     scales: {
       x: {
         time: false,
-        range: (_, least, most) => [Math.min(0, least), Math.max(most, limitMs) * 1.01],
+        range: (_, min, max) => [Math.min(0, min), Math.max(max, limitMs) * 1.01],
       },
-      y: { range: (_, __, most) => [0, Math.max(1, most) * 1.08] },
+      y: { range: (_, __, max) => [0, Math.max(1, max) * 1.08] },
     },
     cursor: {
       points: { size: 7 },
@@ -266,18 +276,18 @@ function optionsOf(state: State, { label, isTime, unit, series }: Chart): uPlot.
     ],
     series: [
       { label, value: (_, x) => (x === null ? "–" : timeText(isTime ? x * 1000 : x)) },
-      ...series.map((each) => lineOf(each, unit)),
+      ...series.map((entry) => seriesOptions(entry, unit)),
     ],
     hooks: isTime
       ? {
           drawClear: [(plot) => shadeFaults(plot, state)],
-          setSelect: [(plot) => showSelected(plot, state)],
+          setSelect: [(plot) => showDraggedRange(plot, state)],
         }
       : { draw: [(plot) => drawLimits(plot, state)] },
   };
 }
 
-function lineOf({ label, colour, shape }: Series, unit: string): uPlot.Series {
+function seriesOptions({ label, colour, shape }: Series, unit: string): uPlot.Series {
   const isPoints = shape === "points";
   const stepped = shape === "steps" ? uPlot.paths.stepped?.({ align: 1 }) : undefined;
   return {
@@ -293,7 +303,7 @@ function lineOf({ label, colour, shape }: Series, unit: string): uPlot.Series {
   };
 }
 
-function showSelected(plot: uPlot, state: State): void {
+function showDraggedRange(plot: uPlot, state: State): void {
   const { left, width } = plot.select;
   state.showRange(plot.posToVal(left, "x") * 1000, plot.posToVal(left + width, "x") * 1000);
   plot.setSelect({ left: 0, top: 0, width: 0, height: 0 }, false);

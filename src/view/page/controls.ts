@@ -3,66 +3,69 @@
 import { type Layout } from "../run/cluster.ts";
 import { type Kind } from "../run/messages.ts";
 import { findValue, type Value } from "../run/carried-values.ts";
-import { plural, short } from "../run/words.ts";
+import { plural, truncate } from "../run/words.ts";
 import { button, element, labelled, select } from "./dom.ts";
 import { type State } from "./state.ts";
 
 /** Switches between tracing one value and showing all messages. */
 export function valueControl(state: State): HTMLElement {
   const { hasJournal, record } = state.run;
-  const all = button("All messages", {}, () => state.follow(undefined));
+  const showAll = button("All messages", {}, () => state.follow(undefined));
   const input = element("input", { type: "text", placeholder: "a value", autocomplete: "off" });
   input.addEventListener("change", () => {
-    const given = input.value.trim();
-    const value = findValue(state.run, given);
-    const isUnknown = value === undefined && given !== "";
-    input.setCustomValidity(isUnknown ? `No message or read contains ${short(given)}.` : "");
+    const typed = input.value.trim();
+    const value = findValue(state.run, typed);
+    const isUnknown = value === undefined && typed !== "";
+    input.setCustomValidity(isUnknown ? `No message or read contains ${truncate(typed)}.` : "");
     if (input.reportValidity()) state.follow(value);
   });
-  state.listen(({ view: { followed, told } }, before) => {
-    all.setAttribute("aria-pressed", `${followed === undefined && told === undefined}`);
-    if (before?.followed === followed) return;
-    input.value = followed === undefined ? "" : short(`${followed}`);
+  state.listen(({ view: { tracedValue, pinnedMessages } }, before) => {
+    showAll.setAttribute(
+      "aria-pressed",
+      `${tracedValue === undefined && pinnedMessages === undefined}`,
+    );
+    if (before?.tracedValue === tracedValue) return;
+    input.value = tracedValue === undefined ? "" : truncate(`${tracedValue}`);
     input.setCustomValidity("");
   });
-  if (record.values.texts.length === 0) return all;
+  if (record.values.texts.length === 0) return showAll;
   const hint = "Show only the messages that carried this value, and their replies";
-  const stepTo = (text: string, name: string, way: number): HTMLElement =>
+  const stepButton = (text: string, name: string, direction: number): HTMLElement =>
     button(text, { "aria-label": `Trace the ${name} value` }, () =>
-      state.follow(neighbour(state, way)),
+      state.follow(adjacentValue(state, direction)),
     );
   return element("div", { class: "group" }, [
-    ...(hasJournal ? [all] : []),
+    ...(hasJournal ? [showAll] : []),
     labelled(hasJournal ? "or trace" : "Trace", input, hint),
-    stepTo("‹", "previous", -1),
-    stepTo("›", "next", 1),
+    stepButton("‹", "previous", -1),
+    stepButton("›", "next", 1),
   ]);
 }
 
 /** The next or previous value in broadcast order. If none is traced yet, the first or last. */
-function neighbour({ run, view }: State, way: number): Value | undefined {
+function adjacentValue({ run, view }: State, direction: number): Value | undefined {
   const { texts } = run.record.values;
-  const none = way > 0 ? -1 : texts.length;
-  const index = view.followed === undefined ? none : texts.indexOf(`${view.followed}`);
-  return findValue(run, texts[Math.min(texts.length - 1, Math.max(0, index + way))] ?? "");
+  const startIndex = direction > 0 ? -1 : texts.length;
+  const index = view.tracedValue === undefined ? startIndex : texts.indexOf(`${view.tracedValue}`);
+  return findValue(run, texts[Math.min(texts.length - 1, Math.max(0, index + direction))] ?? "");
 }
 
 /** Zoom buttons, and the toggle that gives each client its own lane. */
 export function zoomControl(state: State): HTMLElement {
-  const unfold = button("Expand clients", { hidden: state.run.clients.length < 2 }, () =>
-    state.change({ isUnfolded: !state.view.isUnfolded }),
+  const expand = button("Expand clients", { hidden: state.run.clients.length < 2 }, () =>
+    state.change({ areClientsExpanded: !state.view.areClientsExpanded }),
   );
-  state.listen(({ view }) => unfold.setAttribute("aria-pressed", `${view.isUnfolded}`));
+  state.listen(({ view }) => expand.setAttribute("aria-pressed", `${view.areClientsExpanded}`));
   return element("div", { class: "group" }, [
     element("span", { class: "note", text: "Zoom" }),
     button("−", { "aria-label": "Zoom out" }, () => state.zoom(2)),
     button("+", { "aria-label": "Zoom in" }, () => state.zoom(0.5)),
-    button("Whole run", {}, () => state.showRange(...state.whole)),
-    unfold,
+    button("Whole run", {}, () => state.showRange(...state.fullRange)),
+    expand,
   ]);
 }
 
-const LAYOUTS: Readonly<Record<Layout, string>> = {
+const LAYOUT_LABELS: Readonly<Record<Layout, string>> = {
   tree: "tree",
   grid: "grid",
   line: "line",
@@ -70,11 +73,11 @@ const LAYOUTS: Readonly<Record<Layout, string>> = {
 };
 
 /** Rarely used controls, shown in their own section. */
-export function finerControls(state: State): HTMLElement {
-  const layouts = state.layouts.map((name) => [name, LAYOUTS[name]] as const);
+export function displayOptions(state: State): HTMLElement {
+  const layouts = state.layouts.map((name) => [name, LAYOUT_LABELS[name]] as const);
   const layout = select(layouts, state.view.layout, (layout) => state.change({ layout }));
-  const even = button("Space events evenly", {}, () =>
-    state.change({ isEven: !state.view.isEven }),
+  const evenSpacing = button("Space events evenly", {}, () =>
+    state.change({ isEvenlySpaced: !state.view.isEvenlySpaced }),
   );
   const from = secondsInput();
   const to = secondsInput();
@@ -86,7 +89,7 @@ export function finerControls(state: State): HTMLElement {
     });
   }
   state.listen(({ view }, before) => {
-    even.setAttribute("aria-pressed", `${view.isEven}`);
+    evenSpacing.setAttribute("aria-pressed", `${view.isEvenlySpaced}`);
     if (before?.range === view.range) return;
     const [fromMs, toMs] = view.range;
     const digits = toMs - fromMs < 100 ? 5 : 3;
@@ -100,7 +103,7 @@ export function finerControls(state: State): HTMLElement {
       labelled("Time range in seconds, from", from),
       labelled("to", to),
     ]),
-    even,
+    evenSpacing,
   ]);
 }
 
@@ -111,9 +114,9 @@ function secondsInput(): HTMLInputElement {
 /** The legend: a toggle for each message kind, and the fault symbols. */
 export function legend(state: State): HTMLElement {
   const groups = Map.groupBy(state.run.kinds, ({ isClient }) => isClient);
-  const all = button("Show all nodes", {}, () => state.change({ only: "" }));
+  const showAll = button("Show all nodes", {}, () => state.change({ nodeFilter: "" }));
   state.listen(({ view }) => {
-    all.hidden = view.only === "";
+    showAll.hidden = view.nodeFilter === "";
   });
   return element("div", { class: "controls legend" }, [
     ...[false, true].flatMap((isClient) => {
@@ -122,37 +125,37 @@ export function legend(state: State): HTMLElement {
       const chips = kinds.map((kind) => chip(state, kind));
       return chips.length === 0 ? [] : [element("div", { class: "group" }, [name, ...chips])];
     }),
-    marks(state),
-    all,
+    faultLegend(state),
+    showAll,
   ]);
 }
 
 function chip(state: State, { id, name, colour, count }: Kind): HTMLElement {
   const swatch = element("span", { class: "swatch", "aria-hidden": "true" });
   swatch.style.background = `var(--${colour})`;
-  const made = button("", { class: "chip", title: plural(count, "message") }, () => {
+  const toggle = button("", { class: "chip", title: plural(count, "message") }, () => {
     const hiddenKinds = new Set(state.view.hiddenKinds);
     if (!hiddenKinds.delete(id)) hiddenKinds.add(id);
     state.change({ hiddenKinds });
   });
-  made.append(swatch, element("span", { text: name }));
-  state.listen(({ view }) => made.setAttribute("aria-pressed", `${!view.hiddenKinds.has(id)}`));
-  return made;
+  toggle.append(swatch, element("span", { text: name }));
+  state.listen(({ view }) => toggle.setAttribute("aria-pressed", `${!view.hiddenKinds.has(id)}`));
+  return toggle;
 }
 
 /** Legend entries for the faults and drops that occur in this run. */
-function marks({ run }: State): HTMLElement {
-  const signs = new Map<string, readonly [kind: string, colour: string]>(
+function faultLegend({ run }: State): HTMLElement {
+  const symbols = new Map<string, readonly [kind: string, colour: string]>(
     run.faults.map(({ mark, kind, colour }) => [mark, [kind, colour]]),
   );
-  if (run.messages.some(({ end }) => end === "drop")) signs.set("dropped", ["drop", "bad"]);
+  if (run.messages.some(({ end }) => end === "drop")) symbols.set("dropped", ["drop", "bad"]);
   return element(
     "div",
     { class: "group" },
-    [...signs].map(([text, [kind, colour]]) => {
-      const sign = element("span", { class: `sign ${kind}`, "aria-hidden": "true" });
-      sign.style.color = `var(--${colour})`;
-      return element("span", { class: "group note" }, [sign, element("span", { text })]);
+    [...symbols].map(([text, [kind, colour]]) => {
+      const symbol = element("span", { class: `symbol ${kind}`, "aria-hidden": "true" });
+      symbol.style.color = `var(--${colour})`;
+      return element("span", { class: "group note" }, [symbol, element("span", { text })]);
     }),
   );
 }

@@ -11,7 +11,7 @@ export function drawAxis(
   { colours, left, right, top, bottom }: Scene,
   x: ScaleLinear<number, number>,
 ): void {
-  const stops = x.domain().slice(1, -1);
+  const eventTimes = x.domain().slice(1, -1);
   pen.font = `11px ${colours.font}`;
   pen.fillStyle = colours.muted;
   pen.strokeStyle = colours.line;
@@ -19,21 +19,21 @@ export function drawAxis(
   pen.textAlign = "center";
   pen.textBaseline = "middle";
   pen.beginPath();
-  let last = { place: -Infinity, text: "" };
-  for (const tick of stops.length > 0 ? stops : x.ticks((right - left) / 110)) {
-    const place = Math.round(x(tick)) + 0.5;
+  let last = { x: -Infinity, text: "" };
+  for (const tick of eventTimes.length > 0 ? eventTimes : x.ticks((right - left) / 110)) {
+    const tickX = Math.round(x(tick)) + 0.5;
     const text = timeText(tick);
-    if (place - last.place < 70 || text === last.text) continue;
-    last = { place, text };
-    pen.moveTo(place, top - 4);
-    pen.lineTo(place, bottom);
-    pen.fillText(text, Math.min(right - 22, Math.max(left + 18, place)), top - 12);
+    if (tickX - last.x < 70 || text === last.text) continue;
+    last = { x: tickX, text };
+    pen.moveTo(tickX, top - 4);
+    pen.lineTo(tickX, bottom);
+    pen.fillText(text, Math.min(right - 22, Math.max(left + 18, tickX)), top - 12);
   }
   pen.stroke();
 }
 
 /** Draws the playback cursor, which marks the time shown on the map. */
-export function drawMoment(state: State, pen: CanvasRenderingContext2D, scene: Scene): void {
+export function drawCursor(state: State, pen: CanvasRenderingContext2D, scene: Scene): void {
   const { colours, left, right, top, bottom } = scene;
   const { cursorMs } = state.view;
   const x = scene.xOfTime(cursorMs);
@@ -52,21 +52,21 @@ export function drawMoment(state: State, pen: CanvasRenderingContext2D, scene: S
   pen.fill();
 }
 
-export function drawNames(state: State, pen: CanvasRenderingContext2D, scene: Scene): void {
+export function drawLaneLabels(state: State, pen: CanvasRenderingContext2D, scene: Scene): void {
   const { colours, left, top, bottom, labels, laneHeight } = scene;
-  const { only, pointed } = state.view;
+  const { nodeFilter, hoveredNode } = state.view;
   const size = laneHeight < 18 ? 10 : 12;
   pen.textAlign = "right";
   pen.textBaseline = "middle";
   // Draw the filtered and hovered nodes first, so their labels win when space is short.
-  const isChosen = (label: string): boolean => label === only || label === pointed;
-  const taken: number[] = [];
-  for (const label of [...labels.filter(isChosen), ...labels]) {
+  const isEmphasised = (label: string): boolean => label === nodeFilter || label === hoveredNode;
+  const usedYs: number[] = [];
+  for (const label of [...labels.filter(isEmphasised), ...labels]) {
     const y = scene.yOf(label);
-    if (y < top || y > bottom || taken.some((other) => Math.abs(other - y) < size - 1)) continue;
-    taken.push(y);
-    pen.font = `${isChosen(label) ? "700 " : ""}${size}px ${colours.font}`;
-    pen.fillStyle = only === "" || label === only ? colours.text : colours.muted;
+    if (y < top || y > bottom || usedYs.some((usedY) => Math.abs(usedY - y) < size - 1)) continue;
+    usedYs.push(y);
+    pen.font = `${isEmphasised(label) ? "700 " : ""}${size}px ${colours.font}`;
+    pen.fillStyle = nodeFilter === "" || label === nodeFilter ? colours.text : colours.muted;
     pen.fillText(label, left - 8, y, left - 10);
   }
 }

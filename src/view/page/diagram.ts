@@ -2,51 +2,57 @@
 
 import { scaleLinear, type ScaleLinear } from "d3-scale";
 import { isServer } from "../../node/services.ts";
-import { arrowsOf, drawArrows, markArrow, messageAt, type Arrow } from "../pictures/arrows.ts";
 import {
-  CLIENTS,
+  layOutArrows,
+  drawArrows,
+  highlightArrow,
+  messageAt,
+  type Arrow,
+} from "../pictures/arrows.ts";
+import {
+  CLIENTS_LANE,
   drawFault,
   drawGains,
   drawHoldings,
   drawLane,
-  lanesOf,
+  layOutLanes,
   type Lanes,
   type Scene,
 } from "../pictures/space-time.ts";
 import { type Message } from "../run/messages.ts";
 import { itemAt } from "../run/lists.ts";
 import { messagesNear } from "../run/selection.ts";
-import { spreadOf } from "../run/way.ts";
+import { propagationOf } from "../run/way.ts";
 import { timeText } from "../run/words.ts";
-import { drawAxis, drawMoment, drawNames } from "./diagram-axes.ts";
-import { contextOf, element } from "./dom.ts";
+import { drawAxis, drawCursor, drawLaneLabels } from "./diagram-axes.ts";
+import { prepareCanvas, element } from "./dom.ts";
 import { type State } from "./state.ts";
 
 const AXIS_HEIGHT = 26;
 const RIGHT_MARGIN = 10;
 
 /** Lanes can shrink enough for 100 nodes to fit without scrolling. */
-const HIGH = 100;
-const LOW = 2.5;
+const MAX_LANE_HEIGHT = 100;
+const MIN_LANE_HEIGHT = 2.5;
 
 /** More arrows than this per frame are unreadable and slow to draw. */
-const ARROWS_AT_MOST = 3000;
+const MAX_ARROWS = 3000;
 
 /** Arrowheads and labels are omitted beyond these counts, to reduce clutter. */
-const HEADS_AT_MOST = 1200;
-const LABELS_AT_MOST = 60;
+const MAX_ARROWHEADS = 1200;
+const MAX_LABELS = 60;
 
 /** With shorter hops, arrows would be vertical, so events are spaced evenly instead. */
-const HOP_MS = 1;
+const MIN_SCALED_HOP_MS = 1;
 
 /** Automatic even spacing applies only up to this many messages. */
-const EVEN_AT_MOST = 100;
+const MAX_EVENLY_SPACED_MESSAGES = 100;
 
 /** Maximum distance from the cursor or a lane that still counts as a hit. */
-const REACH = 7;
+const HIT_RADIUS_PX = 7;
 
 /** Shorter drags count as clicks. */
-const SHORTEST = 3;
+const DRAG_THRESHOLD_PX = 3;
 
 /** The x coordinates of the plot's edges. Lane labels are drawn to the left of it. */
 interface PlotEdges {
@@ -89,7 +95,7 @@ export class Diagram {
     canvas.addEventListener("pointerup", (event) => this.#onPointerUp(event));
     canvas.addEventListener("pointercancel", (event) => this.#onPointerUp(event));
     canvas.addEventListener("pointerleave", () =>
-      state.change({ hovered: undefined, pointed: undefined }),
+      state.change({ hovered: undefined, hoveredNode: undefined }),
     );
     canvas.addEventListener("click", (event) => this.#onClick(event));
     canvas.addEventListener("dblclick", ({ offsetX }) => this.#zoomAt(offsetX, 0.4));
@@ -147,7 +153,7 @@ export class Diagram {
   /** One pointer pans. Two pointers pinch-zoom around the one that did not move. */
   #drag({ pointerId, offsetX }: PointerEvent): void {
     const previousX = this.#pressedPointers.get(pointerId) ?? 0;
-    if (!this.#wasDragged && Math.abs(offsetX - previousX) < SHORTEST) return;
+    if (!this.#wasDragged && Math.abs(offsetX - previousX) < DRAG_THRESHOLD_PX) return;
     this.#wasDragged = true;
     this.#pressedPointers.set(pointerId, offsetX);
     const anchorX = [...this.#pressedPointers].find(([id]) => id !== pointerId)?.[1];
@@ -178,11 +184,11 @@ export class Diagram {
   #hover(event: PointerEvent): void {
     const canScrub = this.#canScrubAt(event);
     const hovered = canScrub ? undefined : messageAt(this.#arrows, event.offsetX, event.offsetY);
-    const pointed = hovered === undefined ? this.#nodeAt(event) : undefined;
-    const isOverLabel = pointed !== undefined && event.offsetX < this.#edges().left;
+    const hoveredNode = hovered === undefined ? this.#nodeAt(event) : undefined;
+    const isOverLabel = hoveredNode !== undefined && event.offsetX < this.#edges().left;
     const isClickable = hovered !== undefined || isOverLabel;
     this.#canvas.style.cursor = canScrub ? "ew-resize" : isClickable ? "pointer" : "";
-    this.#state.change({ hovered, pointed });
+    this.#state.change({ hovered, hoveredNode });
   }
 
   /** True over the playback cursor or the time axis, either of which can be dragged to move the cursor. */
@@ -190,23 +196,24 @@ export class Diagram {
     const { left, right } = this.#edges();
     if (offsetX < left || offsetX > right) return false;
     const cursorX = this.#timeScale(this.#state.view.cursorMs);
-    return offsetY < AXIS_HEIGHT || Math.abs(offsetX - cursorX) <= REACH;
+    return offsetY < AXIS_HEIGHT || Math.abs(offsetX - cursorX) <= HIT_RADIUS_PX;
   }
 
   /** The node whose line or label is under the pointer. */
   #nodeAt({ offsetX, offsetY }: MouseEvent): string | undefined {
     const { labels, laneHeight, yOf } = this.#lanes;
     const halfLane = laneHeight / 2;
-    const maxDistance = offsetX < this.#edges().left ? halfLane : Math.min(REACH, halfLane);
+    const maxDistance = offsetX < this.#edges().left ? halfLane : Math.min(HIT_RADIUS_PX, halfLane);
     return labels.find((label) => isServer(label) && Math.abs(yOf(label) - offsetY) <= maxDistance);
   }
 
   #layOutLanes(): Lanes {
     const { run, view } = this.#state;
-    const clients = view.isUnfolded || run.clients.length === 0 ? run.clients : [CLIENTS];
+    const clients =
+      view.areClientsExpanded || run.clients.length === 0 ? run.clients : [CLIENTS_LANE];
     const height = this.#frame.clientHeight - AXIS_HEIGHT - 4;
-    return lanesOf(run, clients, AXIS_HEIGHT - this.#frame.scrollTop, (count) =>
-      Math.max(LOW, Math.min(HIGH, height / count)),
+    return layOutLanes(run, clients, AXIS_HEIGHT - this.#frame.scrollTop, (count) =>
+      Math.max(MIN_LANE_HEIGHT, Math.min(MAX_LANE_HEIGHT, height / count)),
     );
   }
 
@@ -221,22 +228,26 @@ export class Diagram {
     const { run, view } = this.#state;
     const messages = messagesNear(run, view.selection, view.range);
     // Sampling by global index with a power-of-two stride keeps the sample stable while panning and zooming.
-    const stride = 2 ** Math.max(0, Math.ceil(Math.log2(messages.length / ARROWS_AT_MOST)));
+    const stride = 2 ** Math.max(0, Math.ceil(Math.log2(messages.length / MAX_ARROWS)));
     return { messages: messages.filter(({ index }) => index % stride === 0), stride };
   }
 
   /** Indices of the visible events if they should be spaced evenly; empty if the axis is to scale. */
   #evenlySpacedEvents(messages: readonly Message[]): readonly number[] {
     const { run, view } = this.#state;
-    if (!view.isEven && (view.hopMs >= HOP_MS || messages.length > EVEN_AT_MOST)) return [];
+    if (
+      !view.isEvenlySpaced &&
+      (view.hopMs >= MIN_SCALED_HOP_MS || messages.length > MAX_EVENLY_SPACED_MESSAGES)
+    )
+      return [];
     const [fromMs, toMs] = view.range;
-    const events = new Set(messages.flatMap(({ sendAt, endAt }) => [sendAt, endAt]));
+    const events = new Set(messages.flatMap(({ sendIndex, endIndex }) => [sendIndex, endIndex]));
     return [...events]
-      .filter((at) => {
-        const timeMs = run.eventMs[at] ?? Infinity;
+      .filter((eventIndex) => {
+        const timeMs = run.eventMs[eventIndex] ?? Infinity;
         return timeMs >= fromMs && timeMs <= toMs;
       })
-      .toSorted((one, other) => one - other);
+      .toSorted((a, b) => a - b);
   }
 
   /** A piecewise linear scale from time to x that puts `events` at equal intervals. */
@@ -244,7 +255,7 @@ export class Diagram {
     const { run, view } = this.#state;
     const { left, right } = this.#edges();
     const [from, to] = view.range;
-    const times = [from, ...events.map((at) => itemAt(run.eventMs, at)), to];
+    const times = [from, ...events.map((eventIndex) => itemAt(run.eventMs, eventIndex)), to];
     const step = (right - left) / (times.length - 1);
     const xs = times.map((_, index) => left + index * step);
     return scaleLinear(times, xs);
@@ -262,8 +273,10 @@ export class Diagram {
     const events = this.#evenlySpacedEvents(messages);
     const timeScale = this.#makeTimeScale(events);
     this.#timeScale = timeScale;
-    const eventXs = new Map(events.map((at, index) => [at, itemAt(timeScale.range(), index + 1)]));
-    const pen = contextOf(this.#canvas, this.#frame.clientWidth, height);
+    const eventXs = new Map(
+      events.map((eventIndex, index) => [eventIndex, itemAt(timeScale.range(), index + 1)]),
+    );
+    const pen = prepareCanvas(this.#canvas, this.#frame.clientWidth, height);
     const scene: Scene = {
       ...lanes,
       ...this.#edges(),
@@ -272,11 +285,11 @@ export class Diagram {
       colours: state.colours,
       top: AXIS_HEIGHT,
       bottom: height - 2,
-      xOf: (timeMs, at) => eventXs.get(at) ?? timeScale(timeMs),
+      xOf: (timeMs, eventIndex) => eventXs.get(eventIndex) ?? timeScale(timeMs),
       xOfTime: timeScale,
-      titled: (_, draw) => draw(),
+      withTooltip: (_, draw) => draw(),
     };
-    this.#arrows = arrowsOf(scene, messages);
+    this.#arrows = layOutArrows(scene, messages);
     drawAxis(pen, scene, timeScale);
     pen.save();
     pen.beginPath();
@@ -284,8 +297,8 @@ export class Diagram {
     pen.clip();
     this.#drawPlot(scene);
     pen.restore();
-    drawMoment(state, pen, scene);
-    drawNames(state, pen, scene);
+    drawCursor(state, pen, scene);
+    drawLaneLabels(state, pen, scene);
     const notes = [
       events.length > 0 ? "Not to scale: events are evenly spaced." : "",
       stride > 1 ? `Showing 1 in ${stride} messages. Zoom in to see them all.` : "",
@@ -299,20 +312,20 @@ export class Diagram {
   #drawPlot(scene: Scene): void {
     const { run, view } = this.#state;
     const arrows = this.#arrows;
-    const { moments } = spreadOf(run, view.followed);
-    if (view.pointed !== undefined) highlightLane(scene, view.pointed);
+    const { changes } = propagationOf(run, view.tracedValue);
+    if (view.hoveredNode !== undefined) highlightLane(scene, view.hoveredNode);
     for (const fault of run.faults) drawFault(scene, fault);
     for (const label of scene.labels) drawLane(scene, label);
-    drawHoldings(scene, moments);
+    drawHoldings(scene, changes);
     drawArrows(scene, arrows, {
-      hasHeads: arrows.length <= HEADS_AT_MOST,
-      hasLabels: arrows.length <= LABELS_AT_MOST,
+      hasHeads: arrows.length <= MAX_ARROWHEADS,
+      hasLabels: arrows.length <= MAX_LABELS,
     });
     for (const arrow of arrows) {
       if (arrow.message === view.selected || arrow.message === view.hovered)
-        markArrow(scene, arrow);
+        highlightArrow(scene, arrow);
     }
-    drawGains(scene, moments);
+    drawGains(scene, changes);
   }
 }
 

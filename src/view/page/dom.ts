@@ -12,24 +12,24 @@ export function element<Name extends Tag>(
   attributes: Attributes = {},
   children: readonly Node[] = [],
 ): HTMLElementTagNameMap[Name] {
-  const made = document.createElement(name);
+  const node = document.createElement(name);
   for (const [key, value] of Object.entries(attributes)) {
     if (value === undefined || value === false) continue;
-    if (key === "text") made.textContent = printable(`${value}`);
-    else made.setAttribute(key, value === true ? "" : `${value}`);
+    if (key === "text") node.textContent = printable(`${value}`);
+    else node.setAttribute(key, value === true ? "" : `${value}`);
   }
-  made.append(...children);
-  return made;
+  node.append(...children);
+  return node;
 }
 
 export function button(
   text: string,
   attributes: Attributes,
-  pressed: (event: MouseEvent) => void,
+  onClick: (event: MouseEvent) => void,
 ): HTMLButtonElement {
-  const made = element("button", { type: "button", text, ...attributes });
-  made.addEventListener("click", pressed);
-  return made;
+  const node = element("button", { type: "button", text, ...attributes });
+  node.addEventListener("click", onClick);
+  return node;
 }
 
 /** Wraps a control in a label. */
@@ -40,18 +40,18 @@ export function labelled(text: string, control: HTMLElement, hint?: string): HTM
 export function select<const Value extends string>(
   options: readonly (readonly [value: Value, text: string])[],
   value: Value,
-  changed: (value: Value) => void,
+  onChange: (value: Value) => void,
 ): HTMLSelectElement {
-  const made = element(
+  const node = element(
     "select",
     {},
     options.map(([key, text]) => element("option", { value: key, text, selected: key === value })),
   );
-  made.addEventListener("change", () => {
-    const chosen = options[made.selectedIndex];
-    if (chosen !== undefined) changed(chosen[0]);
+  node.addEventListener("change", () => {
+    const chosen = options[node.selectedIndex];
+    if (chosen !== undefined) onChange(chosen[0]);
   });
-  return made;
+  return node;
 }
 
 export function svgElement<Name extends keyof SVGElementTagNameMap>(
@@ -59,10 +59,10 @@ export function svgElement<Name extends keyof SVGElementTagNameMap>(
   attributes: Readonly<Record<string, string>> = {},
   children: readonly Node[] = [],
 ): SVGElementTagNameMap[Name] {
-  const made = document.createElementNS("http://www.w3.org/2000/svg", name);
-  for (const [key, value] of Object.entries(attributes)) made.setAttribute(key, value);
-  made.append(...children);
-  return made;
+  const node = document.createElementNS("http://www.w3.org/2000/svg", name);
+  for (const [key, value] of Object.entries(attributes)) node.setAttribute(key, value);
+  node.append(...children);
+  return node;
 }
 
 /** A spiral, as an SVG path in a 24 × 24 box. */
@@ -76,17 +76,17 @@ export function brand(name: string): HTMLElement {
 }
 
 /** Sizes a canvas for the device pixel ratio, clears it, and returns a context that draws in CSS pixels. */
-export function contextOf(
+export function prepareCanvas(
   canvas: HTMLCanvasElement,
   width: number,
   height: number,
 ): CanvasRenderingContext2D {
   const ratio = window.devicePixelRatio || 1;
-  const wide = Math.round(width * ratio);
-  const high = Math.round(height * ratio);
+  const pixelWidth = Math.round(width * ratio);
+  const pixelHeight = Math.round(height * ratio);
   // Assigning a size reallocates the bitmap even if the size is unchanged.
-  if (canvas.width !== wide) canvas.width = wide;
-  if (canvas.height !== high) canvas.height = high;
+  if (canvas.width !== pixelWidth) canvas.width = pixelWidth;
+  if (canvas.height !== pixelHeight) canvas.height = pixelHeight;
   canvas.style.height = `${height}px`;
   const context = canvas.getContext("2d");
   if (context === null) throw new Error("This browser does not support canvas drawing");
@@ -97,15 +97,15 @@ export function contextOf(
 
 /** Copies an element's text and reports the outcome. If the clipboard is unavailable, selects the text instead. */
 export async function copyFrom(
-  holder: HTMLElement,
-  done: string,
-  told: (text: string) => void,
+  source: HTMLElement,
+  successMessage: string,
+  report: (text: string) => void,
 ): Promise<void> {
   try {
-    await navigator.clipboard.writeText((holder.textContent ?? "").trim());
-    told(done);
+    await navigator.clipboard.writeText((source.textContent ?? "").trim());
+    report(successMessage);
   } catch {
-    getSelection()?.selectAllChildren(holder);
-    told("Clipboard unavailable. The text is selected; press Ctrl+C or ⌘C to copy it.");
+    getSelection()?.selectAllChildren(source);
+    report("Clipboard unavailable. The text is selected; press Ctrl+C or ⌘C to copy it.");
   }
 }

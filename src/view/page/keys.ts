@@ -13,7 +13,7 @@ Shift ← →  pan the diagram
 Home End   pan to the start or end
 ?          show this help`;
 
-const ACTS: Readonly<Record<string, (state: State, root: HTMLElement) => void>> = {
+const SHORTCUTS: Readonly<Record<string, (state: State, root: HTMLElement) => void>> = {
   " ": (state) => state.togglePlaying(),
   ArrowLeft: (state) => state.step(-1),
   ArrowRight: (state) => state.step(1),
@@ -23,7 +23,7 @@ const ACTS: Readonly<Record<string, (state: State, root: HTMLElement) => void>> 
   "+": (state) => state.zoom(0.5),
   "=": (state) => state.zoom(0.5),
   "-": (state) => state.zoom(2),
-  "0": (state) => state.showRange(...state.whole),
+  "0": (state) => state.showRange(...state.fullRange),
   "Shift ArrowLeft": (state) => pan(state, -0.25),
   "Shift ArrowRight": (state) => pan(state, 0.25),
   Home: (state) => pan(state, -1e9),
@@ -37,32 +37,32 @@ function pan(state: State, fraction: number): void {
 }
 
 /** Focuses the next or previous node on the map, wrapping around. */
-function focusNode(root: HTMLElement, way: 1 | -1): void {
+function focusNode(root: HTMLElement, direction: 1 | -1): void {
   const nodes = [...root.querySelectorAll<HTMLElement>(".map-node")];
   const index = nodes.findIndex((node) => node === document.activeElement);
-  const firstOrLast = way > 0 ? 0 : -1;
-  const next = index < 0 ? firstOrLast : (index + way) % nodes.length;
+  const firstOrLast = direction > 0 ? 0 : -1;
+  const next = index < 0 ? firstOrLast : (index + direction) % nodes.length;
   nodes.at(next)?.focus({ preventScroll: true });
 }
 
 /** Handles shortcuts for the viewer in `root` until `signal` aborts. Returns the help button. */
-export function listenToKeys(state: State, root: HTMLElement, signal: AbortSignal): HTMLElement {
-  const list = element("pre", { class: "keys", popover: "auto", text: HELP });
-  const opener = button("?", { "aria-label": "Keyboard shortcuts" }, () => {});
-  opener.popoverTargetElement = list;
-  document.addEventListener("keydown", pressed, { signal });
-  return element("div", { class: "group" }, [opener, list]);
+export function bindShortcuts(state: State, root: HTMLElement, signal: AbortSignal): HTMLElement {
+  const help = element("pre", { class: "keys", popover: "auto", text: HELP });
+  const helpButton = button("?", { "aria-label": "Keyboard shortcuts" }, () => {});
+  helpButton.popoverTargetElement = help;
+  document.addEventListener("keydown", onKeyDown, { signal });
+  return element("div", { class: "group" }, [helpButton, help]);
 
-  function pressed(event: KeyboardEvent): void {
+  function onKeyDown(event: KeyboardEvent): void {
     const { key, target, shiftKey, ctrlKey, metaKey, altKey } = event;
     if (ctrlKey || metaKey || altKey || !(target instanceof Element)) return;
     // With two viewers side by side, keys go to the focused one, or to the first if neither has focus.
     if (!root.contains(target.closest(".board") ?? document.querySelector(".board"))) return;
     if (target.closest(`input, select, textarea${key === " " ? ", button, summary" : ""}`)) return;
-    if (key === "?") list.togglePopover();
-    const act = ACTS[shiftKey && key.startsWith("Arrow") ? `Shift ${key}` : key];
-    if (act === undefined) return;
+    if (key === "?") help.togglePopover();
+    const action = SHORTCUTS[shiftKey && key.startsWith("Arrow") ? `Shift ${key}` : key];
+    if (action === undefined) return;
     event.preventDefault();
-    act(state, root);
+    action(state, root);
   }
 }

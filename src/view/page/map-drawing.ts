@@ -1,12 +1,18 @@
 /** Draws one frame of the cluster map: nodes, links, partitions and messages in flight. */
 
-import { cross } from "../pictures/space-time.ts";
-import { hearingAt, isPair, type Counts, type Hearing, type Parents } from "../run/cluster.ts";
+import { addCross } from "../pictures/space-time.ts";
+import {
+  hearingAt,
+  isRelated,
+  type ValueCounts,
+  type ClusterStatus,
+  type Parents,
+} from "../run/cluster.ts";
 import { itemAt } from "../run/lists.ts";
 import { type Message } from "../run/messages.ts";
 import { messagesNear } from "../run/selection.ts";
-import { holdersOf, spreadOf } from "../run/way.ts";
-import { short } from "../run/words.ts";
+import { holdersOf, propagationOf } from "../run/way.ts";
+import { truncate } from "../run/words.ts";
 import { type Point } from "./map-layout.ts";
 import { type State } from "./state.ts";
 
@@ -16,9 +22,9 @@ interface MapScene {
   readonly points: readonly Point[];
   readonly radius: number;
   readonly parents: Parents;
-  readonly counts: Counts;
+  readonly counts: ValueCounts;
   /** How long a delivery or drop takes to fade out, in run time. */
-  readonly afterglowMs: number;
+  readonly fadeMs: number;
 }
 
 /** The position of a message in flight. */
@@ -27,19 +33,19 @@ export interface Dot extends Point {
 }
 
 /** Dots on the same link that are closer than this are merged. */
-const CROWD = 18;
+const MERGE_DISTANCE_PX = 18;
 
 /** More dots than this are unreadable. */
-const DOTS_AT_MOST = 1500;
+const MAX_DOTS = 1500;
 
 /** Beyond this many links, they are drawn progressively fainter. */
-const LINKS_TO_FOLLOW = 60;
+const MAX_OPAQUE_LINKS = 60;
 
 /** Beyond this many links, only those of the hovered node are drawn. */
-const LINKS_AT_MOST = 400;
+const MAX_LINKS = 400;
 
 /** Client requests fade this many times more slowly than other messages, to leave time to read their labels. */
-const CLIENT_AFTERGLOWS = 8;
+const CLIENT_FADE_FACTOR = 8;
 
 /** Smaller nodes are drawn without text. */
 const MIN_LABELLED_RADIUS = 9;
@@ -49,7 +55,7 @@ export class MapPainter {
   readonly #state: State;
   readonly #scene: MapScene;
   readonly #positions: ReadonlyMap<string, Point>;
-  readonly #status: Hearing;
+  readonly #status: ClusterStatus;
   /** The nodes that hold the traced value. */
   readonly #holders: ReadonlySet<string>;
 
@@ -60,7 +66,7 @@ export class MapPainter {
     this.#scene = scene;
     this.#positions = new Map(names.map((name, index) => [name, itemAt(scene.points, index)]));
     this.#status = hearingAt(run, view.cursorMs);
-    this.#holders = holdersOf(run, view.followed, view.cursorMs);
+    this.#holders = holdersOf(run, view.tracedValue, view.cursorMs);
   }
 
   /** Paints the map and returns the messages in flight, for hit testing. */
@@ -90,17 +96,17 @@ export class MapPainter {
     const { view, links, colours } = this.#state;
     const { context, parents } = this.#scene;
     const isTree = view.layout === "tree";
-    const isDense = !isTree && links.length > LINKS_TO_FOLLOW;
+    const isDense = !isTree && links.length > MAX_OPAQUE_LINKS;
     context.lineWidth = 1.5;
-    for (const [one, other] of isTree ? parents : links) {
-      if (other === undefined) continue;
-      const isFaded = isDense && one !== view.pointed && other !== view.pointed;
-      if (isFaded && links.length > LINKS_AT_MOST) continue;
-      context.globalAlpha = isFaded ? LINKS_TO_FOLLOW / links.length : 1;
-      const isCut = isPair(this.#status.cuts, one, other);
+    for (const [a, b] of isTree ? parents : links) {
+      if (b === undefined) continue;
+      const isFaded = isDense && a !== view.hoveredNode && b !== view.hoveredNode;
+      if (isFaded && links.length > MAX_LINKS) continue;
+      context.globalAlpha = isFaded ? MAX_OPAQUE_LINKS / links.length : 1;
+      const isCut = isRelated(this.#status.cuts, a, b);
       context.strokeStyle = isCut ? colours.bad : colours.line;
       context.setLineDash(isCut ? [4, 4] : []);
-      this.#drawLine(one, other);
+      this.#drawLine(a, b);
     }
     context.setLineDash([]);
     context.globalAlpha = 1;
@@ -124,15 +130,17 @@ export class MapPainter {
    */
   #drawTrails(): readonly Dot[] {
     const { run, view, colours } = this.#state;
-    const { context, afterglowMs } = this.#scene;
+    const { context, fadeMs } = this.#scene;
     const { cursorMs } = view;
-    const isTracing = view.followed !== undefined;
+    const isTracing = view.tracedValue !== undefined;
     const inFlight: Dot[] = [];
-    const gains = new Set(spreadOf(run, view.followed).moments.map(({ at }) => at));
-    const lookbackMs = isTracing ? Infinity : afterglowMs;
+    const gains = new Set(
+      propagationOf(run, view.tracedValue).changes.map(({ eventIndex }) => eventIndex),
+    );
+    const lookbackMs = isTracing ? Infinity : fadeMs;
     const recent = messagesNear(run, view.selection, [cursorMs - lookbackMs, cursorMs]);
-    for (const message of recent.slice(-DOTS_AT_MOST)) {
-      const { src, dest, kind, sendMs, endMs, endAt, end } = message;
+    for (const message of recent.slice(-MAX_DOTS)) {
+      const { src, dest, kind, sendMs, endMs, endIndex, end } = message;
       const from = this.#positions.get(src);
       const to = this.#positions.get(dest);
       if (from === undefined || to === undefined) continue;
@@ -143,17 +151,17 @@ export class MapPainter {
         inFlight.push({ ...this.#pointAlongLink(from, to, progress), message });
         continue;
       }
-      const isDecisive = end === "drop" ? !this.#holders.has(dest) : gains.has(endAt);
-      const fade = isTracing && isDecisive ? 0 : ageMs / afterglowMs;
+      const isDecisive = end === "drop" ? !this.#holders.has(dest) : gains.has(endIndex);
+      const fade = isTracing && isDecisive ? 0 : ageMs / fadeMs;
       if (fade >= 1) continue;
       context.globalAlpha = 0.7 * (1 - fade);
       context.strokeStyle = end === "drop" ? colours.bad : colours[kind.colour];
       context.lineWidth = 2;
       this.#drawLine(src, dest);
       if (end !== "drop") continue;
-      const { x, y } = between(from, to, 0.8);
+      const { x, y } = interpolate(from, to, 0.8);
       context.beginPath();
-      cross(context, x, y, 5);
+      addCross(context, x, y, 5);
       context.stroke();
     }
     context.globalAlpha = 1;
@@ -164,7 +172,7 @@ export class MapPainter {
   #pointAlongLink(from: Point, to: Point, progress: number): Point {
     const distance = Math.hypot(to.x - from.x, to.y - from.y);
     const inset = Math.min(0.4, (this.#scene.radius + 2) / distance);
-    return between(from, to, inset + progress * (1 - 2 * inset));
+    return interpolate(from, to, inset + progress * (1 - 2 * inset));
   }
 
   /** Draws overlapping dots as a single dot with a count. */
@@ -194,7 +202,7 @@ export class MapPainter {
   #drawClients(): void {
     const { run, view } = this.#state;
     const { cursorMs, selection } = view;
-    const visibleMs = this.#scene.afterglowMs * CLIENT_AFTERGLOWS;
+    const visibleMs = this.#scene.fadeMs * CLIENT_FADE_FACTOR;
     for (const message of messagesNear(run, selection, [cursorMs - visibleMs, cursorMs])) {
       const ageMs = cursorMs - message.endMs;
       const node = this.#positions.get(message.dest);
@@ -208,9 +216,9 @@ export class MapPainter {
   #drawClient({ kind, values }: Message, node: Point, fade: number): void {
     const { colours } = this.#state;
     const { context, points, radius } = this.#scene;
-    const text = values.length > 0 ? `client: ${short(`${values[0]}`)}` : "client";
+    const text = values.length > 0 ? `client: ${truncate(`${values[0]}`)}` : "client";
     // Offset diagonally towards the centre of the map, where there is space and few links run.
-    const centre = between(itemAt(points, 0), itemAt(points, points.length - 1), 0.5);
+    const centre = interpolate(itemAt(points, 0), itemAt(points, points.length - 1), 0.5);
     // The 1 px tolerance stops rounding errors from flipping the direction for a node at the centre.
     const directionX = node.x > centre.x + 1 ? -1 : 1;
     const directionY = node.y > centre.y + 1 ? -1 : 1;
@@ -255,14 +263,14 @@ export class MapPainter {
     context.stroke();
     context.setLineDash([]);
     // A progress ring shows the share of all values that the node holds, unless one value is being traced.
-    if (fraction > 0 && !isDown && view.followed === undefined) {
+    if (fraction > 0 && !isDown && view.tracedValue === undefined) {
       context.strokeStyle = ringColour;
       context.lineWidth = Math.max(2, radius / 5);
       context.beginPath();
       context.arc(x, y, radius, -Math.PI / 2, -Math.PI / 2 + fraction * 2 * Math.PI);
       context.stroke();
     }
-    if (node === view.pointed) {
+    if (node === view.hoveredNode) {
       context.strokeStyle = colours.text;
       context.lineWidth = 2.5;
       context.beginPath();
@@ -280,7 +288,7 @@ export class MapPainter {
   }
 }
 
-function between(from: Point, to: Point, fraction: number): Point {
+function interpolate(from: Point, to: Point, fraction: number): Point {
   return { x: from.x + (to.x - from.x) * fraction, y: from.y + (to.y - from.y) * fraction };
 }
 
@@ -291,7 +299,7 @@ function groupNearbyDots(dots: readonly Dot[]): readonly (readonly Dot[])[] {
     const { src, dest } = dot.message;
     const group = groups.findLast(([first]) => {
       const isSameLink = first?.message.src === src && first.message.dest === dest;
-      return isSameLink && Math.hypot(dot.x - first.x, dot.y - first.y) < CROWD;
+      return isSameLink && Math.hypot(dot.x - first.x, dot.y - first.y) < MERGE_DISTANCE_PX;
     });
     if (group === undefined) groups.push([dot]);
     else group.push(dot);

@@ -11,17 +11,17 @@ import { type State } from "./state.ts";
 /** Returns the action buttons for the pinned node or message at the current time. */
 export type Actions = (state: State) => readonly HTMLElement[];
 
-const AWAY_PX = 14;
+const POINTER_OFFSET_PX = 14;
 
 /** An unpinned panel is kept short so that it does not cover the map or diagram. */
-const LINES_AT_A_GLANCE = 2;
+const MAX_UNPINNED_LINES = 2;
 
 /** Adds the panel to `container` and keeps it within its bounds. `signal` removes the document-level listener. */
 export function addPanel(
   state: State,
-  room: HTMLElement,
+  container: HTMLElement,
   signal: AbortSignal,
-  actionsNow: Actions = () => [],
+  getActions: Actions = () => [],
 ): void {
   const title = element("strong");
   const text = element("p");
@@ -29,10 +29,10 @@ export function addPanel(
   const close = button("✕", { class: "close", "aria-label": "Close" }, () => state.close());
   const attributes = { class: "panel", role: "group", "aria-label": "Details", tabindex: -1 };
   const root = element("div", attributes, [close, title, text, actions]);
-  room.append(root);
+  container.append(root);
   /** Undefined if the last input came from the keyboard. */
   let pointer: Point | undefined;
-  room.addEventListener("pointermove", ({ clientX, clientY }) => {
+  container.addEventListener("pointermove", ({ clientX, clientY }) => {
     pointer = { x: clientX, y: clientY };
   });
   const forgetPointer = (): void => {
@@ -40,35 +40,35 @@ export function addPanel(
   };
   document.addEventListener("keydown", forgetPointer, { signal });
   state.listen(({ run, view }, before) => {
-    const { opened, selected, hovered, pointed, cursorMs, isPlaying } = view;
-    const isKept = opened !== undefined || selected !== undefined;
+    const { opened, selected, hovered, hoveredNode, cursorMs, isPlaying } = view;
+    const isPinned = opened !== undefined || selected !== undefined;
     const message = opened === undefined ? (selected ?? hovered) : undefined;
-    const node = opened ?? (message === undefined ? pointed : undefined);
+    const node = opened ?? (message === undefined ? hoveredNode : undefined);
     root.hidden = message === undefined && node === undefined;
-    root.classList.toggle("is-kept", isKept);
+    root.classList.toggle("is-kept", isPinned);
     // During playback the text changes too often for a screen reader.
     text.setAttribute("aria-live", isPlaying ? "off" : "polite");
     if (root.hidden) return;
     const [first = "", ...lines] =
       message === undefined ? describeNode(run, node ?? "", cursorMs) : describeMessage(message);
     title.textContent = first;
-    text.textContent = lines.slice(0, isKept ? undefined : LINES_AT_A_GLANCE).join("\n");
+    text.textContent = lines.slice(0, isPinned ? undefined : MAX_UNPINNED_LINES).join("\n");
     const isSame = before?.opened === opened && before?.selected === selected;
-    if (isKept && !isPlaying && !(isSame && before?.cursorMs === cursorMs)) {
-      actions.replaceChildren(...actionsNow(state));
+    if (isPinned && !isPlaying && !(isSame && before?.cursorMs === cursorMs)) {
+      actions.replaceChildren(...getActions(state));
     }
-    if (!isSame || !isKept) place();
+    if (!isSame || !isPinned) position();
     if (opened !== undefined && before?.opened !== opened) root.focus({ preventScroll: true });
   });
 
   /** Positions the panel next to the pointer, or next to the focused element. */
-  function place(): void {
+  function position(): void {
     const focus = document.activeElement?.getBoundingClientRect();
     const { x, y } = pointer ?? { x: focus?.right ?? 0, y: focus?.bottom ?? 0 };
-    const { left, top, width, height } = room.getBoundingClientRect();
-    const across = Math.min(x - left + AWAY_PX, width - root.offsetWidth);
-    const down = Math.min(y - top + AWAY_PX, height - root.offsetHeight);
-    root.style.left = `${Math.max(0, across)}px`;
-    root.style.top = `${Math.max(0, down)}px`;
+    const { left, top, width, height } = container.getBoundingClientRect();
+    const panelX = Math.min(x - left + POINTER_OFFSET_PX, width - root.offsetWidth);
+    const panelY = Math.min(y - top + POINTER_OFFSET_PX, height - root.offsetHeight);
+    root.style.left = `${Math.max(0, panelX)}px`;
+    root.style.top = `${Math.max(0, panelY)}px`;
   }
 }

@@ -11,7 +11,7 @@ import { themeSwitch } from "./theme.ts";
 import { verdictLine } from "./verdict.ts";
 import { mountViewer, type Viewer } from "./viewer.ts";
 
-async function open(): Promise<void> {
+async function showReport(): Promise<void> {
   const main = element("main", { id: "main" });
   let viewer: Viewer | undefined;
   const header = element("header", {}, [
@@ -23,9 +23,9 @@ async function open(): Promise<void> {
     const record = await readRecord();
     header.lastElementChild?.before(element("h1", { text: record.name }));
     document.title = `${record.name} – eddy`;
-    const reading = element("p", { class: "note", text: "Loading messages…" });
-    main.replaceChildren(element("section", { class: "board" }, [verdictLine(record), reading]));
-    await toBeSeen();
+    const loading = element("p", { class: "note", text: "Loading messages…" });
+    main.replaceChildren(element("section", { class: "board" }, [verdictLine(record), loading]));
+    await waitForPaint();
     viewer = mountViewer(main, makeRun(record, await readMessages()));
     showStory(viewer.state);
     requestAnimationFrame(() => {
@@ -39,15 +39,15 @@ async function open(): Promise<void> {
 }
 
 /** Gives the browser time to paint. Uses a timer because background tabs get no animation frames. */
-function toBeSeen(): Promise<void> {
-  return new Promise((done) => {
-    setTimeout(done, 50);
+function waitForPaint(): Promise<void> {
+  return new Promise((resolve) => {
+    setTimeout(resolve, 50);
   });
 }
 
 /** The record needs no validation, because it was written by the same build as this script. */
 async function readRecord(): Promise<RunRecord> {
-  const bytes = bytesIn("record");
+  const bytes = readDataBlock("record");
   if (bytes === undefined) throw new Error("the run record is missing");
   const record: RunRecord = await new Response(bytes).json();
   return record;
@@ -55,9 +55,9 @@ async function readRecord(): Promise<RunRecord> {
 
 /** Streams the journal, since a long run's text can take hundreds of megabytes. */
 async function readMessages(): Promise<MessageReader | undefined> {
-  const leftOut = Number(document.getElementById("journal")?.dataset["leftOut"] ?? 0);
+  const leftOut = Number(document.getElementById("journal")?.dataset["omittedLines"] ?? 0);
   const [logs, events] = ["logs", "journal"].map((id) =>
-    bytesIn(id)?.pipeThrough(new TextDecoderStream()),
+    readDataBlock(id)?.pipeThrough(new TextDecoderStream()),
   );
   if (events === undefined) return undefined;
   const journal = journalReader(leftOut);
@@ -69,14 +69,15 @@ async function readMessages(): Promise<MessageReader | undefined> {
 }
 
 /** Decodes the gzipped base64 data block with this ID. Returns undefined if there is none. */
-function bytesIn(id: string): ReadableStream<Uint8Array<ArrayBuffer>> | undefined {
-  const holder = document.getElementById(id);
-  if (holder === null) return undefined;
-  const packed = atob(holder.textContent);
-  holder.remove();
-  const bytes = new Uint8Array(packed.length);
-  for (let at = 0; at < packed.length; at++) bytes[at] = packed.charCodeAt(at);
+function readDataBlock(id: string): ReadableStream<Uint8Array<ArrayBuffer>> | undefined {
+  const block = document.getElementById(id);
+  if (block === null) return undefined;
+  const compressed = atob(block.textContent);
+  block.remove();
+  const bytes = new Uint8Array(compressed.length);
+  for (let offset = 0; offset < compressed.length; offset++)
+    bytes[offset] = compressed.charCodeAt(offset);
   return new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"));
 }
 
-void open();
+void showReport();

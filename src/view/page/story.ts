@@ -1,71 +1,82 @@
 /** Chooses what the viewer focuses on when it opens: the failure, if there was one. */
 
 import { type RunRecord } from "../../tester/tester.ts";
-import { areTooMany } from "../run/figures.ts";
+import { exceedsMessageLimit } from "../run/figures.ts";
 import { type Message } from "../run/messages.ts";
 import { type Run } from "../run/run.ts";
-import { messagesOf } from "../run/selection.ts";
+import { messagesForOperations } from "../run/selection.ts";
 import { describeWay } from "../run/sentences.ts";
 import { findValue } from "../run/carried-values.ts";
-import { sentence } from "../run/words.ts";
+import { capitalise } from "../run/words.ts";
 import { button, element } from "./dom.ts";
 import { type State } from "./state.ts";
 
 /** Suspect categories that indicate a real problem, even if Maelstrom would call the run valid. */
-const WRONG: ReadonlySet<string> = new Set(["lost", "missing", "phantom", "duplicate", "vanished"]);
+const ANOMALIES: ReadonlySet<string> = new Set([
+  "lost",
+  "missing",
+  "phantom",
+  "duplicate",
+  "vanished",
+]);
 
 /** The JSON text of the first anomalous value, if there is one. */
-export function wrongValueIn({ verdict }: RunRecord): string | undefined {
-  return verdict.suspects.find(({ name }) => WRONG.has(name))?.values[0];
+export function firstAnomalousValue({ verdict }: RunRecord): string | undefined {
+  return verdict.suspects.find(({ name }) => ANOMALIES.has(name))?.values[0];
 }
 
-interface Told {
+interface FailureMessages {
   readonly text: string;
   readonly messages: readonly Message[];
 }
 
 /** Few enough messages that all of their labels fit in the diagram. */
-const LAST_MESSAGES = 20;
+const MAX_FINAL_MESSAGES = 20;
 
 /**
  * The messages behind a failure: the last ones of the node that aborted the run, or else those of the first verdict
  * reason that cites operations. The text omits the line already shown next to the verdict.
  */
-export function toldIn(run: Run): Told | undefined {
+export function failureMessages(run: Run): FailureMessages | undefined {
   const { stopped, verdict } = run.record;
   if (stopped !== undefined) {
     const [name = ""] = run.faults.find(({ kind }) => kind === "stop")?.nodes ?? [];
-    const own = run.messages.filter(
+    const involved = run.messages.filter(
       ({ src, dest }) => name === "" || src === name || dest === name,
     );
     const text = `The last messages${name && ` to and from ${name}`}.`;
-    return { text, messages: own.slice(-LAST_MESSAGES) };
+    return { text, messages: involved.slice(-MAX_FINAL_MESSAGES) };
   }
-  const told = verdict.reasons.map(({ text, operations }, index): Told => {
-    const said = index === 0 ? text.split("\n").slice(1).join("\n") : text;
-    return { text: sentence(said), messages: messagesOf(run, operations) };
+  const failure = verdict.reasons.map(({ text, operations }, index): FailureMessages => {
+    const caption = index === 0 ? text.split("\n").slice(1).join("\n") : text;
+    return { text: capitalise(caption), messages: messagesForOperations(run, operations) };
   });
-  return told.find(({ messages }) => messages.length > 0);
+  return failure.find(({ messages }) => messages.length > 0);
 }
 
 /** A caption for the traced value or pinned messages. While all messages are shown, it links to the failure instead. */
-export function storyText(state: State): HTMLElement {
+export function focusCaption(state: State): HTMLElement {
   const { run } = state;
-  const wrong = findValue(run, wrongValueIn(run.record) ?? "");
-  const told = toldIn(run);
-  const made = element("p", { class: "way", "aria-live": "polite" });
+  const anomalous = findValue(run, firstAnomalousValue(run.record) ?? "");
+  const failure = failureMessages(run);
+  const paragraph = element("p", { class: "way", "aria-live": "polite" });
   const link = { class: "link" };
   state.listen(({ view }, before) => {
-    if (before && before.followed === view.followed && before.told === view.told) return;
-    const value = view.followed ?? wrong;
-    const text = value === undefined ? (told?.text ?? "") : describeWay(run, value);
-    const isShown = view.followed !== undefined || view.told !== undefined;
+    if (
+      before &&
+      before.tracedValue === view.tracedValue &&
+      before.pinnedMessages === view.pinnedMessages
+    )
+      return;
+    const value = view.tracedValue ?? anomalous;
+    const text = value === undefined ? (failure?.text ?? "") : describeWay(run, value);
+    const isFocused = view.tracedValue !== undefined || view.pinnedMessages !== undefined;
     const show = (): void =>
-      value === undefined ? state.tell(told?.messages ?? []) : state.follow(value);
-    const canShow = !isShown && (value !== undefined || told !== undefined);
-    made.replaceChildren(canShow ? button(text || "Show these operations", link, show) : text);
+      value === undefined ? state.pinMessages(failure?.messages ?? []) : state.follow(value);
+    const canShow = !isFocused && (value !== undefined || failure !== undefined);
+    paragraph.replaceChildren(canShow ? button(text || "Show these operations", link, show) : text);
   });
-  return made;
+  return paragraph;
 }
 
 /**
@@ -75,10 +86,11 @@ export function storyText(state: State): HTMLElement {
 export function showStory(state: State): void {
   const { run } = state;
   const { stopped, verdict, values } = run.record;
-  const [slowest] = verdict.validity === "invalid" && !areTooMany(run) ? verdict.suspects : [];
+  const [slowest] =
+    verdict.validity === "invalid" && !exceedsMessageLimit(run) ? verdict.suspects : [];
   const { texts } = values;
-  const value = wrongValueIn(run.record) ?? slowest?.values[0] ?? texts[texts.length >> 1];
-  const told = toldIn(run);
+  const value = firstAnomalousValue(run.record) ?? slowest?.values[0] ?? texts[texts.length >> 1];
+  const failure = failureMessages(run);
   if (stopped === undefined && value !== undefined) state.follow(findValue(run, value));
-  else if (told !== undefined) state.tell(told.messages);
+  else if (failure !== undefined) state.pinMessages(failure.messages);
 }

@@ -4,58 +4,58 @@ import { mapPalette } from "../palette.ts";
 import { type Colours } from "../pictures/space-time.ts";
 import { button } from "./dom.ts";
 
-const CHOICES = ["system", "light", "dark"] as const;
-type Theme = (typeof CHOICES)[number];
+const THEMES = ["system", "light", "dark"] as const;
+type Theme = (typeof THEMES)[number];
 
-const KEY = "eddy-theme";
+const STORAGE_KEY = "eddy-theme";
 
 /** A button that cycles through the themes. `onChange` is also called when the system theme changes. */
-export function themeSwitch(changed: () => void): HTMLElement {
-  let theme = stored();
+export function themeSwitch(onChange: () => void): HTMLElement {
+  let theme = loadTheme();
   const apply = (): void => {
     document.documentElement.style.colorScheme = theme === "system" ? "" : theme;
-    made.textContent = `Theme: ${theme}`;
+    toggle.textContent = `Theme: ${theme}`;
   };
-  const made = button("", { title: "Switch between the system, light and dark themes" }, () => {
-    theme = CHOICES[(CHOICES.indexOf(theme) + 1) % CHOICES.length] ?? "system";
-    store(theme);
+  const toggle = button("", { title: "Switch between the system, light and dark themes" }, () => {
+    theme = THEMES[(THEMES.indexOf(theme) + 1) % THEMES.length] ?? "system";
+    saveTheme(theme);
     apply();
-    changed();
+    onChange();
   });
   apply();
-  SYSTEM.addEventListener("change", changed);
-  return made;
+  PREFERS_DARK.addEventListener("change", onChange);
+  return toggle;
 }
 
-const SYSTEM = matchMedia("(prefers-color-scheme: dark)");
+const PREFERS_DARK = matchMedia("(prefers-color-scheme: dark)");
 
 /** Matches if the user has asked for less animation. */
 export const STILL: MediaQueryList = matchMedia("(prefers-reduced-motion: reduce)");
 
 function isDark(): boolean {
   const { colorScheme } = document.documentElement.style;
-  return colorScheme === "" ? SYSTEM.matches : colorScheme === "dark";
+  return colorScheme === "" ? PREFERS_DARK.matches : colorScheme === "dark";
 }
 
 /** Storage may be unavailable on file:// pages. */
-function stored(): Theme {
+function loadTheme(): Theme {
   try {
-    return CHOICES.find((theme) => theme === localStorage.getItem(KEY)) ?? "system";
+    return THEMES.find((theme) => theme === localStorage.getItem(STORAGE_KEY)) ?? "system";
   } catch {
     return "system";
   }
 }
 
-function store(theme: Theme): void {
+function saveTheme(theme: Theme): void {
   try {
-    localStorage.setItem(KEY, theme);
+    localStorage.setItem(STORAGE_KEY, theme);
   } catch {
     // Without storage, the choice lasts until the page is closed.
   }
 }
 
 /** The palette resolved for the current theme. */
-export function coloursNow(): Colours {
+export function currentColours(): Colours {
   const theme = isDark() ? 1 : 0;
   return { ...mapPalette((pair) => pair[theme]), font: getComputedStyle(document.body).fontFamily };
 }

@@ -1,19 +1,19 @@
 /** Assembles the viewer for a run. Used by both report.html and `eddy play`. */
 
 import { type Run } from "../run/run.ts";
-import { noticesOf } from "../run/sentences.ts";
-import { chartsOf } from "./charts.ts";
-import { finerControls, legend, valueControl, zoomControl } from "./controls.ts";
+import { missingDataNotices } from "../run/sentences.ts";
+import { mountCharts } from "./charts.ts";
+import { displayOptions, legend, valueControl, zoomControl } from "./controls.ts";
 import { Diagram } from "./diagram.ts";
 import { element } from "./dom.ts";
-import { lines } from "./lines.ts";
+import { eventLog } from "./event-log.ts";
 import { clusterMap, type ClusterMap } from "./map.ts";
-import { listenToKeys } from "./keys.ts";
+import { bindShortcuts } from "./keys.ts";
 import { addPanel, type Actions } from "./panel.ts";
 import { State } from "./state.ts";
-import { storyText, toldIn } from "./story.ts";
-import { player, wholeRun } from "./tape.ts";
-import { evidence, verdict, verdictLine } from "./verdict.ts";
+import { focusCaption, failureMessages } from "./story.ts";
+import { playbackControls, overviewStrip } from "./playback.ts";
+import { evidence, resultsSection, verdictLine } from "./verdict.ts";
 
 export interface Viewer {
   readonly state: State;
@@ -42,35 +42,36 @@ interface ViewerOptions {
  */
 export function mountViewer(root: HTMLElement, run: Run, options: ViewerOptions = {}): Viewer {
   const state = new State(run, options.before);
-  const ended = new AbortController();
-  const tape = player(state);
+  const lifetime = new AbortController();
+  const tape = playbackControls(state);
   const map = run.hasJournal ? clusterMap(state) : undefined;
-  const wereBroadcast = run.record.values.texts.length > 0;
-  const hasValues = wereBroadcast && run.nodes.length > 0;
+  const hasBroadcasts = run.record.values.texts.length > 0;
+  const hasValues = hasBroadcasts && run.nodes.length > 0;
   const board = element("section", { class: "board", "aria-label": "Map and diagram" }, [
     verdictLine(run.record, run, options.name),
   ]);
-  if (hasValues || toldIn(run) !== undefined) {
-    board.append(element("div", { class: "controls" }, [storyText(state), valueControl(state)]));
+  if (hasValues || failureMessages(run) !== undefined) {
+    board.append(element("div", { class: "controls" }, [focusCaption(state), valueControl(state)]));
   }
-  if (map !== undefined) board.append(pictures(state, map, tape, options, root, ended.signal));
-  else if (hasValues) board.append(element("div", { class: "strip" }, wholeRun(state)));
-  const show = (): void => board.scrollIntoView({ behavior: "smooth", block: "start" });
-  const charts = chartsOf(state, show);
-  const notices = noticesOf(run).map((text) => element("li", { text }));
+  if (map !== undefined)
+    board.append(mapAndDiagram(state, map, tape, options, root, lifetime.signal));
+  else if (hasValues) board.append(element("div", { class: "strip" }, overviewStrip(state)));
+  const scrollToDiagram = (): void => board.scrollIntoView({ behavior: "smooth", block: "start" });
+  const charts = mountCharts(state, scrollToDiagram);
+  const notices = missingDataNotices(run).map((text) => element("li", { text }));
   root.replaceChildren(
     board,
-    ...section("Event log", map === undefined && !hasValues ? [] : lines(state)),
-    verdict(state, show),
-    ...section("Display options", map === undefined ? [] : [finerControls(state)]),
-    ...section("Charts", wereBroadcast || map !== undefined ? [charts.root] : []),
+    ...section("Event log", map === undefined && !hasValues ? [] : eventLog(state)),
+    resultsSection(state, scrollToDiagram),
+    ...section("Display options", map === undefined ? [] : [displayOptions(state)]),
+    ...section("Charts", hasBroadcasts || map !== undefined ? [charts.root] : []),
     ...section("Missing data", notices.length === 0 ? [] : [element("ul", {}, notices)]),
   );
   state.refresh();
   const close = (): void => {
     state.change({ isPlaying: false });
     charts.close();
-    ended.abort();
+    lifetime.abort();
   };
   return { state, map, tape, close };
 }
@@ -78,7 +79,7 @@ export function mountViewer(root: HTMLElement, run: Run, options: ViewerOptions 
 const HINT = "Click a node or a message for details.";
 
 /** The map and the diagram side by side, with shared playback controls. */
-function pictures(
+function mapAndDiagram(
   state: State,
   map: ClusterMap,
   tape: HTMLElement,
@@ -87,25 +88,25 @@ function pictures(
   signal: AbortSignal,
 ): HTMLElement {
   const { run, links } = state;
-  const made = element("div", { class: "pair" }, [
+  const container = element("div", { class: "pair" }, [
     map.root,
     element("div", { class: "diagram-side" }, [
       new Diagram(state).root,
       element("div", { class: "controls" }, [
         legend(state),
         zoomControl(state),
-        listenToKeys(state, root, signal),
+        bindShortcuts(state, root, signal),
       ]),
     ]),
-    element("div", { class: "strip" }, [tape, ...wholeRun(state)]),
+    element("div", { class: "strip" }, [tape, ...overviewStrip(state)]),
     element("p", { class: "hint note", text: `${HINT} ${hint}` }),
   ]);
-  const words = evidence(run);
-  map.root.prepend(...words);
+  const evidenceElements = evidence(run);
+  map.root.prepend(...evidenceElements);
   // Hide the map if it would show nothing: no links between nodes, no values and no evidence.
-  map.root.hidden = links.length + run.record.values.texts.length + words.length === 0;
-  addPanel(state, made, signal, actions);
-  return made;
+  map.root.hidden = links.length + run.record.values.texts.length + evidenceElements.length === 0;
+  addPanel(state, container, signal, actions);
+  return container;
 }
 
 /** A titled section, omitted if it has no content. */

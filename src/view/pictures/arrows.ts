@@ -1,9 +1,9 @@
 /** Draws and hit-tests the message arrows of a space-time diagram. */
 
 import { itemAt } from "../run/lists.ts";
-import { labelOf } from "../run/labels.ts";
+import { formatLabel } from "../run/labels.ts";
 import { type Message } from "../run/messages.ts";
-import { cross, type Pen, type Scene } from "./space-time.ts";
+import { addCross, type Pen, type Scene } from "./space-time.ts";
 
 /** A message with its endpoints in pixels. */
 export interface Arrow {
@@ -18,19 +18,19 @@ export interface Arrow {
 }
 
 /** Size of the stub drawn for a message that was still in flight when the run ended. */
-const STUB = 12;
+const STUB_PX = 12;
 
 /** Lays out the messages as arrows, omitting those outside the plot. */
-export function arrowsOf(scene: Scene, wanted: readonly Message[]): readonly Arrow[] {
-  const arrows = wanted.flatMap((message) => {
-    const { src, dest, sendMs, sendAt } = message;
-    const x1 = scene.xOf(sendMs, sendAt);
+export function layOutArrows(scene: Scene, messages: readonly Message[]): readonly Arrow[] {
+  const arrows = messages.flatMap((message) => {
+    const { src, dest, sendMs, sendIndex } = message;
+    const x1 = scene.xOf(sendMs, sendIndex);
     const y1 = scene.yOf(src);
     const destY = scene.yOf(dest);
-    return [message, ...message.copies].map(({ end, endAt }, index): Arrow => {
+    return [message, ...message.copies].map(({ end, endIndex }, index): Arrow => {
       const isStub = end === undefined;
-      const x2 = isStub ? x1 + STUB : scene.xOf(itemAt(scene.run.eventMs, endAt), endAt);
-      const y2 = isStub ? y1 + Math.sign(destY - y1) * STUB : destY;
+      const x2 = isStub ? x1 + STUB_PX : scene.xOf(itemAt(scene.run.eventMs, endIndex), endIndex);
+      const y2 = isStub ? y1 + Math.sign(destY - y1) * STUB_PX : destY;
       return { message, isCopy: index > 0, end, x1, y1, x2, y2 };
     });
   });
@@ -47,19 +47,19 @@ export function drawArrows(scene: Scene, arrows: readonly Arrow[], style: ArrowS
   const { pen, colours } = scene;
   pen.lineWidth = style.hasHeads ? 1.4 : 1;
   pen.globalAlpha = style.hasHeads ? 0.9 : 0.55;
-  const lookOf = ({ message, isCopy }: Arrow): string => `${message.kind.colour} ${isCopy}`;
-  for (const alike of Map.groupBy(arrows, lookOf).values()) {
-    const [first] = alike;
+  const styleKey = ({ message, isCopy }: Arrow): string => `${message.kind.colour} ${isCopy}`;
+  for (const batch of Map.groupBy(arrows, styleKey).values()) {
+    const [first] = batch;
     if (first === undefined) continue;
     pen.strokeStyle = colours[first.message.kind.colour];
     pen.fillStyle = pen.strokeStyle;
     pen.setLineDash(first.isCopy ? [4, 3] : []);
     pen.beginPath();
-    for (const arrow of alike) line(pen, arrow);
+    for (const arrow of batch) addLine(pen, arrow);
     pen.stroke();
     if (!style.hasHeads) continue;
     pen.beginPath();
-    for (const arrow of alike) if (arrow.end === "recv") head(pen, arrow, 7);
+    for (const arrow of batch) if (arrow.end === "recv") addArrowhead(pen, arrow, 7);
     pen.fill();
   }
   pen.setLineDash([]);
@@ -69,24 +69,24 @@ export function drawArrows(scene: Scene, arrows: readonly Arrow[], style: ArrowS
 }
 
 /** Redraws one arrow on top of the others, thicker and in the text colour. */
-export function markArrow({ pen, colours }: Scene, arrow: Arrow): void {
+export function highlightArrow({ pen, colours }: Scene, arrow: Arrow): void {
   pen.strokeStyle = colours.text;
   pen.fillStyle = colours.text;
   pen.lineWidth = 3;
   pen.beginPath();
-  line(pen, arrow);
+  addLine(pen, arrow);
   pen.stroke();
   pen.beginPath();
-  head(pen, arrow, 9);
+  addArrowhead(pen, arrow, 9);
   pen.fill();
 }
 
-function line(pen: Pen, { x1, y1, x2, y2 }: Arrow): void {
+function addLine(pen: Pen, { x1, y1, x2, y2 }: Arrow): void {
   pen.moveTo(x1, y1);
   pen.lineTo(x2, y2);
 }
 
-function head(pen: Pen, { x1, y1, x2, y2 }: Arrow, size: number): void {
+function addArrowhead(pen: Pen, { x1, y1, x2, y2 }: Arrow, size: number): void {
   const length = Math.hypot(x2 - x1, y2 - y1);
   if (length < size) return;
   const dx = ((x2 - x1) / length) * size;
@@ -104,14 +104,14 @@ function drawDrops({ pen, colours }: Scene, arrows: readonly Arrow[]): void {
   pen.strokeStyle = colours.bad;
   pen.lineWidth = 2;
   pen.beginPath();
-  for (const { x2, y2 } of dropped) cross(pen, x2, y2, 4);
+  for (const { x2, y2 } of dropped) addCross(pen, x2, y2, 4);
   pen.stroke();
 }
 
 /** Approximate width of one label character. */
-const CHARACTER = 5.2;
+const CHARACTER_WIDTH_PX = 5.2;
 
-const LABEL_HEIGHT = 11;
+const LABEL_HEIGHT_PX = 11;
 
 /** Labels each arrow that has space for it. Labels sit slightly towards the sender. */
 function drawLabels({ pen, colours }: Scene, arrows: readonly Arrow[]): void {
@@ -119,24 +119,24 @@ function drawLabels({ pen, colours }: Scene, arrows: readonly Arrow[]): void {
   pen.textAlign = "center";
   pen.textBaseline = "alphabetic";
   pen.fillStyle = colours.text;
-  const taken: { readonly x: number; readonly y: number; readonly width: number }[] = [];
+  const placed: { readonly x: number; readonly y: number; readonly width: number }[] = [];
   for (const { message, x1, y1, x2, y2 } of arrows) {
     const dx = x2 - x1;
     const dy = y2 - y1;
     const x = x1 + dx * 0.42;
     const y = y1 + dy * 0.42;
-    const label = labelOf(message);
+    const label = formatLabel(message);
     const length = Math.hypot(dx, dy);
-    const width = label.length * CHARACTER;
-    const isFree = taken.every((other) => {
+    const width = label.length * CHARACTER_WIDTH_PX;
+    const isFree = placed.every((other) => {
       const offsetX = other.x - x;
       const offsetY = other.y - y;
       const along = Math.abs(offsetX * dx + offsetY * dy) / length;
       const across = Math.abs(offsetX * dy - offsetY * dx) / length;
-      return along > (width + other.width) / 2 || across > LABEL_HEIGHT;
+      return along > (width + other.width) / 2 || across > LABEL_HEIGHT_PX;
     });
     if (!isFree || length < width + 14) continue;
-    taken.push({ x, y, width });
+    placed.push({ x, y, width });
     pen.save();
     pen.translate(x, y);
     // Arrows always point forward in time, so the text is never upside down.
@@ -147,16 +147,16 @@ function drawLabels({ pen, colours }: Scene, arrows: readonly Arrow[]): void {
 }
 
 /** Maximum distance from an arrow that still counts as a hit. */
-const REACH = 8;
+const HIT_RADIUS_PX = 8;
 
 /** The message whose arrow is nearest to a point, if any is within `HIT_RADIUS_PX`. */
 export function messageAt(arrows: readonly Arrow[], x: number, y: number): Message | undefined {
   let nearest: Message | undefined;
-  let least = REACH;
+  let minDistance = HIT_RADIUS_PX;
   for (const arrow of arrows) {
     const distance = distanceTo(arrow, x, y);
-    if (distance < least) {
-      least = distance;
+    if (distance < minDistance) {
+      minDistance = distance;
       nearest = arrow.message;
     }
   }

@@ -1,9 +1,9 @@
 /** Renders latency.svg: each value's stable latency over time, with faults shaded. */
 
 import { scaleLinear } from "d3-scale";
-import { latenciesOf } from "../run/figures.ts";
+import { stableLatencies } from "../run/figures.ts";
 import { type Run } from "../run/run.ts";
-import { coordinate, hint, picture, tag, text } from "./svg.ts";
+import { formatCoordinate, tooltip, svgDocument, tag, text } from "./svg.ts";
 
 const WIDTH = 800;
 const HEIGHT = 360;
@@ -13,43 +13,44 @@ const TOP = 44;
 const BOTTOM = HEIGHT - 46;
 
 export function latencySvg({ record, faults, endMs }: Run): string {
-  const all = latenciesOf(record);
-  const longest = all.reduce((most, { latencyMs = 0 }) => Math.max(most, latencyMs), 1);
+  const latencies = stableLatencies(record);
+  const maxLatencyMs = latencies.reduce((max, { latencyMs = 0 }) => Math.max(max, latencyMs), 1);
   const x = scaleLinear([0, endMs / 1000], [LEFT, RIGHT]);
-  const y = scaleLinear([0, longest], [BOTTOM, TOP + 14]).nice();
-  const [, quantiles] = record.verdict.rows.find(([name]) => name === "stable latency") ?? [];
-  const isAnyStable = all.some(({ latencyMs }) => latencyMs !== undefined);
+  const y = scaleLinear([0, maxLatencyMs], [BOTTOM, TOP + 14]).nice();
+  const [, percentiles] = record.verdict.rows.find(([name]) => name === "stable latency") ?? [];
+  const isAnyStable = latencies.some(({ latencyMs }) => latencyMs !== undefined);
   const parts = [
     text(LEFT, 18, "", "Stable latency per value"),
     text(
       LEFT,
       34,
       "small",
-      isAnyStable ? `${quantiles}, measured from the acknowledgement` : "No value became stable.",
+      isAnyStable ? `${percentiles}, measured from the acknowledgement` : "No value became stable.",
     ),
   ];
   for (const { kind, colour, detail, startMs, endMs } of faults) {
     const from = x(startMs / 1000);
     const width = Math.max(1, x(endMs / 1000) - from);
     const shade = { x: from, y: TOP, width, height: BOTTOM - TOP, class: `f-${colour}` };
-    parts.push(tag("rect", { ...shade, "fill-opacity": 0.2 }, hint(`${kind}, ${detail}`)));
+    parts.push(tag("rect", { ...shade, "fill-opacity": 0.2 }, tooltip(`${kind}, ${detail}`)));
   }
   for (const tick of y.ticks(6)) {
-    const d = `M${LEFT} ${coordinate(y(tick))}H${RIGHT}`;
+    const d = `M${LEFT} ${formatCoordinate(y(tick))}H${RIGHT}`;
     parts.push(tag("path", { d, class: "s-line" }));
     parts.push(text(LEFT - 8, y(tick) + 4, "end", `${tick.toLocaleString("en")} ms`));
   }
   for (const tick of x.ticks(10)) {
-    parts.push(tag("path", { d: `M${coordinate(x(tick))} ${BOTTOM}v5`, class: "s-muted" }));
+    parts.push(tag("path", { d: `M${formatCoordinate(x(tick))} ${BOTTOM}v5`, class: "s-muted" }));
     parts.push(text(x(tick), BOTTOM + 18, "middle", `${tick} s`));
   }
   let dots = "";
   let crosses = "";
-  for (const { atMs, latencyMs } of all) {
-    const across = x(atMs / 1000);
+  for (const { atMs, latencyMs } of latencies) {
+    const pointX = x(atMs / 1000);
     // A zero-length line with round caps draws a dot in a third of the bytes of a <circle>.
-    if (latencyMs !== undefined) dots += `M${coordinate(across)} ${coordinate(y(latencyMs))}h0`;
-    else crosses += `M${coordinate(across - 4)} ${TOP + 2}l8 8m0 -8l-8 8`;
+    if (latencyMs !== undefined)
+      dots += `M${formatCoordinate(pointX)} ${formatCoordinate(y(latencyMs))}h0`;
+    else crosses += `M${formatCoordinate(pointX - 4)} ${TOP + 2}l8 8m0 -8l-8 8`;
   }
   if (dots !== "") {
     const style = { class: "s-kind-0", "stroke-width": 4, "stroke-linecap": "round" };
@@ -59,5 +60,5 @@ export function latencySvg({ record, faults, endMs }: Run): string {
     parts.push(tag("path", { d: crosses, class: "s-bad", "stroke-width": 2, fill: "none" }));
     parts.push(text(RIGHT, 34, "end", "✕ lost"));
   }
-  return picture(WIDTH, HEIGHT, "Stable latency per value", parts);
+  return svgDocument(WIDTH, HEIGHT, "Stable latency per value", parts);
 }

@@ -6,7 +6,7 @@
 import { isClient } from "../../node/message.ts";
 import { isServer } from "../../node/services.ts";
 import { type ColourName } from "../palette.ts";
-import { type Fault, type Moment, type Run } from "../run/run.ts";
+import { type Fault, type ValueChange, type Run } from "../run/run.ts";
 
 /** The subset of the canvas 2D API that the diagram uses. `SvgPen` implements it to produce SVG. */
 export interface Pen {
@@ -49,10 +49,10 @@ export interface Scene extends Lanes {
   readonly top: number;
   readonly bottom: number;
   /** The x coordinate of an event. Implementations may use either its time or its index. */
-  readonly xOf: (timeMs: number, at: number) => number;
+  readonly xOf: (timeMs: number, eventIndex: number) => number;
   readonly xOfTime: (timeMs: number) => number;
   /** Attaches a tooltip to whatever `draw` draws, if the output format supports it. */
-  readonly titled: (title: () => string, draw: () => void) => void;
+  readonly withTooltip: (title: () => string, draw: () => void) => void;
 }
 
 /** The diagram's lanes: one per client, node or service. */
@@ -64,10 +64,10 @@ export interface Lanes {
 }
 
 /** Label of the lane that all clients share when collapsed. */
-export const CLIENTS = "clients";
+export const CLIENTS_LANE = "clients";
 
 /** Lays out lanes for the clients, then the nodes, then the services. Pass `[CLIENTS]` to collapse the clients. */
-export function lanesOf(
+export function layOutLanes(
   { nodes, services }: Run,
   clients: readonly string[],
   top: number,
@@ -77,7 +77,8 @@ export function lanesOf(
   const laneHeight = heightOf(labels.length);
   const indices = new Map(labels.map((label, index) => [label, index]));
   const yOf = (name: string): number => {
-    const index = indices.get(name) ?? (isClient(name) ? indices.get(CLIENTS) : undefined) ?? -1;
+    const index =
+      indices.get(name) ?? (isClient(name) ? indices.get(CLIENTS_LANE) : undefined) ?? -1;
     return top + (index + 0.5) * laneHeight;
   };
   return { labels, laneHeight, yOf };
@@ -94,7 +95,7 @@ export function drawFault(scene: Scene, fault: Fault): void {
   if (hits === "messages") {
     pen.globalAlpha = 0.16;
     pen.fillStyle = colours[colour];
-    scene.titled(
+    scene.withTooltip(
       () => effect,
       () => pen.fillRect(from, top, width, bottom - top),
     );
@@ -102,7 +103,7 @@ export function drawFault(scene: Scene, fault: Fault): void {
   pen.fillStyle = colours.cut;
   for (const [node, sources] of cuts) {
     pen.globalAlpha = 0.08 + 0.34 * (sources.length / Math.max(1, run.nodes.length - 1));
-    scene.titled(
+    scene.withTooltip(
       () => `${node} cannot receive from ${sources.join(", ")}`,
       () => pen.fillRect(from, scene.yOf(node) - laneHeight / 2, width, laneHeight),
     );
@@ -120,24 +121,24 @@ export function drawLane(scene: Scene, label: string): void {
   for (const { kind, nodes, startMs, endMs } of run.faults) {
     if (!nodes.includes(label)) continue;
     const isKill = kind !== "pause";
-    const gap = scene.xOfTime(startMs);
+    const start = scene.xOfTime(startMs);
     // A node that never recovers gets no resume marker.
     const end = endMs < run.endMs ? scene.xOfTime(endMs) : Infinity;
-    if (end < left || gap > right) continue;
-    segment(pen, from, gap, y);
+    if (end < left || start > right) continue;
+    drawSegment(pen, from, start, y);
     if (!isKill) {
       pen.setLineDash([1, 5]);
-      segment(pen, Math.max(left, gap), Math.min(right, end), y);
+      drawSegment(pen, Math.max(left, start), Math.min(right, end), y);
       pen.setLineDash([]);
     }
-    drawGapEnds(scene, isKill, gap, end, y);
+    drawGapMarkers(scene, isKill, start, end, y);
     from = Math.max(from, end);
   }
-  segment(pen, from, right, y);
+  drawSegment(pen, from, right, y);
 }
 
 /** Marks a kill with a cross, a pause with two bars, and a restart or resume with a triangle. */
-function drawGapEnds(
+function drawGapMarkers(
   { pen, colours, left, right }: Scene,
   isKill: boolean,
   from: number,
@@ -148,7 +149,7 @@ function drawGapEnds(
   pen.fillStyle = pen.strokeStyle;
   pen.lineWidth = 2;
   pen.beginPath();
-  if (from >= left && isKill) cross(pen, from, y, 5);
+  if (from >= left && isKill) addCross(pen, from, y, 5);
   else if (from >= left) {
     for (const x of [from - 2, from + 2]) {
       pen.moveTo(x, y - 5);
@@ -167,7 +168,7 @@ function drawGapEnds(
   pen.strokeStyle = colours.muted;
 }
 
-function segment(pen: Pen, from: number, to: number, y: number): void {
+function drawSegment(pen: Pen, from: number, to: number, y: number): void {
   if (to <= from) return;
   pen.beginPath();
   pen.moveTo(from, y);
@@ -175,7 +176,7 @@ function segment(pen: Pen, from: number, to: number, y: number): void {
   pen.stroke();
 }
 
-export function cross(pen: Pen, x: number, y: number, size: number): void {
+export function addCross(pen: Pen, x: number, y: number, size: number): void {
   pen.moveTo(x - size, y - size);
   pen.lineTo(x + size, y + size);
   pen.moveTo(x + size, y - size);
@@ -183,32 +184,32 @@ export function cross(pen: Pen, x: number, y: number, size: number): void {
 }
 
 /** Draws a thick line while a node holds the traced value. */
-export function drawHoldings(scene: Scene, moments: readonly Moment[]): void {
+export function drawHoldings(scene: Scene, changes: readonly ValueChange[]): void {
   const { pen, colours, right, laneHeight } = scene;
-  const since = new Map<string, number>();
+  const heldSince = new Map<string, number>();
   pen.lineWidth = Math.min(4, laneHeight * 0.6);
   pen.strokeStyle = colours.good;
-  for (const { node, timeMs, at, isGain } of moments) {
-    const x = scene.xOf(timeMs, at);
+  for (const { node, timeMs, eventIndex, isGain } of changes) {
+    const x = scene.xOf(timeMs, eventIndex);
     if (isGain) {
-      since.set(node, x);
+      heldSince.set(node, x);
     } else {
-      segment(pen, since.get(node) ?? x, x, scene.yOf(node));
-      since.delete(node);
+      drawSegment(pen, heldSince.get(node) ?? x, x, scene.yOf(node));
+      heldSince.delete(node);
     }
   }
-  for (const [node, from] of since) segment(pen, from, right, scene.yOf(node));
+  for (const [node, from] of heldSince) drawSegment(pen, from, right, scene.yOf(node));
 }
 
 /** Draws a dot where a node gains the traced value. */
-export function drawGains(scene: Scene, moments: readonly Moment[]): void {
+export function drawGains(scene: Scene, changes: readonly ValueChange[]): void {
   const { pen, colours, left, right, laneHeight } = scene;
   const radius = Math.min(4.5, laneHeight * 0.6);
   pen.fillStyle = colours.good;
   pen.strokeStyle = colours.surface;
   pen.lineWidth = radius / 3;
-  for (const { node, timeMs, at, isGain } of moments) {
-    const x = scene.xOf(timeMs, at);
+  for (const { node, timeMs, eventIndex, isGain } of changes) {
+    const x = scene.xOf(timeMs, eventIndex);
     if (!isGain || x < left || x > right) continue;
     pen.beginPath();
     pen.arc(x, scene.yOf(node), radius, 0, 2 * Math.PI);

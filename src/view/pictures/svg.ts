@@ -13,22 +13,23 @@ type Attributes = Readonly<Record<string, string | number>>;
 export function tag(name: string, attributes: Attributes, content = ""): string {
   const list = Object.entries(attributes)
     .map(
-      ([key, value]) => ` ${key}="${typeof value === "number" ? coordinate(value) : xml(value)}"`,
+      ([key, value]) =>
+        ` ${key}="${typeof value === "number" ? formatCoordinate(value) : escapeXml(value)}"`,
     )
     .join("");
   return content === "" ? `<${name}${list}/>` : `<${name}${list}>${content}</${name}>`;
 }
 
-export function text(x: number, y: number, style: string, content: string): string {
-  return tag("text", { x, y, class: style }, xml(content));
+export function text(x: number, y: number, className: string, content: string): string {
+  return tag("text", { x, y, class: className }, escapeXml(content));
 }
 
 /** A <title> element, which browsers show on hover. */
-export function hint(content: string): string {
-  return tag("title", {}, xml(content));
+export function tooltip(content: string): string {
+  return tag("title", {}, escapeXml(content));
 }
 
-export function coordinate(value: number): string {
+export function formatCoordinate(value: number): string {
   // Adding 0 normalises −0 to 0.
   return `${Math.round(value * 10) / 10 + 0}`;
 }
@@ -41,7 +42,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
 };
 
 /** Escapes markup, and replaces what XML cannot represent: most control characters and lone surrogates. */
-function xml(content: string): string {
+function escapeXml(content: string): string {
   return printable(content)
     .replaceAll(/[\uFFFE\uFFFF]/gu, "\uFFFD")
     .replaceAll(/[&<>"]/gu, (character) => ESCAPES[character] ?? character);
@@ -76,11 +77,11 @@ export class SvgPen implements Pen {
   }
 
   moveTo(x: number, y: number): void {
-    this.#path += `M${coordinate(y)} ${coordinate(x)}`;
+    this.#path += `M${formatCoordinate(y)} ${formatCoordinate(x)}`;
   }
 
   lineTo(x: number, y: number): void {
-    this.#path += `L${coordinate(y)} ${coordinate(x)}`;
+    this.#path += `L${formatCoordinate(y)} ${formatCoordinate(x)}`;
   }
 
   closePath(): void {
@@ -89,7 +90,7 @@ export class SvgPen implements Pen {
 
   arc(x: number, y: number, radius: number): void {
     const semicircle = `a${radius} ${radius} 0 1 0 `;
-    this.#path += `M${coordinate(y - radius)} ${coordinate(x)}`;
+    this.#path += `M${formatCoordinate(y - radius)} ${formatCoordinate(x)}`;
     this.#path += `${semicircle}${2 * radius} 0${semicircle}${-2 * radius} 0z`;
   }
 
@@ -136,8 +137,8 @@ export class SvgPen implements Pen {
   }
 
   fillText(content: string, x: number, y: number): void {
-    const translation = `translate(${coordinate(this.#textX)} ${coordinate(this.#textY)})`;
-    const transform = `${translation} rotate(${coordinate(this.#textDegrees)})`;
+    const translation = `translate(${formatCoordinate(this.#textX)} ${formatCoordinate(this.#textY)})`;
+    const transform = `${translation} rotate(${formatCoordinate(this.#textDegrees)})`;
     this.#parts.push(tag("g", { transform }, text(x, y, "on", content)));
   }
 
@@ -146,7 +147,7 @@ export class SvgPen implements Pen {
   }
 }
 
-const TEXTS = `path{fill:none}
+const BASE_CSS = `path{fill:none}
 text{font:12px ui-sans-serif,system-ui,sans-serif}
 .name{font-weight:600;text-anchor:middle}
 .small,.end,.middle{font-size:11px}
@@ -155,33 +156,33 @@ text{font:12px ui-sans-serif,system-ui,sans-serif}
 .on{font-size:10px;text-anchor:middle}`;
 
 /** Uses classes because some SVG renderers do not support CSS custom properties. */
-function rulesOf(theme: 0 | 1): string {
+function themeCss(theme: 0 | 1): string {
   const rules = mapPalette(
     (pair, name) => `.s-${name}{stroke:${pair[theme]}}.f-${name}{fill:${pair[theme]}}`,
   );
-  const plain = PALETTE.text[theme];
-  const faint = PALETTE.muted[theme];
-  return `text{fill:${plain}}.small,.end,.middle{fill:${faint}}${Object.values(rules).join("")}`;
+  const textColour = PALETTE.text[theme];
+  const mutedColour = PALETTE.muted[theme];
+  return `text{fill:${textColour}}.small,.end,.middle{fill:${mutedColour}}${Object.values(rules).join("")}`;
 }
 
 /** Wraps content in a complete SVG document that follows the system's light or dark theme. */
-export function picture(
+export function svgDocument(
   width: number,
   height: number,
   title: string,
   content: readonly string[],
 ): string {
-  const style = `${TEXTS}
-${rulesOf(0)}
-@media (prefers-color-scheme:dark){${rulesOf(1)}}`;
+  const style = `${BASE_CSS}
+${themeCss(0)}
+@media (prefers-color-scheme:dark){${themeCss(1)}}`;
   const attributes = {
     xmlns: "http://www.w3.org/2000/svg",
     width,
     height,
-    viewBox: `0 0 ${coordinate(width)} ${coordinate(height)}`,
+    viewBox: `0 0 ${formatCoordinate(width)} ${formatCoordinate(height)}`,
     role: "img",
   };
   const background = tag("rect", { width: "100%", height: "100%", class: "f-surface" });
-  const parts = [hint(title), `<style>${style}</style>`, background, ...content];
+  const parts = [tooltip(title), `<style>${style}</style>`, background, ...content];
   return `${tag("svg", attributes, `\n${parts.join("\n")}\n`)}\n`;
 }

@@ -7,13 +7,13 @@ export type Value = number | string;
 export type Body = { readonly [key: string]: unknown };
 
 /** Converts JSON text to a `Value`. */
-export function valueOfText(text: string): Value {
+export function parseValue(text: string): Value {
   const integer = Number(text);
   return Number.isSafeInteger(integer) && `${integer}` === text ? integer : text;
 }
 
 /** Converts the result of `JSON.parse` to a `Value`. */
-export function valueOfJson(json: unknown): Value {
+export function valueFromJson(json: unknown): Value {
   return Number.isSafeInteger(json) ? Number(json) : JSON.stringify(json);
 }
 
@@ -22,15 +22,15 @@ export function findValue(
   { values }: { readonly values: ReadonlyMap<Value, unknown> },
   text: string,
 ): Value | undefined {
-  const value = valueOfText(text);
+  const value = parseValue(text);
   return values.has(value) ? value : undefined;
 }
 
 /** Body keys that hold a single value in the broadcast and g-set workloads. */
-const SINGLES = ["message", "element"] as const;
+const VALUE_KEYS = ["message", "element"] as const;
 
 /** Body keys that node implementations commonly use for a list of values. */
-const LISTS = ["messages", "values", "value"] as const;
+const LIST_KEYS = ["messages", "values", "value"] as const;
 
 /**
  * Extracts the values in a message body, from the keys above and from the `runs` of eddy's gossip protocol. Each
@@ -38,10 +38,10 @@ const LISTS = ["messages", "values", "value"] as const;
  */
 export function valuesIn(body: Body): readonly Value[] {
   const found: Value[] = [];
-  for (const name of SINGLES) if (name in body) found.push(valueOfJson(body[name]));
-  for (const name of LISTS) {
-    const list = body[name];
-    if (Array.isArray(list)) for (const value of list) found.push(valueOfJson(value));
+  for (const key of VALUE_KEYS) if (key in body) found.push(valueFromJson(body[key]));
+  for (const key of LIST_KEYS) {
+    const list = body[key];
+    if (Array.isArray(list)) for (const value of list) found.push(valueFromJson(value));
   }
   const { runs } = body;
   if (Array.isArray(runs)) {
@@ -49,11 +49,11 @@ export function valuesIn(body: Body): readonly Value[] {
       const list: unknown = Array.isArray(run) ? run.at(-1) : undefined;
       if (!Array.isArray(list)) continue;
       for (const value of list) {
-        found.push(typeof value === "string" ? valueOfText(value) : valueOfJson(value));
+        found.push(typeof value === "string" ? parseValue(value) : valueFromJson(value));
       }
     }
   }
-  return found.length === 0 ? NOTHING : found.slice();
+  return found.length === 0 ? NO_VALUES : found.slice();
 }
 
-const NOTHING: readonly Value[] = [];
+const NO_VALUES: readonly Value[] = [];

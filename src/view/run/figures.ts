@@ -23,9 +23,7 @@ export function figuresOf(run: Run): RunFigures {
   const { fates, latencyMs, texts } = values;
   const serverMessages = run.kinds.reduce((sum, kind) => sum + (kind.isClient ? 0 : kind.count), 0);
   const operations = run.messages.filter(isRequest).length;
-  const sorted = latencyMs
-    .filter((latency) => latency !== null)
-    .toSorted((one, other) => one - other);
+  const sorted = latencyMs.filter((latency) => latency !== null).toSorted((a, b) => a - b);
   return {
     values: texts.length,
     lost: verdict.validity === "none" ? undefined : fates.filter((fate) => fate === "lost").length,
@@ -37,18 +35,18 @@ export function figuresOf(run: Run): RunFigures {
   };
 }
 
-interface Request {
+interface ClientRequest {
   readonly message: Message;
   /** Undefined if the client never received a reply. */
   readonly latencyMs: number | undefined;
 }
 
 /** Client requests in send order, excluding init and topology. */
-export function requestsOf({ messages }: Run): readonly Request[] {
-  const answeredMs = new Map<number, number>();
-  for (const { request, endMs } of messages) if (endMs < Infinity) answeredMs.set(request, endMs);
+export function clientRequests({ messages }: Run): readonly ClientRequest[] {
+  const replyTimes = new Map<number, number>();
+  for (const { request, endMs } of messages) if (endMs < Infinity) replyTimes.set(request, endMs);
   return messages.filter(isRequest).map((message) => {
-    const endMs = answeredMs.get(message.index);
+    const endMs = replyTimes.get(message.index);
     return { message, latencyMs: endMs === undefined ? undefined : endMs - message.sendMs };
   });
 }
@@ -62,7 +60,7 @@ interface ValueLatency {
 }
 
 /** The stable latency of each value that is stable or lost. */
-export function latenciesOf({ values }: RunRecord): readonly ValueLatency[] {
+export function stableLatencies({ values }: RunRecord): readonly ValueLatency[] {
   return values.texts.flatMap((text, index) => {
     const latencyMs = values.latencyMs[index] ?? undefined;
     if (latencyMs === undefined && values.fates[index] !== "lost") return [];
@@ -72,33 +70,33 @@ export function latenciesOf({ values }: RunRecord): readonly ValueLatency[] {
 }
 
 /** Server messages of one kind, counted by how useful they were. Helps with tuning a protocol. */
-interface Uses {
+interface MessageUsage {
   readonly kind: Kind;
   /** Delivered a value that was new to the receiver. */
-  readonly first: number;
+  readonly useful: number;
   /** Carried only values the receiver already had, or were dropped. */
-  readonly repeated: number;
+  readonly redundant: number;
   /** Carried no values, such as acknowledgements and sync requests. */
   readonly empty: number;
 }
 
-export function usesOf({ messages, kinds, values }: Run): readonly Uses[] {
+export function computeMessageUsage({ messages, kinds, values }: Run): readonly MessageUsage[] {
   const gains = new Set<number>();
-  for (const { moments } of values.values()) {
-    for (const { at, isGain } of moments) if (isGain) gains.add(at);
+  for (const { changes } of values.values()) {
+    for (const { eventIndex, isGain } of changes) if (isGain) gains.add(eventIndex);
   }
   return kinds
     .filter(({ isClient }) => !isClient)
     .map((kind) => {
       const all = messages.filter((message) => message.kind === kind);
-      const first = all.filter(({ endAt }) => gains.has(endAt)).length;
+      const useful = all.filter(({ endIndex }) => gains.has(endIndex)).length;
       const empty = all.filter((message) => message.values.length === 0).length;
-      return { kind, first, empty, repeated: all.length - first - empty };
+      return { kind, useful, empty, redundant: all.length - useful - empty };
     });
 }
 
 /** True if the run breaks its challenge's limit on messages per operation. */
-export function areTooMany(run: Run): boolean {
+export function exceedsMessageLimit(run: Run): boolean {
   const { challenge } = run.record;
   const { perOperation = 0 } = figuresOf(run);
   return challenge !== undefined && perOperation >= challenge.serverMessagesPerOperation;

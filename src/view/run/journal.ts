@@ -19,12 +19,16 @@ export interface Journal {
 }
 
 /** Truncates a journal to the complete lines that fit in `maxBytes`. */
-export function beginningOf(journal: Journal, bytesAtMost: number): Journal {
+export function beginningOf(journal: Journal, maxBytes: number): Journal {
   const { bytes, logs } = journal;
-  if (bytes.length <= bytesAtMost) return journal;
-  const end = bytes.lastIndexOf(LINE_FEED, bytesAtMost) + 1;
+  if (bytes.length <= maxBytes) return journal;
+  const end = bytes.lastIndexOf(LINE_FEED, maxBytes) + 1;
   let leftOut = journal.leftOut;
-  for (let at = bytes.indexOf(LINE_FEED, end); at >= 0; at = bytes.indexOf(LINE_FEED, at + 1)) {
+  for (
+    let offset = bytes.indexOf(LINE_FEED, end);
+    offset >= 0;
+    offset = bytes.indexOf(LINE_FEED, offset + 1)
+  ) {
     leftOut++;
   }
   return { bytes: bytes.subarray(0, end), logs, leftOut };
@@ -33,11 +37,13 @@ export function beginningOf(journal: Journal, bytesAtMost: number): Journal {
 /** Counts send and recv lines, such as `{"time":1.5,"event":"send",…`. Scans bytes to avoid decoding 100 MB of text. */
 export function countMessages(bytes: Uint8Array): number {
   let count = 0;
-  for (let at = 0, next = 0; next >= 0; at = next + 1) {
-    next = bytes.indexOf(LINE_FEED, at);
+  for (let offset = 0, next = 0; next >= 0; offset = next + 1) {
+    next = bytes.indexOf(LINE_FEED, offset);
     // The event name starts at the first quote after the second colon.
-    const initial = bytes[bytes.indexOf(QUOTE, bytes.indexOf(COLON, at + '{"time":'.length)) + 1];
-    if (bytes[at] === OPEN_BRACE && (initial === SEND_INITIAL || initial === RECV_INITIAL)) count++;
+    const initial =
+      bytes[bytes.indexOf(QUOTE, bytes.indexOf(COLON, offset + '{"time":'.length)) + 1];
+    if (bytes[offset] === OPEN_BRACE && (initial === SEND_INITIAL || initial === RECV_INITIAL))
+      count++;
   }
   return count;
 }
@@ -51,16 +57,16 @@ interface JournalReader {
 /** Creates a streaming parser that skips malformed lines. `omittedLines` counts lines already truncated from the input. */
 export function journalReader(leftOut = 0): JournalReader {
   const reader = messageReader();
-  let rest = "";
+  let partialLine = "";
   return {
     take(text) {
-      const lines = (rest + text).split("\n");
-      rest = lines.pop() ?? "";
+      const lines = (partialLine + text).split("\n");
+      partialLine = lines.pop() ?? "";
       for (const line of lines) readLine(line, reader);
     },
     finish() {
-      readLine(rest, reader);
-      reader.leaveOut(leftOut);
+      readLine(partialLine, reader);
+      reader.addMissingEvents(leftOut);
       return reader;
     },
   };
@@ -73,40 +79,40 @@ export function readJournal(text: string, leftOut = 0): MessageReader {
 }
 
 /** Fast path for recv and drop events. They make up half of all lines and do not need `JSON.parse`. */
-const END = /^\{"time":([\d.]+),"event":"(recv|drop)","id":(\d+),.*\}$/u;
+const END_EVENT = /^\{"time":([\d.]+),"event":"(recv|drop)","id":(\d+),.*\}$/u;
 
 function readLine(line: string, reader: MessageReader): void {
-  const [, endMs, end, ended] = END.exec(line) ?? [];
+  const [, endMs, end, endedId] = END_EVENT.exec(line) ?? [];
   if (end === "recv" || end === "drop") {
-    reader.end(Number(ended), end, Number(endMs));
+    reader.endMessage(Number(endedId), end, Number(endMs));
     return;
   }
-  const fields = parse(line);
+  const fields = tryParseJson(line);
   if (!isObject(fields)) return;
-  const { event: name, time, id, src, dest, type, body, missing, node, text: logged } = fields;
-  if (name === "truncated" && typeof missing === "number") reader.leaveOut(missing);
-  if (typeof node === "string" && typeof logged === "string" && typeof time === "number") {
+  const { event: name, time, id, src, dest, type, body, missing, node, text: logText } = fields;
+  if (name === "truncated" && typeof missing === "number") reader.addMissingEvents(missing);
+  if (typeof node === "string" && typeof logText === "string" && typeof time === "number") {
     // Strip ANSI colour codes.
-    const plain = logged.replaceAll(/\p{Cc}\[[\d;]*m/gu, "");
-    reader.log({ timeMs: time, node, text: plain, isWrong: name === "wrong" });
+    const plain = logText.replaceAll(/\p{Cc}\[[\d;]*m/gu, "");
+    reader.log({ timeMs: time, node, text: plain, isViolation: name === "wrong" });
   }
   const event = EVENT_TYPES.find((known) => known === name);
   if (event === undefined || typeof time !== "number" || typeof id !== "number") return;
   if (typeof src !== "string" || typeof dest !== "string") return;
-  const kept = isObject(body) ? body : undefined;
+  const parsedBody = isObject(body) ? body : undefined;
   // Force a copy: a substring would keep the whole journal text alive.
-  const text = kept && ` ${bodyText(line)}`.slice(1);
+  const text = parsedBody && ` ${rawBody(line)}`.slice(1);
   // Keep this a single literal: with a spread, V8 takes 1.6 µs per line, about 100 times as long.
-  reader.note({ timeMs: time, event, id, src, dest, type, body: kept, text });
+  reader.note({ timeMs: time, event, id, src, dest, type, body: parsedBody, text });
 }
 
 /** The body exactly as the node wrote it. `"body":` cannot match inside an earlier string, where quotes are escaped. */
-function bodyText(line: string): string {
+function rawBody(line: string): string {
   return line.slice(line.indexOf('"body":') + '"body":'.length, -1);
 }
 
 /** Returns undefined for invalid JSON, such as the partial last line of an interrupted run. */
-function parse(line: string): unknown {
+function tryParseJson(line: string): unknown {
   try {
     return JSON.parse(line);
   } catch {

@@ -2,34 +2,47 @@
 
 import { type Message } from "./messages.ts";
 import { type Body } from "./carried-values.ts";
-import { short } from "./words.ts";
+import { truncate } from "./words.ts";
 
 /** Body keys that usually hold a message's payload, in order of preference. */
-const CONTENT = ["value", "message", "element", "delta", "msg", "offset", "id", "echo", "code"];
+const PAYLOAD_KEYS = [
+  "value",
+  "message",
+  "element",
+  "delta",
+  "msg",
+  "offset",
+  "id",
+  "echo",
+  "code",
+];
 
 /** The message type with its key and value, if any: "write 3 = 5", "cas 3 = 4 → 5", "broadcast 7", "r 8, w 8 = 10". */
-export function labelOf({ type, body }: Message): string {
-  const name = short(type) || "(no type)";
+export function formatLabel({ type, body }: Message): string {
+  const name = truncate(type) || "(no type)";
   if (body === undefined) return name;
   const content: Body = JSON.parse(body);
   const { key, from, to, txn } = content;
-  if (Array.isArray(txn)) return short(txn.map(microOperation).join(", "));
+  if (Array.isArray(txn)) return truncate(txn.map(formatMicroOperation).join(", "));
   // In eddy's gossip protocol, a push can also be a sync request or a reply to one.
   if (type === "push")
     return `${name}${"ask" in content ? " sync" : ""}${"re" in content ? " reply" : ""}`;
-  const given = CONTENT.map((each) => content[each]).find((each) => each !== undefined);
-  const value = from === undefined ? textOf(given) : `${textOf(from)} → ${textOf(to)}`;
-  const about = [textOf(key), value].filter((text) => text !== "");
-  return short([name, about.join(" = ")].join(" ").trim());
+  const payload = PAYLOAD_KEYS.map((payloadKey) => content[payloadKey]).find(
+    (payloadKey) => payloadKey !== undefined,
+  );
+  const value =
+    from === undefined ? formatScalar(payload) : `${formatScalar(from)} → ${formatScalar(to)}`;
+  const details = [formatScalar(key), value].filter((text) => text !== "");
+  return truncate([name, details.join(" = ")].join(" ").trim());
 }
 
-function microOperation(operation: unknown): string {
+function formatMicroOperation(operation: unknown): string {
   const [f, key, value] = Array.isArray(operation) ? operation : [operation];
-  return `${f} ${key}${value === null || value === undefined ? "" : ` = ${textOf(value)}`}`;
+  return `${f} ${key}${value === null || value === undefined ? "" : ` = ${formatScalar(value)}`}`;
 }
 
 /** Formats a scalar. Arrays and objects are too long for a label, so they yield "". */
-function textOf(json: unknown): string {
+function formatScalar(json: unknown): string {
   return json === undefined || (typeof json === "object" && json !== null)
     ? ""
     : JSON.stringify(json);

@@ -6,12 +6,15 @@ export function itemAt<Item>(list: ArrayLike<Item>, index: number): Item {
 }
 
 /** Binary search for the first index where `predicate` holds, or the list's length. The predicate must be monotonic. */
-export function firstWhere<Item>(list: ArrayLike<Item>, isWanted: (item: Item) => boolean): number {
+export function binarySearch<Item>(
+  list: ArrayLike<Item>,
+  predicate: (item: Item) => boolean,
+): number {
   let low = 0;
   let high = list.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (isWanted(itemAt(list, middle))) high = middle;
+    if (predicate(itemAt(list, middle))) high = middle;
     else low = middle + 1;
   }
   return low;

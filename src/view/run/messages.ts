@@ -2,7 +2,7 @@
 
 import { isClient } from "../../node/message.ts";
 import { type RunRecord } from "../../tester/tester.ts";
-import { colourKinds, type ColourName } from "../palette.ts";
+import { assignKindColours, type ColourName } from "../palette.ts";
 import { valuesIn, type Body, type Value } from "./carried-values.ts";
 
 export const EVENT_TYPES = ["send", "recv", "drop"] as const;
@@ -37,15 +37,15 @@ export interface Message {
   readonly request: number;
   readonly sendMs: number;
   /** Index of the send event among all network events. */
-  readonly sendAt: number;
+  readonly sendIndex: number;
   /** Undefined if the message was still in flight when the run ended. */
   readonly end: "recv" | "drop" | undefined;
   /** When it was received or dropped; Infinity if neither happened. */
   readonly endMs: number;
   /** Index of the recv or drop event; −1 if there is none. */
-  readonly endAt: number;
+  readonly endIndex: number;
   /** Outcomes of any extra copies, if the network duplicated the message. */
-  readonly copies: readonly Pick<Message, "end" | "endAt">[];
+  readonly copies: readonly Pick<Message, "end" | "endIndex">[];
 }
 
 /** True for client requests other than init and topology. */
@@ -54,7 +54,7 @@ export function isRequest({ src, type }: Message): boolean {
 }
 
 /** IDs of the setup message kinds, which appear in every run and are rarely of interest. */
-export const SETUP_KINDS: readonly string[] = ["client init", "client topology"];
+export const SETUP_KIND_IDS: readonly string[] = ["client init", "client topology"];
 
 /** A message type together with its replies. Client and server messages are separate kinds. */
 export interface Kind {
@@ -70,7 +70,7 @@ export interface Kind {
 }
 
 /** A node's parent in the broadcast tree changed; an undefined parent means it has none. */
-interface TreePlace {
+interface ParentChange {
   readonly timeMs: number;
   readonly node: string;
   readonly parent?: string | undefined;
@@ -78,7 +78,7 @@ interface TreePlace {
 
 /** A line from a node's stderr, or a violation that the harness reported for the node. */
 export interface LogLine {
-  readonly isWrong: boolean;
+  readonly isViolation: boolean;
   readonly timeMs: number;
   readonly node: string;
   readonly text: string;
@@ -95,9 +95,9 @@ export interface Network {
   /** Number of events lost to journal truncation. */
   readonly missingEvents: number;
   /** The longest time any message spent in flight. */
-  readonly longestMs: number;
+  readonly maxFlightMs: number;
   /** In chronological order. */
-  readonly places: readonly TreePlace[];
+  readonly parentChanges: readonly ParentChange[];
   /** In chronological order. */
   readonly logs: readonly LogLine[];
 }
@@ -106,10 +106,10 @@ export interface Network {
 export interface MessageReader {
   note(event: NetworkEvent): void;
   /** Records that a message was received or dropped. */
-  end(id: number, end: "recv" | "drop", timeMs: number): void;
+  endMessage(id: number, endMessage: "recv" | "drop", timeMs: number): void;
   log(line: LogLine): void;
   /** Adds to the count of events missing from the journal. */
-  leaveOut(count: number): void;
+  addMissingEvents(count: number): void;
   /**
    * Returns the result with times shifted to the history's clock, which starts at `originMs`. If that is unknown,
    * the first client request is aligned with `firstOperationMs`.
@@ -118,24 +118,24 @@ export interface MessageReader {
 }
 
 /** Shared by the many messages without values or copies, to avoid an allocation each. */
-const NOTHING: readonly never[] = [];
+const EMPTY: readonly never[] = [];
 
-type Open<Type> = { -readonly [Key in keyof Type]: Type[Key] };
+type Mutable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
 
 export function messageReader(): MessageReader {
   return new NetworkBuilder();
 }
 
 class NetworkBuilder implements MessageReader {
-  readonly #messages: Open<Message>[] = [];
-  readonly #messagesById: Open<Message>[] = [];
+  readonly #messages: Mutable<Message>[] = [];
+  readonly #messagesById: Mutable<Message>[] = [];
   /** Indices of the messages that expect a reply, by sender and then by `msg_id`. */
   readonly #requests = new Map<string, number[]>();
-  readonly #kinds: Open<Kind>[] = [];
+  readonly #kinds: Mutable<Kind>[] = [];
   readonly #events: Message[] = [];
   readonly #eventMs: number[] = [];
-  readonly #logs: Open<LogLine>[] = [];
-  readonly #parentChanges: Open<TreePlace>[] = [];
+  readonly #logs: Mutable<LogLine>[] = [];
+  readonly #parentChanges: Mutable<ParentChange>[] = [];
   /** Each node's most recently seen parent. */
   readonly #parents = new Map<string, string | undefined>();
   #isTree = false;
@@ -146,30 +146,30 @@ class NetworkBuilder implements MessageReader {
 
   note(event: NetworkEvent): void {
     if (event.event === "send") this.#addSend(event);
-    else this.end(event.id, event.event, event.timeMs);
+    else this.endMessage(event.id, event.event, event.timeMs);
   }
 
-  end(id: number, end: "recv" | "drop", endMs: number): void {
+  endMessage(id: number, end: "recv" | "drop", endMs: number): void {
     const message = this.#messagesById[id];
     // The send event is missing if the journal starts partway through a run.
     if (message === undefined) return;
-    const endAt = this.#events.push(message) - 1;
+    const endIndex = this.#events.push(message) - 1;
     this.#eventMs.push(endMs);
     this.#maxFlightMs = Math.max(this.#maxFlightMs, endMs - message.sendMs);
     if (message.end !== undefined) {
-      message.copies = [...message.copies, { end, endAt }];
+      message.copies = [...message.copies, { end, endIndex }];
       return;
     }
     message.end = end;
     message.endMs = endMs;
-    message.endAt = endAt;
+    message.endIndex = endIndex;
   }
 
   log(line: LogLine): void {
     this.#logs.push(line);
   }
 
-  leaveOut(count: number): void {
+  addMissingEvents(count: number): void {
     this.#missingEvents += count;
   }
 
@@ -182,16 +182,16 @@ class NetworkBuilder implements MessageReader {
       message.endMs += shiftMs;
     }
     for (const entry of [...this.#parentChanges, ...this.#logs]) entry.timeMs += shiftMs;
-    colourKinds(this.#kinds);
+    assignKindColours(this.#kinds);
     return {
       messages: this.#messages,
       kinds: this.#kinds,
       events: this.#events,
       eventMs: new Float64Array(this.#eventMs).map((timeMs) => timeMs + shiftMs),
       missingEvents: this.#missingEvents,
-      longestMs: this.#maxFlightMs,
+      maxFlightMs: this.#maxFlightMs,
       // If every push requests an ack, as with the `direct` strategy, there is no tree.
-      places: this.#isTree ? this.#parentChanges : [],
+      parentChanges: this.#isTree ? this.#parentChanges : [],
       logs: this.#logs,
     };
   }
@@ -206,14 +206,14 @@ class NetworkBuilder implements MessageReader {
       kind: this.#countKind(type, isClient(src) || isClient(dest)),
       type,
       body: text,
-      values: body === undefined ? NOTHING : valuesIn(body),
+      values: body === undefined ? EMPTY : valuesIn(body),
       request: typeof inReplyTo === "number" ? (this.#requests.get(dest)?.[inReplyTo] ?? -1) : -1,
       sendMs: timeMs,
-      sendAt: this.#events.length,
+      sendIndex: this.#events.length,
       end: undefined,
       endMs: Infinity,
-      endAt: -1,
-      copies: NOTHING,
+      endIndex: -1,
+      copies: EMPTY,
     };
     this.#messages.push(message);
     this.#messagesById[id] = message;

@@ -9,7 +9,7 @@ import { isServer, SERVICE_NAMES } from "../../node/services.ts";
 import { type FaultRecord, type RunRecord } from "../../tester/tester.ts";
 import { itemAt } from "./lists.ts";
 import { messageReader, type MessageReader, type Network } from "./messages.ts";
-import { valueOfText, type Value } from "./carried-values.ts";
+import { parseValue, type Value } from "./carried-values.ts";
 
 export interface Run extends Omit<Network, "events"> {
   readonly record: RunRecord;
@@ -21,7 +21,7 @@ export interface Run extends Omit<Network, "events"> {
   /** Services that sent or received at least one message. */
   readonly services: readonly string[];
   readonly faults: readonly Fault[];
-  readonly values: ReadonlyMap<Value, Spread>;
+  readonly values: ReadonlyMap<Value, Propagation>;
   /** All times in the viewer are relative to the first operation. */
   readonly startMs: number;
   readonly endMs: number;
@@ -34,29 +34,29 @@ export interface Fault extends Omit<FaultRecord, "kind"> {
 }
 
 /** How one value propagated through the cluster. */
-export interface Spread {
+export interface Propagation {
   /** Undefined if no client broadcast it. */
   readonly broadcastMs: number | undefined;
   /** In chronological order. */
-  readonly moments: readonly Moment[];
+  readonly changes: readonly ValueChange[];
 }
 
 /** A node gained a value, or lost it when it was killed. */
-export interface Moment {
+export interface ValueChange {
   readonly node: string;
   readonly timeMs: number;
   /** Index of the corresponding network event. */
-  readonly at: number;
+  readonly eventIndex: number;
   readonly isGain: boolean;
 }
 
 /** `journal`, if given, must already have received all of the run's events. */
 export function makeRun(record: RunRecord, journal?: MessageReader): Run {
   const { events, ...network } = (journal ?? messageReader()).finish(record);
-  const { messages, eventMs, places, logs } = network;
+  const { messages, eventMs, parentChanges, logs } = network;
   const names = new Set<string>();
   for (const { src, dest } of messages) names.add(src).add(dest);
-  const nodes = record.nodes ?? nodesOf(names, record);
+  const nodes = record.nodes ?? inferNodeNames(names, record);
   // Extend just past the last log line, so that an error that ended the run is visible.
   const endMs = Math.max(
     record.lastOperationMs,
@@ -69,24 +69,29 @@ export function makeRun(record: RunRecord, journal?: MessageReader): Run {
   return {
     ...network,
     // A killed node has no parent until its messages reveal a new one.
-    places: [...places, ...kills].toSorted(byTime),
+    parentChanges: [...parentChanges, ...kills].toSorted(byTime),
     record,
     hasJournal: journal !== undefined,
     nodes,
     clients: [...names].filter(isClient).toSorted(compareNames),
     services: SERVICE_NAMES.filter((name) => names.has(name)),
-    faults: [...record.faults, ...stopsIn(logs)].map((fault) => ({
+    faults: [...record.faults, ...stopFaults(logs)].map((fault) => ({
       ...fault,
       endMs: fault.endMs ?? endMs,
     })),
-    values: spreadsOf(record, { events, eventMs }, nodes, record.isDurable === true ? [] : kills),
+    values: computePropagation(
+      record,
+      { events, eventMs },
+      nodes,
+      record.isDurable === true ? [] : kills,
+    ),
     startMs: Math.min(0, eventMs[0] ?? 0),
     endMs,
   };
 }
 
-function stopsIn(logs: Network["logs"]): readonly (Omit<Fault, "endMs"> & { endMs: null })[] {
-  const stops = logs.filter(({ isWrong, node }) => isWrong && node !== "");
+function stopFaults(logs: Network["logs"]): readonly (Omit<Fault, "endMs"> & { endMs: null })[] {
+  const stops = logs.filter(({ isViolation, node }) => isViolation && node !== "");
   return stops.map(({ node, timeMs, text }) => ({
     kind: "stop",
     hits: "nodes",
@@ -102,70 +107,86 @@ function stopsIn(logs: Network["logs"]): readonly (Omit<Fault, "endMs"> & { endM
 }
 
 /** Infers node names from the messages or, failing that, from the workers that performed reads. */
-function nodesOf(names: ReadonlySet<string>, { shown }: RunRecord): readonly string[] {
-  const named = [...names].filter(isServer);
-  if (named.length > 0) return named.toSorted(compareNames);
-  const workers = shown.node.reduce((most, node) => Math.max(most, node + 1), 0);
+function inferNodeNames(names: ReadonlySet<string>, { shown }: RunRecord): readonly string[] {
+  const servers = [...names].filter(isServer);
+  if (servers.length > 0) return servers.toSorted(compareNames);
+  const workers = shown.node.reduce((max, node) => Math.max(max, node + 1), 0);
   return Array.from({ length: workers }, (_, worker) => `worker ${worker}`);
 }
 
 /** A read returned `value` from a node. Without `value`, the node was killed and lost everything. */
-interface Sign {
+interface Observation {
   readonly timeMs: number;
   readonly node: string;
   readonly value?: Value;
 }
 
-function byTime(one: Sign, other: Sign): number {
-  return one.timeMs - other.timeMs;
+function byTime(a: Observation, b: Observation): number {
+  return a.timeMs - b.timeMs;
 }
 
 /**
  * Determines when each node gained or lost each value. A node holds every value it has sent, received or returned
  * from a read. If `valuesIn` does not recognise the protocol, only reads count, so gains may appear late.
  */
-function spreadsOf(
+function computePropagation(
   { values, shown }: RunRecord,
   { events, eventMs }: Pick<Network, "events" | "eventMs">,
   nodes: readonly string[],
-  kills: readonly Sign[],
-): ReadonlyMap<Value, Spread> {
-  const spreads = new Map<Value, { broadcastMs: number | undefined; moments: Moment[] }>();
+  kills: readonly Observation[],
+): ReadonlyMap<Value, Propagation> {
+  const propagations = new Map<
+    Value,
+    { broadcastMs: number | undefined; changes: ValueChange[] }
+  >();
   for (const [index, text] of values.texts.entries()) {
-    spreads.set(valueOfText(text), { broadcastMs: values.broadcastMs[index], moments: [] });
+    propagations.set(parseValue(text), { broadcastMs: values.broadcastMs[index], changes: [] });
   }
   const held = new Map(nodes.map((node) => [node, new Set<Value>()]));
   const reads = shown.value.map((value, index) => ({
     timeMs: itemAt(shown.timeMs, index),
     node: itemAt(nodes, itemAt(shown.node, index) % nodes.length),
-    value: typeof value === "string" ? valueOfText(value) : value,
+    value: typeof value === "string" ? parseValue(value) : value,
   }));
-  const signs: readonly Sign[] = [...kills, ...reads].toSorted(byTime);
+  const observations: readonly Observation[] = [...kills, ...reads].toSorted(byTime);
   let next = 0;
-  for (let at = 0; at <= events.length; at++) {
-    const atMs = eventMs[at] ?? Infinity;
-    for (let sign = signs[next]; sign && sign.timeMs <= atMs; sign = signs[++next]) {
-      const { timeMs, node, value } = sign;
-      if (value !== undefined) note(node, value, true, timeMs, at);
-      else for (const lost of held.get(node) ?? []) note(node, lost, false, timeMs, at);
+  for (let eventIndex = 0; eventIndex <= events.length; eventIndex++) {
+    const atMs = eventMs[eventIndex] ?? Infinity;
+    for (
+      let observation = observations[next];
+      observation && observation.timeMs <= atMs;
+      observation = observations[++next]
+    ) {
+      const { timeMs, node, value } = observation;
+      if (value !== undefined) recordChange(node, value, true, timeMs, eventIndex);
+      else
+        for (const lost of held.get(node) ?? [])
+          recordChange(node, lost, false, timeMs, eventIndex);
     }
-    const message = events[at];
+    const message = events[eventIndex];
     if (message === undefined) break;
-    const { src, dest, sendAt, endAt, end, copies } = message;
-    const ended = at === endAt ? end : copies.find((copy) => copy.endAt === at)?.end;
-    const holder = at === sendAt ? src : ended === "recv" ? dest : undefined;
+    const { src, dest, sendIndex, endIndex, end, copies } = message;
+    const outcome =
+      eventIndex === endIndex ? end : copies.find((copy) => copy.endIndex === eventIndex)?.end;
+    const holder = eventIndex === sendIndex ? src : outcome === "recv" ? dest : undefined;
     if (holder === undefined) continue;
-    for (const value of message.values) note(holder, value, true, atMs, at);
+    for (const value of message.values) recordChange(holder, value, true, atMs, eventIndex);
   }
-  return spreads;
+  return propagations;
 
-  function note(node: string, value: Value, isGain: boolean, timeMs: number, at: number): void {
-    const own = held.get(node);
-    if (own === undefined || own.has(value) === isGain) return;
-    if (isGain) own.add(value);
-    else own.delete(value);
-    const spread = spreads.get(value) ?? { broadcastMs: undefined, moments: [] };
-    spreads.set(value, spread);
-    spread.moments.push({ node, timeMs, at, isGain });
+  function recordChange(
+    node: string,
+    value: Value,
+    isGain: boolean,
+    timeMs: number,
+    eventIndex: number,
+  ): void {
+    const nodeValues = held.get(node);
+    if (nodeValues === undefined || nodeValues.has(value) === isGain) return;
+    if (isGain) nodeValues.add(value);
+    else nodeValues.delete(value);
+    const propagation = propagations.get(value) ?? { broadcastMs: undefined, changes: [] };
+    propagations.set(value, propagation);
+    propagation.changes.push({ node, timeMs, eventIndex, isGain });
   }
 }

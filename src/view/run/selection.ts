@@ -1,81 +1,90 @@
 /** Chooses which messages and which time range to display, and paces playback. */
 
-import { firstWhere } from "./lists.ts";
+import { binarySearch } from "./lists.ts";
 import { type OperationRecord } from "../../tester/tester.ts";
-import { SETUP_KINDS, type Message } from "./messages.ts";
+import { SETUP_KIND_IDS, type Message } from "./messages.ts";
 import { type Run } from "./run.ts";
 import { type Value } from "./carried-values.ts";
-import { messagesWith, spreadOf, wayAmong } from "./way.ts";
+import { messagesCarrying, propagationOf, trimTrace } from "./way.ts";
 
-export interface Wanted {
+export interface MessageFilter {
   /** IDs of the message kinds to hide. */
   readonly hiddenKinds: ReadonlySet<string>;
   /** Show only messages to or from this node; empty for all nodes. */
-  readonly only: string;
+  readonly nodeFilter: string;
   /** Show only messages that carried this value, ignoring `hiddenKinds`. */
-  readonly followed: Value | undefined;
+  readonly tracedValue: Value | undefined;
   /** Show exactly these messages, such as those of the operations a verdict cites. */
-  readonly told: readonly Message[] | undefined;
+  readonly pinnedMessages: readonly Message[] | undefined;
 }
 
 /** The messages that pass a filter. */
-export interface Selected {
+export interface MessageSelection {
   /** In send order. */
   readonly selection: readonly Message[];
   /** Their median time in flight. */
   readonly hopMs: number;
 }
 
-export function selectMessages(run: Run, { hiddenKinds, only, followed, told }: Wanted): Selected {
+export function selectMessages(
+  run: Run,
+  { hiddenKinds, nodeFilter, tracedValue, pinnedMessages }: MessageFilter,
+): MessageSelection {
   const messages =
-    told ??
-    (followed === undefined
+    pinnedMessages ??
+    (tracedValue === undefined
       ? run.messages.filter(({ kind }) => !hiddenKinds.has(kind.id))
-      : messagesWith(run, followed));
+      : messagesCarrying(run, tracedValue));
   const selection = messages.filter(
-    ({ src, dest }) => only === "" || src === only || dest === only,
+    ({ src, dest }) => nodeFilter === "" || src === nodeFilter || dest === nodeFilter,
   );
-  return { selection, hopMs: hopMsOf(selection) };
+  return { selection, hopMs: medianHopMs(selection) };
 }
 
-export type Range = readonly [fromMs: number, toMs: number];
+export type TimeRange = readonly [fromMs: number, toMs: number];
 
 /** Selected messages that may overlap a time range. Can include extra messages, but never misses one. */
 export function messagesNear(
-  { longestMs }: Run,
+  { maxFlightMs }: Run,
   selection: readonly Message[],
-  [fromMs, toMs]: Range,
+  [fromMs, toMs]: TimeRange,
 ): readonly Message[] {
   return selection.slice(
-    firstWhere(selection, ({ sendMs }) => sendMs >= fromMs - longestMs),
-    firstWhere(selection, ({ sendMs }) => sendMs > toMs),
+    binarySearch(selection, ({ sendMs }) => sendMs >= fromMs - maxFlightMs),
+    binarySearch(selection, ({ sendMs }) => sendMs > toMs),
   );
 }
 
 /** Width of the initial range in hops, chosen so that a one-hop arrow has a visible slope. */
-const HOPS_AT_FIRST = 25;
+const INITIAL_RANGE_HOPS = 25;
 
 /** The initial time range: it starts at the first operation and covers 30 to 400 messages. */
-export function firstRange({ startMs, endMs }: Run, { selection, hopMs }: Selected): Range {
+export function initialRange(
+  { startMs, endMs }: Run,
+  { selection, hopMs }: MessageSelection,
+): TimeRange {
   const fromMs = Math.max(startMs, -0.5);
-  const first = firstWhere(selection, ({ sendMs }) => sendMs >= fromMs);
+  const first = binarySearch(selection, ({ sendMs }) => sendMs >= fromMs);
   const sentMs = (count: number): number => selection[first + count]?.sendMs ?? endMs;
-  return [fromMs, Math.min(sentMs(400), Math.max(sentMs(30), HOPS_AT_FIRST * hopMs))];
+  return [fromMs, Math.min(sentMs(400), Math.max(sentMs(30), INITIAL_RANGE_HOPS * hopMs))];
 }
 
 /** The smallest range that contains the given messages and `extraTimes`. */
-export function spanOf(messages: readonly Message[], others: readonly number[] = []): Range {
+export function spanOf(
+  messages: readonly Message[],
+  extraTimes: readonly number[] = [],
+): TimeRange {
   const times = messages.flatMap(({ sendMs, end, endMs }) =>
     end === undefined ? [sendMs] : [sendMs, endMs],
   );
-  return [Math.min(...times, ...others), Math.max(...times, ...others)];
+  return [Math.min(...times, ...extraTimes), Math.max(...times, ...extraTimes)];
 }
 
 /** Maximum offset between a request's journal time and its history time, in runs from older releases. */
-const CLOCKS_APART_MS = 50;
+const MAX_CLOCK_SKEW_MS = 50;
 
 /** Finds the requests and replies of the given operations. They share no ID, so match on node, type and time. */
-export function messagesOf(
+export function messagesForOperations(
   { messages }: Run,
   operations: readonly OperationRecord[],
 ): readonly Message[] {
@@ -84,71 +93,71 @@ export function messagesOf(
     const distance = ({ sendMs }: Message): number => Math.abs(sendMs - startMs);
     const [nearest] = messages
       .filter(({ kind, type, dest }) => kind.isClient && type === f && dest === node)
-      .toSorted((one, other) => distance(one) - distance(other));
-    if (nearest && distance(nearest) < CLOCKS_APART_MS) requests.add(nearest.index);
+      .toSorted((a, b) => distance(a) - distance(b));
+    if (nearest && distance(nearest) < MAX_CLOCK_SKEW_MS) requests.add(nearest.index);
   }
   return messages.filter(({ index, request }) => requests.has(index) || requests.has(request));
 }
 
 /** Limits the messages considered for a trace, because a node may resend a value until the run ends. */
-const CARRIERS_AT_MOST = 400;
+const MAX_TRACE_MESSAGES = 400;
 
 /** The time range over which a value propagated. `selection` must hold the messages that carried it. */
-export function wayRange(run: Run, selection: readonly Message[], value: Value): Range {
-  const { moments } = spreadOf(run, value);
-  const carriers = wayAmong(run, value, selection.slice(0, CARRIERS_AT_MOST));
+export function traceRange(run: Run, selection: readonly Message[], value: Value): TimeRange {
+  const { changes } = propagationOf(run, value);
+  const carriers = trimTrace(run, value, selection.slice(0, MAX_TRACE_MESSAGES));
   return spanOf(carriers, [
-    ...moments.map(({ timeMs }) => timeMs),
+    ...changes.map(({ timeMs }) => timeMs),
     // If the value was last lost to a kill, show the rest of the run: it never comes back.
-    ...(moments.at(-1)?.isGain === false ? [run.endMs] : []),
+    ...(changes.at(-1)?.isGain === false ? [run.endMs] : []),
   ]);
 }
 
 /** Median time in flight of delivered messages, using only server messages if there are any. */
-function hopMsOf(messages: readonly Message[]): number {
+function medianHopMs(messages: readonly Message[]): number {
   const received = messages.filter(({ end }) => end === "recv");
-  const between = received.filter(({ kind }) => !kind.isClient);
-  const delays = (between.length > 0 ? between : received)
+  const serverMessages = received.filter(({ kind }) => !kind.isClient);
+  const delays = (serverMessages.length > 0 ? serverMessages : received)
     .slice(0, 1000)
     .map(({ sendMs, endMs }) => endMs - sendMs);
-  return delays.toSorted((one, other) => one - other)[delays.length >> 1] ?? 0;
+  return delays.toSorted((a, b) => a - b)[delays.length >> 1] ?? 0;
 }
 
 /** Playback time for one hop, slow enough to follow by eye. */
-const HOP_PLAYED_MS = 1000;
+const HOP_PLAYBACK_MS = 1000;
 
 /** Lower bound on a hop, because messages can be instantaneous in virtual time. */
-const SHORTEST_HOP_MS = 0.01;
+const MIN_HOP_MS = 0.01;
 
 /** Time constant for fast-forwarding while no message is in flight. */
-const QUIET_PLAYED_MS = 100;
+const IDLE_PLAYBACK_MS = 100;
 
 /**
  * Returns the run time reached after `elapsedMs` of playback. Playback normally advances one hop per second, and
  * speeds up in proportion to the distance to the next event, so long idle periods pass quickly.
  */
-export function playedUntil(
+export function advancePlayback(
   run: Run,
-  { selection, hopMs }: Selected,
+  { selection, hopMs }: MessageSelection,
   fromMs: number,
-  passedMs: number,
+  elapsedMs: number,
 ): number {
-  const underWay = messagesNear(run, selection, [fromMs, fromMs]).filter(
+  const inFlight = messagesNear(run, selection, [fromMs, fromMs]).filter(
     ({ endMs }) => endMs > fromMs && endMs < Infinity,
   );
-  const following = selection[firstWhere(selection, ({ sendMs }) => sendMs > fromMs)];
-  const nextMs = underWay.reduce(
-    (least, { endMs }) => Math.min(least, endMs),
-    following?.sendMs ?? run.endMs,
+  const nextSent = selection[binarySearch(selection, ({ sendMs }) => sendMs > fromMs)];
+  const nextMs = inFlight.reduce(
+    (min, { endMs }) => Math.min(min, endMs),
+    nextSent?.sendMs ?? run.endMs,
   );
-  const lastedMs = underWay.length > 0 ? HOP_PLAYED_MS : QUIET_PLAYED_MS;
-  const steadyMs = (Math.max(hopMs, SHORTEST_HOP_MS) / HOP_PLAYED_MS) * passedMs;
-  return fromMs + Math.max(steadyMs, (nextMs - fromMs) * Math.min(1, passedMs / lastedMs));
+  const paceMs = inFlight.length > 0 ? HOP_PLAYBACK_MS : IDLE_PLAYBACK_MS;
+  const steadyMs = (Math.max(hopMs, MIN_HOP_MS) / HOP_PLAYBACK_MS) * elapsedMs;
+  return fromMs + Math.max(steadyMs, (nextMs - fromMs) * Math.min(1, elapsedMs / paceMs));
 }
 
 /** Message kinds to hide by default: setup messages and polling reads, unless that would hide everything. */
-export function hiddenAtFirst({ kinds, record }: Run): ReadonlySet<string> {
-  const hidden = [...SETUP_KINDS];
+export function defaultHiddenKinds({ kinds, record }: Run): ReadonlySet<string> {
+  const hidden = [...SETUP_KIND_IDS];
   // Reads are background noise only in workloads that broadcast values.
   if (record.values.texts.length > 0) hidden.push("client read");
   return new Set(kinds.every(({ id }) => hidden.includes(id)) ? [] : hidden);

@@ -1,14 +1,14 @@
 /** Traces a single value: the messages that carried it and when each node held it. */
 
 import { type Message } from "./messages.ts";
-import { type Run, type Spread } from "./run.ts";
+import { type Run, type Propagation } from "./run.ts";
 import { type Value } from "./carried-values.ts";
 
-const NOWHERE: Spread = { broadcastMs: undefined, moments: [] };
+const NO_PROPAGATION: Propagation = { broadcastMs: undefined, changes: [] };
 
 /** How a value propagated; empty if the value does not occur in the run. */
-export function spreadOf({ values }: Run, value: Value | undefined): Spread {
-  return (value !== undefined && values.get(value)) || NOWHERE;
+export function propagationOf({ values }: Run, value: Value | undefined): Propagation {
+  return (value !== undefined && values.get(value)) || NO_PROPAGATION;
 }
 
 /** The nodes that hold a value at `atMs`, by default at the end of the run. */
@@ -18,7 +18,7 @@ export function holdersOf(
   atMs: number = Infinity,
 ): ReadonlySet<string> {
   const holders = new Set<string>();
-  for (const { node, timeMs, isGain } of spreadOf(run, value).moments) {
+  for (const { node, timeMs, isGain } of propagationOf(run, value).changes) {
     if (timeMs > atMs) break;
     if (isGain) holders.add(node);
     else holders.delete(node);
@@ -28,9 +28,9 @@ export function holdersOf(
 
 /** Time from a value's broadcast until every node holds it; undefined if that never happens. */
 export function spreadMs(run: Run, value: Value | undefined): number | undefined {
-  const { broadcastMs = NaN, moments } = spreadOf(run, value);
+  const { broadcastMs = NaN, changes } = propagationOf(run, value);
   let holders = 0;
-  const last = moments.find(({ isGain }) => {
+  const last = changes.find(({ isGain }) => {
     holders += isGain ? 1 : -1;
     return holders === run.nodes.length;
   });
@@ -41,7 +41,7 @@ export function spreadMs(run: Run, value: Value | undefined): number | undefined
  * The messages that carried a value, and their replies, in send order. Replies to client reads are excluded,
  * because eventually all of them contain the value.
  */
-export function messagesWith({ messages }: Run, value: Value): readonly Message[] {
+export function messagesCarrying({ messages }: Run, value: Value): readonly Message[] {
   const carriers = new Set<number>();
   return messages.filter(({ index, kind, values, request }) => {
     if (values.includes(value) && kind.id !== "client read") carriers.add(index);
@@ -53,12 +53,16 @@ export function messagesWith({ messages }: Run, value: Value): readonly Message[
  * Drops late retransmissions from a value's messages, which must be in send order. Once every node holds the value,
  * a gap longer than the propagation time ends the trace. If a node never got it, all messages are kept as evidence.
  */
-export function wayAmong(run: Run, value: Value, messages: readonly Message[]): readonly Message[] {
-  const spread = spreadMs(run, value);
-  if (spread === undefined) return messages;
-  let lastMs = (spreadOf(run, value).broadcastMs ?? NaN) + spread;
+export function trimTrace(
+  run: Run,
+  value: Value,
+  messages: readonly Message[],
+): readonly Message[] {
+  const durationMs = spreadMs(run, value);
+  if (durationMs === undefined) return messages;
+  let lastMs = (propagationOf(run, value).broadcastMs ?? NaN) + durationMs;
   const end = messages.findIndex(({ sendMs, endMs }) => {
-    if (sendMs > lastMs + Math.max(spread, 1)) return true;
+    if (sendMs > lastMs + Math.max(durationMs, 1)) return true;
     lastMs = Math.max(lastMs, sendMs, Math.min(endMs, run.endMs));
     return false;
   });
@@ -67,8 +71,8 @@ export function wayAmong(run: Run, value: Value, messages: readonly Message[]): 
 
 /** The JSON text of each value that a node holds at `atMs`. */
 export function heldBy({ values }: Run, node: string, atMs: number): readonly string[] {
-  const held = [...values].filter(([, { moments }]) => {
-    const last = moments.findLast((moment) => moment.node === node && moment.timeMs <= atMs);
+  const held = [...values].filter(([, { changes }]) => {
+    const last = changes.findLast((change) => change.node === node && change.timeMs <= atMs);
     return last?.isGain === true;
   });
   return held.map(([value]) => `${value}`);

@@ -3,7 +3,7 @@
 import { excerpt } from "../../tester/tester.ts";
 
 /** Cached because constructing a formatter is slow, and messages.svg formats thousands of times. */
-const FOUR_DIGITS = new Intl.NumberFormat("en", {
+const TIME_FORMAT = new Intl.NumberFormat("en", {
   maximumSignificantDigits: 4,
   maximumFractionDigits: 3,
   roundingPriority: "lessPrecision",
@@ -13,19 +13,19 @@ const FOUR_DIGITS = new Intl.NumberFormat("en", {
 /** Formats a time as "123.5 ms" or, from one second up, "1.235 s". */
 export function timeText(timeMs: number): string {
   const isShort = Math.abs(timeMs) < 1000;
-  return `${FOUR_DIGITS.format(isShort ? timeMs : timeMs / 1000)} ${isShort ? "ms" : "s"}`;
+  return `${TIME_FORMAT.format(isShort ? timeMs : timeMs / 1000)} ${isShort ? "ms" : "s"}`;
 }
 
-export function plural(amount: number, name: string): string {
-  return `${amount.toLocaleString("en")} ${name}${amount === 1 ? "" : "s"}`;
+export function plural(count: number, noun: string): string {
+  return `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`;
 }
 
 /** Truncates text for inline display and escapes unprintable characters. */
-export function short(text: string, charactersAtMost = 40): string {
-  return excerpt(text, charactersAtMost);
+export function truncate(text: string, maxLength = 40): string {
+  return excerpt(text, maxLength);
 }
 
 /** Capitalises the first word, unless it is an identifier such as a node or anomaly name. */
-export function sentence(text: string): string {
+export function capitalise(text: string): string {
   return /^[a-z]+ /u.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text;
 }

@@ -5,32 +5,32 @@
 
 import { type Gossip } from "../../src/broadcast/gossip/gossip.ts";
 
-export type BeliefName = "sent" | "unsent" | "has" | "lacks";
+export type CorruptionKind = "sent" | "unsent" | "has" | "lacks";
 
-interface Belief {
+interface Corruption {
   /** Completes the sentence "The node now believes that the sender…". */
   readonly text: string;
-  readonly err: (gossip: Gossip, about: string) => void;
+  readonly corrupt: (gossip: Gossip, peer: string) => void;
 }
 
-const FAR = 2 ** 40;
+const HUGE_LENGTH = 2 ** 40;
 
-export const BELIEFS: Readonly<Record<BeliefName, Belief>> = {
+export const CORRUPTIONS: Readonly<Record<CorruptionKind, Corruption>> = {
   sent: {
     text: "was sent far more values than exist",
-    err: (gossip, about) => fill(gossip, gossip.peer(about).sent, FAR),
+    corrupt: (gossip, peer) => fill(gossip, gossip.peer(peer).sent, HUGE_LENGTH),
   },
   unsent: {
     text: "was sent nothing",
-    err: (gossip, about) => gossip.peer(about).sent.clear(),
+    corrupt: (gossip, peer) => gossip.peer(peer).sent.clear(),
   },
   has: {
     text: "has far more values than exist",
-    err: (gossip, about) => fill(gossip, gossip.peer(about).has, FAR),
+    corrupt: (gossip, peer) => fill(gossip, gossip.peer(peer).has, HUGE_LENGTH),
   },
   lacks: {
     text: "has nothing",
-    err: (gossip, about) => gossip.peer(about).has.clear(),
+    corrupt: (gossip, peer) => gossip.peer(peer).has.clear(),
   },
 };
 

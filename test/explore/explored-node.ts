@@ -8,57 +8,57 @@ import { tree } from "../../src/broadcast/strategies/tree.ts";
 import { type Host, type Keep, type LogLevel } from "../../src/node/host.ts";
 import { Node } from "../../src/node/node.ts";
 import { xorshift32 } from "../../src/testing/xorshift.ts";
-import { type BeliefName, BELIEFS } from "./beliefs.ts";
+import { type CorruptionKind, CORRUPTIONS } from "./corruptions.ts";
 import { type Scenario } from "./scenarios.ts";
 
-export interface Surroundings {
+export interface Environment {
   readonly nowMs: number;
-  wrote(member: Member, lines: string): void;
-  logged(member: Member, text: string): void;
+  onOutput(member: ExploredNode, lines: string): void;
+  onLog(member: ExploredNode, text: string): void;
 }
 
-export class Member implements Host {
+export class ExploredNode implements Host {
   readonly name: string;
   readonly logLevel: LogLevel = "error";
   readonly isBacklog: boolean = false;
   readonly #scenario: Scenario;
   readonly #names: readonly string[];
-  readonly #place: number;
-  readonly #surroundings: Surroundings;
+  readonly #index: number;
+  readonly #environment: Environment;
   #node: Node;
   #server: BroadcastServer;
   /** Set only for the `tree` strategy. */
-  #knowledge: Gossip | undefined;
+  #gossip: Gossip | undefined;
   /** The simulated disk, which survives restarts. A step's records are durable before its messages are sent. */
   readonly #records: string[] = [];
-  #lives = 0;
-  #state = 0;
+  #incarnation = 0;
+  #randomState = 0;
   wakeMs: number = Infinity;
   /** The node is paused until this time. */
-  stillUntilMs: number = -Infinity;
+  pausedUntilMs: number = -Infinity;
   /** The node's timers are delayed until this time. */
-  timersLateUntilMs: number = -Infinity;
+  timersDelayedUntilMs: number = -Infinity;
   isDown: boolean = false;
   /** Number of values it held after its last step. */
-  sizeSeen: number = 0;
+  lastSize: number = 0;
 
   constructor(
-    place: number,
+    index: number,
     names: readonly string[],
     scenario: Scenario,
-    surroundings: Surroundings,
+    environment: Environment,
   ) {
-    this.name = names[place] ?? "";
+    this.name = names[index] ?? "";
     this.#names = names;
-    this.#place = place;
+    this.#index = index;
     this.#scenario = scenario;
-    this.#surroundings = surroundings;
-    [this.#node, this.#server] = this.#born();
+    this.#environment = environment;
+    [this.#node, this.#server] = this.#createIncarnation();
   }
 
   /** Starts or restarts the node and sends it `init`. A restarted node gets no `topology` message. */
   start(): void {
-    if (this.isDown) [this.#node, this.#server] = this.#born();
+    if (this.isDown) [this.#node, this.#server] = this.#createIncarnation();
     this.isDown = false;
     const body = { type: "init", msg_id: 1, node_id: this.name, node_ids: this.#names };
     this.receive(JSON.stringify({ src: "c0", dest: this.name, body }));
@@ -67,9 +67,9 @@ export class Member implements Host {
   kill(): void {
     this.isDown = true;
     this.wakeMs = Infinity;
-    this.stillUntilMs = -Infinity;
-    this.timersLateUntilMs = -Infinity;
-    this.sizeSeen = 0;
+    this.pausedUntilMs = -Infinity;
+    this.timersDelayedUntilMs = -Infinity;
+    this.lastSize = 0;
   }
 
   receive(line: string): void {
@@ -92,25 +92,25 @@ export class Member implements Host {
   }
 
   /** Corrupts this node's view of a peer. Has no effect unless the strategy is `tree`. */
-  err(about: string, belief: BeliefName): void {
-    if (this.isDown || this.#knowledge === undefined) return;
-    BELIEFS[belief].err(this.#knowledge, about);
+  corrupt(peer: string, kind: CorruptionKind): void {
+    if (this.isDown || this.#gossip === undefined) return;
+    CORRUPTIONS[kind].corrupt(this.#gossip, peer);
   }
 
   now(): number {
-    return this.#surroundings.nowMs;
+    return this.#environment.nowMs;
   }
 
   random(): number {
-    return (this.#state = xorshift32(this.#state));
+    return (this.#randomState = xorshift32(this.#randomState));
   }
 
   write(lines: string): void {
-    this.#surroundings.wrote(this, lines);
+    this.#environment.onOutput(this, lines);
   }
 
   writeAround(head: string, bytes: Uint8Array, tail: string): void {
-    this.#surroundings.wrote(this, head + new TextDecoder().decode(bytes) + tail);
+    this.#environment.onOutput(this, head + new TextDecoder().decode(bytes) + tail);
   }
 
   wakeAt(timeMs: number): void {
@@ -128,16 +128,17 @@ export class Member implements Host {
   }
 
   log(_level: LogLevel, text: string): void {
-    this.#surroundings.logged(this, text);
+    this.#environment.onLog(this, text);
   }
 
-  #born(): [Node, BroadcastServer] {
-    this.#lives++;
-    this.#state = 0x9e3779b9 ^ ((this.#place + 1) * 0x85ebca6b) ^ (this.#lives * 0xc2b2ae35);
+  #createIncarnation(): [Node, BroadcastServer] {
+    this.#incarnation++;
+    this.#randomState =
+      0x9e3779b9 ^ ((this.#index + 1) * 0x85ebca6b) ^ (this.#incarnation * 0xc2b2ae35);
     const node = new Node(this);
     const { strategy, fanout } = this.#scenario;
     const server = new BroadcastServer(node, (verbs) => {
-      if (strategy === "tree") this.#knowledge = tree(verbs, { fanout });
+      if (strategy === "tree") this.#gossip = tree(verbs, { fanout });
       else STRATEGIES[strategy].make(verbs);
     });
     return [node, server];

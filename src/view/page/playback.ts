@@ -2,19 +2,19 @@
 
 import { scaleLinear } from "d3-scale";
 import { itemAt } from "../run/lists.ts";
-import { valueOfText, type Value } from "../run/carried-values.ts";
-import { holdersOf, spreadOf } from "../run/way.ts";
-import { short, timeText } from "../run/words.ts";
-import { button, contextOf, element, labelled, select } from "./dom.ts";
+import { parseValue, type Value } from "../run/carried-values.ts";
+import { holdersOf, propagationOf } from "../run/way.ts";
+import { truncate, timeText } from "../run/words.ts";
+import { button, prepareCanvas, element, labelled, select } from "./dom.ts";
 import { type State } from "./state.ts";
 
 /** Playback speeds, in hops per second. */
 const SPEEDS = [0.25, 0.5, 1, 2, 5, 10, 50] as const;
 
 /** The play button, time slider and speed selector. */
-export function player(state: State): HTMLElement {
+export function playbackControls(state: State): HTMLElement {
   const { run } = state;
-  let lastMs = 0;
+  let lastFrameMs = 0;
   const play = button("Play", { class: "primary" }, () => state.togglePlaying());
   const slider = element("input", {
     type: "range",
@@ -30,14 +30,14 @@ export function player(state: State): HTMLElement {
     state.moveTo(cursorMs);
   });
   const now = element("output", { class: "now" });
-  const speeds = SPEEDS.map((each) => [`${each}`, `${each} ×`] as const);
+  const speeds = SPEEDS.map((multiplier) => [`${multiplier}`, `${multiplier} ×`] as const);
   const speed = select(speeds, `${state.view.speed}`, (value) =>
     state.change({ speed: Number(value) }),
   );
   state.listen(({ view }, before) => {
     if (before?.isPlaying !== view.isPlaying) {
       play.textContent = view.isPlaying ? "Pause" : "Play";
-      lastMs = performance.now();
+      lastFrameMs = performance.now();
       if (view.isPlaying) requestAnimationFrame(advance);
     }
     if (before?.cursorMs === view.cursorMs) return;
@@ -45,14 +45,14 @@ export function player(state: State): HTMLElement {
     now.textContent = timeText(view.cursorMs);
     slider.setAttribute("aria-valuetext", timeText(view.cursorMs));
   });
-  const pace = element("div", { class: "group" }, [now, labelled("Speed", speed)]);
-  return element("div", { class: "player" }, [play, slider, pace]);
+  const timeAndSpeed = element("div", { class: "group" }, [now, labelled("Speed", speed)]);
+  return element("div", { class: "player" }, [play, slider, timeAndSpeed]);
 
   function advance(nowMs: number): void {
     if (!state.view.isPlaying) return;
     // Background tabs get no frames. Cap the step so that playback does not jump on return.
-    state.advance(Math.min(250, Math.max(0, nowMs - lastMs)));
-    lastMs = nowMs;
+    state.advance(Math.min(250, Math.max(0, nowMs - lastFrameMs)));
+    lastFrameMs = nowMs;
     requestAnimationFrame(advance);
   }
 }
@@ -61,23 +61,23 @@ const HEIGHT = 44;
 const FAULT_HEIGHT = 6;
 
 /** Shorter drags count as clicks. */
-const SHORTEST = 3;
+const DRAG_THRESHOLD_PX = 3;
 
 /**
  * The overview strip: faults along the top, above one row per value or, without values, a histogram of messages.
  * Dragging sets the diagram's range. Clicking traces a value, or moves the cursor if there are none.
  */
-export function wholeRun(state: State): readonly HTMLElement[] {
+export function overviewStrip(state: State): readonly HTMLElement[] {
   const { run } = state;
   const { nodes, messages, faults, startMs, endMs } = run;
   /** In broadcast order, drawn from the bottom up. */
-  const values = run.record.values.texts.map(valueOfText);
+  const values = run.record.values.texts.map(parseValue);
   const hasValues = values.length > 0;
   // Hidden from screen readers: the slider and keyboard shortcuts offer the same controls.
   const canvas = element("canvas", { "aria-hidden": "true" });
-  const shown = element("div", { class: "shown-part", hidden: !run.hasJournal });
-  const now = element("div", { class: "now-line" });
-  const root = element("div", { class: "whole frame" }, [canvas, shown, now]);
+  const visibleRange = element("div", { class: "visible-range", hidden: !run.hasJournal });
+  const now = element("div", { class: "cursor-line" });
+  const root = element("div", { class: "overview frame" }, [canvas, visibleRange, now]);
   const percent = scaleLinear([startMs, endMs], [0, 100]);
   let x = percent;
   /** The x coordinate where the current drag started, if any. */
@@ -88,7 +88,7 @@ export function wholeRun(state: State): readonly HTMLElement[] {
     dragFrom = offsetX;
   });
   root.addEventListener("pointermove", ({ offsetX, offsetY }) => {
-    if (dragFrom === undefined) root.title = textAt(x.invert(offsetX), offsetY);
+    if (dragFrom === undefined) root.title = tooltipAt(x.invert(offsetX), offsetY);
     else if (isDrag(offsetX)) {
       const [from = 0, to = 0] = [dragFrom, offsetX].map(x.invert).toSorted((a, b) => a - b);
       state.showRange(from, to);
@@ -105,7 +105,7 @@ export function wholeRun(state: State): readonly HTMLElement[] {
     // Redraw only on the first render and after a theme change.
     if (before === undefined) draw();
     const [from, to] = view.range;
-    shown.style.inset = `0 ${100 - percent(to)}% 0 ${percent(from)}%`;
+    visibleRange.style.inset = `0 ${100 - percent(to)}% 0 ${percent(from)}%`;
     now.style.left = `${percent(view.cursorMs)}%`;
   });
   new ResizeObserver(draw).observe(root);
@@ -119,7 +119,7 @@ export function wholeRun(state: State): readonly HTMLElement[] {
   ];
 
   function isDrag(offsetX: number): boolean {
-    return dragFrom !== undefined && Math.abs(offsetX - dragFrom) >= SHORTEST;
+    return dragFrom !== undefined && Math.abs(offsetX - dragFrom) >= DRAG_THRESHOLD_PX;
   }
 
   function valueAt(offsetY: number): Value {
@@ -128,21 +128,21 @@ export function wholeRun(state: State): readonly HTMLElement[] {
     return itemAt(values, Math.min(values.length - 1, Math.max(0, index)));
   }
 
-  function textAt(timeMs: number, offsetY: number): string {
+  function tooltipAt(timeMs: number, offsetY: number): string {
     if (!hasValues) return timeText(timeMs);
     const value = valueAt(offsetY);
-    const { broadcastMs = NaN } = spreadOf(run, value);
-    const where =
+    const { broadcastMs = NaN } = propagationOf(run, value);
+    const coverage =
       broadcastMs <= timeMs
         ? `on ${holdersOf(run, value, timeMs).size} of ${nodes.length} nodes`
         : "not broadcast yet";
-    return `Value ${short(`${value}`)} at ${timeText(timeMs)}: ${where}`;
+    return `Value ${truncate(`${value}`)} at ${timeText(timeMs)}: ${coverage}`;
   }
 
   function draw(): void {
     const width = root.clientWidth;
     x = scaleLinear([startMs, endMs], [0, width]);
-    const pen = contextOf(canvas, width, HEIGHT);
+    const pen = prepareCanvas(canvas, width, HEIGHT);
     pen.fillStyle = state.colours.muted;
     if (hasValues) drawValues(pen, width);
     else drawMessages(pen);
@@ -156,32 +156,32 @@ export function wholeRun(state: State): readonly HTMLElement[] {
   /** Draws a histogram of send times with 2 px bars. */
   function drawMessages(pen: CanvasRenderingContext2D): void {
     const bars = Map.groupBy(messages, ({ sendMs }) => Math.floor(x(sendMs) / 2));
-    const most = Math.max(...[...bars.values()].map(({ length }) => length));
+    const tallest = Math.max(...[...bars.values()].map(({ length }) => length));
     for (const [bar, { length }] of bars) {
-      const height = Math.max(1, (length / most) * (HEIGHT - FAULT_HEIGHT - 2));
+      const height = Math.max(1, (length / tallest) * (HEIGHT - FAULT_HEIGHT - 2));
       pen.fillRect(bar * 2, HEIGHT - height, 2, height);
     }
   }
 
   /** Draws a row per value, starting at its broadcast and brightening as nodes gain it. Values share rows if needed. */
   function drawValues(pen: CanvasRenderingContext2D, width: number): void {
-    const high = HEIGHT - FAULT_HEIGHT;
-    const perRow = Math.ceil(values.length / high);
+    const plotHeight = HEIGHT - FAULT_HEIGHT;
+    const perRow = Math.ceil(values.length / plotHeight);
     const rows = Math.ceil(values.length / perRow);
-    const edgeOf = (row: number): number => Math.round(HEIGHT - (high * row) / rows);
+    const edgeOf = (row: number): number => Math.round(HEIGHT - (plotHeight * row) / rows);
     const columnOf = (timeMs: number): number => Math.min(width - 1, Math.floor(x(timeMs)));
     for (let row = 0; row < rows; row++) {
-      const spreads = values
+      const propagations = values
         .slice(row * perRow, (row + 1) * perRow)
-        .map((value) => spreadOf(run, value));
-      const moments = spreads.flatMap((spread) => spread.moments);
-      const byColumn = Map.groupBy(moments, ({ timeMs }) => columnOf(timeMs));
-      const begin = columnOf(spreads[0]?.broadcastMs ?? startMs);
+        .map((value) => propagationOf(run, value));
+      const changes = propagations.flatMap((propagation) => propagation.changes);
+      const byColumn = Map.groupBy(changes, ({ timeMs }) => columnOf(timeMs));
+      const firstColumn = columnOf(propagations[0]?.broadcastMs ?? startMs);
       let holders = 0;
       for (let column = 0; column < width; column++) {
         for (const { isGain } of byColumn.get(column) ?? []) holders += isGain ? 1 : -1;
-        if (column < begin) continue;
-        pen.fillStyle = brightness(holders / spreads.length / nodes.length);
+        if (column < firstColumn) continue;
+        pen.fillStyle = coverageColour(holders / propagations.length / nodes.length);
         pen.fillRect(column, edgeOf(row + 1), 1, edgeOf(row) - edgeOf(row + 1));
       }
     }
@@ -189,4 +189,4 @@ export function wholeRun(state: State): readonly HTMLElement[] {
 }
 
 /** Maps the fraction of nodes that hold a value to a colour-blind-safe scale from dark to bright. */
-const brightness = scaleLinear<string>([0, 0.5, 1], ["#00204d", "#7c7b78", "#ffe945"]);
+const coverageColour = scaleLinear<string>([0, 0.5, 1], ["#00204d", "#7c7b78", "#ffe945"]);

@@ -1,9 +1,14 @@
 import { describe, expect, test } from "bun:test";
 import { nodeNames, type TestOptions } from "../../src/tester/workloads/test-options.ts";
-import { figuresOf, requestsOf } from "../../src/view/run/figures.ts";
-import { countsOf, layoutsOf, linksOf, parentsAt } from "../../src/view/run/cluster.ts";
+import { figuresOf, clientRequests } from "../../src/view/run/figures.ts";
+import {
+  makeValueCounter,
+  suitableLayouts,
+  linksOf,
+  parentsAt,
+} from "../../src/view/run/cluster.ts";
 import { makeRun } from "../../src/view/run/run.ts";
-import { describeMoment, describeNode, describeWay } from "../../src/view/run/sentences.ts";
+import { describeCluster, describeNode, describeWay } from "../../src/view/run/sentences.ts";
 import { readerOf, recordRun } from "../support/view-run.ts";
 import { findValue } from "../../src/view/run/carried-values.ts";
 
@@ -31,19 +36,24 @@ test("describeNode lists held values, missing values and recent messages", async
 test.each([
   [1, "They are on the node."],
   [2, "They are on both nodes."],
-])("describeCluster reports how far values have spread with %p node(s)", async (count, end) => {
-  const scenario = [7, 8].map((value, index) => {
-    return { atMs: 100 + 400 * index, action: "broadcast", value, node: "n0" } as const;
-  });
-  const setting = { ...GRID, nodes: nodeNames(count), rate: 0, timeLimitSeconds: 1, scenario };
-  const { run } = await recordRun(setting, "flood");
-  const told = [0, 400, 900].map((atMs) => describeMoment(run, countsOf(run)(atMs), atMs));
-  expect(told).toEqual([
-    "0 values broadcast by 0 ms. No active faults.",
-    `Value 7 is on ${count === 1 ? "the node" : "both nodes"} at 400 ms. No active faults.`,
-    `2 values broadcast by 900 ms. ${end} No active faults.`,
-  ]);
-});
+])(
+  "describeCluster reports how far values have spread with %p node(s)",
+  async (count, expectedEnding) => {
+    const scenario = [7, 8].map((value, index) => {
+      return { atMs: 100 + 400 * index, action: "broadcast", value, node: "n0" } as const;
+    });
+    const options = { ...GRID, nodes: nodeNames(count), rate: 0, timeLimitSeconds: 1, scenario };
+    const { run } = await recordRun(options, "flood");
+    const descriptions = [0, 400, 900].map((atMs) =>
+      describeCluster(run, makeValueCounter(run)(atMs), atMs),
+    );
+    expect(descriptions).toEqual([
+      "0 values broadcast by 0 ms. No active faults.",
+      `Value 7 is on ${count === 1 ? "the node" : "both nodes"} at 400 ms. No active faults.`,
+      `2 values broadcast by 900 ms. ${expectedEnding} No active faults.`,
+    ]);
+  },
+);
 
 test.each([
   ["grid", "grid"],
@@ -52,7 +62,7 @@ test.each([
   ["total", "circle"],
 ] as const)("the %s topology defaults to the %s layout", async (topology, layout) => {
   const { run } = await recordRun({ ...GRID, topology }, "flood");
-  expect(layoutsOf(run, linksOf(run))[0]).toBe(layout);
+  expect(suitableLayouts(run, linksOf(run))[0]).toBe(layout);
 });
 
 test("parents are inferred from the links of a tree topology", async () => {
@@ -64,33 +74,35 @@ describe("describeTrace", () => {
   const LINE = { ...GRID, topology: "line", rate: 0 } as const;
   const SENT = { atMs: 1000, action: "broadcast", node: "n1", value: 7 } as const;
 
-  async function wayOf(
-    given: Partial<TestOptions>,
+  async function traceText(
+    options: Partial<TestOptions>,
     strategy: "flood" | "local" | "relay",
   ): Promise<string> {
-    const { run } = await recordRun({ ...LINE, ...given }, strategy);
+    const { run } = await recordRun({ ...LINE, ...options }, strategy);
     return describeWay(run, findValue(run, "7") ?? -1);
   }
 
   test("reports how long the value took to reach every node", async () => {
-    const way = await wayOf({ scenario: [SENT] }, "flood");
-    expect(way).toMatch(/^Value 7 reached all 5 nodes in [34]\d\d ms\.$/u);
+    const text = await traceText({ scenario: [SENT] }, "flood");
+    expect(text).toMatch(/^Value 7 reached all 5 nodes in [34]\d\d ms\.$/u);
   });
 
   test("explains why nodes missed the value", async () => {
-    expect(await wayOf({ scenario: [SENT] }, "local")).toBe(
+    expect(await traceText({ scenario: [SENT] }, "local")).toBe(
       "Only n1 received value 7: it was never forwarded.",
     );
     const cut = { atMs: 500, action: "cut", nodes: ["n0", "n1"], from: "rest" } as const;
-    expect(await wayOf({ scenario: [cut, SENT] }, "relay")).toBe(
+    expect(await traceText({ scenario: [cut, SENT] }, "relay")).toBe(
       "Only n0 and n1 received value 7: the message to n2 was dropped, and the value was not sent again.",
     );
-    const late = { atMs: 500, action: "cut", nodes: ["n0", "n1", "n2"], from: "rest" } as const;
-    expect(await wayOf({ scenario: [late, SENT] }, "relay")).toBe(
+    const laterCut = { atMs: 500, action: "cut", nodes: ["n0", "n1", "n2"], from: "rest" } as const;
+    expect(await traceText({ scenario: [laterCut, SENT] }, "relay")).toBe(
       "n3 and n4 never received value 7: the message to n3 was dropped, and the value was not sent again.",
     );
     const kill = { atMs: 1500, action: "kill", nodes: ["n4"] } as const;
-    expect(await wayOf({ scenario: [SENT, kill] }, "relay")).toBe("n4 lost value 7 when killed.");
+    expect(await traceText({ scenario: [SENT, kill] }, "relay")).toBe(
+      "n4 lost value 7 when killed.",
+    );
   });
 });
 
@@ -106,12 +118,12 @@ test("describeTrace gives no cause when it does not recognise the protocol", asy
 
 test("the viewer's metrics match the verdict's", async () => {
   const { run } = await recordRun({ ...GRID, rate: 20, faults: ["partition"] }, "relay");
-  const figures = figuresOf(run);
+  const metrics = figuresOf(run);
   const rows = new Map(run.record.verdict.rows);
   const lost = run.record.verdict.suspects.find(({ name }) => name === "lost")?.values ?? [];
-  expect(figures.lost).toBe(lost.length);
-  expect(rows.get("server messages")).toStartWith((figures.perOperation ?? 0).toFixed(2));
-  expect(rows.get("stable latency")).toContain(`max ${figures.longestLatencyMs} ms`);
+  expect(metrics.lost).toBe(lost.length);
+  expect(rows.get("server messages")).toStartWith((metrics.perOperation ?? 0).toFixed(2));
+  expect(rows.get("stable latency")).toContain(`max ${metrics.longestLatencyMs} ms`);
 });
 
 test("a client request has a latency only if it got a reply", async () => {
@@ -124,12 +136,12 @@ test("a client request has a latency only if it got a reply", async () => {
     },
     "tree",
   );
-  const requests = requestsOf(run);
+  const requests = clientRequests(run);
   expect(new Set(requests.map(({ message }) => message.type))).toEqual(new Set(["echo"]));
   const operations = new Map(run.record.verdict.rows).get("operations") ?? "";
   const [, ok, failed, indeterminate] = /^(\d+) ok, (\d+) failed, (\d+) /u.exec(operations) ?? [];
   expect(requests).toHaveLength(Number(ok) + Number(failed) + Number(indeterminate));
-  const answered = requests.filter(({ latencyMs }) => latencyMs !== undefined);
-  expect(answered.length).toBeWithin(1, requests.length);
-  expect(answered.every(({ latencyMs = -1 }) => latencyMs >= 0)).toBeTrue();
+  const replied = requests.filter(({ latencyMs }) => latencyMs !== undefined);
+  expect(replied.length).toBeWithin(1, requests.length);
+  expect(replied.every(({ latencyMs = -1 }) => latencyMs >= 0)).toBeTrue();
 });
