@@ -1,12 +1,12 @@
 /**
- * Drawn histories of transactions for the checkers of lists and registers:
+ * Soak test for the list-append and register checkers, on randomly generated transaction histories:
  * `bun test/transactions.ts --seed 17`.
  */
 
 import { failuresOf } from "./tester/checkers/txn/drawn.ts";
 import { parseSeedArgs, runSeeds } from "./support/seeds.ts";
 
-await runSeeds("seeds of transactions", parseSeedArgs(), (seed) => ({
-  text: "histories of transactions",
+await runSeeds("transaction seeds", parseSeedArgs(), (seed) => ({
+  text: "transaction histories",
   failures: failuresOf(seed),
 }));

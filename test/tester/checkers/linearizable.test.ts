@@ -25,8 +25,8 @@ function cas(from: Edn, to: Edn, [invoked, completed]: Interval): RegisterOperat
 
 const LINEARIZABLE = { validity: true } as const;
 
-describe("a register", () => {
-  test("holds nil at first", () => {
+describe("register semantics", () => {
+  test("the initial value is nil", () => {
     expect(judgeRegister([cas(null, 1, [0, 1]), read(1, [2, 3])])).toEqual(LINEARIZABLE);
     const early = cas(1, 2, [0, 1]);
     expect(judgeRegister([early])).toEqual({
@@ -36,7 +36,7 @@ describe("a register", () => {
     });
   });
 
-  test("may take operations that overlap in any order, and no others", () => {
+  test("only concurrent operations may be reordered", () => {
     const writes = [write(1, [0, 1]), write(2, [2, 6])];
     expect(judgeRegister([...writes, read(1, [3, 4]), read(2, [5, 7])])).toEqual(LINEARIZABLE);
     const back = read(1, [5, 7]);
@@ -47,7 +47,7 @@ describe("a register", () => {
     });
   });
 
-  test("could have been all that it was between request and answer", () => {
+  test("an illegal read lists every value that the register could have held during it", () => {
     const wrong = read(9, [3, 8]);
     const others = [write(1, [0, 1]), write(2, [4, 5]), cas(2, 3, [6, 9]), write(4, [10, 11])];
     expect(judgeRegister([...others, wrong])).toEqual({
@@ -57,7 +57,7 @@ describe("a register", () => {
     });
   });
 
-  test("may take a doubtful operation late or never, but once", () => {
+  test("an indeterminate operation may take effect late or never, but at most once", () => {
     const doubtful = write(2, [0]);
     const writes = [write(1, [1, 2]), doubtful];
     expect(judgeRegister([...writes, read(1, [3, 4])])).toEqual(LINEARIZABLE);
@@ -70,12 +70,12 @@ describe("a register", () => {
     });
   });
 
-  test('lets a read of nil fit always, and tells 1 from "1"', () => {
+  test('a read of nil always matches, and 1 is distinct from "1"', () => {
     expect(judgeRegister([write(1, [0, 1]), read(null, [2, 3])])).toEqual(LINEARIZABLE);
     expect(judgeRegister([write(1, [0, 1]), read("1", [2, 3])]).validity).toBe(false);
   });
 
-  test("is unknown where too many orders are possible", () => {
+  test("the verdict is unknown if the search budget runs out", () => {
     const swaps = Array.from({ length: 12 }, (_, value) => cas(value, value + 1, [value, 100]));
     const last = read(99, [50, 60]);
     expect(judgeRegister([write(0, [20, 70]), ...swaps, last], { comparisonsLeft: 10 })).toEqual({
@@ -86,8 +86,8 @@ describe("a register", () => {
   });
 });
 
-describe("judgeRegister", () => {
-  test("finds what a search through all orders finds", () => {
+describe("linearizability search", () => {
+  test("agrees with a brute-force search", () => {
     const value = fc.constantFrom<Edn>(null, 0, 1, 2);
     const call = fc.oneof(
       fc.record({ kind: fc.constant("read" as const), value }),
@@ -102,7 +102,7 @@ describe("judgeRegister", () => {
     });
     const operations = fc.array(operation, { maxLength: 8 }).map((drawn) =>
       drawn.map(({ call, invoked, duration, isDoubtful }, process): RegisterOperation => {
-        // Every event at a place of its own.
+        // Give every event a distinct index.
         const completed = isDoubtful ? undefined : (invoked + duration) * 16 + 8 + process;
         return { call, invoked: invoked * 16 + process, completed };
       }),
@@ -115,12 +115,12 @@ describe("judgeRegister", () => {
     );
   });
 
-  test("finds an order although fifty operations are in doubt", () => {
+  test("finds a linearization despite 50 indeterminate operations", () => {
     const random = new Random(1, "doubt");
     const doubtful = Array.from({ length: 50 }, (_, at): RegisterOperation => {
       return { call: drawCall(random), invoked: at, completed: undefined };
     });
-    // Now and then one of them takes effect, and reads see what it did.
+    // Occasionally one of them takes effect, and later reads observe it.
     const late = doubtful.map(({ call }) => call);
     let value: Edn = null;
     const reads = Array.from({ length: 300 }, (_, at) => {
@@ -131,11 +131,11 @@ describe("judgeRegister", () => {
     expect(judgeRegister([...doubtful, ...reads])).toEqual(LINEARIZABLE);
   }, 60_000);
 
-  test("judges ten thousand operations of ten clients", () => {
+  test("handles 10,000 operations from 10 clients", () => {
     expect(judgeRegister(drawRun(10_000, 10))).toEqual(LINEARIZABLE);
   });
 
-  test("finds the one wrong read among many operations", () => {
+  test("finds a single illegal read among 1,000 operations", () => {
     const operations = drawRun(1000, 10);
     const last = operations.findLastIndex(
       ({ call, completed }) => call.kind === "read" && completed !== undefined,
@@ -150,7 +150,7 @@ describe("judgeRegister", () => {
   });
 });
 
-/** In the order of their numbers, nil first. */
+/** In `compare` order. */
 const VALUES = [null, 0, 1, 2] as const;
 
 function sorted(verdict: RegisterVerdict): RegisterVerdict {
@@ -174,7 +174,7 @@ function judgeByBruteForce(operations: readonly RegisterOperation[]): RegisterVe
   return LINEARIZABLE;
 }
 
-/** What had begun when an operation completed; what had not completed may have happened or not. */
+/** The history up to an operation's completion. Operations still pending become indeterminate. */
 function untilAnswer(
   operations: readonly RegisterOperation[],
   { completed: end = 0 }: RegisterOperation,
@@ -186,7 +186,7 @@ function untilAnswer(
     );
 }
 
-/** Tries each operation as the next that could be. */
+/** Tries every linearization, by backtracking over the operations that could come next. */
 function hasOrder(value: Edn, operations: readonly RegisterOperation[]): boolean {
   const end = Math.min(...operations.map(({ completed = Infinity }) => completed));
   if (end === Infinity) return true;
@@ -204,7 +204,7 @@ function stepped(value: Edn, call: RegisterCall): Edn | undefined {
   return call.value === null || isEqual(value, call.value) ? value : undefined;
 }
 
-/** A healthy register: each operation takes effect at a drawn moment; one in a hundred is doubtful. */
+/** Simulates a correct register. Operations take effect at random times; 1 in 1,000 is indeterminate. */
 function drawRun(count: number, clients: number): RegisterOperation[] {
   const random = new Random(1, "linearizable");
   const operations: RegisterOperation[] = [];
@@ -219,7 +219,7 @@ function drawRun(count: number, clients: number): RegisterOperation[] {
   while (operations.length < count) {
     due.sort((one, other) => one.at - other.at);
     const next = due.shift();
-    if (next === undefined) throw new Error("Cannot go on without clients");
+    if (next === undefined) throw new Error("Expected at least one client");
     let { call } = next;
     if (call.kind === "read") call = { kind: "read", value };
     const after = stepped(value, call);

@@ -9,7 +9,7 @@ import {
 } from "../../../src/tester/history/calls.ts";
 import { historyOf, readHistory } from "../verdict/histories.ts";
 
-/** From which index to which each call went, and with whom. */
+/** Pairs a history's operations and formats each call as `invocation-completion type node`. */
 function callsOf(...lines: readonly string[]): readonly string[] {
   const calls = callsIn(readHistory(lines.join("\n")), ["n0", "n1"], 3);
   return calls.map(({ node, type, invocation, completion }) => {
@@ -17,12 +17,12 @@ function callsOf(...lines: readonly string[]): readonly string[] {
   });
 }
 
-test("a client of a scenario is told without its long number", () => {
+test("a scenario client is shown without its process number", () => {
   expect([3, scenarioProcess(1, 2, 5)].map(processText)).toEqual(["process 3", "a client"]);
 });
 
-describe("the calls of a history", () => {
-  test("come in the order in which they ended, and last those that never did", () => {
+describe("pairing invocations with completions", () => {
+  test("orders calls by completion, with incomplete ones last", () => {
     const calls = callsOf(
       "{:process 0 :type :invoke :f :read}",
       "{:process 1 :type :invoke :f :read}",
@@ -35,26 +35,30 @@ describe("the calls of a history", () => {
     expect(calls).toEqual(["1-3 info n1", "0-4 ok n0", "5-5 info n0", "6-6 info n0"]);
   });
 
-  test("have no completion of nothing", () => {
+  test("rejects a completion without a matching invocation", () => {
     expect(() => callsOf("{:process 3 :type :ok :f :read}")).toThrow(
-      "A completion without an invocation: {:index 0, :time -1, :type :ok, :process 3",
+      "Completion without a matching invocation: {:index 0, :time -1, :type :ok, :process 3",
     );
     expect(() =>
       callsOf("{:process 3 :type :invoke :f :read}", "{:process 3 :type :ok :f :broadcast}"),
     ).toThrow(HistoryError);
   });
 
-  test("are one of each process at a time", () => {
+  test("rejects two concurrent invocations by one process", () => {
     const invocation = "{:process 3 :type :invoke :f :read}";
-    expect(() => callsOf(invocation, invocation)).toThrow("Process 3 is busy");
+    expect(() => callsOf(invocation, invocation)).toThrow(
+      "Process 3 already has a pending invocation",
+    );
   });
 
-  test("have indexes that grow", () => {
+  test("rejects an index that does not increase", () => {
     const line = "{:index 5 :process 3 :type :info :f :read}";
-    expect(() => callsOf(line.replace("3", ":nemesis"), line)).toThrow("The index does not grow");
+    expect(() => callsOf(line.replace("3", ":nemesis"), line)).toThrow(
+      "The :index does not increase",
+    );
   });
 
-  test("show the beginning of a long operation that makes no sense", () => {
+  test("truncates a long operation in the error message", () => {
     const value = writeEdn(Array.from({ length: 1000 }, (_, index) => index));
     const line = `{:process 3 :type :ok :f :read :value ${value}}`;
     expect(() => callsOf(line)).toThrow(/^.{200,300}…$/u);
@@ -69,15 +73,15 @@ function finalReads(...processes: readonly number[]): string[] {
   return processes.map((process) => `${process} invoke read nil | :final? true`);
 }
 
-describe("the concurrency", () => {
-  test("is the number of final reads", () => {
+describe("inferConcurrency", () => {
+  test("counts the final reads", () => {
     expect(infer("0 invoke broadcast 1", "0 ok broadcast 1", ...finalReads(0, 1, 2, 3))).toBe(4);
     expect(
       infer("0 invoke read nil", "0 info read nil", ...finalReads(2, 1), "1 info read nil"),
     ).toBe(2);
   });
 
-  test("is not the number of final polls", () => {
+  test("ignores final polls", () => {
     const polls = [0, 1, 0, 1].flatMap((process) => [
       `${process} invoke poll [[:poll]] | :final? true`,
       `${process} ok poll [[:poll {}]]`,
@@ -85,7 +89,7 @@ describe("the concurrency", () => {
     expect(infer(...polls)).toBe(2);
   });
 
-  test("is else told by the successors of crashed processes", () => {
+  test("falls back to the successors of crashed processes", () => {
     expect(infer("0 invoke read nil", "2 invoke read nil")).toBe(3);
     expect(infer("0 invoke read nil", "0 info read nil", "5 invoke read nil")).toBe(5);
     expect(
@@ -94,8 +98,8 @@ describe("the concurrency", () => {
     expect(infer("n info x nil")).toBeUndefined();
   });
 
-  test("is found at once where many processes are left open", () => {
-    // So many that a search with the square of them would not end in time.
+  test("scales to many pending processes", () => {
+    // Large enough that a quadratic algorithm would time out.
     const count = 200_000;
     const operations = Array.from({ length: count }, (_, process): Operation => {
       return { index: process, timeNs: process, process, type: "invoke", f: "read", value: null };

@@ -67,7 +67,7 @@ function nested(levels: number): string {
   return "[".repeat(levels) + "]".repeat(levels);
 }
 
-describe("reading", () => {
+describe("parsing", () => {
   const cases: readonly (readonly [text: string, value: Edn])[] = [
     ["nil", null],
     [" true ", true],
@@ -119,26 +119,26 @@ describe("reading", () => {
     expect(readEdn(source)).toEqual(value);
   });
 
-  test("a value that is nested too deeply for the stack is refused", () => {
+  test("rejects nesting deep enough to overflow the stack", () => {
     expect(writeEdn(readEdn(nested(5000)))).toBe(nested(5000));
     expect(() => readEdn(nested(20_000))).toThrow("line 1: a value is nested more than 5000");
   });
 
-  test("reads one value after the other, whatever stands between them", () => {
+  test("parses a sequence of values, skipping comments, commas and discards", () => {
     expect([...readAllEdn("{} ; one\n\n[1],nil")]).toEqual([new EdnMap([]), [1], null]);
     expect([...readAllEdn("  ; nothing")]).toEqual([]);
     expect([...readAllEdn("#_1 ; one\n 2 #_ ; three\n 3")]).toEqual([2]);
   });
 
   test.each([
-    ["", 1, "no value"],
-    ["1 2", 1, "more"],
-    ["{:a 1}\n[1 2", 2, "inside a collection"],
-    ['{:a 1}\n{:f "read}\n{:a 1}\n', 2, "inside a collection"],
+    ["", 1, "the input is empty"],
+    ["1 2", 1, "unexpected text after the first value"],
+    ["{:a 1}\n[1 2", 2, "unterminated collection"],
+    ['{:a 1}\n{:f "read}\n{:a 1}\n', 2, "unterminated collection"],
     ["[1\n2)", 2, "unexpected )"],
     ["{:a}", 1, "without a value"],
-    ["#inst", 1, "the text ends"],
-  ])("says where %p is no EDN", (source, line, problem) => {
+    ["#inst", 1, "unexpected end of input"],
+  ])("reports the line and the cause of the syntax error in %p", (source, line, problem) => {
     const readBoth = (): void => {
       for (const value of readAllEdn(source)) void value;
       readEdn(source);
@@ -149,8 +149,8 @@ describe("reading", () => {
   });
 });
 
-describe("writing", () => {
-  test("what is written reads back as it was", () => {
+describe("printing", () => {
+  test("round-trips any value", () => {
     fc.assert(
       fc.property(anyEdn, (value) => {
         for (const written of [writeEdn(value), prettyEdn(value)]) {
@@ -174,11 +174,11 @@ describe("writing", () => {
     [-1.5e300, "-1.5E300"],
     [Number.NaN, "##NaN"],
     [Number.POSITIVE_INFINITY, "##Inf"],
-  ])("writes the float %d as Java does", (value, written) => {
+  ])("prints the float %d as Java does", (value, written) => {
     expect(writeEdn(new Float(value))).toBe(written);
   });
 
-  test("a 32-bit float has as few digits as tell it from its neighbours", () => {
+  test("prints a 32-bit float with the fewest digits that identify it", () => {
     const fractions = [609 / 647, 162 / 52, 5459 / 807, 1 / 3, 1, 16_777_217, 2 / 3];
     expect(fractions.map((fraction) => writeEdn(singleFloat(fraction)))).toEqual([
       "0.9412674",
@@ -191,24 +191,24 @@ describe("writing", () => {
     ]);
   });
 
-  test("a long is plain, what is longer ends in N", () => {
+  test("appends N only to integers that overflow a long", () => {
     expect(writeEdn(2n ** 63n - 1n)).toBe("9223372036854775807");
     expect(writeEdn(2n ** 63n)).toBe("9223372036854775808N");
   });
 
-  test("what is displayed has no quotes", () => {
+  test("displayEdn does not quote strings", () => {
     expect(displayEdn([Keyword.of("crash"), 'a "b"'])).toBe('[:crash a "b"]');
   });
 
   test.each(["grid-5", "tree4-25-partition", "tree2-7-faulty"])(
-    "the recorded results of %s come out byte for byte",
+    "reproduces the recorded results of %s byte for byte",
     (run) => {
       const recorded = recordedResults(run);
       expect(`${prettyEdn(readEdn(recorded))}\n`).toBe(recorded);
     },
   );
 
-  test("a collection is broken when it passes column 70", () => {
+  test("wraps a collection that extends past column 70", () => {
     const long = "x".repeat(60);
     const [fits, breaks] = [`{:a 1, :b "${long.slice(3)}"}`, `{:a 1, :b "${long.slice(2)}"}`];
     expect([fits.length, breaks.length]).toEqual([70, 71]);
@@ -222,7 +222,7 @@ function equal(left: string, right: string): boolean {
 }
 
 describe("equality", () => {
-  test("is Clojure's: lists equal vectors, sets and maps have no order, 1 is not 1.0", () => {
+  test("matches Clojure: lists equal vectors, sets and maps are unordered, 1 is not 1.0", () => {
     expect(equal("(1 2)", "[1 2]")).toBe(true);
     expect(equal("#{1 2}", "#{2 1}")).toBe(true);
     expect(equal("{:a 1 :b [2]}", "{:b (2) :a 1}")).toBe(true);
@@ -236,15 +236,15 @@ describe("equality", () => {
   });
 });
 
-describe("order", () => {
-  test("is Clojure's where it has one: by size, letters and length; nil comes first", () => {
+describe("compare", () => {
+  test("matches Clojure within a type, and sorts nil first", () => {
     const sorted = `nil false true -1 0.5 2 10 9007199254740993 "B" "a" :a :b [2] [1 2] [1 3]`;
     const values = [...readAllEdn(sorted)];
     expect(values.toReversed().toSorted(compare).map(writeEdn)).toEqual(values.map(writeEdn));
   });
 });
 
-describe("JSON", () => {
+describe("JSON conversion", () => {
   const cases: readonly (readonly [json: string, edn: string])[] = [
     ["null", "nil"],
     ["-0", "0"],
@@ -255,23 +255,23 @@ describe("JSON", () => {
     ['[1,[true,"x"]]', '[1 [true "x"]]'],
     ['{"node":{"a b":{}}}', '{"node" {"a b" {}}}'],
   ];
-  test.each(cases)("%s becomes %s, and JSON again", (json, edn) => {
+  test.each(cases)("converts %s to %s", (json, edn) => {
     const value = fromJson(JSON.parse(json));
     expect(writeEdn(value)).toBe(edn);
     expect(isEqual(readEdn(edn), value)).toBe(true);
   });
 
-  test("the keys of a body become keywords, those within it stay strings", () => {
+  test("turns only the top-level keys of a body into keywords", () => {
     const body = { type: "echo_ok", "a b": 1, echo: { node: [{ id: 2 }] } };
     expect(writeEdn(fromBody(body))).toBe('{:type "echo_ok", "a b" 1, :echo {"node" [{"id" 2}]}}');
   });
 
-  test("raw numbers become what their text says", () => {
+  test("preserves the notation of raw numbers", () => {
     const value = fromJson(["1.0", "-0.0", "1e3", "1E400", "12"].map(JSON.rawJSON));
     expect(writeEdn(value)).toBe("[1.0 -0.0 1000.0 ##Inf 12]");
   });
 
-  test("every JSON value survives the way to EDN text and back", () => {
+  test("round-trips any JSON value through EDN text", () => {
     fc.assert(
       fc.property(fc.jsonValue(), (json) => {
         const plain: unknown = JSON.parse(JSON.stringify(json));
@@ -282,7 +282,7 @@ describe("JSON", () => {
     );
   });
 
-  test("results become JSON with strings for keywords", () => {
+  test("turns keywords into strings", () => {
     const results = readEdn("{:valid? :unknown, :lost (1 2), :q {0 5, 0.5 1.5}, :op #a{:f :add}}");
     expect(toJson(results)).toEqual({
       "valid?": "unknown",
@@ -292,7 +292,7 @@ describe("JSON", () => {
     });
   });
 
-  test("what is no JSON is refused", () => {
-    expect(() => fromJson([undefined])).toThrow("undefined is no JSON");
+  test("rejects a value that is not JSON", () => {
+    expect(() => fromJson([undefined])).toThrow("Not a JSON value: undefined");
   });
 });

@@ -10,7 +10,7 @@ function recordedHistory(run: string): string {
 
 describe("history.edn", () => {
   test.each(["grid-5", "tree4-25-partition", "tree2-7-faulty"])(
-    "the recorded history of %s comes out byte for byte",
+    "round-trips the recorded history of %s byte for byte",
     (run) => {
       const recorded = recordedHistory(run);
       const lines = readHistory(recorded).map((operation) => `${toEdnLine(operation)}\n`);
@@ -18,7 +18,7 @@ describe("history.edn", () => {
     },
   );
 
-  test("an operation has names for what every checker asks", () => {
+  test("parses the standard keys, :final? and :error", () => {
     const line =
       "{:index 7, :time 105, :type :fail, :process 2, :f :read, :value nil, :final? true, " +
       ':error [:crash "no"]}';
@@ -36,12 +36,12 @@ describe("history.edn", () => {
     ]);
   });
 
-  test("unknown keys are kept", () => {
+  test("preserves unknown keys", () => {
     const line = "{:index 0, :time 1, :type :info, :process 3, :f :read, :value nil, :b 1, :a [2]}";
     expect(readHistory(line).map(toEdnLine)).toEqual([line]);
   });
 
-  test("may be one vector, its operations tagged, without times and indexes", () => {
+  test("accepts a single vector, tagged operations, and missing times and indexes", () => {
     const source =
       "[#jepsen.history.Op{:process 0 :type :invoke :f :echo :value 1} {:process :nemesis :type :info :f :x}]";
     expect(readHistory(source)).toEqual([
@@ -50,7 +50,7 @@ describe("history.edn", () => {
     ]);
   });
 
-  test("a file that was cut off is refused, with the place", () => {
+  test("rejects a truncated file and reports the line", () => {
     const recorded = recordedHistory("grid-5");
     const cut = recorded.slice(0, recorded.length - 20);
     expect(() => readHistory(cut)).toThrow(EdnError);
@@ -58,19 +58,19 @@ describe("history.edn", () => {
   });
 
   test.each([
-    ["[1 2]", "No operation: 1"],
-    ["{:type :invoke, :process 1}", "without :process, :type or :f"],
+    ["[1 2]", "Not an operation: 1"],
+    ["{:type :invoke, :process 1}", "missing :process, :type or :f"],
     ["{:type :lost, :process 1, :f :read}", ":type :lost"],
     ["{:type :ok, :process nil, :f :read}", ":process nil"],
     ['{:type :ok, :process 1, :f :read, :time "now"}', '"now"'],
-  ])("%s is no operation", (source, problem) => {
+  ])("rejects the malformed operation %s", (source, problem) => {
     expect(() => readHistory(source)).toThrow(HistoryError);
     expect(() => readHistory(source)).toThrow(problem);
   });
 });
 
 describe("history.txt", () => {
-  test("has the columns of Jepsen, an error without quotes", () => {
+  test("has Jepsen's columns, with the error unquoted", () => {
     const lines = [
       '{:index 0, :time 1, :type :invoke, :process 0, :f :broadcast, :value "a"}',
       '{:index 1, :time 2, :type :fail, :process 0, :f :broadcast, :value "a", :error [:crash "no"]}',

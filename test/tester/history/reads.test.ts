@@ -4,11 +4,11 @@ import { valueIds, ReadBook, readToEdn } from "../../../src/tester/history/reads
 
 import fc from "../../support/properties.ts";
 
-/** What is kept of each read. */
+/** Records each value as a read of one node, and formats the stored deltas. */
 function keptOf(values: readonly Edn[], book: ReadBook = new ReadBook()): string[] {
   return values.map((value) => {
     const read = book.keep("n1", value);
-    if (read === undefined) return "no list";
+    if (read === undefined) return "not a list";
     const [added, removed] = [read.added, read.removed].map((numbers) =>
       writeEdn(Array.from(numbers, (number) => book.valueOf(number))),
     );
@@ -19,7 +19,7 @@ function keptOf(values: readonly Edn[], book: ReadBook = new ReadBook()): string
   });
 }
 
-test("a read is kept as what is new in it, and what is missing", () => {
+test("stores a read as the values added and removed", () => {
   expect(keptOf([[5, 6], [5, 6, 7], [5, 7], null, [7]])).toEqual([
     "+[5 6] -[]",
     "+[7] -[]",
@@ -29,16 +29,16 @@ test("a read is kept as what is new in it, and what is missing", () => {
   ]);
 });
 
-test("another order and repeats are marked, and cost nothing else", () => {
+test("flags reordering and duplicates without storing the list again", () => {
   expect(keptOf([["a", "b"], ["b", "a", "c"], ["a", "a", "b", "c", "a"], 7])).toEqual([
     '+["a" "b"] -[]',
     '+["c"] -[] reordered',
     "+[] -[] 0×3",
-    "no list",
+    "not a list",
   ]);
 });
 
-test("a read in another order keeps its own, if it is the first proof of a value", () => {
+test("keeps a reordered read verbatim if it is the first to confirm a value", () => {
   const book = new ReadBook();
   book.noteAdd("invoke", 1);
   book.noteAdd("invoke", 2);
@@ -53,7 +53,7 @@ test("a read in another order keeps its own, if it is the first proof of a value
   ]);
 });
 
-test("whatever nodes show, each read can be told, and lists that grow are kept as any other", () => {
+test("reconstructs any read, and stores shared vectors exactly like plain ones", () => {
   const shown = fc.record({ node: fc.nat(2), values: fc.array(fc.nat(9)), grows: fc.boolean() });
   fc.assert(
     fc.property(fc.array(shown), (reads) => {

@@ -1,31 +1,31 @@
 import { describe, expect, test } from "bun:test";
 import { excerpt, printable, quoted, valueText } from "../../../src/tester/history/text.ts";
 
-describe("a text that others wrote", () => {
-  test("cannot move the cursor, or turn the direction of what follows", () => {
+describe("displaying untrusted text", () => {
+  test("escapes control characters and bidi overrides", () => {
     expect(printable("a\u001B[2Jb\u009B\u0000")).toBe("a\\u001b[2Jb\\u009b\\u0000");
     expect(printable("\u202Eabc\u2066\u061C")).toBe("\\u202eabc\\u2066\\u061c");
     expect(printable("\r\u2028")).toBe("\\u000d\\u2028");
   });
 
-  test("is shown as it is otherwise: lines, other scripts, and characters of two halves", () => {
+  test("leaves newlines, tabs, non-Latin scripts and surrogate pairs alone", () => {
     const text = "one\n\ttwo שלום 😀 é";
     expect(printable(text)).toBe(text);
     expect(excerpt(text)).toBe(text);
   });
 
-  test("is cut after 200 characters, between two characters", () => {
+  test("truncates at 200 characters without splitting a surrogate pair", () => {
     expect(excerpt("a".repeat(200))).toBe("a".repeat(200));
     expect(excerpt("a".repeat(201))).toBe(`${"a".repeat(200)}…`);
     expect(excerpt(`${"a".repeat(199)}😀`)).toBe(`${"a".repeat(199)}…`);
   });
 });
 
-test("a value is shown as EDN, on one line", () => {
+test("a value is formatted as one truncated line of EDN", () => {
   expect(valueText("two\nlines \u202E")).toBe('"two\\nlines \\u202e"');
   expect(valueText("long".repeat(1000))).toHaveLength(201);
 });
 
-test("an argument is quoted only where a shell needs that", () => {
+test("a shell argument is quoted only if necessary", () => {
   expect(["./node.ts", "a b", "it's"].map(quoted)).toEqual(["./node.ts", "'a b'", `'it'\\''s'`]);
 });

@@ -1,6 +1,6 @@
 /**
- * Histories of clients of a log that keeps every promise, or breaks one on purpose: the checker must
- * say nothing about the first, and find the second.
+ * Generates random histories of a simulated log service, either correct or with one injected bug.
+ * The checker must accept the correct ones and detect the bug in the others.
  */
 
 import { EdnMap, Keyword, type Edn } from "../../../../src/tester/history/edn.ts";
@@ -30,11 +30,11 @@ type SendEnd = (typeof SEND_ENDS)[number];
 
 interface Client {
   process: number;
-  /** By key the next offset to poll. */
+  /** The next offset to poll, per key. */
   positions: Map<string, number>;
-  /** By key the offset of the last send, as far as the checker compares. */
+  /** The offset of the last send per key, forgotten whenever the checker forgets it too. */
   lastSends: Map<string, number>;
-  /** What is left to do of its operation, in order. */
+  /** The remaining steps of its pending operation. */
   steps: (() => void)[];
 }
 
@@ -44,7 +44,7 @@ const TURNS = 300;
 
 export interface Drawn {
   readonly history: readonly Operation[];
-  /** Whether there was an opportunity for the bug. */
+  /** False if the run offered no opportunity to inject the bug. */
   readonly isPlanted: boolean;
 }
 
@@ -185,7 +185,7 @@ class Drawing {
     ];
   }
 
-  /** What a poll shows of a key instead of these entries. */
+  /** Returns the entries for a poll's reply, corrupted if a poll bug is injected here. */
   #spoilt(key: string, entries: Entry[], position: number): Entry[] {
     const [first, second, third] = entries;
     const before = (this.#logs.get(key) ?? []).findLast(([offset]) => offset < position);
@@ -200,7 +200,7 @@ class Drawing {
     return [[first[0], second[1]], [second[0], first[1]], ...entries.slice(2)];
   }
 
-  /** With a new client, from the beginning. */
+  /** Polls every key from the beginning, as a fresh client. */
   #readAll(client: Client): void {
     this.#crash(client);
     this.#assign(client, KEYS, true);
@@ -210,7 +210,7 @@ class Drawing {
     }
   }
 
-  /** True once, at some opportunity for that bug. */
+  /** Decides whether to inject `bug` at this opportunity. Returns true at most once per history. */
   #plants(bug: Bug, probability = 0.2): boolean {
     if (this.#bug !== bug || this.#isPlanted) return false;
     this.#isPlanted = this.#random.chance(probability);

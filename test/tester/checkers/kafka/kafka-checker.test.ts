@@ -21,7 +21,7 @@ const RECORDED = `${import.meta.dir}/../../../recorded/kafka`;
 interface Case {
   readonly name: string;
   readonly verdict: WorkloadVerdict;
-  /** Maelstrom's. */
+  /** Maelstrom's result for the same history. */
   readonly result: EdnMap;
 }
 
@@ -29,11 +29,11 @@ const NODES = { nodes: ["n0", "n1"], concurrency: 2 };
 
 function casesIn(source: Uint8Array): Map<string, Case> {
   const cases = [...readAllEdn(Buffer.from(source).toString())].map((form): [string, Case] => {
-    if (!(form instanceof EdnMap)) throw new Error("A case is a map");
+    if (!(form instanceof EdnMap)) throw new Error("Expected each case to be a map");
     const name = String(form.get("name"));
     const operations = (itemsOf(form.get("history") ?? null) ?? []).map(toOperation);
     const result = form.mapAt("result");
-    if (result === undefined) throw new Error("A case has a result");
+    if (result === undefined) throw new Error(`Case ${name} has no :result`);
     return [name, { name, verdict: checked("kafka", operations, NODES), result }];
   });
   return new Map(cases);
@@ -42,10 +42,10 @@ function casesIn(source: Uint8Array): Map<string, Case> {
 const RUNS = casesIn(Bun.zstdDecompressSync(await Bun.file(`${RECORDED}/runs.edn.zst`).bytes()));
 const HANDMADE = casesIn(await Bun.file(`${RECORDED}/handmade.edn`).bytes());
 
-/** Where Jepsen's checker throws. */
+/** True if Jepsen's checker threw on this history. */
 const isBroken = ({ result }: Case): boolean => result.get("error") !== undefined;
 
-/** The results of small histories lack some fields, and their operations have no tag. */
+/** Strips the fields and tags that the recorded results of the small histories lack. */
 function plain({ entries }: EdnMap): Edn {
   const others = new Set<Edn>([Keyword.of("worst-realtime-lag"), Keyword.of("info-txn-causes")]);
   return withoutTags(new EdnMap(entries.filter(([key]) => !others.has(key))));
@@ -61,7 +61,7 @@ function withoutTags(form: Edn): Edn {
 
 function verdictOf(name: string): WorkloadVerdict {
   const found = HANDMADE.get(name) ?? RUNS.get(name);
-  if (found === undefined) throw new Error(`No case ${name}`);
+  if (found === undefined) throw new Error(`Unknown case ${name}`);
   return found.verdict;
 }
 
@@ -69,36 +69,36 @@ function sentencesOf(name: string): string[] {
   return reasonsOf(verdictOf(name));
 }
 
-describe("the verdict on kafka, as Maelstrom's", () => {
+describe("agreement with Maelstrom's kafka checker", () => {
   const judged = [...RUNS.values()].filter((run) => !isBroken(run));
 
-  test.each(judged)("$name: the same validity, lag and causes of doubt", ({ verdict, result }) => {
+  test.each(judged)("$name: same validity, lag and :info causes", ({ verdict, result }) => {
     for (const key of ["valid?", "info-txn-causes", "worst-realtime-lag"]) {
       const [ours, theirs] = [resultOf(verdict).get(key), result.get(key)];
       expect([key, keyOf(ours ?? null)]).toEqual([key, keyOf(theirs ?? null)]);
     }
   });
 
-  test("there are thirteen such runs", () => expect(judged.length).toBe(13));
+  test("covers 13 recorded runs", () => expect(judged.length).toBe(13));
 
-  const small = [...HANDMADE.values()].filter((one) => !isBroken(one));
+  const small = [...HANDMADE.values()].filter((testCase) => !isBroken(testCase));
   test.each(small)("$name", ({ verdict, result }) => {
     expect(isEqual(plain(resultOf(verdict)), plain(result))).toBe(true);
     expect(lagIn(resultOf(verdict), 1e9)).toEqual(lagIn(result, 1));
   });
 
-  test("there are 21 small histories", () => expect(small.length).toBe(21));
+  test("covers 21 small histories", () => expect(small.length).toBe(21));
 });
 
-describe("the verdict on kafka, where Maelstrom's checker breaks", () => {
-  test("a message that nobody sent is an anomaly of its own", () => {
+describe("histories that crash Maelstrom's checker", () => {
+  test("a message that was never sent is reported as a phantom", () => {
     expect(sentencesOf("unknown-message")).toEqual([
-      'Process 0 on n0 at 0.004 s polled message 7 of key "1", which nobody ever sent.',
+      'Process 0 on n0 at 0.004 s polled message 7 of key "1", which was never sent.',
     ]);
     const { validity, breaks } = verdictOf("unknown-message");
     expect([validity, breaks]).toEqual([
       false,
-      "its checker breaks where a poll shows a message that nobody sent",
+      "its checker crashes when a poll returns a message that was never sent",
     ]);
     expect(typesOf(verdictOf("ka-clair"))).toEqual([
       "G1c-realtime",
@@ -108,7 +108,7 @@ describe("the verdict on kafka, where Maelstrom's checker breaks", () => {
     ]);
   });
 
-  test("a key of empty lists only is no anomaly", () => {
+  test("a key whose polls were all empty is valid", () => {
     const { validity, proof, breaks } = checked(
       "kafka",
       historyOf(`
@@ -122,13 +122,13 @@ describe("the verdict on kafka, where Maelstrom's checker breaks", () => {
     );
     expect([validity, proof, breaks]).toEqual([
       true,
-      "polls showed all that was sent, 1 message, in order",
-      'its checker breaks where polls showed no message of a key from offset 0 on, here of "2"',
+      "every acknowledged message was polled, in order (1 sent)",
+      'its checker crashes when a key is polled but has no message at offset 0 or above (key "2")',
     ]);
     expect(typesOf(verdictOf("ka-shift"))).toEqual(["int-poll-skip", "nonmonotonic-send"]);
   });
 
-  test("a message below offset 0 was seen by whoever polled it", () => {
+  test("a message polled at a negative offset counts as seen", () => {
     const history = historyOf(`
       0 invoke send [[:send "0" 1]]
       0 info send [[:send "0" 1]]
@@ -137,12 +137,12 @@ describe("the verdict on kafka, where Maelstrom's checker breaks", () => {
     const { validity, breaks } = checked("kafka", history);
     expect([validity, breaks]).toEqual([
       true,
-      'its checker breaks where polls showed no message of a key from offset 0 on, here of "0"',
+      'its checker crashes when a key is polled but has no message at offset 0 or above (key "0")',
     ]);
   });
 });
 
-test("Maelstrom 0.2.3 assigns all keys as numbers at the end, though they are strings", () => {
+test("accepts the numeric keys of Maelstrom 0.2.3's final assign", () => {
   const history = historyOf(`
     0 does assign ["0"]
     0 does send [[:send "0" [0 1]]]
@@ -152,19 +152,19 @@ test("Maelstrom 0.2.3 assigns all keys as numbers at the end, though they are st
   expect(checked("kafka", history).validity).toBe(true);
 });
 
-describe("anomalies of a log in sentences", () => {
+describe("anomaly descriptions", () => {
   test.each<[string, string[]]>([
     [
       "duplicate",
       [
-        'Message 1 of key "1" is there more than once: at offset 0 (sent by process 0 on n0 at ' +
+        'Message 1 of key "1" is duplicated: at offset 0 (sent by process 0 on n0 at ' +
           "0.002 s) and at offset 1 (polled by process 0 on n0 at 0.006 s).",
       ],
     ],
     [
       "inconsistent-offsets",
       [
-        'Offset 0 of key "1" holds different messages: 1 (sent by process 0 on n0 at 0.002 s) and ' +
+        'Offset 0 of key "1" holds conflicting messages: 1 (sent by process 0 on n0 at 0.002 s) and ' +
           "2 (sent by process 1 on n1 at 0.004 s).",
       ],
     ],
@@ -172,7 +172,7 @@ describe("anomalies of a log in sentences", () => {
       "lost-write",
       [
         'Message 2 of key "1" was lost: process 0 on n0 at 0.004 s sent it and got offset 1, and ' +
-          "process 0 on n0 at 0.008 s polled as far as offset 2, but no poll ever showed it.",
+          "process 0 on n0 at 0.008 s polled up to offset 2, but no poll returned it.",
       ],
     ],
     [
@@ -185,27 +185,27 @@ describe("anomalies of a log in sentences", () => {
     [
       "nonmonotonic-poll-after-seek",
       [
-        'Process 0 on n0 at 0.006 s polled message 2 of key "1" at offset 1, and next, at ' +
-          "0.010 s, message 1 at offset 0: offsets must grow.",
+        'Process 0 on n0 at 0.006 s polled message 2 of key "1" at offset 1 and then, at ' +
+          "0.010 s, message 1 at offset 0: offsets must increase.",
       ],
     ],
     [
       "nonmonotonic-send",
       [
-        'Process 0 on n0 at 0.002 s sent message 1 of key "1" at offset 1, and next, at ' +
-          "0.004 s, message 2 at offset 0: offsets must grow.",
+        'Process 0 on n0 at 0.002 s sent message 1 of key "1" at offset 1 and then, at ' +
+          "0.004 s, message 2 at offset 0: offsets must increase.",
       ],
     ],
     [
       "poll-before-send-then-more",
       [
-        'Process 0 on n0 at 0.002 s polled message 1 of key "1" before it was sent: the poll ended ' +
-          "at 0.003 s, and the send by process 1 on n1 at 0.004 s began after that.",
+        'Process 0 on n0 at 0.002 s polled message 1 of key "1" before it was sent: the poll completed ' +
+          "at 0.003 s, and the send by process 1 on n1 at 0.004 s was invoked after that.",
       ],
     ],
   ])("%s", (name, sentences) => expect(sentencesOf(name)).toEqual(sentences));
 
-  test("one line for a node that gives senders another offset than polls", () => {
+  test("reports a constant shift between send and poll offsets once", () => {
     const sends = [1, 2, 3].map(
       (at) => `0 invoke send [[:send "k" ${at}]]\n0 ok send [[:send "k" [${at} ${at}]]]`,
     );
@@ -219,13 +219,13 @@ describe("anomalies of a log in sentences", () => {
       `),
     );
     expect(reasonsOf({ reasons })).toEqual([
-      "Polls show every message at an offset 1 lower than its send got. The first is message 1 of " +
+      "Polls return every message at an offset 1 lower than its send returned. The first is message 1 of " +
         'key "k": process 0 on n0 at 0.000 s sent it and got offset 1, and process 1 on n1 at ' +
         "0.008 s polled it at offset 0.",
     ]);
   });
 
-  test("that the last polls got no answer, where messages were not seen", () => {
+  test("attributes unseen messages to a final poll that timed out", () => {
     const { reasons } = checked(
       "kafka",
       historyOf(`
@@ -239,12 +239,12 @@ describe("anomalies of a log in sentences", () => {
       `),
     );
     expect(reasonsOf({ reasons })).toEqual([
-      "One of the last polls got no answer (the first by process 0 on n0 at 0.004 s), so what came " +
-        'late could not be seen: message 1 of key "k".',
+      "1 final poll did not succeed (the first by process 0 on n0 at 0.004 s), so late messages " +
+        'went unseen: message 1 of key "k".',
     ]);
   });
 
-  test("what two polls left out between them", () => {
+  test("names the messages skipped between two polls", () => {
     const { reasons } = checked(
       "kafka",
       historyOf(`
@@ -265,25 +265,25 @@ describe("anomalies of a log in sentences", () => {
       `),
     );
     expect(reasonsOf({ reasons })).toEqual([
-      'Process 1 on n1 at 0.006 s polled message 1 of key "1" at offset 0, and next, at 0.010 s, ' +
-        "message 3 at offset 5: message 2 left out.",
+      'Process 1 on n1 at 0.006 s polled message 1 of key "1" at offset 0 and then, at 0.010 s, ' +
+        "message 3 at offset 5: it skipped message 2.",
     ]);
   });
 
-  test("that nothing can be said", () => {
+  test("reports an empty dependency graph", () => {
     const { validity, reasons } = checked(
       "kafka",
       historyOf("0 invoke crash nil\n0 info crash nil"),
     );
     expect(validity).toBe(false);
     expect(reasonsOf({ reasons })).toEqual([
-      "No operation depends on another, so there is nothing to judge",
+      "No operation depends on another, so there is nothing to check",
     ]);
   });
 });
 
 describe("offsets", () => {
-  test("may be times in nanoseconds, beyond what a double holds", () => {
+  test("may be nanosecond timestamps beyond 2^53", () => {
     const start = 1_790_000_000_000_000_000n;
     const lines = Array.from({ length: 20 }, (_, place) => {
       const offset = start + BigInt(place);
@@ -295,7 +295,7 @@ describe("offsets", () => {
     expect([verdict.validity, lagIn(resultOf(verdict), 1e9)]).toEqual([true, [4e6, 0, 1, "1"]]);
   });
 
-  test("below 0 are in no log, as in Jepsen's", () => {
+  test("are ignored if negative, as in Jepsen", () => {
     const history = historyOf(`
       0 invoke send [[:send "1" 1]]
       0 ok send [[:send "1" [0 1]]]
@@ -307,13 +307,13 @@ describe("offsets", () => {
 
   test("must be integers", () => {
     expect(() => checked("kafka", historyOf('0 invoke send [[:send "1" [1.0 1]]]'))).toThrow(
-      "No operation of the workload kafka: {:index 0, :time 0, :type :invoke, :process 0, :f :send, " +
+      "Not a valid kafka operation: {:index 0, :time 0, :type :invoke, :process 0, :f :send, " +
         ':value [[:send "1" [1.0 1]]]}',
     );
   });
 });
 
-/** The worst lag: when it was seen, how long it was (in ns), by which process and in which key. */
+/** Extracts the worst lag as `[time, lag, process, key]`, with both times in nanoseconds. */
 function lagIn(result: EdnMap, nsAUnit: number): unknown[] {
   const lag = result.mapAt("worst-realtime-lag");
   const times = ["time", "lag"].map((name) => {
@@ -322,17 +322,17 @@ function lagIn(result: EdnMap, nsAUnit: number): unknown[] {
   return [...times, lag?.get("process"), lag?.get("key")];
 }
 
-describe("drawn logs", () => {
+describe("random histories", () => {
   const SEEDS = 25;
 
-  test("one that keeps its promises never has an anomaly", () => {
+  test("a correct log has no anomalies", () => {
     for (let seed = 0; seed < SEEDS; seed++) {
       const types = typesOf(checked("kafka", drawHistory(seed).history));
       expect([seed, ...types]).toEqual([seed]);
     }
   });
 
-  test.each(BUGS)("a planted %s is found", (bug) => {
+  test.each(BUGS)("an injected %s is detected", (bug) => {
     let planted = 0;
     for (let seed = 0; seed < SEEDS; seed++) {
       const { history, isPlanted } = drawHistory(seed, bug);

@@ -14,7 +14,7 @@ import {
 
 const ENDS = ["ok", "ok", "ok", "info", "fail"] as const;
 
-/** Sends and polls at random times; a poll shows any messages, sent before, meanwhile or later. */
+/** Generates randomly interleaved sends and polls. A poll may return any message, even a future one. */
 function drawOperations(random: Random): KafkaOperation[] {
   const count = 2 + random.below(14);
   const values = Array.from({ length: count }, (_, value) => value);
@@ -37,7 +37,7 @@ function drawOperations(random: Random): KafkaOperation[] {
   return parseKafkaOperations(callsIn(history));
 }
 
-/** The strongly connected components of more than one operation, by the whole graph. */
+/** The reference: non-trivial strongly connected components, from the full transitive closure. */
 function componentsOf(operations: readonly KafkaOperation[]): string[] {
   const nodes = operations.filter(isSendOrPoll);
   const reaches = nodes.map((left) =>
@@ -63,8 +63,8 @@ function textOf(operations: readonly KafkaOperation[]): string {
   return operations.map(({ completion }) => completion.index).join(" ");
 }
 
-describe("cycles of messages and time", () => {
-  test("are those that a search of the whole graph finds", () => {
+describe("findCycles", () => {
+  test("finds the same components as a brute-force search", () => {
     let found = 0;
     for (let seed = 0; seed < 1000; seed++) {
       const operations = drawOperations(new Random(seed, "cycles"));

@@ -29,8 +29,8 @@ function judgeKills(names: string, isDurable = false): Verdict {
   );
 }
 
-describe("what Maelstrom misses", () => {
-  test("a value that nobody had broadcast when it was read", () => {
+describe("checks that Maelstrom lacks", () => {
+  test("a value read before it was broadcast is a phantom", () => {
     const verdict = judgeBroadcast(`
       0 does read [1 7]
       0 does broadcast 1
@@ -40,7 +40,7 @@ describe("what Maelstrom misses", () => {
     expect(at(verdict, "workload", "valid?")).toBe("true");
   });
 
-  test("a thousand values that nobody had broadcast are listed, and all are counted", () => {
+  test("all phantoms and duplicates are counted, but only 1,000 are listed", () => {
     const phantoms = Array.from({ length: 1200 }, (_, value) => value).join(" ");
     const verdict = judgeBroadcast(`
       0 does broadcast 1
@@ -51,7 +51,7 @@ describe("what Maelstrom misses", () => {
     expect(at(verdict, "eddy", "duplicates")).toEndWith(" 999 2}");
   });
 
-  test("a value that a read shows more than once", () => {
+  test("a value that occurs twice in one read is a duplicate", () => {
     const verdict = judgeBroadcast(`
       0 does broadcast 1
       0 does read [1 1]
@@ -70,7 +70,7 @@ describe("what Maelstrom misses", () => {
     2 does read []
     1 does read [1]`;
 
-  test("a value that a node showed and then shows no more, to whichever worker", () => {
+  test("a value vanishes if a later read of the same node omits it, even via another worker", () => {
     const verdict = judgeBroadcast(vanishing, { nodes, concurrency: 4 });
     expect(at(verdict, "eddy", "vanished")).toBe(
       '({:element 1, :node "n0", :shown-at 3, :missing-at 5})',
@@ -78,14 +78,14 @@ describe("what Maelstrom misses", () => {
     expect([verdict.validity, verdict.values?.validity]).toEqual([false, true]);
   });
 
-  test("without the names of the nodes each worker is a node of its own", () => {
+  test("without node names, each worker counts as a separate node", () => {
     expect(at(judgeBroadcast(vanishing, { concurrency: 4 }), "eddy", "vanished")).toBe("()");
     expect(at(judgeBroadcast(vanishing, { concurrency: 2 }), "eddy", "vanished")).toBe(
       "({:element 1, :worker 0, :shown-at 3, :missing-at 5})",
     );
   });
 
-  test("a read that began before the value was shown may lack it", () => {
+  test("a concurrent read may omit the value", () => {
     const lines = `
       0 does broadcast 1
       2 invoke read nil
@@ -101,11 +101,11 @@ describe("what Maelstrom misses", () => {
     ['["n1"]', '({:element 1, :node "n0", :shown-at 3, :missing-at 9})'],
     ['#{"n0" "n1"}', "()"],
     [":one", "()"],
-  ])("a node forgets when it is killed, here %s", (victims, vanished) => {
+  ])("values do not count as vanished from killed nodes: %s", (victims, vanished) => {
     expect(at(judgeBroadcast(afterKill(victims), { nodes }), "eddy", "vanished")).toBe(vanished);
   });
 
-  test("a node that promised durability must not forget when it is killed", () => {
+  test("a durable node must keep its values across a kill", () => {
     const verdict = judgeBroadcast(afterKill('["n0" "n1"]'), { nodes, isDurable: true });
     expect(at(verdict, "eddy", "vanished")).toBe(
       '({:element 1, :node "n0", :shown-at 3, :missing-at 9} {:element 1, :node "n1", :shown-at 5, :missing-at 13})',
@@ -113,7 +113,7 @@ describe("what Maelstrom misses", () => {
     expect(verdict.validity).toBe(false);
   });
 
-  test("what a node shows after it was killed it must keep again", () => {
+  test("a restarted node must keep the values it returns after the restart", () => {
     const lines = `${afterKill('["n0" "n1"]')}
     0 does read []`;
     expect(at(judgeBroadcast(lines, { nodes }), "eddy", "vanished")).toBe(
@@ -121,7 +121,7 @@ describe("what Maelstrom misses", () => {
     );
   });
 
-  test("a read during which the node was killed says nothing about it", () => {
+  test("a read concurrent with a kill is not evidence that the node held a value", () => {
     const lines = `
       0 does broadcast 1
       0 invoke read nil
@@ -134,7 +134,7 @@ describe("what Maelstrom misses", () => {
     expect(at(judgeBroadcast(lines, { nodes }), "eddy", "vanished")).toBe("()");
   });
 
-  test("what was lost with its node is listed apart and excused, unless durability was promised", () => {
+  test("values lost with a killed node are listed separately, and excused unless nodes are durable", () => {
     const verdict = judgeKills('"n1" :killed');
     expect(at(verdict, "workload", "lost")).toBe("(2)");
     expect(at(verdict, "eddy", "lost-with-node")).toBe("(1)");
@@ -149,7 +149,7 @@ describe("what Maelstrom misses", () => {
   });
 });
 
-/** Both nodes make their last reads at once; what they show is given. */
+/** A history that ends with two concurrent final reads, which return `first` and `second`. */
 function endingWith(first: string, second: string): string {
   return `
     0 does broadcast 7
@@ -161,7 +161,7 @@ function endingWith(first: string, second: string): string {
 
 const NODES = { nodes: ["n1", "n2"], concurrency: 2 };
 
-/** What is said of nodes by their last reads, after the broadcast of 7 and 8. */
+/** Broadcasts 7 and 8, makes one final read per node, and returns the summary's caveats. */
 function doubtsOf(
   reads: readonly string[],
   options: Partial<JudgeOptions> = {},
@@ -178,19 +178,19 @@ function doubtsOf(
 
 const NO_MESSAGES = { sent: 0, received: 0, messages: 0 };
 
-test("values that came back as strings are told as that, not as lost and made up", () => {
+test("numbers that come back as strings are reported as such, not as lost and phantom", () => {
   const verdict = judgeBroadcast(`
     0 does broadcast 7
     0 does broadcast 8
     0 invoke read nil | :final? true
     0 ok read ["7" "8"] | :final? true`);
   expect(reasonsOf(summaryOf(verdict))).toEqual([
-    'reads show "7", a string; the client sent the number 7, and so with 1 more',
+    'reads returned the string "7", but the client sent the number 7 (and likewise for 1 more value)',
   ]);
 });
 
-describe("a value that one of the last reads lacks", () => {
-  test("passes as stable in Maelstrom if another that shows it began later, but is named", () => {
+describe("a value missing from a final read", () => {
+  test("is reported even if Maelstrom counts it as stable", () => {
     const verdict = judgeBroadcast(endingWith("[]", "[7]"), NODES);
     expect(verdict.validity).toBe(true);
     expect(at(verdict, "eddy", "missing-at-end")).toBe('{"n1" 1}');
@@ -202,31 +202,31 @@ describe("a value that one of the last reads lacks", () => {
     ]);
   });
 
-  test("is named with the node that lacks it where it is lost, too", () => {
+  test("is attributed to a node when it is also lost", () => {
     const verdict = judgeBroadcast(endingWith("[7]", "[]"), NODES);
     expect(verdict.validity).toBe(false);
     expect(summaryOf(verdict).doubts).toEqual(["at the end n2 lacks 7"]);
   });
 
-  test("is one line with all nodes that lack the same", () => {
+  test("is reported once for all nodes that miss the same values", () => {
     expect(doubtsOf(["[]", "[7]", "[7]"])).toEqual(["at the end n0 lacks 7–8; n1, n2 lack 8"]);
     expect(doubtsOf(Array(6).fill("[7]"))).toEqual(["at the end 6 nodes lack 8"]);
   });
 
-  test("is explained by nodes that never sent a message", () => {
+  test("is explained by the absence of server messages, if there were none", () => {
     const net = { all: NO_MESSAGES, clients: NO_MESSAGES, servers: NO_MESSAGES };
     expect(doubtsOf(["[]", "[7 8]"], { net })).toEqual([
       "no node sent another a message, so each has only what clients gave it",
     ]);
   });
 
-  test("is not searched for in a history that marks no last reads", () => {
+  test("is not reported if the history does not mark its final reads", () => {
     const verdict = judgeBroadcast(endingWith("[]", "[7]").replaceAll("| :final? true", ""), NODES);
     expect(at(verdict, "eddy", "missing-at-end")).toBe("nil");
   });
 });
 
-test("a read during which its node was killed accuses nobody", () => {
+test("a read concurrent with a kill is not evidence that a value vanished", () => {
   const verdict = judgeBroadcast(
     `
       0 does broadcast 1

@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { type JudgeOptions } from "../../../../src/tester/verdict/verdict.ts";
 import { at, judgeBroadcast } from "../../verdict/histories.ts";
 
-describe("the time from a heal until all nodes hold what was known before it", () => {
+describe("convergence time after a heal", () => {
   const nodes = ["n0", "n1"];
   const partition = `
     @0 0 invoke broadcast 1
@@ -16,7 +16,7 @@ describe("the time from a heal until all nodes hold what was known before it", (
   const heals = (lines: string, options: Partial<JudgeOptions> = { nodes }): string =>
     at(judgeBroadcast(partition + lines, options), "eddy", "heals");
 
-  test("lies between the last read with a lack and the first without one, on the slowest node", () => {
+  test("is bounded by the last stale read and the slowest node's first complete read", () => {
     const lines = `
       @20 0 invoke read nil
       @21 0 ok read [1]
@@ -31,13 +31,13 @@ describe("the time from a heal until all nodes hold what was known before it", (
     );
   });
 
-  test("has no upper end if a node never shows everything, or is never read", () => {
+  test("has no upper bound if a node never converges or is never read", () => {
     const never = "({:index 5, :time 11000000, :known-count 1, :at-least-ms 9, :at-most-ms nil})";
     expect(heals("\n @20 1 invoke read nil\n @21 1 ok read [2]")).toBe(never);
     expect(heals("\n @20 0 invoke read nil\n @21 0 ok read [1]")).toBe(never.replace("9", "0"));
   });
 
-  test("starts anew for a node that was killed before the heal", () => {
+  test("ignores the reads of an incarnation that was killed before the heal", () => {
     const killed = `
       @0 1 invoke broadcast 1
       @1 1 ok broadcast 1
@@ -58,7 +58,7 @@ describe("the time from a heal until all nodes hold what was known before it", (
     );
   });
 
-  test("does not wait for what was lost with a node", () => {
+  test("ignores values that were lost with a killed node", () => {
     const lines = `
       @14 n info kill ["n0"]
       @15 n info kill {"n0" :killed}
@@ -74,7 +74,7 @@ describe("the time from a heal until all nodes hold what was known before it", (
   test.each([
     ["eddy's", "{}"],
     ["Jepsen's", '{"n0" #{} "n1" #{} "n2" #{}}'],
-  ])("is not asked of a heal without a fault, or after %s that cut nobody", (_, cuts) => {
+  ])("is not measured without a fault, or after an empty partition in %s format", (_, cuts) => {
     const unneeded = `
       @14 n info stop-partition nil
       @14 n info stop-partition :network-healed

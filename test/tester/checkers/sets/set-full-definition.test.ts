@@ -5,7 +5,7 @@ import { at, readHistory } from "../../verdict/histories.ts";
 
 import fc from "../../../support/properties.ts";
 
-/** Set-full for one value from its definition, by searching the whole history for each answer. */
+/** A naive reference implementation of set-full for one value, which rescans the whole history. */
 function outcomeByDefinition(value: number, history: readonly Operation[]): string {
   const attempt = history.findLastIndex(
     ({ type, f, value: sent }) => type === "invoke" && f === "broadcast" && sent === value,
@@ -64,7 +64,7 @@ const step: fc.Arbitrary<Step> = fc.record({
   afterNs: fc.oneof(fc.constantFrom(0, 999_999, 1_000_000), fc.nat(3_000_000)),
 });
 
-/** Each step begins an operation if its worker is free, else ends the one that it is busy with. */
+/** Each step invokes an operation if its worker is idle, and otherwise completes the pending one. */
 function historyOfSteps(steps: readonly Step[]): readonly Operation[] {
   const processes = Array.from({ length: WORKER_COUNT }, (_, worker) => worker);
   const busy = new Map<number, { f: string; value: string }>();
@@ -108,7 +108,7 @@ function quantilesOf(outcomes: readonly string[]): string {
   return `{${points.join(", ")}}`;
 }
 
-/** The keys of `:workload`, as EDN text. */
+/** The expected entries of `:workload`, as EDN text. */
 function workloadByDefinition(history: readonly Operation[]): Record<string, string> {
   const outcomes = new Map(
     attemptedIn(history).map((value) => [value, outcomeByDefinition(value, history)] as const),
@@ -134,7 +134,7 @@ function workloadByDefinition(history: readonly Operation[]): Record<string, str
   };
 }
 
-test("set-full agrees with its definition, searched anew for each value", () => {
+test("set-full agrees with a naive reference implementation", () => {
   const verdicts = new Set<string>();
   fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {

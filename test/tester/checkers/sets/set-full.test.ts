@@ -9,7 +9,7 @@ function outcomesOf(lines: string): Record<string, string> {
   return Object.fromEntries(keys.map((key) => [key, at(verdict, "workload", key)]));
 }
 
-/** What is stale if a value known after 10 ms was missed by a read that began at this time. */
+/** Returns `:stale` for a value known at 10 ms and omitted by a read invoked at `missedMs`. */
 function staleAfter(missedMs: number): string | undefined {
   return outcomesOf(`
     @0 0 invoke broadcast 5
@@ -21,7 +21,7 @@ function staleAfter(missedMs: number): string | undefined {
 }
 
 describe("set-full", () => {
-  test("of nothing is unknown, and has neither latencies nor anything else", () => {
+  test("an empty history is unknown and has no latencies", () => {
     expect(writeEdn(resultsOf(judgeBroadcast("")).get("workload") ?? null)).toBe(
       "{:worst-stale (), :duplicated-count 0, :valid? :unknown, :lost-count 0, :lost (), " +
         ":stable-count 0, :stale-count 0, :stale (), :never-read-count 0, :attempt-count 0, " +
@@ -29,7 +29,7 @@ describe("set-full", () => {
     );
   });
 
-  test("a value is stable if a read that began after the last one without it shows it", () => {
+  test("a value is stable if a read returns it after the last read that omits it", () => {
     const verdict = judgeBroadcast(`
       @0 0 invoke broadcast 5
       @10 0 ok broadcast 5
@@ -49,7 +49,7 @@ describe("set-full", () => {
     );
   });
 
-  test("what counts is where a read began: one that ends last may show less", () => {
+  test("reads are ordered by invocation, not by completion", () => {
     const outcome = outcomesOf(`
       0 does broadcast 5
       1 invoke read nil
@@ -58,7 +58,7 @@ describe("set-full", () => {
     expect(outcome).toMatchObject({ "valid?": "true", "stable-count": "1" });
   });
 
-  test("a known value that the last read lacks is lost, by the time since it was last seen", () => {
+  test("a known value absent from the last read is lost, with its latency up to the last sighting", () => {
     const verdict = judgeBroadcast(`
       @0 0 invoke broadcast 5
       @10 0 ok broadcast 5
@@ -74,7 +74,7 @@ describe("set-full", () => {
     expect(at(verdict, "workload", "stable-latencies")).toBe("nil");
   });
 
-  test("a read that began before the value was known may lack it", () => {
+  test("a read invoked before the value was known may omit it", () => {
     const outcome = outcomesOf(`
       0 invoke broadcast 5
       1 invoke read nil
@@ -83,7 +83,7 @@ describe("set-full", () => {
     expect(outcome).toMatchObject({ "valid?": ":unknown", lost: "()", "never-read": "(5)" });
   });
 
-  test("a read of nil is a read of nothing, as a null for messages leaves it in a history", () => {
+  test("a read of nil, as recorded for `messages: null`, counts as empty", () => {
     const [empty, none] = ["[]", "nil"].map((value) =>
       outcomesOf(`
         0 does broadcast 5
@@ -92,7 +92,7 @@ describe("set-full", () => {
     expect(none).toEqual({ ...empty, lost: "(5)" });
   });
 
-  test("reads that time out or fail say nothing, whatever they hold", () => {
+  test("failed and indeterminate reads are ignored", () => {
     const outcome = outcomesOf(`
       0 does broadcast 5
       0 does read [5]
@@ -103,7 +103,7 @@ describe("set-full", () => {
     expect(outcome).toMatchObject({ "valid?": "true", "stable-count": "1", lost: "()" });
   });
 
-  test("a broadcast that is still outstanding at the end counts as attempted", () => {
+  test("a broadcast that never completes counts as attempted", () => {
     const verdict = judgeBroadcast("0 invoke broadcast 5");
     expect(at(verdict, "workload", "attempt-count")).toBe("1");
     expect(at(verdict, "workload", "never-read")).toBe("(5)");
@@ -111,7 +111,7 @@ describe("set-full", () => {
     expect(at(verdict, "availability", "ok-fraction")).toBe("1");
   });
 
-  test("values of any kind are told apart and sorted", () => {
+  test("values of different types are distinct and sorted", () => {
     const values = ['"b"', '"a"', "10", "9", "1.0", "1", "nil", '{:a [1 "x"]}', "[2]", "true"];
     const lines = values.map(
       (value, index) => `${index} invoke broadcast ${value}\n ${index} ok broadcast ${value}`,
@@ -122,13 +122,13 @@ describe("set-full", () => {
     expect(lost["lost"]).toBe('(nil true 1 9 10 "a" "b" [2])');
   });
 
-  test("a stale value is one that was missed for a whole millisecond", () => {
-    // It was stable one nanosecond after the read began.
+  test("a value is stale only if its stable latency reaches 1 ms", () => {
+    // The value becomes stable 1 ns after the stale read is invoked.
     expect(staleAfter(10.999_998)).toBe("()");
     expect(staleAfter(10.999_999)).toBe("(5)");
   });
 
-  test("the worst stale values come first, of equal ones the larger, eight at most", () => {
+  test(":worst-stale lists the 8 slowest values, breaking ties by the larger value", () => {
     const lines = [
       ...Array.from(
         { length: 12 },
@@ -150,7 +150,7 @@ describe("set-full", () => {
     expect(quantiles).toBe("{0 88, 0.5 89, 0.95 90, 0.99 90, 1 90}");
   });
 
-  test("the operations of the nemesis are none of a client's, whatever they are called", () => {
+  test("nemesis operations are ignored, even if they are named like client operations", () => {
     const outcome = outcomesOf(`
       n info broadcast 7
       0 does broadcast 5
@@ -159,9 +159,9 @@ describe("set-full", () => {
     expect(outcome).toMatchObject({ "valid?": "true", "stable-count": "1", "never-read": "()" });
   });
 
-  test("a read that is ok without a list is refused", () => {
+  test("an :ok read whose value is not a list is rejected", () => {
     expect(() => judgeBroadcast("0 invoke read nil\n 0 ok read 5")).toThrow(
-      "its value is no list: 5",
+      "its value is not a list: 5",
     );
   });
 });

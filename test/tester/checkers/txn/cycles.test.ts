@@ -17,15 +17,15 @@ function graphOf(size: number, all: readonly Edge[]): Graph {
   return graph;
 }
 
-/** The cycles as `type: node reason node reason …`. */
+/** Formats each witness as `type: node edge node edge …`. */
 function textsOf(size: number, edges: readonly Edge[]): string[] {
   return findWitnesses(graphOf(size, edges)).map(({ type, steps }) => {
-    return `${type}: ${steps.map(({ source, edgeType: reason }) => `${source} ${reason}`).join(" ")}`;
+    return `${type}: ${steps.map(({ source, edgeType }) => `${source} ${edgeType}`).join(" ")}`;
   });
 }
 
-describe("cycles of a graph", () => {
-  test("are told by the reasons of their edges", () => {
+describe("findWitnesses", () => {
+  test("classifies cycles by their edge types", () => {
     const types = [
       ["ww", "ww"],
       ["ww", "wr"],
@@ -52,7 +52,7 @@ describe("cycles of a graph", () => {
     ]);
   });
 
-  test("are the shortest of their component, and only of the weakest model that falls", () => {
+  test("reports a shortest cycle per component, for the weakest violated model only", () => {
     const edges: readonly Edge[] = [
       [0, 1, "ww"],
       [1, 2, "ww"],
@@ -65,7 +65,7 @@ describe("cycles of a graph", () => {
     expect(textsOf(5, edges)).toEqual(["G0: 1 ww 2 ww", "G2-item: 3 rw 4 rw"]);
   });
 
-  test("pass over what real time orders by itself", () => {
+  test("collapses consecutive real-time edges", () => {
     const edges: readonly Edge[] = [
       [0, 1, "rw"],
       [1, 2, "realtime"],
@@ -76,10 +76,10 @@ describe("cycles of a graph", () => {
   });
 });
 
-describe("on drawn graphs", () => {
+describe("random graphs", () => {
   const seeds = Array.from({ length: 300 }, (_, seed) => seed);
 
-  test("components are the nodes that reach each other and themselves", () => {
+  test("strongly connected components match mutual reachability", () => {
     for (const seed of seeds) {
       const random = new Random(seed, "components");
       const size = 2 + random.below(8);
@@ -97,7 +97,7 @@ describe("on drawn graphs", () => {
     }
   });
 
-  test("the cycles that are told rule out all models that any cycle rules out", () => {
+  test("the witnesses rule out the same models as the set of all cycles", () => {
     for (const seed of seeds) {
       const random = new Random(seed, "cycles");
       const size = 2 + random.below(5);
@@ -112,7 +112,7 @@ describe("on drawn graphs", () => {
   });
 });
 
-/** At most one from a node to another; real time only leads on. */
+/** Generates at most one edge per ordered pair of nodes. Real-time edges only point forwards. */
 function drawEdges(random: Random, size: number, reasons: readonly EdgeType[]): Edge[] {
   const edges = new Map<string, Edge>();
   for (let left = random.below(2 * size + 1); left > 0; left--) {
@@ -139,7 +139,7 @@ function reachOf(size: number, edges: readonly Edge[]): Set<number>[] {
   });
 }
 
-/** The types of all cycles that pass no node twice. */
+/** Enumerates all simple cycles and returns their types. */
 function typesOfAll(size: number, edges: readonly Edge[]): Set<string> {
   const types = new Set<string>();
   const walk = (nodes: readonly number[], reasons: readonly EdgeType[]): void => {

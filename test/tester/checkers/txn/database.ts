@@ -1,14 +1,14 @@
 /**
- * A small database of each isolation level, and the history of random transactions on it. A write
- * locks its key until the transaction ends; who finds a lock fails. What differs is what a read sees:
+ * A toy database that runs random transactions at a given isolation level and records the history.
+ * A write locks its key until the transaction ends, and a conflicting writer aborts. The levels
+ * differ in what a read sees:
  *
- * - read uncommitted: all writes, also those that are undone later;
- * - read committed: the last committed ones;
- * - snapshot isolation: those committed when the transaction began, and a commit fails if another one
- *   has written the same key since;
- * - serializable: the whole transaction happens at one moment between its call and its answer.
+ * - read uncommitted: all writes, including those that are rolled back later;
+ * - read committed: the latest committed writes;
+ * - snapshot isolation: the writes committed before the transaction began (first committer wins);
+ * - strict serializable: the transaction runs atomically between its invocation and completion.
  *
- * Everywhere a transaction sees its own writes.
+ * At every level, a transaction sees its own writes.
  */
 
 import { Keyword, type Edn } from "../../../../src/tester/history/edn.ts";
@@ -30,7 +30,7 @@ export interface Drawing {
   readonly transactionCount: number;
   readonly processCount: number;
   readonly keyCount: number;
-  /** Whether answers get lost. */
+  /** If true, some replies are lost, which makes their transactions indeterminate. */
   readonly mayLose: boolean;
 }
 
@@ -50,7 +50,7 @@ export function drawHistory(random: Random, drawing: Drawing): Operation[] {
 class Database {
   readonly #random: Random;
   readonly #drawing: Drawing;
-  /** All committed writes of each key, in their order. */
+  /** The committed writes of each key, in commit order. */
   readonly #committed = new Map<number, readonly number[]>();
   readonly #locks = new Map<number, Running>();
   readonly #written = new Map<number, number>();
@@ -154,8 +154,9 @@ class Database {
   }
 
   /**
-   * Whether the answer came. That of a failure does where others may have seen its writes: what is
-   * seen and not known to have failed counts as committed, and then the rest seems wrong.
+   * Records the completion, and returns false if the reply was lost. A failure is always reported if
+   * others may have read its writes: an observed indeterminate write counts as committed, which would
+   * make the rest of the history look anomalous.
    */
   #answer({ process, steps, results, fate }: Running): boolean {
     const { level, mayLose } = this.#drawing;

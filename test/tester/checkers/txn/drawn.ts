@@ -1,6 +1,6 @@
 /**
- * Properties of the checkers on drawn histories: they forbid a level nothing that it allows, they
- * agree with a search of all orders on small histories, and they find what is planted.
+ * Properties of the transaction checkers on random histories: they report no false positives at any
+ * isolation level, agree with a brute-force search on small histories, and detect injected anomalies.
  */
 
 import {
@@ -35,12 +35,12 @@ function judge(
   return checked(workload, operations, { consistencyModels: parseModels(model) });
 }
 
-/** Whether anything forbidden is told; that there is nothing to judge is not. */
+/** Returns true if the verdict reports an anomaly other than an empty graph. */
 function isRefuted(verdict: WorkloadVerdict): boolean {
   return typesOf(verdict).some((type) => type !== "empty-transaction-graph");
 }
 
-/** What is wrong with the verdicts of that seed, empty if nothing is. */
+/** Checks all three properties for one seed, and describes each failure. */
 export function failuresOf(seed: number): string[] {
   return [...levelFailures(seed), ...orderFailures(seed), ...plantFailures(seed)];
 }
@@ -56,14 +56,16 @@ export function levelFailures(seed: number): string[] {
   return allowed.flatMap((weaker) => {
     const verdict = judge(operations, write, MODELS[weaker]);
     const types = typesOf(verdict).join(", ");
-    return isRefuted(verdict) ? [`${write} on ${level} is told to break ${weaker}: ${types}`] : [];
+    return isRefuted(verdict)
+      ? [`${write} at ${level} was reported to violate ${weaker}: ${types}`]
+      : [];
   });
 }
 
 /**
- * With a last read of all lists, the order of their versions is known, and a history is serializable
- * exactly if some order of its transactions explains it. Of registers less is known: there, no order
- * may explain what is refuted.
+ * A final read of every list reveals the full version order, so the checker must accept a history if
+ * and only if it has a serial order. Registers reveal less, so for them only soundness is required:
+ * a rejected history must have no serial order.
  */
 export function orderFailures(seed: number): string[] {
   const random = new Random(seed, "orders");
@@ -77,15 +79,15 @@ export function orderFailures(seed: number): string[] {
     const isPossible = someOrderExplains(operations, model === "strong-serializable");
     const isRight = isPossible ? !isRefuted(verdict) : write === "w" || isRefuted(verdict);
     const types = typesOf(verdict).join(", ");
-    const text = isPossible ? "is explained by an order" : "is explained by no order";
-    return isRight ? [] : [`${write} on ${level} ${text}, but not ${model} by [${types}]`];
+    const text = isPossible ? `is ${model}` : `is not ${model}`;
+    return isRight ? [] : [`${write} at ${level} ${text}, but the checker reported [${types}]`];
   });
 }
 
 function readOfAll(operations: readonly Operation[]): Operation[] {
   const state = new Map<number | string, Edn>();
   const keys = [0, 1];
-  // What committed stands in the order in which it committed: writes lock their keys to the end.
+  // Writers hold their locks until they finish, so completion order is commit order.
   for (const { type, value } of operations) if (type === "ok") apply(state, value);
   const read = (isKnown: boolean): Edn =>
     keys.map((key) => [Keyword.of("r"), key, isKnown ? (state.get(key) ?? null) : null]);
@@ -97,7 +99,7 @@ function readOfAll(operations: readonly Operation[]): Operation[] {
   ];
 }
 
-/** Runs a transaction, and tells whether it reads what it says. */
+/** Applies a transaction to `state`. Returns false if one of its reads does not match. */
 function apply(state: Map<number | string, Edn>, transaction: Edn): boolean {
   if (!isVector(transaction)) return false;
   return transaction.every((step) => {
@@ -111,7 +113,7 @@ function apply(state: Map<number | string, Edn>, transaction: Edn): boolean {
   });
 }
 
-/** Tries all orders of the committed transactions; `isStrict` keeps that of real time. */
+/** Tries every serial order of the committed transactions. `isStrict` enforces real-time order. */
 function someOrderExplains(operations: readonly Operation[], isStrict: boolean): boolean {
   const began = new Map<number | string, number>();
   const committed: { value: Edn; from: number; to: number }[] = [];
@@ -149,18 +151,18 @@ export function plantFailures(seed: number): string[] {
   const operations = planted.map((operation, index) => ({ ...operation, index }));
   const verdict = judge(operations, plant.write, plant.model);
   const types = typesOf(verdict);
-  // Transactions in between make the component of an order in time larger, and its name another one.
+  // Real-time edges pull other transactions into the component, which can change the anomaly's type.
   const isNamed = plant.type.endsWith("-realtime") || types.some((type) => type === plant.type);
   if (verdict.validity === false && isNamed) return [];
-  return [`${plant.write}: ${plant.type} was planted at ${place}, found was [${types.join(", ")}]`];
+  return [`${plant.write}: injected ${plant.type} at ${place}, but found [${types.join(", ")}]`];
 }
 
-/** Its operations, with processes and keys that the rest of the history doesn't have. */
+/** Parses a fixture's operations, using process numbers that the random history does not. */
 function operationsOf({ lines }: Plant): Operation[] {
   return lines.map((line) => {
     const [, process = "", type = "", value = ""] = /^(\d) (\w+) (.*)$/.exec(line) ?? [];
     const known = (["invoke", "ok", "fail", "info"] as const).find((other) => other === type);
-    if (known === undefined) throw new Error(`No operation: ${line}`);
+    if (known === undefined) throw new Error(`Malformed fixture line: ${line}`);
     const operation = { timeNs: 0, type: known, process: 1000 + Number(process), f: "txn" };
     return { ...operation, index: 0, value: readEdn(value) };
   });

@@ -1,6 +1,6 @@
 /**
- * The verdicts of Elle, which Maelstrom asks: on the runs that it recorded, under two models each, and
- * on small histories. `make soak` judges the runs under every model.
+ * Compares eddy's verdicts with those of Elle, Maelstrom's transaction checker: on recorded runs,
+ * under two models each, and on small histories. `make soak` checks the runs under every model.
  */
 
 import { describe, expect, test } from "bun:test";
@@ -9,8 +9,8 @@ import { isBroken, validitiesOf, WORKLOADS } from "./elle.ts";
 import { recordedRuns, smallHistories } from "./recorded.ts";
 
 describe.each(WORKLOADS)("%s", (workload) => {
-  test("recorded runs are valid for eddy where they are for Elle", async () => {
-    // Under the strongest model, and for each run another one.
+  test("agrees with Elle on recorded runs", async () => {
+    // Check each run under the strongest model and one other, which differs from run to run.
     const { ours, elles } = validitiesOf(
       workload,
       await recordedRuns(workload),
@@ -20,14 +20,17 @@ describe.each(WORKLOADS)("%s", (workload) => {
     expect(ours).toEqual([...elles]);
   });
 
-  test.each(["handmade", "drawn"] as const)("and so are %s histories", async (origin) => {
-    const { ours, elles } = validitiesOf(workload, await smallHistories(workload, origin));
-    expect(elles.length).toBeGreaterThan(80);
-    expect(ours).toEqual([...elles]);
-  });
+  test.each(["handmade", "drawn"] as const)(
+    "agrees with Elle on the small %p histories",
+    async (origin) => {
+      const { ours, elles } = validitiesOf(workload, await smallHistories(workload, origin));
+      expect(elles.length).toBeGreaterThan(80);
+      expect(ours).toEqual([...elles]);
+    },
+  );
 });
 
-test("where Elle breaks at an element that nobody appended, it is named", async () => {
+test("reports a garbage read where Elle crashes", async () => {
   const cases = [
     ...(await recordedRuns("txn-list-append")),
     ...(await smallHistories("txn-list-append", "handmade")),
@@ -39,14 +42,14 @@ test("where Elle breaks at an element that nobody appended, it is named", async 
   });
   expect(types).toEqual([
     ["la-garbage", ["garbage-read", "incompatible-order"]],
-    // The append never completed, so it may have happened.
+    // The append never completed, so it may have taken effect.
     ["unfinished", []],
     ["unknown-element", ["empty-transaction-graph", "garbage-read"]],
   ]);
 });
 
-describe("an answer that does not repeat the operations asked for", () => {
-  test("can be a read that came back as an append, which wrote nothing", () => {
+describe("a reply that does not echo the requested operations", () => {
+  test("is only a caveat if it turns a read into an append that is never observed", () => {
     const history = historyOf(`
       0 invoke txn [[:r 8 nil]]
       0 ok txn [[:append 8 nil]]
@@ -58,13 +61,13 @@ describe("an answer that does not repeat the operations asked for", () => {
     expect([validity, doubts]).toEqual([
       true,
       [
-        "n0 answered txn wrongly (the first of 2 such answers): it must repeat the operations " +
-          'asked for. Asked: [["r",8,null]]. Answered: [["append",8,null]] (process 0, 0.000 to 0.001 s)',
+        "n0 sent a mismatched txn reply (the first of 2 such replies): it must echo the requested " +
+          'operations. Request: [["r",8,null]]. Reply: [["append",8,null]] (process 0, 0.000 to 0.001 s)',
       ],
     ]);
   });
 
-  test("may leave out a write that still followed another one", () => {
+  test("cannot hide an intermediate write by omitting the final one", () => {
     const history = historyOf(`
       0 invoke txn [[:w 1 1] [:w 1 2]]
       0 ok txn [[:w 1 1]]
@@ -73,11 +76,11 @@ describe("an answer that does not repeat the operations asked for", () => {
     const verdict = checked("txn-rw-register", history, { consistencyModels: ["read-committed"] });
     expect([verdict.validity, typesOf(verdict)]).toEqual([false, ["G1b"]]);
     const [first, second] = verdict.reasons;
-    expect(first?.text).toStartWith("n0 answered txn wrongly: it must repeat the operations");
+    expect(first?.text).toStartWith("n0 sent a mismatched txn reply: it must echo");
     expect([first?.calls?.length, second?.calls?.length]).toEqual([1, 2]);
   });
 
-  test("is taken at its word: the numbers of a list may come back as texts", () => {
+  test("is taken at face value if it turns numbers into strings", () => {
     const history = historyOf(`
       0 invoke txn [[:append 3 1]]
       0 ok txn [[:append 3 "1"]]
@@ -87,7 +90,7 @@ describe("an answer that does not repeat the operations asked for", () => {
     expect([validity, doubts?.length]).toEqual([true, 1]);
   });
 
-  test("may name what another one appended: both came after a read that lacks it", () => {
+  test("may claim another transaction's append, in which case both count as writers", () => {
     const history = historyOf(`
       0 does txn [[:append 2 1]]
       0 does txn [[:r 2 nil]]
@@ -96,7 +99,7 @@ describe("an answer that does not repeat the operations asked for", () => {
     expect(typesOf(checked("txn-list-append", history))).toEqual(["G-single-item-realtime"]);
   });
 
-  test("leaves nobody knowing who appended what was read: the verdict is unknown, as Elle's is", () => {
+  test("makes the verdict unknown, as in Elle, if it omits an append that is read later", () => {
     const history = historyOf(`
       0 invoke txn [[:append 1 1]]
       0 ok txn []
@@ -105,21 +108,21 @@ describe("an answer that does not repeat the operations asked for", () => {
     const { validity, unknown, doubts = [] } = checked("txn-list-append", history);
     expect([validity, unknown]).toEqual([
       "unknown",
-      "the answer to the append of 1 to key 1 does not repeat it, so nobody knows what was done",
+      "the reply omits the append of 1 to key 1, so the outcome of that append is unknown",
     ]);
     expect(doubts[0]).toStartWith(
-      "n0 answered txn wrongly: it must repeat the operations asked for",
+      "n0 sent a mismatched txn reply: it must echo the requested operations",
     );
   });
 });
 
-describe("reads of the same length", () => {
+describe("conflicting reads of equal length", () => {
   const HISTORY = `
     0 does txn [[:append 1 1]]
     0 does txn [[:append 1 2]]
     0 invoke txn [[:r 1 nil] [:r 1 nil]]`;
 
-  test("that contradict each other tell one order, not two that make a cycle", () => {
+  test("yield one version order rather than a cycle", () => {
     const history = historyOf(`${HISTORY}\n0 ok txn [[:r 1 [1 2]] [:r 1 [2 1]]]`);
     const [weak, strong] = ["read-uncommitted", "read-committed"].map((model) =>
       typesOf(checked("txn-list-append", history, { consistencyModels: [model] })),
@@ -127,7 +130,7 @@ describe("reads of the same length", () => {
     expect([weak, strong]).toEqual([[], ["incompatible-order"]]);
   });
 
-  test("may both show what nobody appended", () => {
+  test("are all checked for garbage", () => {
     const history = historyOf(`${HISTORY}\n0 ok txn [[:r 1 [3]] [:r 1 [1]]]`);
     const verdict = checked("txn-list-append", history, {
       consistencyModels: ["read-uncommitted"],
@@ -136,7 +139,7 @@ describe("reads of the same length", () => {
   });
 });
 
-test("a register that read what it writes later is in a cycle with whoever else read it", () => {
+test("a read of a transaction's own later write is a cycle only if another transaction read it too", () => {
   const own = "0 invoke txn [[:r 8 nil] [:w 8 13]]\n0 ok txn [[:r 8 13] [:w 8 13]]";
   const other = "1 invoke txn [[:r 8 nil]]\n1 ok txn [[:r 8 13]]";
   const types = [own, `${own}\n${other}`].map((lines) =>
@@ -145,7 +148,7 @@ test("a register that read what it writes later is in a cycle with whoever else 
   expect(types).toEqual([[], ["G1c"]]);
 });
 
-test("false passes for a missing value, as in Clojure", () => {
+test("false is treated like nil, following Clojure truthiness", () => {
   const history = historyOf(`
     0 invoke txn [[:r 1 nil] [:r 1 nil]]
     0 ok txn [[:r 1 false] [:r 1 1]]

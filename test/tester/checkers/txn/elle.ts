@@ -1,9 +1,10 @@
 /**
- * The runs that Maelstrom recorded, judged as Elle (0.2.2) judged them:
+ * Compares eddy's verdicts on Maelstrom's recorded runs with those of Elle 0.2.2. To check every run
+ * under every model:
  *
- *     bun test/tester/checkers/txn/elle.ts     every run under every model
+ *     bun test/tester/checkers/txn/elle.ts
  *
- * Exits with 1 if a verdict is another.
+ * Exits with status 1 if any verdict differs.
  */
 
 import { type EdnMap, writeEdn } from "../../../../src/tester/history/edn.ts";
@@ -13,14 +14,14 @@ import { recordedRuns, type Judged, type TransactionWorkload } from "./recorded.
 
 export const WORKLOADS = ["txn-list-append", "txn-rw-register"] as const;
 
-/** Elle's checker broke, at an element that nobody appended or at keys of several types. */
+/** True if Elle crashed, either on an element that was never appended or on keys of mixed types. */
 export function isBroken(verdict: EdnMap): boolean {
   return (verdict.get("error") ?? null) !== null;
 }
 
 /**
- * Where reads of the same length contradict each other, Elle takes one of them for the order of the versions,
- * whichever comes last in a hash set. Only a model that allows such reads shows it.
+ * When reads of equal length conflict, Elle takes its version order from whichever comes last in a
+ * hash set. That affects the verdict only under models that allow such reads, so skip those cases.
  */
 const BY_HASH_ORDER: ReadonlySet<string> = new Set([
   "lamid-312 strong-read-uncommitted",
@@ -28,7 +29,7 @@ const BY_HASH_ORDER: ReadonlySet<string> = new Set([
   "laodd-242 read-uncommitted",
 ]);
 
-/** `:valid?` of each history under the chosen ones of its models, as `name model valid?`. */
+/** Returns both checkers' `:valid?` for each history and selected model, as `name model valid?`. */
 export function validitiesOf(
   workload: TransactionWorkload,
   runs: readonly Judged[],
@@ -62,7 +63,7 @@ async function main(): Promise<void> {
     wrong.push(...ours.filter((text, place) => text !== elles[place]));
   }
   for (const text of wrong) console.log("FAIL", text);
-  console.log(`count: ${count} verdicts of Elle's`);
+  console.log(`count: ${count} Elle verdicts`);
   process.exit(wrong.length > 0 ? 1 : 0);
 }
 

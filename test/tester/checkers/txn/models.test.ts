@@ -6,27 +6,29 @@ import {
   parseModels,
 } from "../../../../src/tester/checkers/txn/models.ts";
 
-describe("names of models", () => {
-  test("are separated by commas, blanks or both, and have other names", () => {
+describe("parseModels", () => {
+  test("accepts commas, spaces and aliases", () => {
     const models = ["read-committed", "snapshot-isolation", "strong-serializable"];
     expect(parseModels("read-committed,snapshot-isolation , strict-serializable")).toEqual(models);
     expect(parseModels(":PL-2 PL-SI,PL-SS")).toEqual(models);
     expect(parseModels("conflict-serializable, PRAM")).toEqual(["serializable", "PRAM"]);
   });
 
-  test("that nobody knows are refused with the nearest ones", () => {
+  test("rejects an unknown name and suggests the closest matches", () => {
     expect(() => parseModels("serializable, snapshot-isolaton")).toThrow(
       new ModelError(
-        "Unknown consistency model snapshot-isolaton; the nearest are snapshot-isolation, " +
+        "Unknown consistency model snapshot-isolaton; the closest matches are snapshot-isolation, " +
           "strong-snapshot-isolation, parallel-snapshot-isolation",
       ),
     );
-    expect(() => parseModels(" , ")).toThrow(new ModelError("Name at least one consistency model"));
+    expect(() => parseModels(" , ")).toThrow(
+      new ModelError("Expected at least one consistency model"),
+    );
   });
 });
 
 describe("the weakest models that forbid an anomaly", () => {
-  // Table of maelstrom's verdicts on histories with one anomaly each.
+  // Taken from Maelstrom's verdicts on histories with one anomaly each.
   const WEAKEST = [
     ["G0", "read-uncommitted"],
     ["duplicate-elements", "read-uncommitted"],
@@ -58,7 +60,7 @@ describe("the weakest models that forbid an anomaly", () => {
     for (const model of models.split(" ")) expect(forbiddenBy([model])).toContain(type);
   });
 
-  test("leave the stronger ones for also-not", () => {
+  test("exclude the stronger models, which go in :also-not", () => {
     expect(modelBoundary(["G2-item"])).toEqual({
       not: ["repeatable-read"],
       alsoNot: ["serializable", "strong-serializable", "strong-session-serializable"],
@@ -66,7 +68,7 @@ describe("the weakest models that forbid an anomaly", () => {
     expect(modelBoundary([])).toEqual({ not: [], alsoNot: [] });
   });
 
-  test("snapshot isolation allows write skew and forbids a skewed read", () => {
+  test("snapshot isolation allows write skew and forbids read skew", () => {
     const forbidden = forbiddenBy(["snapshot-isolation"]);
     expect([forbidden.has("G2-item"), forbidden.has("G-single-item")]).toEqual([false, true]);
   });

@@ -1,11 +1,14 @@
-/** Histories with one anomaly each, to be planted into others. Their keys are negative. */
+/**
+ * Small histories with one anomaly each, for injection into random histories. Their keys are negative
+ * so that they do not collide with the random ones.
+ */
 
 export interface Plant {
   readonly type: string;
   readonly write: "append" | "w";
-  /** A model that forbids it. */
+  /** A model that forbids the anomaly. */
   readonly model: string;
-  /** `process type value` */
+  /** One operation per line, as `process type value`. */
   readonly lines: readonly string[];
 }
 
@@ -114,7 +117,7 @@ function registers(type: string, model: string, values: readonly string[]): Plan
   return { type, write: "w", model, lines: atOnce(values) };
 }
 
-/** All begin before any ends. */
+/** Makes the transactions concurrent: all are invoked before any completes. */
 function atOnce(values: readonly string[]): string[] {
   return [
     ...values.map((value, process) => `${process} invoke ${value}`),
@@ -122,7 +125,7 @@ function atOnce(values: readonly string[]): string[] {
   ];
 }
 
-/** By another process, later. */
+/** A subsequent read by a second process. */
 function reads(asked: string, read: string): string[] {
   return [`1 invoke [${asked}]`, `1 ok [${read}]`];
 }

@@ -1,6 +1,6 @@
 /**
- * What Maelstrom recorded and judged: histories of its own runs (without their times), small ones made
- * by hand or drawn, and its verdicts on each under many models.
+ * Loads the recorded transaction histories and Maelstrom's verdicts on them under many models. The
+ * histories are Maelstrom's own runs (without timestamps) and small handwritten or random ones.
  */
 
 import {
@@ -24,38 +24,44 @@ async function read(name: string): Promise<readonly Edn[]> {
 export interface Judged {
   readonly name: string;
   readonly history: readonly Operation[];
-  /** Maelstrom's verdict by model. */
+  /** Maelstrom's verdict under each model. */
   readonly verdicts: readonly (readonly [model: string, verdict: EdnMap])[];
 }
 
-/** The runs, with `:valid?`, `:anomaly-types`, `:counts`, `:not` and `:also-not` of each model. */
+/** Loads the runs. Each verdict has `:valid?`, `:anomaly-types`, `:counts`, `:not` and `:also-not`. */
 export async function recordedRuns(workload: TransactionWorkload): Promise<Judged[]> {
   const [verdicts] = await read(`${workload}-verdicts`);
   const [histories] = await read(`${workload}-histories`);
-  if (!(verdicts instanceof EdnMap && histories instanceof EdnMap)) throw new Error("No maps");
+  if (!(verdicts instanceof EdnMap && histories instanceof EdnMap)) {
+    throw new Error("Expected maps of verdicts and histories");
+  }
   return histories.entries.map(([name, operations]) => {
     const [, models] = verdicts.entries.find(([other]) => other === name) ?? [];
     return judged(name, operations, models);
   });
 }
 
-/** Small ones: made by hand, or drawn with mistakes in them and judged by Elle alone. */
+/** Loads the small histories: "handmade", or "drawn" (random, with faults, checked by Elle alone). */
 export async function smallHistories(
   workload: TransactionWorkload,
   origin: "handmade" | "drawn",
 ): Promise<Judged[]> {
   const cases = (await read(`${workload}-${origin}`)).flatMap((form) => itemsOf(form) ?? [form]);
   return cases.map((form) => {
-    if (!(form instanceof EdnMap)) throw new Error("No map");
+    if (!(form instanceof EdnMap)) throw new Error("Expected each case to be a map");
     const models = form.mapAt("models") ?? form.mapAt("result")?.mapAt("models");
     return judged(form.get("name"), form.get("history"), models);
   });
 }
 
 function judged(name: Edn = null, operations: Edn = null, models: Edn = null): Judged {
-  if (typeof name !== "string" || !(models instanceof EdnMap)) throw new Error("No verdict");
+  if (typeof name !== "string" || !(models instanceof EdnMap)) {
+    throw new Error("Expected a case with a name and verdicts");
+  }
   const verdicts = models.entries.map(([model, verdict]) => {
-    if (!(model instanceof Keyword && verdict instanceof EdnMap)) throw new Error("No model");
+    if (!(model instanceof Keyword && verdict instanceof EdnMap)) {
+      throw new Error(`Malformed verdict in case ${name}`);
+    }
     return [model.name, verdict] as const;
   });
   return { name, history: (itemsOf(operations) ?? []).map(toOperation), verdicts };

@@ -11,7 +11,7 @@ function resultOf(workload: TransactionWorkload, models: string, lines: string):
   );
 }
 
-/** Why Maelstrom has no verdict on a transaction and the answer to the next one. */
+/** Returns the predicted Maelstrom crash for one transaction followed by a reply of `second`. */
 function breaks(workload: TransactionWorkload, first: string, second: string): string | undefined {
   const lines = `0 invoke txn ${first}\n0 ok txn ${first}\n0 invoke txn []\n0 ok txn ${second}`;
   return checked(workload, historyOf(lines), { consistencyModels: ["serializable"] }).breaks;
@@ -22,7 +22,7 @@ const STALE_READ = `
   1 does txn [[:r 1 nil]]`;
 
 describe("txn-list-append", () => {
-  test("a valid history has nothing but that, whatever the models allow", () => {
+  test("a valid result contains only :valid?, even if there are permitted anomalies", () => {
     expect(resultOf("txn-list-append", "serializable", STALE_READ)).toBe("{:valid? true}");
   });
 
@@ -38,35 +38,35 @@ describe("txn-list-append", () => {
     );
   });
 
-  test("is unknown where elements cannot be told apart", () => {
+  test("the verdict is unknown if an element is appended twice", () => {
     const lines = `
       0 does txn [[:append 1 1]]
       0 does txn [[:append 1 1]]`;
     expect(resultOf("txn-list-append", "serializable", lines)).toBe(
-      '{:valid? :unknown, :error "1 was written to key 1 more than once, so its reads cannot be told apart"}',
+      '{:valid? :unknown, :error "1 was written to key 1 more than once, so a read of it cannot be traced to one writer"}',
     );
   });
 
   test.each([
     ["[[:w 1 1]]", "a write to a register"],
-    ["[[:r 1 5]]", "a read that is no list"],
+    ["[[:r 1 5]]", "a read that is not a list"],
     ["[[:append]]", "an append without a key"],
-    ["[1]", "a micro-operation that is no list"],
-    ["nil", "nothing"],
-  ])("%s is refused: %s", (value) => {
+    ["[1]", "a micro-operation that is not a vector"],
+    ["nil", "a missing transaction"],
+  ])("%s is rejected: %s", (value) => {
     const lines = `0 invoke txn []\n 0 ok txn ${value}`;
     expect(() => resultOf("txn-list-append", "serializable", lines)).toThrow(
-      new HistoryError(`Operation 1 is no transaction: ${value}`),
+      new HistoryError(`Operation 1 is not a transaction: ${value}`),
     );
   });
 });
 
-test("says where Maelstrom's checker breaks", () => {
+test("predicts when Maelstrom's checker would crash", () => {
   expect(breaks("txn-list-append", "[[:r 1 nil]]", "[[:r 1 [2]]]")).toBe(
-    "its checker breaks where a read shows what nobody appended",
+    "its checker crashes when a read returns an element that was never appended",
   );
   expect(breaks("txn-rw-register", "[[:r 1 nil]]", '[[:r "1" 2]]')).toBe(
-    'its checker breaks where keys are of several kinds, such as 1 and "1"',
+    'its checker crashes when keys have mixed types, such as 1 and "1"',
   );
   expect(breaks("txn-list-append", "[[:append 1 2]]", '[[:r "1" nil]]')).toBeUndefined();
   expect(breaks("txn-rw-register", "[[:r 1 nil]]", "[[:r 3 2]]")).toBeUndefined();
@@ -81,7 +81,7 @@ describe("txn-rw-register", () => {
     );
   });
 
-  test("is unknown where a value that was read has several writers", () => {
+  test("the verdict is unknown if a value that was read has several writers", () => {
     const lines = `
       0 does txn [[:w 1 1]]
       0 does txn [[:w 1 1]]
@@ -89,11 +89,11 @@ describe("txn-rw-register", () => {
       0 ok txn [[:r 1 1]]`;
     expect(resultOf("txn-rw-register", "serializable", lines)).toBe(
       '{:valid? :unknown, :error "1 was written to key 1 more than once, ' +
-        'so its reads cannot be told apart"}',
+        'so a read of it cannot be traced to one writer"}',
     );
   });
 
-  test("is invalid if nothing depends on anything, as in Maelstrom", () => {
+  test("an empty dependency graph is invalid, as in Maelstrom", () => {
     expect(resultOf("txn-rw-register", "serializable", "0 invoke txn [[:w 1 1]]")).toBe(
       "{:valid? false, :anomaly-types (:empty-transaction-graph), " +
         ":anomalies {:empty-transaction-graph true}, :not #{}, :also-not #{}}",
