@@ -161,7 +161,7 @@ function sorted(verdict: RegisterVerdict): RegisterVerdict {
 function judgeByBruteForce(operations: readonly RegisterOperation[]): RegisterVerdict {
   const answered = operations
     .filter(({ completed }) => completed !== undefined)
-    .toSorted((one, other) => (one.completed ?? 0) - (other.completed ?? 0));
+    .toSorted((a, b) => (a.completed ?? 0) - (b.completed ?? 0));
   for (const operation of answered) {
     const past = untilAnswer(operations, operation);
     if (hasOrder(null, past)) continue;
@@ -212,12 +212,12 @@ function drawRun(count: number, clients: number): RegisterOperation[] {
   let value: Edn = null;
   const begin = (client: number, start: number): void => {
     const call = drawCall(random);
-    const [one, other] = [start + random.float() * 20, start + random.float() * 20];
-    due.push({ client, start, at: Math.min(one, other), end: Math.max(one, other), call });
+    const times = [start + random.float() * 20, start + random.float() * 20];
+    due.push({ client, start, at: Math.min(...times), end: Math.max(...times), call });
   };
   for (let client = 0; client < clients; client++) begin(client, client / clients);
   while (operations.length < count) {
-    due.sort((one, other) => one.at - other.at);
+    due.sort((a, b) => a.at - b.at);
     const next = due.shift();
     if (next === undefined) throw new Error("Expected at least one client");
     let { call } = next;

@@ -140,7 +140,7 @@ describe("parsing", () => {
     ["#inst", 1, "unexpected end of input"],
   ])("reports the line and the cause of the syntax error in %p", (source, line, problem) => {
     const readBoth = (): void => {
-      for (const value of readAllEdn(source)) void value;
+      Array.from(readAllEdn(source));
       readEdn(source);
     };
     expect(readBoth).toThrow(EdnError);
@@ -210,7 +210,8 @@ describe("printing", () => {
 
   test("wraps a collection that extends past column 70", () => {
     const long = "x".repeat(60);
-    const [fits, breaks] = [`{:a 1, :b "${long.slice(3)}"}`, `{:a 1, :b "${long.slice(2)}"}`];
+    const fits = `{:a 1, :b "${long.slice(3)}"}`;
+    const breaks = `{:a 1, :b "${long.slice(2)}"}`;
     expect([fits.length, breaks.length]).toEqual([70, 71]);
     expect(prettyEdn(readEdn(fits))).toBe(fits);
     expect(prettyEdn(readEdn(breaks))).toBe(breaks.replace(", ", ",\n "));

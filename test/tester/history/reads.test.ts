@@ -9,9 +9,10 @@ function keptOf(values: readonly Edn[], book: ReadBook = new ReadBook()): string
   return values.map((value) => {
     const read = book.keep("n1", value);
     if (read === undefined) return "not a list";
-    const [added, removed] = [read.added, read.removed].map((numbers) =>
-      writeEdn(Array.from(numbers, (number) => book.valueOf(number))),
-    );
+    const formatIds = (ids: Int32Array): string =>
+      writeEdn(Array.from(ids, (id) => book.valueOf(id)));
+    const added = formatIds(read.added);
+    const removed = formatIds(read.removed);
     const repeats = [...read.repeats].map(([number, count]) => `${number}×${count}`).join();
     return [`+${added}`, `-${removed}`, read.isReordered ? "reordered" : "", repeats]
       .filter((part) => part !== "")
@@ -57,7 +58,8 @@ test("reconstructs any read, and stores shared vectors exactly like plain ones",
   const shown = fc.record({ node: fc.nat(2), values: fc.array(fc.nat(9)), grows: fc.boolean() });
   fc.assert(
     fc.property(fc.array(shown), (reads) => {
-      const [book, plain] = [new ReadBook(), new ReadBook()];
+      const book = new ReadBook();
+      const plain = new ReadBook();
       const lists = new Map<number, GrowingList>();
       for (const { node, values, grows } of reads) {
         const list = (grows ? lists.get(node) : undefined) ?? new GrowingList([]);

@@ -87,15 +87,16 @@ class Drawing {
 
   #begin(client: Client): void {
     const draw = this.#random.below(20);
-    if (draw === 0) this.#crash(client);
-    else if (draw < 3)
-      this.#assign(
-        client,
-        KEYS.filter(() => this.#random.chance(0.7)),
-        false,
-      );
-    else if (draw < 11) this.#poll(client, this.#random.chance(0.1) ? "info" : "ok");
-    else this.#send(client, this.#random.pick(KEYS), this.#random.pick(SEND_ENDS), false);
+    if (draw === 0) {
+      this.#crash(client);
+    } else if (draw < 3) {
+      const keys = KEYS.filter(() => this.#random.chance(0.7));
+      this.#assign(client, keys, false);
+    } else if (draw < 11) {
+      this.#poll(client, this.#random.chance(0.1) ? "info" : "ok");
+    } else {
+      this.#send(client, this.#random.pick(KEYS), this.#random.pick(SEND_ENDS), false);
+    }
     if (this.#random.chance(0.3)) this.#finish(client);
   }
 

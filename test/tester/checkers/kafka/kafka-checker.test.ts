@@ -74,7 +74,8 @@ describe("agreement with Maelstrom's kafka checker", () => {
 
   test.each(judged)("$name: same validity, lag and :info causes", ({ verdict, result }) => {
     for (const key of ["valid?", "info-txn-causes", "worst-realtime-lag"]) {
-      const [ours, theirs] = [resultOf(verdict).get(key), result.get(key)];
+      const ours = resultOf(verdict).get(key);
+      const theirs = result.get(key);
       expect([key, keyOf(ours ?? null)]).toEqual([key, keyOf(theirs ?? null)]);
     }
   });

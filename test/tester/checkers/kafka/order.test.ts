@@ -2,8 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { EdnMap, EdnSet, Keyword, type Edn } from "../../../../src/tester/history/edn.ts";
 import { type Operation } from "../../../../src/tester/history/history.ts";
 import { Random } from "../../../../src/tester/run/random.ts";
-import { isEnded } from "../../../../src/tester/history/calls.ts";
-import { callsIn } from "../../../../src/tester/history/calls.ts";
+import { callsIn, isEnded } from "../../../../src/tester/history/calls.ts";
 import { findCycles } from "../../../../src/tester/checkers/kafka/order.ts";
 import {
   isSendOrPoll,

@@ -74,23 +74,23 @@ describe("a value lost with a killed node", () => {
 async function lossesOf(
   options: Partial<TestOptions>,
   strategy: "local" | "retry",
-): Promise<readonly (readonly Edn[])[]> {
+): Promise<{ excused: readonly Edn[]; lost: readonly Edn[] }> {
   const test = completeOptions({ faults: ["kill"], ...options });
   const { history } = await runVirtual(test, guestOf(strategy));
   const { values } = judge(history, { ...test, isDurable: false });
-  return [values?.lostWithNode ?? [], elementsOf(values?.lost ?? [])];
+  return { excused: values?.lostWithNode ?? [], lost: elementsOf(values?.lost ?? []) };
 }
 
 test("nodes that do not replicate lose values when they are killed", async () => {
   const options = { killGroups: ["one"], seed: 2, rate: 20, timeLimitSeconds: 30 } as const;
-  const [gone] = await lossesOf(options, "local");
-  expect(gone?.length).toBeGreaterThan(10);
+  const { excused } = await lossesOf(options, "local");
+  expect(excused.length).toBeGreaterThan(10);
 });
 
 test("nodes that replicate with retries suffer only excused losses", async () => {
   const options = { nodes: nodeNames(2), nemesisIntervalSeconds: 2, timeLimitSeconds: 20 };
   for (const seed of [1, 2, 3, 4]) {
-    const [gone, lost] = await lossesOf({ ...options, seed }, "retry");
-    expect([seed, gone?.length === 0, lost]).toEqual([seed, false, []]);
+    const { excused, lost } = await lossesOf({ ...options, seed }, "retry");
+    expect([seed, excused.length > 0, lost]).toEqual([seed, true, []]);
   }
 });

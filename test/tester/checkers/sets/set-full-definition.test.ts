@@ -117,8 +117,10 @@ function workloadByDefinition(history: readonly Operation[]): Record<string, str
     [...outcomes].flatMap(([value, outcome]) => (pattern.test(outcome) ? [value] : []));
   const latenciesOf = (kind: string): string =>
     quantilesOf([...outcomes.values()].filter((outcome) => outcome.startsWith(kind)));
-  const [stable, stale] = [valuesOf(/^stable/u), valuesOf(/^stable [1-9]/u)];
-  const [lost, neverRead] = [valuesOf(/^lost/u), valuesOf(/^never-read/u)];
+  const stable = valuesOf(/^stable/u);
+  const stale = valuesOf(/^stable [1-9]/u);
+  const lost = valuesOf(/^lost/u);
+  const neverRead = valuesOf(/^never-read/u);
   return {
     "valid?": lost.length > 0 ? "false" : stable.length > 0 ? "true" : ":unknown",
     "attempt-count": `${outcomes.size}`,

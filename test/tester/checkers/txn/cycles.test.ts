@@ -90,7 +90,7 @@ describe("random graphs", () => {
         cyclic.find((other) => reach[node]?.has(other) && reach[other]?.has(node)),
       );
       const found = cyclicComponents(graphOf(size, edges), EDGE_TYPES.ww);
-      expect([seed, ...found.toSorted(([one = 0], [other = 0]) => one - other)]).toEqual([
+      expect([seed, ...found.toSorted(([a = 0], [b = 0]) => a - b)]).toEqual([
         seed,
         ...components.values(),
       ]);
@@ -116,7 +116,8 @@ describe("random graphs", () => {
 function drawEdges(random: Random, size: number, reasons: readonly EdgeType[]): Edge[] {
   const edges = new Map<string, Edge>();
   for (let left = random.below(2 * size + 1); left > 0; left--) {
-    const [source, target] = [random.below(size), random.below(size)];
+    const source = random.below(size);
+    const target = random.below(size);
     const reason = random.pick(reasons);
     if (source === target || (reason === "realtime" && source > target)) continue;
     edges.set(`${source} ${target}`, [source, target, reason]);

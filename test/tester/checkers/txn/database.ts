@@ -34,9 +34,11 @@ export interface Drawing {
   readonly mayLose: boolean;
 }
 
+type MicroOp = readonly [f: string, key: number, value: number | undefined];
+
 interface Running {
   readonly process: number;
-  readonly steps: readonly (readonly [f: string, key: number, value: number | undefined])[];
+  readonly steps: readonly MicroOp[];
   readonly results: Edn[];
   readonly snapshot: ReadonlyMap<number, readonly number[]>;
   readonly own: Map<number, number[]>;
@@ -64,7 +66,8 @@ class Database {
 
   run(): Operation[] {
     const { transactionCount, processCount } = this.#drawing;
-    let [begun, nextProcess] = [0, processCount];
+    let begun = 0;
+    let nextProcess = processCount;
     const free = Array.from({ length: processCount }, (_, process) => process);
     while (begun < transactionCount || this.#running.length > 0) {
       const process = free[0];
@@ -105,7 +108,7 @@ class Database {
     if (isAtOnce && running.fate === "running") this.#step(running);
   }
 
-  #execute(running: Running, [f, key, value]: Running["steps"][number]): void {
+  #execute(running: Running, [f, key, value]: MicroOp): void {
     const own = running.own.get(key) ?? [];
     if (value === undefined) {
       const seen = [...this.#visibleTo(running, key), ...own];
@@ -174,6 +177,6 @@ class Database {
   }
 }
 
-function toEdn([f, key, value]: Running["steps"][number]): Edn {
+function toEdn([f, key, value]: MicroOp): Edn {
   return [Keyword.of(f), key, value ?? null];
 }

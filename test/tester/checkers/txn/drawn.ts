@@ -49,7 +49,8 @@ export function levelFailures(seed: number): string[] {
   const random = new Random(seed, "levels");
   const write = random.pick(["append", "w"] as const);
   const level = random.pick(LEVELS);
-  const [transactionCount, processCount] = [10 + random.below(30), 2 + random.below(6)];
+  const transactionCount = 10 + random.below(30);
+  const processCount = 2 + random.below(6);
   const drawing = { level, write, transactionCount, processCount, keyCount: 1 + random.below(5) };
   const operations = drawHistory(random, { ...drawing, mayLose: true });
   const allowed = LEVELS.slice(0, LEVELS.indexOf(level) + 1);

@@ -2,13 +2,12 @@ import { describe, expect, test } from "bun:test";
 import { writeEdn } from "../../../../src/tester/history/edn.ts";
 import { HistoryError } from "../../../../src/tester/history/history.ts";
 import { parseModels } from "../../../../src/tester/checkers/txn/models.ts";
-import { checked, historyOf, resultOf as resultIn } from "../../verdict/histories.ts";
+import { checked, historyOf, resultOf } from "../../verdict/histories.ts";
 import { type TransactionWorkload } from "./recorded.ts";
 
-function resultOf(workload: TransactionWorkload, models: string, lines: string): string {
-  return writeEdn(
-    resultIn(checked(workload, historyOf(lines), { consistencyModels: parseModels(models) })),
-  );
+function resultEdn(workload: TransactionWorkload, models: string, lines: string): string {
+  const verdict = checked(workload, historyOf(lines), { consistencyModels: parseModels(models) });
+  return writeEdn(resultOf(verdict));
 }
 
 /** Returns the predicted Maelstrom crash for one transaction followed by a reply of `second`. */
@@ -23,11 +22,11 @@ const STALE_READ = `
 
 describe("txn-list-append", () => {
   test("a valid result contains only :valid?, even if there are permitted anomalies", () => {
-    expect(resultOf("txn-list-append", "serializable", STALE_READ)).toBe("{:valid? true}");
+    expect(resultEdn("txn-list-append", "serializable", STALE_READ)).toBe("{:valid? true}");
   });
 
   test("all models must hold", () => {
-    const result = resultOf(
+    const result = resultEdn(
       "txn-list-append",
       "serializable,strong-snapshot-isolation",
       STALE_READ,
@@ -42,7 +41,7 @@ describe("txn-list-append", () => {
     const lines = `
       0 does txn [[:append 1 1]]
       0 does txn [[:append 1 1]]`;
-    expect(resultOf("txn-list-append", "serializable", lines)).toBe(
+    expect(resultEdn("txn-list-append", "serializable", lines)).toBe(
       '{:valid? :unknown, :error "1 was written to key 1 more than once, so a read of it cannot be traced to one writer"}',
     );
   });
@@ -55,7 +54,7 @@ describe("txn-list-append", () => {
     ["nil", "a missing transaction"],
   ])("%s is rejected: %s", (value) => {
     const lines = `0 invoke txn []\n 0 ok txn ${value}`;
-    expect(() => resultOf("txn-list-append", "serializable", lines)).toThrow(
+    expect(() => resultEdn("txn-list-append", "serializable", lines)).toThrow(
       new HistoryError(`Operation 1 is not a transaction: ${value}`),
     );
   });
@@ -76,7 +75,7 @@ describe("txn-rw-register", () => {
   test("a valid history has no anomalies", () => {
     const lines =
       "0 invoke txn [[:w 1 1]]\n 0 ok txn [[:w 1 1]]\n 1 invoke txn [[:r 1 nil]]\n 1 ok txn [[:r 1 1]]";
-    expect(resultOf("txn-rw-register", "serializable", lines)).toBe(
+    expect(resultEdn("txn-rw-register", "serializable", lines)).toBe(
       "{:valid? true, :anomaly-types (), :anomalies nil}",
     );
   });
@@ -87,14 +86,14 @@ describe("txn-rw-register", () => {
       0 does txn [[:w 1 1]]
       0 invoke txn [[:r 1 nil]]
       0 ok txn [[:r 1 1]]`;
-    expect(resultOf("txn-rw-register", "serializable", lines)).toBe(
+    expect(resultEdn("txn-rw-register", "serializable", lines)).toBe(
       '{:valid? :unknown, :error "1 was written to key 1 more than once, ' +
         'so a read of it cannot be traced to one writer"}',
     );
   });
 
   test("an empty dependency graph is invalid, as in Maelstrom", () => {
-    expect(resultOf("txn-rw-register", "serializable", "0 invoke txn [[:w 1 1]]")).toBe(
+    expect(resultEdn("txn-rw-register", "serializable", "0 invoke txn [[:w 1 1]]")).toBe(
       "{:valid? false, :anomaly-types (:empty-transaction-graph), " +
         ":anomalies {:empty-transaction-graph true}, :not #{}, :also-not #{}}",
     );
