@@ -3,10 +3,10 @@
  * `bun test/transactions.ts --seed 17`.
  */
 
-import { failuresOf } from "./tester/checkers/txn/drawn.ts";
+import { checkSeed } from "./tester/checkers/txn/properties.ts";
 import { parseSeedArgs, runSeeds } from "./support/seeds.ts";
 
 await runSeeds("transaction seeds", parseSeedArgs(), (seed) => ({
   text: "transaction histories",
-  failures: failuresOf(seed),
+  failures: checkSeed(seed),
 }));

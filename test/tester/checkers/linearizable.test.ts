@@ -39,27 +39,27 @@ describe("register semantics", () => {
   test("only concurrent operations may be reordered", () => {
     const writes = [write(1, [0, 1]), write(2, [2, 6])];
     expect(judgeRegister([...writes, read(1, [3, 4]), read(2, [5, 7])])).toEqual(LINEARIZABLE);
-    const back = read(1, [5, 7]);
-    expect(judgeRegister([...writes, read(2, [3, 4]), back])).toEqual({
+    const stale = read(1, [5, 7]);
+    expect(judgeRegister([...writes, read(2, [3, 4]), stale])).toEqual({
       validity: false,
-      operation: back,
+      operation: stale,
       possible: [2],
     });
   });
 
   test("an illegal read lists every value that the register could have held during it", () => {
-    const wrong = read(9, [3, 8]);
+    const illegal = read(9, [3, 8]);
     const others = [write(1, [0, 1]), write(2, [4, 5]), cas(2, 3, [6, 9]), write(4, [10, 11])];
-    expect(judgeRegister([...others, wrong])).toEqual({
+    expect(judgeRegister([...others, illegal])).toEqual({
       validity: false,
-      operation: wrong,
+      operation: illegal,
       possible: [1, 2, 3],
     });
   });
 
   test("an indeterminate operation may take effect late or never, but at most once", () => {
-    const doubtful = write(2, [0]);
-    const writes = [write(1, [1, 2]), doubtful];
+    const indeterminate = write(2, [0]);
+    const writes = [write(1, [1, 2]), indeterminate];
     expect(judgeRegister([...writes, read(1, [3, 4])])).toEqual(LINEARIZABLE);
     expect(judgeRegister([...writes, read(1, [3, 4]), read(2, [5, 6])])).toEqual(LINEARIZABLE);
     const again = read(1, [7, 8]);
@@ -100,16 +100,18 @@ describe("linearizability search", () => {
       duration: fc.integer({ min: 0, max: 12 }),
       isDoubtful: fc.boolean(),
     });
-    const operations = fc.array(operation, { maxLength: 8 }).map((drawn) =>
-      drawn.map(({ call, invoked, duration, isDoubtful }, process): RegisterOperation => {
-        // Give every event a distinct index.
-        const completed = isDoubtful ? undefined : (invoked + duration) * 16 + 8 + process;
-        return { call, invoked: invoked * 16 + process, completed };
-      }),
+    const operations = fc.array(operation, { maxLength: 8 }).map((generated) =>
+      generated.map(
+        ({ call, invoked, duration, isDoubtful: isIndeterminate }, process): RegisterOperation => {
+          // Give every event a distinct index.
+          const completed = isIndeterminate ? undefined : (invoked + duration) * 16 + 8 + process;
+          return { call, invoked: invoked * 16 + process, completed };
+        },
+      ),
     );
     fc.assert(
-      fc.property(operations, (drawn) => {
-        expect(sorted(judgeRegister(drawn))).toEqual(judgeByBruteForce(drawn));
+      fc.property(operations, (generated) => {
+        expect(sorted(judgeRegister(generated))).toEqual(checkByBruteForce(generated));
       }),
       { numRuns: 2000 },
     );
@@ -117,35 +119,35 @@ describe("linearizability search", () => {
 
   test("finds a linearization despite 50 indeterminate operations", () => {
     const random = new Random(1, "doubt");
-    const doubtful = Array.from({ length: 50 }, (_, at): RegisterOperation => {
-      return { call: drawCall(random), invoked: at, completed: undefined };
+    const indeterminate = Array.from({ length: 50 }, (_, at): RegisterOperation => {
+      return { call: randomCall(random), invoked: at, completed: undefined };
     });
     // Occasionally one of them takes effect, and later reads observe it.
-    const late = doubtful.map(({ call }) => call);
+    const late = indeterminate.map(({ call }) => call);
     let value: Edn = null;
     const reads = Array.from({ length: 300 }, (_, at) => {
       const [call] = random.chance(0.1) ? late.splice(random.below(late.length), 1) : [];
-      value = (call && stepped(value, call)) ?? value;
+      value = (call && applyCall(value, call)) ?? value;
       return read(value, [100 + 2 * at, 101 + 2 * at]);
     });
-    expect(judgeRegister([...doubtful, ...reads])).toEqual(LINEARIZABLE);
+    expect(judgeRegister([...indeterminate, ...reads])).toEqual(LINEARIZABLE);
   }, 60_000);
 
   test("handles 10,000 operations from 10 clients", () => {
-    expect(judgeRegister(drawRun(10_000, 10))).toEqual(LINEARIZABLE);
+    expect(judgeRegister(simulateRegister(10_000, 10))).toEqual(LINEARIZABLE);
   });
 
   test("finds a single illegal read among 1,000 operations", () => {
-    const operations = drawRun(1000, 10);
+    const operations = simulateRegister(1000, 10);
     const last = operations.findLastIndex(
       ({ call, completed }) => call.kind === "read" && completed !== undefined,
     );
-    const wrong = operations.map((operation, place): RegisterOperation =>
-      place === last ? { ...operation, call: { kind: "read", value: 7 } } : operation,
+    const illegal = operations.map((operation, index): RegisterOperation =>
+      index === last ? { ...operation, call: { kind: "read", value: 7 } } : operation,
     );
-    expect(judgeRegister(wrong)).toMatchObject({
+    expect(judgeRegister(illegal)).toMatchObject({
       validity: false,
-      operation: wrong[last],
+      operation: illegal[last],
     });
   });
 });
@@ -158,16 +160,19 @@ function sorted(verdict: RegisterVerdict): RegisterVerdict {
   return { ...verdict, possible: verdict.possible.toSorted(compare) };
 }
 
-function judgeByBruteForce(operations: readonly RegisterOperation[]): RegisterVerdict {
-  const answered = operations
+function checkByBruteForce(operations: readonly RegisterOperation[]): RegisterVerdict {
+  const determinate = operations
     .filter(({ completed }) => completed !== undefined)
     .toSorted((a, b) => (a.completed ?? 0) - (b.completed ?? 0));
-  for (const operation of answered) {
-    const past = untilAnswer(operations, operation);
-    if (hasOrder(null, past)) continue;
-    const others = past.filter((other) => other !== operation);
+  for (const operation of determinate) {
+    const prefix = prefixUntil(operations, operation);
+    if (hasLinearization(null, prefix)) continue;
+    const others = prefix.filter((other) => other !== operation);
     const possible = VALUES.filter((value) =>
-      hasOrder(null, [...others, { ...operation, call: { kind: "cas", from: value, to: value } }]),
+      hasLinearization(null, [
+        ...others,
+        { ...operation, call: { kind: "cas", from: value, to: value } },
+      ]),
     );
     return { validity: false, operation, possible };
   }
@@ -175,7 +180,7 @@ function judgeByBruteForce(operations: readonly RegisterOperation[]): RegisterVe
 }
 
 /** The history up to an operation's completion. Operations still pending become indeterminate. */
-function untilAnswer(
+function prefixUntil(
   operations: readonly RegisterOperation[],
   { completed: end = 0 }: RegisterOperation,
 ): RegisterOperation[] {
@@ -187,54 +192,54 @@ function untilAnswer(
 }
 
 /** Tries every linearization, by backtracking over the operations that could come next. */
-function hasOrder(value: Edn, operations: readonly RegisterOperation[]): boolean {
+function hasLinearization(value: Edn, operations: readonly RegisterOperation[]): boolean {
   const end = Math.min(...operations.map(({ completed = Infinity }) => completed));
   if (end === Infinity) return true;
   return operations.some((operation) => {
     if (operation.invoked > end) return false;
-    const next = stepped(value, operation.call);
+    const next = applyCall(value, operation.call);
     const others = operations.filter((other) => other !== operation);
-    return next !== undefined && hasOrder(next, others);
+    return next !== undefined && hasLinearization(next, others);
   });
 }
 
-function stepped(value: Edn, call: RegisterCall): Edn | undefined {
+function applyCall(value: Edn, call: RegisterCall): Edn | undefined {
   if (call.kind === "write") return call.value;
   if (call.kind === "cas") return isEqual(value, call.from) ? call.to : undefined;
   return call.value === null || isEqual(value, call.value) ? value : undefined;
 }
 
 /** Simulates a correct register. Operations take effect at random times; 1 in 1,000 is indeterminate. */
-function drawRun(count: number, clients: number): RegisterOperation[] {
+function simulateRegister(count: number, clients: number): RegisterOperation[] {
   const random = new Random(1, "linearizable");
   const operations: RegisterOperation[] = [];
   const due: { at: number; end: number; client: number; start: number; call: RegisterCall }[] = [];
   let value: Edn = null;
-  const begin = (client: number, start: number): void => {
-    const call = drawCall(random);
+  const invoke = (client: number, start: number): void => {
+    const call = randomCall(random);
     const times = [start + random.float() * 20, start + random.float() * 20];
     due.push({ client, start, at: Math.min(...times), end: Math.max(...times), call });
   };
-  for (let client = 0; client < clients; client++) begin(client, client / clients);
+  for (let client = 0; client < clients; client++) invoke(client, client / clients);
   while (operations.length < count) {
     due.sort((a, b) => a.at - b.at);
     const next = due.shift();
     if (next === undefined) throw new Error("Expected at least one client");
     let { call } = next;
     if (call.kind === "read") call = { kind: "read", value };
-    const after = stepped(value, call);
-    const isDoubtful = after !== undefined && operations.length % 1000 === 999;
+    const after = applyCall(value, call);
+    const isIndeterminate = after !== undefined && operations.length % 1000 === 999;
     if (after !== undefined) {
       value = after;
-      const completed = isDoubtful ? undefined : next.end;
+      const completed = isIndeterminate ? undefined : next.end;
       operations.push({ call, invoked: next.start, completed });
     }
-    begin(next.client, next.end + 0.001 + random.float() / 1000);
+    invoke(next.client, next.end + 0.001 + random.float() / 1000);
   }
   return operations;
 }
 
-function drawCall(random: Random): RegisterCall {
+function randomCall(random: Random): RegisterCall {
   const kind = random.pick(["read", "read", "write", "cas", "cas"] as const);
   if (kind === "cas") return { kind, from: random.below(5), to: random.below(5) };
   return { kind, value: random.below(5) };

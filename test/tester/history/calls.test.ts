@@ -10,7 +10,7 @@ import {
 import { historyOf, readHistory } from "../verdict/histories.ts";
 
 /** Pairs a history's operations and formats each call as `invocation-completion type node`. */
-function callsOf(...lines: readonly string[]): readonly string[] {
+function describeCalls(...lines: readonly string[]): readonly string[] {
   const calls = callsIn(readHistory(lines.join("\n")), ["n0", "n1"], 3);
   return calls.map(({ node, type, invocation, completion }) => {
     return `${invocation.index}-${completion.index} ${type} ${node}`;
@@ -23,7 +23,7 @@ test("a scenario client is shown without its process number", () => {
 
 describe("pairing invocations with completions", () => {
   test("orders calls by completion, with incomplete ones last", () => {
-    const calls = callsOf(
+    const calls = describeCalls(
       "{:process 0 :type :invoke :f :read}",
       "{:process 1 :type :invoke :f :read}",
       "{:process :nemesis :type :info :f :kill}",
@@ -36,24 +36,24 @@ describe("pairing invocations with completions", () => {
   });
 
   test("rejects a completion without a matching invocation", () => {
-    expect(() => callsOf("{:process 3 :type :ok :f :read}")).toThrow(
+    expect(() => describeCalls("{:process 3 :type :ok :f :read}")).toThrow(
       "Completion without a matching invocation: {:index 0, :time -1, :type :ok, :process 3",
     );
     expect(() =>
-      callsOf("{:process 3 :type :invoke :f :read}", "{:process 3 :type :ok :f :broadcast}"),
+      describeCalls("{:process 3 :type :invoke :f :read}", "{:process 3 :type :ok :f :broadcast}"),
     ).toThrow(HistoryError);
   });
 
   test("rejects two concurrent invocations by one process", () => {
     const invocation = "{:process 3 :type :invoke :f :read}";
-    expect(() => callsOf(invocation, invocation)).toThrow(
+    expect(() => describeCalls(invocation, invocation)).toThrow(
       "Process 3 already has a pending invocation",
     );
   });
 
   test("rejects an index that does not increase", () => {
     const line = "{:index 5 :process 3 :type :info :f :read}";
-    expect(() => callsOf(line.replace("3", ":nemesis"), line)).toThrow(
+    expect(() => describeCalls(line.replace("3", ":nemesis"), line)).toThrow(
       "The :index does not increase",
     );
   });
@@ -61,7 +61,7 @@ describe("pairing invocations with completions", () => {
   test("truncates a long operation in the error message", () => {
     const value = writeEdn(Array.from({ length: 1000 }, (_, index) => index));
     const line = `{:process 3 :type :ok :f :read :value ${value}}`;
-    expect(() => callsOf(line)).toThrow(/^.{200,300}…$/u);
+    expect(() => describeCalls(line)).toThrow(/^.{200,300}…$/u);
   });
 });
 

@@ -211,10 +211,10 @@ describe("printing", () => {
   test("wraps a collection that extends past column 70", () => {
     const long = "x".repeat(60);
     const fits = `{:a 1, :b "${long.slice(3)}"}`;
-    const breaks = `{:a 1, :b "${long.slice(2)}"}`;
-    expect([fits.length, breaks.length]).toEqual([70, 71]);
+    const wraps = `{:a 1, :b "${long.slice(2)}"}`;
+    expect([fits.length, wraps.length]).toEqual([70, 71]);
     expect(prettyEdn(readEdn(fits))).toBe(fits);
-    expect(prettyEdn(readEdn(breaks))).toBe(breaks.replace(", ", ",\n "));
+    expect(prettyEdn(readEdn(wraps))).toBe(wraps.replace(", ", ",\n "));
   });
 });
 

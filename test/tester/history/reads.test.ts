@@ -5,15 +5,15 @@ import { valueIds, ReadBook, readToEdn } from "../../../src/tester/history/reads
 import fc from "../../support/properties.ts";
 
 /** Records each value as a read of one node, and formats the stored deltas. */
-function keptOf(values: readonly Edn[], book: ReadBook = new ReadBook()): string[] {
+function formatDeltas(values: readonly Edn[], store: ReadBook = new ReadBook()): string[] {
   return values.map((value) => {
-    const read = book.keep("n1", value);
+    const read = store.keep("n1", value);
     if (read === undefined) return "not a list";
     const formatIds = (ids: Int32Array): string =>
-      writeEdn(Array.from(ids, (id) => book.valueOf(id)));
+      writeEdn(Array.from(ids, (id) => store.valueOf(id)));
     const added = formatIds(read.added);
     const removed = formatIds(read.removed);
-    const repeats = [...read.repeats].map(([number, count]) => `${number}×${count}`).join();
+    const repeats = [...read.repeats].map(([id, count]) => `${id}×${count}`).join();
     return [`+${added}`, `-${removed}`, read.isReordered ? "reordered" : "", repeats]
       .filter((part) => part !== "")
       .join(" ");
@@ -21,7 +21,7 @@ function keptOf(values: readonly Edn[], book: ReadBook = new ReadBook()): string
 }
 
 test("stores a read as the values added and removed", () => {
-  expect(keptOf([[5, 6], [5, 6, 7], [5, 7], null, [7]])).toEqual([
+  expect(formatDeltas([[5, 6], [5, 6, 7], [5, 7], null, [7]])).toEqual([
     "+[5 6] -[]",
     "+[7] -[]",
     "+[] -[6]",
@@ -31,7 +31,7 @@ test("stores a read as the values added and removed", () => {
 });
 
 test("flags reordering and duplicates without storing the list again", () => {
-  expect(keptOf([["a", "b"], ["b", "a", "c"], ["a", "a", "b", "c", "a"], 7])).toEqual([
+  expect(formatDeltas([["a", "b"], ["b", "a", "c"], ["a", "a", "b", "c", "a"], 7])).toEqual([
     '+["a" "b"] -[]',
     '+["c"] -[] reordered',
     "+[] -[] 0×3",
@@ -40,35 +40,33 @@ test("flags reordering and duplicates without storing the list again", () => {
 });
 
 test("keeps a reordered read verbatim if it is the first to confirm a value", () => {
-  const book = new ReadBook();
-  book.noteAdd("invoke", 1);
-  book.noteAdd("invoke", 2);
-  const first = book.keep("n1", [1, 2]);
-  const again = book.keep("n1", [2, 1]);
-  book.noteAdd("invoke", 3);
-  const proof = book.keep("n1", [3, 2, 1]);
-  expect([first, again, proof].map((read) => writeEdn(read ? readToEdn(read) : null))).toEqual([
-    "[1 2]",
-    "[1 2]",
-    "[3 2 1]",
-  ]);
+  const store = new ReadBook();
+  store.noteAdd("invoke", 1);
+  store.noteAdd("invoke", 2);
+  const first = store.keep("n1", [1, 2]);
+  const again = store.keep("n1", [2, 1]);
+  store.noteAdd("invoke", 3);
+  const confirming = store.keep("n1", [3, 2, 1]);
+  expect([first, again, confirming].map((read) => writeEdn(read ? readToEdn(read) : null))).toEqual(
+    ["[1 2]", "[1 2]", "[3 2 1]"],
+  );
 });
 
 test("reconstructs any read, and stores shared vectors exactly like plain ones", () => {
-  const shown = fc.record({ node: fc.nat(2), values: fc.array(fc.nat(9)), grows: fc.boolean() });
+  const nodeRead = fc.record({ node: fc.nat(2), values: fc.array(fc.nat(9)), grows: fc.boolean() });
   fc.assert(
-    fc.property(fc.array(shown), (reads) => {
-      const book = new ReadBook();
+    fc.property(fc.array(nodeRead), (reads) => {
+      const store = new ReadBook();
       const plain = new ReadBook();
       const lists = new Map<number, GrowingList>();
       for (const { node, values, grows } of reads) {
         const list = (grows ? lists.get(node) : undefined) ?? new GrowingList([]);
         lists.set(node, list);
         list.items.push(...values);
-        const read = book.keep(node, new SharedVector(list, list.items.length));
+        const read = store.keep(node, new SharedVector(list, list.items.length));
         const same = plain.keep(node, [...list.items]);
-        const valuesOf = (numbers: Iterable<number> = []): Edn[] =>
-          [...numbers].map((number) => book.valueOf(number));
+        const valuesOf = (ids: Iterable<number> = []): Edn[] =>
+          [...ids].map((id) => store.valueOf(id));
         expect(valuesOf(read && valueIds(read)).toSorted()).toEqual(
           [...new Set(list.items)].toSorted(),
         );

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { BUGS, drawHistory } from "./drawn-logs.ts";
+import { BUGS, generateHistory } from "./random-logs.ts";
 import { checked, historyOf, reasonsOf, resultOf, typesOf } from "../../verdict/histories.ts";
 import { type WorkloadVerdict } from "../../../../src/tester/checkers/checker.ts";
 import {
@@ -27,7 +27,7 @@ interface Case {
 
 const NODES = { nodes: ["n0", "n1"], concurrency: 2 };
 
-function casesIn(source: Uint8Array): Map<string, Case> {
+function parseCases(source: Uint8Array): Map<string, Case> {
   const cases = [...readAllEdn(Buffer.from(source).toString())].map((form): [string, Case] => {
     if (!(form instanceof EdnMap)) throw new Error("Expected each case to be a map");
     const name = String(form.get("name"));
@@ -39,16 +39,16 @@ function casesIn(source: Uint8Array): Map<string, Case> {
   return new Map(cases);
 }
 
-const RUNS = casesIn(Bun.zstdDecompressSync(await Bun.file(`${RECORDED}/runs.edn.zst`).bytes()));
-const HANDMADE = casesIn(await Bun.file(`${RECORDED}/handmade.edn`).bytes());
+const RUNS = parseCases(Bun.zstdDecompressSync(await Bun.file(`${RECORDED}/runs.edn.zst`).bytes()));
+const HANDMADE = parseCases(await Bun.file(`${RECORDED}/handmade.edn`).bytes());
 
 /** True if Jepsen's checker threw on this history. */
-const isBroken = ({ result }: Case): boolean => result.get("error") !== undefined;
+const jepsenCrashed = ({ result }: Case): boolean => result.get("error") !== undefined;
 
 /** Strips the fields and tags that the recorded results of the small histories lack. */
-function plain({ entries }: EdnMap): Edn {
-  const others = new Set<Edn>([Keyword.of("worst-realtime-lag"), Keyword.of("info-txn-causes")]);
-  return withoutTags(new EdnMap(entries.filter(([key]) => !others.has(key))));
+function normalize({ entries }: EdnMap): Edn {
+  const omitted = new Set<Edn>([Keyword.of("worst-realtime-lag"), Keyword.of("info-txn-causes")]);
+  return withoutTags(new EdnMap(entries.filter(([key]) => !omitted.has(key))));
 }
 
 function withoutTags(form: Edn): Edn {
@@ -65,14 +65,14 @@ function verdictOf(name: string): WorkloadVerdict {
   return found.verdict;
 }
 
-function sentencesOf(name: string): string[] {
+function reasonsFor(name: string): string[] {
   return reasonsOf(verdictOf(name));
 }
 
 describe("agreement with Maelstrom's kafka checker", () => {
-  const judged = [...RUNS.values()].filter((run) => !isBroken(run));
+  const comparable = [...RUNS.values()].filter((run) => !jepsenCrashed(run));
 
-  test.each(judged)("$name: same validity, lag and :info causes", ({ verdict, result }) => {
+  test.each(comparable)("$name: same validity, lag and :info causes", ({ verdict, result }) => {
     for (const key of ["valid?", "info-txn-causes", "worst-realtime-lag"]) {
       const ours = resultOf(verdict).get(key);
       const theirs = result.get(key);
@@ -80,12 +80,12 @@ describe("agreement with Maelstrom's kafka checker", () => {
     }
   });
 
-  test("covers 13 recorded runs", () => expect(judged.length).toBe(13));
+  test("covers 13 recorded runs", () => expect(comparable.length).toBe(13));
 
-  const small = [...HANDMADE.values()].filter((testCase) => !isBroken(testCase));
+  const small = [...HANDMADE.values()].filter((testCase) => !jepsenCrashed(testCase));
   test.each(small)("$name", ({ verdict, result }) => {
-    expect(isEqual(plain(resultOf(verdict)), plain(result))).toBe(true);
-    expect(lagIn(resultOf(verdict), 1e9)).toEqual(lagIn(result, 1));
+    expect(isEqual(normalize(resultOf(verdict)), normalize(result))).toBe(true);
+    expect(worstLag(resultOf(verdict), 1e9)).toEqual(worstLag(result, 1));
   });
 
   test("covers 21 small histories", () => expect(small.length).toBe(21));
@@ -93,7 +93,7 @@ describe("agreement with Maelstrom's kafka checker", () => {
 
 describe("histories that crash Maelstrom's checker", () => {
   test("a message that was never sent is reported as a phantom", () => {
-    expect(sentencesOf("unknown-message")).toEqual([
+    expect(reasonsFor("unknown-message")).toEqual([
       'Process 0 on n0 at 0.004 s polled message 7 of key "1", which was never sent.',
     ]);
     const { validity, breaks } = verdictOf("unknown-message");
@@ -204,7 +204,7 @@ describe("anomaly descriptions", () => {
           "at 0.003 s, and the send by process 1 on n1 at 0.004 s was invoked after that.",
       ],
     ],
-  ])("%s", (name, sentences) => expect(sentencesOf(name)).toEqual(sentences));
+  ])("%s", (name, expected) => expect(reasonsFor(name)).toEqual(expected));
 
   test("reports a constant shift between send and poll offsets once", () => {
     const sends = [1, 2, 3].map(
@@ -286,14 +286,14 @@ describe("anomaly descriptions", () => {
 describe("offsets", () => {
   test("may be nanosecond timestamps beyond 2^53", () => {
     const start = 1_790_000_000_000_000_000n;
-    const lines = Array.from({ length: 20 }, (_, place) => {
-      const offset = start + BigInt(place);
-      const sent = `0 invoke send [[:send "1" ${place}]]\n0 ok send [[:send "1" [${offset} ${place}]]]`;
-      return `${sent}\n1 invoke poll [[:poll]]\n1 ok poll [[:poll {"1" [[${offset} ${place}]]}]]`;
+    const lines = Array.from({ length: 20 }, (_, index) => {
+      const offset = start + BigInt(index);
+      const sent = `0 invoke send [[:send "1" ${index}]]\n0 ok send [[:send "1" [${offset} ${index}]]]`;
+      return `${sent}\n1 invoke poll [[:poll]]\n1 ok poll [[:poll {"1" [[${offset} ${index}]]}]]`;
     });
     const history = historyOf(`1 invoke assign ["1"]\n1 ok assign ["1"]\n${lines.join("\n")}`);
     const verdict = checked("kafka", history);
-    expect([verdict.validity, lagIn(resultOf(verdict), 1e9)]).toEqual([true, [4e6, 0, 1, "1"]]);
+    expect([verdict.validity, worstLag(resultOf(verdict), 1e9)]).toEqual([true, [4e6, 0, 1, "1"]]);
   });
 
   test("are ignored if negative, as in Jepsen", () => {
@@ -315,10 +315,10 @@ describe("offsets", () => {
 });
 
 /** Extracts the worst lag as `[time, lag, process, key]`, with both times in nanoseconds. */
-function lagIn(result: EdnMap, nsAUnit: number): unknown[] {
+function worstLag(result: EdnMap, nsPerUnit: number): unknown[] {
   const lag = result.mapAt("worst-realtime-lag");
   const times = ["time", "lag"].map((name) => {
-    return Math.round(Number(writeEdn(lag?.get(name) ?? null)) * nsAUnit);
+    return Math.round(Number(writeEdn(lag?.get(name) ?? null)) * nsPerUnit);
   });
   return [...times, lag?.get("process"), lag?.get("key")];
 }
@@ -328,19 +328,19 @@ describe("random histories", () => {
 
   test("a correct log has no anomalies", () => {
     for (let seed = 0; seed < SEEDS; seed++) {
-      const types = typesOf(checked("kafka", drawHistory(seed).history));
+      const types = typesOf(checked("kafka", generateHistory(seed).history));
       expect([seed, ...types]).toEqual([seed]);
     }
   });
 
   test.each(BUGS)("an injected %s is detected", (bug) => {
-    let planted = 0;
+    let injectedCount = 0;
     for (let seed = 0; seed < SEEDS; seed++) {
-      const { history, isPlanted } = drawHistory(seed, bug);
+      const { history, isInjected } = generateHistory(seed, bug);
       const types = typesOf(checked("kafka", history));
-      expect([seed, types.includes(bug)]).toEqual([seed, isPlanted]);
-      if (isPlanted) planted++;
+      expect([seed, types.includes(bug)]).toEqual([seed, isInjected]);
+      if (isInjected) injectedCount++;
     }
-    expect(planted).toBeGreaterThan(SEEDS / 3);
+    expect(injectedCount).toBeGreaterThan(SEEDS / 3);
   });
 });

@@ -11,33 +11,33 @@ import {
   type KafkaOperation,
 } from "../../../../src/tester/checkers/kafka/log.ts";
 
-const ENDS = ["ok", "ok", "ok", "info", "fail"] as const;
+const OUTCOMES = ["ok", "ok", "ok", "info", "fail"] as const;
 
 /** Generates randomly interleaved sends and polls. A poll may return any message, even a future one. */
-function drawOperations(random: Random): KafkaOperation[] {
+function randomOperations(random: Random): KafkaOperation[] {
   const count = 2 + random.below(14);
   const values = Array.from({ length: count }, (_, value) => value);
   const isSend = values.map(() => random.chance(0.5));
   const sent = values.filter((value) => isSend[value]);
-  const moments = random.shuffle([...values, ...values]);
-  const begun = new Set<number>();
-  const history = moments.map((process, index): Operation => {
-    const type = begun.has(process) ? random.pick(ENDS) : "invoke";
-    begun.add(process);
+  const events = random.shuffle([...values, ...values]);
+  const invoked = new Set<number>();
+  const history = events.map((process, index): Operation => {
+    const type = invoked.has(process) ? random.pick(OUTCOMES) : "invoke";
+    invoked.add(process);
     const f = isSend[process] ? "send" : "poll";
-    const shown = sent.filter(() => random.chance(0.2)).map((value): Edn => [value, value]);
+    const polled = sent.filter(() => random.chance(0.2)).map((value): Edn => [value, value]);
     const details: Edn[] = isSend[process]
       ? ["k", type === "ok" ? [process, process] : process]
       : type === "invoke"
         ? []
-        : [new EdnMap([["k", shown]])];
+        : [new EdnMap([["k", polled]])];
     return { index, timeNs: index, type, process, f, value: [[Keyword.of(f), ...details]] };
   });
   return parseKafkaOperations(callsIn(history));
 }
 
 /** The reference: non-trivial strongly connected components, from the full transitive closure. */
-function componentsOf(operations: readonly KafkaOperation[]): string[] {
+function bruteForceComponents(operations: readonly KafkaOperation[]): string[] {
   const nodes = operations.filter(isSendOrPoll);
   const reaches = nodes.map((left) =>
     nodes.map((right) => {
@@ -51,14 +51,14 @@ function componentsOf(operations: readonly KafkaOperation[]): string[] {
       if (row[via]) for (const [to, isReached] of fromVia.entries()) row[to] ||= isReached;
     }
   }
-  const components = nodes.map((_, at) =>
-    nodes.filter((_, place) => reaches[at]?.[place] && reaches[place]?.[at]),
+  const components = nodes.map((_, i) =>
+    nodes.filter((_, j) => reaches[i]?.[j] && reaches[j]?.[i]),
   );
-  const texts = components.filter(({ length }) => length > 1).map((ops) => textOf(ops));
+  const texts = components.filter(({ length }) => length > 1).map((ops) => formatIndexes(ops));
   return [...new Set(texts)].toSorted();
 }
 
-function textOf(operations: readonly KafkaOperation[]): string {
+function formatIndexes(operations: readonly KafkaOperation[]): string {
   return operations.map(({ completion }) => completion.index).join(" ");
 }
 
@@ -66,13 +66,13 @@ describe("findCycles", () => {
   test("finds the same components as a brute-force search", () => {
     let found = 0;
     for (let seed = 0; seed < 1000; seed++) {
-      const operations = drawOperations(new Random(seed, "cycles"));
+      const operations = randomOperations(new Random(seed, "cycles"));
       const components = findCycles(operations).flatMap(({ toEdn }) => {
         const result = toEdn();
         const indexes = result instanceof EdnMap ? result.get("scc") : undefined;
         return indexes instanceof EdnSet ? [indexes.items.join(" ")] : [];
       });
-      expect([seed, ...components.toSorted()]).toEqual([seed, ...componentsOf(operations)]);
+      expect([seed, ...components.toSorted()]).toEqual([seed, ...bruteForceComponents(operations)]);
       found += components.length;
     }
     expect(found).toBeGreaterThan(200);

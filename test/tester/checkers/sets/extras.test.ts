@@ -16,7 +16,7 @@ function afterKill(victims: string): string {
     1 does read []`;
 }
 
-function judgeKills(names: string, isDurable = false): Verdict {
+function checkWithKills(names: string, isDurable = false): Verdict {
   return judgeBroadcast(
     `
         0 does broadcast 1
@@ -135,14 +135,14 @@ describe("checks that Maelstrom lacks", () => {
   });
 
   test("values lost with a killed node are listed separately, and excused unless nodes are durable", () => {
-    const verdict = judgeKills('"n1" :killed');
+    const verdict = checkWithKills('"n1" :killed');
     expect(at(verdict, "workload", "lost")).toBe("(2)");
     expect(at(verdict, "eddy", "lost-with-node")).toBe("(1)");
     const both = '"n1" :killed, "n2" :killed';
-    const excused = judgeKills(both);
+    const excused = checkWithKills(both);
     expect(excused.validity).toBe(true);
     expect(at(excused, "workload", "lost-latencies")).toBe("nil");
-    const durable = judgeKills(both, true);
+    const durable = checkWithKills(both, true);
     expect(durable.validity).toBe(false);
     expect(at(durable, "workload", "lost")).toBe("(1 2)");
     expect(at(durable, "eddy", "lost-with-node")).toBe("(1 2)");
@@ -162,7 +162,7 @@ function endingWith(first: string, second: string): string {
 const NODES = { nodes: ["n1", "n2"], concurrency: 2 };
 
 /** Broadcasts 7 and 8, makes one final read per node, and returns the summary's caveats. */
-function doubtsOf(
+function caveatsFor(
   reads: readonly string[],
   options: Partial<JudgeOptions> = {},
 ): readonly string[] {
@@ -209,13 +209,13 @@ describe("a value missing from a final read", () => {
   });
 
   test("is reported once for all nodes that miss the same values", () => {
-    expect(doubtsOf(["[]", "[7]", "[7]"])).toEqual(["at the end n0 lacks 7–8; n1, n2 lack 8"]);
-    expect(doubtsOf(Array(6).fill("[7]"))).toEqual(["at the end 6 nodes lack 8"]);
+    expect(caveatsFor(["[]", "[7]", "[7]"])).toEqual(["at the end n0 lacks 7–8; n1, n2 lack 8"]);
+    expect(caveatsFor(Array(6).fill("[7]"))).toEqual(["at the end 6 nodes lack 8"]);
   });
 
   test("is explained by the absence of server messages, if there were none", () => {
     const net = { all: NO_MESSAGES, clients: NO_MESSAGES, servers: NO_MESSAGES };
-    expect(doubtsOf(["[]", "[7 8]"], { net })).toEqual([
+    expect(caveatsFor(["[]", "[7 8]"], { net })).toEqual([
       "no node sent another a message, so each has only what clients gave it",
     ]);
   });

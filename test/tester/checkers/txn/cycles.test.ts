@@ -13,12 +13,12 @@ type Edge = readonly [source: number, target: number, reason: EdgeType];
 
 function graphOf(size: number, all: readonly Edge[]): Graph {
   const graph = new Graph(size);
-  for (const [source, target, reason] of all) graph.add(source, target, EDGE_TYPES[reason]);
+  for (const [source, target, edgeType] of all) graph.add(source, target, EDGE_TYPES[edgeType]);
   return graph;
 }
 
 /** Formats each witness as `type: node edge node edge …`. */
-function textsOf(size: number, edges: readonly Edge[]): string[] {
+function formatWitnesses(size: number, edges: readonly Edge[]): string[] {
   return findWitnesses(graphOf(size, edges)).map(({ type, steps }) => {
     return `${type}: ${steps.map(({ source, edgeType }) => `${source} ${edgeType}`).join(" ")}`;
   });
@@ -36,11 +36,15 @@ describe("findWitnesses", () => {
       ["ww", "realtime"],
       ["rw", "process"],
     ] as const;
-    const told = types.map((reasons) => {
-      const edges = reasons.map((reason, at): Edge => [at, (at + 1) % reasons.length, reason]);
-      return findWitnesses(graphOf(reasons.length, edges)).map(({ type }) => type);
+    const reported = types.map((edgeTypes) => {
+      const edges = edgeTypes.map((edgeType, at): Edge => [
+        at,
+        (at + 1) % edgeTypes.length,
+        edgeType,
+      ]);
+      return findWitnesses(graphOf(edgeTypes.length, edges)).map(({ type }) => type);
     });
-    expect(told.flat()).toEqual([
+    expect(reported.flat()).toEqual([
       "G0",
       "G1c",
       "G-single-item",
@@ -62,7 +66,7 @@ describe("findWitnesses", () => {
       [3, 4, "rw"],
       [4, 3, "rw"],
     ];
-    expect(textsOf(5, edges)).toEqual(["G0: 1 ww 2 ww", "G2-item: 3 rw 4 rw"]);
+    expect(formatWitnesses(5, edges)).toEqual(["G0: 1 ww 2 ww", "G2-item: 3 rw 4 rw"]);
   });
 
   test("collapses consecutive real-time edges", () => {
@@ -72,7 +76,7 @@ describe("findWitnesses", () => {
       [2, 3, "realtime"],
       [3, 0, "realtime"],
     ];
-    expect(textsOf(4, edges)).toEqual(["G-single-item-realtime: 0 rw 1 realtime"]);
+    expect(formatWitnesses(4, edges)).toEqual(["G-single-item-realtime: 0 rw 1 realtime"]);
   });
 });
 
@@ -83,8 +87,8 @@ describe("random graphs", () => {
     for (const seed of seeds) {
       const random = new Random(seed, "components");
       const size = 2 + random.below(8);
-      const edges = drawEdges(random, size, ["ww"]);
-      const reach = reachOf(size, edges);
+      const edges = randomEdges(random, size, ["ww"]);
+      const reach = transitiveClosure(size, edges);
       const cyclic = [...Array(size).keys()].filter((node) => reach[node]?.has(node));
       const components = Map.groupBy(cyclic, (node) =>
         cyclic.find((other) => reach[node]?.has(other) && reach[other]?.has(node)),
@@ -101,31 +105,31 @@ describe("random graphs", () => {
     for (const seed of seeds) {
       const random = new Random(seed, "cycles");
       const size = 2 + random.below(5);
-      const edges = drawEdges(random, size, ["ww", "wr", "rw", "realtime"]);
-      const told = findWitnesses(graphOf(size, edges)).map(({ type }) => type);
-      const ruledOut = [...violatedModels(told)].toSorted();
+      const edges = randomEdges(random, size, ["ww", "wr", "rw", "realtime"]);
+      const reported = findWitnesses(graphOf(size, edges)).map(({ type }) => type);
+      const ruledOut = [...violatedModels(reported)].toSorted();
       expect([seed, ...ruledOut]).toEqual([
         seed,
-        ...[...violatedModels(typesOfAll(size, edges))].toSorted(),
+        ...[...violatedModels(allCycleTypes(size, edges))].toSorted(),
       ]);
     }
   });
 });
 
 /** Generates at most one edge per ordered pair of nodes. Real-time edges only point forwards. */
-function drawEdges(random: Random, size: number, reasons: readonly EdgeType[]): Edge[] {
+function randomEdges(random: Random, size: number, edgeTypes: readonly EdgeType[]): Edge[] {
   const edges = new Map<string, Edge>();
   for (let left = random.below(2 * size + 1); left > 0; left--) {
     const source = random.below(size);
     const target = random.below(size);
-    const reason = random.pick(reasons);
-    if (source === target || (reason === "realtime" && source > target)) continue;
-    edges.set(`${source} ${target}`, [source, target, reason]);
+    const edgeType = random.pick(edgeTypes);
+    if (source === target || (edgeType === "realtime" && source > target)) continue;
+    edges.set(`${source} ${target}`, [source, target, edgeType]);
   }
   return [...edges.values()];
 }
 
-function reachOf(size: number, edges: readonly Edge[]): Set<number>[] {
+function transitiveClosure(size: number, edges: readonly Edge[]): Set<number>[] {
   return Array.from({ length: size }, (_, start) => {
     const reached = new Set<number>();
     const next = [start];
@@ -141,13 +145,13 @@ function reachOf(size: number, edges: readonly Edge[]): Set<number>[] {
 }
 
 /** Enumerates all simple cycles and returns their types. */
-function typesOfAll(size: number, edges: readonly Edge[]): Set<string> {
+function allCycleTypes(size: number, edges: readonly Edge[]): Set<string> {
   const types = new Set<string>();
-  const walk = (nodes: readonly number[], reasons: readonly EdgeType[]): void => {
-    for (const [source, target, reason] of edges) {
+  const walk = (nodes: readonly number[], edgeTypes: readonly EdgeType[]): void => {
+    for (const [source, target, edgeType] of edges) {
       if (source !== nodes.at(-1)) continue;
-      const longer = [...reasons, reason];
-      if (target === nodes[0]) types.add(typeOf(longer));
+      const longer = [...edgeTypes, edgeType];
+      if (target === nodes[0]) types.add(classify(longer));
       else if (!nodes.includes(target)) walk([...nodes, target], longer);
     }
   };
@@ -155,11 +159,11 @@ function typesOfAll(size: number, edges: readonly Edge[]): Set<string> {
   return types;
 }
 
-function typeOf(reasons: readonly EdgeType[]): string {
-  const round = [...reasons, ...reasons.slice(0, 1)].join(" ");
-  const rwCount = reasons.filter((reason) => reason === "rw").length;
-  const suffix = reasons.includes("realtime") ? "-realtime" : "";
+function classify(edgeTypes: readonly EdgeType[]): string {
+  const sequence = [...edgeTypes, ...edgeTypes.slice(0, 1)].join(" ");
+  const rwCount = edgeTypes.filter((edgeType) => edgeType === "rw").length;
+  const suffix = edgeTypes.includes("realtime") ? "-realtime" : "";
   if (rwCount === 1) return `G-single-item${suffix}`;
-  if (rwCount > 1) return `${round.includes("rw rw") ? "G2" : "G-nonadjacent"}-item${suffix}`;
-  return `${reasons.includes("wr") ? "G1c" : "G0"}${suffix}`;
+  if (rwCount > 1) return `${sequence.includes("rw rw") ? "G2" : "G-nonadjacent"}-item${suffix}`;
+  return `${edgeTypes.includes("wr") ? "G1c" : "G0"}${suffix}`;
 }

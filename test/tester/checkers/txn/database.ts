@@ -24,71 +24,71 @@ export const LEVELS = [
 
 export type Level = (typeof LEVELS)[number];
 
-export interface Drawing {
+export interface DatabaseOptions {
   readonly level: Level;
   readonly write: "append" | "w";
   readonly transactionCount: number;
   readonly processCount: number;
   readonly keyCount: number;
   /** If true, some replies are lost, which makes their transactions indeterminate. */
-  readonly mayLose: boolean;
+  readonly losesReplies: boolean;
 }
 
 type MicroOp = readonly [f: string, key: number, value: number | undefined];
 
-interface Running {
+interface ActiveTransaction {
   readonly process: number;
-  readonly steps: readonly MicroOp[];
+  readonly mops: readonly MicroOp[];
   readonly results: Edn[];
   readonly snapshot: ReadonlyMap<number, readonly number[]>;
-  readonly own: Map<number, number[]>;
-  fate: "running" | "ok" | "fail";
+  readonly ownWrites: Map<number, number[]>;
+  status: "running" | "ok" | "fail";
 }
 
-export function drawHistory(random: Random, drawing: Drawing): Operation[] {
-  return new Database(random, drawing).run();
+export function generateHistory(random: Random, options: DatabaseOptions): Operation[] {
+  return new Database(random, options).run();
 }
 
 class Database {
   readonly #random: Random;
-  readonly #drawing: Drawing;
+  readonly #options: DatabaseOptions;
   /** The committed writes of each key, in commit order. */
   readonly #committed = new Map<number, readonly number[]>();
-  readonly #locks = new Map<number, Running>();
+  readonly #locks = new Map<number, ActiveTransaction>();
   readonly #written = new Map<number, number>();
   readonly #operations: Operation[] = [];
-  readonly #running: Running[] = [];
+  readonly #running: ActiveTransaction[] = [];
 
-  constructor(random: Random, drawing: Drawing) {
+  constructor(random: Random, options: DatabaseOptions) {
     this.#random = random;
-    this.#drawing = drawing;
+    this.#options = options;
   }
 
   run(): Operation[] {
-    const { transactionCount, processCount } = this.#drawing;
-    let begun = 0;
+    const { transactionCount, processCount } = this.#options;
+    let started = 0;
     let nextProcess = processCount;
     const free = Array.from({ length: processCount }, (_, process) => process);
-    while (begun < transactionCount || this.#running.length > 0) {
+    while (started < transactionCount || this.#running.length > 0) {
       const process = free[0];
-      if (begun < transactionCount && process !== undefined && this.#random.chance(0.4)) {
+      if (started < transactionCount && process !== undefined && this.#random.chance(0.4)) {
         free.shift();
-        begun++;
+        started++;
         this.#begin(process);
       } else if (this.#running.length > 0) {
         const running = this.#random.pick(this.#running);
         this.#step(running);
-        if (running.fate === "running") continue;
+        if (running.status === "running") continue;
         this.#running.splice(this.#running.indexOf(running), 1);
-        free.push(this.#answer(running) ? running.process : nextProcess++);
+        free.push(this.#reply(running) ? running.process : nextProcess++);
       }
     }
     return this.#operations;
   }
 
   #begin(process: number): void {
-    const { keyCount, write } = this.#drawing;
-    const steps = Array.from({ length: 1 + this.#random.below(4) }, () => {
+    const { keyCount, write } = this.#options;
+    const mops = Array.from({ length: 1 + this.#random.below(4) }, () => {
       const key = this.#random.below(keyCount);
       if (this.#random.chance(0.5)) return ["r", key, undefined] as const;
       const value = (this.#written.get(key) ?? 0) + 1;
@@ -96,23 +96,30 @@ class Database {
       return [write, key, value] as const;
     });
     const snapshot = new Map(this.#committed);
-    this.#running.push({ process, steps, results: [], snapshot, own: new Map(), fate: "running" });
-    this.#record("invoke", process, steps.map(toEdn));
+    this.#running.push({
+      process,
+      mops,
+      results: [],
+      snapshot,
+      ownWrites: new Map(),
+      status: "running",
+    });
+    this.#record("invoke", process, mops.map(toEdn));
   }
 
-  #step(running: Running): void {
-    const step = running.steps[running.results.length];
-    if (step === undefined) this.#commit(running);
-    else this.#execute(running, step);
-    const isAtOnce = this.#drawing.level === "strict-serializable";
-    if (isAtOnce && running.fate === "running") this.#step(running);
+  #step(running: ActiveTransaction): void {
+    const mop = running.mops[running.results.length];
+    if (mop === undefined) this.#commit(running);
+    else this.#execute(running, mop);
+    const isAtomic = this.#options.level === "strict-serializable";
+    if (isAtomic && running.status === "running") this.#step(running);
   }
 
-  #execute(running: Running, [f, key, value]: MicroOp): void {
-    const own = running.own.get(key) ?? [];
+  #execute(running: ActiveTransaction, [f, key, value]: MicroOp): void {
+    const ownWrites = running.ownWrites.get(key) ?? [];
     if (value === undefined) {
-      const seen = [...this.#visibleTo(running, key), ...own];
-      const isList = this.#drawing.write === "append";
+      const seen = [...this.#visibleTo(running, key), ...ownWrites];
+      const isList = this.#options.write === "append";
       running.results.push([
         Keyword.of(f),
         key,
@@ -123,37 +130,37 @@ class Database {
     const holder = this.#locks.get(key) ?? running;
     if (holder !== running) return this.#abort(running);
     this.#locks.set(key, running);
-    running.own.set(key, [...own, value]);
+    running.ownWrites.set(key, [...ownWrites, value]);
     running.results.push([Keyword.of(f), key, value]);
   }
 
-  #visibleTo(running: Running, key: number): readonly number[] {
-    if (this.#drawing.level === "snapshot-isolation") return running.snapshot.get(key) ?? [];
+  #visibleTo(running: ActiveTransaction, key: number): readonly number[] {
+    if (this.#options.level === "snapshot-isolation") return running.snapshot.get(key) ?? [];
     const committed = this.#committed.get(key) ?? [];
     const holder = this.#locks.get(key);
-    const isDirty = this.#drawing.level === "read-uncommitted" && holder !== running;
-    return isDirty ? [...committed, ...(holder?.own.get(key) ?? [])] : committed;
+    const isDirty = this.#options.level === "read-uncommitted" && holder !== running;
+    return isDirty ? [...committed, ...(holder?.ownWrites.get(key) ?? [])] : committed;
   }
 
-  #commit(running: Running): void {
-    const isStale = [...running.own.keys()].some(
+  #commit(running: ActiveTransaction): void {
+    const isStale = [...running.ownWrites.keys()].some(
       (key) => running.snapshot.get(key) !== this.#committed.get(key),
     );
-    if (isStale && this.#drawing.level === "snapshot-isolation") return this.#abort(running);
+    if (isStale && this.#options.level === "snapshot-isolation") return this.#abort(running);
     if (this.#random.chance(0.1)) return this.#abort(running);
-    for (const [key, values] of running.own) {
+    for (const [key, values] of running.ownWrites) {
       this.#committed.set(key, [...(this.#committed.get(key) ?? []), ...values]);
     }
     this.#end(running, "ok");
   }
 
-  #abort(running: Running): void {
+  #abort(running: ActiveTransaction): void {
     this.#end(running, "fail");
   }
 
-  #end(running: Running, fate: "ok" | "fail"): void {
-    running.fate = fate;
-    for (const key of running.own.keys()) this.#locks.delete(key);
+  #end(running: ActiveTransaction, status: "ok" | "fail"): void {
+    running.status = status;
+    for (const key of running.ownWrites.keys()) this.#locks.delete(key);
   }
 
   /**
@@ -161,13 +168,13 @@ class Database {
    * others may have read its writes: an observed indeterminate write counts as committed, which would
    * make the rest of the history look anomalous.
    */
-  #answer({ process, steps, results, fate }: Running): boolean {
-    const { level, mayLose } = this.#drawing;
-    const isSeen = fate === "fail" && level === "read-uncommitted";
-    const isLost = mayLose && !isSeen && this.#random.chance(0.1);
-    const isOk = fate === "ok" && !isLost;
-    const type = isLost ? "info" : fate === "ok" ? "ok" : "fail";
-    this.#record(type, process, isOk ? results : steps.map(toEdn));
+  #reply({ process, mops, results, status }: ActiveTransaction): boolean {
+    const { level, losesReplies } = this.#options;
+    const mayBeObserved = status === "fail" && level === "read-uncommitted";
+    const isLost = losesReplies && !mayBeObserved && this.#random.chance(0.1);
+    const isOk = status === "ok" && !isLost;
+    const type = isLost ? "info" : status === "ok" ? "ok" : "fail";
+    this.#record(type, process, isOk ? results : mops.map(toEdn));
     return !isLost;
   }
 

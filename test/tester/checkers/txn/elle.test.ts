@@ -5,27 +5,27 @@
 
 import { describe, expect, test } from "bun:test";
 import { checked, historyOf, typesOf } from "../../verdict/histories.ts";
-import { isBroken, validitiesOf, WORKLOADS } from "./elle.ts";
+import { elleCrashed, compareWithElle, WORKLOADS } from "./elle.ts";
 import { recordedRuns, smallHistories } from "./recorded.ts";
 
 describe.each(WORKLOADS)("%s", (workload) => {
   test("agrees with Elle on recorded runs", async () => {
     // Check each run under the strongest model and one other, which differs from run to run.
-    const { ours, elles } = validitiesOf(
+    const { ours, theirs } = compareWithElle(
       workload,
       await recordedRuns(workload),
-      (model, runPlace, modelPlace) => model === "strict-serializable" || modelPlace === runPlace,
+      (model, runIndex, modelIndex) => model === "strict-serializable" || modelIndex === runIndex,
     );
-    expect(elles.length).toBeGreaterThan(15);
-    expect(ours).toEqual([...elles]);
+    expect(theirs.length).toBeGreaterThan(15);
+    expect(ours).toEqual([...theirs]);
   });
 
   test.each(["handmade", "drawn"] as const)(
     "agrees with Elle on the small %p histories",
     async (origin) => {
-      const { ours, elles } = validitiesOf(workload, await smallHistories(workload, origin));
-      expect(elles.length).toBeGreaterThan(80);
-      expect(ours).toEqual([...elles]);
+      const { ours, theirs } = compareWithElle(workload, await smallHistories(workload, origin));
+      expect(theirs.length).toBeGreaterThan(80);
+      expect(ours).toEqual([...theirs]);
     },
   );
 });
@@ -35,8 +35,10 @@ test("reports a garbage read where Elle crashes", async () => {
     ...(await recordedRuns("txn-list-append")),
     ...(await smallHistories("txn-list-append", "handmade")),
   ];
-  const broken = cases.filter(({ verdicts }) => verdicts.some(([, verdict]) => isBroken(verdict)));
-  const types = broken.map(({ name, history }) => {
+  const crashed = cases.filter(({ verdicts }) =>
+    verdicts.some(([, verdict]) => elleCrashed(verdict)),
+  );
+  const types = crashed.map(({ name, history }) => {
     const verdict = checked("txn-list-append", history, { consistencyModels: ["read-committed"] });
     return [name, typesOf(verdict)];
   });

@@ -14,14 +14,14 @@ import { toOperation, type Operation } from "../../../../src/tester/history/hist
 
 export type TransactionWorkload = "txn-list-append" | "txn-rw-register";
 
-const FOLDER = `${import.meta.dir}/../../../recorded/transactions`;
+const DIRECTORY = `${import.meta.dir}/../../../recorded/transactions`;
 
 async function read(name: string): Promise<readonly Edn[]> {
-  const packed = await Bun.file(`${FOLDER}/${name}.edn.zst`).bytes();
-  return [...readAllEdn(new TextDecoder().decode(Bun.zstdDecompressSync(packed)))];
+  const compressed = await Bun.file(`${DIRECTORY}/${name}.edn.zst`).bytes();
+  return [...readAllEdn(new TextDecoder().decode(Bun.zstdDecompressSync(compressed)))];
 }
 
-export interface Judged {
+export interface RecordedCase {
   readonly name: string;
   readonly history: readonly Operation[];
   /** Maelstrom's verdict under each model. */
@@ -29,7 +29,7 @@ export interface Judged {
 }
 
 /** Loads the runs. Each verdict has `:valid?`, `:anomaly-types`, `:counts`, `:not` and `:also-not`. */
-export async function recordedRuns(workload: TransactionWorkload): Promise<Judged[]> {
+export async function recordedRuns(workload: TransactionWorkload): Promise<RecordedCase[]> {
   const [verdicts] = await read(`${workload}-verdicts`);
   const [histories] = await read(`${workload}-histories`);
   if (!(verdicts instanceof EdnMap && histories instanceof EdnMap)) {
@@ -37,7 +37,7 @@ export async function recordedRuns(workload: TransactionWorkload): Promise<Judge
   }
   return histories.entries.map(([name, operations]) => {
     const [, models] = verdicts.entries.find(([other]) => other === name) ?? [];
-    return judged(name, operations, models);
+    return parseCase(name, operations, models);
   });
 }
 
@@ -45,16 +45,16 @@ export async function recordedRuns(workload: TransactionWorkload): Promise<Judge
 export async function smallHistories(
   workload: TransactionWorkload,
   origin: "handmade" | "drawn",
-): Promise<Judged[]> {
+): Promise<RecordedCase[]> {
   const cases = (await read(`${workload}-${origin}`)).flatMap((form) => itemsOf(form) ?? [form]);
   return cases.map((form) => {
     if (!(form instanceof EdnMap)) throw new Error("Expected each case to be a map");
     const models = form.mapAt("models") ?? form.mapAt("result")?.mapAt("models");
-    return judged(form.get("name"), form.get("history"), models);
+    return parseCase(form.get("name"), form.get("history"), models);
   });
 }
 
-function judged(name: Edn = null, operations: Edn = null, models: Edn = null): Judged {
+function parseCase(name: Edn = null, operations: Edn = null, models: Edn = null): RecordedCase {
   if (typeof name !== "string" || !(models instanceof EdnMap)) {
     throw new Error("Expected a case with a name and verdicts");
   }

@@ -11,7 +11,11 @@ function resultEdn(workload: TransactionWorkload, models: string, lines: string)
 }
 
 /** Returns the predicted Maelstrom crash for one transaction followed by a reply of `second`. */
-function breaks(workload: TransactionWorkload, first: string, second: string): string | undefined {
+function predictedCrash(
+  workload: TransactionWorkload,
+  first: string,
+  second: string,
+): string | undefined {
   const lines = `0 invoke txn ${first}\n0 ok txn ${first}\n0 invoke txn []\n0 ok txn ${second}`;
   return checked(workload, historyOf(lines), { consistencyModels: ["serializable"] }).breaks;
 }
@@ -61,14 +65,14 @@ describe("txn-list-append", () => {
 });
 
 test("predicts when Maelstrom's checker would crash", () => {
-  expect(breaks("txn-list-append", "[[:r 1 nil]]", "[[:r 1 [2]]]")).toBe(
+  expect(predictedCrash("txn-list-append", "[[:r 1 nil]]", "[[:r 1 [2]]]")).toBe(
     "its checker crashes when a read returns an element that was never appended",
   );
-  expect(breaks("txn-rw-register", "[[:r 1 nil]]", '[[:r "1" 2]]')).toBe(
+  expect(predictedCrash("txn-rw-register", "[[:r 1 nil]]", '[[:r "1" 2]]')).toBe(
     'its checker crashes when keys have mixed types, such as 1 and "1"',
   );
-  expect(breaks("txn-list-append", "[[:append 1 2]]", '[[:r "1" nil]]')).toBeUndefined();
-  expect(breaks("txn-rw-register", "[[:r 1 nil]]", "[[:r 3 2]]")).toBeUndefined();
+  expect(predictedCrash("txn-list-append", "[[:append 1 2]]", '[[:r "1" nil]]')).toBeUndefined();
+  expect(predictedCrash("txn-rw-register", "[[:r 1 nil]]", "[[:r 3 2]]")).toBeUndefined();
 });
 
 describe("txn-rw-register", () => {

@@ -6,32 +6,32 @@ import { at, readHistory } from "../../verdict/histories.ts";
 import fc from "../../../support/properties.ts";
 
 /** A naive reference implementation of set-full for one value, which rescans the whole history. */
-function outcomeByDefinition(value: number, history: readonly Operation[]): string {
+function referenceOutcome(value: number, history: readonly Operation[]): string {
   const attempt = history.findLastIndex(
     ({ type, f, value: sent }) => type === "invoke" && f === "broadcast" && sent === value,
   );
-  const reads = history.flatMap(({ process, type, f, value: shown }, completion) => {
-    if (f !== "read" || type !== "ok" || completion < attempt || !Array.isArray(shown)) return [];
+  const reads = history.flatMap(({ process, type, f, value: values }, completion) => {
+    if (f !== "read" || type !== "ok" || completion < attempt || !Array.isArray(values)) return [];
     const invocation = history.findLastIndex(
       (other, index) => index < completion && other.process === process,
     );
-    return [{ completion, invocation, shows: shown.includes(value) }];
+    return [{ completion, invocation, shows: values.includes(value) }];
   });
-  const proofs = [
-    ...reads.filter(({ shows }) => shows).map(({ completion }) => completion),
+  const confirmations = [
+    ...reads.filter(({ shows: contains }) => contains).map(({ completion }) => completion),
     ...[...history.keys()].filter((index) => {
       const { type, f, value: sent } = history[index] ?? {};
       return index > attempt && type === "ok" && f === "broadcast" && sent === value;
     }),
   ];
-  const known = Math.min(...proofs);
+  const known = Math.min(...confirmations);
   const present = Math.max(
     -1,
-    ...reads.filter(({ shows }) => shows).map((read) => read.invocation),
+    ...reads.filter(({ shows: contains }) => contains).map((read) => read.invocation),
   );
   const absent = Math.max(
     -1,
-    ...reads.filter(({ shows }) => !shows).map((read) => read.invocation),
+    ...reads.filter(({ shows: contains }) => !contains).map((read) => read.invocation),
   );
   const timeOf = (index: number): number => (history[index]?.timeNs ?? -1) + 1;
   const latencyMs = (settled: number): number =>
@@ -51,7 +51,7 @@ interface Step {
   readonly isRead: boolean;
   readonly value: number;
   readonly completion: "ok" | "fail" | "info";
-  readonly shown: readonly number[];
+  readonly values: readonly number[];
   readonly afterNs: number;
 }
 
@@ -60,22 +60,22 @@ const step: fc.Arbitrary<Step> = fc.record({
   isRead: fc.boolean(),
   value: fc.nat(VALUE_COUNT - 1),
   completion: fc.constantFrom("ok", "ok", "fail", "info"),
-  shown: fc.array(fc.nat(VALUE_COUNT), { maxLength: 9 }),
+  values: fc.array(fc.nat(VALUE_COUNT), { maxLength: 9 }),
   afterNs: fc.oneof(fc.constantFrom(0, 999_999, 1_000_000), fc.nat(3_000_000)),
 });
 
 /** Each step invokes an operation if its worker is idle, and otherwise completes the pending one. */
-function historyOfSteps(steps: readonly Step[]): readonly Operation[] {
+function buildHistory(steps: readonly Step[]): readonly Operation[] {
   const processes = Array.from({ length: WORKER_COUNT }, (_, worker) => worker);
   const busy = new Map<number, { f: string; value: string }>();
   let timeNs = 0;
-  const lines = steps.map(({ worker, isRead, value, completion, shown, afterNs }, index) => {
+  const lines = steps.map(({ worker, isRead, value, completion, values, afterNs }, index) => {
     timeNs += afterNs;
-    const begun = busy.get(worker);
+    const pending = busy.get(worker);
     const process = processes[worker] ?? 0;
     const line = (type: string, f: string, text: string): string =>
       `{:index ${index} :time ${timeNs} :process ${process} :type :${type} :f :${f} :value ${text}}`;
-    if (begun === undefined) {
+    if (pending === undefined) {
       const operation = isRead
         ? { f: "read", value: "nil" }
         : { f: "broadcast", value: `${value}` };
@@ -84,13 +84,13 @@ function historyOfSteps(steps: readonly Step[]): readonly Operation[] {
     }
     busy.delete(worker);
     if (completion === "info") processes[worker] = process + WORKER_COUNT;
-    const isShown = begun.f === "read" && completion === "ok";
-    return line(completion, begun.f, isShown ? `[${shown.join(" ")}]` : begun.value);
+    const isOkRead = pending.f === "read" && completion === "ok";
+    return line(completion, pending.f, isOkRead ? `[${values.join(" ")}]` : pending.value);
   });
   return readHistory(lines.join("\n"));
 }
 
-function attemptedIn(history: readonly Operation[]): number[] {
+function attemptedValues(history: readonly Operation[]): number[] {
   const attempts = history.flatMap(({ type, f, value }) =>
     type === "invoke" && f === "broadcast" && typeof value === "number" ? [value] : [],
   );
@@ -109,9 +109,9 @@ function quantilesOf(outcomes: readonly string[]): string {
 }
 
 /** The expected entries of `:workload`, as EDN text. */
-function workloadByDefinition(history: readonly Operation[]): Record<string, string> {
+function referenceWorkload(history: readonly Operation[]): Record<string, string> {
   const outcomes = new Map(
-    attemptedIn(history).map((value) => [value, outcomeByDefinition(value, history)] as const),
+    attemptedValues(history).map((value) => [value, referenceOutcome(value, history)] as const),
   );
   const valuesOf = (pattern: RegExp): number[] =>
     [...outcomes].flatMap(([value, outcome]) => (pattern.test(outcome) ? [value] : []));
@@ -140,9 +140,9 @@ test("set-full agrees with a naive reference implementation", () => {
   const verdicts = new Set<string>();
   fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
-      const history = historyOfSteps(steps);
+      const history = buildHistory(steps);
       const verdict = judge(history, { workload: "broadcast" });
-      const expected = workloadByDefinition(history);
+      const expected = referenceWorkload(history);
       const actual = Object.keys(expected).map((key) => [key, at(verdict, "workload", key)]);
       expect(Object.fromEntries(actual)).toEqual(expected);
       verdicts.add(expected["valid?"] ?? "");

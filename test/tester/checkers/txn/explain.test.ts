@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { checked, historyOf, reasonsOf } from "../../verdict/histories.ts";
 import { type TransactionWorkload } from "./recorded.ts";
 
-function stories(workload: TransactionWorkload, lines: string): string {
+function explain(workload: TransactionWorkload, lines: string): string {
   const reasons = reasonsOf(checked(workload, historyOf(lines)));
   return reasons.filter((reason) => !reason.includes("--consistency-models")).join("\n");
 }
@@ -14,7 +14,7 @@ describe("list-append explanations", () => {
       1 invoke txn [[:r 1 nil] [:r 2 nil]]
       0 ok txn [[:append 1 1] [:append 2 1]]
       1 ok txn [[:r 1 [1]] [:r 2 nil]]`;
-    expect(stories("txn-list-append", lines)).toBe(
+    expect(explain("txn-list-append", lines)).toBe(
       `G-single-item: dependency cycle between 2 transactions
   T1 = append 1 to key 1, append 1 to key 2 (process 0, 0.000 to 0.002 s)
   T2 = read key 1 = [1], read key 2 = nil (process 1, 0.001 to 0.003 s)
@@ -27,7 +27,7 @@ describe("list-append explanations", () => {
     const lines = `
       0 does txn [[:append 1 1]]
       1 does txn [[:r 1 nil]]`;
-    expect(stories("txn-list-append", lines)).toBe(
+    expect(explain("txn-list-append", lines)).toBe(
       `G-single-item-realtime: dependency cycle between 2 transactions
   T1 = read key 1 = nil (process 1, 0.002 to 0.003 s)
   T2 = append 1 to key 1 (process 0, 0.000 to 0.001 s)
@@ -46,7 +46,7 @@ describe("list-append explanations", () => {
       2 ok txn [[:r 2 [4]] [:append 2 4] [:append 1 5]]
       3 invoke txn [[:r 1 nil]]
       3 ok txn [[:r 1 [1 2 5]]]`;
-    expect(stories("txn-list-append", lines)).toBe(
+    expect(explain("txn-list-append", lines)).toBe(
       `duplicate-elements: a transaction read duplicate elements in key 2: 3 (2 times)
   read key 1 = [1], append 1 to key 2, read key 2 = [3 3] (process 1, 0.002 to 0.003 s)
 internal: a transaction read [3 3] in key 2, but its own earlier operations imply [... 1]
@@ -79,7 +79,7 @@ describe("register explanations", () => {
       1 invoke txn [[:r 1 nil] [:w 1 2]]
       0 ok txn [[:r 1 nil] [:w 1 1]]
       1 ok txn [[:r 1 nil] [:w 1 2]]`;
-    expect(stories("txn-rw-register", lines)).toBe(
+    expect(explain("txn-rw-register", lines)).toBe(
       `lost-update: 2 transactions read key 1 = nil, and each then updated it
   read key 1 = nil, write key 1 = 1 (process 0, 0.000 to 0.002 s)
   read key 1 = nil, write key 1 = 2 (process 1, 0.001 to 0.003 s)
@@ -97,7 +97,7 @@ G2-item: dependency cycle between 2 transactions
       1 invoke txn [[:r 1 nil] [:w 1 1]]
       0 ok txn [[:r 1 1] [:w 1 2]]
       1 ok txn [[:r 1 2] [:w 1 1]]`;
-    expect(stories("txn-rw-register", lines)).toBe(
+    expect(explain("txn-rw-register", lines)).toBe(
       `cyclic-versions: the version order of key 1 has a cycle through 2, 1, so writes are not assumed to follow reads
 G1c: dependency cycle between 2 transactions
   T1 = read key 1 = 1, write key 1 = 2 (process 0, 0.000 to 0.002 s)
@@ -108,7 +108,7 @@ G1c: dependency cycle between 2 transactions
   });
 
   test("report an empty dependency graph", () => {
-    expect(stories("txn-rw-register", "0 invoke txn [[:w 1 1]]\n 0 ok txn [[:w 1 1]]")).toBe(
+    expect(explain("txn-rw-register", "0 invoke txn [[:w 1 1]]\n 0 ok txn [[:w 1 1]]")).toBe(
       "empty-transaction-graph: no operation depends on another, so there is nothing to check",
     );
   });
@@ -119,7 +119,7 @@ G1c: dependency cycle between 2 transactions
       1 invoke txn [[:r 1 nil] [:w 2 7]]
       0 ok txn [[:r 1 5] [:w 1 5] [:r 2 7]]
       1 ok txn [[:r 1 5] [:w 2 7]]`;
-    expect(stories("txn-rw-register", lines)).toBe(
+    expect(explain("txn-rw-register", lines)).toBe(
       `G1c: a transaction read 5 in key 1 before its own write of that value
   read key 1 = 5, write key 1 = 5, read key 2 = 7 (process 0, 0.000 to 0.002 s)`,
     );
@@ -130,7 +130,7 @@ G1c: dependency cycle between 2 transactions
       0 does txn [[:w 1 10] [:w 1 11]]
       1 invoke txn [[:r 1 nil] [:r 1 nil]]
       1 ok txn [[:r 1 10] [:r 1 10]]`;
-    expect(stories("txn-rw-register", lines)).toBe(
+    expect(explain("txn-rw-register", lines)).toBe(
       `G1b: a transaction read 10 in key 1, an intermediate write of another transaction
   reader: read key 1 = 10, read key 1 = 10 (process 1, 0.002 to 0.003 s)
   writer: write key 1 = 10, write key 1 = 11 (process 0, 0.000 to 0.001 s)`,

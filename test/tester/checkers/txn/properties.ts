@@ -16,8 +16,8 @@ import { Random } from "../../../../src/tester/run/random.ts";
 import { type WorkloadVerdict } from "../../../../src/tester/checkers/checker.ts";
 import { checked, typesOf } from "../../verdict/histories.ts";
 import { parseModels } from "../../../../src/tester/checkers/txn/models.ts";
-import { LEVELS, drawHistory, type Level } from "./database.ts";
-import { PLANTS, type Plant } from "./plants.ts";
+import { LEVELS, generateHistory, type Level } from "./database.ts";
+import { ANOMALY_FIXTURES, type AnomalyFixture } from "./anomaly-fixtures.ts";
 
 const MODELS: Readonly<Record<Level, string>> = {
   "read-uncommitted": "read-uncommitted",
@@ -26,7 +26,7 @@ const MODELS: Readonly<Record<Level, string>> = {
   "strict-serializable": "strong-serializable",
 };
 
-function judge(
+function check(
   operations: readonly Operation[],
   write: "append" | "w",
   model: string,
@@ -36,28 +36,32 @@ function judge(
 }
 
 /** Returns true if the verdict reports an anomaly other than an empty graph. */
-function isRefuted(verdict: WorkloadVerdict): boolean {
+function hasAnomaly(verdict: WorkloadVerdict): boolean {
   return typesOf(verdict).some((type) => type !== "empty-transaction-graph");
 }
 
 /** Checks all three properties for one seed, and describes each failure. */
-export function failuresOf(seed: number): string[] {
-  return [...levelFailures(seed), ...orderFailures(seed), ...plantFailures(seed)];
+export function checkSeed(seed: number): string[] {
+  return [
+    ...checkIsolationLevels(seed),
+    ...checkAgainstBruteForce(seed),
+    ...checkInjectedAnomaly(seed),
+  ];
 }
 
-export function levelFailures(seed: number): string[] {
+export function checkIsolationLevels(seed: number): string[] {
   const random = new Random(seed, "levels");
   const write = random.pick(["append", "w"] as const);
   const level = random.pick(LEVELS);
   const transactionCount = 10 + random.below(30);
   const processCount = 2 + random.below(6);
-  const drawing = { level, write, transactionCount, processCount, keyCount: 1 + random.below(5) };
-  const operations = drawHistory(random, { ...drawing, mayLose: true });
+  const options = { level, write, transactionCount, processCount, keyCount: 1 + random.below(5) };
+  const operations = generateHistory(random, { ...options, losesReplies: true });
   const allowed = LEVELS.slice(0, LEVELS.indexOf(level) + 1);
   return allowed.flatMap((weaker) => {
-    const verdict = judge(operations, write, MODELS[weaker]);
+    const verdict = check(operations, write, MODELS[weaker]);
     const types = typesOf(verdict).join(", ");
-    return isRefuted(verdict)
+    return hasAnomaly(verdict)
       ? [`${write} at ${level} was reported to violate ${weaker}: ${types}`]
       : [];
   });
@@ -68,24 +72,24 @@ export function levelFailures(seed: number): string[] {
  * and only if it has a serial order. Registers reveal less, so for them only soundness is required:
  * a rejected history must have no serial order.
  */
-export function orderFailures(seed: number): string[] {
+export function checkAgainstBruteForce(seed: number): string[] {
   const random = new Random(seed, "orders");
   const write = random.pick(["append", "w"] as const);
   const level = random.pick(LEVELS);
-  const drawing = { level, write, transactionCount: 2 + random.below(4), processCount: 3 };
-  const drawn = drawHistory(random, { ...drawing, keyCount: 2, mayLose: false });
-  const operations = [...drawn, ...readOfAll(drawn)];
+  const options = { level, write, transactionCount: 2 + random.below(4), processCount: 3 };
+  const generated = generateHistory(random, { ...options, keyCount: 2, losesReplies: false });
+  const operations = [...generated, ...finalRead(generated)];
   return ["serializable", "strong-serializable"].flatMap((model) => {
-    const verdict = judge(operations, write, model);
-    const isPossible = someOrderExplains(operations, model === "strong-serializable");
-    const isRight = isPossible ? !isRefuted(verdict) : write === "w" || isRefuted(verdict);
+    const verdict = check(operations, write, model);
+    const isSerializable = hasSerialOrder(operations, model === "strong-serializable");
+    const isCorrect = isSerializable ? !hasAnomaly(verdict) : write === "w" || hasAnomaly(verdict);
     const types = typesOf(verdict).join(", ");
-    const text = isPossible ? `is ${model}` : `is not ${model}`;
-    return isRight ? [] : [`${write} at ${level} ${text}, but the checker reported [${types}]`];
+    const text = isSerializable ? `is ${model}` : `is not ${model}`;
+    return isCorrect ? [] : [`${write} at ${level} ${text}, but the checker reported [${types}]`];
   });
 }
 
-function readOfAll(operations: readonly Operation[]): Operation[] {
+function finalRead(operations: readonly Operation[]): Operation[] {
   const state = new Map<number | string, Edn>();
   const keys = [0, 1];
   // Writers hold their locks until they finish, so completion order is commit order.
@@ -103,9 +107,9 @@ function readOfAll(operations: readonly Operation[]): Operation[] {
 /** Applies a transaction to `state`. Returns false if one of its reads does not match. */
 function apply(state: Map<number | string, Edn>, transaction: Edn): boolean {
   if (!isVector(transaction)) return false;
-  return transaction.every((step) => {
-    if (!isVector(step)) return false;
-    const [f = null, key = null, value = null] = step;
+  return transaction.every((mop) => {
+    if (!isVector(mop)) return false;
+    const [f = null, key = null, value = null] = mop;
     const before = state.get(keyOf(key)) ?? null;
     if (f === Keyword.of("r")) return isEqual(before, value);
     const isList = f === Keyword.of("append");
@@ -115,51 +119,63 @@ function apply(state: Map<number | string, Edn>, transaction: Edn): boolean {
 }
 
 /** Tries every serial order of the committed transactions. `isStrict` enforces real-time order. */
-function someOrderExplains(operations: readonly Operation[], isStrict: boolean): boolean {
-  const began = new Map<number | string, number>();
+function hasSerialOrder(operations: readonly Operation[], isStrict: boolean): boolean {
+  const invokedAt = new Map<number | string, number>();
   const committed: { value: Edn; from: number; to: number }[] = [];
   for (const { type, process, value, index } of operations) {
-    if (type === "invoke") began.set(process, index);
-    if (type === "ok") committed.push({ value, from: began.get(process) ?? 0, to: index });
+    if (type === "invoke") invokedAt.set(process, index);
+    if (type === "ok") committed.push({ value, from: invokedAt.get(process) ?? 0, to: index });
   }
-  const explains = (state: ReadonlyMap<number | string, Edn>, left: typeof committed): boolean =>
-    left.length === 0 ||
-    left.some((next) => {
-      if (isStrict && left.some((other) => other.to < next.from)) return false;
+  const search = (state: ReadonlyMap<number | string, Edn>, remaining: typeof committed): boolean =>
+    remaining.length === 0 ||
+    remaining.some((next) => {
+      if (isStrict && remaining.some((other) => other.to < next.from)) return false;
       const after = new Map(state);
       return (
         apply(after, next.value) &&
-        explains(
+        search(
           after,
-          left.filter((other) => other !== next),
+          remaining.filter((other) => other !== next),
         )
       );
     });
-  return explains(new Map(), committed);
+  return search(new Map(), committed);
 }
 
-export function plantFailures(seed: number): string[] {
+export function checkInjectedAnomaly(seed: number): string[] {
   const random = new Random(seed, "plants");
-  const plant = random.pick(PLANTS);
-  const drawing = {
+  const fixture = random.pick(ANOMALY_FIXTURES);
+  const options = {
     level: "strict-serializable",
-    write: plant.write,
+    write: fixture.write,
     transactionCount: 30,
   } as const;
-  const drawn = drawHistory(random, { ...drawing, processCount: 4, keyCount: 3, mayLose: true });
-  const place = random.below(drawn.length + 1);
-  const planted = [...drawn.slice(0, place), ...operationsOf(plant), ...drawn.slice(place)];
-  const operations = planted.map((operation, index) => ({ ...operation, index }));
-  const verdict = judge(operations, plant.write, plant.model);
+  const generated = generateHistory(random, {
+    ...options,
+    processCount: 4,
+    keyCount: 3,
+    losesReplies: true,
+  });
+  const position = random.below(generated.length + 1);
+  const injected = [
+    ...generated.slice(0, position),
+    ...parseFixture(fixture),
+    ...generated.slice(position),
+  ];
+  const operations = injected.map((operation, index) => ({ ...operation, index }));
+  const verdict = check(operations, fixture.write, fixture.model);
   const types = typesOf(verdict);
   // Real-time edges pull other transactions into the component, which can change the anomaly's type.
-  const isNamed = plant.type.endsWith("-realtime") || types.some((type) => type === plant.type);
-  if (verdict.validity === false && isNamed) return [];
-  return [`${plant.write}: injected ${plant.type} at ${place}, but found [${types.join(", ")}]`];
+  const hasExpectedType =
+    fixture.type.endsWith("-realtime") || types.some((type) => type === fixture.type);
+  if (verdict.validity === false && hasExpectedType) return [];
+  return [
+    `${fixture.write}: injected ${fixture.type} at ${position}, but found [${types.join(", ")}]`,
+  ];
 }
 
 /** Parses a fixture's operations, using process numbers that the random history does not. */
-function operationsOf({ lines }: Plant): Operation[] {
+function parseFixture({ lines }: AnomalyFixture): Operation[] {
   return lines.map((line) => {
     const [, process = "", type = "", value = ""] = /^(\d) (\w+) (.*)$/.exec(line) ?? [];
     const known = (["invoke", "ok", "fail", "info"] as const).find((other) => other === type);

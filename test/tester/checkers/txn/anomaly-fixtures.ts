@@ -3,7 +3,7 @@
  * so that they do not collide with the random ones.
  */
 
-export interface Plant {
+export interface AnomalyFixture {
   readonly type: string;
   readonly write: "append" | "w";
   /** A model that forbids the anomaly. */
@@ -12,7 +12,7 @@ export interface Plant {
   readonly lines: readonly string[];
 }
 
-export const PLANTS: readonly Plant[] = [
+export const ANOMALY_FIXTURES: readonly AnomalyFixture[] = [
   lists("G0", "read-uncommitted", [
     "[[:append -1 1] [:append -2 1]]",
     "[[:append -1 2] [:append -2 2]]",
@@ -55,7 +55,7 @@ export const PLANTS: readonly Plant[] = [
     lines: [
       "0 invoke [[:append -1 1]]",
       "0 fail [[:append -1 1]]",
-      ...reads("[:r -1 nil]", "[:r -1 [1]]"),
+      ...laterRead("[:r -1 nil]", "[:r -1 [1]]"),
     ],
   },
   {
@@ -67,7 +67,7 @@ export const PLANTS: readonly Plant[] = [
       "0 fail [[:append -1 1]]",
       "0 invoke [[:append -1 2]]",
       "0 ok [[:append -1 2]]",
-      ...reads("[:r -1 nil]", "[:r -1 [1 2]]"),
+      ...laterRead("[:r -1 nil]", "[:r -1 [1 2]]"),
     ],
   },
   {
@@ -77,7 +77,7 @@ export const PLANTS: readonly Plant[] = [
     lines: [
       "0 invoke [[:append -1 1]]",
       "0 ok [[:append -1 1]]",
-      ...reads("[:r -1 nil]", "[:r -1 nil]"),
+      ...laterRead("[:r -1 nil]", "[:r -1 nil]"),
     ],
   },
   {
@@ -109,16 +109,16 @@ export const PLANTS: readonly Plant[] = [
   registers("G2-item", "serializable", ["[[:r -1 nil] [:w -2 1]]", "[[:r -2 nil] [:w -1 1]]"]),
 ];
 
-function lists(type: string, model: string, values: readonly string[]): Plant {
-  return { type, write: "append", model, lines: atOnce(values) };
+function lists(type: string, model: string, values: readonly string[]): AnomalyFixture {
+  return { type, write: "append", model, lines: concurrently(values) };
 }
 
-function registers(type: string, model: string, values: readonly string[]): Plant {
-  return { type, write: "w", model, lines: atOnce(values) };
+function registers(type: string, model: string, values: readonly string[]): AnomalyFixture {
+  return { type, write: "w", model, lines: concurrently(values) };
 }
 
 /** Makes the transactions concurrent: all are invoked before any completes. */
-function atOnce(values: readonly string[]): string[] {
+function concurrently(values: readonly string[]): string[] {
   return [
     ...values.map((value, process) => `${process} invoke ${value}`),
     ...values.map((value, process) => `${process} ok ${value}`),
@@ -126,6 +126,6 @@ function atOnce(values: readonly string[]): string[] {
 }
 
 /** A subsequent read by a second process. */
-function reads(asked: string, read: string): string[] {
-  return [`1 invoke [${asked}]`, `1 ok [${read}]`];
+function laterRead(request: string, read: string): string[] {
+  return [`1 invoke [${request}]`, `1 ok [${read}]`];
 }

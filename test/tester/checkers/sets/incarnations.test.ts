@@ -12,9 +12,9 @@ import { guestOf } from "../../guests.ts";
 import { at, judgeBroadcast } from "../../verdict/histories.ts";
 
 /** Returns `:lost-with-node`. Process 0 uses n1; process 1 uses n2, whose last read is empty. */
-function gone(...lines: readonly string[]): string {
+function lostWithNode(...lines: readonly string[]): string {
   const options = { nodes: ["n1", "n2"], concurrency: 2, isDurable: false };
-  const verdict = judgeBroadcast([...lines, shown(1, "")].join("\n"), options);
+  const verdict = judgeBroadcast([...lines, read(1, "")].join("\n"), options);
   return at(verdict, "eddy", "lost-with-node");
 }
 
@@ -24,54 +24,54 @@ function killed(name: string): string {
   return `n info kill ["${name}"]\n n info kill {"${name}" :killed}`;
 }
 
-function shown(process: number, values: string): string {
+function read(process: number, values: string): string {
   return `${process} invoke read nil\n ${process} ok read [${values}]`;
 }
 
 describe("a value lost with a killed node", () => {
   test("is excused if only the killed node ever held it", () => {
-    expect(gone(ACKNOWLEDGED, shown(1, "6 8"))).toBe("()");
-    expect(gone(ACKNOWLEDGED, shown(1, "6 8"), killed("n1"))).toBe("(7)");
+    expect(lostWithNode(ACKNOWLEDGED, read(1, "6 8"))).toBe("()");
+    expect(lostWithNode(ACKNOWLEDGED, read(1, "6 8"), killed("n1"))).toBe("(7)");
   });
 
   test("may be a string, as in a scenario", () => {
     const text = '0 invoke broadcast "a"\n 0 ok broadcast "a"';
-    expect(gone(text, shown(1, '"b"'), killed("n1"))).toBe('("a")');
+    expect(lostWithNode(text, read(1, '"b"'), killed("n1"))).toBe('("a")');
   });
 
   test("is not excused if a surviving node returned it, before or after the kill", () => {
-    expect(gone(ACKNOWLEDGED, shown(1, "7"), killed("n1"))).toBe("()");
-    expect(gone(ACKNOWLEDGED, killed("n1"), shown(1, "7"))).toBe("()");
+    expect(lostWithNode(ACKNOWLEDGED, read(1, "7"), killed("n1"))).toBe("()");
+    expect(lostWithNode(ACKNOWLEDGED, killed("n1"), read(1, "7"))).toBe("()");
   });
 
   test("is excused if every node that returned it was killed later", () => {
-    expect(gone(ACKNOWLEDGED, shown(1, "7"), killed("n1"), killed("n2"))).toBe("(7)");
+    expect(lostWithNode(ACKNOWLEDGED, read(1, "7"), killed("n1"), killed("n2"))).toBe("(7)");
   });
 
   test("is not excused if a restarted node returned it", () => {
-    const again = [shown(0, "7"), killed("n2")];
-    expect(gone(ACKNOWLEDGED, shown(1, "7"), killed("n1"), ...again)).toBe("()");
-    expect(gone(ACKNOWLEDGED, shown(0, "7"), killed("n1"), ...again)).toBe("()");
+    const again = [read(0, "7"), killed("n2")];
+    expect(lostWithNode(ACKNOWLEDGED, read(1, "7"), killed("n1"), ...again)).toBe("()");
+    expect(lostWithNode(ACKNOWLEDGED, read(0, "7"), killed("n1"), ...again)).toBe("()");
   });
 
   test("is not excused by a kill before the broadcast", () => {
-    expect(gone(killed("n1"), ACKNOWLEDGED)).toBe("()");
+    expect(lostWithNode(killed("n1"), ACKNOWLEDGED)).toBe("()");
   });
 
   test("is excused by a kill with unknown targets, but not by one with no targets", () => {
-    expect(gone(ACKNOWLEDGED, "n info kill :minority-third\n n info kill {}")).toBe("()");
-    expect(gone(ACKNOWLEDGED, "n info kill :minority-third")).toBe("(7)");
+    expect(lostWithNode(ACKNOWLEDGED, "n info kill :minority-third\n n info kill {}")).toBe("()");
+    expect(lostWithNode(ACKNOWLEDGED, "n info kill :minority-third")).toBe("(7)");
   });
 
   test("is excused if its acknowledgement arrives after the kill", () => {
-    const [begun = "", ended = ""] = ACKNOWLEDGED.split("\n");
-    expect(gone(begun, killed("n1"), ended)).toBe("(7)");
-    expect(gone(begun, killed("n1"), ended, shown(1, "7"))).toBe("()");
+    const [invocation = "", completion = ""] = ACKNOWLEDGED.split("\n");
+    expect(lostWithNode(invocation, killed("n1"), completion)).toBe("(7)");
+    expect(lostWithNode(invocation, killed("n1"), completion, read(1, "7"))).toBe("()");
   });
 });
 
 /** Simulates a run with kills, and returns the excused and the unexcused losses. */
-async function lossesOf(
+async function simulateLosses(
   options: Partial<TestOptions>,
   strategy: "local" | "retry",
 ): Promise<{ excused: readonly Edn[]; lost: readonly Edn[] }> {
@@ -83,14 +83,14 @@ async function lossesOf(
 
 test("nodes that do not replicate lose values when they are killed", async () => {
   const options = { killGroups: ["one"], seed: 2, rate: 20, timeLimitSeconds: 30 } as const;
-  const { excused } = await lossesOf(options, "local");
+  const { excused } = await simulateLosses(options, "local");
   expect(excused.length).toBeGreaterThan(10);
 });
 
 test("nodes that replicate with retries suffer only excused losses", async () => {
   const options = { nodes: nodeNames(2), nemesisIntervalSeconds: 2, timeLimitSeconds: 20 };
   for (const seed of [1, 2, 3, 4]) {
-    const { excused, lost } = await lossesOf({ ...options, seed }, "retry");
+    const { excused, lost } = await simulateLosses({ ...options, seed }, "retry");
     expect([seed, excused.length > 0, lost]).toEqual([seed, true, []]);
   }
 });

@@ -25,8 +25,8 @@ export type Bug = (typeof BUGS)[number];
 
 type Entry = [offset: number, value: number];
 
-const SEND_ENDS = ["ok", "ok", "ok", "ok", "fail", "info"] as const;
-type SendEnd = (typeof SEND_ENDS)[number];
+const SEND_OUTCOMES = ["ok", "ok", "ok", "ok", "fail", "info"] as const;
+type SendOutcome = (typeof SEND_OUTCOMES)[number];
 
 interface Client {
   process: number;
@@ -42,17 +42,17 @@ const CLIENTS = 4;
 const KEYS = ["a", "b", "c"];
 const TURNS = 300;
 
-export interface Drawn {
+export interface GeneratedHistory {
   readonly history: readonly Operation[];
   /** False if the run offered no opportunity to inject the bug. */
-  readonly isPlanted: boolean;
+  readonly isInjected: boolean;
 }
 
-export function drawHistory(seed: number, bug?: Bug): Drawn {
-  return new Drawing(seed, bug).run();
+export function generateHistory(seed: number, bug?: Bug): GeneratedHistory {
+  return new LogSimulator(seed, bug).run();
 }
 
-class Drawing {
+class LogSimulator {
   readonly #random: Random;
   readonly #bug: Bug | undefined;
   readonly #operations: Operation[] = [];
@@ -62,40 +62,40 @@ class Drawing {
   });
   #nextValue = 1;
   #nextOffset = 0;
-  #isPlanted = false;
+  #isInjected = false;
 
   constructor(seed: number, bug: Bug | undefined) {
     this.#random = new Random(seed, "log");
     this.#bug = bug;
   }
 
-  run(): Drawn {
+  run(): GeneratedHistory {
     for (let turn = 0; turn < TURNS; turn++) {
       const client = this.#random.pick(this.#clients);
-      if (client.steps.length === 0) this.#begin(client);
+      if (client.steps.length === 0) this.#invoke(client);
       else client.steps.shift()?.();
     }
     for (const client of this.#clients) this.#finish(client);
     const last = this.#random.pick(this.#clients);
     for (const key of KEYS) {
-      this.#send(last, key, "ok", this.#plants("unseen", 1));
+      this.#send(last, key, "ok", this.#shouldInject("unseen", 1));
       this.#finish(last);
     }
     for (const client of this.#clients) this.#readAll(client);
-    return { history: this.#operations, isPlanted: this.#isPlanted };
+    return { history: this.#operations, isInjected: this.#isInjected };
   }
 
-  #begin(client: Client): void {
-    const draw = this.#random.below(20);
-    if (draw === 0) {
+  #invoke(client: Client): void {
+    const roll = this.#random.below(20);
+    if (roll === 0) {
       this.#crash(client);
-    } else if (draw < 3) {
+    } else if (roll < 3) {
       const keys = KEYS.filter(() => this.#random.chance(0.7));
       this.#assign(client, keys, false);
-    } else if (draw < 11) {
+    } else if (roll < 11) {
       this.#poll(client, this.#random.chance(0.1) ? "info" : "ok");
     } else {
-      this.#send(client, this.#random.pick(KEYS), this.#random.pick(SEND_ENDS), false);
+      this.#send(client, this.#random.pick(KEYS), this.#random.pick(SEND_OUTCOMES), false);
     }
     if (this.#random.chance(0.3)) this.#finish(client);
   }
@@ -104,7 +104,7 @@ class Drawing {
     for (const step of client.steps.splice(0)) step();
   }
 
-  #note(client: Client, type: Operation["type"], f: string, value: Edn): void {
+  #record(client: Client, type: Operation["type"], f: string, value: Edn): void {
     const index = this.#operations.length;
     this.#operations.push({ index, timeNs: index * 1e6, type, process: client.process, f, value });
     if (type !== "info") return;
@@ -114,59 +114,62 @@ class Drawing {
   }
 
   #crash(client: Client): void {
-    this.#note(client, "invoke", "crash", null);
-    this.#note(client, "info", "crash", null);
+    this.#record(client, "invoke", "crash", null);
+    this.#record(client, "info", "crash", null);
   }
 
   #assign(client: Client, keys: readonly string[], isSeek: boolean): void {
-    this.#note(client, "invoke", "assign", keys);
+    this.#record(client, "invoke", "assign", keys);
     const { positions, lastSends } = client;
     client.positions = new Map(keys.map((key) => [key, isSeek ? 0 : (positions.get(key) ?? 0)]));
     client.lastSends = new Map([...lastSends].filter(([key]) => keys.includes(key)));
-    this.#note(client, "ok", "assign", keys);
+    this.#record(client, "ok", "assign", keys);
   }
 
-  #send(client: Client, key: string, end: SendEnd, isLost: boolean): void {
+  #send(client: Client, key: string, outcome: SendOutcome, isLost: boolean): void {
     const value = this.#nextValue++;
     const log = this.#logs.get(key) ?? [];
     let offset: number | undefined;
     const store = (): void => {
       offset = this.#nextOffset;
       this.#nextOffset += 2 + this.#random.below(3);
-      if (!isLost && !(end === "ok" && this.#plants("lost-write"))) log.push([offset, value]);
-      if (end === "ok" && this.#plants("duplicate")) log.push([offset + 1, value]);
+      if (!isLost && !(outcome === "ok" && this.#shouldInject("lost-write")))
+        log.push([offset, value]);
+      if (outcome === "ok" && this.#shouldInject("duplicate")) log.push([offset + 1, value]);
     };
-    const other = this.#clients.find((any) => any !== client && any.steps.length === 0);
-    if (other && this.#plants("G1c-realtime")) {
+    const other = this.#clients.find(
+      (candidate) => candidate !== client && candidate.steps.length === 0,
+    );
+    if (other && this.#shouldInject("G1c-realtime")) {
       store();
       this.#readAll(other);
     }
-    this.#note(client, "invoke", "send", [[Keyword.of("send"), key, value]]);
+    this.#record(client, "invoke", "send", [[Keyword.of("send"), key, value]]);
     client.steps = [
       () => {
         const last = client.lastSends.get(key) ?? 0;
         if (offset !== undefined) return;
-        if (end === "ok" && last > 0 && this.#plants("nonmonotonic-send")) {
+        if (outcome === "ok" && last > 0 && this.#shouldInject("nonmonotonic-send")) {
           offset = last - 1;
           log.splice(
             log.findIndex((entry) => entry[0] === last),
             0,
             [offset, value],
           );
-        } else if (end === "ok") store();
-        else if (end === "fail" ? this.#plants("G1a") : this.#random.chance(0.5)) store();
+        } else if (outcome === "ok") store();
+        else if (outcome === "fail" ? this.#shouldInject("G1a") : this.#random.chance(0.5)) store();
       },
       () => {
-        const sent: Edn = end === "ok" && offset !== undefined ? [offset, value] : value;
-        if (end === "ok" && offset !== undefined) client.lastSends.set(key, offset);
-        this.#note(client, end, "send", [[Keyword.of("send"), key, sent]]);
+        const sent: Edn = outcome === "ok" && offset !== undefined ? [offset, value] : value;
+        if (outcome === "ok" && offset !== undefined) client.lastSends.set(key, offset);
+        this.#record(client, outcome, "send", [[Keyword.of("send"), key, sent]]);
       },
     ];
   }
 
-  #poll(client: Client, end: "ok" | "info"): void {
+  #poll(client: Client, outcome: "ok" | "info"): void {
     let read: [string, Entry[]][] = [];
-    this.#note(client, "invoke", "poll", [[Keyword.of("poll")]]);
+    this.#record(client, "invoke", "poll", [[Keyword.of("poll")]]);
     client.steps = [
       () => {
         read = [...client.positions].flatMap(([key, position]): [string, Entry[]][] => {
@@ -175,29 +178,30 @@ class Drawing {
         });
       },
       () => {
-        if (end === "info") return this.#note(client, end, "poll", [[Keyword.of("poll")]]);
-        const shown = read.map(([key, entries]): [string, Entry[]] => {
+        if (outcome === "info")
+          return this.#record(client, outcome, "poll", [[Keyword.of("poll")]]);
+        const returned = read.map(([key, entries]): [string, Entry[]] => {
           const position = client.positions.get(key) ?? 0;
           client.positions.set(key, (entries.at(-1)?.[0] ?? 0) + 1);
-          return [key, this.#spoilt(key, entries, position)];
+          return [key, this.#maybeCorrupt(key, entries, position)];
         });
-        return this.#note(client, end, "poll", [[Keyword.of("poll"), new EdnMap(shown)]]);
+        return this.#record(client, outcome, "poll", [[Keyword.of("poll"), new EdnMap(returned)]]);
       },
     ];
   }
 
   /** Returns the entries for a poll's reply, corrupted if a poll bug is injected here. */
-  #spoilt(key: string, entries: Entry[], position: number): Entry[] {
+  #maybeCorrupt(key: string, entries: Entry[], position: number): Entry[] {
     const [first, second, third] = entries;
     const before = (this.#logs.get(key) ?? []).findLast(([offset]) => offset < position);
     if (first === undefined) return entries;
-    if (this.#plants("phantom")) return [...entries, [this.#nextOffset++, -1]];
-    if (before && this.#plants("nonmonotonic-poll")) return [before, ...entries];
+    if (this.#shouldInject("phantom")) return [...entries, [this.#nextOffset++, -1]];
+    if (before && this.#shouldInject("nonmonotonic-poll")) return [before, ...entries];
     if (second === undefined) return entries;
-    if (this.#plants("int-nonmonotonic-poll")) return entries.toReversed();
-    if (third && this.#plants("int-poll-skip")) return entries.toSpliced(1, 1);
-    if (before && this.#plants("poll-skip")) return entries.slice(1);
-    if (!this.#plants("inconsistent-offsets")) return entries;
+    if (this.#shouldInject("int-nonmonotonic-poll")) return entries.toReversed();
+    if (third && this.#shouldInject("int-poll-skip")) return entries.toSpliced(1, 1);
+    if (before && this.#shouldInject("poll-skip")) return entries.slice(1);
+    if (!this.#shouldInject("inconsistent-offsets")) return entries;
     return [[first[0], second[1]], [second[0], first[1]], ...entries.slice(2)];
   }
 
@@ -212,9 +216,9 @@ class Drawing {
   }
 
   /** Decides whether to inject `bug` at this opportunity. Returns true at most once per history. */
-  #plants(bug: Bug, probability = 0.2): boolean {
-    if (this.#bug !== bug || this.#isPlanted) return false;
-    this.#isPlanted = this.#random.chance(probability);
-    return this.#isPlanted;
+  #shouldInject(bug: Bug, probability = 0.2): boolean {
+    if (this.#bug !== bug || this.#isInjected) return false;
+    this.#isInjected = this.#random.chance(probability);
+    return this.#isInjected;
   }
 }

@@ -1,0 +1,17 @@
+import { expect, test } from "bun:test";
+import {
+  checkIsolationLevels,
+  checkAgainstBruteForce,
+  checkInjectedAnomaly,
+} from "./properties.ts";
+
+test.each([
+  ["accept every history that an isolation level allows", checkIsolationLevels],
+  ["agree with a brute-force search of serial orders", checkAgainstBruteForce],
+  ["detect every injected anomaly", checkInjectedAnomaly],
+] as const)("the transaction checkers %s", (_, checkProperty) => {
+  const failures = Array.from({ length: 120 }, (_, seed) =>
+    checkProperty(seed).map((failure) => `seed ${seed}: ${failure}`),
+  );
+  expect(failures.flat()).toEqual([]);
+});
