@@ -82,8 +82,8 @@ export function* findContentAnomalies(key: string, log: Log): Generator<LogAnoma
   yield* findLostWrites(messages, log);
 }
 
-function formatObserver(place: string, operation: KafkaOperation): string {
-  return `${place} (${operation.kind === "send" ? "sent" : "polled"} by ${formatCaller(operation)})`;
+function formatObserver(subject: string, operation: KafkaOperation): string {
+  return `${subject} (${operation.kind === "send" ? "sent" : "polled"} by ${formatCaller(operation)})`;
 }
 
 /**

@@ -2,7 +2,6 @@ import { type JudgeOptions, type Verdict } from "../../../../src/tester/verdict/
 import { describe, expect, test } from "bun:test";
 import { at, judgeBroadcast, reasonsOf } from "../../verdict/histories.ts";
 import { summaryOf } from "../../../../src/tester/verdict/summary.ts";
-import { noneLost } from "../../../support/said.ts";
 
 function afterKill(victims: string): string {
   return `
@@ -195,28 +194,32 @@ describe("a value missing from a final read", () => {
     expect(verdict.validity).toBe(true);
     expect(at(verdict, "eddy", "missing-at-end")).toBe('{"n1" 1}');
     const { headline, reasons, doubts } = summaryOf(verdict);
-    expect(headline).toBe(noneLost(1).replace("Valid", "Valid by Maelstrom's rules"));
+    expect(headline).toBe("Valid by Maelstrom's rules: no values lost (1 broadcast).");
     expect(reasons).toEqual([]);
     expect(doubts).toEqual([
-      "at the end n1 lacks 7. Maelstrom counts a value as lost only if a read without it began after every read with it",
+      "missing from the final reads: 7 on n1. Maelstrom counts a value as lost only if a read that lacks it began after every read that returned it",
     ]);
   });
 
   test("is attributed to a node when it is also lost", () => {
     const verdict = judgeBroadcast(endingWith("[7]", "[]"), NODES);
     expect(verdict.validity).toBe(false);
-    expect(summaryOf(verdict).doubts).toEqual(["at the end n2 lacks 7"]);
+    expect(summaryOf(verdict).doubts).toEqual(["missing from the final reads: 7 on n2"]);
   });
 
   test("is reported once for all nodes that miss the same values", () => {
-    expect(caveatsFor(["[]", "[7]", "[7]"])).toEqual(["at the end n0 lacks 7–8; n1, n2 lack 8"]);
-    expect(caveatsFor(Array(6).fill("[7]"))).toEqual(["at the end 6 nodes lack 8"]);
+    expect(caveatsFor(["[]", "[7]", "[7]"])).toEqual([
+      "missing from the final reads: 7–8 on n0; 8 on n1, n2",
+    ]);
+    expect(caveatsFor(Array(6).fill("[7]"))).toEqual([
+      "missing from the final reads: 8 on 6 nodes",
+    ]);
   });
 
   test("is explained by the absence of server messages, if there were none", () => {
     const net = { all: NO_MESSAGES, clients: NO_MESSAGES, servers: NO_MESSAGES };
     expect(caveatsFor(["[]", "[7 8]"], { net })).toEqual([
-      "no node sent another a message, so each has only what clients gave it",
+      "the nodes sent each other no messages, so each knows only what its own clients sent it",
     ]);
   });
 
