@@ -70,7 +70,7 @@ export function newComparisons(): SearchBudget {
 }
 
 /** The beam search's limits: configurations kept, and configurations expanded, per completion. */
-const BEAM = { width: 30, searched: 600 } as const;
+const BEAM = { width: 30, maxExpansions: 600 } as const;
 
 /** Checks the operations on one register, which is initially nil. They may be in any order. */
 export function judgeRegister<Operation extends RegisterOperation>(
@@ -232,7 +232,7 @@ class Search {
         if ((done & bit) !== 0n) {
           this.#add(survivors, { ...configuration, done: done & ~bit });
         } else if (this.#add(visited, configuration)) {
-          if (this.isBeamSearch && ++count > BEAM.searched) break;
+          if (this.isBeamSearch && ++count > BEAM.maxExpansions) break;
           this.#expand(configuration, byUsedCount);
         }
       }

@@ -130,12 +130,8 @@ export function addRealtimeOrder(calls: readonly Call[], graph: Graph): void {
   /** For each pending call, the frontier at its invocation. */
   const frontierAtInvocation = new Map<number, readonly number[]>();
   for (const [node, { completion, type }] of calls.entries()) {
-    for (
-      ;
-      next < byInvocation.length && invokedAt(byInvocation[next] ?? 0) < completion.index;
-      next++
-    ) {
-      const invoked = byInvocation[next] ?? 0;
+    while (next < byInvocation.length && invokedAt(byInvocation[next] ?? 0) < completion.index) {
+      const invoked = byInvocation[next++] ?? 0;
       for (const previous of frontier) graph.add(previous, invoked, EDGE_TYPES.realtime);
       frontierAtInvocation.set(invoked, frontier);
     }

@@ -61,7 +61,7 @@ export function analyzeLists(
   };
 }
 
-/** Infers the version order from the longest read. Elements it lacks come after all it contains. */
+/** Infers the version order from the longest read. Unobserved appends follow all observed ones. */
 function versionsOf(use: KeyUse): { readonly versions: Versions; readonly order: Order } {
   const versions = new Versions(use);
   let longest: List = [];
