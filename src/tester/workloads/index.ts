@@ -55,7 +55,7 @@ export function recognize(
 ): WorkloadName {
   const clientOps = operations.filter(isByClient);
   const kinds = new Set(clientOps.map(({ f }) => f));
-  const names = requested === undefined ? WORKLOAD_NAMES : [given];
+  const names = requested === undefined ? WORKLOAD_NAMES : [requested];
   const candidates = names.filter((name) => kinds.isSubsetOf(new Set(WORKLOADS[name].operations)));
   const matches = candidates.filter((name) =>
     clientOps.every((op) => WORKLOADS[name].accepts?.(op) ?? true),
