@@ -13,8 +13,8 @@ import { type Scenario } from "./scenarios.ts";
 
 export interface Environment {
   readonly nowMs: number;
-  onOutput(member: ExploredNode, lines: string): void;
-  onLog(member: ExploredNode, text: string): void;
+  onOutput(node: ExploredNode, lines: string): void;
+  onLog(node: ExploredNode, text: string): void;
 }
 
 export class ExploredNode implements Host {
@@ -137,9 +137,9 @@ export class ExploredNode implements Host {
       0x9e3779b9 ^ ((this.#index + 1) * 0x85ebca6b) ^ (this.#incarnation * 0xc2b2ae35);
     const node = new Node(this);
     const { strategy, fanout } = this.#scenario;
-    const server = new BroadcastServer(node, (verbs) => {
-      if (strategy === "tree") this.#gossip = tree(verbs, { fanout });
-      else STRATEGIES[strategy].make(verbs);
+    const server = new BroadcastServer(node, (context) => {
+      if (strategy === "tree") this.#gossip = tree(context, { fanout });
+      else STRATEGIES[strategy].make(context);
     });
     return [node, server];
   }

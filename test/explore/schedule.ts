@@ -62,7 +62,7 @@ export interface ScheduleResult {
   readonly convergenceMs: number;
 }
 
-/** Delay before clients read every node, after a link is severed or a node restarts with a link severed. */
+/** Once a link is severed, clients read every node this long after the failure and after each restart. */
 const READ_DELAY_MS = 5000;
 
 /** Longer schedules are treated as non-terminating. Terminating ones take fewer than 400 steps. */

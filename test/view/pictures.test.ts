@@ -178,10 +178,10 @@ describe("eddy report --svg", () => {
   test.each([
     [["--value", "0"], "--value needs --svg"],
     [["--svg", "--open"], "--open opens the page, but --svg makes only pictures"],
-    [["--svg", "--history"], "--history writes only the history"],
-    [["--svg", "--from", "3", "--to", "2"], "--to 2 lies before --from 3"],
-    [["--svg", "--from", "x"], '--from must be a number from 0 on, not "x"'],
-    [["--svg", "--value", "nope"], "--value: no message or read of this run has nope"],
+    [["--svg", "--history"], "--history cannot be combined with --svg or --open"],
+    [["--svg", "--from", "3", "--to", "2"], "--to 2 is before --from 3"],
+    [["--svg", "--from", "x"], '--from must be a number >= 0, not "x"'],
+    [["--svg", "--value", "nope"], "--value: no message or read in this run contains nope"],
   ])("rejects %p with a usage error", async (args, text) => {
     const maelstromRun = join(ROOT, "test/recorded/grid-5");
     const { exitCode, stderr } = await play("", ["report", ...args, maelstromRun]);

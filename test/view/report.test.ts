@@ -176,7 +176,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
 
   test("dragging in a chart selects that time range", async () => {
     const page = await open(path);
-    const chart = page.locator(".charts figure", { hasText: "Stable latency" });
+    const chart = page.locator(".charts figure", { hasText: "Stable latency per value" });
     await chart.scrollIntoViewIfNeeded();
     const [from, to] = await drag(page, chart.locator(".u-over"), 0.25, 0.5);
     // The axis starts at 0 s.

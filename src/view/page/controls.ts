@@ -1,6 +1,5 @@
 /** Controls for choosing the traced value, the time range and the visible messages. */
 
-import { type Layout } from "../run/cluster.ts";
 import { type Kind } from "../run/messages.ts";
 import { findValue, type Value } from "../run/carried-values.ts";
 import { plural, truncate } from "../run/words.ts";
@@ -20,10 +19,8 @@ export function valueControl(state: State): HTMLElement {
     if (input.reportValidity()) state.follow(value);
   });
   state.listen(({ view: { tracedValue, pinnedMessages } }, before) => {
-    showAll.setAttribute(
-      "aria-pressed",
-      `${tracedValue === undefined && pinnedMessages === undefined}`,
-    );
+    const isShowingAll = tracedValue === undefined && pinnedMessages === undefined;
+    showAll.setAttribute("aria-pressed", `${isShowingAll}`);
     if (before?.tracedValue === tracedValue) return;
     input.value = tracedValue === undefined ? "" : truncate(`${tracedValue}`);
     input.setCustomValidity("");
@@ -65,16 +62,9 @@ export function zoomControl(state: State): HTMLElement {
   ]);
 }
 
-const LAYOUT_LABELS: Readonly<Record<Layout, string>> = {
-  tree: "tree",
-  grid: "grid",
-  line: "line",
-  circle: "circle",
-};
-
 /** Rarely used controls, shown in their own section. */
 export function displayOptions(state: State): HTMLElement {
-  const layouts = state.layouts.map((name) => [name, LAYOUT_LABELS[name]] as const);
+  const layouts = state.layouts.map((name) => [name, name] as const);
   const layout = select(layouts, state.view.layout, (layout) => state.change({ layout }));
   const evenSpacing = button("Space events evenly", {}, () =>
     state.change({ isEvenlySpaced: !state.view.isEvenlySpaced }),

@@ -68,19 +68,16 @@ export function eventLog(state: State): readonly HTMLElement[] {
   function draw(): void {
     const first = Math.floor(frame.scrollTop / ROW_HEIGHT);
     const visible = entries.slice(first, first + Math.ceil(frame.clientHeight / ROW_HEIGHT) + 1);
-    list.replaceChildren(...visible.map((line, index) => row(line, first + index)));
+    list.replaceChildren(...visible.map((entry, index) => row(entry, first + index)));
   }
 
   function row({ timeMs, subject, text, kind, message }: Entry, index: number): HTMLElement {
-    const item = element(
-      "li",
-      { class: kind, "aria-current": index === currentIndex() && "true" },
-      [
-        element("span", { class: "note", text: timeText(timeMs) }),
-        element("b", { text: subject }),
-        element("code", { text }),
-      ],
-    );
+    const attributes = { class: kind, "aria-current": index === currentIndex() && "true" };
+    const item = element("li", attributes, [
+      element("span", { class: "note", text: timeText(timeMs) }),
+      element("b", { text: subject }),
+      element("code", { text }),
+    ]);
     item.style.top = `${index * ROW_HEIGHT}px`;
     item.addEventListener("click", () => {
       state.moveTo(timeMs);

@@ -151,7 +151,7 @@ export class State {
   #update(change: Partial<View>): void {
     const before = this.#view;
     const view = { ...before, ...change };
-    // Skip no-op updates, which most pointer moves are.
+    // Most pointer moves change nothing, so skip no-op updates.
     const previousValues = Object.values(before);
     if (Object.values(view).every((value, index) => value === previousValues[index])) return;
     const isSameFilter = FILTER_FIELDS.every((name) => view[name] === before[name]);

@@ -34,7 +34,7 @@ interface FailureMessages {
 const MAX_FINAL_MESSAGES = 20;
 
 /**
- * The messages behind a failure: the last ones of the node that aborted the run, or else those of the first verdict
+ * The messages that explain a failure: the last ones of the node that aborted the run, or else those of the first verdict
  * reason that cites operations. The text omits the line already shown next to the verdict.
  */
 export function failureMessages(run: Run): FailureMessages | undefined {
@@ -47,11 +47,11 @@ export function failureMessages(run: Run): FailureMessages | undefined {
     const text = `The last messages${name && ` to and from ${name}`}.`;
     return { text, messages: involved.slice(-MAX_FINAL_MESSAGES) };
   }
-  const failure = verdict.reasons.map(({ text, operations }, index): FailureMessages => {
+  const candidates = verdict.reasons.map(({ text, operations }, index): FailureMessages => {
     const caption = index === 0 ? text.split("\n").slice(1).join("\n") : text;
     return { text: capitalise(caption), messages: messagesForOperations(run, operations) };
   });
-  return failure.find(({ messages }) => messages.length > 0);
+  return candidates.find(({ messages }) => messages.length > 0);
 }
 
 /** A caption for the traced value or pinned messages. While all messages are shown, it links to the failure instead. */
@@ -62,12 +62,11 @@ export function focusCaption(state: State): HTMLElement {
   const paragraph = element("p", { class: "way", "aria-live": "polite" });
   const link = { class: "link" };
   state.listen(({ view }, before) => {
-    if (
-      before &&
+    const isUnchanged =
+      before !== undefined &&
       before.tracedValue === view.tracedValue &&
-      before.pinnedMessages === view.pinnedMessages
-    )
-      return;
+      before.pinnedMessages === view.pinnedMessages;
+    if (isUnchanged) return;
     const value = view.tracedValue ?? anomalous;
     const text = value === undefined ? (failure?.text ?? "") : describeWay(run, value);
     const isFocused = view.tracedValue !== undefined || view.pinnedMessages !== undefined;

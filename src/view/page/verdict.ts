@@ -83,14 +83,11 @@ export function resultsSection(state: State, scrollToDiagram: () => void): HTMLE
   const { headline, text, reasons, rows, remarks, suspects } = record.verdict;
   const items = reasons.map(({ text, operations, cycle }) => {
     const messages = messagesForOperations(state.run, operations);
-    const showButton = button(
-      "Show",
-      { class: "link", title: "Show only these operations" },
-      () => {
-        state.pinMessages(messages);
-        scrollToDiagram();
-      },
-    );
+    const attributes = { class: "link", title: "Show only these operations" };
+    const showButton = button("Show", attributes, () => {
+      state.pinMessages(messages);
+      scrollToDiagram();
+    });
     return element("li", {}, [
       element("span", { text }),
       ...(messages.length > 0 ? [showButton] : []),
@@ -132,13 +129,10 @@ function suspectList(
     });
   const list = element("div", { class: "group" }, values.slice(0, INITIAL_SUSPECT_LINKS).map(link));
   if (values.length > INITIAL_SUSPECT_LINKS) {
-    const more = button(
-      `and ${(values.length - INITIAL_SUSPECT_LINKS).toLocaleString("en")} more`,
-      {},
-      () => {
-        more.replaceWith(...values.slice(INITIAL_SUSPECT_LINKS, MAX_SUSPECT_LINKS).map(link));
-      },
-    );
+    const remaining = values.length - INITIAL_SUSPECT_LINKS;
+    const more = button(`and ${remaining.toLocaleString("en")} more`, {}, () => {
+      more.replaceWith(...values.slice(INITIAL_SUSPECT_LINKS, MAX_SUSPECT_LINKS).map(link));
+    });
     list.append(more);
   }
   return element("div", { class: `suspect ${name.replaceAll(" ", "-")}` }, [
