@@ -1,6 +1,7 @@
 /**
- * Tests in virtual time: a pure function of the options, their seed, and what the guests do. A run
- * of 25 nodes, 20 s, rate 100 takes about half a second, so that many seeds can be tried.
+ * Runs a test as a deterministic simulation in virtual time. The result depends only on the options,
+ * the seed and the node program. A 20 s run of 25 nodes at rate 100 takes about half a second, which
+ * makes it practical to try many seeds.
  */
 
 import { judge } from "./verdict/verdict.ts";
@@ -14,7 +15,7 @@ import { checkOptions, completeOptions, type TestOptions } from "./workloads/tes
 import { runTest, type Environment, type Outcome } from "./run/run-test.ts";
 import {
   makeInProcessCluster,
-  type MakeGuest,
+  type NodeFactory,
   type InProcessOptions,
 } from "./run/nodes/in-process.ts";
 
@@ -22,27 +23,28 @@ interface VirtualEnvironment
   extends
     Pick<Environment, "observer" | "signal" | "stormMessages">,
     Omit<InProcessOptions, "seed" | "delays"> {
-  /** How long each line keeps a node's core busy, instead of what the delays say. */
+  /** Overrides the simulated CPU time per line of input. */
   readonly lineMs?: number;
-  /** If not the one that suits what runs this. */
+  /** Overrides the default engine for this runtime. */
   readonly engine?: Engine;
 }
 
-/** Runs a test in virtual time, its nodes made by `makeGuest`. */
+/** Runs a test in virtual time, calling `makeProgram` each time a node starts. */
 export async function runVirtual(
   options: TestOptions,
-  makeGuest: MakeGuest,
+  makeProgram: NodeFactory,
   environment: VirtualEnvironment = {},
 ): Promise<Outcome> {
-  const { observer, signal, stormMessages, lineMs, engine, ...guests } = environment;
+  const { observer, signal, stormMessages, lineMs, engine, ...nodeOptions } = environment;
   checkOptions(options);
   const clock = new VirtualClock(engine);
   const delays = options.hasJitter ? makeJitter(options.seed, lineMs) : NO_DELAYS;
-  const simulated = { ...guests, seed: options.seed, delays };
+  const clusterOptions = { ...nodeOptions, seed: options.seed, delays };
   return clock.run(
     runTest(WORKLOADS[options.workload], options, {
       clock,
-      makeCluster: (gate) => makeInProcessCluster(clock, gate, makeGuest, simulated),
+      makeCluster: (validator) =>
+        makeInProcessCluster(clock, validator, makeProgram, clusterOptions),
       observer,
       delays,
       signal,
@@ -51,7 +53,7 @@ export async function runVirtual(
   );
 }
 
-/** What a strategy is tuned by. Latencies are set-full's stable latencies, in whole ms. */
+/** The metrics of a simulated run. Percentiles are of stable latency (Jepsen's set-full), in whole ms. */
 export interface Figures {
   readonly p50: number;
   readonly p95: number;
@@ -60,35 +62,37 @@ export interface Figures {
   readonly broadcasts: number;
   readonly operations: number;
   readonly serverMessages: number;
+  /** Server messages per broadcast. */
   readonly perBroadcast: number;
+  /** Server messages per client operation. */
   readonly perOperation: number;
   readonly lost: number;
-  /** Sorted, as JSON: those that were lost. */
+  /** The lost values, sorted. */
   readonly lostValues: readonly Json[];
-  /** Besides, those that died with the only node that had them. */
+  /** Values that disappeared when the only node holding them was killed. Not included in `lost`. */
   readonly lostWithNode: number;
   readonly neverRead: number;
   readonly timedOut: number;
-  /** Sorted. */
+  /** In ascending order. */
   readonly stableLatenciesMs: readonly number[];
   readonly outcome: Outcome;
 }
 
 /**
- * Runs one broadcast test in virtual time and judges it.
+ * Runs one broadcast test in virtual time and checks it. Throws if a protocol violation stops the run.
  *
  *     const { p50, perBroadcast } = await simulate(
  *       { nodes: nodeNames(25), latencyMs: 100, rate: 100, timeLimitSeconds: 20, seed: 7 },
- *       makeGuest,
+ *       makeProgram,
  *     );
  */
 export async function simulate(
   options: Partial<TestOptions>,
-  makeGuest: MakeGuest,
+  makeProgram: NodeFactory,
   environment: VirtualEnvironment = {},
 ): Promise<Figures> {
   const test = completeOptions(options);
-  const outcome = await runVirtual(test, makeGuest, environment);
+  const outcome = await runVirtual(test, makeProgram, environment);
   const [violation] = outcome.violations;
   if (violation !== undefined && outcome.end !== "complete") throw new Error(violation.message);
   const verdict = judge(outcome.history, { ...test, ...outcome, isDurable: false });

@@ -1,79 +1,82 @@
-/** What a node does wrong, and what its author is told. */
+/** The diagnostics that users get for misbehaving nodes. */
 
 import { describe, expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { RpcError } from "../../src/node/errors.ts";
 import { Node } from "../../src/node/node.ts";
-import { makeClients } from "../../src/tester/run/clients.ts";
-import { makeGate, type Gate } from "../../src/tester/run/gate.ts";
-import { makeIncidents, type Incidents } from "../../src/tester/run/incidents.ts";
-import { makeNetwork } from "../../src/tester/run/network.ts";
-import { type Ending } from "../../src/tester/run/nodes/cluster.ts";
-import { type MakeGuest } from "../../src/tester/run/nodes/in-process.ts";
+import { Clients } from "../../src/tester/run/clients.ts";
+import { OutputValidator } from "../../src/tester/run/output-validator.ts";
+import { Incidents } from "../../src/tester/run/incidents.ts";
+import { Network } from "../../src/tester/run/network.ts";
+import { type NodeExit } from "../../src/tester/run/nodes/cluster.ts";
+import { type NodeFactory } from "../../src/tester/run/nodes/in-process.ts";
 import { type Outcome } from "../../src/tester/run/run-test.ts";
 import { VirtualClock } from "../../src/tester/run/time.ts";
 import { runReal } from "../../src/tester/system.ts";
 import { runVirtual } from "../../src/tester/virtual.ts";
 import { completeOptions, type TestOptions } from "../../src/tester/workloads/test-options.ts";
 import { sharedFolder } from "../support/folder.ts";
-import { REST_OF_LINE, WROTE_NO_MESSAGE } from "../support/said.ts";
-import { answer, guestThat, guestThatAnswers, guestThatWrites } from "./guests.ts";
+import { reply, guestThat, guestThatAnswers, nodeThatWrites } from "./guests.ts";
 
-function run(makeGuest: MakeGuest, options: Partial<TestOptions> = {}): Promise<Outcome> {
+function run(makeProgram: NodeFactory, options: Partial<TestOptions> = {}): Promise<Outcome> {
   const short = { nodes: ["n1", "n2", "n3"], timeLimitSeconds: 2, rate: 20, seed: 3 };
-  return runVirtual(completeOptions({ ...short, ...options }), makeGuest);
+  return runVirtual(completeOptions({ ...short, ...options }), makeProgram);
 }
 
-/** How a test ended, and what is said of it: why it was stopped, or else the first warning. */
-function toldIn({ end, violations, warnings }: Outcome): string {
+/** Summarises how a run ended, with its violation or else its first warning. */
+function summarize({ end, violations, warnings }: Outcome): string {
   expect(violations.length).toBeLessThanOrEqual(1);
   const [first] = [...violations, ...warnings];
   return `${end}, ${first?.kind}: ${first?.message}`;
 }
 
-async function toldOf(makeGuest: MakeGuest, options?: Partial<TestOptions>): Promise<string> {
-  return toldIn(await run(makeGuest, options));
+async function diagnose(makeProgram: NodeFactory, options?: Partial<TestOptions>): Promise<string> {
+  return summarize(await run(makeProgram, options));
 }
 
-/** The body of an answer; null if none comes. */
-type Answered = Record<string, unknown> | null;
+/** A reply body, or null for no reply. */
+type ReplyBody = Record<string, unknown> | null;
 
-/** A node that answers so to requests of this type. */
-function answering(type: string, body: Answered): MakeGuest {
-  return guestThatAnswers(type, (call) => body && answer(call, body));
+/** A node that sends this reply to every request of the given type. */
+function replyingWith(type: string, body: ReplyBody): NodeFactory {
+  return guestThatAnswers(type, (call) => body && reply(call, body));
 }
 
-const EMPTY_LINE = "an empty line is not a message.";
-const CUT = " A carriage return ends a line, as in Maelstrom.\n    ";
+const INVALID_LINE = "wrote a line to stdout that is not a valid message: ";
+const EXTRA_TEXT =
+  "extra text after a message. Like Maelstrom, eddy reads the first JSON object on a line and " +
+  "ignores the rest. Ignored text:\n";
+const EMPTY_LINE = "the line is empty.";
+const CR_HINT = " A carriage return ends a line, as in Maelstrom.\n    ";
 
-describe("a line that is no message stops the test:", () => {
+describe("an invalid line stops the test:", () => {
   test.each<[line: string, reason: string, end?: string]>([
     ["", EMPTY_LINE],
     ["\r", EMPTY_LINE, "\n    "],
-    ['{"src":"n1","dest":"n2","body":{}}\r\r', EMPTY_LINE, CUT],
-    ['{"src":"n1",\r"dest":"n2","body":{}}', "it is not JSON", `${CUT}{"src":"n1",`],
-    ["Starting up…", "it is not JSON"],
-    ['{"src":"n1","dest":"n2","body":{}', "it is not JSON"],
-    ["[]", "a message is a JSON object"],
-    ['"n1"', "a message is a JSON object"],
-    ['{"src":"n1","dest":"n2","body":{},"msg_id":1}', '"msg_id" is not a key of a message'],
-    ['{"dest":"n2","body":{}}', "src must be a node's name, but it is missing"],
-    ['{"src":"n1","dest":2,"body":{}}', "dest must be a name, but it is 2"],
-    ['{"src":"n1","dest":"n2","body":[1]}', "body must be an object, but it is [1]"],
-    ['{"src":"n1","dest":"n2","body":0}', "body must be an object, but it is 0"],
-    ['{"id":null,"src":"n1","dest":"n2","body":{}}', "id must be an integer, but it is null"],
-    ['{"id":"1","src":"n1","dest":"n2","body":{}}', 'id must be an integer, but it is "1"'],
-    // What would move a terminal's cursor is escaped, also where the parser quotes it.
-    ["\u001b[2J\u009b1A\t!\b", "it is not JSON", "\n    \\u001b[2J\\u009b1A\t!\\u0008"],
+    ['{"src":"n1","dest":"n2","body":{}}\r\r', EMPTY_LINE, CR_HINT],
+    ['{"src":"n1",\r"dest":"n2","body":{}}', "invalid JSON", `${CR_HINT}{"src":"n1",`],
+    ["Starting up…", "invalid JSON"],
+    ['{"src":"n1","dest":"n2","body":{}', "invalid JSON"],
+    ["[]", "expected a JSON object"],
+    ['"n1"', "expected a JSON object"],
+    ['{"src":"n1","dest":"n2","body":{},"msg_id":1}', 'unexpected key "msg_id"'],
+    ['{"dest":"n2","body":{}}', "src must be a string, but is missing"],
+    ['{"src":"n1","dest":2,"body":{}}', "dest must be a string, but is 2"],
+    ['{"src":"n1","dest":"n2","body":[1]}', "body must be an object, but is [1]"],
+    ['{"src":"n1","dest":"n2","body":0}', "body must be an object, but is 0"],
+    ['{"id":null,"src":"n1","dest":"n2","body":{}}', "id must be an integer, but is null"],
+    ['{"id":"1","src":"n1","dest":"n2","body":{}}', 'id must be an integer, but is "1"'],
+    // Terminal control characters are escaped, including where the parser's error quotes them.
+    ["\u001b[2J\u009b1A\t!\b", "invalid JSON", "\n    \\u001b[2J\\u009b1A\t!\\u0008"],
   ])("%j: %s", async (line, reason, end = `\n    ${line}`) => {
-    const told = await toldOf(guestThatWrites(line));
-    expect(told).toStartWith(`violation, bad-line: Node n1 ${WROTE_NO_MESSAGE}${reason}`);
-    expect(told).toEndWith(end);
-    expect(told).not.toMatch(/(?![\n\t])\p{Cc}/u);
+    const diagnosis = await diagnose(nodeThatWrites(line));
+    expect(diagnosis).toStartWith(`violation, bad-line: Node n1 ${INVALID_LINE}${reason}`);
+    expect(diagnosis).toEndWith(end);
+    expect(diagnosis).not.toMatch(/(?![\n\t])\p{Cc}/u);
   });
 
-  test("a long one is shown as far as a person reads", async () => {
-    expect(await toldOf(guestThatWrites("x".repeat(1000)))).toEndWith(`\n    ${"x".repeat(200)}…`);
+  test("a long line is truncated", async () => {
+    expect(await diagnose(nodeThatWrites("x".repeat(1000)))).toEndWith(`\n    ${"x".repeat(200)}…`);
   });
 });
 
@@ -83,160 +86,159 @@ function hello(src: string, dest: string): string {
 
 const ONE_MESSAGE = hello("n1", "n2");
 
-describe("a node that writes", () => {
-  test.each<[what: string, line: string, told: string]>([
+describe("diagnoses a node that sends", () => {
+  test.each<[what: string, line: string, expected: string]>([
     [
-      "to a node that there is not",
+      "to an unknown node",
       hello("n1", "n9"),
-      'violation, stranger: Node n1 wrote to "n9": there is no such node.',
+      'violation, stranger: Node n1 sent a message to unknown node "n9".',
     ],
     [
-      "to a client that never was",
+      "to an unknown client",
       hello("n1", "c999"),
-      'violation, stranger: Node n1 wrote to "c999": there is no such client.',
+      'violation, stranger: Node n1 sent a message to unknown client "c999".',
     ],
     [
-      "in a name that there is not",
+      "with an unknown src",
       hello("n9", "n2"),
-      'violation, stranger: Node n1 wrote a message with src "n9": there is no such name. Its src must be "n1".',
+      'violation, stranger: Node n1 sent a message with unknown src "n9". Set src to "n1".',
     ],
     [
-      "in another node's name",
+      "with another node's src",
       hello("n2", "n3"),
-      'complete, foreign-source: Node n1 wrote a message in the name of n2: its src should be "n1".',
+      'complete, foreign-source: Node n1 sent a message as n2. Set src to "n1".',
     ],
     [
-      "two messages on a line",
+      "two messages on one line",
       ONE_MESSAGE + hello("n1", "n3"),
-      `complete, rest-of-line: Node n1 wrote ${REST_OF_LINE}    ${hello("n1", "n3")}\nof the line:`,
+      `complete, rest-of-line: Node n1 wrote ${EXTRA_TEXT}    ${hello("n1", "n3")}\nFull line:`,
     ],
-  ])("%s", async (_, line, told) => {
-    const said = await toldOf(guestThatWrites(line));
-    expect(said).toStartWith(`${told}\n`);
-    expect(said).toEndWith(`\n    ${line}`);
+  ])("%s", async (_, line, expected) => {
+    const diagnosis = await diagnose(nodeThatWrites(line));
+    expect(diagnosis).toStartWith(`${expected}\n`);
+    expect(diagnosis).toEndWith(`\n    ${line}`);
   });
 
   test.each([
     ["in the middle", [ONE_MESSAGE.slice(0, 30) + ONE_MESSAGE, ONE_MESSAGE.slice(30)]],
-    ["before the line feed", [ONE_MESSAGE + ONE_MESSAGE, ""]],
+    ["before the newline", [ONE_MESSAGE + ONE_MESSAGE, ""]],
   ])("a message %s of another", async (_, lines) => {
-    expect(await toldOf(guestThatWrites(...lines))).toStartWith(
-      "violation, bad-line: Node n1 wrote a message into another one: two threads need a lock\n    ",
+    expect(await diagnose(nodeThatWrites(...lines))).toStartWith(
+      "violation, bad-line: Node n1 interleaved two messages on stdout. If several threads write, guard stdout with a lock.\n    ",
     );
   });
 
-  test("to others before it has answered init", async () => {
+  test("to other nodes before replying to init", async () => {
     for (const [src, reason] of [
-      ["null", "src must be a node's name, but it is null"],
+      ["null", "src must be a string, but is null"],
       ['""', 'src is "", but must be "n2"'],
     ]) {
       const line = `{"src":${src},"dest":"n1","body":{"type":"hello"}}`;
       const eager = guestThat(({ message, host, node, pass }) => {
         if (message.dest !== "n2" || message.body.type !== "init") return pass();
-        // By then the others are there.
+        // Wait until the other nodes have started.
         node.after(10, () => host.write(line));
         node.after(100, pass);
       });
-      expect(await toldOf(eager)).toBe(
-        "violation, too-early: Node n2 wrote to another node before it had answered init, and did not " +
-          `know its names yet: ${reason}. Others may write to n2 as soon as it runs: let their ` +
-          `messages wait until init is done.\n    ${line}`,
+      expect(await diagnose(eager)).toBe(
+        "violation, too-early: Node n2 sent an invalid message before replying to init: " +
+          `${reason}. A node learns its ID from init, but messages from other nodes can arrive ` +
+          `earlier. Queue them until init has been handled.\n    ${line}`,
       );
     }
   });
 
-  test("to others that are not up yet", async () => {
+  test("to nodes that have not started", async () => {
     const eager = guestThatAnswers("init", ({ message, host, pass }) => {
       pass();
       for (const name of ["n1", "n2", "n3"]) host.write(hello(message.dest, name));
     });
-    expect(await toldOf(eager)).toMatch(
-      /^violation, too-early: Node n\d wrote to (n\d) before \1 was in the network\./u,
+    expect(await diagnose(eager)).toMatch(
+      /^violation, too-early: Node n\d sent a message to (n\d) before \1 had started\./u,
     );
   });
 });
 
-const ALLOWED = "allowed are type, in_reply_to, msg_id, messages";
-const ODD_ID = "It wrote this, but in_reply_to is not the msg_id of the request:\n    ";
+const ALLOWED = "(allowed keys: type, in_reply_to, msg_id, messages)";
+const UNMATCHED_REPLY =
+  "Received this instead, but its in_reply_to does not match the request's msg_id:\n    ";
 
-describe("a request that nobody answers as it should stops the test soon:", () => {
-  const noAnswer = "no answer came within 10 s";
+describe("a request that never gets a valid reply stops the test early:", () => {
+  const timedOut = "timed out after 10 s";
 
-  test.each<[type: string, why: string, answered: Answered, end?: string]>([
+  test.each<[type: string, reason: string, body: ReplyBody, end?: string]>([
     [
       "init",
-      noAnswer,
+      timedOut,
       null,
       '\n    {"src":"n1","dest":"c7","body":{"type":"init_ok","in_reply_to":7}}',
     ],
     [
       "init",
-      noAnswer,
+      timedOut,
       { type: "init_ok", in_reply_to: 0 },
-      `${ODD_ID}{"src":"n1","dest":"c7","body":{"in_reply_to":0,"type":"init_ok"}}`,
+      `${UNMATCHED_REPLY}{"src":"n1","dest":"c7","body":{"in_reply_to":0,"type":"init_ok"}}`,
     ],
     [
       "init",
-      noAnswer,
+      timedOut,
       { type: "init_ok", in_reply_to: "1" },
-      `${ODD_ID}{"src":"n1","dest":"c7","body":{"in_reply_to":"1","type":"init_ok"}}`,
+      `${UNMATCHED_REPLY}{"src":"n1","dest":"c7","body":{"in_reply_to":"1","type":"init_ok"}}`,
     ],
-    ["init", 'it answered wrongly: its type must be "init_ok", but it is "ok"', { type: "ok" }],
+    ["init", 'malformed reply: type must be "init_ok", but is "ok"', { type: "ok" }],
     [
       "topology",
-      'it answered with an error, not-supported: "what?"',
+      'it returned the error not-supported: "what?"',
       { type: "error", code: 10, text: "what?" },
     ],
-    ["broadcast", "no answer came within 5 s", null],
+    ["broadcast", "timed out after 5 s", null],
     [
       "read",
-      `it answered wrongly: it has the key "message" instead of "messages"; ${ALLOWED}`,
+      `malformed reply: found key "message" instead of "messages" ${ALLOWED}`,
       { type: "read_ok", message: [1] },
       '\n    {"src":"n1","dest":"c7","body":{"type":"read_ok","messages":[1,2],"in_reply_to":7}}\n' +
-        'It wrote:\n    {"src":"n1","dest":"c7","body":{"in_reply_to":7,"type":"read_ok","message":[1]}}',
+        'Received:\n    {"src":"n1","dest":"c7","body":{"in_reply_to":7,"type":"read_ok","message":[1]}}',
     ],
-  ])("%s, %s", async (type, why, answered, end = "") => {
-    const told = await toldAfter(type, answered);
-    expect(told).toContain(
-      `Node n1 did not answer ${type} with ${type}_ok: ${why}. eddy expected `,
+  ])("%s, %s", async (type, reason, body, end = "") => {
+    const diagnosis = await diagnoseReply(type, body);
+    expect(diagnosis).toContain(
+      `Node n1 did not reply to ${type} with ${type}_ok: ${reason}. Expected `,
     );
-    expect(told).toEndWith(end);
+    expect(diagnosis).toEndWith(end);
   });
 
-  test.each<[reason: string, answered: Record<string, unknown>]>([
-    ['its type must be "read_ok", but it is "ok"', { type: "ok", messages: [] }],
-    [`it has a surplus key, "value"; ${ALLOWED}`, { type: "read_ok", messages: [], value: 3 }],
-    ['it lacks the key "messages"', { type: "read_ok" }],
-    ['msg_id must be an integer, but it is "7"', { type: "read_ok", messages: [], msg_id: "7" }],
+  test.each<[reason: string, body: Record<string, unknown>]>([
+    ['type must be "read_ok", but is "ok"', { type: "ok", messages: [] }],
+    [`unexpected key "value" ${ALLOWED}`, { type: "read_ok", messages: [], value: 3 }],
+    ['missing key "messages"', { type: "read_ok" }],
+    ['msg_id must be an integer, but is "7"', { type: "read_ok", messages: [], msg_id: "7" }],
     [
-      "msg_id must be an integer, but it is 7.0",
+      "msg_id must be an integer, but is 7.0",
       { type: "read_ok", messages: [], msg_id: JSON.rawJSON("7.0") },
     ],
-    ["msg_id must be an integer, but it is null", { type: "read_ok", messages: [], msg_id: null }],
+    ["msg_id must be an integer, but is null", { type: "read_ok", messages: [], msg_id: null }],
     ['"messages" must be a list', { type: "read_ok", messages: 3 }],
-  ])("read, wrongly: %s", async (reason, answered) => {
-    expect(await toldAfter("read", answered)).toContain(
-      `: it answered wrongly: ${reason}. eddy expected `,
-    );
+  ])("read, malformed: %s", async (reason, body) => {
+    expect(await diagnoseReply("read", body)).toContain(`: malformed reply: ${reason}. Expected `);
   });
 
-  /** What is told of the only node, with c7 for any client and 7 for any id. */
-  async function toldAfter(type: string, answered: Answered): Promise<string> {
-    const outcome = await run(answering(type, answered), {
+  /** Diagnoses a one-node run, normalising client names to c7 and message IDs to 7. */
+  async function diagnoseReply(type: string, body: ReplyBody): Promise<string> {
+    const outcome = await run(replyingWith(type, body), {
       nodes: ["n1"],
       concurrency: 5,
       timeLimitSeconds: 60,
     });
     expect(outcome.warnings.filter(({ kind }) => kind !== "low-rate")).toEqual([]);
     expect(outcome.durationMs).toBeLessThan(12_000);
-    return toldIn(outcome)
+    return summarize(outcome)
       .replaceAll(/\bc\d+\b/gu, "c7")
       .replaceAll(/(?<="in_reply_to":)[1-9]\d*/gu, "7");
   }
 });
 
-/** Refuses all requests of lin-kv with a code of its own. */
-const refusing: MakeGuest = (host) => {
+/** Rejects every lin-kv request with a non-standard error code. */
+const rejecting: NodeFactory = (host) => {
   const node = new Node(host);
   for (const type of ["read", "write", "cas"]) {
     node.on(type, () => {
@@ -246,178 +248,185 @@ const refusing: MakeGuest = (host) => {
   return node;
 };
 
-describe("the test goes on, with a warning, when a node", () => {
-  /** Answers all broadcasts but that of 0 when their clients have left. */
+describe("the test continues with a warning when a node", () => {
+  /** Replies to every broadcast except that of 0 after the client has timed out. */
   const late = guestThatAnswers("broadcast", ({ message, node, pass }) => {
     if (message.body["message"] === 0) pass();
     else node.after(6000, pass);
   });
-  const LEFT =
-    /^complete, late-answer: Node n1 answered client c\d+ after the client had left: a client waits 5 s/u;
+  const LATE_REPLY =
+    /^complete, late-answer: Node n1 replied to client c\d+ after it had disconnected\. Clients time out after 5 s/u;
 
-  test.each<[what: string, node: MakeGuest, options: Partial<TestOptions>, told: RegExp]>([
+  test.each<[what: string, node: NodeFactory, options: Partial<TestOptions>, expected: RegExp]>([
     [
-      "answers init twice",
+      "replies to init twice",
       guestThatAnswers("init", (call) => {
         call.pass();
         call.node.after(1, call.pass);
       }),
       {},
-      LEFT,
+      LATE_REPLY,
     ],
-    ["answers an operation late", late, { timeLimitSeconds: 20 }, LEFT],
+    ["replies to an operation late", late, { timeLimitSeconds: 20 }, LATE_REPLY],
     [
-      "answers a step of a scenario late",
+      "replies to a scenario's request late",
       late,
       {
         scenario: [{ atMs: 0, action: "broadcast", value: 7, node: "n1" }],
         rate: 0,
         timeLimitSeconds: 8,
       },
-      LEFT,
+      LATE_REPLY,
     ],
     [
-      "answers in another form, and the test is a faithful one",
-      answering("read", { type: "read_ok", messages: [], value: 1 }),
+      "sends a malformed reply in faithful mode",
+      replyingWith("read", { type: "read_ok", messages: [], value: 1 }),
       { isFaithful: true },
-      /^complete, malformed-answer: Node n1 answered read wrongly: it has a surplus key, "value"; allowed are .*\.\n {4}\{/u,
+      /^complete, malformed-answer: Node n1 sent a malformed reply to read: unexpected key "value" \(allowed keys: .*\)\.\n {4}\{/u,
     ],
     [
-      "answers with an error that does not say whether something happened",
-      refusing,
+      "replies with an unknown error code",
+      rejecting,
       { workload: "lin-kv", concurrency: 10 },
-      /^complete, unknown-error: Node n1 answered (cas|write) with error 1022, so it may have happened; 22 /u,
+      /^complete, unknown-error: Node n1 replied to (cas|write) with unknown error code 1022, so the operation is indeterminate\. .* 22 /u,
     ],
-  ])("%s", async (_, node, options, told) => {
-    expect(await toldOf(node, { nodes: ["n1"], ...options })).toMatch(told);
+  ])("%s", async (_, node, options, expected) => {
+    expect(await diagnose(node, { nodes: ["n1"], ...options })).toMatch(expected);
   });
 
-  test.each<[how: string, replied: (id: unknown) => unknown]>([
-    ["with 0 as", () => 0],
-    ['with "3" as', () => "3"],
-    ["with null as", () => null],
-    ["without", () => undefined],
-    // The right number, but not as an integer.
-    ["with \\d+\\.0 as", (id) => JSON.rawJSON(`${id}.0`)],
-  ])("answers %s in_reply_to", async (how, replied) => {
-    const odd = guestThatAnswers("read", (call) => {
-      const id = replied(call.message.body.msg_id);
-      answer(call, { type: "read_ok", in_reply_to: id, messages: [] });
+  test.each<[how: string, inReplyTo: (id: unknown) => unknown]>([
+    ["with in_reply_to 0", () => 0],
+    ['with in_reply_to "3"', () => "3"],
+    ["with in_reply_to null", () => null],
+    ["without in_reply_to", () => undefined],
+    // The right value, but written as a float.
+    ["with in_reply_to \\d+\\.0", (id) => JSON.rawJSON(`${id}.0`)],
+  ])("replies %s", async (how, inReplyTo) => {
+    const mismatched = guestThatAnswers("read", (call) => {
+      const id = inReplyTo(call.message.body.msg_id);
+      reply(call, { type: "read_ok", in_reply_to: id, messages: [] });
       call.pass();
     });
-    const outcome = await run(odd, { nodes: ["n1"] });
-    const told = `^complete, unmatched-answer: Node n1 wrote to client (c\\d+) ${how} in_reply_to, but the last request of \\1 had [^]*"type":"read_ok"`;
-    expect(toldIn(outcome)).toMatch(new RegExp(told, "u"));
-    // The client waits on.
+    const outcome = await run(mismatched, { nodes: ["n1"] });
+    const expected = `^complete, unmatched-answer: Node n1 replied to client c\\d+ ${how}, but the client's last request had [^]*"type":"read_ok"`;
+    expect(summarize(outcome)).toMatch(new RegExp(expected, "u"));
+    // The client keeps waiting, and accepts the real reply.
     expect(outcome.history.every(({ type }) => type === "invoke" || type === "ok")).toBeTrue();
   });
 });
 
-const EXIT: Ending = {
+const EXIT: NodeExit = {
   exitCode: 7,
   signal: null,
   hasWritten: true,
   startError: undefined,
-  details: "Its log: …",
+  details: "Last lines of stderr: …",
 };
 
-/** The gate of n1 and n2. */
-function gateOfTwo(isFaithful = false): { gate: Gate; incidents: Incidents } {
+/** A validator for a cluster of n1 and n2. */
+function makeValidator(isFaithful = false): { validator: OutputValidator; incidents: Incidents } {
   const clock = new VirtualClock();
   const options = completeOptions({ nodes: ["n1", "n2"], isFaithful });
-  const network = makeNetwork(clock, options);
+  const network = new Network(clock, options);
   for (const name of options.nodes) network.add(name, () => {});
-  const incidents = makeIncidents(clock, isFaithful, () => {});
-  const clients = makeClients(clock, network, incidents);
-  const context = { network, clients, incidents, options, shownAs: undefined };
-  return { gate: makeGate({ ...context, isStorm: () => false }), incidents };
+  const incidents = new Incidents(clock, isFaithful, () => {});
+  const clients = new Clients({ clock, network, incidents });
+  const context = { network, clients, incidents, options, readKey: undefined };
+  return { validator: new OutputValidator({ ...context, detectStorm: () => false }), incidents };
 }
 
-function saidBy({ violations }: Incidents): readonly string[] {
+function violationsIn({ violations }: Incidents): readonly string[] {
   return violations.map(({ kind, message }) => `${kind}: ${message}`);
 }
 
-describe("a node that ends", () => {
-  test.each<[ending: Partial<Ending>, told: string, starts?: number]>([
-    [{}, "early-exit: Node n1 exited with code 7 in mid-test"],
-    [{ exitCode: null, signal: "SIGSEGV" }, "early-exit: Node n1 was ended by SIGSEGV in mid-test"],
-    [{ hasWritten: false }, "early-exit: Node n1 exited with code 7 before it wrote anything"],
+describe("reports a node that exits", () => {
+  test.each<[exit: Partial<NodeExit>, expected: string, starts?: number]>([
+    [{}, "early-exit: Node n1 exited with code 7 during the test"],
     [
-      { hasWritten: false, startError: "what a pity" },
-      "no-start: Node n1 never started: what a pity",
+      { exitCode: null, signal: "SIGSEGV" },
+      "early-exit: Node n1 was killed by SIGSEGV during the test",
+    ],
+    [{ hasWritten: false }, "early-exit: Node n1 exited with code 7 before writing any output"],
+    [
+      { hasWritten: false, startError: "no interpreter" },
+      "no-start: Node n1 failed to start: no interpreter",
     ],
     [
       {},
-      "early-exit: Node n1 exited with code 7 in mid-test after it was killed and started again: then a node gets init, but no topology",
+      "early-exit: Node n1 exited with code 7 during the test. It had been killed and restarted, and a restarted node receives init but no topology",
       2,
     ],
-  ])("%j: %s", (ending, told, starts = 1) => {
-    const { gate, incidents } = gateOfTwo();
-    for (let start = 0; start < starts; start++) gate.started("n1");
-    gate.ended("n1", { ...EXIT, ...ending });
-    expect(saidBy(incidents)).toEqual([`${told}.\nIts log: …`]);
+  ])("%j: %s", (exit, expected, starts = 1) => {
+    const { validator, incidents } = makeValidator();
+    for (let start = 0; start < starts; start++) validator.onStart("n1");
+    validator.onExit("n1", { ...EXIT, ...exit });
+    expect(violationsIn(incidents)).toEqual([`${expected}.\nLast lines of stderr: …`]);
   });
 });
 
-test("what the cluster says of a process is told as it is", () => {
-  const { gate, incidents } = gateOfTwo();
-  gate.violated("n1", "Node n1 wrote half a line");
-  expect(saidBy(incidents)).toEqual(["bad-line: Node n1 wrote half a line"]);
+test("reports a violation from the cluster verbatim", () => {
+  const { validator, incidents } = makeValidator();
+  validator.onViolation("n1", "Node n1 wrote half a line");
+  expect(violationsIn(incidents)).toEqual(["bad-line: Node n1 wrote half a line"]);
 });
 
-test("only the first mistake stops a test, and none after its end", () => {
-  const { gate, incidents } = gateOfTwo();
-  gate.wrote("n1", "one");
-  gate.wrote("n2", "two");
-  gate.violated("n2", "three");
-  gate.ended("n2", EXIT);
+test("records only the first violation, and none after the test has ended", () => {
+  const { validator, incidents } = makeValidator();
+  validator.onLine("n1", "one");
+  validator.onLine("n2", "two");
+  validator.onViolation("n2", "three");
+  validator.onExit("n2", EXIT);
   expect(incidents.violations).toHaveLength(1);
-  const faithful = gateOfTwo(true);
-  faithful.gate.wrote("n1", "one");
-  faithful.gate.violated("n1", "two");
+  const faithful = makeValidator(true);
+  faithful.validator.onLine("n1", "one");
+  faithful.validator.onViolation("n1", "two");
   expect(faithful.incidents.violations).toHaveLength(1);
-  const closed = gateOfTwo();
+  const closed = makeValidator();
   closed.incidents.close();
-  closed.gate.wrote("n1", "one");
+  closed.validator.onLine("n1", "one");
   expect(closed.incidents.violations).toEqual([]);
 });
 
-describe("a process that", () => {
-  const folder = sharedFolder();
-  const silent = "Node n1 did not answer init with init_ok: no answer came within 0.5 s. ";
+describe("diagnoses a process that", () => {
+  const directory = sharedFolder();
+  const silent = "Node n1 did not reply to init with init_ok: timed out after 0.5 s. ";
 
-  test.each<[what: string, program: string, told: string, end: string, isFaithful?: boolean]>([
+  test.each<[what: string, program: string, expected: string, end: string, isFaithful?: boolean]>([
     [
-      "logs on standard output",
+      "logs to stdout",
       "#!/bin/sh\necho; echo '12:00 [info] node starting'; cat > /dev/null\n",
-      `bad-line: Node n1 ${WROTE_NO_MESSAGE}${EMPTY_LINE} A message is one line, and logs belong on standard error.\n    \n`,
-      `What it wrote after that, ${folder}/n1.stdout:\n  12:00 [info] node starting`,
+      `bad-line: Node n1 ${INVALID_LINE}${EMPTY_LINE} Write one JSON message per line, and log to stderr.\n    \n`,
+      `Output after that line (${directory}/n1.stdout):\n  12:00 [info] node starting`,
     ],
     [
       "writes nothing",
       "#!/bin/sh\nsleep 60\n",
       `no-answer: ${silent}`,
-      "\nIt wrote nothing to stdout. Perhaps it does not flush what it prints. Or it is " +
-        "still starting: build it first, or give --init-timeout 60.",
+      "\nIt wrote nothing to stdout. Check that it flushes stdout. If it is slow to start, " +
+        "build it beforehand or pass --init-timeout 60.",
     ],
     [
-      "writes half a line",
+      "writes a partial line",
       `#!/bin/sh\nread -r line; printf '{"src":"n1",'; sleep 60\n`,
       `no-answer: ${silent}`,
-      '\nThe end of its stdout:\n  {"src":"n1", (without a newline)',
+      '\nLast lines of its stdout:\n  {"src":"n1", (no trailing newline)',
     ],
     [
-      "lacks its interpreter",
+      "names a missing interpreter",
       "#!/usr/bin/env python99\n",
-      `no-start: Node n1 never started: ${folder}/node begins with #!/usr/bin/env python99, but python99 is not on the PATH.\n`,
+      `no-start: Node n1 failed to start: ${directory}/node starts with #!/usr/bin/env python99, but python99 is not on the PATH.\n`,
       "",
       true,
     ],
-  ])("%s", async (_, program, told, end, isFaithful = false) => {
-    writeFileSync(`${folder}/node`, program, { mode: 0o755 });
+  ])("%s", async (_, program, expected, end, isFaithful = false) => {
+    writeFileSync(`${directory}/node`, program, { mode: 0o755 });
     const options = completeOptions({ nodes: ["n1"], initTimeoutSeconds: 0.5, isFaithful });
-    const outcome = await runReal(options, { command: [`${folder}/node`], logFolder: folder }, {});
-    expect(toldIn(outcome)).toStartWith(`violation, ${told}`);
-    expect(toldIn(outcome)).toEndWith(end);
+    const outcome = await runReal(
+      options,
+      { command: [`${directory}/node`], logFolder: directory },
+      {},
+    );
+    expect(summarize(outcome)).toStartWith(`violation, ${expected}`);
+    expect(summarize(outcome)).toEndWith(end);
   });
 });

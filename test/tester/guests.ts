@@ -1,14 +1,14 @@
-/** Nodes for the tests of the tester. */
+/** Node programs for testing the harness. */
 
 import { BroadcastServer, type ServedWorkload } from "../../src/broadcast/server.ts";
 import { STRATEGIES, type StrategyName } from "../../src/broadcast/strategies/index.ts";
-import { type MakeGuest } from "../../src/tester/run/nodes/in-process.ts";
+import { type NodeFactory } from "../../src/tester/run/nodes/in-process.ts";
 import { type Host } from "../../src/node/host.ts";
 import { type Message, parseMessage } from "../../src/node/message.ts";
 import { Node } from "../../src/node/node.ts";
 
-/** A node of the workloads broadcast and g-set. */
-export function guestOf(strategy: StrategyName, workload?: ServedWorkload): MakeGuest {
+/** One of eddy's own strategies, for the broadcast or g-set workload. */
+export function guestOf(strategy: StrategyName, workload?: ServedWorkload): NodeFactory {
   return (host) => {
     const node = new Node(host);
     new BroadcastServer(node, STRATEGIES[strategy].make, workload);
@@ -16,40 +16,43 @@ export function guestOf(strategy: StrategyName, workload?: ServedWorkload): Make
   };
 }
 
-/** What a test has in hand when a line comes to a node. */
-export interface Call {
+/** An incoming message that a test has intercepted. */
+export interface Intercepted {
   readonly message: Message;
   readonly node: Node;
   readonly host: Host;
-  /** Lets the node have the line. */
+  /** Passes the message on to the node. */
   pass(): void;
 }
 
-/** A relay node whose input comes to `received` first, which may pass it on, or do worse. */
-export function guestThat(received: (call: Call) => void): MakeGuest {
+/** A relay node whose messages all go to `intercept`, which can pass them on or misbehave. */
+export function guestThat(intercept: (call: Intercepted) => void): NodeFactory {
   return (host) => {
     const node = new Node(host);
     new BroadcastServer(node, STRATEGIES.relay.make);
     return {
       receive(line) {
-        received({ message: parseMessage(line), node, host, pass: () => node.receive(line) });
+        intercept({ message: parseMessage(line), node, host, pass: () => node.receive(line) });
       },
       wake: () => node.wake(),
     };
   };
 }
 
-/** As `guestThat`, but only for requests of clients of one type; all else is passed on. */
-export function guestThatAnswers(type: string, received: (call: Call) => void): MakeGuest {
+/** A relay node that intercepts only client requests of the given type. */
+export function guestThatAnswers(
+  type: string,
+  intercept: (call: Intercepted) => void,
+): NodeFactory {
   return guestThat((call) => {
     const { src, body } = call.message;
-    if (src.startsWith("c") && body.type === type) received(call);
+    if (src.startsWith("c") && body.type === type) intercept(call);
     else call.pass();
   });
 }
 
-/** n1 writes these lines whenever it gets a value. */
-export function guestThatWrites(...lines: readonly string[]): MakeGuest {
+/** A relay node on which n1 writes these raw lines before handling each broadcast. */
+export function nodeThatWrites(...lines: readonly string[]): NodeFactory {
   return guestThat(({ message, host, pass }) => {
     if (message.dest === "n1" && message.body.type === "broadcast") {
       for (const line of lines) host.write(line);
@@ -58,16 +61,16 @@ export function guestThatWrites(...lines: readonly string[]): MakeGuest {
   });
 }
 
-/** Writes an answer as it is given, in the name of the node. */
-export function answer({ message, host }: Call, body: Record<string, unknown>): void {
+/** Replies with exactly this body, bypassing the node's own handlers. */
+export function reply({ message, host }: Intercepted, body: Record<string, unknown>): void {
   const { src, dest } = message;
   host.write(
     JSON.stringify({ src: dest, dest: src, body: { in_reply_to: message.body.msg_id, ...body } }),
   );
 }
 
-/** A node of the echo workload. */
-export const echoGuest: MakeGuest = (host) => {
+/** A node for the echo workload. */
+export const echoNode: NodeFactory = (host) => {
   const node = new Node(host);
   node.on("echo", (message) => {
     node.reply(message, { type: "echo_ok", echo: message.body["echo"] });

@@ -4,43 +4,46 @@ import { runReal } from "../../src/tester/system.ts";
 import { completeOptions } from "../../src/tester/workloads/test-options.ts";
 import { sharedFolder } from "../support/folder.ts";
 
-const folder = sharedFolder();
+const directory = sharedFolder();
 
 for (const [language, interpreter, file] of [
   ["Python", "python3", "healthy.py"],
   ["Node.js", "node", "healthy.mjs"],
 ] as const) {
   const isMissing = Bun.which(interpreter) === null;
-  const title = isMissing ? `${language}: skipped, there is no ${interpreter}` : language;
+  const title = isMissing ? `${language}: skipped, ${interpreter} is not installed` : language;
 
-  test.skipIf(isMissing)(`a healthy cluster is served without a complaint: ${title}`, async () => {
-    const options = completeOptions({
-      nodes: ["n1", "n2", "n3"],
-      concurrency: 3,
-      timeLimitSeconds: 1,
-      rate: 50,
-      recoverySeconds: 0.1,
-      seed: 1,
-    });
-    const outcome = await runReal(
-      options,
-      { command: [`${import.meta.dir}/run/nodes/${file}`], logFolder: folder },
-      {},
-    );
-    expect(outcome.end).toBe("complete");
-    expect(outcome.violations).toEqual([]);
-    // A slow load is the machine's fault.
-    expect(outcome.warnings.filter(({ kind }) => kind !== "low-rate")).toEqual([]);
-    const completions = outcome.history.filter(({ type }) => type !== "invoke");
-    expect(completions.length).toBeGreaterThan(5);
-    expect(completions.every(({ type }) => type === "ok")).toBe(true);
-    const reads = outcome.history.filter(({ isFinal, type }) => isFinal && type === "ok");
-    expect(reads).toHaveLength(3);
-    expect(new Set(reads.map((read) => JSON.stringify(sorted(valueOf(read))))).size).toBe(1);
-  });
+  test.skipIf(isMissing)(
+    `a correct cluster runs without violations or warnings: ${title}`,
+    async () => {
+      const options = completeOptions({
+        nodes: ["n1", "n2", "n3"],
+        concurrency: 3,
+        timeLimitSeconds: 1,
+        rate: 50,
+        recoverySeconds: 0.1,
+        seed: 1,
+      });
+      const outcome = await runReal(
+        options,
+        { command: [`${import.meta.dir}/run/nodes/${file}`], logFolder: directory },
+        {},
+      );
+      expect(outcome.end).toBe("complete");
+      expect(outcome.violations).toEqual([]);
+      // A low rate only means that this machine is busy.
+      expect(outcome.warnings.filter(({ kind }) => kind !== "low-rate")).toEqual([]);
+      const completions = outcome.history.filter(({ type }) => type !== "invoke");
+      expect(completions.length).toBeGreaterThan(5);
+      expect(completions.every(({ type }) => type === "ok")).toBe(true);
+      const reads = outcome.history.filter(({ isFinal, type }) => isFinal && type === "ok");
+      expect(reads).toHaveLength(3);
+      expect(new Set(reads.map((read) => JSON.stringify(sorted(valueOf(read))))).size).toBe(1);
+    },
+  );
 }
 
 function sorted(values: unknown): unknown[] {
-  if (!Array.isArray(values)) throw new Error("A read shows a list");
+  if (!Array.isArray(values)) throw new Error("Expected the read to return a list");
   return values.toSorted((left, right) => left - right);
 }

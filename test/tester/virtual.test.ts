@@ -21,14 +21,14 @@ const LARGE: Partial<TestOptions> = {
   timeLimitSeconds: 4,
 };
 
-/** Within 15 % or 35 ms, whichever is more. */
-function expectNear(actual: number, real: number): void {
-  expect(Math.abs(actual - real)).toBeLessThanOrEqual(Math.max(0.15 * real, 35));
+/** Allows a difference of 15% or 35 ms, whichever is larger. */
+function expectNear(actual: number, expected: number): void {
+  expect(Math.abs(actual - expected)).toBeLessThanOrEqual(Math.max(0.15 * expected, 35));
 }
 
-describe("the relay strategy has the figures that it has on a real Maelstrom", () => {
-  // The real one's, from src/tester/MAELSTROM.md. Each value crosses each link of a tree once, and 56
-  // links of a grid of 25 in one direction or both.
+describe("the relay strategy matches its measurements on Maelstrom", () => {
+  // Measurements from src/tester/MAELSTROM.md. Each value takes 24 messages on a tree or a line of 25
+  // nodes, and 56 on a grid, where it crosses some links in both directions.
   const rows = [
     { topology: "tree4", latencyMs: 100, perBroadcast: 24, quantiles: [361, 484, 503, 523] },
     { topology: "grid", latencyMs: 100, perBroadcast: 56, quantiles: [455, 688, 778, 863] },
@@ -58,13 +58,13 @@ describe("partitions", () => {
     seed: 1,
   };
 
-  test("make relay lose values, and retry none", async () => {
+  test("make relay lose values, but not retry", async () => {
     expect((await simulate(partitioned, guestOf("relay"))).lost).toBeGreaterThan(40);
     const retry = await simulate(partitioned, guestOf("retry"));
     expect([retry.lost, retry.neverRead]).toEqual([0, 0]);
   });
 
-  test("cost the oracle two latencies in a ring, for everything is two hops away", async () => {
+  test("delay the oracle by two latencies in a majorities ring, where every node is within two hops", async () => {
     const { max, lost } = await simulateOracle({
       ...partitioned,
       timeLimitSeconds: 4,
@@ -75,7 +75,7 @@ describe("partitions", () => {
     expect(lost).toBe(0);
   });
 
-  test("cost the oracle their own length otherwise, and no more than a latency beyond", async () => {
+  test("otherwise delay the oracle by about the length of the partition", async () => {
     const { max, lost, outcome } = await simulateOracle({
       ...partitioned,
       partitionKinds: ["majority"],
@@ -83,8 +83,8 @@ describe("partitions", () => {
     const cuts = outcome.history.filter(
       ({ f, process }) => process === "nemesis" && f.endsWith("partition"),
     );
-    const lengths = cuts.slice(2).map(({ f, timeNs }, place) => {
-      const startNs = cuts[place]?.timeNs ?? 0;
+    const lengths = cuts.slice(2).map(({ f, timeNs }, index) => {
+      const startNs = cuts[index]?.timeNs ?? 0;
       return f === "stop-partition" ? (timeNs - startNs) / 1e6 : 0;
     });
     expect(max).toBeGreaterThan(Math.max(...lengths) - 500);
@@ -93,7 +93,7 @@ describe("partitions", () => {
   });
 });
 
-describe("a run is the same to the byte with promises as a browser lets them settle", () => {
+describe("the Bun and browser engines produce identical runs", () => {
   const options: TestOptions = completeOptions({
     nodes: nodeNames(9),
     latencyMs: 50,
@@ -126,7 +126,7 @@ describe("a run is the same to the byte with promises as a browser lets them set
   }
 });
 
-test("what a line costs bounds a storm: its requests time out", async () => {
+test("CPU time per line limits a message storm, and makes requests time out", async () => {
   const { timedOut } = await simulate(
     { rate: 10, timeLimitSeconds: 10, seed: 1 },
     guestOf("storm"),
@@ -135,26 +135,26 @@ test("what a line costs bounds a storm: its requests time out", async () => {
   expect(timedOut).toBeGreaterThan(5);
 });
 
-test("a violation is thrown, so that nobody tunes with the figures of a broken run", async () => {
+test("simulate throws on a protocol violation instead of returning misleading metrics", async () => {
   const broken = guestThat(({ host, pass }) => {
     host.write("not JSON");
     pass();
   });
-  await expect(simulate({ timeLimitSeconds: 1 }, broken)).rejects.toThrow("it is not JSON");
+  await expect(simulate({ timeLimitSeconds: 1 }, broken)).rejects.toThrow("invalid JSON");
 });
 
-test("figures count what happened", async () => {
-  const figures = await simulate({ seed: 1, rate: 20, timeLimitSeconds: 10 }, guestOf("relay"));
-  const { outcome, broadcasts, operations, serverMessages } = figures;
+test("metrics agree with the history and the network counts", async () => {
+  const metrics = await simulate({ seed: 1, rate: 20, timeLimitSeconds: 10 }, guestOf("relay"));
+  const { outcome, broadcasts, operations, serverMessages } = metrics;
   const invoked = outcome.history.filter(({ type }) => type === "invoke");
   expect(operations).toBe(invoked.length);
   expect(broadcasts).toBe(invoked.filter(({ f }) => f === "broadcast").length);
   expect(serverMessages).toBe(outcome.net.servers.sent);
-  expect(figures.perBroadcast).toBe(6);
-  expect(figures.stableLatenciesMs.length).toBe(broadcasts);
+  expect(metrics.perBroadcast).toBe(6);
+  expect(metrics.stableLatenciesMs.length).toBe(broadcasts);
 });
 
-test("a program that does not return ends the test, also a faithful one, and is named", async () => {
+test("an infinite loop stops the test, even in faithful mode, and the error names the node", async () => {
   const engine = { ...bun, runInTime: (work: () => void) => bun.runInTime(work, 300) };
   const endless = guestThatAnswers("read", () => {
     for (;;);
@@ -164,7 +164,7 @@ test("a program that does not return ends the test, also a faithful one, and is 
     const { end, history, violations } = await runVirtual(options, endless, { engine });
     expect([end, violations.length, violations[0]?.kind]).toEqual(["violation", 1, "endless-loop"]);
     expect(violations[0]?.message).toMatch(
-      /^Node n1 is in a loop without an end: .*\n.*"type":"read"/,
+      /^Node n1 appears to be in an infinite loop: .*\n.*"type":"read"/,
     );
     expect(history.at(-1)).toMatchObject({ type: "invoke", f: "read" });
   }

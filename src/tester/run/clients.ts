@@ -1,6 +1,6 @@
 /**
- * The clients of a test, `c0`, `c1`, … in the order in which they are opened. Each is a name in the
- * network that sends a request and waits for the answer to it (Maelstrom's client.clj).
+ * The harness's clients, named `c0`, `c1`, … in the order in which they are opened. Each is a network
+ * endpoint that sends one request at a time and validates the reply (Maelstrom's client.clj).
  */
 
 import { ErrorCode, isDefinite } from "../../node/errors.ts";
@@ -15,163 +15,192 @@ import {
 } from "../history/edn.ts";
 import { type Operation } from "../history/history.ts";
 import { type Incidents } from "./incidents.ts";
-import { type Network, type PacketContent } from "./network.ts";
+import { type Network, type Packet, type PacketContent } from "./network.ts";
 import { describeOutput, excerpt } from "../history/text.ts";
 import { type Clock } from "./time.ts";
-import { wireLine, withExactNumbers } from "./wire.ts";
+import { formatLine, withExactNumbers } from "./wire.ts";
 
-/** A client of one node. */
-export interface Client {
-  readonly node: string;
-  /** Sends a body, which it gives a `msg_id` as last key, and waits for the answer to that id. */
-  request(
-    body: PacketContent,
-    form: AnswerForm,
-    timeoutMs: number,
-  ): Promise<PacketContent | Unanswered>;
-  /**
-   * For people: what came in place of an answer to the last request, and what was expected. `written` are
-   * the last lines that the node wrote, if those are known.
-   */
-  describe(unanswered: Unanswered, written?: readonly string[]): string;
-  /** Leaves the network: it waits no longer, and an answer that comes later finds nobody. */
-  close(): void;
+interface ClientContext {
+  readonly clock: Clock;
+  readonly network: Network;
+  readonly incidents: Incidents;
 }
 
-export interface Clients {
-  open(node: string): Client;
-  /** Whether a client of that name was opened; it has left if it is not in the network. */
-  wasOpened(name: string): boolean;
-}
+export class Clients {
+  readonly #context: ClientContext;
+  readonly #opened = new Set<string>();
 
-export function makeClients(clock: Clock, network: Network, incidents: Incidents): Clients {
-  const opened = new Set<string>();
-
-  function open(node: string): Client {
-    const name = `c${opened.size}`;
-    opened.add(name);
-    let msgId = 0;
-    let last: Parameters<Client["request"]> = [{}, {}, 0];
-    let lastAnswer: PacketContent | undefined;
-    /** The first message that answered no request. */
-    let unmatched: string | undefined;
-    let settle: ((answer?: PacketContent) => void) | undefined;
-
-    network.add(name, ({ src, body, content }) => {
-      const answer = withExactNumbers(content, body);
-      const replied = answer["in_reply_to"];
-      if (replied === msgId) settle?.(answer);
-      // It was just taken, or it answers an earlier request and comes too late.
-      if (Number.isInteger(replied) && Number(replied) > 0 && Number(replied) <= msgId) return;
-      const line = excerpt(wireLine(src, name, body));
-      unmatched ??= line;
-      const how =
-        replied === undefined
-          ? "without in_reply_to"
-          : `with in_reply_to ${JSON.stringify(replied)}`;
-      const text =
-        `Node ${src} replied to client ${name} ${how}, but the client's last request ` +
-        `had msg_id ${msgId}. The reply was ignored.\n    ${line}`;
-      incidents.warn("unmatched-answer", src, text);
-    });
-
-    return {
-      node,
-      request(body, form, timeoutMs) {
-        const { promise, resolve } = Promise.withResolvers<PacketContent | Unanswered>();
-        const content = { ...body, msg_id: ++msgId };
-        last = [body, form, timeoutMs];
-        const deadline = clock.at(clock.now() + timeoutMs, () => settle?.());
-        settle = (answer) => {
-          settle = undefined;
-          deadline.cancel();
-          lastAnswer = answer;
-          const result = resultOf(answer, `${body["type"]}_ok`, form);
-          if (result instanceof Unanswered && result.kind === "malformed") {
-            const text = `Node ${node} sent a malformed reply to ${body["type"]}: ${result.message}.`;
-            incidents.warn(
-              "malformed-answer",
-              node,
-              `${text}\n    ${excerpt(JSON.stringify(answer))}`,
-            );
-          }
-          const { type, code } = answer ?? {};
-          if (type === "error" && !ERROR_NAMES.has(code) && body["type"] !== "read") {
-            const what = `Node ${node} replied to ${body["type"]} with unknown error code ${JSON.stringify(code)}`;
-            const hint =
-              "so the operation is indeterminate. To report a definite failure, use a code such as 22 (precondition-failed)";
-            incidents.warn("unknown-error", node, `${what}, ${hint}.`);
-          }
-          resolve(result);
-        };
-        // In virtual time the answer comes within this call: what fails after it must be heard all
-        // the same, as no error within a promise's executor is.
-        network.send(name, node, JSON.stringify(content), content);
-        return promise;
-      },
-      describe({ kind, message }, written) {
-        const [{ type }, { payload, kind: wanted }, timeoutMs] = last;
-        const brought = payload && { [payload]: wanted?.example ?? "…" };
-        const right = JSON.stringify({ type: `${type}_ok`, ...brought, in_reply_to: msgId });
-        let [why, came] = [`timed out after ${timeoutMs / 1000} s`, ""];
-        if (kind === "error") {
-          why = `it returned the error ${message}`;
-        } else if (kind === "malformed") {
-          why = `malformed reply: ${message}`;
-          const line = wireLine(node, name, JSON.stringify(lastAnswer));
-          came = `\nReceived:\n    ${excerpt(line)}`;
-        } else if (unmatched !== undefined) {
-          came = `\nReceived this instead, but its in_reply_to does not match the request's msg_id:\n    ${unmatched}`;
-        } else if (written !== undefined) {
-          const hint = type === "init" && written.length === 0 ? hintAtStart(timeoutMs) : "";
-          came = `\n${describeOutput(written)}${hint}`;
-        }
-        return (
-          `Node ${node} did not reply to ${type} with ${type}_ok: ${why}. Expected ` +
-          `${brought ? "a line like this" : "this line"} on stdout (flush after each ` +
-          `line):\n    ${wireLine(node, name, right)}${came}`
-        );
-      },
-      close() {
-        network.remove(name);
-        settle?.();
-      },
-    };
+  constructor(context: ClientContext) {
+    this.#context = context;
   }
 
-  return { open, wasOpened: (name) => opened.has(name) };
+  open(node: string): Client {
+    const name = `c${this.#opened.size}`;
+    this.#opened.add(name);
+    return new Client(name, node, this.#context);
+  }
+
+  /** True if a client with this name was ever opened, even if it has since been closed. */
+  wasOpened(name: string): boolean {
+    return this.#opened.has(name);
+  }
 }
 
-/** `go run`, `cargo run` and their like compile first, and may take minutes for that. */
-function hintAtStart(timeoutMs: number): string {
-  const longerSeconds = Math.max(60, (timeoutMs / 1000) * 6);
+interface Request {
+  readonly type: string;
+  readonly schema: AnswerForm;
+  readonly timeoutMs: number;
+}
+
+/** A client connected to one node. */
+export class Client {
+  readonly node: string;
+  readonly #name: string;
+  readonly #context: ClientContext;
+  #msgId = 0;
+  #lastRequest: Request = { type: "", schema: {}, timeoutMs: 0 };
+  #lastReply: PacketContent | undefined;
+  /** An excerpt of the first message that matched no request. */
+  #firstUnmatched: string | undefined;
+  /** Completes the pending request: with its reply, or without one as a timeout. */
+  #settle: ((reply?: PacketContent) => void) | undefined;
+
+  constructor(name: string, node: string, context: ClientContext) {
+    this.node = node;
+    this.#name = name;
+    this.#context = context;
+    context.network.add(name, (packet) => this.#receive(packet));
+  }
+
+  /** Sends `body` with a `msg_id` appended as its last key, and waits for the matching reply. */
+  request(
+    body: PacketContent,
+    schema: AnswerForm,
+    timeoutMs: number,
+  ): Promise<PacketContent | Unanswered> {
+    const { clock, network } = this.#context;
+    const { promise, resolve } = Promise.withResolvers<PacketContent | Unanswered>();
+    const type = `${body["type"]}`;
+    const content = { ...body, msg_id: ++this.#msgId };
+    this.#lastRequest = { type, schema, timeoutMs };
+    const deadline = clock.at(clock.now() + timeoutMs, () => this.#settle?.());
+    this.#settle = (reply) => {
+      this.#settle = undefined;
+      deadline.cancel();
+      this.#lastReply = reply;
+      const result = resultOf(reply, `${type}_ok`, schema);
+      if (reply !== undefined && result instanceof Unanswered) this.#warnAbout(type, reply, result);
+      resolve(result);
+    };
+    // In virtual time the node can reply, and then throw, within this call. Inside a promise executor
+    // that exception would be swallowed, because the promise is already resolved.
+    network.send(this.#name, this.node, JSON.stringify(content), content);
+    return promise;
+  }
+
+  /**
+   * Explains why the last request failed, showing the expected reply and what arrived instead.
+   * `lastLines` is the tail of the node's stdout, if available.
+   */
+  describeFailure({ kind, message }: Unanswered, lastLines?: readonly string[]): string {
+    const { node } = this;
+    const { type, schema, timeoutMs } = this.#lastRequest;
+    const payload = schema.payload && { [schema.payload]: schema.kind?.example ?? "…" };
+    const expected = JSON.stringify({ type: `${type}_ok`, ...payload, in_reply_to: this.#msgId });
+    let reason = `timed out after ${timeoutMs / 1000} s`;
+    let actual = "";
+    if (kind === "error") {
+      reason = `it returned the error ${message}`;
+    } else if (kind === "malformed") {
+      reason = `malformed reply: ${message}`;
+      const line = formatLine(node, this.#name, JSON.stringify(this.#lastReply));
+      actual = `\nReceived:\n    ${excerpt(line)}`;
+    } else if (this.#firstUnmatched !== undefined) {
+      actual = `\nReceived this instead, but its in_reply_to does not match the request's msg_id:\n    ${this.#firstUnmatched}`;
+    } else if (lastLines !== undefined) {
+      const hint = type === "init" && lastLines.length === 0 ? slowStartHint(timeoutMs) : "";
+      actual = `\n${describeOutput(lastLines)}${hint}`;
+    }
+    return (
+      `Node ${node} did not reply to ${type} with ${type}_ok: ${reason}. Expected ` +
+      `${payload ? "a line like this" : "this line"} on stdout (flush after each ` +
+      `line):\n    ${formatLine(node, this.#name, expected)}${actual}`
+    );
+  }
+
+  /** Disconnects from the network. A pending request completes as a timeout. */
+  close(): void {
+    this.#context.network.remove(this.#name);
+    this.#settle?.();
+  }
+
+  #receive({ src, body, content }: Packet): void {
+    const reply = withExactNumbers(content, body);
+    const inReplyTo = reply["in_reply_to"];
+    if (inReplyTo === this.#msgId) this.#settle?.(reply);
+    // Late and duplicate replies to this client's own requests are dropped silently.
+    const isKnownId =
+      Number.isInteger(inReplyTo) && Number(inReplyTo) > 0 && Number(inReplyTo) <= this.#msgId;
+    if (isKnownId) return;
+    const line = excerpt(formatLine(src, this.#name, body));
+    this.#firstUnmatched ??= line;
+    const how =
+      inReplyTo === undefined
+        ? "without in_reply_to"
+        : `with in_reply_to ${JSON.stringify(inReplyTo)}`;
+    const text =
+      `Node ${src} replied to client ${this.#name} ${how}, but the client's last request ` +
+      `had msg_id ${this.#msgId}. The reply was ignored.\n    ${line}`;
+    this.#context.incidents.warn("unmatched-answer", src, text);
+  }
+
+  /** Warns about a malformed reply, or about an error code that leaves a write indeterminate by accident. */
+  #warnAbout(type: string, reply: PacketContent, error: Unanswered): void {
+    const { node } = this;
+    const { incidents } = this.#context;
+    if (error.kind === "malformed") {
+      const text = `Node ${node} sent a malformed reply to ${type}: ${error.message}.`;
+      incidents.warn("malformed-answer", node, text, JSON.stringify(reply));
+    } else if (!ERROR_NAMES.has(reply["code"]) && type !== "read") {
+      const text =
+        `Node ${node} replied to ${type} with unknown error code ${JSON.stringify(reply["code"])}, ` +
+        "so the operation is indeterminate. To report a definite failure, use a code such as 22 " +
+        "(precondition-failed).";
+      incidents.warn("unknown-error", node, text);
+    }
+  }
+}
+
+/** `go run`, `cargo run` and similar commands compile first, which can take minutes. */
+function slowStartHint(timeoutMs: number): string {
+  const suggestedSeconds = Math.max(60, (timeoutMs / 1000) * 6);
   return (
     " Check that it flushes stdout. If it is slow to start, build it beforehand or pass " +
-    `--init-timeout ${longerSeconds}.`
+    `--init-timeout ${suggestedSeconds}.`
   );
 }
 
-/** What an answer must be like besides its type, which is that of the request and `_ok`. */
+/** The expected shape of a reply. Its type must always be the request's type followed by `_ok`. */
 export interface AnswerForm {
-  /** The one key with what it brings, if any. */
+  /** The key that holds the result, if there is one. */
   readonly payload?: string;
-  /** The kind of value that the key must have; any if this is left out. */
+  /** The required type of the result. If omitted, any value is accepted. */
   readonly kind?: PayloadKind;
-  /** Whether nothing but the type matters. */
+  /** An open schema checks only the reply's `type`, and allows any other keys. */
   readonly isOpen?: boolean;
 }
 
-/** Part of Maelstrom's schema of an answer. */
+/** A value type from Maelstrom's reply schemas. */
 export interface PayloadKind {
-  /** For people: "a list". */
+  /** For error messages, such as "a list". */
   readonly name: string;
-  /** A value of this kind, as in JSON. */
+  /** A sample JSON value for error messages. */
   readonly example: unknown;
-  /** Whether JSON is of this kind; floats and big integers are raw JSON. */
+  /** Checks a parsed JSON value. Floats and big integers arrive as `JSON.rawJSON` objects. */
   includes(value: unknown): boolean;
 }
 
-/** Maelstrom's schemas take a null for a list as well. */
+/** Maelstrom's schemas also accept null as a list. */
 export const LIST: PayloadKind = {
   name: "a list",
   example: [1, 2],
@@ -184,34 +213,36 @@ export const INTEGER: PayloadKind = {
   includes: (value) => Number.isInteger(value) || isBigInteger(value),
 };
 
-/** An integer beyond what a double holds is raw JSON, as a float is. */
 function isBigInteger(value: unknown): boolean {
   return JSON.isRawJSON(value) && /^-?\d+$/u.test(JSON.stringify(value));
 }
 
-/** Why a request has no proper answer, in words for people; or a client crashed on purpose. */
+/** A request that did not get a successful reply. "crash" is a deliberate, simulated client crash. */
 export class Unanswered extends Error {
-  override readonly name = "Unanswered";
+  override readonly name = "RequestError";
   readonly kind: "timeout" | "error" | "malformed" | "crash";
-  /** What the history says of it. */
+  /** The fields to add to the operation's completion in the history. */
   readonly noted: Pick<Operation, "error" | "exception">;
-  /** Whether what was asked for has surely not happened. */
+  /** True if the request definitely did not take effect. */
   readonly isDefinite: boolean;
 
   constructor(
     kind: Unanswered["kind"],
     message = "",
-    noted: Unanswered["noted"] = {},
+    historyFields: Pick<Operation, "error" | "exception"> = {},
     isDefinite = false,
   ) {
     super(message);
     this.kind = kind;
-    this.noted = noted;
+    this.noted = historyFields;
     this.isDefinite = isDefinite;
   }
 }
 
-/** By code the names that Maelstrom gives them: `malformed-request`. A second name is ours. */
+/**
+ * Maelstrom's name for each error code, such as `malformed-request`. Reversed so that where
+ * `ErrorCode` has an alias, the first name wins.
+ */
 const ERROR_NAMES: ReadonlyMap<unknown, string> = new Map(
   Object.entries(ErrorCode)
     .toReversed()
@@ -223,67 +254,66 @@ function kebabCase(name: string): string {
 }
 
 /**
- * What a client makes of an answer: an error, or an exception, if the answer does not have the form
- * that the protocol prescribes (Maelstrom's client.clj, `check-body` and `with-errors`).
+ * Returns the reply if it is valid, and otherwise an error for a timeout (no reply), an error reply or
+ * a schema mismatch. Follows `check-body` and `with-errors` in Maelstrom's client.clj.
  */
 export function resultOf(
-  answer: PacketContent | undefined,
+  reply: PacketContent | undefined,
   type: string,
-  form: AnswerForm,
+  schema: AnswerForm,
 ): PacketContent | Unanswered {
-  if (answer === undefined) {
+  if (reply === undefined) {
     return new Unanswered("timeout", "timed out", { error: Keyword.of("net-timeout") });
   }
-  if (answer["type"] === "error") {
-    const { code, text = null } = answer;
+  if (reply["type"] === "error") {
+    const { code, text = null } = reply;
     const name = ERROR_NAMES.get(code) ?? "unknown";
-    const noted = { error: [Keyword.of(name), fromJson(text)] };
+    const historyFields = { error: [Keyword.of(name), fromJson(text)] };
     const hasFailed = typeof code === "number" && isDefinite(code);
-    return new Unanswered("error", `${name}: ${JSON.stringify(text)}`, noted, hasFailed);
+    return new Unanswered("error", `${name}: ${JSON.stringify(text)}`, historyFields, hasFailed);
   }
-  const reason = whatIsWrong(answer, type, form);
-  if (reason === undefined) return answer;
-  const error = `indeterminate: Malformed RPC response: ${reason}`;
-  return new Unanswered("malformed", reason, {
-    error,
-    exception: malformedException(reason, answer),
+  const mismatch = findMismatch(reply, type, schema);
+  if (mismatch === undefined) return reply;
+  return new Unanswered("malformed", mismatch, {
+    error: `indeterminate: Malformed RPC response: ${mismatch}`,
+    exception: malformedException(mismatch, reply),
   });
 }
 
-function whatIsWrong(
-  answer: PacketContent,
+function findMismatch(
+  reply: PacketContent,
   type: string,
   { payload, kind, isOpen }: AnswerForm,
 ): string | undefined {
-  if (answer["type"] !== type) {
-    return `type must be "${type}", but is ${JSON.stringify(answer["type"])}`;
+  if (reply["type"] !== type) {
+    return `type must be "${type}", but is ${JSON.stringify(reply["type"])}`;
   }
   if (isOpen) return undefined;
-  const wrongKeys = whatIsWrongWithKeys(answer, payload);
-  if (wrongKeys !== undefined) return wrongKeys;
-  if (Object.hasOwn(answer, "msg_id") && !Number.isInteger(answer["msg_id"])) {
-    return `msg_id must be an integer, but is ${JSON.stringify(answer["msg_id"])}`;
+  const keyMismatch = findKeyMismatch(reply, payload);
+  if (keyMismatch !== undefined) return keyMismatch;
+  if (Object.hasOwn(reply, "msg_id") && !Number.isInteger(reply["msg_id"])) {
+    return `msg_id must be an integer, but is ${JSON.stringify(reply["msg_id"])}`;
   }
-  const brought = payload === undefined ? null : answer[payload];
-  if (kind === undefined || kind.includes(brought)) return undefined;
+  const value = payload === undefined ? null : reply[payload];
+  if (kind === undefined || kind.includes(value)) return undefined;
   return `"${payload}" must be ${kind.name}`;
 }
 
-/** A payload under a wrong name is both a surplus key and a missing one. */
-function whatIsWrongWithKeys(answer: PacketContent, payload?: string): string | undefined {
+/** An unexpected key together with a missing one is reported as a misnamed payload. */
+function findKeyMismatch(reply: PacketContent, payload?: string): string | undefined {
   const allowed = ["type", "in_reply_to", "msg_id", ...(payload === undefined ? [] : [payload])];
-  const surplus = Object.keys(answer).find((key) => !allowed.includes(key));
-  const isLacking = payload !== undefined && !Object.hasOwn(answer, payload);
-  if (surplus === undefined) return isLacking ? `missing key "${payload}"` : undefined;
-  const also = `(allowed keys: ${allowed.join(", ")})`;
-  if (isLacking) return `found key "${surplus}" instead of "${payload}" ${also}`;
-  return `unexpected key "${surplus}" ${also}`;
+  const unexpected = Object.keys(reply).find((key) => !allowed.includes(key));
+  const isMissing = payload !== undefined && !Object.hasOwn(reply, payload);
+  if (unexpected === undefined) return isMissing ? `missing key "${payload}"` : undefined;
+  const hint = `(allowed keys: ${allowed.join(", ")})`;
+  if (isMissing) return `found key "${unexpected}" instead of "${payload}" ${hint}`;
+  return `unexpected key "${unexpected}" ${hint}`;
 }
 
-/** What Jepsen notes of the exception that Maelstrom throws at a malformed answer. */
-function malformedException(reason: string, answer: PacketContent): EdnMap {
+/** The `:exception` that Jepsen records when Maelstrom throws on a malformed reply. */
+function malformedException(reason: string, reply: PacketContent): EdnMap {
   const type = new EdnSymbol("clojure.lang.ExceptionInfo");
-  const data = ednMap({ type: Keyword.of("malformed-rpc-response"), body: fromBody(answer) });
+  const data = ednMap({ type: Keyword.of("malformed-rpc-response"), body: fromBody(reply) });
   const message = `Malformed RPC response: ${reason}`;
   return ednMap({ via: [ednMap({ type, message, data })], cause: message, data });
 }

@@ -1,28 +1,28 @@
-/** In a browser, within a worker. */
+/** The `Engine` for a browser's web worker. */
 
 import { type Engine } from "./engine.ts";
 
 /**
- * A browser does not tell whether promises are done. But whoever they let go on, a client or a node,
- * looks at the clock within 5 turns: so they are done when nobody did for this many.
+ * Browsers do not expose the microtask queue. Any client or node that a promise resumes reads the
+ * clock within 5 microtasks, so the queue counts as drained after this many without a clock read.
  */
-const QUIET_TURNS = 12;
+const IDLE_MICROTASKS = 12;
 
-const DONE = Promise.resolve();
+const RESOLVED = Promise.resolve();
 
 export const engine: Engine = {
-  async settle(looks) {
-    for (let before = NaN; before !== looks();) {
-      before = looks();
-      let last = DONE;
-      for (let turn = 0; turn < QUIET_TURNS; turn++) last = last.then(undefined);
-      await last;
+  async settle(clockReads) {
+    for (let before = NaN; before !== clockReads();) {
+      before = clockReads();
+      let chain = RESOLVED;
+      for (let i = 0; i < IDLE_MICROTASKS; i++) chain = chain.then(undefined);
+      await chain;
     }
   },
   runInTime(work) {
     work();
     return true;
   },
-  /** A worker has nothing else to do, and can be ended at any time. */
+  /** No need to yield: the worker has no other work, and the page can terminate it at any time. */
   eventLoopTurn: () => Promise.resolve(),
 };

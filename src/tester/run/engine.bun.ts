@@ -1,28 +1,28 @@
-/** In Bun promises settle in one call that takes 20 ns, however long their chains are. */
+/** The `Engine` for Bun, which can drain any chain of microtasks in one call (20 ns when idle). */
 
 import { drainMicrotasks } from "bun:jsc";
 import { createContext, Script } from "node:vm";
 import { codeOf } from "../../node/errors.ts";
 import { type Engine } from "./engine.ts";
 
-/** Only a script can be ended by the clock, so one calls the work. */
+/** Only a `vm` script can be interrupted by a timeout, so the work is called from one. */
 const scope = createContext();
 const script = new Script("work()");
 
-/** Less is not worth the time that it takes to free it. */
-const LARGE_BYTES = 200e6;
+/** Below this RSS, a forced collection is not worth its cost. */
+const MIN_GC_THRESHOLD_BYTES = 200e6;
 
-/** From one collection to the next memory grows by this factor. */
-const GROWTH = 2;
+/** RSS may grow by this factor between forced collections. */
+const GC_GROWTH_FACTOR = 2;
 
-let limitBytes = LARGE_BYTES;
+let gcThresholdBytes = MIN_GC_THRESHOLD_BYTES;
 
 export const engine: Engine = {
   settle: drainMicrotasks,
-  runInTime(work, returnMs = 10_000) {
+  runInTime(work, timeoutMs = 10_000) {
     scope["work"] = work;
     try {
-      script.runInContext(scope, { timeout: returnMs });
+      script.runInContext(scope, { timeout: timeoutMs });
       return true;
     } catch (error) {
       if (codeOf(error) !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
@@ -31,16 +31,16 @@ export const engine: Engine = {
   },
   async eventLoopTurn() {
     await new Promise((resolve) => setImmediate(resolve));
-    collect();
+    collectGarbage();
   },
 };
 
 /**
- * Frees what has become old before it was garbage. Bun puts that off for long, which takes a run of
- * five minutes from 200 to 300 MB and more.
+ * Forces a full collection once RSS passes the threshold. Bun rarely collects the old generation by
+ * itself, which takes a five-minute run from 200 MB to over 300 MB.
  */
-function collect(): void {
-  if (process.memoryUsage.rss() < limitBytes) return;
+function collectGarbage(): void {
+  if (process.memoryUsage.rss() < gcThresholdBytes) return;
   Bun.gc(true);
-  limitBytes = Math.max(LARGE_BYTES, process.memoryUsage.rss() * GROWTH);
+  gcThresholdBytes = Math.max(MIN_GC_THRESHOLD_BYTES, process.memoryUsage.rss() * GC_GROWTH_FACTOR);
 }

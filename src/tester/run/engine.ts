@@ -1,15 +1,15 @@
 /**
- * What virtual time needs of the engine that runs it. `#engine` is the one for Bun or the one for a
- * browser: package.json chooses, so a bundle for a browser gets the second.
+ * The services that virtual time needs from the JavaScript engine. package.json maps `#engine` to
+ * the Bun implementation or, in a browser bundle, to the browser one.
  */
 export interface Engine {
   /**
-   * Lets promises go on until none of them can. Without a promise it is done when it returns. `looks`
-   * tells how often somebody has looked at the clock.
+   * Drains the microtask queue, either synchronously or by returning a promise. `clockReads` returns
+   * the number of times the clock has been read, for engines that must infer when the queue is empty.
    */
-  settle(looks: () => number): void | Promise<void>;
-  /** Runs `work`. False if it did not return in time, by default within ten seconds, and was ended. */
-  runInTime(work: () => void, returnMs?: number): boolean;
-  /** In a long run, from time to time: lets the process look after its signals and its output. */
+  settle(clockReads: () => number): void | Promise<void>;
+  /** Runs `work`, aborting it after `timeoutMs` (10 s by default). Returns false if it was aborted. */
+  runInTime(work: () => void, timeoutMs?: number): boolean;
+  /** Yields to the event loop, so that signals and output are handled during a long run. */
   eventLoopTurn(): Promise<void>;
 }

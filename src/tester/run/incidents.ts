@@ -1,21 +1,27 @@
-/** What goes wrong in a test: rules that nodes broke, and what is odd but stops nothing. */
+/** Collects the problems found during a run: protocol violations, and non-fatal warnings. */
 
 import { excerpt, printable } from "../history/text.ts";
 import { type Clock } from "./time.ts";
-import { type Oddity } from "./wire.ts";
+import { type Quirk } from "./wire.ts";
 
+/** The kinds of violations and warnings are public API: `simulate` returns them in its outcome. */
 export type ViolationKind =
+  /** Output that is not a valid message, or other misuse of stdio. */
   | "bad-line"
+  /** A message to or from an unknown node or client. */
   | "stranger"
+  /** A message sent before the sender or the receiver had started. */
   | "too-early"
+  /** A reply to a client that has disconnected. */
   | "late-answer"
+  /** A message storm. */
   | "overload"
   | "endless-loop"
   | "early-exit"
   | "no-start"
-  /** To a request of the setup, without which there is no test. */
+  /** No valid reply to `init` or `topology`, so the test cannot proceed. */
   | "no-answer"
-  /** To a request of the load, from nobody. */
+  /** No node has ever sent a valid reply to one of the workload's request types. */
   | "unanswered";
 
 type WarningKind =
@@ -25,69 +31,96 @@ type WarningKind =
   | "unmatched-answer"
   | "unknown-error"
   | "low-rate"
-  | Oddity["kind"];
+  | Quirk["kind"];
 
 export interface Incident<Kind> {
   readonly kind: Kind;
-  /** Undefined where it is not about a single node. */
+  /** Undefined if no single node is responsible. */
   readonly node: string | undefined;
   readonly timeMs: number;
-  /** What is wrong, with the line, and what to do about it. */
+  /** For the user: the problem, how to fix it, and the offending line. */
   readonly message: string;
 }
 
-export type Incidents = ReturnType<typeof makeIncidents>;
+export type Violation = Incident<ViolationKind>;
 
-/** `stop` is called when the test is over: nodes broke a rule, or do not answer the requests of the load. */
-export function makeIncidents(
-  clock: Clock,
-  isFaithful: boolean,
-  stop: (why: "violation" | "unanswered") => void,
-) {
-  const violations: Incident<ViolationKind>[] = [];
-  const warnings = new Map<WarningKind, Incident<WarningKind> & { count: number }>();
-  /** Nodes whose output nobody reads any more. */
-  const muted = new Set<string>();
-  let isClosed = false;
-  return {
-    /** Broken rules. The first one stops the test; in a faithful one it mutes the node. */
-    get violations(): readonly Incident<ViolationKind>[] {
-      return violations;
-    },
-    /** The first of each kind, and how many there were. */
-    get warnings(): readonly (Incident<WarningKind> & { readonly count: number })[] {
-      return [...warnings.values()];
-    },
-    /** Notes that a node broke a rule, perhaps with this line. From then on its output is ignored. */
-    violate(kind: ViolationKind, node: string | undefined, text: string, line?: string): void {
-      if (isClosed) return;
-      if (node !== undefined) muted.add(node);
-      violations.push({ kind, node, timeMs: clock.now(), message: withLine(text, line) });
-      const isUnanswered = kind === "no-answer" || kind === "unanswered";
-      // The message already shows what came instead of an answer.
-      if (isUnanswered) warnings.delete("unmatched-answer");
-      if (isUnanswered) warnings.delete("malformed-answer");
-      // A node that never came up stops even a faithful test, as it stops Maelstrom.
-      isClosed = !isFaithful || isUnanswered || kind === "no-start" || kind === "endless-loop";
-      if (isClosed) stop(kind === "unanswered" ? kind : "violation");
-    },
-    warn(kind: WarningKind, node: string | undefined, text: string, line?: string): void {
-      const first = warnings.getOrInsertComputed(kind, () => {
-        return { kind, node, timeMs: clock.now(), message: withLine(text, line), count: 0 };
-      });
-      first.count++;
-    },
-    /** Whether what a node writes still counts. */
-    hears: (node: string): boolean => !isClosed && !muted.has(node),
-    isMuted: (node: string): boolean => muted.has(node),
-    unmute: (node: string): void => void muted.delete(node),
-    /** From now on nodes may do what they like: the test is over. */
-    close(): void {
-      isClosed = true;
-    },
-  };
+/** The first warning of a kind, with the number of occurrences. */
+export interface Warning extends Incident<WarningKind> {
+  count: number;
 }
 
-function withLine(text: string, line?: string): string {
+type StopTest = (reason: "violation" | "unanswered") => void;
+
+export class Incidents {
+  readonly #clock: Clock;
+  readonly #isFaithful: boolean;
+  readonly #stop: StopTest;
+  readonly #violations: Violation[] = [];
+  readonly #warnings = new Map<WarningKind, Warning>();
+  /** Nodes whose output is ignored because of a violation. */
+  readonly #muted = new Set<string>();
+  #isClosed = false;
+
+  /** `stop` is called when a violation ends the test. */
+  constructor(clock: Clock, isFaithful: boolean, stop: StopTest) {
+    this.#clock = clock;
+    this.#isFaithful = isFaithful;
+    this.#stop = stop;
+  }
+
+  get violations(): readonly Violation[] {
+    return this.#violations;
+  }
+
+  get warnings(): readonly Readonly<Warning>[] {
+    return [...this.#warnings.values()];
+  }
+
+  /** Records a violation and mutes the node. Outside faithful mode, it also stops the test. */
+  violate(kind: ViolationKind, node: string | undefined, text: string, line?: string): void {
+    if (this.#isClosed) return;
+    if (node !== undefined) this.#muted.add(node);
+    const message = formatMessage(text, line);
+    this.#violations.push({ kind, node, timeMs: this.#clock.now(), message });
+    const isMissingReply = kind === "no-answer" || kind === "unanswered";
+    if (isMissingReply) {
+      // The violation already shows what arrived instead of the reply.
+      this.#warnings.delete("unmatched-answer");
+      this.#warnings.delete("malformed-answer");
+    }
+    // These are fatal even in faithful mode. Maelstrom also aborts when a node does not come up.
+    const isAlwaysFatal = isMissingReply || kind === "no-start" || kind === "endless-loop";
+    if (this.#isFaithful && !isAlwaysFatal) return;
+    this.#isClosed = true;
+    this.#stop(kind === "unanswered" ? kind : "violation");
+  }
+
+  warn(kind: WarningKind, node: string | undefined, text: string, line?: string): void {
+    const warning = this.#warnings.getOrInsertComputed(kind, () => {
+      const message = formatMessage(text, line);
+      return { kind, node, timeMs: this.#clock.now(), message, count: 0 };
+    });
+    warning.count++;
+  }
+
+  acceptsOutputFrom(node: string): boolean {
+    return !this.#isClosed && !this.#muted.has(node);
+  }
+
+  isMuted(node: string): boolean {
+    return this.#muted.has(node);
+  }
+
+  unmute(node: string): void {
+    this.#muted.delete(node);
+  }
+
+  /** Ignores all further output and violations. Called when the test is over. */
+  close(): void {
+    this.#isClosed = true;
+  }
+}
+
+function formatMessage(text: string, line?: string): string {
   return printable(line === undefined ? text : `${text}\n    ${excerpt(line)}`);
 }

@@ -1,62 +1,62 @@
-/** The small delays of a real machine, for runs in virtual time. */
+/** Scheduling delays of a real machine, simulated in virtual time. */
 
 import { makeRandoms } from "./random.ts";
 
-/** The mean of what a sleeping thread of the network oversleeps. */
-const TIMER_MEAN_MS = 1;
+/** Mean time by which a network thread oversleeps. */
+const MEAN_OVERSLEEP_MS = 1;
 
-/** From the moment when a message is there to the moment when the thread looks at the clock. */
-const LOOK_MS = 0.02;
+/** Time from a message's arrival until the network thread reads the clock. */
+const DEQUEUE_MS = 0.02;
 
-/** The mean of what it takes to wake a node, and for its answer to come. */
-const TURN_MEAN_MS = 0.4;
+/** Mean time to schedule a node and receive its reply. */
+const MEAN_SCHEDULING_MS = 0.4;
 
-/** For each further line that a node finds: a real Maelstrom moves some 70,000 messages a second. */
+/** CPU time per line of input. Maelstrom moves about 70,000 messages per second. */
 const LINE_MS = 0.015;
 
-/** Nodes that share a core: as many as ran on one when the means were measured. */
-const NODES_A_CORE = 25;
+/** Matches the number of nodes per core when the means above were measured. */
+const NODES_PER_CORE = 25;
 
-/** How long things take that take no time in an ideal world. */
+/** The delays that a machine adds on top of the configured network latency. */
 export interface Delays {
-  /** How long the network's thread of a receiver takes to look at the clock. */
-  readonly lookMs: number;
-  /** How much longer than asked for it then sleeps. */
-  timerMs(receiver: string): number;
-  /** From the moment when a core turns to this node to the moment when the node reads its input. */
-  turnMs(node: string): number;
-  /** For how long each line that it read keeps its core busy. */
+  /** Time for a receiver's network thread to dequeue a message and read the clock. */
+  readonly dequeueMs: number;
+  /** Extra time that the thread then sleeps beyond what it requested. */
+  oversleepMs(receiver: string): number;
+  /** Time from when a core schedules the node until the node reads its input. */
+  schedulingMs(node: string): number;
+  /** Time for which each line of input occupies the node's core. */
   readonly lineMs: number;
-  readonly nodesACore: number;
+  readonly nodesPerCore: number;
 }
 
-/** An ideal world, in which only the network's own latency takes time. */
+/** An ideal machine, on which only network latency takes time. */
 export const NO_DELAYS: Delays = {
-  lookMs: 0,
-  timerMs: () => 0,
-  turnMs: () => 0,
+  dequeueMs: 0,
+  oversleepMs: () => 0,
+  schedulingMs: () => 0,
   lineMs: 0,
-  nodesACore: Infinity,
+  nodesPerCore: Infinity,
 };
 
 /**
- * The small delays of a real machine, drawn from the seed, so that a run in virtual time is no more
- * exact than one with processes. Each receiver and each node has a generator of its own.
+ * Seeded delays that make a virtual run about as noisy as one with real processes. Each receiver and
+ * each node has its own random stream.
  *
- * Measured in journals of `eddy test` with 25 processes on two cores (latency 100 ms, rate 100). A
- * delivery that had to wait for its time came between 1 ms before it (sleeps are cut to whole
- * milliseconds) and 0.9 ms after it in 90 %, 5 ms in 99 % of all cases. A node took
- * 0.5 ms at the median to answer while all others were idle. When 24 nodes got a message in the same
- * millisecond they answered one after the other, the median after 5 ms, 90 % within 10 ms. So nodes
- * share a core, and each turn on it takes about 0.4 ms.
+ * The constants come from `eddy test` journals of 25 processes on two cores (latency 100 ms, rate
+ * 100). Delayed messages were delivered up to 1 ms early, because sleeps are truncated to whole
+ * milliseconds, and late by 0.9 ms at p90 and 5 ms at p99. On an idle machine a node replied in
+ * 0.5 ms at p50. When 24 nodes received a message in the same millisecond they replied one after
+ * another, in 5 ms at p50 and 10 ms at p90. Hence the model: nodes share a core, and each time slice
+ * costs about 0.4 ms.
  */
 export function makeJitter(seed: number, lineMs: number = LINE_MS): Delays {
   const randomFor = makeRandoms(seed);
   return {
-    lookMs: LOOK_MS,
+    dequeueMs: DEQUEUE_MS,
     lineMs,
-    nodesACore: NODES_A_CORE,
-    timerMs: (receiver) => randomFor(`timer ${receiver}`).exponential(TIMER_MEAN_MS),
-    turnMs: (node) => randomFor(`turn ${node}`).exponential(TURN_MEAN_MS),
+    nodesPerCore: NODES_PER_CORE,
+    oversleepMs: (receiver) => randomFor(`timer ${receiver}`).exponential(MEAN_OVERSLEEP_MS),
+    schedulingMs: (node) => randomFor(`turn ${node}`).exponential(MEAN_SCHEDULING_MS),
   };
 }

@@ -1,6 +1,6 @@
 /**
- * The load: which operation begins when, on which worker, and what became of it (Jepsen's
- * generator/interpreter.clj, Maelstrom's core.clj and client.clj).
+ * Drives the workload: decides when each operation is invoked and on which worker, and records its
+ * completion. Modelled on Jepsen's generator/interpreter.clj and Maelstrom's core.clj and client.clj.
  */
 
 import { type Client, type Clients, Unanswered } from "./clients.ts";
@@ -10,95 +10,200 @@ import { ASK } from "./faults/scenario.ts";
 import { type Entry } from "./recorder.ts";
 import { type RunOptions } from "./options.ts";
 import { type PacketContent } from "./network.ts";
-import { type LoadSchedule, makeSchedule, type Pace } from "./pace.ts";
+import { LoadSchedule, type Pace } from "./pace.ts";
 import { Random } from "./random.ts";
 import { reached, type Clock } from "./time.ts";
 import { scenarioProcess } from "../history/calls.ts";
-import { type Caller, type Invocation, type RunnableWorkload } from "./runnable-workload.ts";
+import {
+  type Caller,
+  type Generator,
+  type Invocation,
+  type RunnableWorkload,
+} from "./runnable-workload.ts";
 
-/** As long as Maelstrom's clients wait for an answer. */
-const OPERATION_TIMEOUT_MS = 5000;
+/** Maelstrom's default client timeout. */
+const REQUEST_TIMEOUT_MS = 5000;
 
-/** How many requests of a type may go without a proper answer before the test is stopped. */
-const IMPROPER_AT_MOST = 3;
+/** The test stops after this many timeouts or malformed replies to a request type that has never worked. */
+const MAX_INITIAL_FAILURES = 3;
+
+/** Timeouts do not stop the test this early, because nodes may be warming up or electing a leader. */
+const WARM_UP_MS = 2 * REQUEST_TIMEOUT_MS;
 
 interface LoadContext {
   readonly clock: Clock;
   readonly clients: Clients;
   readonly options: RunOptions;
   readonly workload: RunnableWorkload;
-  /** An operation of a client with this node. */
-  record(entry: Entry, node: string): void;
-  /** Nobody has answered such a request yet, and the first few had their time. */
-  giveUp(client: Client, why: Unanswered): void;
-  /** The tester itself failed. */
-  failed(error: unknown): void;
+  /** Appends an entry to the history. `node` is the node that the client is connected to. */
+  readonly record: (entry: Entry, node: string) => void;
+  /** Stops the test because no node handles one of the workload's request types. */
+  readonly giveUp: (client: Client, error: Unanswered) => void;
+  /** Reports an internal error in the harness. */
+  readonly onError: (error: unknown) => void;
 }
 
-export function makeLoad(context: LoadContext) {
-  const { clock, clients, options, workload, record, giveUp, failed } = context;
-  const { seed, concurrency, nodes, rate } = options;
-  const generator = workload.makeGenerator(new Random(seed, "operations"), options);
-  const workers = new Workers(concurrency, nodes);
-  const intervals = new Random(seed, "intervals");
-  const choices = new Random(seed, "workers");
-  const timeoutMs = workload.timeoutMs?.(options.latencyMs) ?? OPERATION_TIMEOUT_MS;
-  /** By type of request how many had neither an answer in its form nor an error; −∞ once one has. */
-  const improper = new Map<string, number>();
-  let besideCount = 0;
-  let startMs = 0;
-  let schedule: LoadSchedule | undefined;
-  /** Wakes the caller that waits for an operation or a fault to end. */
-  let changed: (() => void) | undefined;
+type Completion = Pick<Entry, "type" | "value" | "error" | "exception">;
 
-  /** Waits until something has ended, or until `timeMs` at the latest. */
-  function change(timeMs: number): Promise<void> {
+export class Load {
+  readonly #context: LoadContext;
+  readonly #generator: Generator;
+  readonly #workers: Workers;
+  readonly #workerRandom: Random;
+  readonly #timeoutMs: number;
+  /** Request types that have received a valid reply or an error reply from any node. */
+  readonly #handledTypes = new Set<string>();
+  /** Timeouts and malformed replies, per request type that is not in `#handledTypes`. */
+  readonly #failureCounts = new Map<string, number>();
+  #scenarioOperationCount = 0;
+  #startMs = 0;
+  #schedule: LoadSchedule | undefined;
+  /** Resolves the pending `#waitForCompletion`. */
+  #wake: (() => void) | undefined;
+
+  constructor(context: LoadContext) {
+    const { options, workload } = context;
+    this.#context = context;
+    this.#generator = workload.makeGenerator(new Random(options.seed, "operations"), options);
+    this.#workers = new Workers(options.concurrency, options.nodes);
+    this.#workerRandom = new Random(options.seed, "workers");
+    this.#timeoutMs = workload.timeoutMs?.(options.latencyMs) ?? REQUEST_TIMEOUT_MS;
+  }
+
+  /** The achieved rate against the target. Undefined before the load starts, or if the rate is 0. */
+  get pace(): Pace | undefined {
+    return this.#schedule?.pace;
+  }
+
+  /** True if the workload has final operations to run after the recovery period. */
+  get hasFinal(): boolean {
+    return this.#generator.final !== undefined;
+  }
+
+  /**
+   * Dispatches operations and faults until the time limit, and resolves when all have completed. Every
+   * completion wakes the loop, since it may free a worker for an operation that is still due in time.
+   */
+  async run(nemesis: Nemesis): Promise<void> {
+    const { clock, options, onError } = this.#context;
+    const { seed, rate, concurrency, timeLimitSeconds } = options;
+    this.#startMs = clock.now();
+    const endMs = this.#startMs + timeLimitSeconds * 1000;
+    const schedule = new LoadSchedule(new Random(seed, "intervals"), rate, this.#startMs, endMs);
+    this.#schedule = schedule;
+    for (;;) {
+      const nowMs = clock.now();
+      const freeCount = this.#workers.free.length;
+      schedule.updateWorkers(freeCount > 0, nowMs);
+      const operationMs = freeCount > 0 ? schedule.nextMs : Infinity;
+      const faultMs = nemesis.nextMs;
+      const nextMs = Math.max(nowMs, Math.min(operationMs, faultMs));
+      if (nextMs >= endMs) {
+        if (freeCount === concurrency && !nemesis.isBusy) break;
+        await this.#waitForCompletion(Infinity);
+      } else if (nextMs > nowMs) {
+        await this.#waitForCompletion(nextMs);
+      } else if (operationMs <= faultMs) {
+        this.#dispatch();
+        schedule.advance(nowMs);
+      } else {
+        this.#workers.advance();
+        nemesis.turn().then(() => this.#wake?.(), onError);
+      }
+    }
+    // With no operations the loop can finish early, but the load phase still lasts the full time limit.
+    if (rate === 0) await reached(clock, endMs);
+  }
+
+  /** Runs every worker's final operations concurrently, and resolves when all have completed. */
+  async runFinal(): Promise<void> {
+    const { clock, onError } = this.#context;
+    const unfinished = new Set(this.#workerRandom.shuffle(this.#workers.all));
+    for (;;) {
+      let wakeMs = Infinity;
+      for (const worker of unfinished) {
+        if (!worker.isFree) continue;
+        const next = this.#generator.final?.(worker, clock.now());
+        if (next === undefined) unfinished.delete(worker);
+        else if (typeof next === "number") wakeMs = Math.min(wakeMs, next);
+        else this.#invoke(worker, next, true).catch(onError);
+      }
+      if (unfinished.size === 0) return;
+      await this.#waitForCompletion(wakeMs);
+    }
+  }
+
+  /**
+   * Sends a scenario's request outside the schedule, with a fresh client and process number. A request
+   * that is not part of the workload cannot be checked, so its reply is not awaited.
+   */
+  async sendScenarioRequest(node: string, body: PacketContent): Promise<void> {
+    const { clients, options, workload, record } = this.#context;
+    const invocation = workload.invocationFor?.(body);
+    if (invocation === undefined) {
+      const value = [node, jsonText(fromJson(body))];
+      record({ type: "info", process: "nemesis", f: ASK, value }, node);
+      void clients.open(node).request(body, { isOpen: true }, this.#timeoutMs);
+      return;
+    }
+    const { nodes } = options;
+    const index = this.#scenarioOperationCount++;
+    const worker = makeWorker(scenarioProcess(index, nodes.indexOf(node), nodes.length), node);
+    await this.#invoke(worker, invocation, false);
+    worker.client?.close();
+  }
+
+  /** Resolves when an operation or a fault completes, or at `deadlineMs`. */
+  #waitForCompletion(deadlineMs: number): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
-    changed = resolve;
-    if (timeMs < Infinity) clock.at(timeMs, resolve);
+    this.#wake = resolve;
+    if (deadlineMs < Infinity) this.#context.clock.at(deadlineMs, resolve);
     return promise;
   }
 
-  function dispatch(): void {
-    const worker = workload.drawsWorkers ? choices.pick(workers.free) : workers.inTurn();
+  #dispatch(): void {
+    const { clock, workload, onError } = this.#context;
+    const workers = this.#workers;
+    const worker = workload.drawsWorkers ? this.#workerRandom.pick(workers.free) : workers.next();
     if (worker === undefined) throw new Error("Cannot dispatch without a free worker");
-    workers.dispatched();
-    operate(worker, generator.next(worker, clock.now()), false).catch(failed);
+    workers.advance();
+    this.#invoke(worker, this.#generator.next(worker, clock.now()), false).catch(onError);
   }
 
-  async function operate(worker: Worker, invocation: Invocation, isFinal: boolean): Promise<void> {
+  async #invoke(worker: Worker, invocation: Invocation, isFinal: boolean): Promise<void> {
+    const { clients, options, workload, record } = this.#context;
     const { process, node } = worker;
     const { f, value, others } = invocation;
     const entry = { process, f, isFinal, ...(others && { others }) };
     worker.isFree = false;
     record({ ...entry, type: "invoke", value }, node);
-    if (worker.isClientSpent) worker.client?.close();
-    if (worker.client === undefined || worker.isClientSpent) worker.client = clients.open(node);
-    worker.isClientSpent = false;
-    const ending = await carryOut(invocation, worker.client);
-    record({ ...entry, ...ending }, node);
-    if (ending.type === "info") {
-      generator.inDoubt?.(worker);
-      worker.process += concurrency;
-      worker.isClientSpent = !workload.keepsClients;
+    if (worker.client === undefined || worker.needsNewClient) {
+      worker.client?.close();
+      worker.client = clients.open(node);
+      worker.needsNewClient = false;
+    }
+    const completion = await this.#perform(invocation, worker.client);
+    record({ ...entry, ...completion }, node);
+    if (completion.type === "info") {
+      // As in Jepsen, a process with an indeterminate operation is retired and replaced.
+      this.#generator.inDoubt?.(worker);
+      worker.process += options.concurrency;
+      worker.needsNewClient = !workload.keepsClients;
     }
     worker.isFree = true;
-    changed?.();
+    this.#wake?.();
   }
 
-  /** An error ends the operation as in Maelstrom's clients (`with-errors`), or as their exceptions do in Jepsen. */
-  async function carryOut(
-    { value, failsOn, perform }: Invocation,
-    client: Client,
-  ): Promise<Pick<Entry, "type" | "value" | "error" | "exception">> {
+  /** Maps errors to `:fail` or `:info` as Maelstrom's `with-errors` and Jepsen's exception handling do. */
+  async #perform({ value, failsOn, perform }: Invocation, client: Client): Promise<Completion> {
     try {
-      const answered = await perform(async (body, form = {}) => {
-        const answer = await client.request(body, form, timeoutMs);
-        noteAnswer(client, `${body["type"]}`, answer);
-        if (answer instanceof Unanswered) throw answer;
-        return answer;
+      const result = await perform(async (body, schema = {}) => {
+        const reply = await client.request(body, schema, this.#timeoutMs);
+        this.#trackReply(client, `${body["type"]}`, reply);
+        if (reply instanceof Unanswered) throw reply;
+        return reply;
       });
-      return { type: "ok", value: answered };
+      return { type: "ok", value: result };
     } catch (error) {
       if (!(error instanceof Unanswered)) throw error;
       const hasFailed =
@@ -109,120 +214,41 @@ export function makeLoad(context: LoadContext) {
     }
   }
 
-  /** Gives up if the first few answers to a type of request were all wrong or did not come. */
-  function noteAnswer(client: Client, type: string, answer: PacketContent | Unanswered): void {
-    if (!(answer instanceof Unanswered) || answer.kind === "error") {
-      improper.set(type, -Infinity);
+  /** Gives up early if the first few requests of a type all time out or get malformed replies. */
+  #trackReply(client: Client, type: string, reply: PacketContent | Unanswered): void {
+    const { clock, options, giveUp } = this.#context;
+    if (!(reply instanceof Unanswered) || reply.kind === "error") {
+      this.#handledTypes.add(type);
       return;
     }
-    if (options.isFaithful) return;
-    const isSilent = answer.kind === "timeout";
+    if (options.isFaithful || this.#handledTypes.has(type)) return;
+    const isTimeout = reply.kind === "timeout";
     const hasFaults = options.faults.length > 0 || options.scenario.length > 0;
-    if (isSilent && hasFaults) return;
-    const count = (improper.get(type) ?? 0) + 1;
-    improper.set(type, count);
-    // Some nodes need a while to warm up or to elect a leader.
-    const isEarly = isSilent && clock.now() < startMs + 2 * OPERATION_TIMEOUT_MS;
-    if (count >= IMPROPER_AT_MOST && !isEarly) giveUp(client, answer);
+    if (isTimeout && hasFaults) return;
+    const count = (this.#failureCounts.get(type) ?? 0) + 1;
+    this.#failureCounts.set(type, count);
+    const isWarmingUp = isTimeout && clock.now() < this.#startMs + WARM_UP_MS;
+    if (count >= MAX_INITIAL_FAILURES && !isWarmingUp) giveUp(client, reply);
   }
-
-  return {
-    /** What became of the rate that was asked for; undefined if none was, or before the load. */
-    get pace(): Pace | undefined {
-      return schedule?.pace;
-    },
-    /**
-     * Dispatches operations and faults until the time limit; done when all have ended. An operation that ends
-     * may set a worker free for another one that is still in time.
-     */
-    async run(nemesis: Nemesis): Promise<void> {
-      startMs = clock.now();
-      const endMs = startMs + options.timeLimitSeconds * 1000;
-      schedule = makeSchedule(intervals, rate, startMs, endMs);
-      for (;;) {
-        const nowMs = clock.now();
-        const freeCount = workers.free.length;
-        schedule.noteWorkers(freeCount > 0, nowMs);
-        const operationMs = freeCount > 0 ? schedule.nextMs : Infinity;
-        const faultMs = nemesis.nextMs;
-        const nextMs = Math.max(nowMs, Math.min(operationMs, faultMs));
-        if (nextMs >= endMs) {
-          if (freeCount === concurrency && !nemesis.isBusy) break;
-          await change(Infinity);
-        } else if (nextMs > nowMs) {
-          await change(nextMs);
-        } else if (operationMs <= faultMs) {
-          dispatch();
-          schedule.dispatched(nowMs);
-        } else {
-          workers.dispatched();
-          nemesis.turn().then(() => changed?.(), failed);
-        }
-      }
-      // A load without operations also lasts until its end.
-      if (rate === 0) await reached(clock, endMs);
-    },
-    /** Whether there is something to do after the load and the recovery. */
-    get hasFinal(): boolean {
-      return generator.final !== undefined;
-    },
-    /** Lets every worker carry out its final operations, all together; done when all have ended. */
-    async runFinal(): Promise<void> {
-      const idle = new Set(choices.shuffle(workers.all));
-      for (;;) {
-        let wakeMs = Infinity;
-        for (const worker of idle) {
-          if (!worker.isFree) continue;
-          const next = generator.final?.(worker, clock.now());
-          if (next === undefined) idle.delete(worker);
-          else if (typeof next === "number") wakeMs = Math.min(wakeMs, next);
-          else operate(worker, next, true).catch(failed);
-        }
-        if (idle.size === 0) return;
-        await change(wakeMs);
-      }
-    },
-    /**
-     * Sends any body beside the schedule, by a client and under a process number of its own. What is no
-     * request of the workload leaves nothing to judge, and its answer is not awaited.
-     */
-    async ask(node: string, body: PacketContent): Promise<void> {
-      const invocation = workload.invocationFor?.(body);
-      if (invocation !== undefined) {
-        const process = scenarioProcess(besideCount++, nodes.indexOf(node), nodes.length);
-        const worker = makeWorker(process, node);
-        await operate(worker, invocation, false);
-        return worker.client?.close();
-      }
-      record(
-        { type: "info", process: "nemesis", f: ASK, value: [node, jsonText(fromJson(body))] },
-        node,
-      );
-      void clients.open(node).request(body, { isOpen: true }, timeoutMs);
-    },
-  };
 }
 
 export interface Worker extends Caller {
   process: number;
   isFree: boolean;
-  /** Opened at its first operation. */
+  /** Opened on the worker's first operation. */
   client: Client | undefined;
-  /** The client has to be replaced, since an operation of it stayed in doubt. */
-  isClientSpent: boolean;
+  /** Set after an indeterminate operation. */
+  needsNewClient: boolean;
 }
 
 function makeWorker(index: number, node: string): Worker {
-  return { index, node, process: index, isFree: true, client: undefined, isClientSpent: false };
+  return { index, node, process: index, isFree: true, client: undefined, needsNewClient: false };
 }
 
-/**
- * The workers, and which of them gets the next operation (jepsen.generator.context: `free` threads
- * and the `next-thread-index`).
- */
+/** The worker pool, with Jepsen's round-robin rule (`next-thread-index` in jepsen.generator.context). */
 export class Workers {
   readonly all: readonly Worker[];
-  #pointer = 0;
+  #cursor = 0;
 
   constructor(concurrency: number, nodes: readonly string[]) {
     this.all = Array.from({ length: concurrency }, (_, index) => {
@@ -234,18 +260,17 @@ export class Workers {
     return this.all.filter(({ isFree }) => isFree);
   }
 
-  /**
-   * The first free worker at or after the pointer, else the first of all. The pointer moves on by
-   * one at each thing that is dispatched, over the workers and the nemesis, so that the first
-   * worker gets two turns in a round.
-   */
-  inTurn(): Worker | undefined {
+  /** The first free worker at or after the cursor, wrapping around. */
+  next(): Worker | undefined {
     const { free } = this;
-    return free.find(({ index }) => index >= this.#pointer) ?? free[0];
+    return free.find(({ index }) => index >= this.#cursor) ?? free[0];
   }
 
-  /** Notes that something was dispatched, to a worker or to the nemesis. */
-  dispatched(): void {
-    this.#pointer = (this.#pointer + 1) % (this.all.length + 1);
+  /**
+   * Moves the cursor. Call on every dispatch, to a worker or to the nemesis. The cycle has an extra
+   * slot for the nemesis, which falls through to worker 0, so that worker is chosen twice per cycle.
+   */
+  advance(): void {
+    this.#cursor = (this.#cursor + 1) % (this.all.length + 1);
   }
 }

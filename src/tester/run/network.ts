@@ -1,6 +1,7 @@
 /**
- * Maelstrom's network (its net.clj): names with a queue each, latency between servers, and cuts. A
- * message from or to a client has no latency, and neither cuts nor losses hit it, but it waits in the same queues.
+ * A simulated network, modelled on Maelstrom's net.clj. Every endpoint has one inbox. Messages between
+ * servers are subject to latency and faults. Messages to or from a client are not, but they wait in
+ * the same inboxes.
  */
 
 import { isClient } from "../../node/message.ts";
@@ -10,259 +11,293 @@ import { type Clock } from "./time.ts";
 import { type Delays, NO_DELAYS } from "./jitter.ts";
 
 export interface Packet {
-  /** Numbers all messages of a test in the order of sending, from 0. */
+  /** Sequence number across the whole run, in send order, starting at 0. */
   readonly id: number;
   readonly src: string;
   readonly dest: string;
-  /** The body's JSON as its sender wrote it, and parsed. */
+  /** The body's JSON text, exactly as the sender wrote it. */
   readonly body: string;
+  /** The parsed body. */
   readonly content: PacketContent;
 }
 
 export type PacketContent = { readonly [key: string]: unknown };
 
-/** What happens to a packet: it is sent, received or dropped. */
 export type NetworkEventType = "send" | "recv" | "drop";
 
 export type NetworkObserver = (type: NetworkEventType, packet: Packet, timeMs: number) => void;
 
-/** By receiver the sources that it does not hear. */
+/** Maps each receiver to the senders that it is cut off from (a "grudge" in Jepsen). */
 export type Cuts = ReadonlyMap<string, ReadonlySet<string>>;
 
-/** What a fault does to messages between servers while it lasts. */
+/** The effect of an active fault on messages between servers. */
 export interface Disturbance {
   readonly cuts?: Cuts;
-  /** The probability with which a message is lost. */
   readonly lossProbability?: number;
-  /** The probability with which one comes twice. */
   readonly duplicateProbability?: number;
-  /** The only way on which messages are lost, such as `n1>n2`; all if this is left out. */
+  /** Limits loss and duplication to one directed link, such as `n1>n2`. */
   readonly way?: string;
-  /** Sees each message that it might hit, and chooses. */
+  /** Limits loss and duplication to matching packets. Called for every candidate, so it may count them. */
   readonly isPicked?: (packet: Packet) => boolean;
-  /** Called when a message is lost. */
+  /** Called each time this fault loses or duplicates a message. */
   readonly lost?: () => void;
 }
 
 export interface NetworkOptions {
-  /** Fixes all draws. An integer from 0 to 2^53 − 1. */
+  /** Determines every random choice. An integer from 0 to 2^53 − 1. */
   readonly seed: number;
-  /** The mean of what a message from server to server takes. */
+  /** Mean one-way latency between servers. */
   readonly latencyMs: number;
   readonly latencyDistribution: LatencyDistribution;
 }
 
-/** How many messages went through the network. */
 export interface MessageCounts {
   readonly sent: number;
   readonly received: number;
-  /** Distinct messages; one that was dropped counts. */
+  /** Distinct messages, including dropped ones. */
   readonly messages: number;
 }
 
-/** What faults did to messages between servers. */
+/** Messages between servers that were affected by faults. */
 export interface FaultCounts {
-  /** Cut off, lost, or on their way to a node that was killed. */
+  /** Dropped by a partition or by packet loss, or addressed to a killed node. */
   readonly dropped: number;
-  /** Delivered twice. */
+  /** Duplicated. */
   readonly doubled: number;
 }
 
 export interface NetCounts {
   readonly all: MessageCounts;
-  /** Messages with a client at either end, init and topology included. */
+  /** Messages to or from a client, including `init` and `topology`. */
   readonly clients: MessageCounts;
   readonly servers: MessageCounts;
 }
 
-/** How long the network takes for a message from server to server (Maelstrom's net.clj). */
 export const LATENCY_DISTRIBUTIONS = ["constant", "uniform", "exponential"] as const;
 export type LatencyDistribution = (typeof LATENCY_DISTRIBUTIONS)[number];
 
-/**
- * The queue of a receiver, which a thread serves in Maelstrom's network (net.clj `recv!`, process.clj
- * `stdin-thread`).
- */
+interface QueuedPacket extends Due {
+  readonly packet: Packet;
+}
+
+/** A receiver's queue. Maelstrom serves each with a thread (net.clj `recv!`, process.clj `stdin-thread`). */
 interface Inbox {
   readonly deliver: (packet: Packet) => void;
-  readonly queue: TimeQueue<Due & { readonly packet: Packet }>;
+  readonly queue: TimeQueue<QueuedPacket>;
   isBusy: boolean;
   isClosed: boolean;
 }
 
-export type Network = ReturnType<typeof makeNetwork>;
+interface Counter {
+  sent: number;
+  received: number;
+}
 
-/** `delays` are those of virtual time; the threads of a real machine are late by themselves. */
-export function makeNetwork(
-  clock: Clock,
-  { seed, latencyMs, latencyDistribution }: NetworkOptions,
-  observer?: NetworkObserver,
-  delays: Delays = NO_DELAYS,
-) {
-  const receivers = new Map<string, Inbox>();
-  const randomFor = makeRandoms(seed);
-  /** What draws the latencies of each way from one server to another. */
-  const latencies = new Map<string, Random>();
-  const clients = { sent: 0, received: 0 };
-  const servers = { sent: 0, received: 0 };
-  /** The faults that are on, by name. */
-  const faults = new Map<string, Disturbance>();
-  const faultCounts = { dropped: 0, doubled: 0 };
-  let nextId = 0;
+export class Network {
+  readonly #clock: Clock;
+  readonly #options: NetworkOptions;
+  readonly #observer: NetworkObserver | undefined;
+  readonly #delays: Delays;
+  readonly #randomFor: (stream: string) => Random;
+  readonly #inboxes = new Map<string, Inbox>();
+  /** One random stream per directed link, so that traffic on one link never affects another. */
+  readonly #latencyRandoms = new Map<string, Random>();
+  /** Active faults, by name. */
+  readonly #faults = new Map<string, Disturbance>();
+  readonly #clientCounter: Counter = { sent: 0, received: 0 };
+  readonly #serverCounter: Counter = { sent: 0, received: 0 };
+  readonly #faultCounts = { dropped: 0, doubled: 0 };
+  #nextId = 0;
 
-  function sendDelayed(packet: Packet, receiver: Inbox, nowMs: number): void {
-    // Each direction between two nodes has draws of its own.
-    const way = `${packet.src}>${packet.dest}`;
-    if (isHit("lossProbability", way, packet)) return drop(packet);
-    const isDoubled = isHit("duplicateProbability", way, packet);
-    if (isDoubled) faultCounts.doubled++;
-    const random = latencies.getOrInsertComputed(way, () => randomFor(`latency ${way}`));
-    for (let copies = isDoubled ? 2 : 1; copies > 0; copies--) {
-      put(receiver, packet, nowMs + drawLatencyMs(latencyDistribution, latencyMs, random));
+  /** Pass `delays` only in virtual time. In real time the machine adds its own. */
+  constructor(
+    clock: Clock,
+    options: NetworkOptions,
+    observer?: NetworkObserver,
+    delays: Delays = NO_DELAYS,
+  ) {
+    this.#clock = clock;
+    this.#options = options;
+    this.#observer = observer;
+    this.#delays = delays;
+    this.#randomFor = makeRandoms(options.seed);
+  }
+
+  /** The network never retransmits, so the number of distinct messages equals the number sent. */
+  get counts(): NetCounts {
+    const clients = this.#clientCounter;
+    const servers = this.#serverCounter;
+    const sent = clients.sent + servers.sent;
+    return {
+      all: { sent, received: clients.received + servers.received, messages: sent },
+      clients: { ...clients, messages: clients.sent },
+      servers: { ...servers, messages: servers.sent },
+    };
+  }
+
+  get faultCounts(): FaultCounts {
+    return { ...this.#faultCounts };
+  }
+
+  /** The number of directed links between servers that have carried a message. */
+  get linkCount(): number {
+    return this.#latencyRandoms.size;
+  }
+
+  /** Connects a node or a client, or reconnects a killed node. */
+  add(name: string, deliver: (packet: Packet) => void): void {
+    this.#inboxes.set(name, { deliver, queue: new TimeQueue(), isBusy: false, isClosed: false });
+  }
+
+  /** Disconnects a client and drops the messages in flight to it. */
+  remove(name: string): void {
+    this.kill(name);
+    this.#inboxes.delete(name);
+  }
+
+  has(name: string): boolean {
+    return this.#inboxes.has(name);
+  }
+
+  /** Drops in-flight and future messages to a node. It remains a valid destination. */
+  kill(name: string): void {
+    const inbox = this.#inboxes.get(name);
+    if (inbox === undefined) return;
+    inbox.isClosed = true;
+    for (let next = inbox.queue.take(); next !== undefined; next = inbox.queue.take()) {
+      this.#drop(next.packet);
     }
   }
 
-  /** Whether some fault loses, or doubles, a message that goes this way. */
-  function isHit(
-    by: "lossProbability" | "duplicateProbability",
-    way: string,
+  /** Sends a message, given its body both as text and parsed. Both endpoints must be connected. */
+  send(src: string, dest: string, body: string, content: PacketContent): void {
+    const inbox = this.#inboxes.get(dest);
+    if (inbox === undefined) throw new Error(`Cannot send to ${dest}: not in the network`);
+    const packet = { id: this.#nextId++, src, dest, body, content };
+    const nowMs = this.#clock.now();
+    this.#counterFor(packet).sent++;
+    this.#observer?.("send", packet, nowMs);
+    if (involvesClient(packet)) this.#enqueue(inbox, packet, nowMs);
+    else this.#sendBetweenServers(inbox, packet, nowMs);
+  }
+
+  /** Starts a fault, replacing any active fault with the same name. */
+  disturb(name: string, fault: Disturbance): void {
+    this.#faults.set(name, fault);
+  }
+
+  /** Ends the named fault. */
+  heal(name: string): void {
+    this.#faults.delete(name);
+  }
+
+  #sendBetweenServers(inbox: Inbox, packet: Packet, nowMs: number): void {
+    const link = `${packet.src}>${packet.dest}`;
+    if (this.#rollFault("lossProbability", link, packet)) {
+      this.#drop(packet);
+      return;
+    }
+    const isDuplicated = this.#rollFault("duplicateProbability", link, packet);
+    if (isDuplicated) this.#faultCounts.doubled++;
+    const { latencyDistribution, latencyMs } = this.#options;
+    const random = this.#latencyRandoms.getOrInsertComputed(link, () =>
+      this.#randomFor(`latency ${link}`),
+    );
+    for (let copies = isDuplicated ? 2 : 1; copies > 0; copies--) {
+      this.#enqueue(inbox, packet, nowMs + sampleLatencyMs(latencyDistribution, latencyMs, random));
+    }
+  }
+
+  /** Decides at random whether an active fault loses (or duplicates) this packet. */
+  #rollFault(
+    effect: "lossProbability" | "duplicateProbability",
+    link: string,
     packet: Packet,
   ): boolean {
     let isHit = false;
-    for (const [fault, disturbance] of faults) {
-      const { [by]: probability = 0, way: only = way, isPicked, lost } = disturbance;
-      if (probability === 0 || only !== way) continue;
-      const isMeant = isPicked?.(packet) ?? true;
-      if (isHit || !isMeant || !randomFor(`${fault} ${way}`).chance(probability)) continue;
-      lost?.();
+    for (const [name, fault] of this.#faults) {
+      const probability = fault[effect] ?? 0;
+      if (probability === 0 || (fault.way ?? link) !== link) continue;
+      // Keep going after a hit: every filter must see the packet, because it may be counting.
+      const matches = fault.isPicked?.(packet) ?? true;
+      if (isHit || !matches || !this.#randomFor(`${name} ${link}`).chance(probability)) continue;
+      fault.lost?.();
       isHit = true;
     }
     return isHit;
   }
 
-  /** Queues a packet; of packets that are due at the same time the first one comes first. */
-  function put(inbox: Inbox, packet: Packet, dueMs: number): void {
-    if (inbox.isClosed) return drop(packet);
+  /** Packets that are due at the same time are delivered in send order. */
+  #enqueue(inbox: Inbox, packet: Packet, dueMs: number): void {
+    if (inbox.isClosed) {
+      this.#drop(packet);
+      return;
+    }
     inbox.queue.add({ packet, timeMs: dueMs, sequence: packet.id, index: 0 });
-    if (!inbox.isBusy) serve(inbox);
+    if (!inbox.isBusy) this.#drain(inbox);
   }
 
   /**
-   * What a receiver's thread does in Maelstrom: it takes the message that is due first, sleeps until that
-   * is due, hands it over, and only then takes the next. Two things follow. A message that comes while the
-   * thread sleeps has to wait, even if it is due earlier. And a cut drops a message if it lasts when the
-   * thread takes it, which may be long before the message is due.
+   * Mimics Maelstrom's receiver thread, which dequeues the earliest message, sleeps until it is due,
+   * delivers it, and only then dequeues the next. This has two consequences:
+   *
+   * - Head-of-line blocking: a message that arrives during the sleep waits, even if it is due sooner.
+   * - Partitions apply when a message is dequeued, which may be long before it is due.
    */
-  function serve(inbox: Inbox): void {
+  #drain(inbox: Inbox): void {
     inbox.isBusy = true;
     for (let next = inbox.queue.take(); next !== undefined; next = inbox.queue.take()) {
       const { packet, timeMs: dueMs } = next;
-      const isCut = faults.values().some(({ cuts }) => cuts?.get(packet.dest)?.has(packet.src));
-      if (isCut) {
-        drop(packet);
+      if (this.#isPartitioned(packet)) {
+        this.#drop(packet);
         continue;
       }
+      const nowMs = this.#clock.now();
       // Java's Thread.sleep takes whole milliseconds.
-      const nowMs = clock.now();
-      const sleepMs = Math.floor(dueMs - nowMs - delays.lookMs);
+      const sleepMs = Math.floor(dueMs - nowMs - this.#delays.dequeueMs);
       if (sleepMs <= 0) {
-        hand(inbox, packet);
+        this.#deliver(inbox, packet);
         continue;
       }
-      clock.at(nowMs + sleepMs + delays.timerMs(packet.dest), () => {
-        hand(inbox, packet);
-        serve(inbox);
+      this.#clock.at(nowMs + sleepMs + this.#delays.oversleepMs(packet.dest), () => {
+        this.#deliver(inbox, packet);
+        this.#drain(inbox);
       });
       return;
     }
     inbox.isBusy = false;
   }
 
-  function hand(inbox: Inbox, packet: Packet): void {
-    if (inbox.isClosed) return drop(packet);
-    counterOf(packet).received++;
-    observer?.("recv", packet, clock.now());
+  #isPartitioned({ src, dest }: Packet): boolean {
+    return this.#faults.values().some(({ cuts }) => cuts?.get(dest)?.has(src));
+  }
+
+  #deliver(inbox: Inbox, packet: Packet): void {
+    if (inbox.isClosed) {
+      this.#drop(packet);
+      return;
+    }
+    this.#counterFor(packet).received++;
+    this.#observer?.("recv", packet, this.#clock.now());
     inbox.deliver(packet);
   }
 
-  function drop(packet: Packet): void {
-    if (!involvesClient(packet)) faultCounts.dropped++;
-    observer?.("drop", packet, clock.now());
+  #drop(packet: Packet): void {
+    if (!involvesClient(packet)) this.#faultCounts.dropped++;
+    this.#observer?.("drop", packet, this.#clock.now());
   }
 
-  function counterOf(packet: Packet): { sent: number; received: number } {
-    return involvesClient(packet) ? clients : servers;
+  #counterFor(packet: Packet): Counter {
+    return involvesClient(packet) ? this.#clientCounter : this.#serverCounter;
   }
-
-  function kill(name: string): void {
-    const inbox = receivers.get(name);
-    if (inbox === undefined) return;
-    inbox.isClosed = true;
-    for (let next = inbox.queue.take(); next !== undefined; next = inbox.queue.take()) {
-      drop(next.packet);
-    }
-  }
-
-  return {
-    /** Brings a node, also one that was killed, or a client into the network; `deliver` gets its messages. */
-    add(name: string, deliver: (packet: Packet) => void): void {
-      const queue: Inbox["queue"] = new TimeQueue();
-      receivers.set(name, { deliver, queue, isBusy: false, isClosed: false });
-    },
-    /** Takes a client out of the network; what is still under way to it is dropped. */
-    remove(name: string): void {
-      kill(name);
-      receivers.delete(name);
-    },
-    has: (name: string): boolean => receivers.has(name),
-    /** Sends a message, its body given as text and parsed. Both names must be in the network. */
-    send(src: string, dest: string, body: string, content: PacketContent): void {
-      const receiver = receivers.get(dest);
-      if (receiver === undefined) throw new Error(`Cannot send to ${dest}: not in the network`);
-      const packet = { id: nextId++, src, dest, body, content };
-      const nowMs = clock.now();
-      counterOf(packet).sent++;
-      observer?.("send", packet, nowMs);
-      if (involvesClient(packet)) put(receiver, packet, nowMs);
-      else sendDelayed(packet, receiver, nowMs);
-    },
-    /** A fault begins. Replaces what that of the same name did before. */
-    disturb: (fault: string, disturbance: Disturbance): void => void faults.set(fault, disturbance),
-    /** A fault ends. */
-    heal: (fault: string): void => void faults.delete(fault),
-    /**
-     * This node is dead: messages under way to it, and later ones, are lost. Its name stays, so that
-     * others may write to it.
-     */
-    kill: (name: string): void => kill(name),
-    /** Every message is sent once, so there are as many distinct ones. */
-    get counts(): NetCounts {
-      const sent = clients.sent + servers.sent;
-      return {
-        all: { sent, received: clients.received + servers.received, messages: sent },
-        clients: { ...clients, messages: clients.sent },
-        servers: { ...servers, messages: servers.sent },
-      };
-    },
-    /** How many pairs of servers talk, each direction for itself. */
-    get wayCount(): number {
-      return latencies.size;
-    },
-    get faultCounts(): FaultCounts {
-      return { ...faultCounts };
-    },
-  };
 }
 
 function involvesClient({ src, dest }: Packet): boolean {
   return isClient(src) || isClient(dest);
 }
 
-/**
- * Draws a latency in whole milliseconds: always the mean, or uniform from 0 to twice the mean, or
- * exponential. A mean of 0 is no latency, with any distribution.
- */
-export function drawLatencyMs(
+/** Samples a latency in whole milliseconds. A mean of 0 gives 0 with every distribution. */
+export function sampleLatencyMs(
   distribution: LatencyDistribution,
   meanMs: number,
   random: Random,

@@ -1,4 +1,4 @@
-/** What a run is asked to do: Maelstrom's options, and our own. */
+/** The options of a run: Maelstrom's, plus eddy's own. */
 
 import { type FaultOptions } from "./faults/kinds.ts";
 import { type NetworkOptions } from "./network.ts";
@@ -8,19 +8,19 @@ export const TOPOLOGIES = ["grid", "line", "total", "tree", "tree2", "tree3", "t
 export type TopologyName = (typeof TOPOLOGIES)[number];
 
 export interface RunOptions extends OperationOptions, NetworkOptions, FaultOptions {
-  /** Seconds of load, from the first operation. */
+  /** Duration of the load, measured from the first operation. */
   readonly timeLimitSeconds: number;
-  /** Between the heal at the end of the load and the final reads. */
+  /** The recovery period between the final heal and the final reads. */
   readonly recoverySeconds: number;
-  /** For a node to answer its `init`. */
+  /** Time allowed for a node to reply to `init`. */
   readonly initTimeoutSeconds: number;
-  /** Operations a second, of the whole cluster. 0: none. */
+  /** Operations per second across the cluster. 0 disables the load. */
   readonly rate: number;
-  /** Workers; worker i talks to node i mod n, one request at a time. */
+  /** Number of workers. Worker i sends to node i mod n, one request at a time. */
   readonly concurrency: number;
   readonly topology: TopologyName;
-  /** Mutes a node that breaks the rules and goes on, as Maelstrom does, instead of stopping. */
+  /** On a protocol violation, mute the node and continue as Maelstrom does, instead of stopping. */
   readonly isFaithful: boolean;
-  /** In virtual time: whether nodes and network have the small delays of a real machine. */
+  /** In virtual time, simulate the scheduling delays of a real machine. */
   readonly hasJitter: boolean;
 }

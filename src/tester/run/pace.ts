@@ -1,7 +1,8 @@
 /**
- * When operations of the load are due, and how far the load fell behind what was asked for. As in
- * Maelstrom, what could not begin in time is put off together with all that follows (Jepsen's
- * `stagger`), so a slow node, or a slow tester, means fewer operations.
+ * Schedules operations at the target rate, and measures how far the load falls behind it.
+ *
+ * The load is closed-loop, as with Jepsen's `stagger`: an operation that cannot start on time delays
+ * all later ones, so slow nodes or a slow harness lower the achieved rate.
  */
 
 import { ednMap, type EdnMap, singleFloat } from "../history/edn.ts";
@@ -9,132 +10,151 @@ import { type Operation } from "../history/history.ts";
 import { type RunOptions } from "./options.ts";
 import { type Random } from "./random.ts";
 
-/** An operation may be this late, as the platform's timers are, without delaying the next ones. */
-const TIMER_LAG_MS = 10;
+/** Lateness up to this is ordinary timer inaccuracy, and does not delay later operations. */
+const TIMER_SLACK_MS = 10;
 
-/** Below this part of the rate that was asked for, the test is not the one that was meant. */
-const ENOUGH = 0.9;
+/** Warn if the achieved rate is below this fraction of the target. */
+const MIN_RATE_FRACTION = 0.9;
 
-/** What became of the rate that was asked for. */
+/** The achieved rate of operations against the target, and the causes of any shortfall. */
 export interface Pace {
-  /** Operations a second. */
+  /** The target, in operations per second. */
   readonly askedRate: number;
+  /** The achieved rate, in operations per second. */
   readonly reachedRate: number;
-  /** The part of the time, 0 to 1, in which an operation was due and every worker was busy. */
+  /** The fraction of time during which an operation was due but every worker was busy. */
   readonly busyFraction: number;
-  /** The part in which an operation was due, a worker was free, and the tester did not get to it. */
+  /** The fraction of time during which an operation was due and a worker free, but the harness lagged. */
   readonly lateFraction: number;
 }
 
-export type LoadSchedule = ReturnType<typeof makeSchedule>;
+/** Spaces operations at intervals that are uniformly distributed between 0 and twice the mean. */
+export class LoadSchedule {
+  readonly #random: Random;
+  readonly #rate: number;
+  readonly #startMs: number;
+  readonly #endMs: number;
+  #nextMs: number;
+  #hadFreeWorker = true;
+  #operationCount = 0;
+  #busyMs = 0;
+  #lateMs = 0;
 
-/** `rate` is in operations a second; 0 for none. */
-export function makeSchedule(random: Random, rate: number, startMs: number, endMs: number) {
-  let nextMs = rate > 0 ? startMs : endMs;
-  let wasAnyFree = true;
-  let [count, busyMs, lateMs] = [0, 0, 0];
-  return {
-    /** When the next operation is due. */
-    get nextMs(): number {
-      return nextMs;
-    },
-    /** An operation that was due while no worker was free begins as soon as one is free. */
-    noteWorkers(isAnyFree: boolean, nowMs: number): void {
-      const isFreeAgain = isAnyFree && !wasAnyFree;
-      wasAnyFree = isAnyFree;
-      if (!isFreeAgain || nowMs <= nextMs) return;
-      busyMs += Math.max(0, Math.min(nowMs, endMs) - nextMs);
-      nextMs = nowMs;
-    },
-    /** An operation begins; draws when the next is due. */
-    dispatched(nowMs: number): void {
-      if (nowMs - nextMs > TIMER_LAG_MS) {
-        lateMs += nowMs - nextMs;
-        nextMs = nowMs;
-      }
-      nextMs += (random.float() * 2000) / rate;
-      count++;
-    },
-    /** Undefined if nothing was asked for. */
-    get pace(): Pace | undefined {
-      const durationMs = endMs - startMs;
-      if (rate === 0 || durationMs === 0) return undefined;
-      return {
-        askedRate: rate,
-        reachedRate: (count * 1000) / durationMs,
-        busyFraction: busyMs / durationMs,
-        lateFraction: lateMs / durationMs,
-      };
-    },
-  };
+  /** `rate` is in operations per second. With 0, no operation is ever due. */
+  constructor(random: Random, rate: number, startMs: number, endMs: number) {
+    this.#random = random;
+    this.#rate = rate;
+    this.#startMs = startMs;
+    this.#endMs = endMs;
+    this.#nextMs = rate > 0 ? startMs : endMs;
+  }
+
+  /** The time at which the next operation is due. */
+  get nextMs(): number {
+    return this.#nextMs;
+  }
+
+  /** Undefined if the rate or the duration is 0. */
+  get pace(): Pace | undefined {
+    const durationMs = this.#endMs - this.#startMs;
+    if (this.#rate === 0 || durationMs === 0) return undefined;
+    return {
+      askedRate: this.#rate,
+      reachedRate: (this.#operationCount * 1000) / durationMs,
+      busyFraction: this.#busyMs / durationMs,
+      lateFraction: this.#lateMs / durationMs,
+    };
+  }
+
+  /** Postpones an operation that fell due while all workers were busy until one becomes free. */
+  updateWorkers(hasFreeWorker: boolean, nowMs: number): void {
+    const becameFree = hasFreeWorker && !this.#hadFreeWorker;
+    this.#hadFreeWorker = hasFreeWorker;
+    if (!becameFree || nowMs <= this.#nextMs) return;
+    this.#busyMs += Math.max(0, Math.min(nowMs, this.#endMs) - this.#nextMs);
+    this.#nextMs = nowMs;
+  }
+
+  /** Records that the due operation was dispatched at `nowMs`, and schedules the next one. */
+  advance(nowMs: number): void {
+    if (nowMs - this.#nextMs > TIMER_SLACK_MS) {
+      this.#lateMs += nowMs - this.#nextMs;
+      this.#nextMs = nowMs;
+    }
+    this.#nextMs += (this.#random.float() * 2000) / this.#rate;
+    this.#operationCount++;
+  }
 }
 
-/** What the load of a test was asked to be. */
+/** The options that define the target load. */
 export type AskedLoad = Pick<RunOptions, "rate" | "timeLimitSeconds" | "concurrency">;
 
 /**
- * What became of the rate as far as a history shows it: the time between two operations that no draw
- * explains was lost by the nodes while all workers waited, and else by the tester.
+ * Estimates the pace from a history alone, such as one recorded by Maelstrom. Where the gap between two
+ * invocations exceeds the longest scheduled interval, the excess is attributed to the nodes if all
+ * workers were busy, and to the harness otherwise.
  */
-export function paceIn(history: readonly Operation[], asked: AskedLoad): Pace | undefined {
-  const { rate, timeLimitSeconds, concurrency } = asked;
+export function paceIn(history: readonly Operation[], target: AskedLoad): Pace | undefined {
+  const { rate, timeLimitSeconds, concurrency } = target;
   const endMs = Math.min(timeLimitSeconds * 1000, (history.at(-1)?.timeNs ?? 0) / 1e6);
   if (!(rate > 0 && endMs > 0)) return undefined;
-  const longestMs = 2000 / rate + TIMER_LAG_MS;
-  let [count, waiting, busyMs, lateMs] = [0, 0, 0, 0];
-  let [lastMs, freeMs] = [0, 0];
+  const maxIntervalMs = 2000 / rate + TIMER_SLACK_MS;
+  let operationCount = 0;
+  let inFlight = 0;
+  let busyMs = 0;
+  let lateMs = 0;
+  let lastInvokeMs = 0;
+  let workerFreedMs = 0;
   for (const { process, type, timeNs } of history) {
     const nowMs = timeNs / 1e6;
     if (typeof process !== "number") continue;
     if (nowMs > endMs) break;
     if (type !== "invoke") {
-      if (waiting-- === concurrency) freeMs = nowMs;
+      if (inFlight === concurrency) workerFreedMs = nowMs;
+      inFlight--;
       continue;
     }
-    const lostMs = Math.max(0, nowMs - lastMs - longestMs);
-    const waitedMs = Math.min(lostMs, Math.max(0, freeMs - lastMs));
-    busyMs += waitedMs;
-    lateMs += lostMs - waitedMs;
-    lastMs = nowMs;
-    waiting++;
-    count++;
+    const excessMs = Math.max(0, nowMs - lastInvokeMs - maxIntervalMs);
+    const blockedMs = Math.min(excessMs, Math.max(0, workerFreedMs - lastInvokeMs));
+    busyMs += blockedMs;
+    lateMs += excessMs - blockedMs;
+    lastInvokeMs = nowMs;
+    inFlight++;
+    operationCount++;
   }
   return {
     askedRate: rate,
-    reachedRate: (count * 1000) / endMs,
+    reachedRate: (operationCount * 1000) / endMs,
     busyFraction: busyMs / endMs,
     lateFraction: lateMs / endMs,
   };
 }
 
 /**
- * Says that the load fell behind, and why; undefined if it did not. A short load may have fewer
- * operations than asked for by chance: only what was put off counts.
+ * Explains why the load missed its target rate, or returns undefined if it kept up. A short run can fall
+ * below the target by chance, so the shortfall counts only if delays account for at least half of it.
  */
 export function describeLag(pace: Pace): string | undefined {
   const { askedRate, reachedRate, busyFraction, lateFraction } = pace;
-  const missing = 1 - reachedRate / askedRate;
-  if (missing <= 1 - ENOUGH || busyFraction + lateFraction < missing / 2) return undefined;
-  const causes: string[] = [];
+  const shortfall = 1 - reachedRate / askedRate;
+  if (shortfall <= 1 - MIN_RATE_FRACTION) return undefined;
+  if (busyFraction + lateFraction < shortfall / 2) return undefined;
+  const sentences = [
+    `The test reached only ${formatRate(reachedRate)} operations per second (target ${askedRate}).`,
+  ];
   if (busyFraction >= lateFraction / 4) {
-    causes.push(
-      `All workers were waiting for replies ${percent(busyFraction)} of the time: either the nodes ` +
+    sentences.push(
+      `All workers were waiting for replies ${formatPercent(busyFraction)} of the time: either the nodes ` +
         "are slow or unresponsive, or the test needs more workers (--concurrency).",
     );
   }
   if (lateFraction >= busyFraction / 4) {
-    causes.push(
-      `The harness was behind schedule ${percent(lateFraction)} of the time despite free workers: ` +
+    sentences.push(
+      `The harness was behind schedule ${formatPercent(lateFraction)} of the time despite free workers: ` +
         "the machine is too busy for this many nodes or messages.",
     );
   }
-  const rates = `${figure(reachedRate)} operations per second (target ${askedRate}).`;
-  return [`The test reached only ${rates}`, ...causes].join(" ");
-}
-
-/** The line about the rate in the summary. */
-export function paceText({ askedRate, reachedRate }: Pace): string {
-  return `${figure(reachedRate)}/s, target ${askedRate}/s`;
+  return sentences.join(" ");
 }
 
 export function paceToEdn({ askedRate, reachedRate, busyFraction, lateFraction }: Pace): EdnMap {
@@ -146,10 +166,10 @@ export function paceToEdn({ askedRate, reachedRate, busyFraction, lateFraction }
   });
 }
 
-function percent(fraction: number): string {
+function formatPercent(fraction: number): string {
   return `${Math.round(fraction * 100)}%`;
 }
 
-function figure(value: number): string {
-  return value.toFixed(value < 10 ? 2 : 1);
+function formatRate(rate: number): string {
+  return rate.toFixed(rate < 10 ? 2 : 1);
 }

@@ -1,35 +1,32 @@
-/**
- * What a person sees while a test runs: what they asked to have logged, line by line, or else, on a
- * terminal, one line that is drawn again and again.
- */
+/** Live output during a test: the requested operation and network logs, and a status line on a terminal. */
 
 import { faultsIn } from "./faults/fault-book.ts";
 import { isByClient, toTextLine, type Operation } from "../history/history.ts";
-import { wireLine } from "./wire.ts";
+import { count } from "../history/text.ts";
+import { formatLine } from "./wire.ts";
 import { type Phase, type RunObserver } from "./run-test.ts";
 
 export interface ProgressOptions {
-  /** Elapsed is what the test's clock says; it stands still when nothing happens. */
+  /** Show the virtual time of the latest event instead of wall-clock time. */
   readonly isVirtual: boolean;
-  /** Logs each operation. */
+  /** Log every operation. */
   readonly isVerbose: boolean;
   readonly logsNetSend: boolean;
   readonly logsNetRecv: boolean;
-  /** Draws the line. */
+  /** Show the status line. */
   readonly isTerminal: boolean;
 }
 
-/** Where it writes. */
 interface Screen {
   /** Prints a line. */
   note(line: string): void;
-  /** Writes in place of what stands on the last line, as far as it fits; the empty text clears it. */
+  /** Overwrites the status line, truncated to the terminal's width. An empty string clears it. */
   redraw(text: string): void;
 }
 
 const REDRAW_MS = 200;
 
-const PHASES: Readonly<Record<Phase, string>> = {
+const PHASE_LABELS: Readonly<Record<Phase, string>> = {
   start: "starting nodes",
   topology: "topology",
   load: "load",
@@ -41,7 +38,7 @@ const PHASES: Readonly<Record<Phase, string>> = {
 
 export interface Progress extends Required<Omit<RunObserver, "operation">> {
   operation(operation: Operation): void;
-  /** Prints a line above the progress line. */
+  /** Prints a line above the status line. */
   log(line: string): void;
   close(): void;
 }
@@ -49,22 +46,24 @@ export interface Progress extends Required<Omit<RunObserver, "operation">> {
 export function makeProgress(options: ProgressOptions, { note, redraw }: Screen): Progress {
   const startMs = performance.now();
   const timer = options.isTerminal ? setInterval(draw, REDRAW_MS) : undefined;
-  /** What nemesis and scenario noted. */
-  const noted: Operation[] = [];
-  let now: Phase = "start";
-  let [operationCount, messageCount] = [0, 0];
-  /** When the last thing happened. */
-  let lastMs = 0;
+  /** History entries from the nemesis and the scenario. */
+  const faultEntries: Operation[] = [];
+  let currentPhase: Phase = "start";
+  let operationCount = 0;
+  let messageCount = 0;
+  let lastEventMs = 0;
   let isDrawn = false;
 
   function draw(): void {
-    const elapsedMs = options.isVirtual ? lastMs : performance.now() - startMs;
-    const faults = faultsIn(noted)
+    const elapsedMs = options.isVirtual ? lastEventMs : performance.now() - startMs;
+    const faults = faultsIn(faultEntries)
       .filter(({ endMs }) => endMs === null)
       .map(({ kind, detail }) => (detail ? `${kind} (${detail})` : kind));
-    const counts = `${operationCount} operations  ${messageCount} messages`;
+    const counts = `${count(operationCount, "operation")}  ${count(messageCount, "message")}`;
     const seconds = (elapsedMs / 1000).toFixed(1);
-    redraw(`${seconds} s  ${PHASES[now]}  ${counts}  ${faults.join(", ") || "no faults"}`);
+    redraw(
+      `${seconds} s  ${PHASE_LABELS[currentPhase]}  ${counts}  ${faults.join(", ") || "no faults"}`,
+    );
     isDrawn = true;
   }
 
@@ -80,19 +79,20 @@ export function makeProgress(options: ProgressOptions, { note, redraw }: Screen)
 
   return {
     phase(phase, timeMs) {
-      [now, lastMs] = [phase, timeMs];
+      currentPhase = phase;
+      lastEventMs = timeMs;
     },
     operation(operation) {
-      if (!isByClient(operation)) noted.push(operation);
+      if (!isByClient(operation)) faultEntries.push(operation);
       else if (operation.type === "invoke") operationCount++;
       if (!options.isVerbose) return;
       log(`${(operation.timeNs / 1e9).toFixed(3)} s\t${toTextLine(operation)}`);
     },
     network(event, { id, src, dest, body }, timeMs) {
-      lastMs = timeMs;
+      lastEventMs = timeMs;
       if (event === "send") messageCount++;
       if (event === "send" ? !options.logsNetSend : !options.logsNetRecv) return;
-      log(`${(timeMs / 1000).toFixed(3)} s\t${event}\t${wireLine(src, dest, body, id)}`);
+      log(`${(timeMs / 1000).toFixed(3)} s\t${event}\t${formatLine(src, dest, body, id)}`);
     },
     log,
     close() {

@@ -1,26 +1,24 @@
 /**
- * Seeded randomness. Each purpose has a generator of its own, so that one purpose's draws never
- * depend on how many another one made: the same seed gives the same load, the same faults and the
- * same latencies whatever the nodes do.
+ * Seeded random number generation. Each consumer has its own named stream, so how many numbers one
+ * consumer takes never affects another. A seed therefore gives the same operations, faults and
+ * latencies regardless of what the nodes do.
  */
 
-/** PractRand's number of rounds after seeding sfc32. */
+/** The number of outputs that PractRand discards after seeding sfc32. */
 const WARM_UP_ROUNDS = 12;
 
 const TWO_POW_32 = 0x1_0000_0000;
 
-/**
- * sfc32, "small fast chaotic", by Chris Doty-Humphrey (PractRand, RNG/sfc.h): 128 bits of state.
- */
+/** Chris Doty-Humphrey's sfc32 ("small fast chaotic"; PractRand, RNG/sfc.h), with 128 bits of state. */
 export class Random {
   #a: number;
   #b: number;
   #c: number;
   #counter = 1;
 
-  /** `seed` is an integer from 0 to 2^53 − 1; `purpose` names the draws: "faults", "node n3". */
-  constructor(seed: number, purpose: string) {
-    this.#a = hash(purpose);
+  /** `seed` is an integer from 0 to 2^53 − 1. `stream` is a name such as "faults" or "node n3". */
+  constructor(seed: number, stream: string) {
+    this.#a = hash(stream);
     this.#b = seed | 0;
     this.#c = Math.floor(seed / TWO_POW_32) | 0;
     for (let round = 0; round < WARM_UP_ROUNDS; round++) this.next();
@@ -37,34 +35,34 @@ export class Random {
     return result >>> 0;
   }
 
-  /** Uniform, 0 included, 1 not. */
+  /** A uniform float in [0, 1). */
   float(): number {
     return this.next() / TWO_POW_32;
   }
 
-  /** A uniform integer from 0 to `limit` − 1. */
+  /** A uniform integer in [0, limit). */
   below(limit: number): number {
     return Math.floor(this.float() * limit);
   }
 
-  /** True with that probability. */
+  /** True with the given probability. */
   chance(probability: number): boolean {
     return this.float() < probability;
   }
 
-  /** Exponentially distributed with that mean. */
+  /** A sample from the exponential distribution with the given mean. */
   exponential(mean: number): number {
     return -mean * Math.log(1 - this.float());
   }
 
-  /** One of a list that is not empty. */
+  /** A random element. Throws if the list is empty. */
   pick<Item>(items: readonly Item[]): Item {
     const item = items[this.below(items.length)];
     if (item === undefined) throw new Error("Cannot pick from an empty list");
     return item;
   }
 
-  /** A copy in random order (Fisher and Yates). */
+  /** A shuffled copy (inside-out Fisher–Yates). */
   shuffle<Item>(items: readonly Item[]): Item[] {
     const shuffled: Item[] = [];
     for (const item of items) {
@@ -77,17 +75,17 @@ export class Random {
   }
 }
 
-/** Gives a generator for each purpose, made at its first use. */
-export function makeRandoms(seed: number): (purpose: string) => Random {
-  const made = new Map<string, Random>();
-  return (purpose) => made.getOrInsertComputed(purpose, () => new Random(seed, purpose));
+/** Returns a function that looks up a stream by name, creating it on first use. */
+export function makeRandoms(seed: number): (stream: string) => Random {
+  const streams = new Map<string, Random>();
+  return (stream) => streams.getOrInsertComputed(stream, () => new Random(seed, stream));
 }
 
-/** FNV-1a, 32 bits (Fowler, Noll and Vo), over UTF-16 units. */
+/** 32-bit FNV-1a over UTF-16 code units. */
 function hash(text: string): number {
-  let sum = 0x811c9dc5;
-  for (let at = 0; at < text.length; at++) {
-    sum = Math.imul(sum ^ text.charCodeAt(at), 0x01000193);
+  let state = 0x811c9dc5;
+  for (let i = 0; i < text.length; i++) {
+    state = Math.imul(state ^ text.charCodeAt(i), 0x01000193);
   }
-  return sum;
+  return state;
 }

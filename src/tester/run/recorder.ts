@@ -1,18 +1,18 @@
-/** Writes the history of a test: what clients and nemesis do, each thing when it begins and when it ends. */
+/** Records a test's history: the invocations and completions of the clients and the nemesis. */
 
 import { inShort, type Operation } from "../history/history.ts";
 import { ReadBook } from "../history/reads.ts";
 import { type RunnableWorkload } from "./runnable-workload.ts";
 import { type Clock } from "./time.ts";
 
-/** An entry of the history without its index and time. */
+/** A history entry before it is given an index and a timestamp. */
 export type Entry = Omit<Operation, "index" | "timeNs">;
 
 export class Recorder {
   readonly operations: Operation[] = [];
-  /** When the history began; the times of its entries count from here. */
+  /** The clock time at which the history starts. Timestamps are relative to it. */
   originMs = 0;
-  /** The values that nodes were told so far; in workloads without a set the requests. */
+  /** The number of add operations invoked so far or, if the workload is not a set, of all operations. */
   addCount = 0;
   readonly #clock: Clock;
   readonly #adds: RunnableWorkload["adds"];
@@ -29,19 +29,19 @@ export class Recorder {
     this.originMs = this.#clock.now();
   }
 
-  /** `node` is the one that a client talks to. A read of a set is kept as what is new in it. */
+  /** `node` is the client's node. To save memory, a set read is stored as a delta. */
   record(entry: Entry, node?: string): void {
     const timeNs = Math.round((this.#clock.now() - this.originMs) * 1e6);
     const operation = { index: this.operations.length, timeNs, ...entry };
-    const isOfSet = this.#adds !== undefined && node !== undefined;
-    const kept = isOfSet ? inShort(operation, node, this.#reads) : operation;
-    this.operations.push(kept);
+    const isSetOperation = this.#adds !== undefined && node !== undefined;
+    const stored = isSetOperation ? inShort(operation, node, this.#reads) : operation;
+    this.operations.push(stored);
     if (entry.type === "invoke" && entry.f === (this.#adds?.f ?? entry.f)) this.addCount++;
-    this.#observer.operation?.(operation, kept);
+    this.#observer.operation?.(operation, stored);
   }
 }
 
 export interface OperationObserver {
-  /** An entry of the history, with its value in full and as it is kept. */
-  operation?(operation: Operation, kept: Operation): void;
+  /** Called for each history entry, with its full value and in the compact form that is stored. */
+  operation?(operation: Operation, stored: Operation): void;
 }

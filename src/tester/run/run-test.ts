@@ -1,69 +1,75 @@
 /**
- * One test from start to end: setup, load with faults, recovery, final reads. It is the same in
- * real time with processes and in virtual time with guests; only the clock and the cluster differ
- * (jepsen.core, Maelstrom's core.clj).
+ * Runs one test from start to finish: setup, load with faults, recovery, final reads. Modelled on
+ * jepsen.core and Maelstrom's core.clj. Real and virtual runs share this code, and differ only in the
+ * clock and the cluster.
  */
 
-import { type FaultCounts, type NetCounts, makeNetwork, type NetworkObserver } from "./network.ts";
-import { makeClients } from "./clients.ts";
+import {
+  type FaultCounts,
+  type NetCounts,
+  Network,
+  type NetworkObserver,
+  type PacketContent,
+} from "./network.ts";
+import { Clients } from "./clients.ts";
 import { reached, type Clock } from "./time.ts";
 import { type Delays } from "./jitter.ts";
-import { type Cluster, type NodeOutput } from "./nodes/cluster.ts";
+import { type Cluster, type NodeObserver } from "./nodes/cluster.ts";
 import { type Edn } from "../history/edn.ts";
-import { makeGate } from "./gate.ts";
+import { OutputValidator } from "./output-validator.ts";
 import { type Operation } from "../history/history.ts";
-import { makeIncidents, type Incidents } from "./incidents.ts";
-import { makeLoad } from "./load.ts";
+import { Incidents, type Violation, type Warning } from "./incidents.ts";
+import { Load } from "./load.ts";
+import { type FaultContext } from "./faults/kinds.ts";
 import { makeNemesis } from "./faults/nemesis.ts";
 import { playScenario } from "./faults/scenario-player.ts";
 import { type RunOptions } from "./options.ts";
 import { describeLag, type Pace } from "./pace.ts";
 import { addServices, type ServiceUse } from "./services.ts";
 import { makeSetup } from "./setup.ts";
-import { makeStormWatch, STORM_MESSAGES } from "./storm.ts";
+import { makeStormDetector, STORM_MESSAGES } from "./storm.ts";
 import { printable } from "../history/text.ts";
 import { type RunnableWorkload } from "./runnable-workload.ts";
 import { type OperationObserver, Recorder } from "./recorder.ts";
 
-/** What a test is doing, in this order. */
+/** The phases of a test, in order. */
 export type Phase = "start" | "topology" | "load" | "heal" | "recover" | "read" | "end";
 
-/** Hears what happens, as it happens. */
+/** Receives a run's events as they happen. */
 export interface RunObserver extends OperationObserver {
   phase?(phase: Phase, timeMs: number): void;
   readonly network?: NetworkObserver;
 }
 
 export interface Environment {
-  /** The tester's. */
   readonly clock: Clock;
-  makeCluster(observer: NodeOutput): Cluster;
+  makeCluster(observer: NodeObserver): Cluster;
   readonly observer?: RunObserver | undefined;
-  /** In virtual time: the delays that a real machine adds to the network's latency. */
+  /** Simulated scheduling delays, for virtual time only. */
   readonly delays?: Delays;
-  /** How many messages too many are a storm. Infinity: none are, as for eddy's own `storm`. */
+  /** Excess messages that count as a storm. Infinity disables detection, as for eddy's `storm` strategy. */
   readonly stormMessages?: number | undefined;
-  /** Stops the test. */
+  /** Aborts the test. */
   readonly signal?: AbortSignal | undefined;
 }
 
 export interface Outcome extends ServiceUse {
-  /** By itself, at a violation, since nobody answered a request of the load, or by the signal. */
+  /** "unanswered" means that no node ever replied validly to one of the workload's request types. */
   readonly end: "complete" | "violation" | "unanswered" | "aborted";
   readonly history: readonly Operation[];
-  /** When the history began, on the clock of all else here. */
+  /** The clock time at which the history starts. All other times here are clock times. */
   readonly originMs: number;
   readonly net: NetCounts;
   readonly faultCounts: FaultCounts;
-  /** What became of the rate that was asked for; undefined if none was, or before the load. */
+  /** Undefined if the rate was 0 or the load never started. */
   readonly pace: Pace | undefined;
-  readonly violations: Incidents["violations"];
-  readonly warnings: Incidents["warnings"];
-  /** What the whole test took on its clock. */
+  readonly violations: readonly Violation[];
+  readonly warnings: readonly Readonly<Warning>[];
+  /** The duration of the whole test, in real or virtual time. */
   readonly durationMs: number;
 }
 
-/** Runs a test. What the nodes do wrong is in the outcome; rejects if the tester itself fails. */
+/** Node misbehaviour is reported in the outcome. The promise rejects only if the harness itself fails. */
 export async function runTest(
   workload: RunnableWorkload,
   options: RunOptions,
@@ -71,42 +77,49 @@ export async function runTest(
 ): Promise<Outcome> {
   const { clock, observer = {}, delays, signal } = environment;
   const { stormMessages = options.isFaithful ? Infinity : STORM_MESSAGES } = environment;
-  const { adds, shownAs, hasTopology = false } = workload;
+  const { adds, shownAs: readKey, hasTopology = false } = workload;
   const stop = Promise.withResolvers<Exclude<Outcome["end"], "complete">>();
-  const incidents = makeIncidents(clock, options.isFaithful, stop.resolve);
+  const incidents = new Incidents(clock, options.isFaithful, stop.resolve);
   const history = new Recorder(clock, adds, observer);
-  const network = makeNetwork(clock, options, observer.network, delays);
-  const clients = makeClients(clock, network, incidents);
-  const isStorm = makeStormWatch(clock, stormMessages, () => {
-    // A few more values than there are, since a test begins with none.
-    return network.wayCount * (history.addCount + 4);
+  const network = new Network(clock, options, observer.network, delays);
+  const clients = new Clients({ clock, network, incidents });
+  const detectStorm = makeStormDetector(clock, stormMessages, () => {
+    // Count a few extra values, so that the budget is not zero before the first add.
+    return network.linkCount * (history.addCount + 4);
   });
-  const gate = makeGate({ network, clients, incidents, options, shownAs, isStorm });
-  const cluster = environment.makeCluster(gate);
+  const validator = new OutputValidator({
+    network,
+    clients,
+    incidents,
+    options,
+    readKey,
+    detectStorm,
+  });
+  const cluster = environment.makeCluster(validator);
   const services = addServices(network, options.seed);
-  const setup = makeSetup({ clock, network, clients, cluster, gate, incidents, options });
-  const load = makeLoad({
+  const setup = makeSetup({ clock, network, clients, cluster, validator, incidents, options });
+  const load = new Load({
     clock,
     clients,
     options,
     workload,
     record: (entry, node) => history.record(entry, node),
-    giveUp: (client, why) => setup.giveUp(client, why, "unanswered"),
-    failed: stop.reject,
+    giveUp: (client, error) => setup.giveUp(client, error, "unanswered"),
+    onError: stop.reject,
   });
-  const faultContext = {
+  const faultContext: FaultContext = {
     clock,
     network,
     control: setup,
     options,
     record: (f: string, value: Edn) =>
       history.record({ type: "info", process: "nemesis", f, value }),
-    ask: load.ask,
+    ask: (node: string, body: PacketContent) => load.sendScenarioRequest(node, body),
     failed: stop.reject,
   };
-  const steps = playScenario(faultContext, adds);
+  const scenario = playScenario(faultContext, adds);
 
-  async function play(): Promise<"complete"> {
+  async function runPhases(): Promise<"complete"> {
     const enter = (phase: Phase): void => observer.phase?.(phase, clock.now());
     enter("start");
     await setup.start();
@@ -115,15 +128,15 @@ export async function runTest(
     enter("load");
     history.begin();
     const nemesis = makeNemesis(faultContext);
-    const played = steps.play();
+    const scenarioDone = scenario.play();
     await load.run(nemesis);
-    await played;
+    await scenarioDone;
     const lag = load.pace && describeLag(load.pace);
     if (lag !== undefined) incidents.warn("low-rate", undefined, lag);
     if (!load.hasFinal) return "complete";
     enter("heal");
     await nemesis.end();
-    await steps.end();
+    await scenario.end();
     enter("recover");
     await reached(clock, clock.now() + options.recoverySeconds * 1000);
     enter("read");
@@ -135,7 +148,7 @@ export async function runTest(
   if (signal?.aborted) abort();
   signal?.addEventListener("abort", abort);
   try {
-    const end = await Promise.race([stop.promise, play()]);
+    const end = await Promise.race([stop.promise, runPhases()]);
     observer.phase?.("end", clock.now());
     const { violations, warnings } = incidents;
     return {
@@ -147,7 +160,7 @@ export async function runTest(
       staleReads: services.staleReads,
       casCounts: services.casCounts,
       pace: load.pace,
-      violations: end === "violation" ? await withUnheard(violations, cluster) : violations,
+      violations: end === "violation" ? await withIgnoredOutput(violations, cluster) : violations,
       warnings,
       durationMs: clock.now(),
     };
@@ -158,17 +171,17 @@ export async function runTest(
   }
 }
 
-/** Adds to a wrong line that ended the test what followed it, which may say whose output it is. */
-async function withUnheard(
-  violations: Outcome["violations"],
+/** If an invalid line ended the test, appends the output that followed it, which may reveal its source. */
+async function withIgnoredOutput(
+  violations: readonly Violation[],
   cluster: Cluster,
-): Promise<Outcome["violations"]> {
+): Promise<readonly Violation[]> {
   const last = violations.at(-1);
   if (last?.kind !== "bad-line" || last.node === undefined) return violations;
-  const unheard = await cluster.describeUnheard?.(last.node);
-  if (!unheard) return violations;
+  const ignored = await cluster.describeIgnoredOutput?.(last.node);
+  if (!ignored) return violations;
   return [
     ...violations.slice(0, -1),
-    { ...last, message: `${last.message}\n${printable(unheard)}` },
+    { ...last, message: `${last.message}\n${printable(ignored)}` },
   ];
 }

@@ -1,79 +1,79 @@
-/** What a run needs of a workload: which operations clients begin, and what each asks of a node. */
+/** The interface between a run and a workload: the operations to invoke and the requests they send. */
 
 import { type Edn, type EdnEntry } from "../history/edn.ts";
 import { type AnswerForm } from "./clients.ts";
 import { type PacketContent } from "./network.ts";
 import { type Random } from "./random.ts";
 
-/** One request to the node of a worker. Rejects with an Unanswered unless a proper answer comes. */
-export type Ask = (body: PacketContent, form?: AnswerForm) => Promise<PacketContent>;
+/** Sends a request to the worker's node. Rejects with a `RequestError` unless a valid reply arrives. */
+export type Ask = (body: PacketContent, schema?: AnswerForm) => Promise<PacketContent>;
 
-/** One operation of a client: usually one request, in `kafka` up to two. */
+/** A client operation. It usually sends one request; in `kafka` it may send two. */
 export interface Invocation {
-  /** What the history calls it. */
+  /** The operation's `:f` in the history. */
   readonly f: string;
   readonly value: Edn;
-  /** What else the history says of it. */
+  /** Additional fields for its history entries. */
   readonly others?: readonly EdnEntry[];
   /**
-   * What means that the operation has failed; after anything else it is in doubt. A read that changes
-   * nothing fails even if no answer comes.
+   * The errors that complete the operation as `:fail`; any other leaves it indeterminate. A read has
+   * no side effects, so it can fail even on a timeout.
    */
   readonly failsOn: "errors and timeouts" | "definite errors" | "nothing";
-  /** Carries it out. Resolves to the value of the completed operation; rejects as `ask` does. */
-  perform(ask: Ask): Promise<Edn>;
+  /** Resolves to the value of the completed operation, or rejects with the error from `send`. */
+  perform(send: Ask): Promise<Edn>;
 }
 
+/** The worker that invokes an operation. */
 export interface Caller {
-  /** The number of the worker, from 0. */
+  /** Zero-based worker index. */
   readonly index: number;
   readonly node: string;
-  /** Its number in the history, which grows when an operation stays in doubt. */
+  /** The worker's `:process` in the history. It changes after each indeterminate operation. */
   readonly process: number;
 }
 
-/** Logs and transactions work on so many keys at a time, and replace one after so many writes. */
+/** Log and transaction workloads use `keyCount` keys at a time, and retire each after `maxWritesPerKey`. */
 export interface KeyOptions {
   readonly keyCount: number;
   readonly maxWritesPerKey: number;
 }
 
-/** What a test is asked that concerns its operations. */
+/** The test options that affect which operations are generated. */
 export interface OperationOptions extends KeyOptions {
   readonly nodes: readonly string[];
   readonly concurrency: number;
-  /** Reads and writes of a transaction. */
+  /** Maximum number of reads and writes per transaction. */
   readonly maxTxnLength: number;
 }
 
-/** Draws the operations of one test as it goes. */
+/** Generates the operations of one test on demand. */
 export interface Generator {
-  /** The next operation of the load, which this worker is to carry out. */
+  /** Returns the next operation for this worker. */
   next(caller: Caller, nowMs: number): Invocation;
-  /** Hears of each operation of this worker that stays in doubt. */
+  /** Called when one of this worker's operations completes as indeterminate. */
   inDoubt?(caller: Caller): void;
   /**
-   * The next of the final operations of this worker, after the load and the recovery, or the time
-   * at which to ask for it again; undefined once it has done them all. Without it the test ends with
-   * the load.
+   * Called after the recovery period. Returns the worker's next final operation, a time at which to
+   * call again, or undefined when the worker is done. If omitted, the test ends with the load.
    */
   final?(caller: Caller, nowMs: number): Invocation | number | undefined;
 }
 
 export interface RunnableWorkload {
-  /** How a set is told a value: the type of the request, which the history has, too, and the key of the value. */
+  /** For set workloads: the request type (and `:f`) that adds a value, and the key that holds it. */
   readonly adds?: { readonly f: string; readonly key: string };
-  /** The operation that a client begins with this request; undefined if it is none. */
+  /** Returns the operation that sends this request, or undefined if the workload has none. */
   invocationFor?(body: PacketContent): Invocation | undefined;
-  /** The key under which the answer to a read has all values, if the workload is a set. */
+  /** For set workloads: the key of a read reply that holds the values. */
   readonly shownAs?: string;
-  /** Whether every node gets the topology first. */
+  /** Send every node a `topology` message before the load. */
   readonly hasTopology?: boolean;
-  /** Whether a free worker is drawn for each operation; else they take turns. */
+  /** Assign each operation to a random free worker instead of round-robin. */
   readonly drawsWorkers?: boolean;
-  /** Whether a client goes on after an operation in doubt; else another takes its place. */
+  /** Keep a client after an indeterminate operation instead of opening a new one. */
   readonly keepsClients?: boolean;
-  /** For how long a client waits for an answer, if not for 5 s. */
+  /** Overrides the default request timeout of 5 s. */
   timeoutMs?(latencyMs: number): number;
   makeGenerator(random: Random, options: OperationOptions): Generator;
 }

@@ -1,6 +1,6 @@
 /**
- * The services that every test's network has (Maelstrom's service.clj and doc/services.md): nodes
- * that never fail, and cannot be cut off. Each is a state machine; its randomness is injected.
+ * Maelstrom's built-in services (service.clj and doc/services.md). They are part of every test's
+ * network, never crash and are never partitioned. Each is a state machine with injected randomness.
  */
 
 import { ErrorCode } from "../../node/errors.ts";
@@ -11,83 +11,83 @@ import { type Network, type Packet, type PacketContent } from "./network.ts";
 import { Random } from "./random.ts";
 import { withExactNumbers } from "./wire.ts";
 
-interface ServiceAnswer {
+interface ServiceReply {
   readonly body: PacketContent;
-  /** The later writes to the key that a read did not know of. */
+  /** For a stale read, the number of later writes to the key that it missed. */
   readonly writesBehind?: number;
 }
 
-/** Answers a request of a node, in its order; undefined where Maelstrom's service says nothing. */
-export type Service = (source: string, request: PacketContent) => ServiceAnswer | undefined;
+/** Handles one request. Returns undefined where Maelstrom's service would not reply. */
+export type Service = (source: string, request: PacketContent) => ServiceReply | undefined;
 
-/** Draws an integer from 0 to `limit` − 1. */
-export type Draw = (limit: number) => number;
+/** Returns a random integer in [0, limit). */
+export type RandomInt = (limit: number) => number;
 
-export const SERVICES: Readonly<Record<ServiceName, (draw: Draw) => Service>> = {
+export const SERVICES: Readonly<Record<ServiceName, (randomInt: RandomInt) => Service>> = {
   "seq-kv": sequential,
   "lin-kv": () => linearizable(),
   "lww-kv": lastWriteWins,
   "lin-tso": timestamps,
 };
 
-/** A store in which each request sees all that were answered before. */
+/** A linearizable key-value store. */
 function linearizable(isLww = false): Service {
   const values = new Map<Key, unknown>();
   return (_source, request) => {
-    const key = keyOfJson(request["key"] ?? null);
-    const answer = answerOf(values.get(key), request, isLww);
-    if (answer?.after !== undefined) values.set(key, answer.after);
-    return answer;
+    const key = toKey(request["key"] ?? null);
+    const reply = applyRequest(values.get(key), request, isLww);
+    if (reply?.after !== undefined) values.set(key, reply.after);
+    return reply;
   };
 }
 
-/** States that are kept beside the newest (service.clj, `sequential`, whose buffer holds 32). */
-const OLD_STATES = 31;
+/** Past states that are retained. The buffer in service.clj holds 32, including the newest. */
+const MAX_OLD_STATES = 31;
 
 /**
- * A store that may answer from one of its last 32 states, but for each node never from an older one
- * than before. What would change that state is done on the newest one instead. A write or cas that
- * would change nothing in the older state is answered as done, whatever the newest state is.
+ * A sequentially consistent store. A request runs against any of the last 32 states, but never an older
+ * one than its node has already seen. If it would change that state, it is applied to the newest state
+ * instead. A write or cas that is a no-op in the older state succeeds regardless of the newest one.
  */
-function sequential(draw: Draw): Service {
-  /** The newest state, and its number. */
+function sequential(randomInt: RandomInt): Service {
+  /** The newest state. States are numbered from 0. */
   const values = new Map<Key, unknown>();
   let newest = 0;
-  /** By what each state differs from the one before it, if it does. */
+  /** An undo log with one entry per retained state. `key` is undefined if nothing changed. */
   const changes: { readonly key: Key | undefined; readonly before: unknown }[] = [];
-  /** By node the number of the last state that it saw. */
+  /** The last state that each node has seen. */
   const seen = new Map<string, number>();
   return (source, request) => {
-    const key = keyOfJson(request["key"] ?? null);
+    const key = toKey(request["key"] ?? null);
     const oldest = newest - changes.length;
-    // In Maelstrom a node that has not asked for 32 states may go back to an older one.
+    // Maelstrom differs here: a node that has been idle for 32 states can go back to an older one.
     const first = Math.max(seen.get(source) ?? 0, oldest);
-    const state = first + draw(newest - first + 1);
+    const state = first + randomInt(newest - first + 1);
     const missed = changes.slice(state - oldest).filter((change) => change.key === key);
     const current = values.get(key);
-    const [{ before } = { before: current }] = missed;
-    const old = answerOf(before, request);
+    const before = missed[0] === undefined ? current : missed[0].before;
+    const old = applyRequest(before, request);
     if (old === undefined) return undefined;
     if (old.after === undefined) {
       seen.set(source, state);
       return { ...old, writesBehind: missed.length };
     }
-    const answer = answerOf(current, request);
-    if (answer?.after !== undefined) values.set(key, answer.after);
-    changes.push({ key: answer?.after === undefined ? undefined : key, before: current });
-    if (changes.length > OLD_STATES) changes.shift();
+    const reply = applyRequest(current, request);
+    if (reply?.after !== undefined) values.set(key, reply.after);
+    changes.push({ key: reply?.after === undefined ? undefined : key, before: current });
+    if (changes.length > MAX_OLD_STATES) changes.shift();
     seen.set(source, ++newest);
-    return answer;
+    return reply;
   };
 }
 
 /**
- * Two stores, one of which answers, at random. They never learn of each other's writes: Maelstrom
- * computes the merge of the two, and then forgets it.
+ * Two replicas, chosen at random for each request. They never converge, because Maelstrom computes
+ * their merge but discards the result.
  */
-function lastWriteWins(draw: Draw): Service {
+function lastWriteWins(randomInt: RandomInt): Service {
   const replicas = [linearizable(true), linearizable(true)];
-  return (source, request) => replicas[draw(replicas.length)]?.(source, request);
+  return (source, request) => replicas[randomInt(replicas.length)]?.(source, request);
 }
 
 /** A timestamp oracle: each request gets the next integer. */
@@ -97,58 +97,58 @@ function timestamps(): Service {
     type === "ts" ? { body: { type: "ts_ok", ts: next++ } } : undefined;
 }
 
-/** A node's read from a service that was answered from an older state, as seq-kv may do. */
+/** A read that a service served from an older state, as seq-kv may. */
 export interface StaleRead {
   readonly service: string;
   readonly node: string;
-  /** The JSON of the key. */
+  /** The key, as JSON text. */
   readonly key: string;
-  /** The later writes to the key that it did not show. */
+  /** The number of later writes to the key that the read missed. */
   readonly writesBehind: number;
 }
 
-/** How often nodes asked a service to compare and set, and how often the value was another one. */
+/** The number of cas requests to a service, and how many failed their precondition. */
 export interface CasCount {
   readonly service: string;
   readonly count: number;
   readonly failedCount: number;
 }
 
-/** What nodes did with the services so far. */
+/** Live statistics on the nodes' use of the services. */
 export interface ServiceUse {
-  /** The last read of each node from a service, if that was stale. */
+  /** Each node's latest read from each service, if it was stale. */
   readonly staleReads: readonly StaleRead[];
   readonly casCounts: readonly CasCount[];
 }
 
-/** Brings the services into the network, as nodes of their names. */
+/** Connects each service to the network under its own name. */
 export function addServices(network: Network, seed: number): ServiceUse {
-  /** By service and node. */
+  /** Keyed by service and node. */
   const lastReads = new Map<string, StaleRead>();
   const casCounts = new Map<string, CasCount>();
 
-  function answer(name: string, service: Service, { src, body, content }: Packet): void {
+  function handle(name: string, service: Service, { src, body, content }: Packet): void {
     const request = withExactNumbers(content, body);
-    const answered = service(src, request);
-    if (answered === undefined) return;
+    const reply = service(src, request);
+    if (reply === undefined) return;
     if (request["type"] === "read") {
       const key = JSON.stringify(request["key"] ?? null);
-      const { writesBehind = 0 } = answered;
+      const { writesBehind = 0 } = reply;
       lastReads.set(`${name} ${src}`, { service: name, node: src, key, writesBehind });
     }
     if (request["type"] === "cas") {
       const { count = 0, failedCount = 0 } = casCounts.get(name) ?? {};
-      const failed = answered.body["code"] === ErrorCode.preconditionFailed ? 1 : 0;
+      const failed = reply.body["code"] === ErrorCode.preconditionFailed ? 1 : 0;
       casCounts.set(name, { service: name, count: count + 1, failedCount: failedCount + failed });
     }
-    const text = JSON.stringify({ ...answered.body, in_reply_to: request["msg_id"] ?? null });
+    const text = JSON.stringify({ ...reply.body, in_reply_to: request["msg_id"] ?? null });
     network.send(name, src, text, JSON.parse(text));
   }
 
   for (const name of SERVICE_NAMES) {
     const random = new Random(seed, `service ${name}`);
     const service = SERVICES[name]((limit) => random.below(limit));
-    network.add(name, (packet) => answer(name, service, packet));
+    network.add(name, (packet) => handle(name, service, packet));
   }
   return {
     get staleReads() {
@@ -160,73 +160,76 @@ export function addServices(network: Network, seed: number): ServiceUse {
   };
 }
 
-type Key = ReturnType<typeof keyOf>;
+/** A JSON value in canonical form, for use as a map key. */
+type Key = number | string;
 
-interface StoreAnswer extends ServiceAnswer {
+interface StoreReply extends ServiceReply {
   /** The new value of the key, if the request changes it. */
   readonly after?: unknown;
 }
 
 /**
- * What a store makes of a request for a key that has this value, or undefined if there is none
- * (Maelstrom's service.clj, PersistentKV and LWWKV). Keys and values are any JSON, equal as in Clojure: 1
- * is not 1.0, and an object has no order. Floats and large integers are raw JSON (`withExactNumbers`), and
- * leave as they came. In LWWKV no cas creates a key, and errors are written in another way.
+ * Applies a request to a key's current value, which is undefined if the key does not exist. Follows
+ * PersistentKV and LWWKV in Maelstrom's service.clj.
+ *
+ * Keys and values are arbitrary JSON with Clojure's equality: 1 differs from 1.0, and key order is
+ * irrelevant. Floats and large integers are raw JSON (`withExactNumbers`) and round-trip unchanged. In
+ * LWWKV, cas never creates a key, and the error text is formatted differently.
  */
-function answerOf(
+function applyRequest(
   current: unknown,
   { type, value = null, from = null, to = null, ...options }: PacketContent,
   isLww = false,
-): StoreAnswer | undefined {
-  const written = (after: unknown): StoreAnswer => {
+): StoreReply | undefined {
+  const write = (after: unknown): StoreReply => {
     const isSame = current !== undefined && equals(current, after);
     return { body: { type: `${type}_ok` }, after: isSame ? undefined : after };
   };
-  if (type === "write") return written(value);
+  if (type === "write") return write(value);
   if (type !== "read" && type !== "cas") return undefined;
   if (current === undefined) {
-    const isCreated = type === "cas" && !isLww && isTruthy(options["create_if_not_exists"]);
-    return isCreated ? written(to) : { body: MISSING };
+    const shouldCreate = type === "cas" && !isLww && isTruthy(options["create_if_not_exists"]);
+    return shouldCreate ? write(to) : { body: KEY_NOT_FOUND };
   }
   if (type === "read") return { body: { type: "read_ok", value: current } };
-  if (equals(current, from)) return written(to);
-  const expected = isLww ? plainText(from) : readableText(from);
-  const text = `current value ${readableText(current)} is not ${expected}`;
+  if (equals(current, from)) return write(to);
+  const expected = isLww ? str(from) : prStr(from);
+  const text = `current value ${prStr(current)} is not ${expected}`;
   return { body: { type: "error", code: 22, text } };
 }
 
-const MISSING: PacketContent = { type: "error", code: 20, text: "key does not exist" };
+const KEY_NOT_FOUND: PacketContent = { type: "error", code: 20, text: "key does not exist" };
 
-/** In Clojure all but nil and false is true. */
+/** In Clojure, everything except nil and false is truthy. */
 function isTruthy(value: unknown): boolean {
   return value !== undefined && value !== null && value !== false;
 }
 
-function equals(one: unknown, other: unknown): boolean {
-  return keyOfJson(one) === keyOfJson(other);
+function equals(a: unknown, b: unknown): boolean {
+  return toKey(a) === toKey(b);
 }
 
-function keyOfJson(value: unknown): number | string {
+function toKey(value: unknown): Key {
   return keyOf(toClojure(value));
 }
 
-/** As Clojure's `pr-str` writes it. */
-function readableText(value: unknown): string {
+/** Formats like Clojure's `pr-str`. */
+function prStr(value: unknown): string {
   return writeEdn(toClojure(value));
 }
 
-/** As Clojure's `str` writes it: without the quotes of a string, and nothing for nil. */
-function plainText(value: unknown): string {
-  return typeof value === "string" ? value : value === null ? "" : readableText(value);
+/** Formats like Clojure's `str`: strings are unquoted and nil is empty. */
+function str(value: unknown): string {
+  return typeof value === "string" ? value : value === null ? "" : prStr(value);
 }
 
-/** With strings for keys, as Maelstrom parses what is within a body. */
+/** Map keys stay strings, as they do when Maelstrom parses values nested in a body. */
 function toClojure(value: unknown): Edn {
   if (Array.isArray(value)) return value.map(toClojure);
   if (isObject(value) && !JSON.isRawJSON(value)) {
     return new EdnMap(Object.entries(value).map(([key, item]) => [key, toClojure(item)]));
   }
   const edn = fromJson(value);
-  // Beyond a long it is a BigInteger there, which is written without an N.
+  // Jackson parses an integer beyond a long as a BigInteger, which prints without the N suffix.
   return typeof edn === "bigint" ? new EdnSymbol(`${edn}`) : edn;
 }

@@ -1,99 +1,98 @@
 /**
- * Brings nodes up as Maelstrom does (db.clj and broadcast.clj): one by one, in no fixed order, each
- * enters the network, gets its `init` and answers within 10 s; when all have, all get the topology
- * at once and answer within 5 s.
+ * Starts and controls the nodes, following Maelstrom's db.clj and broadcast.clj. Nodes join the
+ * network one at a time in random order, and each must reply to `init` within 10 s by default. Once all
+ * have replied, they receive the topology concurrently and must reply within 5 s.
  */
 
 import { grid, line, total, tree, type Topology } from "../../node/topology.ts";
 import { type AnswerForm, type Client, type Clients, Unanswered } from "./clients.ts";
 import { reached, type Clock } from "./time.ts";
 import type { Cluster } from "./nodes/cluster.ts";
-import type { Gate } from "./gate.ts";
-import type { Incidents } from "./incidents.ts";
+import type { OutputValidator } from "./output-validator.ts";
+import type { Incidents, ViolationKind } from "./incidents.ts";
 import type { Network } from "./network.ts";
 import type { RunOptions, TopologyName } from "./options.ts";
 import type { NodeControl } from "./faults/kinds.ts";
 import { Random } from "./random.ts";
-import { wireLine } from "./wire.ts";
+import { formatLine } from "./wire.ts";
 
-/** Maelstrom looks only at the type of the answer to `init`. */
+/** Maelstrom checks only the type of the reply to `init`. */
 const INIT_OK: AnswerForm = { isOpen: true };
 
 const TOPOLOGY_TIMEOUT_MS = 5000;
 
-/** Time between the entry of one node and the next: about what it takes to start a process. */
-const ENTRY_INTERVAL_MS = 1;
+/** The delay between starting one node and the next: roughly the time it takes to spawn a process. */
+const START_INTERVAL_MS = 1;
 
 interface SetupContext {
   readonly clock: Clock;
   readonly network: Network;
   readonly clients: Clients;
   readonly cluster: Cluster;
-  readonly gate: Gate;
+  readonly validator: OutputValidator;
   readonly incidents: Incidents;
   readonly options: RunOptions;
 }
 
 interface Setup extends NodeControl {
-  /** Starts all nodes; done when each has answered its `init`. */
+  /** Starts all nodes, and resolves when each has replied to `init`. */
   start(): Promise<void>;
-  /** Opens a client a node, as Jepsen does before every load, and lets it send the topology. */
-  sendTopology(isWanted: boolean): Promise<void>;
-  /** Stops the test, and says what the answer of a node should have been, and what came. */
-  giveUp(client: Client, why: Unanswered, kind?: "no-answer" | "unanswered"): void;
+  /** Opens one client per node, as Jepsen does for every workload, and sends the topology if it has one. */
+  sendTopology(hasTopology: boolean): Promise<void>;
+  /** Stops the test, reporting the reply that the client expected and what it got instead. */
+  giveUp(client: Client, error: Unanswered, kind?: "no-answer" | "unanswered"): void;
 }
 
 export function makeSetup(context: SetupContext): Setup {
-  const { clock, network, clients, cluster, gate, incidents, options } = context;
+  const { clock, network, clients, cluster, validator, incidents, options } = context;
   const random = new Random(options.seed, "setup");
-  /** A client means that the node is starting: it waits for the answer to `init`. */
+  /** While a node is starting, its state is the client that is waiting for `init_ok`. */
   const states = new Map<string, Client | "up" | "paused" | "down">();
 
-  /** Starts a node, or starts it again; done when it has answered its `init`, or was killed before that. */
-  async function bringUp(name: string): Promise<void> {
+  /** Starts or restarts a node. Resolves when it has replied to `init` or has been killed. */
+  async function startNode(name: string): Promise<void> {
     network.add(name, ({ id, src, dest, body }) =>
-      cluster.write(name, wireLine(src, dest, body, id)),
+      cluster.write(name, formatLine(src, dest, body, id)),
     );
     cluster.start(name);
-    gate.started(name);
+    validator.onStart(name);
     const client = clients.open(name);
     const body = { type: "init", node_id: name, node_ids: options.nodes };
     states.set(name, client);
-    const answer = await client.request(body, INIT_OK, options.initTimeoutSeconds * 1000);
+    const reply = await client.request(body, INIT_OK, options.initTimeoutSeconds * 1000);
     const wasKilled = states.get(name) !== client;
     if (wasKilled) return;
-    if (answer instanceof Unanswered) giveUp(client, answer);
-    // Maelstrom's client leaves, too: it does not hear a second answer.
+    if (reply instanceof Unanswered) giveUp(client, reply);
+    // Maelstrom also closes this client, so a second reply to init has no recipient.
     client.close();
     states.set(name, "up");
-    gate.initialized(name);
+    validator.onInitialized(name);
   }
 
-  const giveUp: Setup["giveUp"] = (client, why, kind = "no-answer") => {
-    const written = cluster.lastLines?.(client.node);
-    incidents.violate(kind, client.node, client.describe(why, written));
-  };
+  function giveUp(client: Client, error: Unanswered, kind: ViolationKind = "no-answer"): void {
+    const lastLines = cluster.lastLines?.(client.node);
+    incidents.violate(kind, client.node, client.describeFailure(error, lastLines));
+  }
 
   return {
     async start() {
       const startMs = clock.now();
       await Promise.all(
         random.shuffle(options.nodes).map(async (name, index) => {
-          const entryMs = startMs + index * ENTRY_INTERVAL_MS;
-          await reached(clock, entryMs);
-          await bringUp(name);
+          await reached(clock, startMs + index * START_INTERVAL_MS);
+          await startNode(name);
         }),
       );
     },
-    async sendTopology(isWanted) {
+    async sendTopology(hasTopology) {
       const opened = random.shuffle(options.nodes).map((name) => clients.open(name));
-      if (!isWanted) return;
-      const topology = Object.fromEntries(MAKE_TOPOLOGY[options.topology](options.nodes));
+      if (!hasTopology) return;
+      const topology = Object.fromEntries(TOPOLOGY_BUILDERS[options.topology](options.nodes));
       await Promise.all(
         opened.map(async (client) => {
           const body = { type: "topology", topology };
-          const answer = await client.request(body, {}, TOPOLOGY_TIMEOUT_MS);
-          if (answer instanceof Unanswered) giveUp(client, answer);
+          const reply = await client.request(body, {}, TOPOLOGY_TIMEOUT_MS);
+          if (reply instanceof Unanswered) giveUp(client, reply);
         }),
       );
     },
@@ -118,11 +117,11 @@ export function makeSetup(context: SetupContext): Setup {
       states.set(name, "up");
       cluster.resume(name);
     },
-    restart: bringUp,
+    restart: startNode,
   };
 }
 
-const MAKE_TOPOLOGY: Readonly<Record<TopologyName, (nodes: readonly string[]) => Topology>> = {
+const TOPOLOGY_BUILDERS: Readonly<Record<TopologyName, (nodes: readonly string[]) => Topology>> = {
   grid,
   line,
   total,

@@ -1,32 +1,44 @@
 /**
- * Notices a storm: nodes that write to each other without end, the first mistake of most people. The test
- * is stopped while what happened can still be looked at.
+ * Detects a message storm: nodes that send to each other forever, the most common beginner's mistake.
+ * The test is stopped early, while the journal is still small enough to inspect.
  */
 
 import { type Clock } from "./time.ts";
 
-/** So many messages besides those that correct nodes may need are a storm. */
+/** Messages tolerated on top of the budget for a correct algorithm. */
 export const STORM_MESSAGES = 10_000;
 
+/** Rounds of flooding that the budget allows up front. */
+const INITIAL_ROUNDS = 25;
+
+/** The budget then grows by `ROUNDS_PER_REFILL` rounds at this interval, to allow periodic resends. */
+const REFILL_INTERVAL_MS = 50;
+const ROUNDS_PER_REFILL = 2;
+
 /**
- * Returns what is called for each message of a node to another, and says whether that is one too many.
- * `countAll` says how many there are if each node tells all its neighbours all its values once. Correct
- * nodes do so a few times, and then perhaps every 50 ms for as long as the test lasts.
+ * Returns a function to call for each server message; it returns true once the budget is exceeded.
+ * `messagesPerRound` is the cost of one round of flooding, in which every node sends every value to
+ * every neighbour.
  *
- * A storm keeps the tester from its timers. So this one rings seldom then, and adds little to what is
- * allowed; on a machine that is busy otherwise it is hardly late.
+ * Refilling on a timer is deliberate. A storm starves the harness's timers, so the budget barely grows
+ * during one, whereas unrelated load on the machine hardly delays the timer.
  */
-export function makeStormWatch(clock: Clock, messagesAtMost: number, countAll: () => number) {
-  let spareCount = messagesAtMost;
-  let isWaiting = false;
-  return (): boolean => {
-    if (!isWaiting) {
-      isWaiting = true;
-      clock.at(clock.now() + 50, () => {
-        isWaiting = false;
-        spareCount += 2 * countAll();
+export function makeStormDetector(
+  clock: Clock,
+  tolerance: number,
+  messagesPerRound: () => number,
+): () => boolean {
+  let budget = tolerance;
+  let isRefillPending = false;
+  return () => {
+    if (!isRefillPending) {
+      isRefillPending = true;
+      clock.at(clock.now() + REFILL_INTERVAL_MS, () => {
+        isRefillPending = false;
+        budget += ROUNDS_PER_REFILL * messagesPerRound();
       });
     }
-    return --spareCount + 25 * countAll() < 0;
+    budget--;
+    return budget + INITIAL_ROUNDS * messagesPerRound() < 0;
   };
 }

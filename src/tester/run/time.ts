@@ -1,35 +1,38 @@
-/** The time of a test: real, or virtual and as fast as the machine allows. */
+/** The clock that drives a test, in real or virtual time. */
 
 import { engine } from "#engine";
 import { Timers } from "../../node/timers.ts";
 import { type Engine } from "./engine.ts";
 
 export interface Clock {
-  /** Milliseconds since the clock was made, possibly fractional. */
+  /** Milliseconds since the clock was created, possibly fractional. */
   now(): number;
 
-  /** Calls `callback` at `timeMs`, or as soon as possible afterwards; of one time, in order of asking. */
+  /** Calls `callback` at `timeMs`, or as soon as possible after it. Ties fire in scheduling order. */
   at(timeMs: number, callback: () => void): ScheduledCall;
 
-  /** In virtual time: called when a callback did not return, and was ended. */
-  stuck?: () => void;
+  /** Virtual time only: called when a callback ran for too long and was aborted. */
+  onStuck?: () => void;
 }
 
-/** Resolves at that time, or as soon as possible afterwards. */
+/** Resolves at `timeMs`, or as soon as possible after it. */
 export function reached(clock: Clock, timeMs: number): Promise<void> {
   return new Promise((resolve) => clock.at(timeMs, resolve));
 }
 
 export interface ScheduledCall {
-  /** Forgets the call. Cancelling one that was made does nothing. */
+  /** Has no effect if the callback has already run. */
   cancel(): void;
 }
 
-/** Real time, with one timer of the platform for the next of all alarms. */
+/** The longest delay that `setTimeout` supports. */
+const MAX_TIMEOUT_MS = 2 ** 31 - 1;
+
+/** Real time. All timers share one `setTimeout`, which is armed for the earliest deadline. */
 export class RealClock implements Clock {
   readonly #startMs = performance.now();
   readonly #timers = new Timers();
-  #timeout: ReturnType<typeof setTimeout> | undefined;
+  #timeout: NodeJS.Timeout | undefined;
   #timeoutMs = Infinity;
 
   now(): number {
@@ -42,27 +45,26 @@ export class RealClock implements Clock {
     return timer;
   }
 
-  /** Forgets all alarms, so that nothing keeps the process alive. */
+  /** Disables all current and future timers, so that nothing keeps the process alive. */
   stop(): void {
     clearTimeout(this.#timeout);
     this.#timeoutMs = -Infinity;
   }
 
   /**
-   * A timeout that fires early finds nothing due and is set again, so an earlier one does no harm.
-   * Fractions are rounded up, since Bun would cut them off and fire too early each time.
+   * An early wake-up is harmless: nothing is due, and the timeout is re-armed. The delay is rounded up
+   * because Bun truncates it, and would otherwise always fire early.
    */
   #arm(): void {
     const { next } = this.#timers;
     if (next >= this.#timeoutMs || next === Infinity) return;
     clearTimeout(this.#timeout);
     this.#timeoutMs = next;
-    // No timer of the platform can wait for longer than 2^31 − 1 ms.
-    const delayMs = Math.min(2 ** 31 - 1, Math.max(0, Math.ceil(next - this.now())));
-    this.#timeout = setTimeout(() => this.#ring(), delayMs);
+    const delayMs = Math.min(MAX_TIMEOUT_MS, Math.max(0, Math.ceil(next - this.now())));
+    this.#timeout = setTimeout(() => this.#fire(), delayMs);
   }
 
-  #ring(): void {
+  #fire(): void {
     this.#timeoutMs = Infinity;
     this.#timers.run(this.now(), rethrow);
     this.#arm();
@@ -73,32 +75,32 @@ function rethrow(error: unknown): never {
   throw error;
 }
 
-/** Real time after which a run lets the process look after its signals and its output. */
+/** A virtual run yields to the event loop after this much real time, to handle signals and output. */
 const SLICE_MS = 50;
 
-/** Virtual time: it jumps from event to event, as fast as the machine allows. */
+/** Virtual time, which jumps straight to the next timer instead of waiting for it. */
 export class VirtualClock implements Clock {
-  stuck?: () => void;
+  onStuck?: () => void;
   readonly #engine: Engine;
   readonly #timers = new Timers();
   #nowMs = 0;
-  #lookCount = 0;
+  #readCount = 0;
 
-  constructor(given: Engine = engine) {
-    this.#engine = given;
+  constructor(runtime: Engine = engine) {
+    this.#engine = runtime;
   }
 
   now(): number {
-    this.#lookCount++;
+    this.#readCount++;
     return this.#nowMs;
   }
 
-  /** What `callback` leaves to promises is done before the next call, if `run` makes them. */
+  /** Under `run`, the microtasks that `callback` queues are drained before the next timer fires. */
   at(timeMs: number, callback: () => void): ScheduledCall {
     return this.#timers.set(Math.max(timeMs, this.#nowMs), 0, callback);
   }
 
-  /** Makes the next call. False if there is none. */
+  /** Advances to the next timer and fires it. Returns false if none is pending. */
   step(): boolean {
     const { next } = this.#timers;
     if (next === Infinity) return false;
@@ -107,26 +109,26 @@ export class VirtualClock implements Clock {
     return true;
   }
 
-  /** Runs until `promise` is settled, and gives its result. Throws if it never can be. */
+  /** Fires timers until `promise` settles, and returns its result. Throws if the timers run out first. */
   async run<Result>(promise: Promise<Result>): Promise<Result> {
     const state = { isPending: true };
     const settled = (): void => {
       state.isPending = false;
     };
     promise.then(settled, settled);
-    const looks = (): number => this.#lookCount;
-    await this.#engine.settle(looks);
+    const clockReads = (): number => this.#readCount;
+    await this.#engine.settle(clockReads);
     while (state.isPending) {
       let settling: void | Promise<void> = undefined;
-      const isDone = this.#engine.runInTime(() => {
+      const isInTime = this.#engine.runInTime(() => {
         const endMs = performance.now() + SLICE_MS;
         while (state.isPending && settling === undefined && performance.now() < endMs) {
           if (!this.step())
             throw new Error(`Simulation deadlocked at ${this.#nowMs} ms: no timers are pending`);
-          settling = this.#engine.settle(looks);
+          settling = this.#engine.settle(clockReads);
         }
       });
-      if (!isDone) this.stuck?.();
+      if (!isInTime) this.onStuck?.();
       await settling;
       await this.#engine.eventLoopTurn();
     }

@@ -1,7 +1,7 @@
 /**
- * What a node may write: `{"src", "dest", "body"}` and, since Maelstrom allows it, an `id`, which
- * it replaces (process.clj and net.clj, `parse-msg` and `check-message`). What Maelstrom accepts is
- * accepted here, too, but with a warning where it is odd.
+ * Parses and formats the wire protocol. A node writes `{"src", "dest", "body"}` and optionally an
+ * `id`, which Maelstrom replaces (`parse-msg` and `check-message` in process.clj and net.clj).
+ * Everything that Maelstrom accepts is accepted here too, with a warning if it looks like a mistake.
  */
 
 import { messageOf } from "../../node/errors.ts";
@@ -16,52 +16,52 @@ import { excerpt } from "../history/text.ts";
 export interface WireMessage {
   readonly src: string;
   readonly dest: string;
-  /** The body as the node wrote it, so that numbers such as 1.0 keep their spelling. */
+  /** The body's original text, so that numbers such as 1.0 are forwarded unchanged. */
   readonly body: string;
   readonly content: PacketContent;
-  /** What Maelstrom silently accepts although it is odd, if anything. */
-  readonly oddity: Oddity | undefined;
+  readonly quirk: Quirk | undefined;
 }
 
-export interface Oddity {
+/** A likely mistake that Maelstrom accepts silently. */
+export interface Quirk {
   readonly kind: "rest-of-line" | "control-character" | "empty-body";
-  /** To follow "Node n1 wrote". */
+  /** Completes a sentence that starts with "Node n1 wrote". */
   readonly text: string;
 }
 
-const KEYS: ReadonlySet<string> = new Set(["id", "src", "dest", "body"]);
+const ENVELOPE_KEYS: ReadonlySet<string> = new Set(["id", "src", "dest", "body"]);
 
-/** Throws a BadLine if the line is no message. */
-export function parseWire(line: string): WireMessage {
-  const first = readFirst(line);
+/** Throws an `InvalidLineError` if the line is not a valid message. */
+export function parseMessageLine(line: string): WireMessage {
+  const first = parseFirstValue(line);
   const { value: envelope, text } = first;
-  if (!isObject(envelope)) throw new BadLine("expected a JSON object");
+  if (!isObject(envelope)) throw new InvalidLineError("expected a JSON object");
   for (const key of Object.keys(envelope)) {
-    if (!KEYS.has(key)) {
-      throw new BadLine(`unexpected key "${key}" (a message has only src, dest and body)`);
+    if (!ENVELOPE_KEYS.has(key)) {
+      throw new InvalidLineError(`unexpected key "${key}" (a message has only src, dest and body)`);
     }
   }
   const { src, dest, body } = envelope;
-  if (typeof src !== "string") throw new BadLine(`src must be a string, ${butIs(src)}`);
-  if (typeof dest !== "string") throw new BadLine(`dest must be a string, ${butIs(dest)}`);
-  // Maelstrom replaces the id of a node, but looks at it.
+  if (typeof src !== "string") throw new InvalidLineError(`src must be a string, ${butIs(src)}`);
+  if (typeof dest !== "string") throw new InvalidLineError(`dest must be a string, ${butIs(dest)}`);
+  // Maelstrom validates the id even though it then replaces it.
   const hasId = Object.hasOwn(envelope, "id");
   if (hasId && !Number.isInteger(envelope["id"])) {
-    throw new BadLine(`id must be an integer, ${butIs(envelope["id"])}`);
+    throw new InvalidLineError(`id must be an integer, ${butIs(envelope["id"])}`);
   }
-  const oddity = oddityOf(first, body);
-  if (isEmpty(body)) return { src, dest, body: "{}", content: {}, oddity };
-  if (!isObject(body)) throw new BadLine(`body must be an object, ${butIs(body)}`);
-  const plain = hasId ? undefined : plainBody(text, src, dest);
-  return { src, dest, body: plain ?? memberText(text, ["body"]) ?? "", content: body, oddity };
+  const quirk = findQuirk(first, body);
+  if (isEmpty(body)) return { src, dest, body: "{}", content: {}, quirk };
+  if (!isObject(body)) throw new InvalidLineError(`body must be an object, ${butIs(body)}`);
+  const sliced = hasId ? undefined : sliceBody(text, src, dest);
+  return { src, dest, body: sliced ?? memberText(text, ["body"]) ?? "", content: body, quirk };
 }
 
-/** Clojure walks over each of these as over a map without entries. */
+/** Clojure treats nil, "" and [] as empty sequences, so Maelstrom accepts each as an empty body. */
 function isEmpty(body: unknown): boolean {
   return (body ?? "") === "" || (Array.isArray(body) && body.length === 0);
 }
 
-function oddityOf({ rest, hadControls }: FirstValue, body: unknown): Oddity | undefined {
+function findQuirk({ rest, hadControls }: FirstValue, body: unknown): Quirk | undefined {
   if (rest !== "") {
     const text =
       "extra text after a message. Like Maelstrom, eddy reads the first JSON object on a line and " +
@@ -81,8 +81,8 @@ function oddityOf({ rest, hadControls }: FirstValue, body: unknown): Oddity | un
   return { kind: "empty-body", text };
 }
 
-/** A line as a node gets it, its keys in Maelstrom's order; without an id as a node writes it. */
-export function wireLine(src: string, dest: string, body: string, id?: number): string {
+/** Formats a message with its keys in Maelstrom's order. Only delivered messages have an `id`. */
+export function formatLine(src: string, dest: string, body: string, id?: number): string {
   return `${JSON.stringify({ id, src, dest }).slice(0, -1)},"body":${body}}`;
 }
 
@@ -90,96 +90,98 @@ function butIs(value: unknown): string {
   return value === undefined ? "but is missing" : `but is ${JSON.stringify(value)}`;
 }
 
-/** Most lines have the keys in this order and no white space: then there is nothing to search. */
-function plainBody(line: string, src: string, dest: string): string | undefined {
+/** Fast path: most lines have this key order and no whitespace, so the body can be sliced out. */
+function sliceBody(line: string, src: string, dest: string): string | undefined {
   const head = `{"src":"${src}","dest":"${dest}","body":`;
   const isPlain =
     line.startsWith(head) && line.endsWith("}}") && !line.includes('"body"', head.length);
   return isPlain ? line.slice(head.length, -1) : undefined;
 }
 
-/** Whole strings without escapes and what is between them, so that the list is in none. */
-const HEAD = /^(?:[^"\\]*"[^"\\]*")*\s*:\s*\[$/u;
+/** Matches text that ends by opening a list outside any string. Text with escapes does not match. */
+const LIST_START = /^(?:[^"\\]*"[^"\\]*")*\s*:\s*\[$/u;
+
+/** Parses a line from the named node. Throws an `InvalidLineError` if it is not a valid message. */
+export type MessageParser = (name: string, line: string) => WireMessage;
 
 /**
- * Reads the lines of nodes. Throws a BadLine if one is no message. A long list of integers that a node
- * shows to a client under this key is a SharedVector: only what it has more than the last one is parsed.
+ * Returns a parser that is optimised for set reads, which mostly repeat the node's previous read. A long
+ * list of integers under `key` in a reply to a client becomes a `SharedVector`, and only its new suffix
+ * is parsed.
  */
-export function makeMessageReader(
-  key: string | undefined,
-): (name: string, line: string) => WireMessage {
+export function makeMessageParser(key: string | undefined): MessageParser {
   const readList = makeListReader<string>(/^\s*,(?=\s*[-\d])/u, (items) =>
     JSON.parse(`[${items}]`),
   );
 
-  /** Undefined unless the list stands under the key, and all else is plain. */
-  function readLong(name: string, line: string): WireMessage | undefined {
-    const isShown = (head: string): boolean => HEAD.test(head) && head.includes(`"${key}"`);
-    const long = readList(line, (head) => (isShown(head) ? name : undefined));
+  /** Returns undefined unless the list is under `key` and the rest of the message is ordinary. */
+  function parseIncrementally(name: string, line: string): WireMessage | undefined {
+    const isUnderKey = (head: string): boolean =>
+      LIST_START.test(head) && head.includes(`"${key}"`);
+    const long = readList(line, (head) => (isUnderKey(head) ? name : undefined));
     if (key === undefined || long === undefined || long.list.length === 0) return undefined;
     const { list, short } = long;
-    const message = parseWire(short);
-    const { dest, body, content, oddity } = message;
-    const isPlain = isClient(dest) && oddity === undefined && isExact(body);
-    const isOnce = Array.isArray(content[key]) && short.split(`"${key}"`).length === 2;
-    if (!isPlain || !isOnce) return undefined;
+    const message = parseMessageLine(short);
+    const { dest, body, content, quirk } = message;
+    const isPlain = isClient(dest) && quirk === undefined && isExact(body);
+    const hasKeyOnce = Array.isArray(content[key]) && short.split(`"${key}"`).length === 2;
+    if (!isPlain || !hasKeyOnce) return undefined;
     const start = short.indexOf(body);
-    const whole = line.slice(start, start + body.length - short.length);
-    return { ...message, body: whole, content: { ...content, [key]: list } };
+    const fullBody = line.slice(start, start + body.length - short.length);
+    return { ...message, body: fullBody, content: { ...content, [key]: list } };
   }
 
   return (name, line) => {
     try {
-      const message = readLong(name, line);
+      const message = parseIncrementally(name, line);
       if (message !== undefined) return message;
     } catch {
-      // What is wrong with the whole line is said below.
+      // Fall through, so that the error describes the original line rather than the shortened one.
     }
-    return parseWire(line);
+    return parseMessageLine(line);
   };
 }
 
 interface FirstValue {
   readonly value: unknown;
-  /** Its text, as valid JSON. */
+  /** The value's text, as valid JSON. */
   readonly text: string;
-  /** What follows it on the line, without white space at the ends. */
+  /** The remainder of the line, trimmed. */
   readonly rest: string;
-  /** Whether control characters stood in its strings; in `text` they are escaped. */
+  /** True if its strings contained raw control characters. They are escaped in `text`. */
   readonly hadControls: boolean;
 }
 
-/** The text says what is wrong with a line. */
-export class BadLine extends Error {
-  override readonly name = "BadLine";
+/** A line that is not a valid message. The error message gives the reason. */
+export class InvalidLineError extends Error {
+  override readonly name = "InvalidLineError";
 }
 
-/** An escape, or a control character, which may not stand in a string, but Jackson lets it. */
+/** An escape sequence, or a raw control character (invalid in JSON, but accepted by Jackson). */
 const ESCAPES_AND_CONTROLS = /\\[^]|[^ -\u{10ffff}]/gu;
 
-const LONG_LENGTH = 1024 * 1024;
+/** Longer lines have their depth checked before parsing: a long run of brackets takes gigabytes to parse. */
+const LONG_LINE_LENGTH = 1024 * 1024;
 
 /**
- * Reads JSON as Maelstrom's parser does (Jackson 2.17, as Cheshire 5.13 sets it). It takes the first
- * value of a line and looks at nothing behind it, it lets control characters stand in strings, it
- * goes no deeper than a thousand levels, and it tells 1.0 from 1. `JSON.parse` does none of this,
- * but it reads nearly every line as Jackson does, and faster, so it is asked first. Throws a BadLine
- * where Jackson throws.
+ * Parses JSON the way Maelstrom does (Jackson 2.17, configured by Cheshire 5.13). Unlike `JSON.parse`,
+ * Jackson ignores everything after the first value, allows control characters in strings, limits nesting
+ * to 1,000 levels, and distinguishes 1.0 from 1 (see `withExactNumbers`). The two agree on almost every
+ * line, so the faster `JSON.parse` is tried first. Throws an `InvalidLineError` where Jackson would throw.
  */
-export function readFirst(line: string): FirstValue {
-  // To parse a long line of brackets takes gigabytes.
-  if (line.length > LONG_LENGTH) refuseDepth(line);
-  const first = readWhole(line) ?? readObject(line);
-  refuseDepth(first.text);
+export function parseFirstValue(line: string): FirstValue {
+  if (line.length > LONG_LINE_LENGTH) checkDepth(line);
+  const first = tryParseLine(line) ?? parseLeadingObject(line);
+  checkDepth(first.text);
   return first;
 }
 
-function refuseDepth(text: string): void {
+function checkDepth(text: string): void {
   if (cutBelow(LEVELS_AT_MOST, text) === text) return;
-  throw new BadLine(`JSON nested more than ${LEVELS_AT_MOST} levels deep`);
+  throw new InvalidLineError(`JSON nested more than ${LEVELS_AT_MOST} levels deep`);
 }
 
-function readWhole(line: string): FirstValue | undefined {
+function tryParseLine(line: string): FirstValue | undefined {
   try {
     return { value: JSON.parse(line), text: line, rest: "", hadControls: false };
   } catch {
@@ -187,10 +189,10 @@ function readWhole(line: string): FirstValue | undefined {
   }
 }
 
-/** The object that a line begins with. */
-function readObject(line: string): FirstValue {
+/** Parses the object at the start of a line. */
+function parseLeadingObject(line: string): FirstValue {
   const start = line.search(/[^ \t\r\n]/u);
-  if (start < 0) throw new BadLine("the line is empty");
+  if (start < 0) throw new InvalidLineError("the line is empty");
   const end = line[start] === "{" ? endOfValue(line, start) : line.length;
   const text = withControlsEscaped(line.slice(start, end));
   try {
@@ -198,7 +200,7 @@ function readObject(line: string): FirstValue {
     const hadControls = text.length > end - start;
     return { value, text, rest: line.slice(end).trim(), hadControls };
   } catch (error) {
-    throw new BadLine(`invalid JSON (${messageOf(error)})`, { cause: error });
+    throw new InvalidLineError(`invalid JSON (${messageOf(error)})`, { cause: error });
   }
 }
 
@@ -209,39 +211,40 @@ function withControlsEscaped(text: string): string {
   for (let quote = text.indexOf('"'); quote >= 0; quote = text.indexOf('"', copied)) {
     const end = endOfString(text, quote);
     result +=
-      text.slice(copied, quote) + text.slice(quote, end).replaceAll(ESCAPES_AND_CONTROLS, escaped);
+      text.slice(copied, quote) +
+      text.slice(quote, end).replaceAll(ESCAPES_AND_CONTROLS, escapeControl);
     copied = end;
   }
   return result + text.slice(copied);
 }
 
-function escaped(found: string): string {
+function escapeControl(found: string): string {
   return found.startsWith("\\") ? found : `\\u${found.charCodeAt(0).toString(16).padStart(4, "0")}`;
 }
 
-/** The part of a number that makes it no integer in Java. A string may contain the same. */
+/** Marks a number as a float in Java. It can also match inside a string. */
 const FLOAT = /\d[.eE]/u;
 
-/** A float, or an integer of so many digits that no double may hold it. */
+/** A float, or an integer that may be too large for a double. */
 const INEXACT = /\d[.eE]|\d{16}/;
 
-/** Whether `JSON.parse` keeps all numbers of this as they were written; false if unsure. */
-export function isExact(text: string): boolean {
+/** True if `JSON.parse` is certain to preserve every number in `text` as written. */
+function isExact(text: string): boolean {
   return !INEXACT.test(text);
 }
 
 /**
- * The object that `JSON.parse` made of a text, but with raw JSON (`JSON.rawJSON`) for each number
- * that is written as a float, as 1.0 is not 1, and no integer, and for each integer beyond 2^53.
+ * Returns `parsed`, the result of parsing `text`, with `JSON.rawJSON` in place of every number that
+ * `JSON.parse` would change: floats, since Maelstrom distinguishes 1.0 from 1, and integers beyond 2^53.
  */
 export function withExactNumbers(parsed: PacketContent, text: string): PacketContent {
-  // A long list was looked at when it was read.
+  // The parser creates a SharedVector only after checking that the body is exact.
   const hasLongList = Object.values(parsed).some((value) => value instanceof SharedVector);
   if (hasLongList || isExact(text)) return parsed;
-  const exact: unknown = JSON.parse(text, (_key, part, context) => {
-    if (typeof part !== "number") return part;
-    const isExact = Number.isSafeInteger(part) && !FLOAT.test(context.source);
-    return isExact ? part : JSON.rawJSON(context.source);
+  const exact: unknown = JSON.parse(text, (_key, value, context) => {
+    if (typeof value !== "number") return value;
+    const isInteger = Number.isSafeInteger(value) && !FLOAT.test(context.source);
+    return isInteger ? value : JSON.rawJSON(context.source);
   });
   return isObject(exact) ? exact : parsed;
 }

@@ -4,30 +4,30 @@ import { writeEdn } from "../../../src/tester/history/edn.ts";
 import { type PacketContent } from "../../../src/tester/run/network.ts";
 import { withExactNumbers } from "../../../src/tester/run/wire.ts";
 
-function read(answer?: PacketContent): PacketContent | Unanswered {
-  return resultOf(answer, "read_ok", { payload: "messages", kind: LIST });
+function read(reply?: PacketContent): PacketContent | Unanswered {
+  return resultOf(reply, "read_ok", { payload: "messages", kind: LIST });
 }
 
-function problemOf(answer: PacketContent): Unanswered {
-  const result = read(answer);
+function errorFor(reply: PacketContent): Unanswered {
+  const result = read(reply);
   if (result instanceof Unanswered) return result;
-  throw new Error("The answer is proper");
+  throw new Error("Expected an invalid reply");
 }
 
-describe("an answer", () => {
-  test("is ok with its type, in_reply_to and payload, and with a msg_id too", () => {
+describe("a reply", () => {
+  test("is valid with a type, in_reply_to, the payload and an optional msg_id", () => {
     const plain = { type: "read_ok", in_reply_to: 1, messages: [1] };
     expect(read(plain)).toBe(plain);
     const numbered = { ...plain, msg_id: 7 };
     expect(read(numbered)).toBe(numbered);
   });
 
-  test("with null for a list is ok: it is an empty one, as Maelstrom's schema has it", () => {
+  test("may use null for an empty list, as Maelstrom's schema allows", () => {
     const empty = { type: "read_ok", in_reply_to: 1, messages: null };
     expect(read(empty)).toBe(empty);
   });
 
-  test("that never came is a timeout", () => {
+  test("that never arrives is a timeout", () => {
     expect(read()).toMatchObject({ kind: "timeout", isDefinite: false });
   });
 
@@ -47,14 +47,14 @@ describe("an answer", () => {
   ];
   for (const [code, name, isDefinite] of errors) {
     test(`with error ${code} is ${name}, ${isDefinite ? "definite" : "indefinite"}`, () => {
-      const error = problemOf({ type: "error", in_reply_to: 1, code, text: "no" });
+      const error = errorFor({ type: "error", in_reply_to: 1, code, text: "no" });
       expect(writeEdn(error.noted.error ?? null)).toBe(`[${name} "no"]`);
       expect(error).toMatchObject({ kind: "error", isDefinite });
     });
   }
 });
 
-test("an error whose code is written as a float has none of the table", () => {
+test("an error code written as a float is unknown", () => {
   const text = '{"type":"error","in_reply_to":1,"code":11.0}';
   expect(read(withExactNumbers({}, text))).toMatchObject({
     kind: "error",
@@ -63,13 +63,13 @@ test("an error whose code is written as a float has none of the table", () => {
   });
 });
 
-test("a malformed answer is noted as Jepsen notes an exception", () => {
-  const { exception = null } = problemOf({ type: "read_ok" }).noted;
+test("a malformed reply is recorded in Jepsen's exception format", () => {
+  const { exception = null } = errorFor({ type: "read_ok" }).noted;
   expect(writeEdn(exception)).toBe(
     "{:via [{:type clojure.lang.ExceptionInfo, " +
-      ':message "Malformed RPC response: it lacks the key \\"messages\\"", ' +
+      ':message "Malformed RPC response: missing key \\"messages\\"", ' +
       ':data {:type :malformed-rpc-response, :body {:type "read_ok"}}}], ' +
-      ':cause "Malformed RPC response: it lacks the key \\"messages\\"", ' +
+      ':cause "Malformed RPC response: missing key \\"messages\\"", ' +
       ':data {:type :malformed-rpc-response, :body {:type "read_ok"}}}',
   );
 });

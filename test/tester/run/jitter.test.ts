@@ -5,20 +5,20 @@ import { simulate } from "../../../src/tester/virtual.ts";
 import { nodeNames } from "../../../src/tester/workloads/test-options.ts";
 import { guestOf } from "../guests.ts";
 
-function draw(seed: number, isOtherAsked: boolean): readonly number[] {
+function sample(seed: number, usesOtherStream: boolean): readonly number[] {
   const jitter = makeJitter(seed);
-  if (isOtherAsked) jitter.timerMs("n2");
-  return [jitter.timerMs("n1"), jitter.turnMs("n1"), jitter.timerMs("n1")];
+  if (usesOtherStream) jitter.oversleepMs("n2");
+  return [jitter.oversleepMs("n1"), jitter.schedulingMs("n1"), jitter.oversleepMs("n1")];
 }
 
-test("every receiver and every node has draws of its own, from the seed", () => {
-  expect(draw(1, true)).toEqual(draw(1, false));
-  expect(draw(2, false)).not.toEqual(draw(1, false));
+test("each receiver and each node has its own seeded random stream", () => {
+  expect(sample(1, true)).toEqual(sample(1, false));
+  expect(sample(2, false)).not.toEqual(sample(1, false));
 });
 
 const LARGE = { nodes: nodeNames(25), latencyMs: 100, rate: 40, timeLimitSeconds: 4, seed: 1 };
 
-test("a sleeping thread hands over at most 1 ms before a message is due, and seldom long after", async () => {
+test("messages are delivered at most 1 ms early, and typically within 1 ms of their due time", async () => {
   const sentMs = new Map<number, number>();
   const lateMs: number[] = [];
   await simulate(LARGE, guestOf("direct"), {
@@ -29,19 +29,17 @@ test("a sleeping thread hands over at most 1 ms before a message is due, and sel
       },
     },
   });
-  lateMs.sort((one, other) => one - other);
-  const [least = NaN, median = NaN] = [0, 0.5].map(
-    (part) => lateMs[Math.floor(part * lateMs.length)],
-  );
-  expect(least).toBeGreaterThanOrEqual(-1.02);
+  lateMs.sort((a, b) => a - b);
+  const earliest = lateMs[0];
+  const median = lateMs[Math.floor(lateMs.length / 2)];
+  expect(earliest).toBeGreaterThanOrEqual(-1.02);
   expect(median).toBeGreaterThan(-1);
   expect(median).toBeLessThan(1);
 });
 
-test("a run with jitter has the load of one without", async () => {
-  const [run, ideal] = [true, false].map((hasJitter) =>
-    simulate({ ...LARGE, hasJitter }, guestOf("tree")),
-  );
-  expect((await ideal)?.outcome.history).not.toEqual((await run)?.outcome.history);
-  expect((await ideal)?.broadcasts).toBe((await run)?.broadcasts);
+test("jitter changes the history but not the number of broadcasts", async () => {
+  const jittered = await simulate({ ...LARGE, hasJitter: true }, guestOf("tree"));
+  const ideal = await simulate({ ...LARGE, hasJitter: false }, guestOf("tree"));
+  expect(ideal.outcome.history).not.toEqual(jittered.outcome.history);
+  expect(ideal.broadcasts).toBe(jittered.broadcasts);
 });

@@ -12,59 +12,59 @@ import { type Outcome } from "../../../src/tester/run/run-test.ts";
 import { runVirtual } from "../../../src/tester/virtual.ts";
 import { guestOf } from "../guests.ts";
 
-/** Two nodes that take 200 ms for two messages on a core they share: more is asked of them. */
+/** Overloads two nodes that share a core and take 100 ms per message. */
 function runSlow(options: Partial<TestOptions> = {}): Promise<Outcome> {
-  const asked = { nodes: ["n1", "n2"], rate: 50, timeLimitSeconds: 8, seed: 1 } as const;
-  return runVirtual(completeOptions({ ...asked, ...options }), guestOf("local"), {
+  const defaults = { nodes: ["n1", "n2"], rate: 50, timeLimitSeconds: 8, seed: 1 } as const;
+  return runVirtual(completeOptions({ ...defaults, ...options }), guestOf("local"), {
     lineMs: 100,
   });
 }
 
-/** When the clients' operations of the load began, in seconds. */
-function beginnings({ history }: Outcome): readonly number[] {
+/** Invocation times in seconds, excluding final reads. */
+function invocationTimes({ history }: Outcome): readonly number[] {
   return history
     .filter(({ type, isFinal }) => type === "invoke" && !isFinal)
     .map(({ timeNs }) => timeNs / 1e9);
 }
 
-describe("the load lasts until its end", () => {
-  test("when all workers are busy and the next fault lies beyond it", async () => {
-    const times = beginnings(
+describe("the load", () => {
+  test("runs until the time limit when all workers are busy and the next fault is due after it", async () => {
+    const times = invocationTimes(
       await runSlow({ faults: ["partition"], nemesisIntervalSeconds: 1000 }),
     );
     expect(times.at(-1)).toBeGreaterThan(7.5);
     expect(times.at(-1)).toBeLessThan(8);
-    // Each of the two workers has an answer every 200 ms.
+    // Each of the two workers gets a reply every 200 ms.
     expect(times.length).toBeGreaterThan(70);
   });
 
-  test("and ends then, whatever is outstanding", async () => {
+  test("invokes nothing after the time limit", async () => {
     for (const seed of [1, 2, 3]) {
-      const times = beginnings(await runSlow({ seed, faults: ["partition"] }));
+      const times = invocationTimes(await runSlow({ seed, faults: ["partition"] }));
       expect(times.every((seconds) => seconds < 8)).toBeTrue();
     }
   });
 });
 
-describe("the rate", () => {
-  test("that slow nodes allow is told, and warned of when it is less than was asked for", async () => {
+describe("the achieved rate", () => {
+  test("is reported, with a warning, when slow nodes keep it below the target", async () => {
     const { pace, warnings, history } = await runSlow();
     const count = history.filter(({ type, isFinal }) => type === "invoke" && !isFinal).length;
     expect(pace).toMatchObject({ askedRate: 50, lateFraction: 0 });
     expect(pace?.reachedRate).toBeCloseTo(count / 8, 6);
     expect(pace?.busyFraction).toBeGreaterThan(0.7);
     expect(warnings.map(({ kind }) => kind)).toEqual(["low-rate"]);
-    expect(warnings[0]?.message).toMatch(/every worker was waiting for an answer/);
+    expect(warnings[0]?.message).toMatch(/All workers were waiting for replies/);
   });
 
-  test("is no matter for a warning when the nodes keep up, or when it is low by chance", async () => {
+  test("causes no warning when the nodes keep up, even if it is low by chance", async () => {
     for (let seed = 0; seed < 20; seed++) {
       const options = completeOptions({ rate: 2, timeLimitSeconds: 2, seed });
       expect((await runVirtual(options, guestOf("local"))).warnings).toEqual([]);
     }
   });
 
-  test("is not told of a load without operations", async () => {
+  test("is not reported when the target is 0", async () => {
     expect((await runSlow({ rate: 0 })).pace).toBeUndefined();
   });
 });
@@ -74,36 +74,36 @@ function recorded(name: string): readonly Operation[] {
 }
 
 /**
- * Goes through the load of a recorded history: which worker began each operation, and which one the
- * rule says. The nemesis counts when it begins something, not when it is done.
+ * Replays a recorded history, pairing the worker that invoked each operation with the one that
+ * `Workers` would choose. The nemesis advances the cursor on invocation, not on completion.
  */
 function dispatches(
   history: readonly Operation[],
   concurrency: number,
 ): readonly [number, number][] {
   const workers = new Workers(concurrency, nodeNames(concurrency));
-  const begun = new Set<string>();
-  const found: [number, number][] = [];
+  const pendingFaults = new Set<string>();
+  const pairs: [number, number][] = [];
   for (const { process, type, f, isFinal } of history) {
     if (isFinal) break;
     if (typeof process !== "number") {
-      if (begun.delete(f)) continue;
-      begun.add(f);
-      workers.dispatched();
+      if (pendingFaults.delete(f)) continue;
+      pendingFaults.add(f);
+      workers.advance();
       continue;
     }
     const worker = workers.all[process % concurrency];
     if (worker === undefined) continue;
     if (type === "invoke") {
-      found.push([worker.index, workers.inTurn()?.index ?? -1]);
-      workers.dispatched();
+      pairs.push([worker.index, workers.next()?.index ?? -1]);
+      workers.advance();
     }
     worker.isFree = type !== "invoke";
   }
-  return found;
+  return pairs;
 }
 
-describe("operations go to the workers as in a real Maelstrom", () => {
+describe("assigns operations to the same workers as Maelstrom", () => {
   const histories = [
     { name: "grid-5", concurrency: 5 },
     { name: "tree4-25-partition", concurrency: 25 },
@@ -123,33 +123,33 @@ describe("operations go to the workers as in a real Maelstrom", () => {
 });
 
 describe("Workers", () => {
-  test("give the first worker two turns in a round", () => {
+  test("chooses the first worker twice per cycle", () => {
     const workers = new Workers(3, ["n1", "n2", "n3"]);
     const turns = Array.from({ length: 8 }, () => {
-      const index = workers.inTurn()?.index;
-      workers.dispatched();
+      const index = workers.next()?.index;
+      workers.advance();
       return index;
     });
     expect(turns).toEqual([0, 1, 2, 0, 0, 1, 2, 0]);
   });
 
-  test("skip whoever is busy, and begin again with the first", () => {
+  test("skips busy workers and wraps around", () => {
     const workers = new Workers(3, ["n1", "n2", "n3"]);
     const [first, second, third] = workers.all;
-    if (!first || !second || !third) throw new Error("three workers were asked for");
+    if (!first || !second || !third) throw new Error("Expected three workers");
     first.isFree = false;
-    expect(workers.inTurn()).toBe(second);
-    workers.dispatched();
+    expect(workers.next()).toBe(second);
+    workers.advance();
     second.isFree = false;
     third.isFree = false;
-    expect(workers.inTurn()).toBeUndefined();
+    expect(workers.next()).toBeUndefined();
     expect(workers.free).toEqual([]);
     first.isFree = true;
-    expect(workers.inTurn()).toBe(first);
+    expect(workers.next()).toBe(first);
     expect(workers.free).toEqual([first]);
   });
 
-  test("talk to node i mod n", () => {
+  test("connects worker i to node i mod n", () => {
     const workers = new Workers(5, ["n1", "n2"]);
     expect(workers.all.map(({ node }) => node)).toEqual(["n1", "n2", "n1", "n2", "n1"]);
   });

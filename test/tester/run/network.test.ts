@@ -2,8 +2,9 @@ import fc from "../../support/properties.ts";
 import { describe, expect, test } from "bun:test";
 import {
   type Disturbance,
-  drawLatencyMs,
+  sampleLatencyMs,
   LATENCY_DISTRIBUTIONS,
+  type LatencyDistribution,
 } from "../../../src/tester/run/network.ts";
 import { Random } from "../../../src/tester/run/random.ts";
 import { testNetwork } from "./test-network.ts";
@@ -13,7 +14,7 @@ function cuts(receiver: string, ...sources: string[]): Disturbance {
 }
 
 describe("latency", () => {
-  test("delays messages between servers, and none from or to a client", () => {
+  test("applies between servers, but not to or from clients", () => {
     const network = testNetwork();
     network.sendAt(0, "n1", "n2", "a");
     network.sendAt(0, "c1", "n3", "b");
@@ -21,40 +22,40 @@ describe("latency", () => {
     expect(network.run()).toEqual(["0 recv c1>n3 b", "0 recv n3>c1 c", "100 recv n1>n2 a"]);
   });
 
-  test("is floored: the thread sleeps for whole milliseconds", () => {
+  test("is truncated to whole milliseconds", () => {
     const network = testNetwork();
     network.sendAt(0.75, "n1", "n2", "a");
-    // The thread turns to it at 100.75, when 99.5 − 0.25 of its latency is left.
+    // Dequeued at 100.75 with 99.15 ms left, so the thread sleeps for 99 ms.
     network.sendAt(99.9, "n1", "n2", "b");
     expect(network.run()).toEqual(["100.75 recv n1>n2 a", "199.75 recv n1>n2 b"]);
   });
 
-  test("lets later messages overtake earlier ones when it varies", () => {
+  test("reorders messages when it varies", () => {
     const network = testNetwork({ latencyDistribution: "exponential" });
     const order: number[] = [];
     network.add("n4", ({ id }) => order.push(id));
     for (let message = 0; message < 20; message++) network.sendAt(0, "n1", "n4", "a");
     network.run();
-    expect(order).not.toEqual(order.toSorted((one, other) => one - other));
-    expect(order.toSorted((one, other) => one - other)).toEqual([...Array(20).keys()]);
+    expect(order).not.toEqual(order.toSorted((a, b) => a - b));
+    expect(order.toSorted((a, b) => a - b)).toEqual([...Array(20).keys()]);
   });
 
-  test("keeps the order of messages that are due at the same time", () => {
+  test("preserves the order of messages that are due at the same time", () => {
     const network = testNetwork();
     for (const type of ["a", "b", "c"]) network.sendAt(0, "n1", "n2", type);
     expect(network.run()).toEqual(["100 recv n1>n2 a", "100 recv n1>n2 b", "100 recv n1>n2 c"]);
   });
 });
 
-describe("the receiver's thread", () => {
-  test("lets a client's message wait behind a server's that it sleeps for", () => {
+describe("an inbox", () => {
+  test("blocks a client's message while it waits for a server's", () => {
     const network = testNetwork();
     network.sendAt(0, "n1", "n2", "slow");
     network.sendAt(10, "c1", "n2", "fast");
     expect(network.run()).toEqual(["100 recv n1>n2 slow", "100 recv c1>n2 fast"]);
   });
 
-  test("takes what is due first when it is free again", () => {
+  test("dequeues the earliest message next", () => {
     const network = testNetwork();
     network.sendAt(0, "n1", "n2", "first");
     network.sendAt(10, "n1", "n2", "third");
@@ -66,7 +67,7 @@ describe("the receiver's thread", () => {
     ]);
   });
 
-  test("drops a message if receiver and source are cut when it turns to it, not when it is due", () => {
+  test("applies a partition when it dequeues a message, not when the message is due", () => {
     const network = testNetwork();
     network.at(0, () => network.disturb("partition", cuts("n2", "n1")));
     network.sendAt(10, "n1", "n2", "dropped");
@@ -74,14 +75,14 @@ describe("the receiver's thread", () => {
     expect(network.run()).toEqual(["10 drop n1>n2 dropped"]);
   });
 
-  test("delivers a message that it sleeps for even if a cut comes meanwhile", () => {
+  test("delivers a dequeued message even if a partition starts before it is due", () => {
     const network = testNetwork();
     network.sendAt(0, "n1", "n2", "delivered");
     network.at(50, () => network.disturb("partition", cuts("n2", "n1")));
     expect(network.run()).toEqual(["100 recv n1>n2 delivered"]);
   });
 
-  test("spares a message that was sent during a cut if it turns to it after the heal", () => {
+  test("delivers a message sent during a partition if it is dequeued after the heal", () => {
     const network = testNetwork();
     network.sendAt(0, "n3", "n2", "head");
     network.at(0, () => network.disturb("partition", cuts("n2", "n1")));
@@ -92,7 +93,7 @@ describe("the receiver's thread", () => {
 });
 
 describe("faults", () => {
-  test("cut one direction and leave the other", () => {
+  test("can cut a link in one direction only", () => {
     const network = testNetwork();
     network.at(0, () => network.disturb("one-way", cuts("n2", "n1")));
     network.sendAt(1, "n1", "n2", "a");
@@ -100,7 +101,7 @@ describe("faults", () => {
     expect(network.run()).toEqual(["1 drop n1>n2 a", "101 recv n2>n1 b"]);
   });
 
-  test("overlap: the heal of one leaves what another cuts", () => {
+  test("can overlap, and heal independently", () => {
     const network = testNetwork();
     network.disturb("partition", cuts("n1", "n2", "n3"));
     network.disturb("one-way", cuts("n1", "n2"));
@@ -109,25 +110,25 @@ describe("faults", () => {
     expect(network.run()).toEqual(["0 drop n2>n1 a", "100 recv n3>n1 a"]);
   });
 
-  test("lose and double messages between servers only", () => {
+  test("lose and duplicate only messages between servers", () => {
     const network = testNetwork();
     network.at(0, () => network.disturb("loss", { lossProbability: 1 }));
     network.sendAt(1, "n1", "n2", "lost");
     network.sendAt(1, "c1", "n2", "kept");
     network.at(2, () => network.heal("loss"));
     network.at(2, () => network.disturb("duplicate", { duplicateProbability: 1 }));
-    network.sendAt(3, "n1", "n2", "doubled");
+    network.sendAt(3, "n1", "n2", "duplicated");
     network.sendAt(3, "n2", "c1", "single");
     expect(network.run()).toEqual([
       "1 drop n1>n2 lost",
       "1 recv c1>n2 kept",
       "3 recv n2>c1 single",
-      "103 recv n1>n2 doubled",
-      "103 recv n1>n2 doubled",
+      "103 recv n1>n2 duplicated",
+      "103 recv n1>n2 duplicated",
     ]);
   });
 
-  test("lose about as many messages as the probability says", () => {
+  test("lose messages at about the given probability", () => {
     const network = testNetwork();
     network.disturb("loss", { lossProbability: 0.2 });
     for (let message = 0; message < 2000; message++) network.sendAt(0, "n1", "n2", "a");
@@ -135,7 +136,7 @@ describe("faults", () => {
     expect(Math.abs(lost - 400)).toBeLessThan(60);
   });
 
-  test("drop what reaches a dead node, a client's message too", () => {
+  test("drop messages to a dead node, including those from clients", () => {
     const network = testNetwork();
     network.at(50, () => network.kill("n2"));
     network.sendAt(60, "c1", "n2", "a");
@@ -145,25 +146,25 @@ describe("faults", () => {
     expect(network.run()).toEqual(["60 drop c1>n2 a", "60 drop n1>n2 b", "160 recv c1>n2 c"]);
   });
 
-  test("drop what was under way to a node when it was killed, even if it is up again when that is due", () => {
+  test("drop messages in flight to a killed node, even if it restarts before they are due", () => {
     const network = testNetwork();
-    network.sendAt(0, "n1", "n2", "in the thread's hand");
+    network.sendAt(0, "n1", "n2", "dequeued");
     network.sendAt(10, "n1", "n2", "queued");
     network.at(50, () => network.kill("n2"));
     network.at(60, () => network.add("n2", () => {}));
-    network.sendAt(70, "n1", "n2", "for the new one");
+    network.sendAt(70, "n1", "n2", "after restart");
     expect(network.run()).toEqual([
       "50 drop n1>n2 queued",
-      "100 drop n1>n2 in the thread's hand",
-      "170 recv n1>n2 for the new one",
+      "100 drop n1>n2 dequeued",
+      "170 recv n1>n2 after restart",
     ]);
   });
 });
 
-test("whether a message is lost says nothing of the latency of another that is not", () => {
+test("loss and latency are uncorrelated", () => {
   const network = testNetwork({ latencyDistribution: "uniform" });
   network.disturb("loss", { lossProbability: 0.5 });
-  const names = Array.from({ length: 40 }, (_, place) => `n${place + 10}`);
+  const names = Array.from({ length: 40 }, (_, index) => `n${index + 10}`);
   for (const name of names) {
     network.add(name, () => {});
     network.sendAt(0, "n1", name, "a");
@@ -176,8 +177,8 @@ test("whether a message is lost says nothing of the latency of another that is n
   expect(Math.max(...latencies)).toBeGreaterThan(140);
 });
 
-describe("names", () => {
-  test("leave with what is under way to them", () => {
+describe("removing an endpoint", () => {
+  test("drops the messages in flight to it, and rejects new ones", () => {
     const network = testNetwork();
     network.sendAt(0, "n1", "n2", "a");
     network.at(50, () => network.remove("n2"));
@@ -187,7 +188,7 @@ describe("names", () => {
   });
 });
 
-test("the messages between servers that faults dropped or doubled are counted", () => {
+test("counts the server messages that faults drop or duplicate", () => {
   const network = testNetwork();
   network.at(0, () => network.disturb("partition", cuts("n2", "n1")));
   network.sendAt(1, "n1", "n2", "cut off");
@@ -196,23 +197,23 @@ test("the messages between servers that faults dropped or doubled are counted", 
   network.sendAt(4, "n1", "n2", "lost");
   network.at(5, () => network.heal("loss"));
   network.at(5, () => network.disturb("duplicate", { duplicateProbability: 1 }));
-  network.sendAt(6, "n2", "n1", "doubled");
-  network.sendAt(7, "c1", "n3", "on its way to the dead");
+  network.sendAt(6, "n2", "n1", "duplicated");
+  network.sendAt(7, "c1", "n3", "before the kill");
   network.at(8, () => network.kill("n3"));
-  network.sendAt(9, "c1", "n3", "to the dead");
-  network.sendAt(9, "n1", "n3", "to the dead, twice");
+  network.sendAt(9, "c1", "n3", "after the kill");
+  network.sendAt(9, "n1", "n3", "after the kill, duplicated");
   network.run();
   expect(network.faultCounts).toEqual({ dropped: 4, doubled: 2 });
 });
 
-test("counts tell clients' messages from servers', and a dropped or doubled one counts once", () => {
+test("counts client and server messages separately, and a dropped or duplicated one as sent once", () => {
   const network = testNetwork();
   network.at(0, () => network.disturb("partition", cuts("n2", "n1")));
   network.sendAt(1, "n1", "n2", "dropped");
   network.sendAt(1, "c1", "n2", "request");
-  network.sendAt(1, "n2", "c1", "answer");
+  network.sendAt(1, "n2", "c1", "reply");
   network.at(2, () => network.disturb("duplicate", { duplicateProbability: 1 }));
-  network.sendAt(3, "n1", "n3", "doubled");
+  network.sendAt(3, "n1", "n3", "duplicated");
   network.run();
   expect(network.counts).toEqual({
     all: { sent: 4, received: 4, messages: 4 },
@@ -221,7 +222,7 @@ test("counts tell clients' messages from servers', and a dropped or doubled one 
   });
 });
 
-/** What comes over a link of losses, doubles and latencies while others are used as well. */
+/** The events on the faulty link n1>n2, while `others` messages use the reverse link. */
 function deliveries(others: number): readonly string[] {
   const network = testNetwork({ latencyDistribution: "exponential" });
   network.disturb("loss", { lossProbability: 0.3 });
@@ -231,44 +232,44 @@ function deliveries(others: number): readonly string[] {
   return network.run().filter((event) => event.includes("n1>n2"));
 }
 
-test("the latencies and losses of a link don't depend on what other links do", () => {
+test("latency and loss on one link are independent of traffic on other links", () => {
   expect(deliveries(7)).toEqual(deliveries(0));
 });
 
 const distributions = fc.constantFrom(...LATENCY_DISTRIBUTIONS);
 
-function draws(distribution: (typeof LATENCY_DISTRIBUTIONS)[number], meanMs: number): number[] {
+function samples(distribution: LatencyDistribution, meanMs: number): number[] {
   const random = new Random(1, "latency");
-  return Array.from({ length: 2000 }, () => drawLatencyMs(distribution, meanMs, random));
+  return Array.from({ length: 2000 }, () => sampleLatencyMs(distribution, meanMs, random));
 }
 
-describe("drawLatencyMs", () => {
-  test("draws whole milliseconds, none below 0", () => {
+describe("sampleLatencyMs", () => {
+  test("returns a non-negative integer", () => {
     fc.assert(
       fc.property(distributions, fc.nat(1000), fc.nat(), (distribution, meanMs, seed) => {
-        const latencyMs = drawLatencyMs(distribution, meanMs, new Random(seed, "latency"));
+        const latencyMs = sampleLatencyMs(distribution, meanMs, new Random(seed, "latency"));
         expect(latencyMs).toBeGreaterThanOrEqual(0);
         expect(Number.isInteger(latencyMs)).toBeTrue();
       }),
     );
   });
 
-  test("is always the mean if constant", () => {
-    expect(new Set(draws("constant", 100))).toEqual(new Set([100]));
+  test("always returns the mean when constant", () => {
+    expect(new Set(samples("constant", 100))).toEqual(new Set([100]));
   });
 
-  test("is 0 … 2·mean − 1 if uniform", () => {
-    expect(new Set(draws("uniform", 10))).toEqual(new Set(Array.from({ length: 20 }).keys()));
+  test("covers 0 to 2·mean − 1 when uniform", () => {
+    expect(new Set(samples("uniform", 10))).toEqual(new Set(Array.from({ length: 20 }).keys()));
   });
 
-  test("has the mean, floored, if exponential", () => {
-    const sum = draws("exponential", 100).reduce((total, latencyMs) => total + latencyMs, 0);
+  test("averages the mean, less truncation, when exponential", () => {
+    const sum = samples("exponential", 100).reduce((total, latencyMs) => total + latencyMs, 0);
     expect(Math.abs(sum / 2000 - 99.5)).toBeLessThan(5);
   });
 
-  test("is none with a mean of 0, whatever the distribution", () => {
+  test("returns 0 for a mean of 0 with every distribution", () => {
     for (const distribution of LATENCY_DISTRIBUTIONS) {
-      expect(new Set(draws(distribution, 0))).toEqual(new Set([0]));
+      expect(new Set(samples(distribution, 0))).toEqual(new Set([0]));
     }
   });
 });

@@ -23,29 +23,30 @@ function operation(process: number | string, f: string, value: Operation["value"
   return { index: 0, timeNs: 1_500_000_000, type, process, f, value };
 }
 
-function watch(options: Partial<ProgressOptions>): {
+function makeRecordingProgress(options: Partial<ProgressOptions>): {
   progress: Progress;
   lines: string[];
-  drawn: string[];
+  statusLines: string[];
 } {
-  const [lines, drawn]: [string[], string[]] = [[], []];
+  const lines: string[] = [];
+  const statusLines: string[] = [];
   const screen = {
-    note: (line: string) => void lines.push(line),
-    redraw: (text: string) => void drawn.push(text),
+    note: (line: string) => lines.push(line),
+    redraw: (text: string) => statusLines.push(text),
   };
-  return { progress: makeProgress({ ...SILENT, ...options }, screen), lines, drawn };
+  return { progress: makeProgress({ ...SILENT, ...options }, screen), lines, statusLines };
 }
 
-test("nothing is printed unless asked for", () => {
-  const { progress, lines, drawn } = watch({});
+test("prints nothing by default", () => {
+  const { progress, lines, statusLines } = makeRecordingProgress({});
   progress.operation(operation(0, "read", null));
   progress.network("send", PACKET, 1);
   progress.close();
-  expect([...lines, ...drawn]).toEqual([]);
+  expect([...lines, ...statusLines]).toEqual([]);
 });
 
-test("operations are logged as they are in the history", () => {
-  const { progress, lines } = watch({ isVerbose: true });
+test("logs operations in the history's text format", () => {
+  const { progress, lines } = makeRecordingProgress({ isVerbose: true });
   progress.operation(operation(0, "read", null));
   progress.operation(operation("nemesis", "start-partition", Keyword.of("majority")));
   expect(lines).toEqual([
@@ -54,13 +55,13 @@ test("operations are logged as they are in the history", () => {
   ]);
 });
 
-test("messages are logged when they are sent, or when they arrive or are dropped", () => {
+test("logs messages on send, or on delivery and drop", () => {
   const message = '{"id":3,"src":"n1","dest":"n2","body":{"type":"x"}}';
   for (const [options, expected] of [
     [{ logsNetSend: true }, [`0.100 s\tsend\t${message}`]],
     [{ logsNetRecv: true }, [`0.200 s\trecv\t${message}`, `0.300 s\tdrop\t${message}`]],
   ] as const) {
-    const { progress, lines } = watch(options);
+    const { progress, lines } = makeRecordingProgress(options);
     progress.network("send", PACKET, 100);
     progress.network("recv", PACKET, 200);
     progress.network("drop", PACKET, 300);
@@ -68,8 +69,8 @@ test("messages are logged when they are sent, or when they arrive or are dropped
   }
 });
 
-test("on a terminal one line shows the time, the counts and the faults in force", async () => {
-  const { progress, drawn, lines } = watch({ isTerminal: true });
+test("the status line shows the time, the phase, the counts and the active faults", async () => {
+  const { progress, statusLines, lines } = makeRecordingProgress({ isTerminal: true });
   progress.phase("load", 1000);
   progress.operation(operation(0, "read", null));
   progress.network("send", PACKET, 1234);
@@ -77,23 +78,23 @@ test("on a terminal one line shows the time, the counts and the faults in force"
   progress.operation(operation("nemesis", "start-loss", Keyword.of("loss")));
   progress.operation(operation("nemesis", "kill", null));
   progress.operation(operation("nemesis", "kill", ednMap({ n1: Keyword.of("killed") })));
-  await until(() => drawn.length > 0);
-  expect(drawn.at(-1)).toBe("1.2 s  load  1 operations  1 messages  loss (20 %), kill (some)");
+  await until(() => statusLines.length > 0);
+  expect(statusLines.at(-1)).toBe("1.2 s  load  1 operation  1 message  loss (20%), kill");
   progress.operation(operation("nemesis", "start", null));
   progress.operation(operation("nemesis", "start", ednMap({ n1: Keyword.of("started") })));
   progress.operation(operation("nemesis", "stop-loss", null));
   progress.phase("recover", 2000);
-  drawn.length = 0;
-  await until(() => drawn.length > 0);
-  expect(drawn.at(-1)).toBe("2.0 s  recovery  1 operations  1 messages  no fault");
+  statusLines.length = 0;
+  await until(() => statusLines.length > 0);
+  expect(statusLines.at(-1)).toBe("2.0 s  recovery  1 operation  1 message  no faults");
   progress.log("n1\thello");
   expect(lines).toEqual(["n1\thello"]);
-  expect(drawn.at(-1)).toBe("");
+  expect(statusLines.at(-1)).toBe("");
   progress.close();
 });
 
-test("of a scenario each node is shown from its kill to its restart, and each cut to the heal", async () => {
-  const { progress, drawn } = watch({ isTerminal: true });
+test("the status line shows a scenario's kill until all its nodes restart, and a cut until it heals", async () => {
+  const { progress, statusLines } = makeRecordingProgress({ isTerminal: true });
   const note = (f: string, value: Operation["value"]): void =>
     progress.operation(operation("nemesis", f, value));
   note("kill", ["n1", "n2"]);
@@ -101,17 +102,17 @@ test("of a scenario each node is shown from its kill to its restart, and each cu
   note("start-cut", "cut n3 to n4");
   note("start-cut", [Keyword.of("isolated"), ednMap({ n4: ["n3"] })]);
   note("start", ["n1"]);
-  await until(() => drawn.length > 0);
-  expect(drawn.at(-1)).toContain("  kill (n1, n2), partition (cut");
+  await until(() => statusLines.length > 0);
+  expect(statusLines.at(-1)).toContain("  kill (n1, n2), partition (cut");
   note("start", ednMap({ n1: Keyword.of("started") }));
   note("stop-cut", null);
-  drawn.length = 0;
-  await until(() => drawn.length > 0);
-  expect(drawn.at(-1)).toEndWith("  kill (n1, n2)");
+  statusLines.length = 0;
+  await until(() => statusLines.length > 0);
+  expect(statusLines.at(-1)).toEndWith("  kill (n1, n2)");
   note("start", Keyword.of("all"));
   note("start", ednMap({ n2: Keyword.of("started") }));
-  drawn.length = 0;
-  await until(() => drawn.length > 0);
-  expect(drawn.at(-1)).toEndWith("  no fault");
+  statusLines.length = 0;
+  await until(() => statusLines.length > 0);
+  expect(statusLines.at(-1)).toEndWith("  no faults");
   progress.close();
 });

@@ -6,7 +6,7 @@ function wrap(value: bigint): bigint {
   return value & 0xffff_ffffn;
 }
 
-/** sfc32 in exact arithmetic, after PractRand's sfc.h, as slow and as plain as can be. */
+/** A straightforward BigInt implementation of sfc32, following PractRand's sfc.h. */
 function* reference(a: bigint, b: bigint, c: bigint): Generator<number> {
   for (let counter = 1n; ; counter++) {
     const result = wrap(a + b + counter);
@@ -17,44 +17,44 @@ function* reference(a: bigint, b: bigint, c: bigint): Generator<number> {
   }
 }
 
-/** FNV-1a of "", the purpose in the comparison with the reference. */
-const HASH_OF_NOTHING = 0x811c9dc5n;
+/** FNV-1a of the empty string, the stream name used in the comparison. */
+const EMPTY_STRING_HASH = 0x811c9dc5n;
 
 const seeds = fc.maxSafeNat();
 
-function draws(seed: number, purpose: string): number[] {
-  const random = new Random(seed, purpose);
+function firstNumbers(seed: number, stream: string): number[] {
+  const random = new Random(seed, stream);
   return Array.from({ length: 4 }, () => random.next());
 }
 
 describe("Random", () => {
-  test("draws the numbers of sfc32", () => {
+  test("matches the sfc32 reference", () => {
     fc.assert(
       fc.property(seeds, (seed) => {
         const high = BigInt(seed) >> 32n;
-        const expected = reference(HASH_OF_NOTHING, BigInt(seed) & 0xffff_ffffn, high);
+        const expected = reference(EMPTY_STRING_HASH, BigInt(seed) & 0xffff_ffffn, high);
         for (let round = 0; round < 12; round++) expected.next();
         const random = new Random(seed, "");
-        for (let draw = 0; draw < 20; draw++) expect(random.next()).toBe(expected.next().value);
+        for (let i = 0; i < 20; i++) expect(random.next()).toBe(expected.next().value);
       }),
     );
   });
 
-  test("draws the same for the same seed and purpose, and something else for another", () => {
-    expect(draws(7, "faults")).toEqual(draws(7, "faults"));
-    expect(draws(7, "faults")).not.toEqual(draws(8, "faults"));
-    expect(draws(7, "faults")).not.toEqual(draws(7, "workers"));
-    expect(draws(7, "node n1")).not.toEqual(draws(7, "node n2"));
-    expect(draws(1, "faults")).not.toEqual(draws(1 + 2 ** 32, "faults"));
+  test("is determined by the seed and the stream name, and differs with either", () => {
+    expect(firstNumbers(7, "faults")).toEqual(firstNumbers(7, "faults"));
+    expect(firstNumbers(7, "faults")).not.toEqual(firstNumbers(8, "faults"));
+    expect(firstNumbers(7, "faults")).not.toEqual(firstNumbers(7, "workers"));
+    expect(firstNumbers(7, "node n1")).not.toEqual(firstNumbers(7, "node n2"));
+    expect(firstNumbers(1, "faults")).not.toEqual(firstNumbers(1 + 2 ** 32, "faults"));
   });
 
-  test("stays below the limit, and reaches every number below it", () => {
+  test("below() covers exactly the range [0, limit)", () => {
     const random = new Random(1, "below");
     const seen = new Set(Array.from({ length: 1000 }, () => random.below(7)));
     expect([...seen].toSorted()).toEqual([0, 1, 2, 3, 4, 5, 6]);
   });
 
-  test("shuffles without losing or doubling anything", () => {
+  test("shuffle() returns a permutation", () => {
     fc.assert(
       fc.property(seeds, fc.array(fc.nat()), (seed, items) => {
         const shuffled = new Random(seed, "shuffle").shuffle(items);
@@ -63,24 +63,24 @@ describe("Random", () => {
     );
   });
 
-  test("puts every item at every place about equally often", () => {
+  test("shuffle() puts an item in each position about equally often", () => {
     const random = new Random(1, "shuffle");
     const counts = [0, 0, 0, 0];
     for (let round = 0; round < 4000; round++) {
-      const place = random.shuffle(["a", "b", "c", "d"]).indexOf("a");
-      counts[place] = (counts[place] ?? 0) + 1;
+      const position = random.shuffle(["a", "b", "c", "d"]).indexOf("a");
+      counts[position] = (counts[position] ?? 0) + 1;
     }
     for (const count of counts) expect(Math.abs(count - 1000)).toBeLessThan(150);
   });
 
-  test("has the mean that an exponential distribution is given", () => {
+  test("exponential() has the given mean", () => {
     const random = new Random(1, "exponential");
     let sum = 0;
-    for (let draw = 0; draw < 20_000; draw++) sum += random.exponential(50);
+    for (let i = 0; i < 20_000; i++) sum += random.exponential(50);
     expect(Math.abs(sum / 20_000 - 50)).toBeLessThan(2);
   });
 
-  test("picks nothing from nothing", () => {
-    expect(() => new Random(1, "pick").pick([])).toThrow("Cannot pick one of an empty list");
+  test("pick() throws on an empty list", () => {
+    expect(() => new Random(1, "pick").pick([])).toThrow("Cannot pick from an empty list");
   });
 });

@@ -11,26 +11,26 @@ import {
 import { type Outcome, type RunObserver, type Phase } from "../../../src/tester/run/run-test.ts";
 import { STORM_MESSAGES } from "../../../src/tester/run/storm.ts";
 import { runVirtual } from "../../../src/tester/virtual.ts";
-import { type MakeGuest } from "../../../src/tester/run/nodes/in-process.ts";
-import { answer, echoGuest, guestOf, guestThat, guestThatAnswers } from "../guests.ts";
+import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
+import { reply, echoNode, guestOf, guestThat, guestThatAnswers } from "../guests.ts";
 
 const SHORT: Partial<TestOptions> = { timeLimitSeconds: 5, rate: 20, seed: 7 };
 
 function run(
   options: Partial<TestOptions> = {},
-  makeGuest: MakeGuest = guestOf("relay"),
+  makeProgram: NodeFactory = guestOf("relay"),
   observer: RunObserver = {},
 ): Promise<Outcome> {
-  return runVirtual(completeOptions({ ...SHORT, ...options }), makeGuest, { observer });
+  return runVirtual(completeOptions({ ...SHORT, ...options }), makeProgram, { observer });
 }
 
-/** All that is sent, in order: `c0>n3 init 1`, where 1 is the msg_id. */
+/** Every message sent, in order, formatted as `c0>n3 init 1`, where 1 is the msg_id. */
 async function sent(
   options: Partial<TestOptions>,
-  makeGuest?: MakeGuest,
+  makeProgram?: NodeFactory,
 ): Promise<readonly string[]> {
   const lines: string[] = [];
-  await run(options, makeGuest, {
+  await run(options, makeProgram, {
     network(event, { src, dest, content }) {
       if (event === "send") lines.push(`${src}>${dest} ${content["type"]} ${content["msg_id"]}`);
     },
@@ -42,10 +42,10 @@ function clientOperations({ history }: Outcome): readonly Operation[] {
   return history.filter(({ process }) => process !== "nemesis");
 }
 
-/** What clients and nemesis begin, and when. */
-async function loadOf(strategy: "relay" | "local"): Promise<readonly string[]> {
+/** The client invocations and nemesis entries of a run, with their times. */
+async function invocationsWith(strategy: "relay" | "local"): Promise<readonly string[]> {
   const { history } = await run(
-    // The last heal comes when the last operation has ended, which jitter puts off.
+    // The final heal follows the last completion, whose time would vary with jitter.
     { faults: ["partition"], nemesisIntervalSeconds: 1, hasJitter: false },
     guestOf(strategy),
   );
@@ -57,7 +57,7 @@ async function loadOf(strategy: "relay" | "local"): Promise<readonly string[]> {
 }
 
 describe("a run", () => {
-  test("is a pure function of its options and seed", async () => {
+  test("is deterministic given its options and seed", async () => {
     const options: Partial<TestOptions> = {
       faults: FAULTS,
       nodes: nodeNames(7),
@@ -79,11 +79,11 @@ describe("a run", () => {
     expect(first === (await record(8))).toBeFalse();
   });
 
-  test("has the same load and the same faults whatever the nodes do", async () => {
-    expect(await loadOf("relay")).toEqual(await loadOf("local"));
+  test("generates the same operations and faults regardless of the node program", async () => {
+    expect(await invocationsWith("relay")).toEqual(await invocationsWith("local"));
   });
 
-  test("goes through its phases in order, with 10 s between heal and final reads", async () => {
+  test("goes through its phases in order, with a 10 s recovery period", async () => {
     const phases: [Phase, number][] = [];
     await run({}, undefined, { phase: (phase, timeMs) => phases.push([phase, timeMs]) });
     expect(phases.map(([phase]) => phase)).toEqual([
@@ -99,60 +99,60 @@ describe("a run", () => {
     expect((at.get("read") ?? 0) - (at.get("recover") ?? 0)).toBeCloseTo(10_000, 6);
   });
 
-  test("ends its load when the next operation would fall at or after the limit", async () => {
+  test("ends the load when the next operation would be due at or after the time limit", async () => {
     const { history } = await run({ timeLimitSeconds: 1, rate: 100 });
     const load = history.filter(({ type, isFinal }) => type === "invoke" && !isFinal);
     expect(load[0]?.timeNs).toBe(0);
     expect(load.length).toBeGreaterThan(50);
     expect(Math.max(...load.map(({ timeNs }) => timeNs))).toBeLessThan(1e9);
-    // Without faults it does not wait for the limit: the pause follows the last answer.
+    // Without faults, recovery starts at the last completion rather than at the time limit.
     const firstFinal = history.find(({ isFinal }) => isFinal);
     const last = history.findLast(({ isFinal }) => !isFinal);
     expect((firstFinal?.timeNs ?? 0) - (last?.timeNs ?? 0)).toBe(10e9);
   });
 
-  test("has no operation but the final reads with a rate of 0, and lasts till the limit", async () => {
+  test("with a rate of 0 waits out the time limit, and performs only final reads", async () => {
     const { history } = await run({ rate: 0, timeLimitSeconds: 3 });
     expect(history.every(({ isFinal }) => isFinal)).toBeTrue();
     expect(history.length).toBe(10);
     expect(history[0]?.timeNs).toBe(13e9);
   });
 
-  test("reads from every worker at the end, all together", async () => {
+  test("performs the final reads concurrently on every worker", async () => {
     const { history } = await run({ concurrency: 10 });
     const final = history.filter(({ isFinal, type }) => isFinal && type === "invoke");
     expect(new Set(final.map(({ process }) => process)).size).toBe(10);
     expect(new Set(final.map(({ timeNs }) => timeNs)).size).toBe(1);
   });
 
-  test("stops when it is told to", async () => {
+  test("stops when aborted", async () => {
     const stop = new AbortController();
-    const makeGuest = guestOf("relay");
-    const outcome = await runVirtual(completeOptions(SHORT), makeGuest, {
+    const makeProgram = guestOf("relay");
+    const outcome = await runVirtual(completeOptions(SHORT), makeProgram, {
       signal: stop.signal,
       observer: { phase: (phase) => phase === "load" && stop.abort() },
     });
     expect(outcome.end).toBe("aborted");
   });
 
-  test("refuses options that make no sense", async () => {
-    await expect(run({ nodes: [] })).rejects.toThrow("Cannot test without a node");
+  test("rejects invalid options", async () => {
+    await expect(run({ nodes: [] })).rejects.toThrow("at least one node");
     await expect(run({ concurrency: 0 })).rejects.toThrow("Cannot test with 0 workers");
     await expect(run({ nemesisIntervalSeconds: 0 })).rejects.toThrow("every 0 s");
   });
 });
 
 describe("without latency", () => {
-  test("an error after the answer to a request ends the test all the same", async () => {
+  test("an exception thrown just after a reply still fails the run", async () => {
     const failing = guestThatAnswers("read", ({ pass }) => {
       pass();
-      throw new Error("what a pity");
+      throw new Error("node bug");
     });
-    await expect(run({}, failing)).rejects.toThrow("what a pity");
+    await expect(run({}, failing)).rejects.toThrow("node bug");
   });
 });
 
-/** Who begins the first operations. */
+/** The processes that invoke the first six operations. */
 async function firstProcesses(options: Partial<TestOptions>): Promise<readonly unknown[]> {
   const outcome = await run({ nodes: nodeNames(2), ...options });
   const invoked = clientOperations(outcome).filter(({ type }) => type === "invoke");
@@ -160,55 +160,58 @@ async function firstProcesses(options: Partial<TestOptions>): Promise<readonly u
 }
 
 describe("workers", () => {
-  test("take turns, and a fault takes one as well", async () => {
+  test("are chosen round-robin, and a fault also advances the cursor", async () => {
     expect(await firstProcesses({})).toEqual([0, 1, 0, 0, 1, 0]);
-    // The fault comes after the first operation, and not again.
+    // The fault fires once, after the first operation.
     const faults = { faults: ["partition"], nemesisIntervalSeconds: 1e6 } as const;
     expect(await firstProcesses(faults)).toEqual([0, 0, 0, 1, 0, 0]);
   });
 
-  test("read in no fixed order at the end", async () => {
+  test("perform the final reads in random order", async () => {
     const outcome = await run({ concurrency: 10, rate: 0 });
     const order = outcome.history
       .filter(({ type }) => type === "invoke")
       .map(({ process }) => Number(process));
-    expect(order).not.toEqual(order.toSorted((one, other) => one - other));
+    expect(order).not.toEqual(order.toSorted((a, b) => a - b));
     expect(new Set(order).size).toBe(10);
   });
 });
 
-test("the load ends when the last fault has", async () => {
-  let [asked, up, atHeal] = [0, 0, [0, 0]];
+test("the load phase waits for a restart in progress", async () => {
+  let initsReceived = 0;
+  let initsHandled = 0;
   const slow = guestThatAnswers("init", ({ node, pass }) => {
-    asked++;
+    initsReceived++;
     node.after(3000, () => {
-      up++;
+      initsHandled++;
       pass();
     });
   });
   const options = { faults: ["kill"], nemesisIntervalSeconds: 2, nodes: ["n1"] } as const;
   for (const seed of [1, 2, 3, 4, 5]) {
-    [asked, up] = [0, 0];
+    initsReceived = 0;
+    initsHandled = 0;
+    let pendingAtHeal: number | undefined;
     await run({ ...options, seed }, slow, {
       phase: (phase) => {
-        if (phase === "heal") atHeal = [up, asked];
+        if (phase === "heal") pendingAtHeal = initsReceived - initsHandled;
       },
     });
-    expect([seed, atHeal[0]]).toEqual([seed, atHeal[1]]);
+    expect([seed, pendingAtHeal]).toEqual([seed, 0]);
   }
 });
 
 describe("clients", () => {
-  test("of the echo workload are opened alike, though there is no topology to send", async () => {
-    const outcome = await run({ workload: "echo" }, echoGuest);
+  test("are numbered the same way in the echo workload, which has no topology", async () => {
+    const outcome = await run({ workload: "echo" }, echoNode);
     expect(outcome.history.some(({ isFinal }) => isFinal)).toBeFalse();
     expect(outcome.history.at(-1)?.type).toBe("ok");
-    const lines = await sent({ workload: "echo" }, echoGuest);
+    const lines = await sent({ workload: "echo" }, echoNode);
     expect(lines.some((line) => line.includes("topology"))).toBeFalse();
     expect(lines.find((line) => line.includes("echo"))).toMatch(/^c10>n\d echo 1$/);
   });
 
-  test("give up a read after 5 s: it has failed, and the process goes on", async () => {
+  test("fail a read after 5 s, and keep the same process", async () => {
     const silent = guestThatAnswers("read", () => {});
     const operations = clientOperations(await run({ nodes: ["n1"], concurrency: 1 }, silent));
     const [invoked, failed] = operations.filter(({ f }) => f === "read");
@@ -221,7 +224,7 @@ describe("clients", () => {
     expect(new Set(operations.map(({ process }) => process))).toEqual(new Set([0]));
   });
 
-  test("are in doubt of a broadcast after 5 s: a new process and a new client go on", async () => {
+  test("mark a broadcast indeterminate after 5 s, and continue with a new process and client", async () => {
     const silent = guestThatAnswers("broadcast", () => {});
     const options = {
       nodes: ["n1", "n2"],
@@ -230,26 +233,26 @@ describe("clients", () => {
       isFaithful: true,
     };
     const operations = clientOperations(await run(options, silent));
-    const doubtful = operations.filter(({ type }) => type === "info");
+    const indeterminate = operations.filter(({ type }) => type === "info");
     expect(
-      doubtful
+      indeterminate
         .slice(0, 4)
         .map(({ process }) => process)
         .toSorted(),
     ).toEqual([0, 1, 2, 3]);
-    expect(doubtful[0]).toMatchObject({ f: "broadcast", error: { name: "net-timeout" } });
+    expect(indeterminate[0]).toMatchObject({ f: "broadcast", error: { name: "net-timeout" } });
     const names = (await sent(options, silent)).filter((line) => line.endsWith("1"));
     expect(names.some((line) => line.startsWith("c7>"))).toBeTrue();
   });
 
-  test("take an error as definite or not, as Maelstrom's table has it", async () => {
-    const erring = guestThat((call) => {
+  test("classify errors as definite or indefinite, as Maelstrom does", async () => {
+    const failing = guestThat((call) => {
       const { type, msg_id: msgId } = call.message.body;
       if (type !== "read" && type !== "broadcast") return call.pass();
       const code = type === "broadcast" && Number(msgId) % 2 === 0 ? 11 : 13;
-      answer(call, { type: "error", code, text: "no" });
+      reply(call, { type: "error", code, text: "no" });
     });
-    const completed = clientOperations(await run({}, erring)).filter(
+    const completed = clientOperations(await run({}, failing)).filter(
       ({ type }) => type !== "invoke",
     );
     const kinds = new Set(
@@ -262,9 +265,9 @@ describe("clients", () => {
     ]);
   });
 
-  test("take a null for messages as a read of nothing", async () => {
+  test("treat null messages as an empty read", async () => {
     const empty = guestThatAnswers("read", (call) => {
-      answer(call, { type: "read_ok", messages: null });
+      reply(call, { type: "read_ok", messages: null });
     });
     const { history, warnings } = await run({ timeLimitSeconds: 2 }, empty);
     const reads = history.filter(({ f, type }) => f === "read" && type !== "invoke");
@@ -274,18 +277,18 @@ describe("clients", () => {
     expect(warnings).toEqual([]);
   });
 
-  test("do not take 1.0 for the 1 that was broadcast", async () => {
-    const floating = guestThatAnswers("read", ({ message, host }) => {
+  test("distinguish 1.0 from 1", async () => {
+    const floatReader = guestThatAnswers("read", ({ message, host }) => {
       const { src, dest, body } = message;
-      const answered = `{"type":"read_ok","in_reply_to":${body.msg_id},"messages":[0.0,1,2e0]}`;
-      host.write(`{"src":"${dest}","dest":"${src}","body":${answered}}`);
+      const replyBody = `{"type":"read_ok","in_reply_to":${body.msg_id},"messages":[0.0,1,2e0]}`;
+      host.write(`{"src":"${dest}","dest":"${src}","body":${replyBody}}`);
     });
-    const { history } = await run({ timeLimitSeconds: 2 }, floating);
+    const { history } = await run({ timeLimitSeconds: 2 }, floatReader);
     const read = history.find(({ f, type }) => f === "read" && type === "ok");
     expect(writeEdn(read === undefined ? null : valueOf(read))).toBe("[0.0 1 2.0]");
   });
 
-  test("ignore a second answer without a word", async () => {
+  test("silently ignore a duplicate reply", async () => {
     const eager = guestThatAnswers("read", (call) => {
       call.pass();
       call.pass();
@@ -293,25 +296,25 @@ describe("clients", () => {
     expect((await run({}, eager)).warnings).toEqual([]);
   });
 
-  test("take an answer of another form for an exception, even to a read", async () => {
-    const odd = guestThatAnswers("read", (call) =>
-      answer(call, { type: "read_ok", messages: [], value: 1 }),
+  test("record a malformed reply as an exception, even for a read", async () => {
+    const malformed = guestThatAnswers("read", (call) =>
+      reply(call, { type: "read_ok", messages: [], value: 1 }),
     );
-    const outcome = await run({ isFaithful: true }, odd);
+    const outcome = await run({ isFaithful: true }, malformed);
     const reads = clientOperations(outcome).filter(
       ({ f, type }) => f === "read" && type !== "invoke",
     );
     expect(reads.every(({ type }) => type === "info")).toBeTrue();
     const error =
-      'indeterminate: Malformed RPC response: it has a surplus key, "value"; allowed are type, in_reply_to, msg_id, messages';
+      'indeterminate: Malformed RPC response: unexpected key "value" (allowed keys: type, in_reply_to, msg_id, messages)';
     expect(reads[0]?.error).toBe(error);
     expect(reads[0]?.exception).toBeDefined();
     expect(outcome.warnings[0]?.count).toBe(reads.length);
   });
 });
 
-describe("a request that nobody answers", () => {
-  test("stops no test if some node answers, or if faults may have silenced them", async () => {
+describe("a request that times out", () => {
+  test("does not stop the test if another node replies, or if faults could be the cause", async () => {
     const silent = guestThatAnswers("read", () => {});
     const faulty = { faults: ["partition"], timeLimitSeconds: 20 } as const;
     expect((await run(faulty, silent)).end).toBe("complete");
@@ -322,7 +325,7 @@ describe("a request that nobody answers", () => {
   });
 });
 
-/** One value for five nodes. */
+/** A single broadcast to five nodes. */
 const ONE_VALUE: Partial<TestOptions> = {
   rate: 0,
   scenario: [{ atMs: 0, action: "broadcast", value: 0, node: "n1" }],
@@ -333,8 +336,8 @@ function runStorm(stormMessages: number): Promise<Outcome> {
   return runVirtual(options, guestOf("storm"), { stormMessages, lineMs: 1 });
 }
 
-/** Tells all others all that it has, every 50 ms. */
-const talkative: MakeGuest = (host) => {
+/** Sends all its values to every other node every 50 ms. */
+const periodicResender: NodeFactory = (host) => {
   const node = new Node(host);
   const values = new Set<unknown>();
   node.onUp(() => {
@@ -353,26 +356,29 @@ const talkative: MakeGuest = (host) => {
   return node;
 };
 
-describe("nodes that never fall silent", () => {
-  test.each(["broadcast", "g-set"] as const)("are stopped soon: %s", async (workload) => {
-    for (const hasJitter of [true, false]) {
-      const options = { workload, hasJitter, nodes: nodeNames(3), rate: 5 };
-      const { end, violations, net } = await run(options, guestOf("storm", workload));
-      expect([end, violations[0]?.kind]).toEqual(["violation", "overload"]);
-      expect(violations[0]?.message).toMatch(
-        /^Your nodes never fall silent: 1\d{4} messages so far\. Pass [^]*\n    \{"src":"n\d","dest":"n\d"/,
-      );
-      expect(net.servers.messages).toBeLessThan(20_000);
-    }
-  });
+describe("storm detection", () => {
+  test.each(["broadcast", "g-set"] as const)(
+    "stops a message storm early: %s",
+    async (workload) => {
+      for (const hasJitter of [true, false]) {
+        const options = { workload, hasJitter, nodes: nodeNames(3), rate: 5 };
+        const { end, violations, net } = await run(options, guestOf("storm", workload));
+        expect([end, violations[0]?.kind]).toEqual(["violation", "overload"]);
+        expect(violations[0]?.message).toMatch(
+          /^Message storm: 1\d{4} messages and still growing\. Forward [^]*\n    \{"src":"n\d","dest":"n\d"/,
+        );
+        expect(net.servers.messages).toBeLessThan(20_000);
+      }
+    },
+  );
 
-  test("may be allowed fewer messages, or any number", async () => {
+  test("can be tightened or disabled", async () => {
     expect((await runStorm(100)).net.servers.messages).toBeLessThan(STORM_MESSAGES / 2);
     expect((await runStorm(Infinity)).end).toBe("complete");
   });
 
-  test("are not those that tell each other all they have every 50 ms, as long as it lasts", async () => {
-    const { end, net } = await run({ ...ONE_VALUE, timeLimitSeconds: 40 }, talkative);
+  test("tolerates nodes that resend all their values every 50 ms indefinitely", async () => {
+    const { end, net } = await run({ ...ONE_VALUE, timeLimitSeconds: 40 }, periodicResender);
     expect(end).toBe("complete");
     expect(net.servers.messages).toBeGreaterThan(STORM_MESSAGES);
   });

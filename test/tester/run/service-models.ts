@@ -1,6 +1,6 @@
 /**
- * The services as one would write them down, with a map for each state. A value is kept as its
- * JSON text; of two texts that mean the same, such as objects in another order, one is kept.
+ * Naive reference models of the services, with a full map per state. Keys and values are stored as
+ * canonical JSON text, so that equivalent values such as reordered objects compare equal.
  */
 
 import { isObject } from "../../../src/node/json.ts";
@@ -11,59 +11,60 @@ export type State = ReadonlyMap<string, string>;
 
 export interface Step {
   readonly after: State;
-  /** The type of the answer, and its value or the code of its error. */
-  readonly answer: readonly [type: string, content?: string | number];
+  /** The reply's type, and its value or error code. */
+  readonly reply: readonly [type: string, content?: string | number];
 }
 
-/** What one state makes of a request. */
+/** Applies a request to a state. */
 export function step(state: State, request: PacketContent, canCreate: boolean): Step {
-  const [key, value, from, to] = ["key", "value", "from", "to"].map((name) =>
-    canonical(request[name] ?? null),
-  ) as [string, string, string, string];
+  const key = canonical(request["key"] ?? null);
+  const value = canonical(request["value"] ?? null);
+  const from = canonical(request["from"] ?? null);
+  const to = canonical(request["to"] ?? null);
   const current = state.get(key);
   const write = (type: string, text: string): Step => ({
     after: new Map([...state, [key, text]]),
-    answer: [type],
+    reply: [type],
   });
   if (request["type"] === "write") return write("write_ok", value);
   if (request["type"] === "read" && current !== undefined) {
-    return { after: state, answer: ["read_ok", current] };
+    return { after: state, reply: ["read_ok", current] };
   }
   if (request["type"] === "cas") {
     if (current === from) return write("cas_ok", to);
     if (current === undefined && canCreate && request["create_if_not_exists"] === true) {
       return write("cas_ok", to);
     }
-    if (current !== undefined) return { after: state, answer: ["error", 22] };
+    if (current !== undefined) return { after: state, reply: ["error", 22] };
   }
-  return { after: state, answer: ["error", 20] };
+  return { after: state, reply: ["error", 20] };
 }
 
 export class SequentialModel {
   readonly #states: State[] = [new Map()];
   readonly #clients = new Map<string, number>();
 
-  /** How many states a node may be answered from, the oldest first. */
+  /** The number of states that may serve this node's next request. Choice 0 is the oldest. */
   choices(source: string): number {
     return this.#states.length - this.#first(source);
   }
 
-  handle(source: string, request: PacketContent, choice: number): Step["answer"] {
+  handle(source: string, request: PacketContent, choice: number): Step["reply"] {
     const index = this.#first(source) + choice;
-    const { after, answer } = step(this.#states[index] ?? new Map(), request, true);
+    const { after, reply } = step(this.#states[index] ?? new Map(), request, true);
     if (isSame(after, this.#states[index])) {
       this.#clients.set(source, index);
-      return answer;
+      return reply;
     }
     const newest = step(this.#states.at(-1) ?? new Map(), request, true);
     this.#states.push(newest.after);
     this.#clients.set(source, this.#states.length - 1);
-    return newest.answer;
+    return newest.reply;
   }
 
-  /** Whether it could answer so from there. */
-  fits(source: string, request: PacketContent, choice: number, answer: PacketContent): boolean {
-    return fits(this.#states[this.#first(source) + choice] ?? new Map(), request, true, answer);
+  /** True if the chosen state could have produced this reply. */
+  explains(source: string, request: PacketContent, choice: number, reply: PacketContent): boolean {
+    return explains(this.#states[this.#first(source) + choice] ?? new Map(), request, true, reply);
   }
 
   #first(source: string): number {
@@ -71,24 +72,26 @@ export class SequentialModel {
   }
 }
 
-/** Whether a state could give that answer, the integer in the text of an error included. */
-export function fits(
+/** True if `state` could have produced this reply, including any integer quoted in its error text. */
+export function explains(
   state: State,
   request: PacketContent,
   canCreate: boolean,
-  answer: PacketContent,
+  reply: PacketContent,
 ): boolean {
-  const [current] = /(?<=^current value )\d+(?= is not )/u.exec(String(answer["text"])) ?? [];
+  const [current] = /(?<=^current value )\d+(?= is not )/u.exec(String(reply["text"])) ?? [];
   if (current !== undefined && state.get(canonical(request["key"])) !== current) return false;
-  const expected = step(state, request, canCreate).answer;
-  return JSON.stringify(expected) === JSON.stringify(answerOf(answer));
+  const expected = step(state, request, canCreate).reply;
+  return JSON.stringify(expected) === JSON.stringify(summarizeReply(reply));
 }
 
-function isSame(one: State, other: State | undefined): boolean {
-  return one.size === other?.size && one.entries().every(([key, text]) => other.get(key) === text);
+function isSame(state: State, other: State | undefined): boolean {
+  return (
+    state.size === other?.size && state.entries().every(([key, text]) => other.get(key) === text)
+  );
 }
 
-export function answerOf(body: PacketContent): Step["answer"] {
+export function summarizeReply(body: PacketContent): Step["reply"] {
   const { type, value, code } = body;
   if (type === "read_ok") return [type, canonical(value)];
   if (type === "error") return [type, Number(code)];
@@ -105,7 +108,7 @@ export function canonical(value: unknown): string {
   return text === "-0.0" ? "0.0" : text;
 }
 
-/** A body as a service gets it. */
+/** Parses a body the way a service does. */
 export function parseBody(text: string): PacketContent {
   return withExactNumbers(JSON.parse(text), text);
 }

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { type ServiceName } from "../../../src/node/services.ts";
 import { completeOptions, nodeNames } from "../../../src/tester/workloads/test-options.ts";
 import {
-  type Draw,
+  type RandomInt,
   type Service,
   addServices,
   SERVICES,
@@ -12,20 +12,27 @@ import {
 import { runVirtual } from "../../../src/tester/virtual.ts";
 import { guestThat } from "../guests.ts";
 import { testNetwork } from "./test-network.ts";
-import { answerOf, fits, parseBody, SequentialModel, type State, step } from "./service-models.ts";
+import {
+  summarizeReply,
+  explains,
+  parseBody,
+  SequentialModel,
+  type State,
+  step,
+} from "./service-models.ts";
 
-/** A request to a service of a real Maelstrom, and its answer. */
+/** A recorded request to one of Maelstrom's services, and its reply. */
 interface Exchange {
   readonly run: string;
   readonly note: string;
   readonly service: ServiceName;
   readonly node: string;
-  /** The texts of the bodies; no answer came within 0.7 s if there is none. */
+  /** The bodies, as JSON text. `answer` is null if no reply arrived within 0.7 s. */
   readonly request: string;
   readonly answer: string | null;
 }
 
-/** In the order in which the service answered. */
+/** In the order in which the service replied. */
 const RECORDED: readonly Exchange[] = new TextDecoder()
   .decode(
     Bun.zstdDecompressSync(
@@ -36,77 +43,84 @@ const RECORDED: readonly Exchange[] = new TextDecoder()
   .split("\n")
   .map((line): Exchange => JSON.parse(line));
 
-function make(name: ServiceName, draw: Draw = () => 0): Service {
-  return SERVICES[name](draw);
+function makeService(name: ServiceName, randomInt: RandomInt = () => 0): Service {
+  return SERVICES[name](randomInt);
 }
 
-/** The text of the answer as the service sends it, its keys in Maelstrom's order. */
-function textOf(service: Service, { node, request }: Exchange): string | null {
+/** The service's reply as JSON text, with its keys in Maelstrom's order. */
+function replyText(service: Service, { node, request }: Exchange): string | null {
   const body = parseBody(request);
-  const answer = service(node, body);
-  return answer ? JSON.stringify({ ...answer.body, in_reply_to: body["msg_id"] ?? null }) : null;
+  const reply = service(node, body);
+  return reply ? JSON.stringify({ ...reply.body, in_reply_to: body["msg_id"] ?? null }) : null;
 }
 
-/** Python writes a blank after commas and colons, and 1e-07 for 1e-7: compared is what they say. */
-function same(text: string | null): string | null {
+/** Removes the formatting of the Python recorder: spaces after separators, and 1e-07 for 1e-7. */
+function normalize(text: string | null): string | null {
   return text && JSON.stringify(parseBody(text.replaceAll("e-07", "e-7")));
 }
 
-describe("the recorded conversations with a real Maelstrom's services", () => {
+describe("replays exchanges recorded from Maelstrom's services:", () => {
   test.each([
     ["svc-lin", "lin-kv"],
     ["svc-seq", "seq-kv"],
     ["svc-tso", "lin-tso"],
   ] as const)("%s", (run, name) => {
     const exchanges = RECORDED.filter((exchange) => exchange.run === run);
-    // One node sees its own writes, so nothing is left to chance.
-    const service = make(name);
-    const answers = exchanges.map((exchange) => [exchange.note, same(textOf(service, exchange))]);
-    expect(answers).toEqual(exchanges.map(({ note, answer }) => [note, same(answer)]));
+    // A single node always sees its own writes, so the replies are deterministic.
+    const service = makeService(name);
+    const replies = exchanges.map((exchange) => [
+      exchange.note,
+      normalize(replyText(service, exchange)),
+    ]);
+    expect(replies).toEqual(exchanges.map(({ note, answer }) => [note, normalize(answer)]));
   });
 
-  test("svc-stale-seq could have been drawn", () => {
+  test("svc-stale-seq, for some sequence of random choices", () => {
     const exchanges = RECORDED.filter(({ run }) => run === "svc-stale-seq");
     const model = new SequentialModel();
     let choice = 0;
-    const service = make("seq-kv", () => choice);
+    const service = makeService("seq-kv", () => choice);
     for (const exchange of exchanges) {
-      const [source, request] = [exchange.node, parseBody(exchange.request)];
-      const answer = parseBody(exchange.answer ?? "{}");
+      const source = exchange.node;
+      const request = parseBody(exchange.request);
+      const reply = parseBody(exchange.answer ?? "{}");
       const choices = [...Array(model.choices(source)).keys()];
-      // The oldest that fits leaves most to choose from.
-      choice = choices.find((one) => model.fits(source, request, one, answer)) ?? -1;
+      // Choosing the oldest matching state leaves the most options for later requests.
+      choice = choices.find((index) => model.explains(source, request, index, reply)) ?? -1;
       expect(choice).toBeGreaterThanOrEqual(0);
       model.handle(source, request, choice);
-      expect(same(textOf(service, exchange))).toBe(same(exchange.answer));
+      expect(normalize(replyText(service, exchange))).toBe(normalize(exchange.answer));
     }
   });
 
-  test.each(["svc-lww", "svc-stale-lww"])("%s could have been drawn", (run) => {
+  test.each(["svc-lww", "svc-stale-lww"])("%s, for some sequence of random choices", (run) => {
     const exchanges = RECORDED.filter((exchange) => exchange.run === run);
-    const draws = drawsOf(exchanges, [new Map(), new Map()], []);
-    expect(draws?.length).toBe(exchanges.length);
-    const service = make("lww-kv", () => draws?.shift() ?? 0);
-    const answers = exchanges.map((exchange) => [exchange.note, same(textOf(service, exchange))]);
-    expect(answers).toEqual(exchanges.map(({ note, answer }) => [note, same(answer)]));
+    const choices = findReplicaChoices(exchanges, [new Map(), new Map()], []);
+    expect(choices?.length).toBe(exchanges.length);
+    const service = makeService("lww-kv", () => choices?.shift() ?? 0);
+    const replies = exchanges.map((exchange) => [
+      exchange.note,
+      normalize(replyText(service, exchange)),
+    ]);
+    expect(replies).toEqual(exchanges.map(({ note, answer }) => [note, normalize(answer)]));
   });
 });
 
-/** Which replica answered each request, if that is possible at all. */
-function drawsOf(
+/** Searches for an assignment of requests to replicas that explains every reply. */
+function findReplicaChoices(
   exchanges: readonly Exchange[],
   replicas: readonly [State, State],
-  draws: number[],
+  choices: number[],
 ): number[] | undefined {
   const [exchange, ...others] = exchanges;
-  if (exchange === undefined) return draws;
+  if (exchange === undefined) return choices;
   const request = parseBody(exchange.request);
-  if (exchange.answer === null) return drawsOf(others, replicas, [...draws, 0]);
-  for (const draw of [0, 1] as const) {
-    if (!fits(replicas[draw], request, false, parseBody(exchange.answer))) continue;
-    const { after } = step(replicas[draw], request, false);
-    const next: [State, State] = draw === 0 ? [after, replicas[1]] : [replicas[0], after];
-    const found = drawsOf(others, next, [...draws, draw]);
+  if (exchange.answer === null) return findReplicaChoices(others, replicas, [...choices, 0]);
+  for (const choice of [0, 1] as const) {
+    if (!explains(replicas[choice], request, false, parseBody(exchange.answer))) continue;
+    const { after } = step(replicas[choice], request, false);
+    const next: [State, State] = choice === 0 ? [after, replicas[1]] : [replicas[0], after];
+    const found = findReplicaChoices(others, next, [...choices, choice]);
     if (found !== undefined) return found;
   }
   return undefined;
@@ -129,21 +143,21 @@ describe("a service", () => {
           create_if_not_exists: fc.boolean(),
         }),
       ),
-      draw: fc.integer({ min: 0, max: 999 }),
+      choice: fc.integer({ min: 0, max: 999 }),
     }),
     { maxLength: 120 },
   );
 
-  test("seq-kv answers as its model does", () => {
+  test("seq-kv agrees with its model", () => {
     fc.assert(
-      fc.property(requests, (drawn) => {
+      fc.property(requests, (steps) => {
         const model = new SequentialModel();
         let next = 0;
-        const service = make("seq-kv", (limit) => next % limit);
-        for (const { node, request, draw } of drawn) {
-          next = draw;
-          const expected = model.handle(node, request, draw % model.choices(node));
-          expect(answerOf(service(node, request)?.body ?? {})).toEqual(expected);
+        const service = makeService("seq-kv", (limit) => next % limit);
+        for (const { node, request, choice } of steps) {
+          next = choice;
+          const expected = model.handle(node, request, choice % model.choices(node));
+          expect(summarizeReply(service(node, request)?.body ?? {})).toEqual(expected);
         }
       }),
     );
@@ -152,24 +166,24 @@ describe("a service", () => {
   test.each([
     ["lin-kv", 1, true],
     ["lww-kv", 2, false],
-  ] as const)("%s answers as its model does", (name, count, canCreate) => {
+  ] as const)("%s agrees with its model", (name, count, canCreate) => {
     fc.assert(
-      fc.property(requests, (drawn) => {
+      fc.property(requests, (steps) => {
         const states: State[] = Array.from({ length: count }, () => new Map());
         let next = 0;
-        const service = make(name, (limit) => next % limit);
-        for (const { node, request, draw } of drawn) {
-          next = draw;
-          const { after, answer } = step(states[draw % count] ?? new Map(), request, canCreate);
-          states[draw % count] = after;
-          expect(answerOf(service(node, request)?.body ?? {})).toEqual(answer);
+        const service = makeService(name, (limit) => next % limit);
+        for (const { node, request, choice } of steps) {
+          next = choice;
+          const { after, reply } = step(states[choice % count] ?? new Map(), request, canCreate);
+          states[choice % count] = after;
+          expect(summarizeReply(service(node, request)?.body ?? {})).toEqual(reply);
         }
       }),
     );
   });
 
-  test("seq-kv says how many writes to its key an answer lacks", () => {
-    const service = make("seq-kv", () => 0);
+  test("seq-kv reports how many writes a stale read missed", () => {
+    const service = makeService("seq-kv", () => 0);
     for (const value of [1, 2]) service("n1", { type: "write", key: "a", value });
     service("n1", { type: "write", key: "b", value: 1 });
     const read = { type: "read", key: "a" };
@@ -180,30 +194,30 @@ describe("a service", () => {
     expect(service("n1", read)).toEqual({ body: { type: "read_ok", value: 2 }, writesBehind: 0 });
   });
 
-  test("seq-kv forgets a write that an older state has done already", () => {
-    let draw = 0;
-    const service = make("seq-kv", () => draw);
+  test("seq-kv drops a write that is a no-op in the older state it ran against", () => {
+    let choice = 0;
+    const service = makeService("seq-kv", () => choice);
     for (const value of [1, 2]) service("n1", { type: "write", key: "a", value });
-    draw = 1;
+    choice = 1;
     expect(service("n2", { type: "write", key: "a", value: 1 })?.body).toEqual({
       type: "write_ok",
     });
-    draw = 0;
+    choice = 0;
     const read = service("n1", { type: "read", key: "a" });
     expect(read?.body).toEqual({ type: "read_ok", value: 2 });
   });
 
-  test("writes a number that is too large for Java's long without Clojure's N", () => {
-    const service = make("lin-kv");
+  test("formats an integer beyond Java's long without Clojure's N suffix", () => {
+    const service = makeService("lin-kv");
     service("n1", parseBody('{"type": "write", "key": 1, "value": 12345678901234567890123}'));
-    const answer = service("n1", parseBody('{"type": "cas", "key": 1, "from": 9007199254740993}'));
-    expect(answer?.body["text"]).toBe(
+    const reply = service("n1", parseBody('{"type": "cas", "key": 1, "from": 9007199254740993}'));
+    expect(reply?.body["text"]).toBe(
       "current value 12345678901234567890123 is not 9007199254740993",
     );
   });
 });
 
-/** A network with the services, where a body is sent as text. */
+/** A test network with the services connected. */
 function withServices(latencyMs = 0) {
   const network = testNetwork({ latencyMs });
   const services = addServices(network, 1);
@@ -212,8 +226,8 @@ function withServices(latencyMs = 0) {
   return { network, services, send };
 }
 
-describe("a service in the network", () => {
-  test("is a server: its messages take the latency and count as those of servers", () => {
+describe("a service on the network", () => {
+  test("has server latency, and its messages count as server messages", () => {
     const { network, send } = withServices(100);
     send(0, "n1", "lin-kv", '{"type":"write","key":"a","value":1.0,"msg_id":7}');
     send(50, "n2", "lin-kv", '{"type":"read","key":"a","msg_id":8}');
@@ -227,7 +241,7 @@ describe("a service in the network", () => {
     expect(network.counts.clients.sent).toBe(0);
   });
 
-  test("does not answer what it does not know, and null to a request without an id", () => {
+  test("ignores unknown request types, and replies with a null in_reply_to if there is no msg_id", () => {
     const { network, send } = withServices();
     send(0, "n1", "lin-tso", '{"type":"read","key":1,"msg_id":1}');
     send(1, "n1", "lin-tso", '{"type":"ts"}');
@@ -238,7 +252,7 @@ describe("a service in the network", () => {
     ]);
   });
 
-  test("does twice what it is told twice", () => {
+  test("executes a duplicated request twice", () => {
     const { network, send } = withServices();
     network.disturb("duplicate", { duplicateProbability: 1, way: "n1>lin-tso" });
     send(0, "n1", "lin-tso", '{"type":"ts","msg_id":1}');
@@ -248,7 +262,7 @@ describe("a service in the network", () => {
     ]);
   });
 
-  test("counts how often a cas failed", () => {
+  test("counts failed cas requests", () => {
     const { network, services, send } = withServices();
     send(1, "n1", "lin-kv", '{"type":"write","key":"a","value":1}');
     for (const [from, to] of [
@@ -262,7 +276,7 @@ describe("a service in the network", () => {
     expect(services.casCounts).toEqual([{ service: "lin-kv", count: 3, failedCount: 1 }]);
   });
 
-  test("tells whose last read was stale", () => {
+  test("reports the nodes whose last read was stale", () => {
     const { network, services, send } = withServices();
     for (let value = 1; value <= 30; value++) {
       send(value, "n1", "seq-kv", `{"type":"write","key":"a","value":${value}}`);
@@ -276,8 +290,8 @@ describe("a service in the network", () => {
   });
 });
 
-test("no fault cuts a service off, or stops it", async () => {
-  const asking = guestThat(({ message, host, pass }) => {
+test("partitions never affect services", async () => {
+  const poller = guestThat(({ message, host, pass }) => {
     if (message.body.type === "topology") {
       const body = { type: "ts", msg_id: 1 };
       host.write(JSON.stringify({ src: message.dest, dest: "lin-tso", body }));
@@ -301,7 +315,7 @@ test("no fault cuts a service off, or stops it", async () => {
     rate: 10,
     seed: 5,
   });
-  const outcome = await runVirtual(options, asking, {
+  const outcome = await runVirtual(options, poller, {
     observer: {
       network(event, { src, dest }) {
         if (src === "lin-tso" && event === "recv") counts.set(dest, (counts.get(dest) ?? 0) + 1);
@@ -312,6 +326,6 @@ test("no fault cuts a service off, or stops it", async () => {
   expect(outcome.end).toBe("complete");
   expect(dropped.length).toBeGreaterThan(0);
   expect(dropped.filter((link) => link.includes("lin-tso"))).toEqual([]);
-  // A request and its answer take 100 ms, and some time in the node.
+  // A round trip takes just over 100 ms.
   expect([...counts.values()].every((count) => count > 170)).toBeTrue();
 });

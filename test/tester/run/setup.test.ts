@@ -9,11 +9,11 @@ import {
 } from "../../../src/tester/tester.ts";
 import { type Outcome } from "../../../src/tester/run/run-test.ts";
 import { runVirtual } from "../../../src/tester/virtual.ts";
-import { type MakeGuest } from "../../../src/tester/run/nodes/in-process.ts";
-import { parseWire } from "../../../src/tester/run/wire.ts";
-import { answer, guestOf, guestThat, guestThatAnswers } from "../guests.ts";
+import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
+import { parseMessageLine } from "../../../src/tester/run/wire.ts";
+import { reply, guestOf, guestThat, guestThatAnswers } from "../guests.ts";
 
-/** What a node of the recorded run of five nodes on a grid got, line by line. */
+/** The lines that a node received in the recorded Maelstrom run grid-5. */
 function recorded(name: string): readonly string[] {
   const path = `${import.meta.dir}/../../recorded/grid-5/${name}.stdin.jsonl`;
   return readFileSync(path, "utf8").trim().split("\n");
@@ -21,13 +21,13 @@ function recorded(name: string): readonly string[] {
 
 async function run(
   options: Partial<TestOptions>,
-  makeGuest: MakeGuest = guestOf("relay"),
+  makeProgram: NodeFactory = guestOf("relay"),
 ): Promise<{ outcome: Outcome; requests: string[]; sources: string[] }> {
   const requests: string[] = [];
   const sources: string[] = [];
   const outcome = await runVirtual(
     completeOptions({ timeLimitSeconds: 1, ...options }),
-    makeGuest,
+    makeProgram,
     {
       observer: {
         network(event, { src, dest, body }) {
@@ -41,36 +41,36 @@ async function run(
   return { outcome, requests, sources };
 }
 
-function slowToInit(delayMs: number): MakeGuest {
+function slowToInit(delayMs: number): NodeFactory {
   return guestThatAnswers("init", ({ node, pass }) => node.after(delayMs, pass));
 }
 
 describe("setup", () => {
-  test("sends each node the init and the topology of a real Maelstrom, letter for letter", async () => {
+  test("sends the same init and topology bodies as Maelstrom, byte for byte", async () => {
     const { requests } = await run({});
     for (const name of ["n1", "n2", "n3", "n4", "n5"]) {
       const expected = recorded(name)
         .slice(0, 2)
-        .map((line) => `${name} ${parseWire(line).body}`);
+        .map((line) => `${name} ${parseMessageLine(line).body}`);
       expect(requests.filter((request) => request.startsWith(name)).slice(0, 2)).toEqual(expected);
     }
   });
 
-  test("opens clients in the order of a real Maelstrom's", async () => {
+  test("numbers clients in the same order as Maelstrom", async () => {
     const lines = ["n1", "n2", "n3", "n4", "n5"].flatMap(recorded).map((line) => {
-      const { src, dest, content } = parseWire(line);
+      const { src, dest, content } = parseMessageLine(line);
       return { id: Number(JSON.parse(line).id), src, dest, type: content["type"] };
     });
-    lines.sort((one, other) => one.id - other.id);
+    lines.sort((a, b) => a.id - b.id);
     const clients = lines.filter(({ src }) => src.startsWith("c"));
-    const namesOf = (types: readonly string[]): readonly string[] => [
+    const clientsThatSent = (types: readonly string[]): readonly string[] => [
       ...new Set(clients.filter(({ type }) => types.includes(String(type))).map(({ src }) => src)),
     ];
-    // In no fixed order, but all of one round before the next.
-    expect(namesOf(["init"]).toSorted()).toEqual(["c0", "c1", "c2", "c3", "c4"]);
-    expect(namesOf(["topology"]).toSorted()).toEqual(["c5", "c6", "c7", "c8", "c9"]);
-    expect(namesOf(["read", "broadcast"])).toEqual(["c10", "c11", "c12", "c13", "c14"]);
-    // The workers' clients come in the order of their first operations.
+    // The order within a phase varies, but phases never overlap.
+    expect(clientsThatSent(["init"]).toSorted()).toEqual(["c0", "c1", "c2", "c3", "c4"]);
+    expect(clientsThatSent(["topology"]).toSorted()).toEqual(["c5", "c6", "c7", "c8", "c9"]);
+    expect(clientsThatSent(["read", "broadcast"])).toEqual(["c10", "c11", "c12", "c13", "c14"]);
+    // Workers open their clients in the order of their first operations.
     const history = readHistory(
       readFileSync(`${import.meta.dir}/../../recorded/grid-5/history.edn`, "utf8"),
     );
@@ -80,7 +80,7 @@ describe("setup", () => {
     expect([...new Set(sources)]).toEqual(nodeNames(15).map((name) => name.replace("n", "c")));
   });
 
-  test("builds every topology that Maelstrom has", async () => {
+  test("builds every topology that Maelstrom supports", async () => {
     const neighbours: string[] = [];
     for (const topology of TOPOLOGIES) {
       const { requests } = await run({ topology, nodes: nodeNames(7), rate: 0 });
@@ -98,25 +98,26 @@ describe("setup", () => {
     ]);
   });
 
-  test("lets nodes enter in another order for another seed", async () => {
-    const [first, second] = [await run({ seed: 1 }), await run({ seed: 2 })];
+  test("starts nodes in an order that depends on the seed", async () => {
+    const first = await run({ seed: 1 });
+    const second = await run({ seed: 2 });
     expect(first.requests.slice(0, 5)).not.toEqual(second.requests.slice(0, 5));
   });
 
-  test("gives a node 10 s to answer init", async () => {
+  test("gives a node 10 s to reply to init", async () => {
     expect((await run({}, slowToInit(9999))).outcome.end).toBe("complete");
     expect((await run({}, slowToInit(10_001))).outcome.end).toBe("violation");
   });
 
-  test("looks at nothing but the type of an init_ok", async () => {
+  test("checks only the type of init_ok", async () => {
     const chatty = guestThatAnswers("init", (call) => {
-      answer(call, { type: "init_ok", version: 7 });
+      reply(call, { type: "init_ok", version: 7 });
       call.pass();
     });
     expect((await run({ rate: 0 }, chatty)).outcome.violations).toEqual([]);
   });
 
-  test("hears a restarted node even if it was mute, in a faithful test", async () => {
+  test("unmutes a restarted node in faithful mode", async () => {
     let isBroken = false;
     const breaking = guestThatAnswers("read", ({ host, pass }) => {
       if (!isBroken) host.write("not JSON");
@@ -138,20 +139,20 @@ describe("setup", () => {
     expect([outcome.end, last?.type]).toEqual(["complete", "ok"]);
   });
 
-  test("stops even a faithful test when a node does not come up", async () => {
+  test("stops the test when a node never replies to init, even in faithful mode", async () => {
     const silent = guestThatAnswers("init", () => {});
     expect((await run({ isFaithful: true }, silent)).outcome.end).toBe("violation");
   });
 
-  test("gives a restarted node its init but no topology", async () => {
+  test("sends a restarted node init but no topology", async () => {
     const starts = new Map<string, string[]>();
-    const noting = guestThat(({ message, pass }) => {
+    const recording = guestThat(({ message, pass }) => {
       const types = starts.get(message.dest) ?? [];
       if (message.src.startsWith("c")) starts.set(message.dest, [...types, message.body.type]);
       pass();
     });
     const options = { faults: ["kill"], killGroups: ["all"], timeLimitSeconds: 20 } as const;
-    await run({ ...options, rate: 0, nodes: ["n1"], nemesisIntervalSeconds: 5 }, noting);
+    await run({ ...options, rate: 0, nodes: ["n1"], nemesisIntervalSeconds: 5 }, recording);
     const types = starts.get("n1") ?? [];
     expect(types.filter((type) => type === "init").length).toBeGreaterThan(1);
     expect(types.filter((type) => type === "topology").length).toBe(1);

@@ -1,8 +1,7 @@
-/** A network in virtual time that notes when who receives what, and what is dropped. */
+/** A network in virtual time that records deliveries and drops. */
 
 import {
-  makeNetwork,
-  type Network,
+  Network,
   type NetworkOptions,
   type PacketContent,
 } from "../../../src/tester/run/network.ts";
@@ -10,24 +9,26 @@ import { VirtualClock } from "../../../src/tester/run/time.ts";
 
 interface TestNetwork extends Network {
   at(timeMs: number, action: () => void): void;
-  /** The network itself looks at no body, so any text is one. */
+  /** The network never parses bodies, so `body` can be any label. */
   sendAt(timeMs: number, src: string, dest: string, body: string, content?: PacketContent): void;
-  /** Returns `100 recv n1>n2` and the body, in the order in which it happened. */
+  /** Runs all timers, and returns the events in order, formatted as `100 recv n1>n2 BODY`. */
   run(): readonly string[];
 }
 
-/** With n1, n2, n3 and c1, and a latency of 100 ms. */
+/** Connects n1, n2, n3 and c1, with a default latency of 100 ms. */
 export function testNetwork(options: Partial<NetworkOptions> = {}): TestNetwork {
   const clock = new VirtualClock();
   const events: string[] = [];
-  const all = { seed: 1, latencyMs: 100, latencyDistribution: "constant", ...options } as const;
-  const network = makeNetwork(clock, all, (type, { src, dest, body }, timeMs) => {
+  const merged = { seed: 1, latencyMs: 100, latencyDistribution: "constant", ...options } as const;
+  const network = new Network(clock, merged, (type, { src, dest, body }, timeMs) => {
     if (type !== "send") events.push(`${timeMs} ${type} ${src}>${dest} ${body}`);
   });
   for (const name of ["n1", "n2", "n3", "c1"]) network.add(name, () => {});
-  // It keeps the getters of the network.
+
   return Object.assign(network, {
-    at: (timeMs: number, action: () => void) => void clock.at(timeMs, action),
+    at(timeMs: number, action: () => void) {
+      clock.at(timeMs, action);
+    },
     sendAt(timeMs: number, src: string, dest: string, body: string, content: PacketContent = {}) {
       clock.at(timeMs, () => network.send(src, dest, body, content));
     },

@@ -4,7 +4,7 @@ import { engine as bun } from "../../../src/tester/run/engine.bun.ts";
 import { RealClock, VirtualClock } from "../../../src/tester/run/time.ts";
 
 describe("VirtualClock", () => {
-  test("makes calls in the order of their times, and of one time in the order of asking", async () => {
+  test("fires timers in time order, breaking ties by scheduling order", async () => {
     const clock = new VirtualClock();
     const calls: string[] = [];
     const done = Promise.withResolvers<void>();
@@ -16,7 +16,7 @@ describe("VirtualClock", () => {
     expect(calls).toEqual(["a at 10", "b at 10", "c at 20"]);
   });
 
-  test("makes a call for a time that is over at once, but not within the call that asks for it", async () => {
+  test("fires a timer in the past at the current time, but not synchronously", async () => {
     const clock = new VirtualClock();
     const calls: string[] = [];
     const done = Promise.withResolvers<void>();
@@ -25,16 +25,16 @@ describe("VirtualClock", () => {
         calls.push(`late at ${clock.now()}`);
         done.resolve();
       });
-      calls.push("asked");
+      calls.push("scheduled");
     });
     await clock.run(done.promise);
-    expect(calls).toEqual(["asked", "late at 10"]);
+    expect(calls).toEqual(["scheduled", "late at 10"]);
   });
 
   test.each([
     ["in Bun", bun],
     ["in a browser", browser],
-  ])("lets promises settle before the next call, %s", async (_, engine) => {
+  ])("drains microtasks before the next timer, %s", async (_, engine) => {
     const clock = new VirtualClock(engine);
     const calls: string[] = [];
     clock.at(10, () => {
@@ -46,13 +46,13 @@ describe("VirtualClock", () => {
         calls.push(`promise at ${clock.now()}`);
       })();
     });
-    clock.at(10, () => calls.push("next call"));
+    clock.at(10, () => calls.push("next timer"));
     const done = new Promise<void>((resolve) => clock.at(11, resolve));
     await clock.run(done);
-    expect(calls).toEqual(["promise at 10", "next call"]);
+    expect(calls).toEqual(["promise at 10", "next timer"]);
   });
 
-  test("lets what waits for the event loop have its turn in a long run", async () => {
+  test("yields to the event loop during a long run", async () => {
     const clock = new VirtualClock();
     let isOver = false;
     setTimeout(() => {
@@ -68,7 +68,7 @@ describe("VirtualClock", () => {
     expect(isOver).toBeTrue();
   });
 
-  test("forgets a call that was cancelled", async () => {
+  test("does not fire a cancelled timer", async () => {
     const clock = new VirtualClock();
     const done = new Promise<void>((resolve) => clock.at(20, resolve));
     clock.at(10, () => expect.unreachable()).cancel();
@@ -76,15 +76,15 @@ describe("VirtualClock", () => {
     expect(clock.now()).toBe(20);
   });
 
-  test("says so when what it waits for can never happen", async () => {
+  test("throws when the timers run out before the promise settles", async () => {
     const clock = new VirtualClock();
     clock.at(10, () => {});
     await expect(clock.run(new Promise(() => {}))).rejects.toThrow(
-      "Nothing is left to happen after 10 ms",
+      "Simulation deadlocked at 10 ms",
     );
   });
 
-  test("passes on what a call throws", async () => {
+  test("propagates an exception from a timer", async () => {
     const clock = new VirtualClock();
     clock.at(10, () => {
       throw new Error("broken");
@@ -94,7 +94,7 @@ describe("VirtualClock", () => {
 });
 
 describe("RealClock", () => {
-  test("makes calls in order, and never before their time", async () => {
+  test("fires timers in order, and never early", async () => {
     const clock = new RealClock();
     const calls: string[] = [];
     const call = (name: string, timeMs: number): void => {
@@ -110,7 +110,7 @@ describe("RealClock", () => {
     expect(calls).toEqual(["a", "b", "c"]);
   });
 
-  test("takes a time that no timer of the platform takes: one far away, and one that is over", () => {
+  test("clamps distant and past deadlines to the range of setTimeout", () => {
     using set = spyOn(globalThis, "setTimeout");
     const clock = new RealClock();
     clock.at(1e10, () => {});
@@ -119,7 +119,7 @@ describe("RealClock", () => {
     expect(set.mock.calls.map(([, delayMs]) => delayMs)).toEqual([2 ** 31 - 1, 0]);
   });
 
-  test("forgets everything when it is stopped", async () => {
+  test("fires no timers after it is stopped", async () => {
     const clock = new RealClock();
     const calls: string[] = [];
     await new Promise<void>((resolve) => clock.at(1, resolve));

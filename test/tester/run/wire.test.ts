@@ -2,17 +2,21 @@ import fc from "../../support/properties.ts";
 import { describe, expect, test } from "bun:test";
 import { fromJson, SharedVector, writeEdn } from "../../../src/tester/history/edn.ts";
 import {
-  BadLine,
-  makeMessageReader,
-  parseWire,
-  readFirst,
-  wireLine,
+  InvalidLineError,
+  makeMessageParser,
+  type MessageParser,
+  parseMessageLine,
+  parseFirstValue,
+  formatLine,
   withExactNumbers,
 } from "../../../src/tester/run/wire.ts";
-import { REST_OF_LINE } from "../../support/said.ts";
 
-describe("parseWire", () => {
-  test("keeps the body as the node wrote it", () => {
+const EXTRA_TEXT =
+  "extra text after a message. Like Maelstrom, eddy reads the first JSON object on a line and " +
+  "ignores the rest. Ignored text:\n";
+
+describe("parseMessageLine", () => {
+  test("preserves the body's original text", () => {
     const body = '{ "type" : "push", "values": [1.0, 9007199254740993, 1e3, "\\u00e9", -0] }';
     const lines = [
       `{"src":"n1","dest":"n2","body":${body}}`,
@@ -23,13 +27,13 @@ describe("parseWire", () => {
       `{"src":"n1","dest":"n2","body":{"type":"other"},"body":${body}}`,
     ];
     for (const line of lines) {
-      const message = parseWire(line);
+      const message = parseMessageLine(line);
       expect([message.src, message.dest, message.body]).toEqual(["n1", "n2", body]);
       expect(message.content["type"]).toBe("push");
     }
   });
 
-  test("finds the body wherever it is, whatever it holds", () => {
+  test("extracts any body, with the keys in any order", () => {
     const bodies = fc.dictionary(fc.string(), fc.jsonValue());
     const names = fc.string();
     fc.assert(
@@ -41,12 +45,12 @@ describe("parseWire", () => {
         (src, dest, body, keys) => {
           const parts: Record<string, unknown> = { src, dest, body };
           const line = JSON.stringify(Object.fromEntries(keys.map((key) => [key, parts[key]])));
-          expect(parseWire(line)).toEqual({
+          expect(parseMessageLine(line)).toEqual({
             src,
             dest,
             body: JSON.stringify(body),
             content: JSON.parse(JSON.stringify(body)),
-            oddity: undefined,
+            quirk: undefined,
           });
         },
       ),
@@ -54,26 +58,26 @@ describe("parseWire", () => {
   });
 });
 
-describe("parseWire lets pass, as Maelstrom does, but not in silence,", () => {
+describe("parseMessageLine accepts, like Maelstrom, but flags", () => {
   const message = '{"src":"n1","dest":"n2","body":{"type":"x"}}';
 
   test.each([
     [`${message} and so on`, "and so on"],
     [`${message}${message}`, message],
     [`  ${message}}\t`, "}"],
-  ])("what stands behind the message: %s", (line, rest) => {
-    const { src, dest, body, oddity } = parseWire(line);
+  ])("text after the message: %s", (line, rest) => {
+    const { src, dest, body, quirk } = parseMessageLine(line);
     expect([src, dest, body]).toEqual(["n1", "n2", '{"type":"x"}']);
-    expect(oddity?.kind).toBe("rest-of-line");
-    expect(oddity?.text).toBe(`${REST_OF_LINE}    ${rest}\nof the line:`);
+    expect(quirk?.kind).toBe("rest-of-line");
+    expect(quirk?.text).toBe(`${EXTRA_TEXT}    ${rest}\nFull line:`);
   });
 
-  test("a control character within a string", () => {
+  test("a control character in a string", () => {
     const line = '{"src":"n1","dest":"n2","body":{"text":"\u0000a\tb\\\\"}}';
-    const { body, content, oddity } = parseWire(line);
+    const { body, content, quirk } = parseMessageLine(line);
     expect(body).toBe('{"text":"\\u0000a\\u0009b\\\\"}');
     expect(content).toEqual({ text: "\u0000a\tb\\" });
-    expect(oddity?.kind).toBe("control-character");
+    expect(quirk?.kind).toBe("control-character");
   });
 
   test.each([
@@ -81,19 +85,19 @@ describe("parseWire lets pass, as Maelstrom does, but not in silence,", () => {
     ['{"src":"n1","dest":"n2","body":null}', "null"],
     ['{"src":"n1","dest":"n2","body":[]}', "[]"],
     ['{"src":"n1","dest":"n2","body":""}', '""'],
-  ])("no body, in place of an empty one: %s", (line, what) => {
-    const { body, content, oddity } = parseWire(line);
+  ])("a missing or empty non-object body: %s", (line, what) => {
+    const { body, content, quirk } = parseMessageLine(line);
     expect([body, content]).toEqual(["{}", {}]);
-    expect(oddity?.kind).toBe("empty-body");
-    expect(oddity?.text).toStartWith(
-      `a message whose body should be an object, but it is ${what}. eddy takes it for an empty object`,
+    expect(quirk?.kind).toBe("empty-body");
+    expect(quirk?.text).toStartWith(
+      `a message whose body should be an object, but is ${what}. Like Maelstrom, eddy treats it as an empty object`,
     );
   });
 });
 
-test("a line for a node has its keys in Maelstrom's order", () => {
+test("formatLine uses Maelstrom's key order", () => {
   const body = '{"type":"broadcast","message":0,"msg_id":1}';
-  expect(wireLine("c11", "n2", body, 22)).toBe(
+  expect(formatLine("c11", "n2", body, 22)).toBe(
     '{"id":22,"src":"c11","dest":"n2","body":{"type":"broadcast","message":0,"msg_id":1}}',
   );
 });
@@ -110,20 +114,20 @@ function spaced(count: number): string {
   return JSON.stringify(upTo(count)).replaceAll(",", " , ").replace("]", " ]");
 }
 
-/** What is said of a line that is refused. */
-function words(parse: () => unknown): string {
+/** The error that `parse` throws, as a string. */
+function errorFrom(parse: () => unknown): string {
   try {
     parse();
-    return "a message";
+    return "no error";
   } catch (error) {
     return String(error);
   }
 }
 
-/** What each line was read as: whether it shares its list, and all of it as plain parsing has it. */
-function read(parse: ReturnType<typeof makeMessageReader>, text: string): string {
+/** Checks that incremental and full parsing agree, and returns whether the list was shared. */
+function read(parse: MessageParser, text: string): string {
   const { content, ...others } = parse("n1", text);
-  const { content: plain, ...plainOthers } = parseWire(text);
+  const { content: plain, ...plainOthers } = parseMessageLine(text);
   expect(others).toEqual(plainOthers);
   expect(writeEdn(fromJson(content))).toBe(writeEdn(fromJson(plain)));
   const list = content["messages"];
@@ -131,8 +135,8 @@ function read(parse: ReturnType<typeof makeMessageReader>, text: string): string
 }
 
 describe("a long list of integers", () => {
-  test("is read as what it has more than the last one of its node", () => {
-    const parse = makeMessageReader("messages");
+  test("shares storage with the node's previous read", () => {
+    const parse = makeMessageParser("messages");
     const texts = [1000, 1000, 1001, 1400].map((count) => line(JSON.stringify(upTo(count))));
     const messages = texts.map((text) => parse("n1", text).content["messages"]);
     const shared = messages.filter((list) => list instanceof SharedVector);
@@ -141,15 +145,15 @@ describe("a long list of integers", () => {
     for (const text of texts) read(parse, text);
   });
 
-  test("may have spaces, negative integers, and keys behind it", () => {
-    const parse = makeMessageReader("messages");
+  test("may contain spaces and negative integers, and be followed by other keys", () => {
+    const parse = makeMessageParser("messages");
     expect(read(parse, line(spaced(900)))).toBe("shared 900");
     expect(read(parse, line(spaced(902)))).toBe("shared 902");
     expect(read(parse, line(`${spaced(902).replace(" ]", "")}, -5]`))).toBe("shared 903");
   });
 
-  test("that is another one is parsed whole, and begins anew", () => {
-    const parse = makeMessageReader("messages");
+  test("is parsed from scratch if it does not extend the previous read", () => {
+    const parse = makeMessageParser("messages");
     const reversed = JSON.stringify(upTo(1000).toReversed());
     expect(read(parse, line(JSON.stringify(upTo(1000))))).toBe("shared 1000");
     expect(read(parse, line(reversed))).toBe("shared 1000");
@@ -158,39 +162,39 @@ describe("a long list of integers", () => {
   });
 });
 
-describe("whatever is not plain is parsed as it always was", () => {
+describe("incremental parsing falls back to a full parse for", () => {
   const long = JSON.stringify(upTo(1000)).slice(0, -1);
   const cases: Readonly<Record<string, string>> = {
     "a float": line(`${long},1.0]`),
-    "an integer that no double holds": line(`${long},12345678901234567]`),
-    "minus zero": line(`${long},-0]`),
-    "a text": line(`${long},"a"]`),
-    "a list within it": line(`${long},[1]]`),
+    "an integer too large for a double": line(`${long},12345678901234567]`),
+    "negative zero": line(`${long},-0]`),
+    "a string": line(`${long},"a"]`),
+    "a nested list": line(`${long},[1]]`),
     "a message to a node": line(`${long},5]`, "n2"),
-    "the key twice": line(`${long},5]`, "c7", ',"messages":[1]'),
-    "a float behind it": line(`${long},5]`, "c7", ',"time":1.0'),
+    "a duplicate key": line(`${long},5]`, "c7", ',"messages":[1]'),
+    "a float after the list": line(`${long},5]`, "c7", ',"time":1.0'),
   };
   for (const [name, text] of Object.entries(cases)) {
     test(name, () => {
-      const parse = makeMessageReader("messages");
+      const parse = makeMessageParser("messages");
       expect(read(parse, line(`${long}]`))).toBe("shared 1000");
       expect(read(parse, text)).toBe("plain");
       expect(read(parse, line(`${long},7]`))).toBe("shared 1001");
     });
   }
 
-  test("a line that is no message is refused in the same words", () => {
-    const parse = makeMessageReader("messages");
+  test("an invalid line, and reports the same error", () => {
+    const parse = makeMessageParser("messages");
     parse("n1", line(`${long}]`));
     for (const text of [line(`${long},]`), line(`${long}`), line(`${long},5]`).slice(0, -1)]) {
-      expect(words(() => parse("n1", text))).toBe(words(() => parseWire(text)));
-      expect(words(() => parseWire(text))).toStartWith("BadLine");
+      expect(errorFrom(() => parse("n1", text))).toBe(errorFrom(() => parseMessageLine(text)));
+      expect(errorFrom(() => parseMessageLine(text))).toStartWith("InvalidLineError");
     }
   });
 });
 
-/** What Jackson 2.17.2, set as Cheshire 5.13.0 sets it, made of each of these lines. */
-const READ: readonly [line: string, value: unknown][] = [
+/** The results of parsing these lines with Jackson 2.17.2, configured as in Cheshire 5.13.0. */
+const ACCEPTED: readonly [line: string, value: unknown][] = [
   ['{"a":1}', { a: 1 }],
   [' \t{ "a" : 1 }', { a: 1 }],
   ['{"a":1,"a":2}', { a: 2 }],
@@ -206,7 +210,7 @@ const READ: readonly [line: string, value: unknown][] = [
   ['{"a\t":1}', { "a\t": 1 }],
 ];
 
-const REFUSED: readonly string[] = [
+const REJECTED: readonly string[] = [
   '{"a":"\\\t"}',
   '\uFEFF{"a":1}',
   '{"a":01}',
@@ -237,31 +241,31 @@ function nested(levels: number): string {
   return `{"a":${"[".repeat(levels)}${"]".repeat(levels)}}`;
 }
 
-describe("a line is read as Maelstrom reads it:", () => {
-  test.each(READ)("%j is an object", (line, value) => {
-    expect(readFirst(line).value).toEqual(value);
-    expect(JSON.parse(readFirst(line).text)).toEqual(value);
+describe("parses JSON like Maelstrom:", () => {
+  test.each(ACCEPTED)("accepts %j", (line, value) => {
+    expect(parseFirstValue(line).value).toEqual(value);
+    expect(JSON.parse(parseFirstValue(line).text)).toEqual(value);
   });
 
-  test.each(REFUSED)("%j is refused", (line) => {
-    expect(() => readFirst(line)).toThrow(BadLine);
+  test.each(REJECTED)("rejects %j", (line) => {
+    expect(() => parseFirstValue(line)).toThrow(InvalidLineError);
   });
 
-  test("a thousand levels are read, and no more", () => {
-    expect(readFirst(nested(999)).text).toBe(nested(999));
-    expect(() => readFirst(nested(1000))).toThrow("it is nested more than 1000 levels deep");
-    expect(() => readFirst(`${nested(1000)} x`)).toThrow(BadLine);
+  test("accepts at most 1,000 levels of nesting", () => {
+    expect(parseFirstValue(nested(999)).text).toBe(nested(999));
+    expect(() => parseFirstValue(nested(1000))).toThrow("JSON nested more than 1000 levels deep");
+    expect(() => parseFirstValue(`${nested(1000)} x`)).toThrow(InvalidLineError);
     const flat = `{"a":[${"[],".repeat(1000)}"${"[".repeat(1001)}\\"["]}`;
-    expect(readFirst(flat).text).toBe(flat);
+    expect(parseFirstValue(flat).text).toBe(flat);
   });
 
-  test("and is found to be so without being parsed, however long it is", () => {
-    // Parsed, it would take more memory than there is.
-    expect(() => readFirst("[".repeat(40_000_000))).toThrow(BadLine);
+  test("rejects a huge, deeply nested line without parsing it", () => {
+    // Parsing this would run out of memory.
+    expect(() => parseFirstValue("[".repeat(40_000_000))).toThrow(InvalidLineError);
   });
 });
 
-test("floats stay apart from integers, and big integers keep all their digits", () => {
+test("withExactNumbers distinguishes floats from integers, and preserves big integers", () => {
   const text = '{"a":1.0,"b":[1e3,-0.0,2,-0,1.5],"c":"1.0","d":{"e":1E400}}';
   const exact = withExactNumbers(JSON.parse(text), text);
   expect(JSON.stringify(exact)).toBe('{"a":1.0,"b":[1e3,-0.0,2,0,1.5],"c":"1.0","d":{"e":1E400}}');

@@ -1,58 +1,59 @@
 /**
- * The nodes of a test, as the rest of the tester sees them: lines go in and come out. Real
- * processes and in-process Nodes are two implementations (processes.ts, in-process.ts).
+ * The harness's view of the nodes under test: lines go in and lines come out. Implemented for real
+ * processes in processes.ts and for in-process node programs in in-process.ts.
  */
 
-/** How a node ended that was not killed. */
-export interface Ending {
-  /** Its exit code; null if a signal ended it. */
+/** An exit that the harness did not cause. */
+export interface NodeExit {
+  /** Null if the node was killed by a signal. */
   readonly exitCode: number | null;
-  /** For example "SIGSEGV"; null if it exited. */
+  /** For example "SIGSEGV"; null if the node exited by itself. */
   readonly signal: string | null;
-  /** Whether it had written anything. */
+  /** True if the node wrote anything to stdout. */
   readonly hasWritten: boolean;
-  /** Why it never started, where that was seen. */
+  /** Set if the node program never started running, with the reason. */
   readonly startError: string | undefined;
-  /** What a person needs to find the cause: the last lines of stderr and stdout, the log's path. */
+  /** Diagnostics for the user: the last lines of stderr and stdout, and the path of the log. */
   readonly details: string;
 }
 
-/** Takes what the nodes write, and hears how they end. */
-export interface NodeOutput {
+/** Receives the output and the exits of a cluster's nodes. */
+export interface NodeObserver {
   /**
-   * A node wrote a line on its standard output; here it is without its line feed. Returns whether the
-   * node is heard: not any more from the line on in which it broke a rule.
+   * Called for each line of stdout, without its newline. Returns false if the node is muted, starting
+   * with the line that violated the protocol.
    */
-  wrote(name: string, line: string): boolean;
+  onLine(name: string, line: string): boolean;
 
-  /** A node ended although nobody killed it. */
-  ended(name: string, ending: Ending): void;
+  /** Called when a node exits without being killed by the harness. */
+  onExit(name: string, exit: NodeExit): void;
 
-  /** A node broke a rule of the wire below the level of lines, such as a last line without an end. */
-  violated(name: string, what: string, kind?: "endless-loop"): void;
+  /** Called for a violation that is not about a line's content, such as a missing final newline. */
+  onViolation(name: string, message: string, kind?: "endless-loop"): void;
 }
 
 export interface Cluster {
-  /** Starts a node, or restarts it with the same arguments and an empty memory. */
+  /** Starts a node, or restarts it with the same arguments and no in-memory state. */
   start(name: string): void;
 
-  /** Hands a node one line of input, without its line feed. Lines to a dead node are lost. */
+  /** Writes a line, given without its newline, to a node's stdin. Dropped if the node is dead. */
   write(name: string, line: string): void;
 
-  /** Ends a node at once, as SIGKILL does; `ended` is not called. */
+  /** Kills a node immediately (SIGKILL). `onExit` is not called. */
   kill(name: string): void;
 
-  /** Stops a node from running; what is written to it waits (SIGSTOP). */
+  /** Pauses a node (SIGSTOP). Its input is queued in the meantime. */
   pause(name: string): void;
 
-  /** Lets a paused node go on (SIGCONT). */
+  /** Resumes a paused node (SIGCONT). */
   resume(name: string): void;
 
-  /** Ends all nodes and returns when none is left. */
+  /** Kills all nodes, and resolves when they have exited. */
   close(): Promise<void>;
 
-  /** The last lines of a process's standard output; none if it has written nothing. */
+  /** The last lines that a process wrote to stdout. */
   lastLines?(name: string): readonly string[];
-  /** What a node wrote after its mistake; waits a moment for it. */
-  describeUnheard?(name: string): Promise<string>;
+
+  /** Waits briefly for more output, then describes what a process wrote after it was muted. */
+  describeIgnoredOutput?(name: string): Promise<string>;
 }

@@ -1,8 +1,7 @@
-/** Why a node did not start or failed, in words that say what to do about it. */
+/** Diagnoses why a node process cannot start or has exited, and suggests a fix. */
 
 import {
   accessSync,
-  appendFileSync,
   closeSync,
   constants,
   existsSync,
@@ -17,12 +16,12 @@ import { basename, dirname, join } from "node:path";
 import { codeOf, messageOf } from "../../../node/errors.ts";
 import { quoted, shown } from "../../history/text.ts";
 
-/** Longer than the first line of any script: systems read 127 to 255 bytes of it. */
+/** Enough for any #! line: kernels read 127 to 255 bytes of it. */
 const HEAD_BYTES = 256;
 
 const PAGE_BYTES = 4096;
 
-/** Why nodes cannot be processes on this platform; undefined where they can. */
+/** Returns an error message if this platform cannot run nodes as processes. */
 export function whyNoProcesses(platform: NodeJS.Platform): string | undefined {
   if (platform !== "win32") return undefined;
   return (
@@ -31,16 +30,16 @@ export function whyNoProcesses(platform: NodeJS.Platform): string | undefined {
   );
 }
 
-/** Why `path` cannot be the executable of a node; undefined if it can be. */
+/** Returns an error message if `path` cannot be run as a node. */
 export function whyNotExecutable(path: string): string | undefined {
   const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats === undefined) return `${path} does not exist${hintOfPath(path)}`;
+  if (stats === undefined) return `${path} does not exist${pathHint(path)}`;
   if (stats.isDirectory()) return `${path} is a directory, not an executable file`;
-  const [, program] = PROGRAMS.find(([name]) => name.test(path)) ?? [];
-  if (program !== undefined && isWithoutInterpreter(path)) {
+  const [, interpreter] = INTERPRETERS.find(([extension]) => extension.test(path)) ?? [];
+  if (interpreter !== undefined && lacksShebang(path)) {
     return (
       `${path} has no #! line, so neither eddy nor Maelstrom can run it directly. Save this wrapper ` +
-      `script, make it executable with chmod +x, and pass it to --bin:\n${wrapperOf(`${program} ${quoted(path)}`)}`
+      `script, make it executable with chmod +x, and pass it to --bin:\n${wrapperScript(`${interpreter} ${quoted(path)}`)}`
     );
   }
   try {
@@ -49,61 +48,62 @@ export function whyNotExecutable(path: string): string | undefined {
     if ((stats.mode & 0o111) === 0) return `${path} is not executable; try: chmod +x '${path}'`;
     return `${path} cannot be executed: its file system is mounted noexec, or it belongs to another user; copy it elsewhere`;
   }
-  if (firstLine(path).endsWith("\r")) {
+  if (readShebang(path).endsWith("\r")) {
     return `${path} has Windows line endings, which break its #! line; try: sed -i 's/\\r$//' '${path}'`;
   }
-  return whatHidesInterpreter(path);
+  return explainHiddenShebang(path);
 }
 
-/** What runs a script that does not say it itself, by the end of its name. */
-const PROGRAMS: readonly (readonly [name: RegExp, program: string])[] = [
+/** The interpreter to suggest for a script without a #! line, by file extension. */
+const INTERPRETERS: readonly (readonly [extension: RegExp, interpreter: string])[] = [
   [/\.[cm]?tsx?$/u, "bun"],
   [/\.[cm]?jsx?$/u, "node"],
   [/\.py$/u, "python3"],
   [/\.rb$/u, "ruby"],
 ];
 
-function wrapperOf(command: string): string {
+function wrapperScript(command: string): string {
   return `    #!/bin/sh\n    exec ${command} "$@"`;
 }
 
 /**
- * Maelstrom runs what a link leads to. So it does not see a virtual environment, nor which of its
- * programs one that has several names should be. Undefined if there is no difference.
+ * Returns a warning if `path` is a symlink that would behave differently under Maelstrom. Maelstrom
+ * resolves symlinks, which bypasses a Python virtual environment and changes the name that a multi-call
+ * binary sees.
  */
 export function whatLinkHides(path: string): string | undefined {
   if (!lstatSync(path).isSymbolicLink()) return undefined;
   const target = realpathSync(path);
-  const isOfEnvironment = existsSync(join(dirname(path), "../pyvenv.cfg"));
-  if (basename(target) === basename(path) && !isOfEnvironment) return undefined;
+  const isInVirtualEnv = existsSync(join(dirname(path), "../pyvenv.cfg"));
+  if (basename(target) === basename(path) && !isInVirtualEnv) return undefined;
   return (
     `${path} is a symlink, and Maelstrom would run its target ${target} instead` +
-    `${isOfEnvironment ? ", without the virtual environment's packages" : ""}. With Maelstrom, pass ` +
-    `this wrapper script to --bin:\n${wrapperOf(quoted(path))}`
+    `${isInVirtualEnv ? ", without the virtual environment's packages" : ""}. With Maelstrom, pass ` +
+    `this wrapper script to --bin:\n${wrapperScript(quoted(path))}`
   );
 }
 
-/** What is run for this command: a text without `#!` is one for the shell, as in Maelstrom. */
+/** Returns the argv to spawn. As in Maelstrom, a text file without a #! line is run by the shell. */
 export function withShell(command: readonly [string, ...string[]]): string[] {
-  return isWithoutInterpreter(command[0]) ? ["/bin/sh", ...command] : [...command];
+  return lacksShebang(command[0]) ? ["/bin/sh", ...command] : [...command];
 }
 
-function isWithoutInterpreter(path: string): boolean {
-  const head = headOf(path);
+function lacksShebang(path: string): boolean {
+  const head = readHead(path);
   return head !== "" && !head.includes("\0") && !/^[^\n]{0,3}\s*#!/u.test(head);
 }
 
-/** What the error of the system means that came when `path` was run. */
+/** Explains an error thrown while spawning `path`. */
 export function explainStartError(path: string, error: unknown): string {
   const code = codeOf(error);
   if (code === "ENOEXEC") {
     return `${path} is not a valid executable for this platform (${process.platform} ${process.arch})`;
   }
-  if (code === "ENOENT") return whatIsMissing(path);
+  if (code === "ENOENT") return explainMissingFile(path);
   return explainLimit(error) ?? `${path} cannot be executed: ${messageOf(error)}`;
 }
 
-/** What to do where the system gives no more files or processes; undefined for any other error. */
+/** Suggests a fix if `error` comes from the limit on open files or processes. */
 export function explainLimit(error: unknown): string | undefined {
   const problem = LIMITS[`${codeOf(error)}`];
   return problem && `too many ${problem} 65536, or a lower --node-count`;
@@ -115,43 +115,43 @@ const LIMITS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Why a node never started that wrote nothing and ended with this exit code: env found no interpreter.
- * Undefined for any other end. A script, too, may end with the 127 of env and shells for its own reasons.
+ * Returns a reason if a node that exited without output never really started, because it has no #! line
+ * or env could not find its interpreter. Exit code 127 alone is not enough: a script may use it too.
  */
 export function explainExitCode(path: string, exitCode: number | null): string | undefined {
-  if (exitCode !== 0 && isWithoutInterpreter(path)) {
+  if (exitCode !== 0 && lacksShebang(path)) {
     return (
       `${path} has no #! line, so it was run by /bin/sh, as in Maelstrom. If it is not a shell script, ` +
       "add a first line such as #!/usr/bin/env python3"
     );
   }
-  const script = firstLine(path);
-  const [, interpreter] = FOUND_BY_ENV.exec(script) ?? [];
+  const shebang = readShebang(path);
+  const [, interpreter] = ENV_SHEBANG.exec(shebang) ?? [];
   if (exitCode !== 127 || interpreter === undefined) return undefined;
   if (Bun.which(interpreter) !== null) return undefined;
-  return `${path} starts with ${script}, but ${interpreter} is not on the PATH`;
+  return `${path} starts with ${shebang}, but ${interpreter} is not on the PATH`;
 }
 
-/** With other options or with variables env may look elsewhere. */
-const FOUND_BY_ENV = /^#!\s*\S*\/env\s+(?:-S\s*)?([^\s=-][^\s=]*)(?:\s|$)/u;
+/** Matches only a plain `env NAME` or `env -S NAME`. Other options or variables may change the PATH. */
+const ENV_SHEBANG = /^#!\s*\S*\/env\s+(?:-S\s*)?([^\s=-][^\s=]*)(?:\s|$)/u;
 
-/** Which file the system did not find when it was asked to run `path`, a script or a program. */
-function whatIsMissing(path: string): string {
-  const script = firstLine(path);
-  if (script !== "") {
-    const [interpreter = ""] = script.slice("#!".length).trim().split(/\s+/u);
-    if (existsSync(interpreter)) return whatIsMissing(interpreter);
-    return `${path} names an interpreter that does not exist: ${script}`;
+/** Explains ENOENT for a file that exists: its interpreter or its dynamic loader is missing. */
+function explainMissingFile(path: string): string {
+  const shebang = readShebang(path);
+  if (shebang !== "") {
+    const [interpreter = ""] = shebang.slice("#!".length).trim().split(/\s+/u);
+    if (existsSync(interpreter)) return explainMissingFile(interpreter);
+    return `${path} names an interpreter that does not exist: ${shebang}`;
   }
-  // An ELF file names its loader near its beginning (PT_INTERP, elf(5)), before any other path.
-  const loader = /\/[!-~]{3,}(?=\0)/u.exec(headOf(path, PAGE_BYTES))?.[0] ?? "";
+  // The loader (PT_INTERP, see elf(5)) is the first path in an ELF file.
+  const loader = /\/[!-~]{3,}(?=\0)/u.exec(readHead(path, PAGE_BYTES))?.[0] ?? "";
   return `${path} needs a dynamic loader that does not exist: ${loader}. It was built for another system; rebuild it on this one or link it statically`;
 }
 
-/** Editors put a byte order mark before a text. Where the file is in UTF-16, `#!` has zeros around it. */
-function whatHidesInterpreter(path: string): string | undefined {
+/** Detects a byte order mark or whitespace before `#!`. In UTF-16, `#!` is interleaved with NULs. */
+function explainHiddenShebang(path: string): string | undefined {
   const [, mark, space] =
-    /^(\xef\xbb\xbf|\xff\xfe|\xfe\xff)?([\s\0]*)#\0?!/.exec(headOf(path)) ?? [];
+    /^(\xef\xbb\xbf|\xff\xfe|\xfe\xff)?([\s\0]*)#\0?!/.exec(readHead(path)) ?? [];
   if (mark !== undefined) {
     return `${path} starts with a byte order mark, which hides its #! line; save it as UTF-8 without a BOM`;
   }
@@ -159,20 +159,20 @@ function whatHidesInterpreter(path: string): string | undefined {
   return `${path} has whitespace before its #! line; remove it so that the file starts with #!`;
 }
 
-/** A bare name is a file in the working directory, as in Maelstrom; shells mean the PATH by it. */
-function hintOfPath(path: string): string {
+/** As in Maelstrom, a bare name is relative to the working directory, but the user may expect a PATH lookup. */
+function pathHint(path: string): string {
   const found = Bun.which(basename(path));
   return found === null ? "" : `; did you mean ${found}?`;
 }
 
-/** The first line of a script; empty if it is none. */
-function firstLine(path: string): string {
-  const head = headOf(path);
+/** The file's #! line, or an empty string if it has none. */
+function readShebang(path: string): string {
+  const head = readHead(path);
   return head.startsWith("#!") ? (head.split("\n")[0] ?? "") : "";
 }
 
-/** The beginning of a file, a character a byte; empty if it may be executed but not read. */
-function headOf(path: string, byteCount = HEAD_BYTES): string {
+/** The first bytes of a file, as Latin-1. Empty if the file is unreadable, as an executable may be. */
+function readHead(path: string, byteCount = HEAD_BYTES): string {
   const bytes = Buffer.alloc(byteCount);
   try {
     const file = openSync(path, "r");
@@ -184,47 +184,19 @@ function headOf(path: string, byteCount = HEAD_BYTES): string {
   }
 }
 
-/** Maelstrom shows this many, too. */
-export const LAST_LINES = 32;
+/** Lines of stdout and stderr to show after a crash. Maelstrom shows the same number. */
+export const TAIL_LINES = 32;
 
-const LAST_LOG_BYTES = 8192;
+const TAIL_BYTES = 8192;
 
-/** The last lines of a node's log, with its path; empty if there are none. */
+/** Formats the tail of a node's log under a heading with its path. Empty if the log is. */
 export function describeLog(path: string): string {
   const file = openSync(path, "r");
   const { size } = fstatSync(file);
-  const bytes = Buffer.alloc(Math.min(size, LAST_LOG_BYTES));
+  const bytes = Buffer.alloc(Math.min(size, TAIL_BYTES));
   readSync(file, bytes, 0, bytes.length, size - bytes.length);
   closeSync(file);
   const lines = bytes.toString().split("\n");
-  const last = lines.filter((line) => line !== "").slice(-LAST_LINES);
-  return last.length === 0 ? "" : shown(`Last lines of stderr (${path}):`, last);
-}
-
-/** In a faithful test a node may go on for as long as it likes. */
-const CHARACTERS_AT_MOST = 1024 * 1024;
-
-/** Enough to see whose output it is. */
-const LINES_SHOWN = 8;
-
-/**
- * What a node writes from its mistake on, which nobody hears: it is kept in a file, and its beginning is
- * shown. A logger may begin with an empty line, which is the mistake, and only then say what it is.
- */
-export function makeUnheard(path: string): { keep(line: string): void; describe(): string } {
-  const lines: string[] = [];
-  let characterCount = 0;
-  return {
-    keep(line) {
-      const kept = `${line}\n`.slice(0, CHARACTERS_AT_MOST - characterCount);
-      if (kept !== "") appendFileSync(path, kept);
-      characterCount += kept.length;
-      if (lines.length <= LINES_SHOWN) lines.push(line);
-    },
-    /** The first lines that followed the mistake, for people; empty if none did. */
-    describe() {
-      const followed = lines.slice(1).filter((line) => line !== "");
-      return followed.length === 0 ? "" : shown(`Output after that line (${path}):`, followed);
-    },
-  };
+  const tail = lines.filter((line) => line !== "").slice(-TAIL_LINES);
+  return tail.length === 0 ? "" : shown(`Last lines of stderr (${path}):`, tail);
 }

@@ -1,94 +1,104 @@
 /**
- * A cluster of nodes within this process: each is a guest that acts through a Host, as it would
- * behind standard input and output. Nodes take turns on cores: a node that has input, or whose time has
- * come, waits for its core, then reads all that has come and runs its timers. How long that takes is
- * decided by the delays.
+ * A cluster of node programs that run inside this process, in virtual time. Each program does its IO
+ * through a `Host`, just as it would over stdin and stdout.
+ *
+ * Nodes share simulated cores. A node with pending input or a due timer waits for its core, then
+ * processes its input and runs its timers. `Delays` determines how much virtual time that takes.
  */
 
 import { Backlog } from "../../../node/backlog.ts";
 import { type Guest, type Host, isLogged, type LogLevel } from "../../../node/host.ts";
-import { type Cluster, type NodeOutput, type Ending } from "./cluster.ts";
-import { makeCore, VirtualDisk, type Core } from "./machine.ts";
+import { type Cluster, type NodeExit, type NodeObserver } from "./cluster.ts";
+import { Core, type Task, VirtualDisk } from "./machine.ts";
 import { Random } from "../random.ts";
 import { excerpt } from "../../history/text.ts";
 import { type Clock, type ScheduledCall } from "../time.ts";
 import { type Delays } from "../jitter.ts";
 
-/** A host that a guest can also tell that it ends, as a process does. */
-interface EndingHost extends Host {
-  end(ending: Pick<Ending, "exitCode" | "startError" | "details">): void;
+interface SimulatedHost extends Host {
+  /** Simulates the exit of the node's process. */
+  end(exit: Pick<NodeExit, "exitCode" | "startError" | "details">): void;
 }
 
-export type MakeGuest = (host: EndingHost) => Guest;
+/** Creates a node program. Called each time a node starts or restarts. */
+export type NodeFactory = (host: SimulatedHost) => Guest;
+
+/** The name under which `eddy/testing` exports `NodeFactory`. */
+export type MakeGuest = NodeFactory;
 
 export interface InProcessOptions {
   readonly seed: number;
   readonly delays: Delays;
   readonly logLevel?: LogLevel;
-  /** Whether each node has a disk that outlives it. */
+  /** Give each node a disk that survives restarts. */
   readonly hasDisks?: boolean | undefined;
-  /** Gets what a node logs, and when. */
+  /** Receives the nodes' log messages. */
   readonly log?: (name: string, level: LogLevel, text: string, timeMs: number) => void;
 }
 
-/** A process reads 64 KiB of its input at once: some 650 lines. */
-const LINES_A_TURN_AT_MOST = 650;
+/** A real process reads up to 64 KiB of input at a time, which is about this many lines. */
+const MAX_LINES_PER_SLICE = 650;
 
-/** What a node works with. */
-interface Site {
+interface NodeContext {
   readonly clock: Clock;
-  readonly observer: NodeOutput;
+  readonly observer: NodeObserver;
   readonly options: InProcessOptions;
   readonly random: Random;
   readonly core: Core;
   readonly disk: VirtualDisk | undefined;
-  /** Whose program runs, and the line that it reads, if any. */
-  readonly running: { name: string; line: string };
+  readonly running: RunningNode;
+}
+
+/** The node that is executing now, so that an infinite loop can be attributed to it. */
+interface RunningNode {
+  name: string;
+  /** The line being handled; empty during startup or a timer. */
+  line: string;
 }
 
 export function makeInProcessCluster(
   clock: Clock,
-  observer: NodeOutput,
-  makeGuest: MakeGuest,
+  observer: NodeObserver,
+  makeProgram: NodeFactory,
   options: InProcessOptions,
 ): Cluster {
   const { seed, delays, hasDisks } = options;
   const nodes = new Map<string, InProcessNode>();
-  /** How often each was started, in the order of their first starts. */
-  const starts = new Map<string, number>();
+  /** The number of times each node has started, in order of first start. */
+  const incarnations = new Map<string, number>();
   const disks = new Map<string, VirtualDisk | undefined>();
   const cores: Core[] = [];
-  const running: Site["running"] = { name: "", line: "" };
-  clock.stuck = () => {
+  const running: RunningNode = { name: "", line: "" };
+  clock.onStuck = () => {
     const { name, line } = running;
-    const what =
+    const message =
       `Node ${name} appears to be in an infinite loop: it did not return within 10 s from ` +
       (line === ""
         ? "startup or a timer callback"
         : `handling this message:\n    ${excerpt(line)}`);
-    observer.violated(name, what, "endless-loop");
+    observer.onViolation(name, message, "endless-loop");
   };
 
   function start(name: string): void {
     kill(name);
-    const count = (starts.get(name) ?? 0) + 1;
-    starts.set(name, count);
-    const random = new Random(seed, `node ${name}, start ${count}`);
+    const incarnation = (incarnations.get(name) ?? 0) + 1;
+    incarnations.set(name, incarnation);
+    const random = new Random(seed, `node ${name}, start ${incarnation}`);
     const disk = disks.getOrInsertComputed(name, () => {
       return hasDisks ? new VirtualDisk(new Random(seed, `disk ${name}`)) : undefined;
     });
-    const site = { clock, observer, options, random, disk, core: coreOf(name), running };
-    nodes.set(name, startNode(name, makeGuest, site));
+    const context = { clock, observer, options, random, disk, core: coreFor(name), running };
+    nodes.set(name, new InProcessNode(name, makeProgram, context));
   }
 
-  /** Nodes share cores in the order in which they were first started. */
-  function coreOf(name: string): Core {
-    const index = Math.floor([...starts.keys()].indexOf(name) / delays.nodesACore);
-    return (cores[index] ??= makeCore(clock, delays));
+  /** Cores are filled in the order in which nodes first start. */
+  function coreFor(name: string): Core {
+    const index = Math.floor([...incarnations.keys()].indexOf(name) / delays.nodesPerCore);
+    return (cores[index] ??= new Core(clock, delays));
   }
 
   function kill(name: string): void {
-    nodes.get(name)?.die();
+    nodes.get(name)?.kill();
     nodes.delete(name);
   }
 
@@ -105,125 +115,147 @@ export function makeInProcessCluster(
   };
 }
 
-type InProcessNode = ReturnType<typeof startNode>;
+/** One incarnation of a node. */
+class InProcessNode implements Task {
+  readonly name: string;
+  readonly #context: NodeContext;
+  readonly #host: SimulatedHost;
+  readonly #program: Guest;
+  readonly #backlog = new Backlog();
+  /** Lines that have arrived but have not been processed. */
+  #input: string[] = [];
+  #timer: ScheduledCall | undefined;
+  #wakeAtMs = Infinity;
+  #pausedAtMs: number | undefined;
+  #isAlive = true;
+  #isScheduled = false;
+  #hasWritten = false;
 
-function startNode(name: string, makeGuest: MakeGuest, site: Site) {
-  const { clock, observer, random, core, disk, running } = site;
-  const { logLevel = "error", log } = site.options;
-  const backlog = new Backlog();
-  /** Lines that came since the last turn. */
-  let input: string[] = [];
-  let alarm: ScheduledCall | undefined;
-  let wakeAtMs = Infinity;
-  let isAlive = true;
-  let hasWritten = false;
-  let pausedAtMs: number | undefined;
-  /** Whether it waits for its turn. */
-  let isWaiting = false;
-
-  const host: EndingHost = {
-    logLevel,
-    get isBacklog() {
-      return backlog.isOpen(clock.now());
-    },
-    now: () => clock.now(),
-    random: () => random.next(),
-    // A promise of a node that was killed may still write: nobody hears it.
-    write(lines) {
-      if (!isAlive) return;
-      hasWritten = true;
-      disk?.sync();
-      for (const line of lines.split("\n")) observer.wrote(name, line);
-    },
-    writeAround: (head, bytes, tail) => host.write(join(head, bytes, tail)),
-    wakeAt(timeMs) {
-      alarm?.cancel();
-      wakeAtMs = timeMs;
-      alarm = timeMs === Infinity || !isAlive ? undefined : clock.at(timeMs, ask);
-    },
-    log(level, text) {
-      if (isLogged(level, logLevel)) log?.(name, level, text, clock.now());
-    },
-    openDisk(_name, _nodeIds, restore) {
-      disk?.records.forEach((record) => restore(record));
-      return disk && ((record) => isAlive && disk.records.push(record));
-    },
-    end(ending) {
-      if (!isAlive) return;
-      die();
-      observer.ended(name, { ...ending, signal: null, hasWritten });
-    },
-  };
-  Object.assign(running, { name, line: "" });
-  const guest = makeGuest(host);
-
-  function ask(): void {
-    if (isWaiting || pausedAtMs !== undefined || !isAlive) return;
-    if (input.length === 0 && clock.now() < wakeAtMs) return;
-    isWaiting = true;
-    core({ name, turn });
+  constructor(name: string, makeProgram: NodeFactory, context: NodeContext) {
+    this.name = name;
+    this.#context = context;
+    this.#host = this.#makeHost();
+    context.running.name = name;
+    context.running.line = "";
+    this.#program = makeProgram(this.#host);
   }
 
-  /** Reads what has come, then runs the timers, as a process does. Returns how many lines it read. */
-  function turn(): number {
-    isWaiting = false;
-    if (pausedAtMs !== undefined) return 0;
-    const lines = input.splice(0, LINES_A_TURN_AT_MOST);
-    if (input.length > 0) backlog.goesOn(clock.now());
-    running.name = name;
-    for (running.line of lines) if (isAlive) guest.receive(running.line);
-    if (isAlive && clock.now() >= wakeAtMs) {
-      running.line = "";
-      host.wakeAt(Infinity);
-      guest.wake();
+  receive(line: string): void {
+    if (!this.#isAlive) return;
+    this.#input.push(line);
+    this.#scheduleIfRunnable();
+  }
+
+  /** Processes input before timers, in the same order as the stdio event loop. */
+  run(): number {
+    const { clock, running } = this.#context;
+    this.#isScheduled = false;
+    if (this.#pausedAtMs !== undefined) return 0;
+    const lines = this.#input.splice(0, MAX_LINES_PER_SLICE);
+    if (this.#input.length > 0) this.#backlog.goesOn(clock.now());
+    running.name = this.name;
+    for (const line of lines) {
+      running.line = line;
+      if (this.#isAlive) this.#program.receive(line);
     }
-    ask();
+    if (this.#isAlive && clock.now() >= this.#wakeAtMs) {
+      running.line = "";
+      this.#host.wakeAt(Infinity);
+      this.#program.wake();
+    }
+    this.#scheduleIfRunnable();
     return lines.length;
   }
 
-  function die(): void {
-    if (isAlive) disk?.crash();
-    isAlive = false;
-    input = [];
-    alarm?.cancel();
+  kill(): void {
+    if (this.#isAlive) this.#context.disk?.crash();
+    this.#isAlive = false;
+    this.#input = [];
+    this.#timer?.cancel();
   }
 
-  return {
-    receive(line: string): void {
-      if (!isAlive) return;
-      input.push(line);
-      ask();
-    },
-    die,
-    pause(): void {
-      pausedAtMs ??= clock.now();
-    },
-    resume(): void {
-      if (pausedAtMs !== undefined) backlog.stoodStill(pausedAtMs, clock.now());
-      pausedAtMs = undefined;
-      ask();
-    },
-  };
+  pause(): void {
+    this.#pausedAtMs ??= this.#context.clock.now();
+  }
+
+  resume(): void {
+    if (this.#pausedAtMs !== undefined) {
+      this.#backlog.stoodStill(this.#pausedAtMs, this.#context.clock.now());
+    }
+    this.#pausedAtMs = undefined;
+    this.#scheduleIfRunnable();
+  }
+
+  #scheduleIfRunnable(): void {
+    if (this.#isScheduled || this.#pausedAtMs !== undefined || !this.#isAlive) return;
+    if (this.#input.length === 0 && this.#context.clock.now() < this.#wakeAtMs) return;
+    this.#isScheduled = true;
+    this.#context.core.schedule(this);
+  }
+
+  /** A killed program's pending promises may still call the host, so its effects check `#isAlive`. */
+  #makeHost(): SimulatedHost {
+    const { name } = this;
+    const { clock, observer, random, disk } = this.#context;
+    const { logLevel = "error", log } = this.#context.options;
+    const backlog = this.#backlog;
+    const host: SimulatedHost = {
+      logLevel,
+      get isBacklog() {
+        return backlog.isOpen(clock.now());
+      },
+      now: () => clock.now(),
+      random: () => random.next(),
+      write: (lines) => {
+        if (!this.#isAlive) return;
+        this.#hasWritten = true;
+        disk?.sync();
+        for (const line of lines.split("\n")) observer.onLine(name, line);
+      },
+      writeAround: (head, bytes, tail) => host.write(concatUtf8(head, bytes, tail)),
+      wakeAt: (timeMs) => {
+        this.#timer?.cancel();
+        this.#wakeAtMs = timeMs;
+        const needsTimer = timeMs !== Infinity && this.#isAlive;
+        this.#timer = needsTimer ? clock.at(timeMs, () => this.#scheduleIfRunnable()) : undefined;
+      },
+      log: (level, text) => {
+        if (isLogged(level, logLevel)) log?.(name, level, text, clock.now());
+      },
+      openDisk: (_name, _nodeIds, restore) => {
+        if (disk === undefined) return undefined;
+        disk.records.forEach((record) => restore(record));
+        return (record) => {
+          if (this.#isAlive) disk.records.push(record);
+        };
+      },
+      end: (exit) => {
+        if (!this.#isAlive) return;
+        this.kill();
+        observer.onExit(name, { ...exit, signal: null, hasWritten: this.#hasWritten });
+      },
+    };
+    return host;
+  }
 }
 
 const ENCODER = new TextEncoder();
 
-/** Keeps a byte order mark that a node may write. */
-const UTF8 = new TextDecoder("utf-8", { ignoreBOM: true });
+/** `ignoreBOM` preserves a byte order mark in the node's output instead of stripping it. */
+const DECODER = new TextDecoder("utf-8", { ignoreBOM: true });
 
-/** A UTF-16 unit takes at most three bytes. */
-const BYTES_PER_UNIT_AT_MOST = 3;
+const MAX_UTF8_BYTES_PER_CODE_UNIT = 3;
 
-/** Joined lines are written here, one after the other. */
-let buffer = new Uint8Array(0);
+/** Scratch space, reused by every call to `concatUtf8`. */
+let scratch = new Uint8Array(0);
 
-/** Joins a line as bytes. Reads are long: to join them as strings takes a sixth of the time of a long run. */
-function join(head: string, bytes: Uint8Array, tail: string): string {
-  const needed = BYTES_PER_UNIT_AT_MOST * (head.length + tail.length) + bytes.length;
-  if (needed > buffer.length) buffer = new Uint8Array(2 * needed);
-  const start = ENCODER.encodeInto(head, buffer).written;
-  buffer.set(bytes, start);
+/** Concatenates as bytes. Read replies are long, and joining them as strings took a sixth of a long run. */
+function concatUtf8(head: string, bytes: Uint8Array, tail: string): string {
+  const needed = MAX_UTF8_BYTES_PER_CODE_UNIT * (head.length + tail.length) + bytes.length;
+  if (needed > scratch.length) scratch = new Uint8Array(2 * needed);
+  const start = ENCODER.encodeInto(head, scratch).written;
+  scratch.set(bytes, start);
   const end = start + bytes.length;
-  const { written } = ENCODER.encodeInto(tail, buffer.subarray(end));
-  return UTF8.decode(buffer.subarray(0, end + written));
+  const { written } = ENCODER.encodeInto(tail, scratch.subarray(end));
+  return DECODER.decode(scratch.subarray(0, end + written));
 }

@@ -1,76 +1,80 @@
-/** The simulated machine of nodes in this process: cores on which they take turns, and their disks. */
+/** The simulated hardware for in-process nodes: shared CPU cores, and disks. */
 
 import { type Random } from "../random.ts";
 import { type Clock } from "../time.ts";
 import { type Delays } from "../jitter.ts";
 
-/** A node, as far as its core knows it. */
-interface Turner {
+/** A node, as the scheduler sees it. */
+export interface Task {
   readonly name: string;
-  /** Reads what has come and runs its timers. Returns how many lines it read. */
-  turn(): number;
+  /** Runs one time slice: pending input, then due timers. Returns the number of lines processed. */
+  run(): number;
 }
 
-/** Asks for a turn of a node. */
-export type Core = (node: Turner) => void;
-
 /**
- * A core of the simulated machine. Nodes have their turns on it one after the other, in the order in
- * which they asked. So they never call each other: what one writes to another waits until it has returned.
+ * A simulated CPU core with a FIFO run queue. Tasks run to completion, so nodes never re-enter each
+ * other: a message from one node is processed only after the sender has returned.
  */
-export function makeCore(clock: Clock, delays: Delays): Core {
-  const waiting: Turner[] = [];
-  let isBusy = false;
-  /** When it has read what the last node read. */
-  let freeAtMs = 0;
+export class Core {
+  readonly #clock: Clock;
+  readonly #delays: Delays;
+  readonly #runQueue: Task[] = [];
+  #isBusy = false;
+  /** The time at which the previous task's CPU time has elapsed. */
+  #freeAtMs = 0;
 
-  /** A loop, since in an ideal world all turns of an instant follow each other. */
-  function serve(): void {
-    isBusy = true;
-    for (let node = waiting.shift(); node !== undefined; node = waiting.shift()) {
-      const next = node;
-      const nowMs = clock.now();
-      const startMs = Math.max(nowMs, freeAtMs) + delays.turnMs(next.name);
+  constructor(clock: Clock, delays: Delays) {
+    this.#clock = clock;
+    this.#delays = delays;
+  }
+
+  schedule(task: Task): void {
+    this.#runQueue.push(task);
+    if (!this.#isBusy) this.#drain();
+  }
+
+  /** Loops rather than recurses, because without delays any number of tasks can run in one instant. */
+  #drain(): void {
+    this.#isBusy = true;
+    for (;;) {
+      const task = this.#runQueue.shift();
+      if (task === undefined) break;
+      const nowMs = this.#clock.now();
+      const startMs = Math.max(nowMs, this.#freeAtMs) + this.#delays.schedulingMs(task.name);
       if (startMs > nowMs) {
-        clock.at(startMs, () => {
-          turn(next);
-          serve();
+        this.#clock.at(startMs, () => {
+          this.#run(task);
+          this.#drain();
         });
         return;
       }
-      turn(next);
+      this.#run(task);
     }
-    isBusy = false;
+    this.#isBusy = false;
   }
 
-  /** Each line that the node reads keeps the core busy. */
-  function turn(node: Turner): void {
-    freeAtMs = clock.now() + node.turn() * delays.lineMs;
+  #run(task: Task): void {
+    this.#freeAtMs = this.#clock.now() + task.run() * this.#delays.lineMs;
   }
-
-  return (node) => {
-    waiting.push(node);
-    if (!isBusy) serve();
-  };
 }
 
-/** A node's disk in virtual time: records that were not synced may be lost when the node is killed. */
+/** A simulated disk. Records that have not been synced may be lost when the node is killed. */
 export class VirtualDisk {
   readonly records: string[] = [];
   readonly #random: Random;
   #syncedCount = 0;
 
-  /** `random` decides how much of what was not synced a kill leaves. */
+  /** `random` decides how many unsynced records survive a crash. */
   constructor(random: Random) {
     this.#random = random;
   }
 
-  /** From here on all records are safe. */
+  /** Makes all records written so far durable. */
   sync(): void {
     this.#syncedCount = this.records.length;
   }
 
-  /** The node is killed, perhaps in the middle of a write. */
+  /** Keeps a random prefix of the unsynced records, as a crash in the middle of a write would. */
   crash(): void {
     const unsynced = this.records.length - this.#syncedCount;
     if (unsynced === 0) return;

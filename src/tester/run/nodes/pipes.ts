@@ -1,10 +1,10 @@
 /**
- * The pipes to a node's standard input, and from its standard output and error. Bun would make socket
- * pairs, which a node cannot open by name (`/dev/stdin`, `/dev/stderr`), as it can the pipes that it gets
- * from a Maelstrom. So these are named pipes of the system, whose names are gone once they are open.
+ * The pipes for a node's stdin, stdout and stderr.
  *
- * The node's ends block, as those of pipes do; ours do not. Measured against socket pairs: the same
- * time for a line there and back, 2 ms more to start a node.
+ * Bun would create socket pairs, which a node cannot open by path (`/dev/stdin`, `/dev/stderr`) the way
+ * it can open Maelstrom's pipes. So these are FIFOs, unlinked as soon as they are open. The node's ends
+ * are blocking and the harness's are not. Compared with socket pairs, a line's round trip takes the same
+ * time and starting a node takes 2 ms longer.
  */
 
 import { type FileSink } from "bun";
@@ -15,179 +15,121 @@ import { join } from "node:path";
 const { O_RDONLY, O_WRONLY, O_NONBLOCK } = constants;
 
 export class Pipes {
-  /** The node's ends, to be closed by `started`. */
-  readonly stdin: number;
-  readonly stdout: number;
-  readonly stderr: number;
-  readonly input: FileSink;
-  readonly output: ReadableStream<Uint8Array<ArrayBuffer>>;
-  /** From the node's standard error; to be closed by who has read it to its end, as may come later. */
-  readonly log: number;
-  readonly #write: number;
-  readonly #read: number;
+  /** The node's file descriptors. */
+  readonly child: { readonly stdin: number; readonly stdout: number; readonly stderr: number };
+  readonly stdin: FileSink;
+  readonly stdout: ReadableStream<Uint8Array<ArrayBuffer>>;
+  /** Not closed by `close`: the reader closes it at EOF, which may come after the node has exited. */
+  readonly stderrFd: number;
+  readonly #stdinFd: number;
+  readonly #stdoutFd: number;
 
-  /** Throws if the system refuses. */
+  /** Throws if the FIFOs cannot be created or opened. */
   constructor() {
-    const folder = mkdtempSync(join(tmpdir(), "eddy-pipes-"));
-    const names = [`${folder}/stdin`, `${folder}/stdout`, `${folder}/stderr`] as const;
-    const [input, output, log] = names;
+    const directory = mkdtempSync(join(tmpdir(), "eddy-pipes-"));
+    const stdinPath = `${directory}/stdin`;
+    const stdoutPath = `${directory}/stdout`;
+    const stderrPath = `${directory}/stderr`;
+    const paths = [stdinPath, stdoutPath, stderrPath];
     try {
-      makeNamedPipes(names);
-      // To open one end to block, the other must be open, and that one can only be for reading.
-      const first = openSync(input, O_RDONLY | O_NONBLOCK);
-      this.#write = openSync(input, O_WRONLY | O_NONBLOCK);
-      this.stdin = openSync(input, O_RDONLY);
-      closeSync(first);
-      this.#read = openSync(output, O_RDONLY | O_NONBLOCK);
-      this.stdout = openSync(output, O_WRONLY);
-      this.log = openSync(log, O_RDONLY | O_NONBLOCK);
-      this.stderr = openSync(log, O_WRONLY);
+      makeFifos(paths);
+      // A blocking open waits for the other end, and only a reader can be opened without a peer.
+      const temporaryReader = openSync(stdinPath, O_RDONLY | O_NONBLOCK);
+      this.#stdinFd = openSync(stdinPath, O_WRONLY | O_NONBLOCK);
+      const stdin = openSync(stdinPath, O_RDONLY);
+      closeSync(temporaryReader);
+      this.#stdoutFd = openSync(stdoutPath, O_RDONLY | O_NONBLOCK);
+      const stdout = openSync(stdoutPath, O_WRONLY);
+      this.stderrFd = openSync(stderrPath, O_RDONLY | O_NONBLOCK);
+      const stderr = openSync(stderrPath, O_WRONLY);
+      this.child = { stdin, stdout, stderr };
     } finally {
-      // To look what is in the folder would take a file, and there may be none left.
-      for (const name of names) rmSync(name, { force: true });
-      rmdirSync(folder);
+      // Remove by name: listing the directory needs a file descriptor, and there may be none left.
+      for (const path of paths) rmSync(path, { force: true });
+      rmdirSync(directory);
     }
-    this.input = Bun.file(this.#write).writer();
-    this.output = Bun.file(this.#read).stream();
+    this.stdin = Bun.file(this.#stdinFd).writer();
+    this.stdout = Bun.file(this.#stdoutFd).stream();
   }
 
-  /** The node has its ends now, or will never have them. */
-  started(): void {
-    for (const end of [this.stdin, this.stdout, this.stderr]) closeSync(end);
+  /** Call after spawning the node, whether or not that succeeded. */
+  closeChildEnds(): void {
+    for (const fd of Object.values(this.child)) closeSync(fd);
   }
 
-  /** The node is gone: what it has not read nobody will. */
+  /** Call after the node has exited. Unread input is discarded. */
   close(): void {
-    Promise.resolve(this.input.end()).catch(() => {});
-    closeSync(this.#write);
-    closeSync(this.#read);
+    Promise.resolve(this.stdin.end()).catch(() => {});
+    closeSync(this.#stdinFd);
+    closeSync(this.#stdoutFd);
   }
 }
 
-function makeNamedPipes(paths: readonly string[]): void {
+function makeFifos(paths: readonly string[]): void {
   const { success, stderr } = Bun.spawnSync(["mkfifo", ...paths]);
   if (!success) throw new Error(`Cannot create pipes for a node: ${stderr.toString().trim()}`);
 }
 
 /**
- * What may wait for one node. One that is paused for ten seconds in a busy cluster has about a
- * megabyte waiting; one that is swamped by a `storm` gets here after some ten seconds.
+ * The most input that may be queued for one node. Pausing a node for 10 s in a busy cluster queues
+ * about 1 MB; the `storm` strategy reaches the limit in about 10 s.
  */
-export const WAITING_BYTES_AT_MOST: number = 64 * 1024 * 1024;
+export const MAX_QUEUED_BYTES: number = 64 * 1024 * 1024;
 
-/**
- * The way to a node's standard input: what the pipe does not take at once waits here, up to a limit,
- * and is handed on when the node reads again. Calls `closed` when the node has closed its input, or `full`
- * when too much waits for it.
- */
-export function makeInput(
-  sink: FileSink,
-  { closed, full }: Readonly<Record<"closed" | "full", () => void>>,
-) {
-  /** Lines that the pipe has not taken yet. */
-  let waiting = "";
-  let isWriting = false;
-  let isUsable = true;
+export interface StdinHandlers {
+  /** The node closed its stdin. */
+  readonly onClosed: () => void;
+  /** The queue exceeded `MAX_QUEUED_BYTES`. */
+  readonly onOverflow: () => void;
+}
 
-  async function writeOut(): Promise<void> {
-    isWriting = true;
+/** Writes lines to a node's stdin, queueing them while the pipe is full. */
+export class StdinWriter {
+  readonly #sink: FileSink;
+  readonly #handlers: StdinHandlers;
+  #queued = "";
+  #isWriting = false;
+  #isStopped = false;
+
+  constructor(sink: FileSink, handlers: StdinHandlers) {
+    this.#sink = sink;
+    this.#handlers = handlers;
+  }
+
+  write(line: string): void {
+    if (this.#isStopped) return;
+    this.#queued += `${line}\n`;
+    if (!this.#isWriting) void this.#drain();
+    else if (this.#queued.length > MAX_QUEUED_BYTES) this.#fail(this.#handlers.onOverflow);
+  }
+
+  /** Discards the queue and all later lines. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#queued = "";
+  }
+
+  async #drain(): Promise<void> {
+    this.#isWriting = true;
     try {
-      while (waiting !== "") {
-        const text = waiting;
-        waiting = "";
-        // A promise, for which there is time, only when the pipe is full.
-        const written = sink.write(text);
+      while (this.#queued !== "") {
+        const text = this.#queued;
+        this.#queued = "";
+        // The sink returns a promise only under backpressure. Otherwise, avoid the cost of an await.
+        const written = this.#sink.write(text);
         if (typeof written !== "number") await written;
-        const flushed = sink.flush();
+        const flushed = this.#sink.flush();
         if (typeof flushed !== "number") await flushed;
       }
     } catch {
-      if (isUsable) fail(closed);
+      if (!this.#isStopped) this.#fail(this.#handlers.onClosed);
     }
-    isWriting = false;
+    this.#isWriting = false;
   }
 
-  /** Lines that come from now on are lost. */
-  function stop(): void {
-    isUsable = false;
-    waiting = "";
+  /** Defers the handler, because callers of `write` do not expect to be re-entered. */
+  #fail(handler: () => void): void {
+    this.stop();
+    queueMicrotask(handler);
   }
-
-  /** Later, since the caller that writes a line does not expect an end within that call. */
-  function fail(trouble: () => void): void {
-    stop();
-    queueMicrotask(trouble);
-  }
-
-  return {
-    write(line: string): void {
-      if (!isUsable) return;
-      waiting += `${line}\n`;
-      if (!isWriting) void writeOut();
-      else if (waiting.length > WAITING_BYTES_AT_MOST) fail(full);
-    },
-    stop: (): void => stop(),
-  };
-}
-
-/** The longest line that is processed: a read of some millions of values. */
-export const LINE_BYTES_AT_MOST: number = 64 * 1024 * 1024;
-
-const LINE_FEED = 10;
-
-/** More than is shown of a line. */
-const BEGINNING_BYTES = 1024;
-
-/**
- * Cuts what a node writes into lines, however the pipe cut it into chunks. Stricter than a node's own
- * reader (src/node/stdio/lines.ts): a blank line is a line, and a last one without an end is not.
- *
- * Calls `received` with each line, without its line feed, and `tooLong` when one passes
- * LINE_BYTES_AT_MOST, with its beginning; what came of it is then forgotten.
- */
-export function splitLines(
-  received: (line: string) => void,
-  tooLong: (beginning: string) => void = () => {},
-) {
-  let pieces: Buffer[] = [];
-  let restBytes = 0;
-
-  function keep(piece: Buffer): void {
-    pieces.push(piece);
-    restBytes += piece.length;
-  }
-
-  function take(): Buffer {
-    const rest = Buffer.concat(pieces);
-    pieces = [];
-    restBytes = 0;
-    return rest;
-  }
-
-  return {
-    /** Takes the next bytes, which must stay as they are. */
-    push(chunk: Buffer): void {
-      let start = 0;
-      for (;;) {
-        const end = chunk.indexOf(LINE_FEED, start);
-        if (end < 0) break;
-        if (restBytes === 0) received(chunk.utf8Slice(start, end));
-        else {
-          keep(chunk.subarray(start, end));
-          received(take().toString());
-        }
-        start = end + 1;
-      }
-      if (start < chunk.length) keep(chunk.subarray(start));
-      if (restBytes > LINE_BYTES_AT_MOST) tooLong(take().utf8Slice(0, BEGINNING_BYTES));
-    },
-    /** How much came after the last line feed. */
-    get restBytes(): number {
-      return restBytes;
-    },
-    /** What came after the last line feed. */
-    get rest(): string {
-      return Buffer.concat(pieces).toString();
-    },
-  };
 }

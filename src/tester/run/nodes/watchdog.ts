@@ -1,15 +1,24 @@
 /**
- * Ends the nodes when the tester itself has ended without doing so, however that came. A shell waits for
- * the end of a pipe from this process, which the system closes in any case, and then kills the process
- * groups that it was told of last. Most nodes end at the end of their input anyway; one that is paused, or
- * does not read, would stay, as it does if the tester is killed in the very moment in which it starts the node.
+ * Kills the nodes if the harness dies without cleaning up, even by SIGKILL.
+ *
+ * A detached shell reads a pipe from this process. The OS closes the pipe however the process ends, and
+ * the shell then kills the last list of process groups it received. Most nodes exit on EOF anyway, but
+ * one that is paused or not reading stdin would be orphaned. That can still happen if the harness is
+ * killed between spawning a node and registering it here.
  */
 
 const SCRIPT = `trap "" INT TERM HUP
 while read -r line; do groups=$line; done
 for group in $groups; do kill -KILL "-$group"; done`;
 
-export function startWatchdog() {
+export interface Watchdog {
+  /** Replaces the list of process groups to kill when this process dies. */
+  watch(groups: readonly number[]): void;
+  /** Stops the watchdog without killing any group. */
+  close(): void;
+}
+
+export function startWatchdog(): Watchdog {
   const shell = Bun.spawn(["/bin/sh", "-c", SCRIPT], {
     cwd: "/",
     stdio: ["pipe", "ignore", "ignore"],
@@ -17,12 +26,11 @@ export function startWatchdog() {
   });
   shell.unref();
   return {
-    /** Tells of all process groups that are to be killed when this process is gone. */
-    watch(groups: readonly number[]): void {
+    watch(groups) {
       shell.stdin.write(`${groups.join(" ")}\n`);
-      // It never waits: the pipe takes far more than there is to say.
+      // No need to await: the list is far smaller than the pipe's buffer.
       void shell.stdin.flush();
     },
-    close: (): void => shell.kill("SIGKILL"),
+    close: () => shell.kill("SIGKILL"),
   };
 }

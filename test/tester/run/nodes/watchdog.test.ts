@@ -3,8 +3,8 @@ import { isAlive, until } from "../../../support/waiting.ts";
 
 const WATCHDOG = `${import.meta.dir}/../../../../src/tester/run/nodes/watchdog.ts`;
 
-/** Starts a process that ignores the end of everything, tells its number, and dies at once. */
-const TESTER = `
+/** A stand-in harness: starts a node that ignores stdin, prints its PID, and kills itself. */
+const HARNESS = `
 const { startWatchdog } = await import(${JSON.stringify(WATCHDOG)});
 const node = Bun.spawn(["sleep", "60"], { detached: true, stdio: ["ignore", "ignore", "ignore"] });
 startWatchdog().watch([node.pid]);
@@ -12,9 +12,9 @@ console.log(node.pid);
 process.kill(process.pid, "SIGKILL");
 `;
 
-test("a node is killed when the tester was", async () => {
-  const tester = Bun.spawn([process.execPath, "-e", TESTER], { stdout: "pipe" });
-  const pid = Number(await tester.stdout.text());
+test("kills the nodes when the harness is killed", async () => {
+  const harness = Bun.spawn([process.execPath, "-e", HARNESS], { stdout: "pipe" });
+  const pid = Number(await harness.stdout.text());
   expect(pid).toBeGreaterThan(0);
   await until(() => !isAlive(pid));
 });

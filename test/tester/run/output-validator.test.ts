@@ -1,18 +1,18 @@
 import { describe, expect, test } from "bun:test";
-import { type MakeGuest } from "../../../src/tester/run/nodes/in-process.ts";
+import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
 import { completeOptions, type TestOptions } from "../../../src/tester/workloads/test-options.ts";
 import { type Outcome } from "../../../src/tester/run/run-test.ts";
 import { runVirtual } from "../../../src/tester/virtual.ts";
-import { guestThatAnswers, guestThatWrites } from "../guests.ts";
+import { guestThatAnswers, nodeThatWrites } from "../guests.ts";
 
-function run(makeGuest: MakeGuest, options: Partial<TestOptions> = {}): Promise<Outcome> {
+function run(makeProgram: NodeFactory, options: Partial<TestOptions> = {}): Promise<Outcome> {
   const short = { timeLimitSeconds: 2, rate: 20, seed: 3, nodes: ["n1", "n2", "n3"] };
-  return runVirtual(completeOptions({ ...short, ...options }), makeGuest);
+  return runVirtual(completeOptions({ ...short, ...options }), makeProgram);
 }
 
-describe("in a faithful test", () => {
-  test("a node that breaks a rule is mute from then on, and the test goes on", async () => {
-    const { end, violations, history } = await run(guestThatWrites("not JSON"), {
+describe("in faithful mode", () => {
+  test("a node that violates the protocol is muted, and the test continues", async () => {
+    const { end, violations, history } = await run(nodeThatWrites("not JSON"), {
       isFaithful: true,
     });
     expect(end).toBe("complete");
@@ -22,7 +22,7 @@ describe("in a faithful test", () => {
     expect([final.length, failed.length]).toEqual([3, 1]);
   });
 
-  test("a node that answers a client that has left is mute from then on", async () => {
+  test("a node that replies to a disconnected client is muted", async () => {
     const late = guestThatAnswers("broadcast", ({ message, node, pass }) => {
       if (message.dest === "n1") node.after(6000, pass);
       else pass();
@@ -32,9 +32,9 @@ describe("in a faithful test", () => {
   });
 });
 
-test("lines that end with CR LF are lines like any other", async () => {
+test("accepts CRLF line endings", async () => {
   const { end, warnings } = await run(
-    guestThatWrites('{"src":"n1","dest":"n3","body":{"type":"x"}}\r'),
+    nodeThatWrites('{"src":"n1","dest":"n3","body":{"type":"x"}}\r'),
   );
   expect([end, warnings]).toEqual(["complete", []]);
 });

@@ -1,0 +1,44 @@
+/** The log file that captures a node's stderr. */
+
+import { closeSync, openSync, writeSync } from "node:fs";
+import { LineSplitter } from "./line-splitter.ts";
+import { type ProcessOptions } from "./process-options.ts";
+
+/** A node that logs in a loop would otherwise fill the disk at hundreds of megabytes per second. */
+const DEFAULT_MAX_LOG_BYTES = 512 * 1024 * 1024;
+
+export function logPath(name: string, options: ProcessOptions): string {
+  return `${options.logFolder}/${name}.log`;
+}
+
+/** Appends one process's stderr to its node's log, so that the log survives restarts. */
+export class NodeLog {
+  readonly #fd: number;
+  readonly #maxBytes: number;
+  readonly #lines: LineSplitter;
+  readonly #onViolation: (problem: string) => void;
+  #byteCount = 0;
+
+  /** `onViolation` is called once if the size limit is exceeded. Later output is discarded. */
+  constructor(name: string, options: ProcessOptions, onViolation: (problem: string) => void) {
+    this.#fd = openSync(logPath(name, options), "a");
+    this.#maxBytes = options.maxLogBytes ?? DEFAULT_MAX_LOG_BYTES;
+    this.#lines = new LineSplitter((line) => options.onLogLine?.(name, line));
+    this.#onViolation = onViolation;
+  }
+
+  /** The caller must not reuse `chunk`. */
+  write(chunk: Uint8Array): void {
+    if (this.#byteCount > this.#maxBytes) return;
+    this.#byteCount += chunk.length;
+    writeSync(this.#fd, chunk);
+    this.#lines.push(chunk);
+    if (this.#byteCount > this.#maxBytes) {
+      this.#onViolation(`wrote more than ${this.#maxBytes} bytes to stderr.`);
+    }
+  }
+
+  close(): void {
+    closeSync(this.#fd);
+  }
+}

@@ -1,0 +1,20 @@
+/** Options for any cluster whose nodes are OS processes. */
+
+import { tmpdir } from "node:os";
+
+export interface ProcessOptions {
+  /** The absolute path of the executable, and its arguments. */
+  readonly command: readonly [path: string, ...args: string[]];
+  /** The most that a process may write to stderr. Defaults to 512 MiB. */
+  readonly maxLogBytes?: number;
+  /** The nodes' working directory. Defaults to the system's temporary directory. */
+  readonly workFolder?: string | undefined;
+  /** The directory in which each node's stderr is saved as NODE.log. */
+  readonly logFolder: string;
+  /** Called for each line that a node writes to stderr. */
+  readonly onLogLine?: (name: string, line: string) => void;
+}
+
+export function workingDirectory(options: ProcessOptions): string {
+  return options.workFolder ?? tmpdir();
+}

@@ -1,0 +1,192 @@
+/**
+ * Validates every line that a node writes before it enters the network. The rules are Maelstrom's
+ * (process.clj, and `validate-msg` in net.clj), but problems that it passes over silently are reported.
+ */
+
+import { isClient } from "../../node/message.ts";
+import { type Clients } from "./clients.ts";
+import { type Network } from "./network.ts";
+import { type NodeExit, type NodeObserver } from "./nodes/cluster.ts";
+import { type Incidents, type ViolationKind } from "./incidents.ts";
+import { type RunOptions } from "./options.ts";
+import {
+  InvalidLineError,
+  makeMessageParser,
+  type MessageParser,
+  type WireMessage,
+} from "./wire.ts";
+
+interface ValidatorContext {
+  readonly network: Network;
+  readonly clients: Clients;
+  readonly incidents: Incidents;
+  readonly options: Pick<RunOptions, "nodes" | "isFaithful">;
+  /** For set workloads: the key of a read reply that holds the values. */
+  readonly readKey: string | undefined;
+  /** Called once per server message. Returns true if the nodes are in a message storm. */
+  readonly detectStorm: () => boolean;
+}
+
+/** The start of a message anywhere but at the start of the line. */
+const EMBEDDED_MESSAGE = /(?!^)\{\s*"(?:src|dest|body)"\s*:/u;
+
+/** Characters to show before an embedded message. */
+const CONTEXT_LENGTH = 40;
+
+const LOOKS_LIKE_MESSAGE = /^\s*\{.*"body"/u;
+
+export class OutputValidator implements NodeObserver {
+  readonly #context: ValidatorContext;
+  readonly #parse: MessageParser;
+  readonly #startCounts = new Map<string, number>();
+  /** Nodes that have not replied to `init` yet. */
+  readonly #uninitialized = new Set<string>();
+
+  constructor(context: ValidatorContext) {
+    this.#context = context;
+    this.#parse = makeMessageParser(context.readKey);
+  }
+
+  /** A restart unmutes the node, because Maelstrom starts a new reader thread for each process. */
+  onStart(name: string): void {
+    this.#context.incidents.unmute(name);
+    this.#startCounts.set(name, (this.#startCounts.get(name) ?? 0) + 1);
+    this.#uninitialized.add(name);
+  }
+
+  /** Called when a node has replied to `init`, and so knows its ID. */
+  onInitialized(name: string): void {
+    this.#uninitialized.delete(name);
+  }
+
+  onLine(name: string, text: string): boolean {
+    // Maelstrom uses Java's readLine, for which a carriage return also ends a line.
+    const lines = text.includes("\r") ? text.replace(/\r$/u, "").split("\r") : [text];
+    for (const line of lines) this.#validate(name, line, lines.length > 1);
+    return !this.#context.incidents.isMuted(name);
+  }
+
+  onExit(name: string, { exitCode, signal, hasWritten, startError, details }: NodeExit): void {
+    const { incidents } = this.#context;
+    if (startError !== undefined) {
+      const text = `Node ${name} failed to start: ${startError}.\n${details}`;
+      incidents.violate("no-start", name, text);
+      return;
+    }
+    const how = signal === null ? `exited with code ${exitCode}` : `was killed by ${signal}`;
+    const when = hasWritten ? "during the test" : "before writing any output";
+    const wasRestarted = (this.#startCounts.get(name) ?? 0) > 1;
+    const hint = wasRestarted
+      ? " It had been killed and restarted, and a restarted node receives init but no topology."
+      : "";
+    incidents.violate("early-exit", name, `Node ${name} ${how} ${when}.${hint}\n${details}`);
+  }
+
+  onViolation(name: string, message: string, kind: ViolationKind = "bad-line"): void {
+    const { incidents } = this.#context;
+    if (!incidents.isMuted(name)) incidents.violate(kind, name, message);
+  }
+
+  #validate(name: string, line: string, wasSplitAtCr: boolean): void {
+    const { network, incidents } = this.#context;
+    if (!incidents.acceptsOutputFrom(name)) return;
+    let message: WireMessage;
+    try {
+      message = this.#parse(name, line);
+    } catch (error) {
+      if (!(error instanceof InvalidLineError)) throw error;
+      this.#reportInvalidLine(name, line, error.message, wasSplitAtCr);
+      return;
+    }
+    const { src, dest, quirk } = message;
+    if (quirk !== undefined) {
+      incidents.warn(quirk.kind, name, `Node ${name} wrote ${quirk.text}`, line);
+    }
+    if (!network.has(dest)) this.#reportUnknownDest(name, line, dest);
+    else if (!network.has(src)) this.#reportUnknownSrc(name, line, src);
+    else this.#send(name, line, message);
+  }
+
+  #send(name: string, line: string, { src, dest, body, content }: WireMessage): void {
+    const { network, incidents, detectStorm } = this.#context;
+    if (src !== name) {
+      const text = `Node ${name} sent a message as ${src}. Set src to "${name}".`;
+      incidents.warn("foreign-source", name, text, line);
+    }
+    network.send(src, dest, body, content);
+    if (!isClient(dest) && detectStorm()) {
+      const text =
+        `Message storm: ${network.counts.servers.messages} messages and still growing. Forward a value only ` +
+        "the first time you see it, do not reply to replies, and wait before retrying. Last message:";
+      incidents.violate("overload", undefined, text, line);
+    }
+  }
+
+  #reportInvalidLine(name: string, line: string, reason: string, wasSplitAtCr: boolean): void {
+    const { incidents } = this.#context;
+    const interleaved = this.#findInterleaving(line);
+    if (interleaved !== undefined) {
+      const text = `Node ${name} interleaved two messages on stdout. If several threads write, guard stdout with a lock.`;
+      incidents.violate("bad-line", name, text, interleaved);
+    } else if (this.#uninitialized.has(name) && LOOKS_LIKE_MESSAGE.test(line)) {
+      incidents.violate("too-early", name, describeSendBeforeInit(name, reason), line);
+    } else {
+      const hint = wasSplitAtCr ? " A carriage return ends a line, as in Maelstrom." : "";
+      const text =
+        `Node ${name} wrote a line to stdout that is not a valid message: ${reason}. ` +
+        `Write one JSON message per line, and log to stderr.${hint}`;
+      incidents.violate("bad-line", name, text, line);
+    }
+  }
+
+  /** If an invalid line was caused by unsynchronised writes, returns the output that shows it. */
+  #findInterleaving(line: string): string | undefined {
+    const { warnings } = this.#context.incidents;
+    const warning = warnings.find(({ kind }) => kind === "rest-of-line");
+    if (line === "") return warning?.message.includes("}{") ? line : undefined;
+    const start = line.search(EMBEDDED_MESSAGE);
+    return start < 0 ? undefined : line.slice(Math.max(0, start - CONTEXT_LENGTH));
+  }
+
+  #reportUnknownDest(name: string, line: string, dest: string): void {
+    const { clients, incidents, options } = this.#context;
+    if (options.nodes.includes(dest)) {
+      const text =
+        `Node ${name} sent a message to ${dest} before ${dest} had started. Nodes start one at a time. ` +
+        "Before sending to other nodes, wait for the topology, a client request or a message from " +
+        "another node: each means that all nodes are up.";
+      incidents.violate("too-early", name, text, line);
+    } else if (clients.wasOpened(dest)) {
+      const text =
+        `Node ${name} replied to client ${dest} after it had disconnected. Clients time out after 5 s, ` +
+        "and the client that sends init disconnects after the first reply. Maelstrom would ignore " +
+        "this node from now on.";
+      if (options.isFaithful) incidents.violate("late-answer", name, text, line);
+      else incidents.warn("late-answer", name, text, line);
+    } else {
+      const role = isClient(dest) ? "client" : "node";
+      const text = `Node ${name} sent a message to unknown ${role} ${JSON.stringify(dest)}.`;
+      incidents.violate("stranger", name, text, line);
+    }
+  }
+
+  #reportUnknownSrc(name: string, line: string, src: string): void {
+    const { incidents } = this.#context;
+    const actual = JSON.stringify(src);
+    if (this.#uninitialized.has(name)) {
+      const text = describeSendBeforeInit(name, `src is ${actual}, but must be "${name}"`);
+      incidents.violate("too-early", name, text, line);
+    } else {
+      const text = `Node ${name} sent a message with unknown src ${actual}. Set src to "${name}".`;
+      incidents.violate("stranger", name, text, line);
+    }
+  }
+}
+
+function describeSendBeforeInit(name: string, reason: string): string {
+  return (
+    `Node ${name} sent an invalid message before replying to init: ${reason}. A node learns its ID ` +
+    "from init, but messages from other nodes can arrive earlier. Queue them until init has been " +
+    "handled."
+  );
+}
