@@ -137,8 +137,8 @@ describe("a run", () => {
 
   test("rejects invalid options", async () => {
     await expect(run({ nodes: [] })).rejects.toThrow("at least one node");
-    await expect(run({ concurrency: 0 })).rejects.toThrow("Cannot test with 0 workers");
-    await expect(run({ nemesisIntervalSeconds: 0 })).rejects.toThrow("every 0 s");
+    await expect(run({ concurrency: 0 })).rejects.toThrow("Concurrency must be at least 1");
+    await expect(run({ nemesisIntervalSeconds: 0 })).rejects.toThrow("interval must be positive");
   });
 });
 

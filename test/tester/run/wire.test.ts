@@ -85,12 +85,12 @@ describe("parseMessageLine accepts, like Maelstrom, but flags", () => {
     ['{"src":"n1","dest":"n2","body":null}', "null"],
     ['{"src":"n1","dest":"n2","body":[]}', "[]"],
     ['{"src":"n1","dest":"n2","body":""}', '""'],
-  ])("a missing or empty non-object body: %s", (line, what) => {
+  ])("a missing or empty non-object body: %s", (line, actual) => {
     const { body, content, quirk } = parseMessageLine(line);
     expect([body, content]).toEqual(["{}", {}]);
     expect(quirk?.kind).toBe("empty-body");
     expect(quirk?.text).toStartWith(
-      `a message whose body should be an object, but is ${what}. Like Maelstrom, eddy treats it as an empty object`,
+      `a message whose body should be an object, but is ${actual}. Like Maelstrom, eddy treats it as an empty object`,
     );
   });
 });
