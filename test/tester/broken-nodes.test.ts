@@ -46,6 +46,8 @@ const INVALID_LINE = "wrote a line to stdout that is not a valid message: ";
 const EXTRA_TEXT =
   "extra text after a message. Like Maelstrom, eddy reads the first JSON object on a line and " +
   "ignores the rest. Ignored text:\n";
+const INTERLEAVED =
+  "Node n1 interleaved two messages on stdout. If several threads write, guard stdout with a lock.\n    ";
 const EMPTY_LINE = "the line is empty.";
 const CR_HINT = " A carriage return ends a line, as in Maelstrom.\n    ";
 
@@ -87,7 +89,7 @@ function hello(src: string, dest: string): string {
 const ONE_MESSAGE = hello("n1", "n2");
 
 describe("diagnoses a node that sends", () => {
-  test.each<[what: string, line: string, expected: string]>([
+  test.each<[title: string, line: string, expected: string]>([
     [
       "to an unknown node",
       hello("n1", "n9"),
@@ -124,7 +126,7 @@ describe("diagnoses a node that sends", () => {
     ["before the newline", [ONE_MESSAGE + ONE_MESSAGE, ""]],
   ])("a message %s of another", async (_, lines) => {
     expect(await diagnose(nodeThatWrites(...lines))).toStartWith(
-      "violation, bad-line: Node n1 interleaved two messages on stdout. If several threads write, guard stdout with a lock.\n    ",
+      `violation, bad-line: ${INTERLEAVED}`,
     );
   });
 
@@ -188,8 +190,8 @@ describe("a request that never gets a valid reply stops the test early:", () => 
     ["init", 'malformed reply: type must be "init_ok", but is "ok"', { type: "ok" }],
     [
       "topology",
-      'it returned the error not-supported: "what?"',
-      { type: "error", code: 10, text: "what?" },
+      'it returned the error not-supported: "unknown type"',
+      { type: "error", code: 10, text: "unknown type" },
     ],
     ["broadcast", "timed out after 5 s", null],
     [
@@ -257,7 +259,7 @@ describe("the test continues with a warning when a node", () => {
   const LATE_REPLY =
     /^complete, late-answer: Node n1 replied to client c\d+ after it had disconnected\. Clients time out after 5 s/u;
 
-  test.each<[what: string, node: NodeFactory, options: Partial<TestOptions>, expected: RegExp]>([
+  test.each<[title: string, node: NodeFactory, options: Partial<TestOptions>, expected: RegExp]>([
     [
       "replies to init twice",
       guestThatAnswers("init", (call) => {
@@ -364,6 +366,30 @@ describe("reports a node that exits", () => {
   });
 });
 
+describe("an empty line", () => {
+  const joined = ONE_MESSAGE + hello("n1", "n1");
+
+  test("after two joined messages is blamed on interleaving, even after an unrelated warning", () => {
+    const { validator, incidents } = makeValidator();
+    for (const line of [`${ONE_MESSAGE} junk`, joined, ""]) validator.onLine("n1", line);
+    expect(violationsIn(incidents)).toEqual([`bad-line: ${INTERLEAVED}${joined}`]);
+  });
+
+  test.each([
+    ["another node joined two messages", "n2", hello("n2", "n1") + hello("n2", "n1")],
+    [
+      "an earlier line only had }{ inside a string",
+      "n1",
+      `${ONE_MESSAGE.replace("hello", "}{")} junk`,
+    ],
+  ])("is not blamed on interleaving if %s", (_, node, line) => {
+    const { validator, incidents } = makeValidator();
+    validator.onLine(node, line);
+    validator.onLine("n1", "");
+    expect(violationsIn(incidents)).toEqual([expect.stringContaining(EMPTY_LINE)]);
+  });
+});
+
 test("reports a violation from the cluster verbatim", () => {
   const { validator, incidents } = makeValidator();
   validator.onViolation("n1", "Node n1 wrote half a line");
@@ -391,7 +417,7 @@ describe("diagnoses a process that", () => {
   const directory = sharedFolder();
   const silent = "Node n1 did not reply to init with init_ok: timed out after 0.5 s. ";
 
-  test.each<[what: string, program: string, expected: string, end: string, isFaithful?: boolean]>([
+  test.each<[title: string, program: string, expected: string, end: string, isFaithful?: boolean]>([
     [
       "logs to stdout",
       "#!/bin/sh\necho; echo '12:00 [info] node starting'; cat > /dev/null\n",

@@ -41,6 +41,8 @@ export class OutputValidator implements NodeObserver {
   readonly #startCounts = new Map<string, number>();
   /** Nodes that have not replied to `init` yet. */
   readonly #uninitialized = new Set<string>();
+  /** For each node, the last line on which a second JSON object followed the message. */
+  readonly #joinedLines = new Map<string, string>();
 
   constructor(context: ValidatorContext) {
     this.#context = context;
@@ -52,6 +54,7 @@ export class OutputValidator implements NodeObserver {
     this.#context.incidents.unmute(name);
     this.#startCounts.set(name, (this.#startCounts.get(name) ?? 0) + 1);
     this.#uninitialized.add(name);
+    this.#joinedLines.delete(name);
   }
 
   /** Called when a node has replied to `init`, and so knows its ID. */
@@ -101,6 +104,7 @@ export class OutputValidator implements NodeObserver {
     const { src, dest, quirk } = message;
     if (quirk !== undefined) {
       incidents.warn(quirk.kind, name, `Node ${name} wrote ${quirk.text}`, line);
+      if (quirk.rest?.startsWith("{")) this.#joinedLines.set(name, line);
     }
     if (!network.has(dest)) this.#reportUnknownDest(name, line, dest);
     else if (!network.has(src)) this.#reportUnknownSrc(name, line, src);
@@ -124,7 +128,7 @@ export class OutputValidator implements NodeObserver {
 
   #reportInvalidLine(name: string, line: string, reason: string, wasSplitAtCr: boolean): void {
     const { incidents } = this.#context;
-    const interleaved = this.#findInterleaving(line);
+    const interleaved = this.#findInterleaving(name, line);
     if (interleaved !== undefined) {
       const text = `Node ${name} interleaved two messages on stdout. If several threads write, guard stdout with a lock.`;
       incidents.violate("bad-line", name, text, interleaved);
@@ -140,10 +144,9 @@ export class OutputValidator implements NodeObserver {
   }
 
   /** If an invalid line was caused by unsynchronised writes, returns the output that shows it. */
-  #findInterleaving(line: string): string | undefined {
-    const { warnings } = this.#context.incidents;
-    const warning = warnings.find(({ kind }) => kind === "rest-of-line");
-    if (line === "") return warning?.message.includes("}{") ? line : undefined;
+  #findInterleaving(name: string, line: string): string | undefined {
+    // Python's print writes the newline separately, so two threads can produce "AB\n" and then "\n".
+    if (line === "") return this.#joinedLines.get(name);
     const start = line.search(EMBEDDED_MESSAGE);
     return start < 0 ? undefined : line.slice(Math.max(0, start - CONTEXT_LENGTH));
   }

@@ -25,6 +25,8 @@ export interface WireMessage {
 /** A likely mistake that Maelstrom accepts silently. */
 export interface Quirk {
   readonly kind: "rest-of-line" | "control-character" | "empty-body";
+  /** For "rest-of-line": the text that follows the message. */
+  readonly rest?: string;
   /** Completes a sentence that starts with "Node n1 wrote". */
   readonly text: string;
 }
@@ -66,7 +68,7 @@ function findQuirk({ rest, hadControls }: FirstValue, body: unknown): Quirk | un
     const text =
       "extra text after a message. Like Maelstrom, eddy reads the first JSON object on a line and " +
       `ignores the rest. Ignored text:\n    ${excerpt(rest)}`;
-    return { kind: "rest-of-line", text: `${text}\nFull line:` };
+    return { kind: "rest-of-line", rest, text: `${text}\nFull line:` };
   }
   if (hadControls) {
     const text =
