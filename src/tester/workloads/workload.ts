@@ -35,6 +35,12 @@ export interface Workload extends RunnableWorkload {
   judge(input: WorkloadInput): WorkloadVerdict;
 }
 
+interface RequestOptions extends Pick<Invocation, "f" | "value" | "failsOn"> {
+  readonly fields?: PacketContent;
+  readonly expects?: AnswerForm;
+  readonly toValue?: (reply: PacketContent) => Edn;
+}
+
 /**
  * Builds an operation that sends a single request of type `f`. It completes with `toValue(reply)`, which
  * defaults to the reply's payload field, or to the invocation's value if the reply has no payload.
@@ -46,11 +52,7 @@ export function request({
   fields,
   expects,
   toValue = (reply) => (expects?.payload ? fromJson(reply[expects.payload]) : value),
-}: Pick<Invocation, "f" | "value" | "failsOn"> & {
-  readonly fields?: PacketContent;
-  readonly expects?: AnswerForm;
-  readonly toValue?: (reply: PacketContent) => Edn;
-}): Invocation {
+}: RequestOptions): Invocation {
   const perform = async (ask: Ask): Promise<Edn> =>
     toValue(await ask({ type: f, ...fields }, expects));
   return { f, value, failsOn, perform };

@@ -17,16 +17,19 @@ const MINUTES = [10, 30, 60];
 const WINDOW_MS = 10 * 60_000;
 const NOTHING = new Uint8Array();
 
+interface Incarnation {
+  readonly detach: () => void;
+  readonly node: Node;
+  readonly server: BroadcastServer;
+}
+
 export async function measureHour(): Promise<void> {
   for (const minutes of MINUTES) await measure(minutes);
 }
 
 async function measure(minutes: number): Promise<void> {
   /** The latest incarnation of each node. */
-  const incarnations = new Map<
-    string,
-    { detach: () => void; node: Node; server: BroadcastServer }
-  >();
+  const incarnations = new Map<string, Incarnation>();
   const windows: { messages: number; bytes: number }[] = [];
   const makeProgram = (host: Host): Guest => {
     const { wrapper, detach } = detachableHost(host);
