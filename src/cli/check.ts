@@ -113,7 +113,9 @@ async function check(settings: CheckSettings, files: readonly string[]): Promise
 
 const REDRAW_INTERVAL_MS = 200;
 
-/** Returns a callback that shows a progress line while a history loads, or undefined off a terminal. */
+/**
+ * Returns a callback that shows a progress line while a history loads, or undefined off a terminal.
+ */
 function makeReadProgress(): ReadingProgress | undefined {
   if (!canRedraw()) return undefined;
   let lastRedrawMs = performance.now();

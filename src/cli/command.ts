@@ -46,10 +46,15 @@ export function reportFailure(command: CommandName, error: unknown): number {
   return ExitCode.failed;
 }
 
-/** Suppresses repeats: on a full disk, every remaining write of a test fails with the same error. */
+/**
+ * Suppresses repeats: on a full disk, every remaining write of a test fails with the same error.
+ */
 let lastMessage: string | undefined;
 
-/** Expected errors (bad input, failed system calls) get a message. Anything else is a bug and gets a stack trace. */
+/**
+ * Expected errors (bad input, failed system calls) get a message. Anything else is a bug and gets a
+ * stack trace.
+ */
 export function describeFailure(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const missing = findMissingPath(error) ?? findMissingPath(error.cause);
@@ -59,7 +64,10 @@ export function describeFailure(error: unknown): string {
   return isKnown ? (explainLimit(error) ?? error.message) : (error.stack ?? error.message);
 }
 
-/** For an ENOENT error, returns the missing path: the parent directory if that is absent, else the file. */
+/**
+ * For an ENOENT error, returns the missing path: the parent directory if that is absent, else the
+ * file.
+ */
 function findMissingPath(error: unknown): string | undefined {
   const isMissing = error instanceof Error && codeOf(error) === "ENOENT";
   if (!isMissing || !("path" in error) || typeof error.path !== "string") return undefined;

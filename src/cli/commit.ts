@@ -6,7 +6,10 @@
 import { realpathSync } from "node:fs";
 import { join } from "node:path";
 
-/** Returns the short hash, suffixed with -dirty if there are local changes. Undefined outside a repository root. */
+/**
+ * Returns the short hash, suffixed with -dirty if there are local changes. Undefined outside a
+ * repository root.
+ */
 export function currentCommit(
   directory: string = join(import.meta.dir, "../.."),
 ): string | undefined {

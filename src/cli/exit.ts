@@ -22,8 +22,8 @@ export function exitCodeFor(validity: Validity | "none"): number {
 }
 
 /**
- * Returns an AbortSignal that fires on the first SIGINT, SIGTERM or SIGHUP, so that a command can shut
- * down gracefully. Its reason is the exit code to use. A second signal exits immediately.
+ * Returns an AbortSignal that fires on the first SIGINT, SIGTERM or SIGHUP, so that a command can
+ * shut down gracefully. Its reason is the exit code to use. A second signal exits immediately.
  */
 export function abortOnSignal(): AbortSignal {
   const controller = new AbortController();
@@ -45,8 +45,8 @@ export function abortOnSignal(): AbortSignal {
 
 /**
  * Reruns the command line in a worker and returns its exit code. A program under test can block the
- * worker forever, so the main thread receives signals, forwards them, and exits if the worker does not
- * acknowledge within a second.
+ * worker forever, so the main thread receives signals, forwards them, and exits if the worker does
+ * not acknowledge within a second.
  */
 export async function runInWorker(): Promise<number> {
   const worker = new Worker(Bun.main, { argv: process.argv.slice(2) });
@@ -70,8 +70,9 @@ function isSighupIgnored(): boolean {
 }
 
 /**
- * Re-raises SIGINT when the process exits with code 130, because a shell aborts a loop only if its child
- * actually died of the signal. PID 1 in a container cannot be killed this way and just exits with 130.
+ * Re-raises SIGINT when the process exits with code 130, because a shell aborts a loop only if its
+ * child actually died of the signal. PID 1 in a container cannot be killed this way and just exits
+ * with 130.
  */
 export function reraiseSigintOnExit(): void {
   process.on("exit", (code) => {

@@ -100,13 +100,13 @@ export function parseNodeArgs(args: readonly string[]): NodeCommand | undefined 
 }
 
 function parseDataOptions(
-  folder: string | undefined,
+  directory: string | undefined,
   runId: string | undefined,
 ): DataOptions | undefined {
-  if (folder === undefined && runId === undefined) return undefined;
-  if (folder === undefined) throw new UsageError("--run-id requires --data-dir");
-  if (folder === "") throw new UsageError("--data-dir must not be empty");
-  if (runId !== undefined && runId !== "") return { folder, runId };
+  if (directory === undefined && runId === undefined) return undefined;
+  if (directory === undefined) throw new UsageError("--run-id requires --data-dir");
+  if (directory === "") throw new UsageError("--data-dir must not be empty");
+  if (runId !== undefined && runId !== "") return { folder: directory, runId };
   throw new UsageError(
     "--data-dir requires a --run-id that is unique to each test; otherwise values from an earlier " +
       'test would reappear. Try: --run-id "$(date +%s)"',

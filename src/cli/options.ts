@@ -26,7 +26,9 @@ export interface Option<Settings> extends OptionBehaviour<Settings> {
   readonly help: string;
 }
 
-/** Defines an option from its help heading, such as `-w, --workload NAME`. An empty `help` hides it. */
+/**
+ * Defines an option from its help heading, such as `-w, --workload NAME`. An empty `help` hides it.
+ */
 export function defineOption<Settings>(
   heading: string,
   help: string,
@@ -37,7 +39,10 @@ export function defineOption<Settings>(
   return { name, short, isFlag: value === undefined, heading, help, ...behaviour };
 }
 
-/** Returns a helper for defining options that parse their argument into a single field of `Settings`. */
+/**
+ * Returns a helper for defining options that parse their argument into a single field of
+ * `Settings`.
+ */
 export function fieldSetter<Settings>(defaults: Partial<Settings> = {}) {
   return <Field extends keyof Settings>(
     field: Field,
@@ -67,8 +72,8 @@ function formatDefault(value: unknown): string {
 }
 
 /**
- * Applies `args` to `settings` and returns the positional arguments. For `--help`, returns undefined and
- * leaves `settings` untouched. Throws a UsageError on invalid arguments.
+ * Applies `args` to `settings` and returns the positional arguments. For `--help`, returns
+ * undefined and leaves `settings` untouched. Throws a UsageError on invalid arguments.
  */
 export function parseOptions<Settings>(
   args: readonly string[],
@@ -114,7 +119,10 @@ export interface Token {
   readonly args: readonly string[];
 }
 
-/** Splits `args` into tokens. An unknown option throws a UsageError, with a hint from `hintFor` if it has one. */
+/**
+ * Splits `args` into tokens. An unknown option throws a UsageError, with a hint from `hintFor` if
+ * it has one.
+ */
 export function tokenize(
   args: readonly string[],
   options: readonly Option<never>[],
@@ -145,7 +153,10 @@ export function tokenize(
   });
 }
 
-/** Catches the dashes, quotes and spaces that web pages and word processors substitute in pasted commands. */
+/**
+ * Catches the dashes, quotes and spaces that web pages and word processors substitute in pasted
+ * commands.
+ */
 function rejectTypographicCharacters(arg: string): void {
   const [, dashes, name = ""] = /^(-?[‐-―−]+-?)(\w[\w-]*)/u.exec(arg) ?? [];
   if (dashes !== undefined) {

@@ -154,7 +154,10 @@ function loadRecording(directory: string, name: string, checked: JudgedRun): Rec
   return { record: recordOf(name, checked), journal: loadJournal(directory, checked.run) };
 }
 
-/** Loads the journal. Comparing it with the run's message counts detects truncated or reformatted files. */
+/**
+ * Loads the journal. Comparing it with the run's message counts detects truncated or reformatted
+ * files.
+ */
 function loadJournal(
   directory: string,
   { judgedWith: { net } }: JudgedRun["run"],
@@ -167,7 +170,8 @@ function loadJournal(
     const logs = logPath === undefined ? undefined : readUtf8(logPath);
     const count = countMessages(bytes);
     const leftOut = net === undefined ? 0 : net.all.sent + net.all.received - count;
-    // A journal that reached its size limit ends with a marker that gives the number of omitted events.
+    // A journal that reached its size limit ends with a marker that gives the number of omitted
+    // events.
     const tail = new TextDecoder().decode(bytes.subarray(-100));
     if (leftOut <= 0 || tail.includes('\n{"event":"truncated"')) return { bytes, logs, leftOut: 0 };
     printErr(`${path} is corrupt or truncated, so the diagrams are missing some messages.`);
@@ -179,15 +183,18 @@ function loadJournal(
 }
 
 /**
- * messages.svg shows only the first events, at about 200 bytes each, so there is no need to parse all of
- * a long journal.
+ * messages.svg shows only the first events, at about 200 bytes each, so there is no need to parse
+ * all of a long journal.
  */
 const JOURNAL_PREFIX_BYTES = 4_000_000;
 
 /** Below this resident size, a forced collection costs more time than the memory is worth. */
 const GC_THRESHOLD_BYTES = 150e6;
 
-/** Forces a collection between the phases of a long run, so that one phase's garbage does not add to the next's peak. */
+/**
+ * Forces a collection between the phases of a long run, so that one phase's garbage does not add to
+ * the next's peak.
+ */
 export function freeMemory(): void {
   if (process.memoryUsage.rss() > GC_THRESHOLD_BYTES) Bun.gc(true);
 }
@@ -214,8 +221,8 @@ function toRun({ record, journal }: Recording): Run {
 }
 
 /**
- * Writes both plots, creating the directory if needed. Returns one line per plot: its path, or the reason
- * it was skipped. Throws a UsageError if `--value` does not occur in the run.
+ * Writes both plots, creating the directory if needed. Returns one line per plot: its path, or the
+ * reason it was skipped. Throws a UsageError if `--value` does not occur in the run.
  */
 function writePlots(
   run: Run,

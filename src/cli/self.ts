@@ -3,7 +3,9 @@
 import { basename, relative, resolve } from "node:path";
 import { quoted } from "../tester/tester.ts";
 
-/** The command that starts the built-in node: the compiled executable, or Bun with the entry script. */
+/**
+ * The command that starts the built-in node: the compiled executable, or Bun with the entry script.
+ */
 export function nodeCommand(): readonly [path: string, ...args: string[]] {
   return Bun.isStandaloneExecutable ? [process.execPath] : [process.execPath, Bun.main];
 }
@@ -19,7 +21,10 @@ export function formatCommandLine(args: readonly string[]): string {
   return words.map((word) => word.replace(/^'([^'"]*)'$/u, '"$1"')).join(" ");
 }
 
-/** Prefers the bare name if PATH resolves to it, then a path below the working directory, then the absolute path. */
+/**
+ * Prefers the bare name if PATH resolves to it, then a path below the working directory, then the
+ * absolute path.
+ */
 function shortestInvocation(path: string): string {
   const name = basename(path);
   const found = Bun.which(name);

@@ -104,8 +104,9 @@ const MAX_STORE_SEEDS = 8;
 const FLAKY_TEST_COUNT = 20;
 
 /**
- * Reruns the minimal test so that it is saved in the store like any other, then prints how to reproduce
- * and inspect it. A flaky failure may take several seeds. Printed paths are relative to `originalCwd`.
+ * Reruns the minimal test so that it is saved in the store like any other, then prints how to
+ * reproduce and inspect it. A flaky failure may take several seeds. Printed paths are relative to
+ * `originalCwd`.
  */
 async function storeRun(
   { command, runner, failedCount, tryCount }: ShrinkResult,
@@ -148,7 +149,10 @@ async function storeRun(
 
 const SILENT: Stream = { ...stdout, print: () => {} };
 
-/** Returns the `eddy play` link that replays a run of the built-in node, or [] if the playground cannot replay it. */
+/**
+ * Returns the `eddy play` link that replays a run of the built-in node, or [] if the playground
+ * cannot replay it.
+ */
 function playLinkArgs(command: TestCommand): readonly string[] {
   const { workload, isVirtual, isDurable, bin, nodes, scenario, nodeArgs } = command;
   if (workload !== "broadcast" || !isVirtual || bin !== undefined) return [];

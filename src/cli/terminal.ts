@@ -13,8 +13,9 @@ import { type Paint } from "./text.ts";
 export interface Stream {
   readonly isTerminal: boolean;
   /**
-   * Prints the text and a newline. Untrusted names and values could clear or retitle a terminal, so on
-   * a terminal every control sequence except our colours is escaped. Pipes and files get the text as is.
+   * Prints the text and a newline. Untrusted names and values could clear or retitle a terminal, so
+   * on a terminal every control sequence except our colours is escaped. Pipes and files get the
+   * text as is.
    */
   print(this: void, text: string): void;
   /** Colours text on a terminal, unless NO_COLOR is set (https://no-color.org). */
@@ -51,8 +52,8 @@ export const stderr: Stream = openStream(2, () => {});
 export const printErr: Stream["print"] = stderr.print;
 
 /**
- * A closed pipe, as in `eddy test | head`, is ignored so that the exit code still reflects the verdict.
- * Any other write error, such as a full disk, loses the result and fails the command.
+ * A closed pipe, as in `eddy test | head`, is ignored so that the exit code still reflects the
+ * verdict. Any other write error, such as a full disk, loses the result and fails the command.
  */
 export const stdout: Stream = openStream(1, (error) => {
   if (error === undefined) return;
@@ -79,9 +80,9 @@ export function redraw(text: string): void {
 }
 
 /**
- * Returns the command that opens a file or URL in the browser. It avoids the shell, because `cmd` would
- * execute whatever follows an & in a shared link. On Windows, paths become URLs: those contain no spaces,
- * so they are passed on unquoted.
+ * Returns the command that opens a file or URL in the browser. It avoids the shell, because `cmd`
+ * would execute whatever follows an & in a shared link. On Windows, paths become URLs: those
+ * contain no spaces, so they are passed on unquoted.
  */
 export function openCommand(target: string | URL, platform: string): string[] {
   if (platform !== "win32") return [platform === "darwin" ? "open" : "xdg-open", `${target}`];
@@ -89,7 +90,9 @@ export function openCommand(target: string | URL, platform: string): string[] {
   return ["rundll32", "url.dll,FileProtocolHandler", url.href];
 }
 
-/** Opens a file or URL in the browser. Failure prints a warning and does not affect the exit code. */
+/**
+ * Opens a file or URL in the browser. Failure prints a warning and does not affect the exit code.
+ */
 export function openInBrowser(target: string | URL): void {
   const command = openCommand(target, process.platform);
   try {

@@ -16,8 +16,12 @@ const CHALLENGE_ROWS = CHALLENGES.map(({ name, title, args, limits }) => {
   const preset = `${title}: ${args.join(" ")}`;
   if (limits === undefined) return [name, preset] as const;
   const { serverMessagesPerOperation, medianLatencyMs, maxLatencyMs } = limits;
-  const targets = `< ${serverMessagesPerOperation} msgs/op, p50 < ${medianLatencyMs} ms, max < ${maxLatencyMs} ms`;
-  return [name, `${preset} (${targets})`] as const;
+  const targets = [
+    `< ${serverMessagesPerOperation} msgs/op`,
+    `p50 < ${medianLatencyMs} ms`,
+    `max < ${maxLatencyMs} ms`,
+  ];
+  return [name, `${preset} (${targets.join(", ")})`] as const;
 });
 
 const HELP = `usage: eddy test [options] [-- node arguments]

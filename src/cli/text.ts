@@ -7,7 +7,10 @@ const COLUMNS = 80;
 /** Temporarily replaces spaces at which a line must not break. */
 const NO_BREAK = "\u00a0";
 
-/** Wraps `text` to the right of `heading`, aligning continuation lines. An overlong word gets its own line. */
+/**
+ * Wraps `text` to the right of `heading`, aligning continuation lines. An overlong word gets its
+ * own line.
+ */
 export function hangingIndent(heading: string, text: string): string {
   const lines = text.split("\n").map((line) => {
     // A nested item such as `relay   flood, but …` gets a hanging indent of its own.
@@ -30,7 +33,10 @@ export function wrap(text: string): string {
     .join("\n");
 }
 
-/** Formats a two-column table whose text starts at `column`. A name that does not fit gets its own line. */
+/**
+ * Formats a two-column table whose text starts at `column`. A name that does not fit gets its own
+ * line.
+ */
 export function formatTable(
   rows: readonly (readonly [name: string, text: string])[],
   column = 27,

@@ -1,7 +1,7 @@
 /**
- * Reproducible tar and zip archives: entries in the given order, with no owner and a fixed timestamp.
- * The ustar headers are written by hand because Bun.Archive stamps files with the current time and
- * cannot mark them executable.
+ * Reproducible tar and zip archives: entries in the given order, with no owner and a fixed
+ * timestamp. The ustar headers are written by hand because Bun.Archive stamps files with the
+ * current time and cannot mark them executable.
  */
 
 import { zipSync, type ZippableFile } from "fflate";
@@ -13,7 +13,10 @@ export interface ArchiveFile {
   readonly isExecutable?: boolean;
 }
 
-/** 1 January 2000. Zip stores local time, hence no time zone. npm's tarballs also use a fixed timestamp. */
+/**
+ * 1 January 2000. Zip stores local time, hence no time zone. npm's tarballs also use a fixed
+ * timestamp.
+ */
 const MTIME_SECONDS = 946_684_800;
 const ZIP_MTIME = "2000-01-01T00:00:00";
 

@@ -1,7 +1,7 @@
 /**
- * Cross-compiles eddy for each release platform, using the Bun runtimes published on npm. One x64 build
- * covers all CPUs: Bun requires SSE4.2 and detects newer extensions at run time, and its `-baseline`
- * package is the same binary.
+ * Cross-compiles eddy for each release platform, using the Bun runtimes published on npm. One x64
+ * build covers all CPUs: Bun requires SSE4.2 and detects newer extensions at run time, and its
+ * `-baseline` package is the same binary.
  */
 
 import { cpSync, mkdirSync } from "node:fs";
@@ -35,8 +35,8 @@ export function executableName({ os }: Target): string {
 }
 
 /**
- * Installs the Bun runtime for every platform under `directory`, and returns the directory that holds
- * the packages. Downloads are verified against the hashes in the lock file.
+ * Installs the Bun runtime for every platform under `directory`, and returns the directory that
+ * holds the packages. Downloads are verified against the hashes in the lock file.
  */
 export function installRuntimes(directory: string): string {
   mkdirSync(directory, { recursive: true });

@@ -1,7 +1,8 @@
 #!/usr/bin/env node
 /**
  * The npm package's `eddy` command, which runs under Node.js. It launches the platform package's
- * executable with the same arguments and stdio, replacing itself through execve where that is available.
+ * executable with the same arguments and stdio, replacing itself through execve where that is
+ * available.
  */
 
 import { spawn } from "node:child_process";

@@ -1,7 +1,8 @@
 /**
- * Strips the code signature from a Mach-O executable (see Apple's mach-o/loader.h). Bun 1.4.5 leaves its
- * own, now invalid, signature on x64 builds, which makes macOS kill the process. Unsigned x64 binaries run
- * fine; only arm64 requires a signature. Delete this file once Bun signs x64 builds too.
+ * Strips the code signature from a Mach-O executable (see Apple's mach-o/loader.h). Bun 1.4.5
+ * leaves its own, now invalid, signature on x64 builds, which makes macOS kill the process.
+ * Unsigned x64 binaries run fine; only arm64 requires a signature. Delete this file once Bun signs
+ * x64 builds too.
  */
 
 const MAGIC_64 = 0xfeedfacf;
@@ -9,7 +10,10 @@ const HEADER_BYTES = 32;
 const CODE_SIGNATURE = 0x1d;
 const COMMAND_BYTES = 16;
 
-/** Equivalent to `codesign_allocate -r`. The signature must be the last load command and end the file. */
+/**
+ * Equivalent to `codesign_allocate -r`. The signature must be the last load command and end the
+ * file.
+ */
 export function stripSignature(executable: Uint8Array): Buffer {
   const bytes = Buffer.from(executable);
   const commandCount = bytes.readUInt32LE(16);
@@ -22,7 +26,8 @@ export function stripSignature(executable: Uint8Array): Buffer {
   bytes.writeUInt32LE(commandCount - 1, 16);
   bytes.writeUInt32LE(commandsBytes - COMMAND_BYTES, 20);
   bytes.fill(0, command, command + COMMAND_BYTES);
-  // Shrink __LINKEDIT, the last segment, to the new end of the file. Its name is 8 bytes into its load command.
+  // Shrink __LINKEDIT, the last segment, to the new end of the file. Its name is 8 bytes into its
+  // load command.
   const linkEdit = bytes.indexOf("__LINKEDIT") - 8;
   const size = BigInt(end) - bytes.readBigUInt64LE(linkEdit + 40);
   bytes.writeBigUInt64LE(size, linkEdit + 48);

@@ -1,7 +1,7 @@
 /**
- * Builds the npm packages: `eddy`, with the library, its type declarations and the launcher, plus one
- * package per platform with the executable. `eddy` does not depend on the platform packages, because
- * they are unpublished and anyone could claim their names in the registry.
+ * Builds the npm packages: `eddy`, with the library, its type declarations and the launcher, plus
+ * one package per platform with the executable. `eddy` does not depend on the platform packages,
+ * because they are unpublished and anyone could claim their names in the registry.
  */
 
 import { isolatedDeclarationSync } from "oxc-transform";
@@ -69,8 +69,8 @@ export async function mainPackage(documents: Documents): Promise<Package> {
 }
 
 /**
- * The library as node_modules/eddy, for release archives. Without it, running an example would make Bun
- * auto-install whichever package is called `eddy` in the registry.
+ * The library as node_modules/eddy, for release archives. Without it, running an example would make
+ * Bun auto-install whichever package is called `eddy` in the registry.
  */
 export async function vendoredLibrary(): Promise<readonly ArchiveFile[]> {
   const manifest = { name: NAME, version: VERSION, type: "module", exports: EXPORTS };
@@ -146,7 +146,9 @@ async function readBytes(output: Blob): Promise<Uint8Array> {
   return new Uint8Array(await output.arrayBuffer());
 }
 
-/** Emits .d.ts files for the entry points and everything they import, mirroring the source layout. */
+/**
+ * Emits .d.ts files for the entry points and everything they import, mirroring the source layout.
+ */
 function declarations(): readonly ArchiveFile[] {
   const files = new Map<string, string>();
   const pending = ENTRIES.map((entry) => `${entry}.ts`);

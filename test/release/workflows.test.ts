@@ -42,7 +42,10 @@ test("CI smoke-tests every release target except musl", () => {
 
 const directory = emptyFolder();
 
-/** Runs a step's script as if triggered by a tag or by the main branch. Returns undefined on failure. */
+/**
+ * Runs a step's script as if triggered by a tag or by the main branch. Returns undefined on
+ * failure.
+ */
 function run(script: string, ref = "main"): string | undefined {
   const env = {
     ...process.env,

@@ -1,4 +1,6 @@
-/** The jobs that the playground can request for a user's node: run a test, or shrink a failed one. */
+/**
+ * The jobs that the playground can request for a user's node: run a test, or shrink a failed one.
+ */
 
 import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -19,7 +21,10 @@ export interface FinishedRun {
 
 const PROGRESS_INTERVAL_MS = 100;
 
-/** Runs a test and streams it as JSON lines: journal events, progress updates, and finally the record. */
+/**
+ * Runs a test and streams it as JSON lines: journal events, progress updates, and finally the
+ * record.
+ */
 export async function streamRun(
   makeCommand: () => Promise<TestCommand>,
   name: string,
@@ -84,7 +89,10 @@ export async function streamRun(
 /** Time budget for shrinking, during which the user is waiting. */
 const SHRINK_SECONDS = 40;
 
-/** Shrinks a failed run, streaming progress and then the minimal run's link and the cause of its failure. */
+/**
+ * Shrinks a failed run, streaming progress and then the minimal run's link and the cause of its
+ * failure.
+ */
 export async function streamShrink(
   { command, checked }: FinishedRun,
   toAddress: (command: TestCommand) => string,

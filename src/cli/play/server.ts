@@ -1,6 +1,7 @@
 /**
- * HTTP server for running a user's node from the playground. Requests start local programs, so access is
- * restricted: loopback only, under a random path that changes on every start, and same-origin only.
+ * HTTP server for running a user's node from the playground. Requests start local programs, so
+ * access is restricted: loopback only, under a random path that changes on every start, and
+ * same-origin only.
  */
 
 import { messageOf } from "../../node/errors.ts";
@@ -16,13 +17,17 @@ interface ServerOptions {
   readonly jobs: Readonly<Record<string, Job>>;
 }
 
-/** Processes the experiment encoded in `address` (a link fragment) and streams the results as lines. */
+/**
+ * Processes the experiment encoded in `address` (a link fragment) and streams the results as lines.
+ */
 type Job = (address: string, send: Send, signal: AbortSignal) => Promise<void>;
 
 export interface PlayServer {
   /** Includes the secret path. */
   readonly url: string;
-  /** Notifies every open tab that the sources changed. Each cancels its current request and reruns. */
+  /**
+   * Notifies every open tab that the sources changed. Each cancels its current request and reruns.
+   */
   notifySaved(): void;
   /** Aborts the running job and resolves once everything has stopped. */
   close(): Promise<void>;
@@ -77,7 +82,9 @@ export function startServer({ port, html, jobs }: ServerOptions): PlayServer {
   };
 }
 
-/** Reports a failed job, for example because the executable is missing in the middle of a rebuild. */
+/**
+ * Reports a failed job, for example because the executable is missing in the middle of a rebuild.
+ */
 function sendError(error: unknown, send: Send): void {
   const update: OwnNews = { problem: messageOf(error) };
   send(`${JSON.stringify(update)}\n`);

@@ -155,7 +155,8 @@ function parse(args: readonly string[]): PlayCommand | undefined {
   const goalName = values.get("challenge")?.at(-1)?.toLowerCase();
   const challenge = CHALLENGES.find(({ name }) => name === goalName);
   const testTokens = tokens.filter(({ name }) => !PLAY_OPTION_NAMES.has(name));
-  // A challenge also sets options that the playground does not control: the workload and the checks.
+  // A challenge also sets options that the playground does not control: the workload and the
+  // checks.
   const fixedArgs = [...tokenize(challenge?.args ?? [], TEST_OPTIONS), ...testTokens]
     .filter(({ name }) => !EXPERIMENT_OPTION_NAMES.has(name))
     .flatMap((token) => token.args);

@@ -6,7 +6,9 @@ import { basename, dirname } from "node:path";
 /** Editors write a file in several steps, and may save several files in a row. */
 const DEBOUNCE_MS = 200;
 
-/** Source file extensions. Files written by a running node or a build must not trigger another run. */
+/**
+ * Source file extensions. Files written by a running node or a build must not trigger another run.
+ */
 const SOURCE_FILE =
   /\.(?:py|[cm]?[jt]sx?|go|rs|rb|java|kts?|scala|clj[cs]?|groovy|cs|fs|c|h|cc|cpp|hpp|m|swift|zig|nim|cr|d|ex|exs|erl|hs|ml|lua|pl|php|sh|jl|r|dart|lisp|scm|rkt)$/iu;
 
@@ -30,8 +32,8 @@ export function watchSources(path: string, onSave: () => void): void {
 }
 
 /**
- * Returns a function that runs the build command, if there is one, killing any build still in progress.
- * A failed build rejects with its output.
+ * Returns a function that runs the build command, if there is one, killing any build still in
+ * progress. A failed build rejects with its output.
  */
 export function makeBuilder(command: string | undefined): () => Promise<void> {
   let previous: Bun.Subprocess | undefined;

@@ -26,13 +26,16 @@ export interface ShrinkResult extends Smallest {
   /** The test to run to verify a fix. */
   readonly command: TestCommand;
   readonly runner: Runner;
-  /** The explanation for the user: the failure, the steps, the cause, and how reproducible it is. */
+  /**
+   * The explanation for the user: the failure, the steps, the cause, and how reproducible it is.
+   */
   readonly paragraphs: readonly string[];
 }
 
 /**
- * Searches for a minimal failing run for at most `seconds`. If aborted, returns the smallest found so far.
- * `progress` receives a status line before each attempt. If no smaller run fails, returns an explanation.
+ * Searches for a minimal failing run for at most `seconds`. If aborted, returns the smallest found
+ * so far. `progress` receives a status line before each attempt. If no smaller run fails, returns
+ * an explanation.
  */
 export async function shrinkTest(
   command: TestCommand,
@@ -105,8 +108,8 @@ export async function shrinkTest(
 }
 
 /**
- * Fractions of the time budget at which the search starts to wrap up, and at which it is aborted. In real
- * time, confirming a result takes about ten seconds, and storing the final run a few more.
+ * Fractions of the time budget at which the search starts to wrap up, and at which it is aborted.
+ * In real time, confirming a result takes about ten seconds, and storing the final run a few more.
  */
 const HURRY_FRACTION = 0.6;
 const END_FRACTION = 0.92;
@@ -114,7 +117,10 @@ const END_FRACTION = 0.92;
 const SHORT_RECOVERY_SECONDS = 2;
 const FULL_RECOVERY_SECONDS = 10;
 
-/** Nodes are mostly idle. On two cores this allows eight confirmations and two candidates at once, of two nodes each. */
+/**
+ * Nodes are mostly idle. On two cores this allows eight confirmations and two candidates at once,
+ * of two nodes each.
+ */
 const MAX_CONCURRENT_NODES = 10 * navigator.hardwareConcurrency;
 
 const SLOW_RECOVERY_ADVICE =
@@ -122,13 +128,15 @@ const SLOW_RECOVERY_ADVICE =
   "may be slow rather than incorrect.";
 
 const SEARCH_COVERAGE =
-  "The search covered 1 to 5 nodes, single and multiple values, the run's faults, and subsets of the original run.";
+  "The search covered 1 to 5 nodes, single and multiple values, the run's faults, and " +
+  "subsets of the original run.";
 
 function describeResult(
   { one: minimal, headline, cause, failedCount, tryCount }: Smallest,
   effort: string,
 ): readonly string[] {
-  // A protocol violation quotes the node's output over several lines, so start a new paragraph after it.
+  // A protocol violation quotes the node's output over several lines, so start a new paragraph
+  // after it.
   const connective = headline.includes("\n") ? "\n\nWith" : ", with";
   const steps = minimal.scenario.map(
     (step) => `${`${step.atMs} ms`.padStart(8)}   ${formatAction(step)}`,
@@ -146,7 +154,10 @@ function describeResult(
   ];
 }
 
-/** Virtual time comes first because it is fast and deterministic, but some failures occur only in real processes. */
+/**
+ * Virtual time comes first because it is fast and deterministic, but some failures occur only in
+ * real processes.
+ */
 function variantsToTry(command: TestCommand): readonly TestCommand[] {
   const { isVirtual, isDurable, bin, shellCommand } = command;
   const mayBeVirtual = shellCommand === undefined && !(isDurable && bin !== undefined);
@@ -156,7 +167,10 @@ function variantsToTry(command: TestCommand): readonly TestCommand[] {
 /** Options that every attempt inherits from the original test. */
 const INHERITED_OPTIONS = new Set(["bin", "command", "durable", "workload", "store", "topology"]);
 
-/** Turns a candidate into an `eddy test` command by way of its arguments, so that it can be reproduced. */
+/**
+ * Turns a candidate into an `eddy test` command by way of its arguments, so that it can be
+ * reproduced.
+ */
 function toTestCommand(
   { repeatArgs, isVirtual, nodeArgs }: TestCommand,
   candidate: Try,
@@ -214,7 +228,8 @@ async function runAttempt(
     },
   });
   const checked = checkOutcome(makeInstance(command, 1), outcome);
-  // Make log paths relative: this directory is about to be deleted, and the stored run has the same logs.
+  // Make log paths relative: this directory is about to be deleted, and the stored run has the same
+  // logs.
   const reason = checked.run.reason?.replaceAll(`${directory.path}/`, "");
   return { checked: { ...checked, run: { ...checked.run, reason } }, events };
 }

@@ -56,8 +56,8 @@ function tokenizeTestArgs(args: readonly string[]): readonly Token[] {
 }
 
 /**
- * Maelstrom passes positional arguments to the node. eddy requires them after `--`, so that a mistyped
- * test option does not go unnoticed.
+ * Maelstrom passes positional arguments to the node. eddy requires them after `--`, so that a
+ * mistyped test option does not go unnoticed.
  */
 function rejectStrayArguments(tokens: readonly Token[], nodeArgs: readonly string[]): void {
   const stray = groupByName(tokens).get(POSITIONAL) ?? [];
@@ -76,7 +76,10 @@ function rejectStrayArguments(tokens: readonly Token[], nodeArgs: readonly strin
 
 const NODE_NAME_OPTIONS = ["node", "nodes", "nodes-file"] as const;
 
-/** Merges in the challenge's preset. Explicit options win, and explicit node names replace its node count. */
+/**
+ * Merges in the challenge's preset. Explicit options win, and explicit node names replace its node
+ * count.
+ */
 function withChallenge(values: OptionValues): OptionValues {
   const challengeName = values.get("challenge")?.at(-1)?.toLowerCase();
   const args = CHALLENGES.find(({ name }) => name === challengeName)?.args;
@@ -166,7 +169,8 @@ function validate(draft: Draft): void {
   }
   if (isDurable && isVirtual && bin !== undefined) {
     throw new UsageError(
-      "--durable with --virtual works only for eddy's built-in node: --bin programs have no disk in virtual time",
+      "--durable with --virtual works only for eddy's built-in node: --bin programs have " +
+        "no disk in virtual time",
     );
   }
   if (!draft.hasJitter && !isVirtual) {

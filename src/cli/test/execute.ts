@@ -12,7 +12,10 @@ import { checkOutcome, type TestInstance, type TestResult } from "./instance.ts"
 import { printFooter, printIncidents, printLogs, printVerdict } from "./output.ts";
 import { type Runner } from "./runner.ts";
 
-/** Runs one test and returns its exit code. `onStoreCreated` receives the run directory before the nodes start. */
+/**
+ * Runs one test and returns its exit code. `onStoreCreated` receives the run directory before the
+ * nodes start.
+ */
 export async function executeTest(
   instance: TestInstance,
   runner: Runner,
@@ -52,7 +55,8 @@ async function runAndRecord(
     { note: printErr, redraw },
   );
   const crash = Promise.withResolvers<never>();
-  // An uncaught error in the harness aborts the test and stops the nodes, rather than leaving it half working.
+  // An uncaught error in the harness aborts the test and stops the nodes, rather than leaving it
+  // half working.
   const uncaught = runner.onUncaught ?? crash.reject;
   process.on("uncaughtException", uncaught);
   process.on("unhandledRejection", uncaught);
@@ -129,7 +133,10 @@ function writeReport({ command }: TestInstance, path: string, checked: JudgedRun
   }
 }
 
-/** Handles a failure of the harness itself: prints the error and the location of any partial results. */
+/**
+ * Handles a failure of the harness itself: prints the error and the location of any partial
+ * results.
+ */
 function abandon({ run, out }: TestInstance, path: string | undefined, error: unknown): TestResult {
   const exitCode = reportFailure("test", error);
   const { headline } = summaryWithoutVerdict("failed");

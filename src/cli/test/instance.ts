@@ -1,4 +1,7 @@
-/** A single test out of the `--test-count` that a command runs: its seed, its run.json and its verdict. */
+/**
+ * A single test out of the `--test-count` that a command runs: its seed, its run.json and its
+ * verdict.
+ */
 
 import {
   formatScenario,
@@ -21,7 +24,9 @@ export interface TestInstance {
   readonly command: TestCommand;
   /** Position in the sequence of tests, starting at 1. */
   readonly index: number;
-  /** The initial run.json, written before the test starts so that it exists however the test ends. */
+  /**
+   * The initial run.json, written before the test starts so that it exists however the test ends.
+   */
   readonly run: StoredRun;
   /** The stream for human-readable output: stderr with `--json`, otherwise stdout. */
   readonly out: Stream;
@@ -60,7 +65,10 @@ function describeSettings(command: TestCommand): StoredRun["settings"] {
   ];
 }
 
-/** The checker's inputs other than the history. The outcome, once there is one, adds the run's counters. */
+/**
+ * The checker's inputs other than the history. The outcome, once there is one, adds the run's
+ * counters.
+ */
 function checkerOptions(command: TestCommand, outcome: Partial<Outcome> = {}): JudgeOptions {
   const { workload, nodes, concurrency, consistencyModels, availability, isDurable } = command;
   const requested = { workload, nodes, concurrency, consistencyModels, availability, isDurable };

@@ -187,7 +187,8 @@ function requiresFault(
 const NEMESIS: readonly Option<Draft>[] = [
   defineOption(
     "--nemesis-interval S",
-    "mean duration of a fault, and of the gap before the next, in seconds; kill and pause share one schedule",
+    "mean duration of a fault, and of the gap before the next, in seconds; kill and pause " +
+      "share one schedule",
     set("nemesisIntervalSeconds", seconds(MIN_INTERVAL_SECONDS)),
   ),
   defineOption("--partition-kinds LIST", PARTITION_KINDS.join(", "), {
@@ -332,11 +333,13 @@ export const SECTIONS: readonly (readonly [title: string, options: readonly Opti
 ];
 
 const HICCUP_ADVICE =
-  "use --nemesis pause, with --nemesis-interval for the duration and --pause-groups for the number of nodes";
+  "use --nemesis pause, with --nemesis-interval for the duration and --pause-groups for the " +
+  "number of nodes";
 
 /**
- * Hidden options for compatibility with Maelstrom (its core.clj and Jepsen's cli.clj) and earlier eddy
- * releases. The SSH options are ignored, as they are by Maelstrom; the others warn or are rejected.
+ * Hidden options for compatibility with Maelstrom (its core.clj and Jepsen's cli.clj) and earlier
+ * eddy releases. The SSH options are ignored, as they are by Maelstrom; the others warn or are
+ * rejected.
  */
 const COMPATIBILITY: readonly Option<Draft>[] = [
   ...[
@@ -403,7 +406,9 @@ function setModels(draft: Draft, input: string, option: string): void {
   else draft.notes.push(`--${option} has no effect on the ${draft.workload} workload`);
 }
 
-/** Parses a scenario from the file named `input` if it exists, and otherwise from `input` itself. */
+/**
+ * Parses a scenario from the file named `input` if it exists, and otherwise from `input` itself.
+ */
 function readScenario(input: string, nodes: readonly string[]): Scenario {
   const isFile = existsSync(input);
   const source = isFile ? `--scenario ${input}` : "--scenario";

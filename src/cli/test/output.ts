@@ -48,7 +48,9 @@ export function printVerdict(
   out.print(`Shrink:  ${formatCommandLine(["shrink", ...storeArgs])}`);
 }
 
-/** Prints the command that repeats a failed test, then the machine-readable result (JSON or EDN). */
+/**
+ * Prints the command that repeats a failed test, then the machine-readable result (JSON or EDN).
+ */
 export function printFooter(
   { command, index, out }: TestInstance,
   { run: { end, exitCode, repeat, reason }, results }: TestResult,

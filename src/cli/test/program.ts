@@ -1,7 +1,7 @@
 /**
  * Loads a user's program for virtual time: a TypeScript or JavaScript file that either exports
- * `makeNode(host)` or starts a node itself. Its `eddy` imports resolve to the running copy, so nothing
- * has to be installed from npm.
+ * `makeNode(host)` or starts a node itself. Its `eddy` imports resolve to the running copy, so
+ * nothing has to be installed from npm.
  */
 
 import { drainMicrotasks } from "bun:jsc";
@@ -46,8 +46,8 @@ export function findProgramProblem(path: string): string | undefined {
 }
 
 /**
- * Loads the program at an absolute path and returns a function that starts one instance of it. Rejects
- * with a UsageError if the program creates no node.
+ * Loads the program at an absolute path and returns a function that starts one instance of it.
+ * Rejects with a UsageError if the program creates no node.
  */
 export async function loadProgram(path: string): Promise<(host: Host) => ProgramProcess> {
   // A program that mentions neither name might block on stdin if it were imported.
@@ -62,7 +62,8 @@ export async function loadProgram(path: string): Promise<(host: Host) => Program
     throw new UsageError(`--bin: ${path} got stuck in an infinite loop before creating a node`);
   }
   if (isRunning) return start;
-  // The program either fails to load or uses top-level await. A dynamic import distinguishes the two.
+  // The program either fails to load or uses top-level await. A dynamic import distinguishes the
+  // two.
   const program = await loadShared(path);
   if (typeof program.makeNode !== "function") throw cannotStart(`${path} does not export makeNode`);
   printErr(`eddy test: ${path} uses top-level await, so all nodes share its module-level state`);
@@ -98,8 +99,9 @@ let loadCount = 0;
 const loaded = new Set<string>();
 
 /**
- * Loads a fresh copy of the program's modules, so that nodes share no state and a killed node loses its
- * memory. `require` throws if the main module awaits `StdioHost.run`, but the node has started by then.
+ * Loads a fresh copy of the program's modules, so that nodes share no state and a killed node loses
+ * its memory. `require` throws if the main module awaits `StdioHost.run`, but the node has started
+ * by then.
  */
 function loadIsolated(path: string): ProgramModule {
   for (const module of loaded) delete require.cache[module];

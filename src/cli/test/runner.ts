@@ -31,12 +31,17 @@ import { type TestCommand } from "./settings.ts";
 
 export interface Runner {
   run(test: TestOptions, context: RunContext): Promise<Outcome>;
-  /** Handles uncaught errors when node code runs in this process. Otherwise they are bugs in the harness. */
+  /**
+   * Handles uncaught errors when node code runs in this process. Otherwise they are bugs in the
+   * harness.
+   */
   readonly onUncaught?: (error: unknown) => void;
 }
 
 interface RunContext {
-  /** The run directory. Logs go to node-logs/NAME.log, and the state of durable nodes to node-data/. */
+  /**
+   * The run directory. Logs go to node-logs/NAME.log, and the state of durable nodes to node-data/.
+   */
   readonly directory: string;
   /** Called for each line that a node logs. */
   readonly logged?: Logged | undefined;
@@ -51,10 +56,11 @@ export async function makeRunner(command: TestCommand): Promise<Runner> {
   if (example !== undefined && usesBuiltInNode(command)) {
     // The built-in node serves only the gossip workloads. Release archives have no src directory.
     const examples = existsSync("src/examples") ? "src/examples" : "examples";
+    const args = ["test", "-w", workload, "--virtual", "--bin", `${examples}/${example}`];
     throw new UsageError(
       `eddy's built-in node does not support the ${workload} workload; specify a node with --bin ` +
         "or --command. This bundled example passes:\n" +
-        `    ${formatCommandLine(["test", "-w", workload, "--virtual", "--bin", `${examples}/${example}`])}`,
+        `    ${formatCommandLine(args)}`,
     );
   }
   if (!isVirtual) return realTimeRunner(command);
@@ -77,18 +83,21 @@ function realTimeRunner(command: TestCommand): Runner {
       const logDir = resolve(directory, "node-logs");
       const dataDir = resolve(directory, "node-data");
       mkdirSync(logDir);
-      // A fresh working directory keeps files written to relative paths from leaking into the next test.
+      // A fresh working directory keeps files written to relative paths from leaking into the next
+      // test.
       if (needsWorkDir) mkdirSync(dataDir);
       const dataArgs = ["--data-dir", dataDir, "--run-id", basename(resolve(directory))];
       const needsDataArgs = command.isDurable && isBuiltIn && !hasDataDir;
-      const processes = {
-        command: [...program, ...(needsDataArgs ? dataArgs : [])] as const,
-        logFolder: logDir,
-        ...(needsWorkDir && { workFolder: dataDir }),
-        ...(logged && { logged }),
-      };
-      const stormMessages = isBuiltIn ? Infinity : undefined;
-      return runReal(test, processes, { observer, signal, stormMessages });
+      return runReal(
+        test,
+        {
+          command: [...program, ...(needsDataArgs ? dataArgs : [])],
+          logFolder: logDir,
+          workFolder: needsWorkDir ? dataDir : undefined,
+          logged,
+        },
+        { observer, signal, stormMessages: isBuiltIn ? Infinity : undefined },
+      );
     },
   };
 }
@@ -97,7 +106,8 @@ function realTimeRunner(command: TestCommand): Runner {
 function resolveNodeCommand(command: TestCommand): readonly [string, ...string[]] {
   const { bin, shellCommand, nodeArgs } = command;
   if (shellCommand !== undefined) {
-    // Nodes start in a temporary directory, but a command such as `go run .` expects the current one.
+    // Nodes start in a temporary directory, but a command such as `go run .` expects the current
+    // one.
     return ["/bin/sh", "-c", `cd "$0" && ${shellCommand} "$@"`, process.cwd(), ...nodeArgs];
   }
   if (bin === undefined) {
@@ -123,7 +133,8 @@ function builtInRunner(command: TestCommand): Runner {
   const { node, logLevel, data } = parseBuiltInNodeArgs(command);
   if (data !== undefined) {
     throw new UsageError(
-      "node arguments: --data-dir works only in real time; with --virtual, use --durable to give the nodes simulated disks",
+      "node arguments: --data-dir works only in real time; with --virtual, use --durable to " +
+        "give the nodes simulated disks",
     );
   }
   return virtualRunner((host) => makeNode(host, node), {
@@ -149,7 +160,9 @@ async function programRunner(path: string, nodeArgs: readonly string[]): Promise
   };
 }
 
-/** A real process would write the error to its own log, but here the node that threw it is unknown. */
+/**
+ * A real process would write the error to its own log, but here the node that threw it is unknown.
+ */
 const UNCAUGHT_HEADING =
   "Uncaught error in a node; it keeps running, as it would in its own process:\n";
 
@@ -159,7 +172,9 @@ const MAX_UNCAUGHT_REPORTS = 3;
 interface VirtualNodeOptions {
   readonly logLevel: LogLevel;
   readonly hasDisks?: boolean;
-  /** Message storm threshold. Infinite for the built-in node, whose `storm` strategy is deliberate. */
+  /**
+   * Message storm threshold. Infinite for the built-in node, whose `storm` strategy is deliberate.
+   */
   readonly stormMessages?: number;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Emulates a node's process in virtual time. It replaces StdioHost and the global timers for programs
- * that were written to run on stdin and stdout.
+ * Emulates a node's process in virtual time. It replaces StdioHost and the global timers for
+ * programs that were written to run on stdin and stdout.
  */
 
 import { describe } from "../../node/errors.ts";
@@ -8,8 +8,8 @@ import { type Guest, type Host } from "../../node/host.ts";
 import { type Timer, Timers } from "../../node/timers.ts";
 
 /**
- * The process whose code is executing. Microtasks drain before another node is scheduled, so this also
- * holds inside promise callbacks.
+ * The process whose code is executing. Microtasks drain before another node is scheduled, so this
+ * also holds inside promise callbacks.
  */
 let running: ProgramProcess | undefined;
 
@@ -23,7 +23,9 @@ export function runIn(process: ProgramProcess, work: () => void): void {
 
 export interface ProgramProcess extends Host, Guest {
   readonly isRunning: boolean;
-  /** Mirrors `StdioHost.run`. It never resolves, because a program does not observe its own exit. */
+  /**
+   * Mirrors `StdioHost.run`. It never resolves, because a program does not observe its own exit.
+   */
   run(source: Guest | ((host: Host) => Guest)): Promise<never>;
   /** Backs the program's `setTimeout` and `setInterval`. */
   setTimer(delayMs: number, periodMs: number, callback: () => void): Timer;

@@ -1,6 +1,6 @@
 /**
- * Takes half a minute, because each attempt has a ten-second recovery period. Run it with `make soak`
- * or `bun test ./test/cli/shrink/lost-message.ts`.
+ * Takes half a minute, because each attempt has a ten-second recovery period. Run it with `make
+ * soak` or `bun test ./test/cli/shrink/lost-message.ts`.
  */
 
 import { expect, test } from "bun:test";
