@@ -4,7 +4,7 @@
 
 import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { type OwnNews } from "../../play/own.ts";
 import { listed, recordOf, type JudgedRun } from "../../tester/tester.ts";
 import { makeJournal } from "../../tester/system.ts";
@@ -77,13 +77,20 @@ export async function streamRun(
     journal.close();
     const checked = checkOutcome(makeInstance(command, 1), outcome);
     const record = JSON.stringify({ record: recordOf(name, checked) });
-    // Strip references to log files, which are deleted with the temporary directory.
-    add(record.replaceAll(/, [^,]*\/node-logs\/\w+\.log/gu, ""));
+    add(stripLogPaths(record, directory.path, command.nodes));
     return { command, checked };
   } finally {
     clearInterval(timer);
     flush();
   }
+}
+
+/** Removes each " (PATH)" that names a node's log, which is deleted with the temporary directory. */
+function stripLogPaths(json: string, directory: string, nodes: readonly string[]): string {
+  return nodes.reduce((text, node) => {
+    const escapedPath = JSON.stringify(resolve(directory, "node-logs", `${node}.log`)).slice(1, -1);
+    return text.replaceAll(` (${escapedPath})`, "");
+  }, json);
 }
 
 /** Time budget for shrinking, during which the user is waiting. */
