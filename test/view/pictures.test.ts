@@ -171,13 +171,13 @@ describe("eddy report --svg", () => {
       maelstromRun,
     ]);
     expect(exitCode).toBe(0);
-    expect(stdout).toStartWith("no messages.svg: it is made from journal.jsonl, ");
+    expect(stdout).toStartWith("skipped messages.svg: it needs journal.jsonl, ");
     expect(stdout).toEndWith(`\n${directory}/new/latency.svg\n`);
   });
 
   test.each([
-    [["--value", "0"], "--value needs --svg"],
-    [["--svg", "--open"], "--open opens the page, but --svg makes only pictures"],
+    [["--value", "0"], "--value requires --svg"],
+    [["--svg", "--open"], "--open cannot be combined with --svg, which writes no HTML report"],
     [["--svg", "--history"], "--history cannot be combined with --svg or --open"],
     [["--svg", "--from", "3", "--to", "2"], "--to 2 is before --from 3"],
     [["--svg", "--from", "x"], '--from must be a number >= 0, not "x"'],

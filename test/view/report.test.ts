@@ -166,7 +166,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     }
     await page.fill('input[placeholder="a value"]', "3");
     await page.keyboard.press("Enter");
-    await page.locator(".way", { hasText: "alue 3" }).waitFor();
+    await page.locator(".way", { hasText: "value 3" }).waitFor();
     // Filter by one node, then clear the filter.
     await page.getByLabel("Filter by node").selectOption("n1");
     const all = page.getByRole("button", { name: "Show all nodes" });
@@ -192,7 +192,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     expect(nextFrom).toBeCloseTo(to, 1);
     expect(nextTo - nextFrom).toBeCloseTo((to - from) / 2, 1);
     await strip.click({ position: { x: 100, y: 40 } });
-    await page.locator(".way", { hasText: "alue 0 " }).waitFor();
+    await page.locator(".way", { hasText: "value 0 " }).waitFor();
   });
 
   test("spaces events evenly only when their hops take no time", async () => {

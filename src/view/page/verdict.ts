@@ -99,7 +99,7 @@ export function resultsSection(state: State, scrollToDiagram: () => void): HTMLE
     ...(text === "" ? [] : [element("p", { text: headline })]),
     ...(items.length > 0 ? [element("ul", { class: "reasons" }, items)] : []),
     ...remarks.map((text) => element("pre", { text, tabindex: 0 })),
-    element("div", { class: "figures" }, [definitionList(rows), definitionList(record.settings)]),
+    element("div", { class: "metrics" }, [definitionList(rows), definitionList(record.settings)]),
     ...suspects.map((suspect) => suspectList(state, suspect, scrollToDiagram)),
     ...(record.repeat === undefined ? [] : [reproduceCommand(record.repeat)]),
   ]);
