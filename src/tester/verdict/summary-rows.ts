@@ -134,7 +134,8 @@ function describeConvergence({ values }: Verdict): string {
   const heals = values?.heals ?? [];
   if (heals.length === 0) return "";
   const unconverged = heals.filter((heal) => heal.atMostMs === undefined).length;
-  if (unconverged > 0) return `not observed after ${unconverged} of ${count(heals.length, "heal")}`;
+  if (unconverged > 0 && heals.length === 1) return "not observed after the heal";
+  if (unconverged > 0) return `not observed after ${unconverged} of ${heals.length} heals`;
   const lastStaleMs = Math.max(...heals.map((heal) => heal.atLeastMs));
   const convergedMs = Math.max(...heals.map((heal) => heal.atMostMs ?? 0));
   if (lastStaleMs === 0) return `no stale reads after a heal, converged by ${convergedMs} ms`;
