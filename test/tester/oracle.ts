@@ -1,7 +1,7 @@
 /**
- * The oracle, a yardstick and no protocol: every node tells every other what it learns at once, and
- * all that it knows again at every change of the network, of which it hears by magic. Nothing can
- * be faster, so that what is left of a latency under partitions is the partitions' own.
+ * An idealised broadcast node that gives a lower bound on latency. It forwards each new value to every
+ * peer immediately, and resends its whole state whenever the network changes, which no real node could
+ * detect. Any latency that remains under partitions is therefore caused by the partitions themselves.
  */
 
 import { type Host } from "../../src/node/host.ts";
@@ -11,25 +11,25 @@ import { type NetworkObserver } from "../../src/tester/run/network.ts";
 import { type TestOptions } from "../../src/tester/workloads/test-options.ts";
 import { simulate, type Figures } from "../../src/tester/virtual.ts";
 
-/** Runs a test with oracles for nodes. */
+/** Runs a virtual test in which every node is an oracle. */
 export function simulateOracle(
   options: Partial<TestOptions>,
   network?: NetworkObserver,
 ): Promise<Figures> {
   const nodes: OracleNode[] = [];
-  const begun = new Set<string>();
-  const makeGuest = (host: Host): Node => {
+  const pending = new Set<string>();
+  const makeNode = (host: Host): Node => {
     const node = new OracleNode(host);
     nodes.push(node);
     return node.node;
   };
-  // The nemesis has two entries for each change: the second comes when it has happened.
+  // The nemesis records two entries per change. The second one means that it has taken effect.
   const operation = ({ process, f }: Operation): void => {
     if (process !== "nemesis") return;
-    if (begun.delete(f)) for (const node of nodes) node.tellAll();
-    else begun.add(f);
+    if (pending.delete(f)) for (const node of nodes) node.resendAll();
+    else pending.add(f);
   };
-  return simulate(options, makeGuest, { observer: { operation, ...(network && { network }) } });
+  return simulate(options, makeNode, { observer: { operation, ...(network && { network }) } });
 }
 
 class OracleNode {
@@ -47,27 +47,27 @@ class OracleNode {
       this.#learn([message.body["message"]]);
       node.reply(message, { type: "broadcast_ok" });
     });
-    node.on("tell", ({ body }) => {
+    node.on("gossip", ({ body }) => {
       if (Array.isArray(body["values"])) this.#learn(body["values"]);
     });
   }
 
-  tellAll(): void {
-    if (this.#values.size > 0) this.#tell([...this.#values]);
+  resendAll(): void {
+    if (this.#values.size > 0) this.#sendToPeers([...this.#values]);
   }
 
   #learn(values: readonly unknown[]): void {
-    const news = values.filter((value) => !this.#values.has(value));
-    for (const value of news) this.#values.add(value);
-    if (news.length > 0) this.#tell(news);
+    const unseen = values.filter((value) => !this.#values.has(value));
+    for (const value of unseen) this.#values.add(value);
+    if (unseen.length > 0) this.#sendToPeers(unseen);
   }
 
-  #tell(values: readonly unknown[]): void {
+  #sendToPeers(values: readonly unknown[]): void {
     const { node } = this;
     if (!node.isUp) return;
     node.send(
       node.nodeIds.filter((name) => name !== node.id),
-      { type: "tell", values },
+      { type: "gossip", values },
     );
   }
 }

@@ -13,15 +13,15 @@ import { runVirtual } from "../../../src/tester/virtual.ts";
 import { guestOf } from "../guests.ts";
 import { emptyFolder, sharedFolder } from "../../support/folder.ts";
 
-const folder = emptyFolder();
+const directory = emptyFolder();
 
 const READS: readonly string[] = ["[1 2]", "[1 2 3]", "[3 1]", "nil", "[3 1 3]"];
 
-/** The lines of history.edn of these reads of one node, after a value was added. */
+/** Writes these reads of one node in the compact format and returns the lines of history.edn. */
 function compactLines(values: readonly string[]): readonly string[] {
   const book = new ReadBook();
   book.noteAdd("invoke", 9);
-  const files = openHistory(folder, "compact");
+  const files = openHistory(directory, "compact");
   for (const [index, text] of values.entries()) {
     const value: Edn = readEdn(text);
     const operation = { index, timeNs: 0, type: "ok", process: 0, f: "read", value } as const;
@@ -29,10 +29,10 @@ function compactLines(values: readonly string[]): readonly string[] {
     files.note(operation, read === undefined ? operation : { ...operation, value: null, read });
   }
   files.close();
-  return readFileSync(`${folder}/history.edn`, "utf8").trimEnd().split("\n");
+  return readFileSync(`${directory}/history.edn`, "utf8").trimEnd().split("\n");
 }
 
-test("in the compact form a read is what is new in it since another", () => {
+test("the compact format stores each read as a delta from an earlier one", () => {
   const values = compactLines(READS).map((line) => line.replace(/.*:value /u, ""));
   expect(values).toEqual([
     "#eddy/read{:new [1 2]}}",
@@ -43,12 +43,12 @@ test("in the compact form a read is what is new in it since another", () => {
   ]);
 });
 
-test("without a history there are no files", () => {
-  openHistory(folder, "none").close();
-  expect(readdirSync(folder)).toEqual([]);
+test('the format "none" writes no files', () => {
+  openHistory(directory, "none").close();
+  expect(readdirSync(directory)).toEqual([]);
 });
 
-/** Runs nodes of which some are paused and cut off, and keeps their history in each form. */
+/** Runs a virtual test with pauses and partitions, and writes its history in both formats. */
 async function run(path: string): Promise<readonly Operation[]> {
   const options = completeOptions({
     nodes: nodeNames(4),
@@ -59,13 +59,11 @@ async function run(path: string): Promise<readonly Operation[]> {
     seed: 2,
   });
   for (const form of ["full", "compact"] as const) mkdirSync(`${path}/${form}`);
-  const [full, compact] = [
-    openHistory(`${path}/full`, "full"),
-    openHistory(`${path}/compact`, "compact"),
-  ];
-  const operation = (...[given, kept]: readonly [Operation, Operation]): void => {
-    full.note(given, kept);
-    compact.note(given, kept);
+  const full = openHistory(`${path}/full`, "full");
+  const compact = openHistory(`${path}/compact`, "compact");
+  const operation = (original: Operation, inMemory: Operation): void => {
+    full.note(original, inMemory);
+    compact.note(original, inMemory);
   };
   const { history } = await runVirtual(options, guestOf("retry"), { observer: { operation } });
   full.close();
@@ -73,36 +71,36 @@ async function run(path: string): Promise<readonly Operation[]> {
   return history;
 }
 
-describe("a history of hundreds of values", () => {
+describe("a history with hundreds of values", () => {
   const shared = sharedFolder();
   let history: readonly Operation[];
   beforeAll(async () => {
     history = await run(shared);
   });
 
-  test("gets the same results from memory, in full, compact, and turned round", async () => {
+  test("gives the same results in memory, in either format, and with reads reversed", async () => {
     const verdict = judge(history, { workload: "broadcast", concurrency: 4 });
     const expected = writeEdn(resultsOf(verdict).get("workload") ?? null);
     const text = readFileSync(`${shared}/full/history.edn`, "utf8");
-    const turned = text.replaceAll(/(?<=:f :read, :value \[)[^\]]*/gu, (items) =>
+    const reversed = text.replaceAll(/(?<=:f :read, :value \[)[^\]]*/gu, (items) =>
       items.split(" ").toReversed().join(" "),
     );
-    writeFileSync(`${shared}/turned.edn`, turned);
+    writeFileSync(`${shared}/reversed.edn`, reversed);
     expect(text.split("\n").some((line) => line.length > 2000)).toBeTrue();
-    for (const path of ["full/history.edn", "compact/history.edn", "turned.edn"]) {
+    for (const path of ["full/history.edn", "compact/history.edn", "reversed.edn"]) {
       const check = await checkFile(`${shared}/${path}`, { concurrency: 4 });
       const actual = writeEdn(resultsOf(check.verdict).get("workload") ?? null);
-      if (path !== "turned.edn") expect(actual).toBe(expected);
+      if (path !== "reversed.edn") expect(actual).toBe(expected);
       expect(check.verdict.values?.lost).toEqual(verdict.values?.lost ?? []);
     }
   });
 
-  test("is read from its lines as it was written", async () => {
+  test("round-trips through the full format", async () => {
     const path = `${shared}/full/history.edn`;
     const operations = await readHistoryFile(path);
-    const shown = operations.map(toEdnLine).filter((line) => !line.includes(":f :read"));
+    const nonReads = operations.map(toEdnLine).filter((line) => !line.includes(":f :read"));
     const lines = readFileSync(path, "utf8").trimEnd().split("\n");
-    expect(shown).toEqual(lines.filter((line) => !line.includes(":f :read")));
+    expect(nonReads).toEqual(lines.filter((line) => !line.includes(":f :read")));
     expect(operations).toHaveLength(lines.length);
   });
 });
@@ -111,23 +109,23 @@ function line(type: string, f: string, value: string): string {
   return `{:type :${type}, :process 0, :f :${f}, :value ${value}}\n`;
 }
 
-test("reads before the first value is added are kept as well, and registers are left alone", async () => {
+test("set reads become deltas even before the first add, but register reads do not", async () => {
   const reads = line("invoke", "read", "nil") + line("ok", "read", "[1 2]");
-  writeFileSync(`${folder}/set`, reads + line("invoke", "add", "1"));
-  writeFileSync(`${folder}/register`, reads + line("invoke", "write", "[1 2]"));
+  writeFileSync(`${directory}/set`, reads + line("invoke", "add", "1"));
+  writeFileSync(`${directory}/register`, reads + line("invoke", "write", "[1 2]"));
   const kinds = async (name: string): Promise<string> => {
-    const operations = await readHistoryFile(`${folder}/${name}`);
-    return operations.map(({ read }) => (read === undefined ? "plain" : "kept")).join(" ");
+    const operations = await readHistoryFile(`${directory}/${name}`);
+    return operations.map(({ read }) => (read === undefined ? "plain" : "delta")).join(" ");
   };
-  expect(await kinds("set")).toBe("plain kept plain");
+  expect(await kinds("set")).toBe("plain delta plain");
   expect(await kinds("register")).toBe("plain plain plain");
-  const [, read] = await readHistoryFile(`${folder}/set`);
+  const [, read] = await readHistoryFile(`${directory}/set`);
   expect(read && writeEdn(valueOf(read))).toBe("[1 2]");
 });
 
-/** Reads it through a named pipe, which has nothing left for a second look. */
+/** Reads a history through a named pipe, which can be read only once. */
 async function readPiped(text: string): Promise<readonly Operation[]> {
-  const path = `${folder}/pipe`;
+  const path = `${directory}/pipe`;
   expect(Bun.spawnSync(["mkfifo", path]).exitCode).toBe(0);
   const writer = Bun.spawn(["tee", path], { stdin: Buffer.from(text), stdout: "ignore" });
   const operations = await readHistoryFile(path);
@@ -135,20 +133,20 @@ async function readPiped(text: string): Promise<readonly Operation[]> {
   return operations;
 }
 
-describe("a history over several lines", () => {
+describe("a history with multi-line operations", () => {
   const PRETTY = (line("invoke", "add", "1") + line("ok", "add", "1")).replaceAll(", ", ",\n ");
 
-  test("is read through a pipe, too, after operations that have a line each", async () => {
+  test("can be read from a pipe, after some single-line operations", async () => {
     const read = await readPiped(line("ok", "add", "0") + PRETTY);
     expect(read.map(({ value }) => value)).toEqual([0, 1, 1]);
   });
 
-  test("that is cut off says at which line, and takes nothing of a line that has no end", async () => {
+  test("reports the line of a truncation, or drops the partial line if that is allowed", async () => {
     const text = line("ok", "add", "0") + PRETTY.slice(0, -10);
-    expect(readPiped(text)).rejects.toThrow(
-      "Cannot read EDN at line 6: the text ends inside a collection",
+    await expect(readPiped(text)).rejects.toThrow(
+      "Cannot read EDN at line 6: unterminated collection",
     );
-    const path = `${folder}/cut`;
+    const path = `${directory}/cut`;
     writeFileSync(
       path,
       `${line("ok", "add", "0")}{:type :ok, :process 0, :f :add, :value 1} {:type`,
@@ -157,11 +155,11 @@ describe("a history over several lines", () => {
   });
 });
 
-test("a run that will write more than 1 GB is told of, with the way out", () => {
+test("warns before writing more than 1 GB of history", () => {
   const long = completeOptions({ rate: 100, timeLimitSeconds: 600 });
   expect(noteOnSize("full", long)).toEqual([
-    "This test will write some 5.4 GB of history, since each read is written in full. " +
-      "--history compact writes what is new in each.",
+    "This test will write about 5.4 GB of history, because every read is stored in full. " +
+      "Use --history compact to store only the changes between reads.",
   ]);
   expect(noteOnSize("compact", long)).toEqual([]);
   expect(noteOnSize("full", { ...long, workload: "echo" })).toEqual([]);

@@ -7,27 +7,27 @@ function packet(body: string, names: Partial<Packet> = {}): Packet {
   return { id: 7, src: "n1", dest: "n2", body, content, ...names };
 }
 
-/** What a journal and then its logs hold of these events. */
+/** Runs `record` against a journal and returns the parsed event lines, followed by the log lines. */
 function written(
-  note: (journal: EventJournal) => void,
-  eventsAtMost?: number,
-  longCharactersAtMost?: number,
+  record: (journal: EventJournal) => void,
+  maxEvents?: number,
+  longBodyBudget?: number,
 ): unknown[] {
-  const lines: string[] = [];
+  const events: string[] = [];
   const logs: string[] = [];
   const journal = makeJournal(
-    { add: (line) => void lines.push(line), flush() {} },
-    { add: (line) => void logs.push(line), flush() {} },
-    eventsAtMost,
-    longCharactersAtMost,
+    { add: (line) => events.push(line), flush() {} },
+    { add: (line) => logs.push(line), flush() {} },
+    maxEvents,
+    longBodyBudget,
   );
-  note(journal);
+  record(journal);
   journal.close();
-  return [...lines, ...logs].map((line): unknown => JSON.parse(line));
+  return [...events, ...logs].map((line): unknown => JSON.parse(line));
 }
 
-describe("a line of the journal is JSON", () => {
-  test("with the body where a message is sent", () => {
+describe("the journal", () => {
+  test("includes the body only in the send event", () => {
     const message = packet('{"type":"broadcast","message":1}');
     const lines = written((journal) => {
       journal.note("send", message, 12.34567);
@@ -49,7 +49,7 @@ describe("a line of the journal is JSON", () => {
     ['{"type":["a",{"b":1}]}', ["a", { b: 1 }]],
     ['{"type":"\\"\\u0000\\ud800"}', '"\u0000\ud800'],
     ['{"type":"x","more":"\u2028"}', "x"],
-  ])("whatever the message: %s", (body, type) => {
+  ])("writes valid JSON for the body %s", (body, type) => {
     const lines = written((journal) => {
       journal.note("send", packet(body), 0);
       journal.note("recv", packet(body), 0);
@@ -57,12 +57,12 @@ describe("a line of the journal is JSON", () => {
     expect(lines).toMatchObject([{ event: "send", type, body: JSON.parse(body) }, { type }]);
   });
 
-  test("and beside it what nodes logged, and did wrong: the line that was it, without its log", () => {
-    const wrong = { kind: "bad-line", node: "n1", timeMs: 1.23456 } as const;
+  test("records log lines and violations separately, without the violation's log excerpt", () => {
+    const violation = { kind: "bad-line", node: "n1", timeMs: 1.23456 } as const;
     const message = "It is not a message:\n    hello\nThe end of its log:\n  bye";
     const lines = written((journal) => {
       journal.log("n1", "\u001b[1mup", 1);
-      journal.blame([{ ...wrong, message }]);
+      journal.blame([{ ...violation, message }]);
       journal.note("recv", packet("{}"), 2);
     });
     expect(lines.slice(1)).toEqual([
@@ -71,7 +71,7 @@ describe("a line of the journal is JSON", () => {
     ]);
   });
 
-  test("whatever the names", () => {
+  test("escapes node names", () => {
     const names = { src: 'a"\\\n', dest: "\u0001" };
     expect(written((journal) => journal.note("send", packet("{}", names), 0))).toMatchObject([
       names,
@@ -79,11 +79,11 @@ describe("a line of the journal is JSON", () => {
   });
 });
 
-describe("limits", () => {
+describe("size limits", () => {
   const bodies = [981, 982].map((length) => `{"type":"t","m":"${"x".repeat(length)}"}`);
 
   test.each([["c1", "n1"] as const, ["n1", "c1"] as const])(
-    "a body of more than 1000 characters from %s to %s is left out",
+    "a body over 1000 characters from %s to %s is omitted",
     (src, dest) => {
       const lines = written((journal) => {
         for (const body of bodies) journal.note("send", packet(body, { src, dest }), 0);
@@ -94,7 +94,7 @@ describe("limits", () => {
     },
   );
 
-  test("between servers it is kept, until all such bodies have reached their size", () => {
+  test("long bodies between servers are kept until their budget is used up", () => {
     const [, long = ""] = bodies;
     const lines = written(
       (journal) => {
@@ -107,7 +107,7 @@ describe("limits", () => {
     expect(lines[2]).not.toHaveProperty("body");
   });
 
-  test("the events beyond the last that is kept are counted", () => {
+  test("events beyond the limit are only counted", () => {
     const lines = written((journal) => {
       for (let time = 0; time < 5; time++) journal.note("send", packet("{}"), time);
     }, 3);

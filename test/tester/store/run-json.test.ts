@@ -13,23 +13,23 @@ const RUN: StoredRun = {
 };
 
 describe("run.json", () => {
-  test("says what was written into it", () => {
+  test("round-trips", () => {
     expect(parseRun(formatRun(RUN))).toMatchObject(RUN);
     const complete = { ...RUN, end: "complete", exitCode: 0 } as const;
     expect(parseRun(formatRun(complete))).toMatchObject(complete);
   });
 
-  test("that is a stump is refused, since it may have said how the test ended", () => {
+  test("is rejected if truncated at any point", () => {
     const text = formatRun(RUN).trimEnd();
     for (let length = 0; length < text.length; length++) {
-      expect(() => parseRun(text.slice(0, length))).toThrow("run.json is damaged");
+      expect(() => parseRun(text.slice(0, length))).toThrow("run.json is corrupt");
     }
   });
 
-  test("that tells of no end, or has null for a figure, is refused as well", () => {
-    const changed = formatRun(RUN).replace('"violation"', '"never"');
-    expect(() => parseRun(changed)).toThrow('run.json is damaged (its end is "never")');
-    const without = formatRun(RUN).replace('"concurrency": 4', '"concurrency": null');
-    expect(() => parseRun(without)).toThrow("run.json is damaged (concurrency is null)");
+  test("is rejected if it has an unknown end or a null field", () => {
+    const unknownEnd = formatRun(RUN).replace('"violation"', '"never"');
+    expect(() => parseRun(unknownEnd)).toThrow('run.json is corrupt (unknown end "never")');
+    const nullField = formatRun(RUN).replace('"concurrency": 4', '"concurrency": null');
+    expect(() => parseRun(nullField)).toThrow("run.json is corrupt (concurrency is null)");
   });
 });

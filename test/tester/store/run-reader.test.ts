@@ -3,45 +3,46 @@ import { symlinkSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { findRun, readFolder } from "../../../src/tester/store/run-reader.ts";
 import { formatRun } from "../../../src/tester/store/run-json.ts";
-import { folders, RUN } from "./runs.ts";
+import { directoryFactory, RUN } from "./runs.ts";
 
-const folderOf = folders();
+const makeDirectory = directoryFactory();
 
-describe("the newest run of a store is found", () => {
+describe("finding the newest run in a store", () => {
   const OLD = "broadcast/20261223T100000.000Z/history.edn";
   const NEW = "g-set/20261223T090000.000-0200";
 
-  test("by the times that its folders are called by, in all time zones", () => {
-    const store = folderOf({ [OLD]: "", [`${NEW}/history.edn`]: "" });
+  test("compares directory timestamps across time zones", () => {
+    const store = makeDirectory({ [OLD]: "", [`${NEW}/history.edn`]: "" });
     expect(findRun(store)).toBe(join(store, NEW));
     expect(findRun(join(store, "broadcast"))).toBe(join(store, OLD, ".."));
     expect(findRun(join(store, NEW))).toBe(join(store, NEW));
   });
 
-  test("though latest is a copy of an old one, or a file", () => {
-    const copied = folderOf({ [`${NEW}/run.json`]: "", "latest/history.edn": "" });
+  test("ignores a `latest` that is a stale copy or a regular file", () => {
+    const copied = makeDirectory({ [`${NEW}/run.json`]: "", "latest/history.edn": "" });
     expect(findRun(copied)).toBe(join(copied, NEW));
-    const saved = folderOf({ [`${NEW}/run.json`]: "", latest: NEW });
+    const saved = makeDirectory({ [`${NEW}/run.json`]: "", latest: NEW });
     expect(findRun(saved)).toBe(join(saved, NEW));
   });
 
-  test("by their age, where they were renamed", () => {
-    const store = folderOf({ "broadcast/a/history.edn": "", "broadcast/b/history.edn": "" });
+  test("falls back to the modification time of renamed directories", () => {
+    const store = makeDirectory({ "broadcast/a/history.edn": "", "broadcast/b/history.edn": "" });
     utimesSync(join(store, "broadcast/b"), 1, 1);
     expect(findRun(store)).toBe(join(store, "broadcast/a"));
-    const copied = folderOf({ [`${NEW}-copy/run.json`]: "", [OLD]: "" });
-    const [copy, old] = [join(copied, `${NEW}-copy`), join(copied, OLD, "..")];
+    const copied = makeDirectory({ [`${NEW}-copy/run.json`]: "", [OLD]: "" });
+    const copy = join(copied, `${NEW}-copy`);
+    const old = join(copied, OLD, "..");
     utimesSync(copy, 1, 1);
     expect(findRun(copied)).toBe(old);
     utimesSync(copy, 2e9, 2e9);
     expect(findRun(copied)).toBe(copy);
   });
 
-  test("behind a link, where there is nothing else", () => {
-    const store = folderOf({});
-    symlinkSync(folderOf({ "history.edn": "" }), join(store, "latest"));
+  test("follows the `latest` link if there is no other run", () => {
+    const store = makeDirectory({});
+    symlinkSync(makeDirectory({ "history.edn": "" }), join(store, "latest"));
     expect(findRun(store)).toBe(join(store, "latest"));
-    const empty = folderOf({ "notes.txt": "" });
+    const empty = makeDirectory({ "notes.txt": "" });
     expect(findRun(empty)).toBe(empty);
   });
 });
@@ -49,40 +50,42 @@ describe("the newest run of a store is found", () => {
 const RUNNING = formatRun({ ...RUN, end: "running" });
 const CRASHED = "WARN\t[main] jepsen.core: Test crashed!\r\njava.lang.Error: no node\r\n";
 
-describe("a folder tells that its test did not come to its end", () => {
-  test("from the first moment on", () => {
+describe("detecting an unfinished test", () => {
+  test("from the run.json written at the start", () => {
     const files = { "history.edn": "", "run.json": RUNNING };
-    expect(readFolder(folderOf(files)).end).toBe("running");
+    expect(readFolder(makeDirectory(files)).end).toBe("running");
   });
 
-  test("by its journal, if the first release left it without results", () => {
+  test("from a journal without results, as the first release left it", () => {
     const files = { "history.edn": "", "journal.jsonl": "" };
-    expect(readFolder(folderOf(files)).end).toBe("running");
+    expect(readFolder(makeDirectory(files)).end).toBe("running");
     const ended = { ...files, "results.edn": "{:valid? true}" };
-    expect(readFolder(folderOf(ended)).end).toBe("complete");
-    expect(readFolder(folderOf({ "history.edn": "" })).end).toBe("complete");
+    expect(readFolder(makeDirectory(ended)).end).toBe("complete");
+    expect(readFolder(makeDirectory({ "history.edn": "" })).end).toBe("complete");
   });
 
   test.each<readonly [string, Record<string, string | Uint8Array>]>([
-    ["with other line ends", { "jepsen.log": CRASHED }],
-    ["in UTF-16", { "jepsen.log": Buffer.from(`\uFEFF${CRASHED}`, "utf16le") }],
-    ["packed", { "jepsen.log.gz": Bun.gzipSync(Buffer.from(CRASHED)) }],
-  ])("though its log was saved %s", (_, files) => {
-    expect(readFolder(folderOf(files))).toMatchObject({ end: "failed", reason: "no node" });
+    ["has CRLF line endings", { "jepsen.log": CRASHED }],
+    ["is in UTF-16", { "jepsen.log": Buffer.from(`\uFEFF${CRASHED}`, "utf16le") }],
+    ["is compressed", { "jepsen.log.gz": Bun.gzipSync(Buffer.from(CRASHED)) }],
+  ])("from a jepsen.log that %s", (_, files) => {
+    expect(readFolder(makeDirectory(files))).toMatchObject({ end: "failed", reason: "no node" });
   });
 
-  test("though its run.json was saved with a byte order mark", () => {
+  test("from a run.json with a byte order mark", () => {
     const files = { "run.json": `\uFEFF${formatRun({ ...RUN, end: "aborted" })}` };
-    expect(readFolder(folderOf(files)).end).toBe("aborted");
+    expect(readFolder(makeDirectory(files)).end).toBe("aborted");
   });
 });
 
-test("a folder whose log cannot be read is refused, not judged without it", () => {
+test("an unreadable jepsen.log is an error and is not skipped", () => {
   const log = Buffer.from([0xfd, 0x37, 0x7a, 0x58, 0x5a, 0]);
-  expect(() => readFolder(folderOf({ "jepsen.log.xz": log }))).toThrow("unpack it with unxz");
+  expect(() => readFolder(makeDirectory({ "jepsen.log.xz": log }))).toThrow(
+    "extract it first with unxz",
+  );
 });
 
-test.each([[["n0", "n1"]], [["n1", "n2"]]])("the nodes %j are known by their logs", (names) => {
+test.each([[["n0", "n1"]], [["n1", "n2"]]])("infers the nodes %j from their log files", (names) => {
   const logs = names.map((name) => [`node-logs/${name}.log`, ""] as const);
-  expect(readFolder(folderOf(Object.fromEntries(logs))).judgedWith.nodes).toEqual(names);
+  expect(readFolder(makeDirectory(Object.fromEntries(logs))).judgedWith.nodes).toEqual(names);
 });

@@ -21,7 +21,7 @@ function read(file: string): string {
   return readFileSync(`${root}/${file}`, "utf8");
 }
 
-test("each run has a folder of its own, and the links lead to the latest", () => {
+test("each run gets its own directory, and the links point to the latest", () => {
   const first = new Store(`${root}/store`, "broadcast", STARTED);
   const second = new Store(`${root}/store`, "broadcast", STARTED);
   first.journal.close();
@@ -32,19 +32,19 @@ test("each run has a folder of its own, and the links lead to the latest", () =>
   expect(readlinkSync(`${root}/store/broadcast/latest`)).toBe("20261121T103755.769Z");
 });
 
-test("a folder in the place of a link, as a copy of a store has it, stays, and is told of", () => {
+test("a directory in place of the `latest` link is kept and causes a warning", () => {
   mkdirSync(`${root}/store/latest/node-logs`, { recursive: true });
   const store = new Store(`${root}/store`, "broadcast", STARTED);
   store.journal.close();
   expect(store.notes).toEqual([
-    expect.stringMatching(/\/store\/latest stays what it is: a folder, perhaps a copy/u),
+    expect.stringMatching(/\/store\/latest to this run: it is a directory, perhaps a copy/u),
   ]);
   expect(readdirSync(`${root}/store`).toSorted()).toEqual(["broadcast", "latest"]);
   expect(readdirSync(`${root}/store/latest`)).toEqual(["node-logs"]);
   expect(readlinkSync(`${root}/store/broadcast/latest`)).toBe("20261121T103755.768Z");
 });
 
-test("the history is written for machines and for people", () => {
+test("the history is written as EDN and as text", () => {
   const store = new Store(root, "broadcast", STARTED);
   store.journal.close();
   const operations: Operation[] = [
@@ -68,13 +68,13 @@ test("results are written as EDN and as JSON", () => {
   expect(read("latest/results.json")).toBe('{\n  "ok-fraction": 1\n}\n');
 });
 
-test.skipIf(!existsSync("/dev/full"))("a full disk is named by its folder", () => {
+test.skipIf(!existsSync("/dev/full"))("a full-disk error names the directory", () => {
   const file = new TextFile("/dev/full");
   file.add("one");
-  expect(() => file.flush()).toThrow("the disk of /dev is full");
+  expect(() => file.flush()).toThrow("no space left on the disk that holds /dev");
 });
 
-test("a file gets its lines in batches", () => {
+test("TextFile writes on flush and when its buffer fills up", () => {
   const file = new TextFile(`${root}/lines`);
   expect(read("lines")).toBe("");
   file.add("one");
@@ -84,11 +84,11 @@ test("a file gets its lines in batches", () => {
   expect(read("lines")).toStartWith("one\ntwo\nxxx");
 });
 
-test.skipIf(!existsSync("/dev/full"))("on a full disk run.json stays as it was", () => {
+test.skipIf(!existsSync("/dev/full"))("a full disk leaves the previous run.json intact", () => {
   const store = new Store(root, "broadcast", STARTED);
   store.journal.close();
   store.writeRun({ ...RUN, end: "running" });
   symlinkSync("/dev/full", `${store.path}/run.json.next`);
-  expect(() => store.writeRun(RUN)).toThrow("is full");
+  expect(() => store.writeRun(RUN)).toThrow("no space left");
   expect(read("latest/run.json")).toContain('"end": "running"');
 });

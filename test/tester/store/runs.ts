@@ -1,24 +1,26 @@
-/** Folders of runs, for tests. */
+/** Fixtures for tests that read run directories. */
 
 import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type StoredRun } from "../../../src/tester/verdict/judged-run.ts";
 import { sharedFolder } from "../../support/folder.ts";
 
-/** Returns what makes a folder of its own with these files, and gives its path. */
-export function folders(): (files: Readonly<Record<string, string | Uint8Array>>) => string {
-  const all = sharedFolder();
+/** Returns a function that creates a temporary directory with the given files and returns its path. */
+export function directoryFactory(): (
+  files: Readonly<Record<string, string | Uint8Array>>,
+) => string {
+  const root = sharedFolder();
   return (files) => {
-    const folder = mkdtempSync(join(all, "run-"));
+    const directory = mkdtempSync(join(root, "run-"));
     for (const [name, content] of Object.entries(files)) {
-      mkdirSync(join(folder, name, ".."), { recursive: true });
-      writeFileSync(join(folder, name), content);
+      mkdirSync(join(directory, name, ".."), { recursive: true });
+      writeFileSync(join(directory, name), content);
     }
-    return folder;
+    return directory;
   };
 }
 
-/** A run of which nothing is known but that it came to its end. */
+/** The minimal run.json of a completed run. */
 export const RUN: StoredRun = {
   end: "complete",
   exitCode: 0,

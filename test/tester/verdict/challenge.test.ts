@@ -8,12 +8,12 @@ import {
 import { judgeBroadcast } from "./histories.ts";
 import { Keyword, writeEdn } from "../../../src/tester/history/edn.ts";
 
-test("those of Gossip Glomers are known, in their order", () => {
+test("lists every Gossip Glomers challenge in order", () => {
   const names = CHALLENGES.map(({ name }) => name).join(" ");
   expect(names).toBe("1 2 3a 3b 3c 3d 3e 4 5a 5b 5c 6a 6b 6c");
 });
 
-test("a limit that is not met makes the verdict invalid", () => {
+test("results.edn reports each limit with its measured value", () => {
   const challenge: ChallengeVerdict = {
     name: "3d",
     limits: [
@@ -33,7 +33,7 @@ test("a limit that is not met makes the verdict invalid", () => {
   expect(results.entries.at(-1)?.[0]).toBe(Keyword.of("valid?"));
 });
 
-test("a late tester excuses long latencies, but not too many messages", () => {
+test("a lagging harness excuses high latencies but not a high message count", () => {
   const limits = judgeChallenge("3d", 31, [700], 0.5)?.limits ?? [];
   expect(limits.map(({ validity }) => validity)).toEqual([false, "unknown", "unknown"]);
 });

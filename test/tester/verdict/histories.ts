@@ -1,4 +1,4 @@
-/** What the tests of the checkers share: histories in short, and questions to a verdict. */
+/** Helpers for checker tests: a shorthand for histories, and accessors for verdicts. */
 
 import { resultsOf } from "../../../src/tester/store/results.ts";
 import { judge, type JudgeOptions, type Verdict } from "../../../src/tester/verdict/verdict.ts";
@@ -8,10 +8,12 @@ import { type WorkloadName } from "../../../src/tester/workloads/index.ts";
 import { toOperation, type Operation } from "../../../src/tester/history/history.ts";
 
 /**
- * Histories in short: a line is `process type f value`, the process `n` the nemesis. An operation
- * is as many milliseconds after the start as there are others before it, unless the line begins
- * with `@milliseconds`. What follows the value is put into the map. `0 does broadcast 1` and `0 does
- * read [1]` are an invocation and its completion with :ok.
+ * Parses a shorthand history with one `process type f value` entry per line.
+ *
+ * - The process `n` is the nemesis.
+ * - An entry's time in milliseconds is its index, unless the line starts with `@milliseconds`.
+ * - Anything after a `|` is added to the entry's map, as in `0 ok read [] |:final? true`.
+ * - `0 does broadcast 1` and `0 does read [1]` expand to an invocation and an :ok completion.
  */
 export function historyOf(lines: string): readonly Operation[] {
   const operations = lines
@@ -21,11 +23,11 @@ export function historyOf(lines: string): readonly Operation[] {
     .filter((line) => line.trim() !== "");
   const maps = operations.map((line, index) => {
     const match = /^\s*(?:@([\d.]+) )?(\S+) (\S+) (\S+) ([^|]*)(?:\|(.*))?$/u.exec(line);
-    const [, timeMs = index, process = "", type = "", f = "", value = "nil", more = ""] =
+    const [, timeMs = index, process = "", type = "", f = "", value = "nil", extra = ""] =
       match ?? [];
     const name = process === "n" ? ":nemesis" : process;
     const time = `:index ${index} :time ${Math.round(Number(timeMs) * 1e6)}`;
-    return `{${time} :process ${name} :type :${type} :f :${f} :value ${value} ${more}}`;
+    return `{${time} :process ${name} :type :${type} :f :${f} :value ${value} ${extra}}`;
   });
   return readHistory(maps.join("\n"));
 }
@@ -34,7 +36,7 @@ export function judgeBroadcast(lines: string, options: Partial<JudgeOptions> = {
   return judge(historyOf(lines), { workload: "broadcast", ...options });
 }
 
-/** What the checker of a workload says of a history of three nodes and six workers. */
+/** Runs a workload's checker on a history, by default with three nodes and six workers. */
 export function checked(
   workload: WorkloadName,
   history: readonly Operation[],
@@ -43,12 +45,11 @@ export function checked(
   return judge(history, { workload, nodes: ["n0", "n1", "n2"], concurrency: 6, ...options }).work;
 }
 
-/** Why a run is invalid, in words. */
 export function reasonsOf({ reasons }: Pick<WorkloadVerdict, "reasons">): string[] {
   return reasons.map(({ text }) => text);
 }
 
-/** Reads a history.edn: one map an operation, one after the other or all in one vector. */
+/** Parses a history.edn: a sequence of operation maps, or one vector of them. */
 export function readHistory(source: string | Uint8Array): readonly Operation[] {
   const forms = [...readAllEdn(Buffer.from(source).toString())].flatMap(
     (form) => itemsOf(form) ?? [form],
@@ -56,20 +57,20 @@ export function readHistory(source: string | Uint8Array): readonly Operation[] {
   return forms.map(toOperation);
 }
 
-/** `:workload` of results.edn. */
+/** The `:workload` section of results.edn. */
 export function resultOf(verdict: WorkloadVerdict): EdnMap {
   return verdict.toEdn();
 }
 
-/** The types of the anomalies that a verdict names. */
+/** The anomaly types that a verdict reports. */
 export function typesOf(verdict: WorkloadVerdict): string[] {
   const result = resultOf(verdict);
   const types = itemsOf(result.get("anomaly-types") ?? result.get("error-types") ?? null) ?? [];
   return types.map((type) => (type instanceof Keyword ? type.name : writeEdn(type)));
 }
 
-/** A key of a part of the results, as EDN text. */
-export function at(verdict: Verdict, part: string, key: string): string {
-  const map = resultsOf(verdict).get(part);
-  return map instanceof EdnMap ? writeEdn(map.get(key) ?? null) : "no map";
+/** Returns one field of a section of results.edn, as EDN text. */
+export function at(verdict: Verdict, section: string, key: string): string {
+  const map = resultsOf(verdict).get(section);
+  return map instanceof EdnMap ? writeEdn(map.get(key) ?? null) : "no such section";
 }

@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
 import { compareWithMaelstrom } from "./maelstrom.ts";
 
-// `make soak` judges all of them.
-test("drawn histories have the verdict of Maelstrom's own checkers", () => {
-  const { count, wrong } = compareWithMaelstrom(4);
+// This checks every fourth history; `make soak` checks all of them.
+test("agrees with Maelstrom's checkers on randomly generated histories", () => {
+  const { count, mismatches } = compareWithMaelstrom(4);
   expect(count).toBeGreaterThan(1000);
-  expect(wrong).toEqual([]);
+  expect(mismatches).toEqual([]);
 });

@@ -1,10 +1,10 @@
 /**
- * Small histories of all workloads, drawn so that much goes wrong, with the verdicts of Maelstrom's own
- * checkers, Elle and Knossos among them:
+ * A differential test against Maelstrom's own checkers, including Elle and Knossos. It replays small
+ * random histories of every workload, biased towards anomalies, and compares with the recorded verdicts.
  *
- *     bun test/tester/verdict/maelstrom.ts     judges them all
+ *     bun test/tester/verdict/maelstrom.ts     checks all histories
  *
- * Exits with 1 if a verdict is another.
+ * Exits with 1 if any verdict differs.
  */
 
 import { readFileSync } from "node:fs";
@@ -14,7 +14,7 @@ import { checked, historyOf } from "./histories.ts";
 
 const PATH = `${import.meta.dir}/../../recorded/maelstrom/drawn.txt.zst`;
 
-/** By which transactions were judged. Other workloads have one verdict. */
+/** Transactional histories have one recorded verdict per model, in this order. Others have just one. */
 const MODELS = [
   "read-uncommitted",
   "read-committed",
@@ -25,29 +25,37 @@ const MODELS = [
 
 interface Comparison {
   readonly count: number;
-  /** Each verdict that is another, with its history. */
-  readonly wrong: readonly string[];
+  /** A description of each verdict that differs, with its history. */
+  readonly mismatches: readonly string[];
 }
 
-/** Judges one history of so many. */
-export function compareWithMaelstrom(oneOf = 1): Comparison {
+/** Checks every `stride`th history. */
+export function compareWithMaelstrom(stride = 1): Comparison {
   const histories = Bun.zstdDecompressSync(readFileSync(PATH)).toString().trim().split("\n\n");
-  const compared = histories.flatMap((text, place) => {
-    if (place % oneOf > 0) return [];
-    const [head = "", ...lines] = text.split("\n");
-    const [workload = "", ...real] = head.split(" ");
-    return real.map((validity, index) => {
-      const ours = validityBy(workload, lines.join("\n"), MODELS.slice(index, index + 1));
-      return ours === validity ? "" : `${ours}, but ${validity} by ${MODELS[index]}: ${text}`;
-    });
-  });
-  return { count: compared.length, wrong: compared.filter((text) => text !== "") };
+  const mismatches: string[] = [];
+  let count = 0;
+  for (const text of histories.filter((_, index) => index % stride === 0)) {
+    const [header = "", ...lines] = text.split("\n");
+    const [workload = "", ...recorded] = header.split(" ");
+    for (const [index, expected] of recorded.entries()) {
+      count++;
+      const actual = predictValidity(workload, lines.join("\n"), MODELS.slice(index, index + 1));
+      if (actual !== expected) {
+        mismatches.push(`expected ${expected} under ${MODELS[index]}, got ${actual}: ${text}`);
+      }
+    }
+  }
+  return { count, mismatches };
 }
 
-/** What Maelstrom would say: "unknown" where its checker breaks, and where a read is no list. */
-function validityBy(name: string, lines: string, consistencyModels: readonly string[]): string {
+/** Predicts Maelstrom's verdict, which is "unknown" if its checker crashes or a read is not a list. */
+function predictValidity(
+  name: string,
+  lines: string,
+  consistencyModels: readonly string[],
+): string {
   const workload = WORKLOAD_NAMES.find((known) => known === name);
-  if (workload === undefined) throw new Error(`No workload: ${name}`);
+  if (workload === undefined) throw new Error(`Unknown workload: ${name}`);
   try {
     const work = checked(workload, historyOf(lines), { consistencyModels });
     return work.breaks === undefined ? `${work.maelstromValidity ?? work.validity}` : "unknown";
@@ -58,8 +66,8 @@ function validityBy(name: string, lines: string, consistencyModels: readonly str
 }
 
 if (import.meta.main) {
-  const { count, wrong } = compareWithMaelstrom();
-  for (const text of wrong) console.log("FAIL", text);
-  console.log(`count: ${count} verdicts of Maelstrom's`);
-  process.exit(wrong.length > 0 ? 1 : 0);
+  const { count, mismatches } = compareWithMaelstrom();
+  for (const text of mismatches) console.log("FAIL", text);
+  console.log(`count: ${count} verdicts compared with Maelstrom`);
+  process.exit(mismatches.length > 0 ? 1 : 0);
 }

@@ -1,6 +1,6 @@
 /**
- * Histories of the workloads with what a real Maelstrom's checkers say of them: runs of it, and tiny
- * ones made by hand. A file has a map `{:name :history :result}` on each line.
+ * Loads histories together with the results that Maelstrom's own checkers gave for them. Some are real
+ * Maelstrom runs, others are minimal constructed cases. Each line is a map `{:name :history :result}`.
  */
 
 import { readFileSync } from "node:fs";
@@ -23,10 +23,11 @@ export interface Recorded {
 export function readRecorded(workload: string): readonly Recorded[] {
   const path = `${import.meta.dir}/../../recorded/maelstrom/${workload}.edn.zst`;
   return [...readAllEdn(Bun.zstdDecompressSync(readFileSync(path)).toString())].map((form) => {
-    if (!(form instanceof EdnMap)) throw new Error(`No recorded history: ${writeEdn(form)}`);
-    const [name, result] = [form.get("name"), form.mapAt("result")];
-    if (typeof name !== "string" || result === undefined) throw new Error("No name or result");
-    const lines = (itemsOf(form.get("history") ?? null) ?? []).map((one: Edn) => writeEdn(one));
+    if (!(form instanceof EdnMap)) throw new Error(`Not a recorded history: ${writeEdn(form)}`);
+    const name = form.get("name");
+    const result = form.mapAt("result");
+    if (typeof name !== "string" || result === undefined) throw new Error("Missing name or result");
+    const lines = (itemsOf(form.get("history") ?? null) ?? []).map((entry: Edn) => writeEdn(entry));
     return { name, history: readHistory(lines.join("\n")), result };
   });
 }

@@ -4,12 +4,12 @@ import { resultsOf } from "../../../src/tester/store/results.ts";
 import { type AvailabilityGoal } from "../../../src/tester/verdict/stats.ts";
 import { judgeBroadcast } from "./histories.ts";
 
-function statsOf(lines: string): string {
+function statsEdn(lines: string): string {
   return writeEdn(resultsOf(judgeBroadcast(lines)).get("stats") ?? null);
 }
 
 describe("stats", () => {
-  test("count the completions of clients by :f, in its alphabetical order", () => {
+  test("count client completions by :f, in alphabetical order", () => {
     const lines = `
       0 invoke read nil
       n info start-partition nil
@@ -19,28 +19,28 @@ describe("stats", () => {
       1 fail broadcast 1
       2 info broadcast 2
       3 invoke read nil`;
-    expect(statsOf(lines)).toBe(
+    expect(statsEdn(lines)).toBe(
       "{:valid? false, :count 3, :ok-count 1, :fail-count 1, :info-count 1, :by-f " +
         "{:broadcast {:valid? false, :count 2, :ok-count 0, :fail-count 1, :info-count 1}, " +
         ":read {:valid? true, :count 1, :ok-count 1, :fail-count 0, :info-count 0}}}",
     );
   });
 
-  test("are valid without any operation", () => {
-    expect(statsOf("n info start-partition nil")).toBe(
+  test("are valid for a history without operations", () => {
+    expect(statsEdn("n info start-partition nil")).toBe(
       "{:valid? true, :count 0, :ok-count 0, :fail-count 0, :info-count 0, :by-f {}}",
     );
   });
 
-  test("are no worse for a client that crashes on purpose", () => {
-    expect(statsOf("0 invoke crash nil\n0 info crash nil")).toBe(
+  test("stay valid when a client crashes on purpose", () => {
+    expect(statsEdn("0 invoke crash nil\n0 info crash nil")).toBe(
       "{:valid? true, :count 1, :ok-count 0, :fail-count 0, :info-count 1, :by-f " +
         "{:crash {:valid? false, :count 1, :ok-count 0, :fail-count 0, :info-count 1}}}",
     );
   });
 });
 
-function availabilityOf(lines: string, availability: AvailabilityGoal | undefined): string {
+function availabilityEdn(lines: string, availability: AvailabilityGoal | undefined): string {
   const results = resultsOf(judgeBroadcast(lines, { availability }));
   return writeEdn(results.get("availability") ?? null);
 }
@@ -60,18 +60,18 @@ describe("availability", () => {
     [0.5, true],
     [0.51, false],
     ["total", false],
-  ] as const)("with a goal of %p, half of the operations that ended ok is %p", (goal, isValid) => {
-    expect(availabilityOf(lines, goal)).toBe(`{:valid? ${isValid}, :ok-fraction 0.5}`);
+  ] as const)("with a goal of %p, a 50%% success rate gives :valid? %p", (goal, isValid) => {
+    expect(availabilityEdn(lines, goal)).toBe(`{:valid? ${isValid}, :ok-fraction 0.5}`);
   });
 
-  test("is an integer 1 of nothing, which is total", () => {
-    expect(availabilityOf("", "total")).toBe("{:valid? true, :ok-fraction 1}");
-    expect(availabilityOf("0 does read []", "total")).toBe("{:valid? true, :ok-fraction 1.0}");
+  test("is the integer 1 for an empty history, and 1.0 otherwise", () => {
+    expect(availabilityEdn("", "total")).toBe("{:valid? true, :ok-fraction 1}");
+    expect(availabilityEdn("0 does read []", "total")).toBe("{:valid? true, :ok-fraction 1.0}");
   });
 
-  test("nine of ten meet a goal of 0.9", () => {
+  test("9 successes out of 10 meet a goal of 0.9", () => {
     const reads = `${"0 does read []\n".repeat(9)} 0 invoke read nil\n 0 fail read nil`;
-    expect(availabilityOf(reads, 0.9)).toBe("{:valid? true, :ok-fraction 0.9}");
+    expect(availabilityEdn(reads, 0.9)).toBe("{:valid? true, :ok-fraction 0.9}");
   });
 
   test("a missed goal makes the whole run invalid", () => {
@@ -79,7 +79,7 @@ describe("availability", () => {
   });
 });
 
-test("errors are counted by operation, code and text without its numbers, the commonest first, with their nodes", () => {
+test("errors are grouped by operation and text, ignoring numbers, most frequent first", () => {
   const lines = `
     0 invoke read nil
     0 fail read nil |:error [:crash "boom"]
@@ -94,22 +94,25 @@ test("errors are counted by operation, code and text without its numbers, the co
     1000000000 invoke broadcast 4
     1000000000 info broadcast 4 |:error :net-timeout
     0 does read []`;
-  const told = (nodes?: readonly string[]): unknown[] =>
+  const errors = (nodes?: readonly string[]): unknown[] =>
     judgeBroadcast(lines, { nodes, concurrency: 3 }).errors.map(
       ({ f, text, isTimeout, count, nodes }) => [f, text, isTimeout, count, nodes],
     );
-  expect(told(["n1", "n2", "n3"])).toEqual([
+  expect(errors(["n1", "n2", "n3"])).toEqual([
     ["broadcast", 'txn-conflict "expected 3, had 12"', false, 2, ["n1", "n2"]],
-    ["broadcast", "no answer in time", true, 2, ["n1", "n3"]],
+    ["broadcast", "timeout", true, 2, ["n1", "n3"]],
     ["read", 'crash "boom"', false, 1, ["n1"]],
-    ["broadcast", "wrong answer: it lacks a key", false, 1, ["n3"]],
+    ["broadcast", "malformed reply: it lacks a key", false, 1, ["n3"]],
   ]);
-  // Of a real Maelstrom's text only the end says what is wrong.
+  // Without node names, errors are attributed to workers.
+  expect(errors()[0]).toEqual(["broadcast", 'txn-conflict "expected 3, had 12"', false, 2, [0, 1]]);
+});
+
+test("Maelstrom's malformed-response error is reduced to its cause", () => {
   const error =
     "indeterminate: Malformed RPC response. Maelstrom sent node n0 the following request:\\n\\n{:msg_id 3}\\n\\nThis is malformed because:\\n\\n{:txn (not (sequential? 7))}\\n\\nSee doc/protocol.md";
   const [malformed] = judgeBroadcast(
     `0 invoke broadcast 1\n0 info broadcast 1 |:error "${error}"`,
   ).errors;
-  expect(malformed?.text).toBe("wrong answer: {:txn (not (sequential? 7))}");
-  expect(told()[0]).toEqual(["broadcast", 'txn-conflict "expected 3, had 12"', false, 2, [0, 1]]);
+  expect(malformed?.text).toBe("malformed reply: {:txn (not (sequential? 7))}");
 });

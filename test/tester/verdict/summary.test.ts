@@ -1,567 +1,541 @@
-/** One client, c0, one operation after the other, 100 ms each. */
-
 import { describe, expect, test } from "bun:test";
-import { judge, type JudgeOptions, type Verdict } from "../../../src/tester/verdict/verdict.ts";
-import { EdnMap, Keyword, type Edn } from "../../../src/tester/history/edn.ts";
-import { historyOf, judgeBroadcast, reasonsOf } from "./histories.ts";
-import { type Operation } from "../../../src/tester/history/history.ts";
-import { summaryOf } from "../../../src/tester/verdict/summary.ts";
 import { summaryText } from "../../../src/cli/text.ts";
-import { noneLost } from "../../support/said.ts";
+import { EdnMap, Keyword, type Edn } from "../../../src/tester/history/edn.ts";
+import { type Operation } from "../../../src/tester/history/history.ts";
 import { ranges } from "../../../src/tester/history/text.ts";
+import { type MessageCounts, type NetCounts } from "../../../src/tester/run/network.ts";
+import { summaryOf } from "../../../src/tester/verdict/summary.ts";
+import { judge, type JudgeOptions, type Verdict } from "../../../src/tester/verdict/verdict.ts";
+import { historyOf, judgeBroadcast, reasonsOf } from "./histories.ts";
 
-class Story {
-  readonly operations: Operation[] = [];
+/** Builds the history of a single client whose entries are 50 ms apart. */
+class HistoryBuilder {
+  readonly #operations: Operation[] = [];
 
   broadcast(value: number): this {
-    return this.#note("invoke", "broadcast", value).#note("ok", "broadcast", value);
+    return this.#append("invoke", "broadcast", value).#append("ok", "broadcast", value);
   }
 
   read(...values: number[]): this {
-    return this.#note("invoke", "read", null).#note("ok", "read", values);
+    return this.#append("invoke", "read", null).#append("ok", "read", values);
   }
 
-  /** With an error that a node answered. */
-  failed(f: string, code?: string, text: Edn = null): this {
+  /** `code` and `text` are those of the node's error reply. */
+  fail(f: string, code?: string, text: Edn = null): this {
     const error = code === undefined ? undefined : [Keyword.of(code), text];
-    return this.#note("invoke", f, null).#note("fail", f, null, 0, error);
+    return this.#append("invoke", f, null).#append("fail", f, null, 0, error);
   }
 
-  timedOut(f: string): this {
-    return this.#note("invoke", f, null).#note("info", f, null, 0, Keyword.of("net-timeout"));
+  timeOut(f: string): this {
+    return this.#append("invoke", f, null).#append("info", f, null, 0, Keyword.of("net-timeout"));
   }
 
   nemesis(f: string, value: Edn): this {
-    return this.#note("info", f, value, "nemesis");
+    return this.#append("info", f, value, "nemesis");
   }
 
-  killed(name: string): this {
-    const killed = new EdnMap([[name, Keyword.of("killed")]]);
-    return this.nemesis("kill", [name]).nemesis("kill", killed);
+  kill(...nodes: string[]): this {
+    const results = new EdnMap(nodes.map((node) => [node, Keyword.of("killed")]));
+    return this.nemesis("kill", nodes).nemesis("kill", results);
   }
 
-  judge(options: Partial<JudgeOptions> = {}): Verdict {
-    return judge(this.operations, {
-      workload: "broadcast",
-      net: { all: count(30), clients: count(10), servers: count(20) },
-      ...options,
-    });
+  partitionAndHeal(): this {
+    this.nemesis("start-partition", null);
+    return this.nemesis("stop-partition", Keyword.of("network-healed"));
   }
 
-  #note(
+  /** Checks the history as a broadcast run with 20 server messages. */
+  check(options: Partial<JudgeOptions> = {}): Verdict {
+    return judge(this.#operations, { workload: "broadcast", net: netCounts(20), ...options });
+  }
+
+  #append(
     type: Operation["type"],
     f: string,
     value: Edn,
     process: number | string = 0,
     error?: Edn,
   ): this {
-    const index = this.operations.length;
+    const index = this.#operations.length;
     const operation = { index, timeNs: index * 50e6, type, process, f, value };
-    this.operations.push(error === undefined ? operation : { ...operation, error });
+    this.#operations.push(error === undefined ? operation : { ...operation, error });
     return this;
   }
 }
 
-/** The headline, and what makes the run invalid. */
-function judgementOf(verdict: Verdict): readonly string[] {
-  const { headline, reasons } = summaryOf(verdict);
-  return [headline, ...reasons.map(({ text }) => text)];
+function history(): HistoryBuilder {
+  return new HistoryBuilder();
 }
 
-function headlineOf(verdict: Verdict): string {
-  return summaryOf(verdict).headline;
-}
-
-/** As if the terminal were wide enough. */
-function linesOf(verdict: Verdict): string[] {
-  return unwrapped(summaryText(summaryOf(verdict))).split("\n");
-}
-
-function unwrapped(text: string): string {
-  return text.replaceAll(/\n(?: {14}| {4})(?! )/gu, " ");
-}
-
-function count(messages: number): { sent: number; received: number; messages: number } {
+function messageCounts(messages: number): MessageCounts {
   return { sent: messages, received: messages, messages };
 }
 
-function mark(tone: string, text: string): string {
-  return `<${tone}>${text}</${tone}>`;
+function netCounts(serverMessages: number): NetCounts {
+  return {
+    all: messageCounts(serverMessages + 10),
+    clients: messageCounts(10),
+    servers: messageCounts(serverMessages),
+  };
 }
 
-/** What is said of a partition with these reads after it. */
-function healsText(...reads: readonly (readonly number[])[]): string | undefined {
-  const story = new Story()
-    .broadcast(0)
-    .nemesis("start-partition", null)
-    .nemesis("stop-partition", Keyword.of("network-healed"));
-  for (const values of reads) story.read(...values);
-  const verdict = story.judge({ nodes: ["n0"], concurrency: 1 });
-  return summaryOf(verdict).rows.find(([name]) => name === "heals")?.[1];
+function headline(verdict: Verdict): string {
+  return summaryOf(verdict).headline;
 }
 
-describe("the summary of a log", () => {
-  const lines = [
-    '0 invoke send [[:send "k" 1]]',
-    '0 ok send [[:send "k" [0 1]]]',
-    "1 invoke poll [[:poll]]",
-    '1 ok poll [[:poll {"k" [[0 1]]}]]',
-    "2 invoke crash nil",
-    "2 info crash nil",
-  ];
+/** The headline, followed by the reasons and the caveats. */
+function findings(verdict: Verdict): string[] {
+  const summary = summaryOf(verdict);
+  return [summary.headline, ...reasonsOf(summary), ...summary.doubts];
+}
 
-  test("counts what was polled, and the crashes of clients apart", () => {
-    const verdict = judge(historyOf(lines.join("\n")), { workload: "kafka" });
-    expect(linesOf(verdict)).toEqual([
-      "Valid: polls showed all that was sent, 1 message, in order.",
+function row(verdict: Verdict, label: string): string | undefined {
+  return new Map(summaryOf(verdict).rows).get(label);
+}
+
+const ONE_VALUE_VALID = "Valid: no values lost (1 broadcast).";
+const ONE_NODE = { nodes: ["n0"], concurrency: 1 };
+
+const KAFKA_HISTORY = `
+  0 invoke send [[:send "k" 1]]
+  0 ok send [[:send "k" [0 1]]]
+  1 invoke poll [[:poll]]
+  1 ok poll [[:poll {"k" [[0 1]]}]]
+  2 invoke crash nil
+  2 info crash nil`;
+
+describe("terminal output", () => {
+  test("aligns the rows below the headline", () => {
+    const pace = { askedRate: 100, reachedRate: 101.2, busyFraction: 0, lateFraction: 0 };
+    const verdict = history().broadcast(0).read().broadcast(1).read(0, 1).check({ pace });
+    expect(summaryText(summaryOf(verdict)).split("\n")).toEqual([
+      "Valid: no values lost (2 broadcast).",
       "",
-      "  operations  2, all ok; 1 client crashed on purpose",
-      "  messages    not counted",
-      "  latency     median 1 ms, 95 % 1 ms, 99 % 1 ms, longest 1 ms until an operation was ok",
-      "  lag         polls were at most 0 ms behind the log",
+      "  operations       4 ok, 0 failed, 0 indeterminate (101/s, target 100/s)",
+      "  server messages  5 per operation, 10 per broadcast",
+      "  stable latency   p50 50 ms, p95 50 ms, p99 50 ms, max 50 ms",
     ]);
   });
 
-  test("names what is wrong, with the nodes", () => {
-    const bad = lines.map((line) => line.replace('{"k" [[0 1]]}', "{}"));
-    const verdict = judge(historyOf(bad.join("\n")), { workload: "kafka", nodes: ["n0", "n1"] });
-    expect(linesOf(verdict).slice(0, 2)).toEqual([
+  test("lists the reasons as bullets and wraps at 80 columns", () => {
+    const builder = history();
+    for (let value = 0; value < 6; value++) builder.broadcast(value);
+    const lines = summaryText(summaryOf(builder.read(0).read(0, 4).check())).split("\n");
+    expect(lines.slice(0, 4)).toEqual([
       "Invalid:",
-      '  - No poll ever showed what was acknowledged: message 1 of key "k".',
+      "  - 4 of 6 values lost (acknowledged or read, but missing from the final reads):",
+      "    1–3, 5",
+      "",
     ]);
+  });
+
+  test.each([
+    ["success", history().broadcast(0).read(0)],
+    ["failure", history().broadcast(0).read()],
+    ["warning", history()],
+  ])("colours the headline by validity: %s", (tone, builder) => {
+    const verdict = builder.check();
+    const text = summaryText(summaryOf(verdict), (name, line) => `<${name}>${line}</${name}>`);
+    expect(text).toStartWith(`<${tone}>${headline(verdict)}</${tone}>\n`);
   });
 });
 
-const FIVE_NODES = { nodes: ["n0", "n1", "n2", "n3", "n4"], concurrency: 5 };
-
-describe("a summary", () => {
-  test("has 80 columns", () => {
-    const verdict = new Story().broadcast(0).read().broadcast(1).read(0, 1).judge(FIVE_NODES);
-    expect(summaryText(summaryOf(verdict)).split("\n")).toEqual([
-      "Valid: none of 2 values was lost.",
-      "",
-      "  operations  4, all ok",
-      "  messages    5 an operation between servers, 10 a broadcast; without batches 4",
-      "              or more",
-      "  latency     median 50 ms, 95 % 50 ms, 99 % 50 ms, longest 50 ms until every",
-      "              read shows a value",
-    ]);
-  });
-
-  test("has a headline in a colour that says how it ended", () => {
-    const toneOf = (story: Story): string =>
-      summaryText(summaryOf(story.judge()), mark).split("\n")[0] ?? "";
-    expect(toneOf(new Story().broadcast(0).read(0))).toBe(
-      "<good>Valid: the value was not lost.</good>",
-    );
-    expect(toneOf(new Story().broadcast(0).read())).toBe("<bad>Invalid:</bad>");
-    expect(toneOf(new Story())).toStartWith("<doubtful>Unknown: ");
-  });
-
-  test("gives the rate that was reached", () => {
-    const pace = { askedRate: 50, reachedRate: 48.25, busyFraction: 0, lateFraction: 0 };
-    const verdict = new Story().broadcast(0).read(0).judge({ pace });
-    expect(linesOf(verdict)[3]).toBe("  rate        48.3 operations a second (asked for: 50)");
-  });
-
-  test("leaves out what nobody knows", () => {
-    const verdict = new Story().broadcast(0).read(0).judge({ net: undefined });
-    expect(linesOf(verdict).slice(2)).toEqual([
-      "  operations  2, all ok",
-      "  messages    not counted",
-      "  latency     median 0 ms, 95 % 0 ms, 99 % 0 ms, longest 0 ms until every read shows a value",
-    ]);
-  });
-
-  test("names the values that were lost", () => {
-    const story = new Story();
-    for (let value = 0; value < 6; value++) story.broadcast(value);
-    const verdict = story.read(0).read(0, 4).judge();
-    expect(linesOf(verdict).slice(0, 2)).toEqual([
-      "Invalid:",
-      "  - 4 of 6 values lost, acknowledged or seen but missing in the last reads: 1–3, 5",
-    ]);
-  });
-
-  test("names everything else that is wrong", () => {
-    const verdict = new Story()
-      .broadcast(0)
-      .read(0, 0, 7)
-      .read()
-      .failed("broadcast")
-      .read(0)
-      .judge({ availability: 1 });
-    expect(linesOf(verdict).slice(0, 6)).toEqual([
-      "Invalid:",
-      "  - 1 value read that nobody had broadcast: 7",
-      "  - 1 value more than once within one read: 0",
-      "  - 2 times a value vanished from a node that had shown it, first 0 from worker 0",
-      "  - only 80.0 % of the operations were ok, less than --availability asks for",
-      "",
-    ]);
-    expect(summaryText(summaryOf(verdict))).toContain(
-      "  operations  5: 4 ok, 1 failed, 0 in doubt; 0 timed out\n",
-    );
-  });
-
+describe("headline", () => {
   test.each([
     [
-      new Story().broadcast(0).read(0, 0),
-      "a read must show each value once, or a client that counts them counts wrong",
-      "1 value more than once within one read: 0",
+      "a read returned the same value more than once",
+      history().broadcast(0).read(0, 0),
+      "1 value duplicated within a single read: 0",
     ],
     [
-      new Story().broadcast(0).read(0, 7),
-      "clients read values that nobody had broadcast",
-      "1 value read that nobody had broadcast: 7",
+      "clients read values that were never broadcast",
+      history().broadcast(0).read(0, 7),
+      "1 value read but never broadcast: 7",
     ],
     [
-      new Story().broadcast(0).read(0).read().read(0),
-      "a client that read a value from a node did not find it there again",
-      "1 time a value vanished from a node that had shown it, first 0 from worker 0",
+      "a value vanished from a node that had already returned it",
+      history().broadcast(0).read(0).read().read(0),
+      "value 0 vanished from worker 0 after a read had returned it",
     ],
-  ])("that Maelstrom would call valid says so, and why it is not", (story, why, fault) => {
-    expect(judgementOf(story.judge())).toEqual([
-      `Invalid: Maelstrom would call it valid, but ${why}.`,
-      fault,
+  ])("explains why eddy is stricter than Maelstrom: %s", (explanation, builder, reason) => {
+    expect(findings(builder.check())).toEqual([
+      `Invalid: Maelstrom would report valid, but ${explanation}.`,
+      reason,
     ]);
   });
 
-  test("of values that would move a terminal's cursor shows them escaped", () => {
-    const verdict = judge(historyOf('0 does broadcast 0\n0 does read [0 "\u001b[2J"]'), {
-      workload: "broadcast",
-    });
-    expect(judgementOf(verdict)[1]).toBe('1 value read that nobody had broadcast: "\\u001b[2J"');
-  });
-
-  test("says what Maelstrom would call it only of what Maelstrom would not call invalid", () => {
-    const repeated = new Story().broadcast(0).read(0, 0).failed("broadcast");
-    expect(headlineOf(repeated.judge({ availability: 1 }))).toBe("Invalid:");
-    const excused = new Story().broadcast(1).killed("n1").broadcast(0).read(0, 0);
-    expect(headlineOf(excused.judge({ nodes: ["n1"], isDurable: false }))).toBe("Invalid:");
-    expect(headlineOf(new Story().read(7).judge())).toStartWith(
-      "Invalid: Maelstrom would call it unknown, but clients read values that",
+  test("mentions Maelstrom's verdict only if it differs", () => {
+    const unavailable = history().broadcast(0).read(0, 0).fail("broadcast");
+    expect(headline(unavailable.check({ availability: 1 }))).toBe("Invalid:");
+    const lostWithNode = history().broadcast(1).kill("n1").broadcast(0).read(0, 0);
+    expect(headline(lostWithNode.check({ nodes: ["n1"], isDurable: false }))).toBe("Invalid:");
+    expect(headline(history().read(7).check())).toStartWith(
+      "Invalid: Maelstrom would report unknown, but clients read values that",
     );
   });
 
-  test("says it as well where Maelstrom has no verdict, valid here or not", () => {
-    const why = 'its checker breaks where it cannot tell whether id 1 or "a" is lower';
-    const advice = "Let all ids be numbers, or all strings.";
-    const [valid, invalid] = ["2", "1"].map((id) => {
-      const lines = [1, '"a"', id].map((given) => `0 invoke generate nil\n0 ok generate ${given}`);
-      return headlineOf(judge(historyOf(lines.join("\n")), { workload: "unique-ids" }));
+  test("notes when Maelstrom's checker would crash, whether the run is valid or not", () => {
+    const crash =
+      'its checker crashes because it cannot compare IDs 1 and "a". ' +
+      "Use only numbers or only strings as IDs.";
+    const [valid, invalid] = ["2", "1"].map((lastId) => {
+      const lines = [1, '"a"', lastId].map((id) => `0 does generate ${id}`);
+      return headline(judge(historyOf(lines.join("\n")), { workload: "unique-ids" }));
     });
     expect(valid).toBe(
-      `Valid: 3 ids, none of them twice. Maelstrom would not know: ${why}. ${advice}`,
+      `Valid: no duplicates among 3 IDs. Maelstrom would report unknown: ${crash}`,
     );
-    expect(invalid).toBe(`Invalid: Maelstrom would call it unknown, but ${why}. ${advice}`);
+    expect(invalid).toBe(`Invalid: Maelstrom would report unknown, but ${crash}`);
   });
 
-  test.each([
-    [10_000, 1, "99.9 %"],
-    [3, 1, "66.6 %"],
-    [10, 0.95, "90.0 %"],
-    [2, 1, "50.0 %"],
-    [1000, "total", "99.9 %"],
-  ] as const)("never rounds one failure of %d up to the goal", (count, availability, shown) => {
-    const story = new Story().failed("read");
-    for (let value = 1; value < count; value++) story.broadcast(value);
-    expect(summaryText(summaryOf(story.judge({ availability })))).toContain(
-      `  - only ${shown} of the operations were ok, less than --availability asks for\n`,
-    );
+  test("explains that there is nothing to check", () => {
+    const noOperations = "no operations ran, so there was nothing to check.";
+    expect(headline(history().check())).toBe(`Unknown: ${noOperations}`);
+    expect(headline(history().check({ workload: "echo" }))).toBe(`Valid: ${noOperations}`);
+    expect(headline(history().read().check())).toStartWith("Unknown: no value became stable");
   });
 
-  test("says which kind of operation never worked", () => {
-    const verdict = new Story().broadcast(0).failed("read").judge();
-    expect(summaryText(summaryOf(verdict))).toStartWith("Invalid:\n  - no read was ever ok\n");
+  test("counts a value as never read only if no read returned it", () => {
+    const broadcasts = "3 does broadcast 1\n 0 invoke broadcast 7\n 0 info broadcast 7";
+    const withFirstRead = (values: string): string => {
+      const reads = `1 invoke read nil\n 2 invoke read nil\n 1 ok read [${values}]\n 2 ok read [1]`;
+      return headline(judgeBroadcast(`${broadcasts}\n${reads}`));
+    };
+    expect(withFirstRead("1")).toBe("Valid: no values lost (2 broadcast, 1 never read).");
+    expect(withFirstRead("1 7")).toBe("Valid: no values lost (2 broadcast).");
   });
 
-  test("names the errors because of which a kind of operation never worked", () => {
-    const story = new Story();
-    for (let count = 0; count < 20; count++)
-      story.failed("broadcast", "txn-conflict", "CAS failed");
-    const verdict = story.failed("broadcast", "crash").timedOut("broadcast").read().judge();
-    expect(linesOf(verdict).slice(0, 5)).toEqual([
+  test("does not repeat the reason for an unknown verdict as a caveat", () => {
+    const verdict = history().broadcast(0).check();
+    const work = {
+      ...verdict.work,
+      validity: "unknown",
+      unknown: "gave up",
+      doubts: ["gave up"],
+    } as const;
+    expect(findings({ ...verdict, validity: "unknown", work })).toEqual(["Unknown: gave up."]);
+  });
+});
+
+/** Kills n0, then completes one more operation on it as given, and returns the caveats. */
+function caveatsAfterKill(completion: string): readonly string[] {
+  const operations = historyOf(`
+    0 does generate 1
+    n info kill ["n0"]
+    n info kill {"n0" :killed}
+    1 does generate 2
+    0 invoke generate nil
+    0 ${completion}`);
+  const options = { workload: "unique-ids", nodes: ["n0", "n1"], concurrency: 2 } as const;
+  return summaryOf(judge(operations, options)).doubts;
+}
+
+describe("reasons and caveats", () => {
+  const NO_SERVER_MESSAGES =
+    "the nodes sent each other no messages, so each knows only what its own clients sent it";
+
+  test("lists the workload's findings before missed targets", () => {
+    const builder = history().broadcast(0).read(0, 0, 7).read().fail("broadcast").read(0);
+    expect(findings(builder.check({ availability: 1 }))).toEqual([
       "Invalid:",
-      '  - no broadcast was ever ok: 20 × txn-conflict "CAS failed" (worker 0); 1 × crash (worker 0); 1 × no answer in time (worker 0)',
-      "",
-      "  operations  23: 1 ok, 21 failed, 1 in doubt; 1 timed out",
-      "  messages    0.87 an operation between servers, 0.91 a broadcast",
+      "1 value read but never broadcast: 7",
+      "1 value duplicated within a single read: 0",
+      "value 0 vanished from worker 0 after a read had returned it (the first of 2 such cases)",
+      "only 80.0% of operations succeeded, below the --availability target",
     ]);
   });
 
-  test("names the commonest errors of operations that worked as well, but no time-outs", () => {
-    const story = new Story().broadcast(0).failed("read", "crash", "boom").read(0);
-    for (const text of ["a", "a", "b", "b", "c", "d", "\u001b"]) {
-      story.failed("broadcast", "abort", text);
-    }
-    const verdict = story.timedOut("read").judge({ nodes: ["n1"] });
-    expect(linesOf(verdict)[3]).toBe(
-      '  errors      2 × broadcast: abort "a" (n1); 2 × broadcast: abort "b" (n1); 1 × read: crash "boom" (n1); 3 with other errors',
+  test("reports a Kafka message that was never polled", () => {
+    const lines = KAFKA_HISTORY.replace('{"k" [[0 1]]}', "{}");
+    const verdict = judge(historyOf(lines), { workload: "kafka", nodes: ["n0", "n1"] });
+    expect(findings(verdict)).toEqual([
+      "Invalid:",
+      'Acknowledged but never polled: message 1 of key "k".',
+    ]);
+  });
+
+  test.each([
+    { type: "ok", value: "two", received: '"two"' },
+    { type: "fail", value: "one", received: "an error" },
+  ] as const)("reports the first wrong echo reply: $received", ({ received, ...completion }) => {
+    const operations: Operation[] = [
+      { index: 0, timeNs: 0, type: "invoke", process: 0, f: "echo", value: "one" },
+      { index: 1, timeNs: 1, process: 0, f: "echo", ...completion },
+    ];
+    expect(findings(judge(operations, { workload: "echo" }))).toContain(
+      `1 request not echoed correctly. First mismatch: sent "one", received ${received}`,
     );
   });
 
-  test("says what the faults did", () => {
-    const names = Array.from({ length: 6 }, (_, place) => `n${place}`);
-    const killed = new EdnMap(names.map((name) => [name, Keyword.of("killed")]));
-    const story = new Story()
-      .broadcast(0)
-      .nemesis("start-cut", "cut n1 from rest")
-      .nemesis("start-cut", [Keyword.of("isolated"), new EdnMap([["n1", ["n2", "n3"]]])])
-      .nemesis("kill", Keyword.of("all"))
-      .nemesis("kill", killed)
-      .read(0);
-    const rowOf = (options: Partial<JudgeOptions>): string =>
-      linesOf(story.judge(options)).at(-1) ?? "";
-    expect(rowOf({ faultCounts: { dropped: 116, doubled: 0 } })).toBe(
-      "  faults      1 × partition for 0.2 s (n1), 1 × kill for 0.1 s (6 nodes); 116 messages between servers dropped",
-    );
-    expect(rowOf({ faultCounts: { dropped: 0, doubled: 3 } })).toEndWith(
-      "; 0 messages between servers dropped; 3 delivered twice",
-    );
-    expect(rowOf({})).toEndWith("(6 nodes)");
+  test("escapes terminal control characters in values", () => {
+    const verdict = judgeBroadcast('0 does broadcast 0\n0 does read [0 "\u001b[2J"]');
+    expect(findings(verdict)[1]).toBe('1 value read but never broadcast: "\\u001b[2J"');
   });
 
-  test("does not blame a partition for nodes that send each other nothing", () => {
-    const verdict = new Story()
-      .broadcast(0)
-      .nemesis("start-partition", Keyword.of("one"))
-      .nemesis("start-partition", [Keyword.of("isolated"), new EdnMap([["n1", ["n2"]]])])
-      .read(0)
-      .judge({ faultCounts: { dropped: 0, doubled: 0 } });
-    expect(linesOf(verdict).slice(0, 2)).toEqual([noneLost(1), ""]);
+  test.each([
+    [10_000, 1, "99.9%"],
+    [3, 1, "66.6%"],
+    [10, 0.95, "90.0%"],
+    [2, 1, "50.0%"],
+    [1000, "total", "99.9%"],
+  ] as const)("rounds availability down for 1 failure in %d", (count, availability, percent) => {
+    const builder = history().fail("read");
+    for (let value = 1; value < count; value++) builder.broadcast(value);
+    expect(findings(builder.check({ availability }))).toContain(
+      `only ${percent} of operations succeeded, below the --availability target`,
+    );
   });
 
-  test("says first that nodes which should share a counter never spoke to each other", () => {
-    const history = historyOf(`
+  test("names an operation that never succeeded", () => {
+    const verdict = history().broadcast(0).fail("read").check();
+    expect(findings(verdict).slice(0, 2)).toEqual(["Invalid:", "no read succeeded"]);
+  });
+
+  test("lists the errors of an operation that never succeeded, and only once", () => {
+    const builder = history();
+    for (let i = 0; i < 20; i++) builder.fail("broadcast", "txn-conflict", "CAS failed");
+    const verdict = builder.fail("broadcast", "crash").timeOut("broadcast").read().check();
+    expect(findings(verdict)).toEqual([
+      "Invalid:",
+      'no broadcast succeeded: 20 × txn-conflict "CAS failed" (worker 0); 1 × crash (worker 0); 1 × timeout (worker 0)',
+    ]);
+    expect(row(verdict, "errors")).toBeUndefined();
+  });
+
+  test("gives the lack of server messages as the first reason, unless there is only one node", () => {
+    const operations = historyOf(`
       0 does add 1
       1 invoke read nil |:final? true
       1 ok read 0 |:final? true`);
-    const net = { all: count(4), clients: count(4), servers: count(0) };
-    const reasonsWith = (nodes: readonly string[]): readonly string[] =>
-      reasonsOf(summaryOf(judge(history, { workload: "g-counter", net, nodes })));
-    const silence = "no node sent another a message, so each has only what clients gave it";
-    expect(reasonsWith(["n0", "n1"])[0]).toBe(silence);
-    expect(reasonsWith(["n0"])).not.toContain(silence);
+    const reasons = (nodes: readonly string[]): readonly string[] =>
+      reasonsOf(summaryOf(judge(operations, { workload: "g-counter", net: netCounts(0), nodes })));
+    expect(reasons(["n0", "n1"])[0]).toBe(NO_SERVER_MESSAGES);
+    expect(reasons(["n0"])).not.toContain(NO_SERVER_MESSAGES);
   });
 
-  test("says of a valid run of such nodes, too, that they never spoke to each other", () => {
-    const history = historyOf("0 does txn [[:w 1 1]]\n 0 does txn [[:r 1 1]]");
-    const net = { all: count(4), clients: count(4), servers: count(0) };
-    const verdict = judge(history, { workload: "txn-rw-register", net, nodes: ["n0", "n1"] });
-    const { validity, doubts } = summaryOf(verdict);
-    expect([validity, doubts]).toEqual([
-      true,
-      ["no node sent another a message, so each has only what clients gave it"],
-    ]);
-  });
-
-  test("says of a node that was killed and answered nothing after that what the run does not show", () => {
-    const killed = `
-      0 does generate 1
-      n info kill ["n0"]
-      n info kill {"n0" :killed}
-      1 does generate 2`;
-    const [silent, heard] = ["info generate nil", "ok generate 3"].map((answer) => {
-      const history = historyOf(`${killed}\n0 invoke generate nil\n0 ${answer}`);
-      const options = { workload: "unique-ids", nodes: ["n0", "n1"], concurrency: 2 } as const;
-      return summaryOf(judge(history, options)).doubts;
+  test("warns about the lack of server messages in a valid run", () => {
+    const verdict = judge(historyOf("0 does txn [[:w 1 1]]\n 0 does txn [[:r 1 1]]"), {
+      workload: "txn-rw-register",
+      net: netCounts(0),
+      nodes: ["n0", "n1"],
     });
-    expect([silent, heard]).toEqual([
-      ["n0 answered nothing after a kill, so this run shows nothing about restarts there"],
-      [],
-    ]);
+    expect(verdict.validity).toBe(true);
+    expect(summaryOf(verdict).doubts).toEqual([NO_SERVER_MESSAGES]);
   });
 
-  test("names the nodes of which no last read tells what they have", () => {
-    const history = historyOf(`
+  test("warns if no operation succeeded on a node after it was killed", () => {
+    expect(caveatsAfterKill("info generate nil")).toEqual([
+      "no operation succeeded on n0 after a kill, so this run did not test recovery there",
+    ]);
+    expect(caveatsAfterKill("ok generate 3")).toEqual([]);
+  });
+
+  test("warns about nodes without a final read", () => {
+    const lines = `
       0 does broadcast 0
       0 invoke read nil |:final? true
       1 invoke read nil |:final? true
       0 ok read [0] |:final? true
-      1 info read nil |:final? true`);
-    const nodes = ["n0", "n1", "n2"];
-    const verdict = judge(history, { workload: "broadcast", nodes, concurrency: 2 });
-    expect(linesOf(verdict).slice(0, 2)).toEqual([
-      noneLost(1),
-      "  - nothing is known of n1, n2 at the end, as no last read was answered there",
+      1 info read nil |:final? true`;
+    expect(findings(judgeBroadcast(lines, { nodes: ["n0", "n1", "n2"], concurrency: 2 }))).toEqual([
+      ONE_VALUE_VALID,
+      "no final read completed on n1, n2, so the final state there is unknown",
     ]);
   });
 
-  test("warns of faults that hit nothing", () => {
-    const verdict = new Story()
+  test("warns if no fault took effect", () => {
+    const verdict = history()
       .broadcast(0)
       .nemesis("stop-partition", Keyword.of("network-healed"))
       .read(0)
-      .judge({ faultCounts: { dropped: 0, doubled: 0 } });
-    const lines = linesOf(verdict);
-    expect(lines.slice(0, 3)).toEqual([
-      noneLost(1),
-      "  - no fault hit anything, so this run shows nothing about faults",
-      "",
+      .check({ faultCounts: { dropped: 0, doubled: 0 } });
+    expect(findings(verdict)).toEqual([
+      ONE_VALUE_VALID,
+      "no fault took effect, so this run did not test fault tolerance",
     ]);
-    expect(lines.at(-1)).toBe("  faults      none; 0 messages between servers dropped");
+    expect(row(verdict, "faults")).toBe("none, 0 messages dropped");
   });
 
-  test("says that there is nothing to judge by", () => {
-    expect(summaryText(summaryOf(new Story().judge()))).toStartWith(
-      "Unknown: there was no operation, so there was nothing to judge.\n",
-    );
-    expect(summaryText(summaryOf(new Story().read().judge()))).toStartWith(
-      "Unknown: no value became stable, so there is nothing to judge by.\n",
-    );
-  });
-
-  test("counts as never read only what no read showed", () => {
-    const broadcasts = "3 does broadcast 1\n 0 invoke broadcast 7\n 0 info broadcast 7";
-    const headlineOf = (first: string): string => {
-      const reads = `1 invoke read nil\n 2 invoke read nil\n 1 ok read [${first}]\n 2 ok read [1]`;
-      return summaryOf(judgeBroadcast(`${broadcasts}\n${reads}`)).headline;
-    };
-    expect(headlineOf("1")).toBe(noneLost(2, "; 1 never read"));
-    expect(headlineOf("1 7")).toBe(noneLost(2));
-  });
-
-  test("lists apart what went with a killed node", () => {
-    const verdict = new Story()
-      .broadcast(1)
-      .killed("n1")
+  test("does not warn about a partition that cut links but dropped no messages", () => {
+    const verdict = history()
       .broadcast(0)
+      .nemesis("start-partition", Keyword.of("one"))
+      .nemesis("start-partition", [Keyword.of("isolated"), new EdnMap([["n1", ["n2"]]])])
       .read(0)
-      .judge({ nodes: ["n1"], isDurable: false });
-    const lines = linesOf(verdict);
-    expect(lines[0]).toBe(noneLost(2, "; 1 gone with killed nodes"));
-    expect(lines.at(-1)).toBe(
-      "  gone        1 value that only killed nodes had, and that Maelstrom calls lost: 1",
-    );
+      .check({ faultCounts: { dropped: 0, doubled: 0 } });
+    expect(findings(verdict)).toEqual([ONE_VALUE_VALID]);
   });
+});
 
-  test("says of a heal that some node was not seen with all values after it", () => {
-    const verdict = new Story()
-      .broadcast(0)
-      .nemesis("start-partition", null)
-      .nemesis("stop-partition", Keyword.of("network-healed"))
-      .read(0)
-      .judge({ nodes: ["n0", "n1"], concurrency: 2 });
-    expect(linesOf(verdict).at(-1)).toBe(
-      "  heals       1; after 1 of them some node was never seen with every value known before",
+describe("rows", () => {
+  test("include the workload's own, and count deliberate client crashes separately", () => {
+    const verdict = judge(historyOf(KAFKA_HISTORY), { workload: "kafka" });
+    expect(headline(verdict)).toBe(
+      "Valid: every acknowledged message was polled, in order (1 sent).",
     );
-  });
-
-  test("says when the last read after a heal lacked something, and by when all were complete", () => {
-    expect(healsText([0])).toBe(
-      "1; no read after one was outdated, and reads of all nodes were complete within 100 ms",
-    );
-    expect(healsText([], [0])).toBe(
-      "1; 50 ms after the network healed, the last outdated read began, and reads of all nodes were complete within 200 ms",
-    );
-  });
-
-  test("says how often a cas failed at a service", () => {
-    const casCounts = [{ service: "lin-kv", count: 200, failedCount: 75 }];
-    const verdict = judge(historyOf("0 does add 1"), { workload: "g-counter", casCounts });
-    expect(summaryOf(verdict).rows).toContainEqual(["cas", "200 at lin-kv, 38 % failed"]);
-  });
-
-  test("of a run without operations says so, and what messages there were", () => {
-    const broadcast = new Story().judge();
-    expect(linesOf(broadcast).slice(2, 4)).toEqual([
-      "  operations  none",
-      "  messages    20 between servers",
+    expect(summaryOf(verdict).rows).toEqual([
+      ["operations", "2 ok, 0 failed, 0 indeterminate; 1 client crashed on purpose"],
+      ["server messages", "not counted"],
+      ["request latency", "p50 1 ms, p95 1 ms, p99 1 ms, max 1 ms"],
+      ["poll lag", "max 0 ms"],
     ]);
-    const echo = new Story().judge({ workload: "echo", net: undefined });
-    expect(linesOf(echo)).toEqual([
-      "Valid: there was no operation, so there was nothing to judge.",
-      "",
-      "  operations  none",
-      "  messages    not counted",
+  });
+
+  test("omit metrics that were not measured", () => {
+    expect(summaryOf(history().broadcast(0).read(0).check({ net: undefined })).rows).toEqual([
+      ["operations", "2 ok, 0 failed, 0 indeterminate"],
+      ["server messages", "not counted"],
+      ["stable latency", "p50 0 ms, p95 0 ms, p99 0 ms, max 0 ms"],
     ]);
+  });
+
+  test("show the message total for a run without operations", () => {
+    expect(summaryOf(history().check({ workload: "echo" })).rows).toEqual([
+      ["operations", "none"],
+      ["server messages", "20 in total"],
+    ]);
+  });
+
+  test("count failures and timeouts", () => {
+    const verdict = history().broadcast(0).fail("read").timeOut("broadcast").check();
+    expect(row(verdict, "operations")).toBe("1 ok, 1 failed, 1 indeterminate; 1 timed out");
+    expect(row(verdict, "server messages")).toBe("6.67 per operation, 10 per broadcast");
   });
 
   test.each([
-    { type: "ok", value: "two", answer: '"two"' },
-    { type: "fail", value: "one", answer: "an error" },
-  ] as const)(
-    "of an echo run shows the first wrong answer: $answer",
-    ({ answer, ...completion }) => {
-      const operations: Operation[] = [
-        { index: 0, timeNs: 0, type: "invoke", process: 0, f: "echo", value: "one" },
-        { index: 1, timeNs: 1, process: 0, f: "echo", ...completion },
-      ];
-      const verdict = judge(operations, { workload: "echo" });
-      expect(unwrapped(summaryText(summaryOf(verdict)))).toContain(
-        `  - 1 answer did not echo the request. The first: "one" was answered with ${answer}\n`,
-      );
-    },
-  );
-});
+    [4.856, "4.86"],
+    [48.26, "48.3"],
+    [1012.4, "1012"],
+  ])("show a rate of %p as %s/s", (reachedRate, text) => {
+    const pace = { askedRate: 50, reachedRate, busyFraction: 0, lateFraction: 0 };
+    const verdict = history().broadcast(0).read(0).check({ pace });
+    expect(row(verdict, "operations")).toEndWith(`(${text}/s, target 50/s)`);
+  });
 
-describe("a challenge", () => {
-  const challenge = "3d";
-
-  test("that is met says by how much", () => {
-    const verdict = new Story().broadcast(0).read().read(0).judge({ challenge });
-    expect(linesOf(verdict).at(-1)).toBe(
-      "  3d          met: 6.67 messages an operation, 50 ms median latency, 50 ms longest latency",
+  test("list the most frequent errors, excluding timeouts", () => {
+    const builder = history().broadcast(0).fail("read", "crash", "boom").read(0);
+    for (const text of ["a", "a", "b", "b", "c", "d", "\u001b"]) {
+      builder.fail("broadcast", "abort", text);
+    }
+    expect(row(builder.timeOut("read").check({ nodes: ["n1"] }), "errors")).toBe(
+      '2 × broadcast: abort "a" (n1); 2 × broadcast: abort "b" (n1); 1 × read: crash "boom" (n1); 3 other errors',
     );
   });
 
-  test("that is not met makes a valid run invalid; the limit itself is too much", () => {
-    const story = new Story().broadcast(0);
-    for (let reads = 0; reads < 8; reads++) story.read();
-    const net = { all: count(310), clients: count(10), servers: count(300) };
-    const judged = story.read(0);
-    expect(judged.judge({ net }).validity).toBe(true);
-    expect(linesOf(judged.judge({ net, challenge })).slice(0, 4)).toEqual([
-      "Invalid: Maelstrom would call it valid, but it misses limits of challenge 3d.",
-      "  - 30 messages an operation, the limit is 30",
-      "  - 750 ms median latency, the limit is 400",
-      "  - 750 ms longest latency, the limit is 600",
+  test("summarise the faults, with their nodes unless they affected the whole cluster", () => {
+    const nodes = ["n0", "n1", "n2", "n3", "n4", "n5"];
+    const builder = history()
+      .broadcast(0)
+      .nemesis("start-cut", "cut n1 from rest")
+      .nemesis("start-cut", [Keyword.of("isolated"), new EdnMap([["n1", ["n2", "n3"]]])])
+      .kill(...nodes)
+      .read(0);
+    const faults = (options: Partial<JudgeOptions>): string | undefined =>
+      row(builder.check(options), "faults");
+    expect(faults({})).toBe("1 partition (0.2 s on n1), 1 kill (0.1 s on 6 nodes)");
+    expect(faults({ nodes, faultCounts: { dropped: 116, doubled: 0 } })).toBe(
+      "1 partition (0.2 s on n1), 1 kill (0.1 s), 116 messages dropped",
+    );
+    expect(faults({ faultCounts: { dropped: 0, doubled: 3 } })).toEndWith(
+      ", 0 messages dropped, 3 duplicated",
+    );
+  });
+
+  test("list values that were lost with a killed node", () => {
+    const builder = history().broadcast(1).kill("n1").broadcast(0).read(0);
+    const verdict = builder.check({ nodes: ["n1"], isDurable: false });
+    expect(headline(verdict)).toBe(
+      "Valid: no values lost, except 1 held only by killed nodes (2 broadcast).",
+    );
+    expect(row(verdict, "lost with node")).toBe(
+      "1 value held only by killed nodes (lost by Maelstrom's rules): 1",
+    );
+  });
+
+  test("show the CAS failure rate of each service", () => {
+    const casCounts = [{ service: "lin-kv", count: 200, failedCount: 75 }];
+    const verdict = judge(historyOf("0 does add 1"), { workload: "g-counter", casCounts });
+    expect(row(verdict, "cas")).toBe("200 requests to lin-kv, 38% failed");
+  });
+});
+
+describe("convergence", () => {
+  test("is bounded by the last stale read and the first complete one", () => {
+    const fresh = history().broadcast(0).partitionAndHeal().read(0);
+    expect(row(fresh.check(ONE_NODE), "convergence")).toBe(
+      "no stale reads after a heal, converged by 100 ms",
+    );
+    const stale = history().broadcast(0).partitionAndHeal().read().read(0);
+    expect(row(stale.check(ONE_NODE), "convergence")).toBe(
+      "last stale read 50 ms after a heal, converged by 200 ms",
+    );
+  });
+
+  test("is not observed if some node is never read after the heal", () => {
+    const builder = history().broadcast(0).partitionAndHeal().read(0);
+    const verdict = builder.check({ nodes: ["n0", "n1"], concurrency: 2 });
+    expect(row(verdict, "convergence")).toBe("not observed after the heal");
+  });
+
+  test("is tracked for each heal separately", () => {
+    const builder = history();
+    for (const value of [0, 1]) builder.broadcast(value).partitionAndHeal().read(0);
+    expect(row(builder.check(ONE_NODE), "convergence")).toBe("not observed after 1 of 2 heals");
+  });
+});
+
+/** Ten operations, with a stable latency of 750 ms. */
+function slowHistory(): HistoryBuilder {
+  const builder = history().broadcast(0);
+  for (let i = 0; i < 8; i++) builder.read();
+  return builder.read(0);
+}
+
+describe("challenge limits", () => {
+  const challenge = "3d";
+
+  test("are shown with the measured values when met", () => {
+    const verdict = history().broadcast(0).read().read(0).check({ challenge });
+    expect(row(verdict, "challenge 3d")).toBe(
+      "passed: 6.67 messages per operation, 50 ms p50 latency, 50 ms max latency",
+    );
+  });
+
+  test("make a valid run invalid when reached or exceeded", () => {
+    const net = netCounts(300);
+    expect(slowHistory().check({ net }).validity).toBe(true);
+    expect(findings(slowHistory().check({ net, challenge }))).toEqual([
+      "Invalid: Maelstrom would report valid, but the run exceeds the limits of challenge 3d.",
+      "messages per operation: 30 (must be below 30)",
+      "p50 latency: 750 ms (must be below 400 ms)",
+      "max latency: 750 ms (must be below 600 ms)",
     ]);
   });
 
-  test("that is missed because the tester was late, or for all that is known, is unknown", () => {
-    const story = new Story().broadcast(0);
-    for (let reads = 0; reads < 8; reads++) story.read();
+  test("give an unknown verdict if a lagging harness may have inflated the latencies", () => {
     const pace = { askedRate: 50, reachedRate: 45, busyFraction: 0, lateFraction: 0.1349 };
-    const late = story.read(0).judge({ pace, challenge });
-    expect(linesOf(late).slice(0, 4)).toEqual([
-      "Unknown: the tester itself was late for 13.4 % of the time, so it may have",
-      "caused the long latencies itself. Try a less busy machine.",
-      "  - 750 ms median latency, the limit is 400",
-      "  - 750 ms longest latency, the limit is 600",
+    const verdict = slowHistory().check({ pace, challenge });
+    expect(findings(verdict)).toEqual([
+      "Unknown: the harness ran behind schedule 13.4% of the time, which may have inflated the latencies. Try a less busy machine.",
+      "p50 latency: 750 ms (must be below 400 ms)",
+      "max latency: 750 ms (must be below 600 ms)",
     ]);
-    expect(summaryOf(late)).toMatchObject({ validity: "unknown", reasons: [] });
-    const uncounted = new Story().broadcast(0).read(0).judge({ net: undefined, challenge });
-    expect(linesOf(uncounted).slice(0, 2)).toEqual([
-      "Unknown: the run lacks some figures that challenge 3d limits.",
-      "  - an unknown number of messages an operation, the limit is 30",
+    expect(summaryOf(verdict)).toMatchObject({ validity: "unknown", reasons: [] });
+  });
+
+  test("give an unknown verdict if a metric was not measured", () => {
+    expect(findings(history().broadcast(0).read(0).check({ net: undefined, challenge }))).toEqual([
+      "Unknown: the run lacks some of the metrics that challenge 3d requires.",
+      "messages per operation: not measured (must be below 30)",
     ]);
   });
 });
 
-test("ranges are short for a person, and end somewhere", () => {
+test("value lists collapse consecutive integers and are truncated when long", () => {
   expect(ranges([])).toBe("");
   expect(ranges([1])).toBe("1");
   expect(ranges([1, 2, 3, 5, 7, 8])).toBe("1–3, 5, 7–8");
   expect(ranges(["a", "b"])).toBe('"a", "b"');
-  const odd = Array.from({ length: 100 }, (_, index) => 2 * index);
-  expect(ranges(odd)).toBe("0, 2, 4, 6, 8, 10, 12, 14, 16, 18, 20, 22, …");
-});
-
-test("why a verdict is unknown is said once", () => {
-  const verdict = new Story().broadcast(0).judge();
-  const unknown = { validity: "unknown", unknown: "given up", doubts: ["given up"] } as const;
-  const summary = summaryOf({ ...verdict, ...unknown, work: { ...verdict.work, ...unknown } });
-  expect([summary.headline, summary.doubts]).toEqual(["Unknown: given up.", []]);
-});
-
-test("of two heals one may be unfinished", () => {
-  const story = new Story();
-  for (const value of [0, 1]) {
-    story.broadcast(value).nemesis("start-partition", null);
-    story.nemesis("stop-partition", Keyword.of("network-healed")).read(0);
-  }
-  const { rows } = summaryOf(story.judge({ nodes: ["n0"], concurrency: 1 }));
-  expect(new Map(rows).get("heals")).toStartWith("2; after 1 of them some node was never seen");
+  const evens = Array.from({ length: 100 }, (_, index) => 2 * index);
+  expect(ranges(evens)).toBe("0, 2, 4, 6, 8, 10, 12, 14, 16, 18, 20, 22, …");
 });

@@ -9,8 +9,8 @@ function exception(name: string): string {
   return `:exception {:via [{:type ${name}}]}`;
 }
 
-describe("the whole", () => {
-  test("is invalid if any part is, else unknown if any part is", () => {
+describe("the overall verdict", () => {
+  test("is invalid if any checker is invalid, and otherwise unknown if any is unknown", () => {
     expect(mergeValidity([])).toBe(true);
     expect(mergeValidity([true, "unknown"])).toBe("unknown");
     expect(mergeValidity([true, "unknown", false])).toBe(false);
@@ -19,7 +19,7 @@ describe("the whole", () => {
     );
   });
 
-  test("lists exceptions by class, the most frequent first, with an example", () => {
+  test("lists exceptions by class, most frequent first, with an example", () => {
     const verdict = judgeBroadcast(`
       0 invoke read nil
       0 info read nil | ${exception("Rare")}
@@ -41,7 +41,7 @@ describe("the whole", () => {
     servers: { sent: 22, received: 20, messages: 21 },
   };
 
-  test("has the counts of messages, per operation and per broadcast", () => {
+  test("counts messages per operation and per broadcast", () => {
     const verdict = judgeBroadcast(
       `
       0 does broadcast 1
@@ -65,7 +65,7 @@ describe("the whole", () => {
     });
   });
 
-  test("has no messages per operation without operations", () => {
+  test("omits messages per operation if no operations ran", () => {
     const verdict = judgeBroadcast("", { net });
     expect(at(verdict, "net", "servers")).toBe("{:send-count 22, :recv-count 20, :msg-count 21}");
     expect(at(verdict, "eddy", "server-msgs-per-broadcast")).toBe("nil");

@@ -8,7 +8,7 @@ import {
   type FaultSum,
 } from "../../../../src/tester/run/faults/fault-book.ts";
 
-/** `kill n1 1-3`: from 1 ms to 3 ms. */
+/** Formats each fault of a shorthand history: `kill n1 1-3` means that n1 was down from 1 to 3 ms. */
 function faults(lines: string): readonly string[] {
   return faultsIn(historyOf(lines)).map(({ kind, nodes, cuts, startMs, endMs }) => {
     const receivers = cuts.map(([receiver, sources]) => `${receiver}<${sources.join("+")}`);
@@ -16,7 +16,7 @@ function faults(lines: string): readonly string[] {
   });
 }
 
-test("the nemesis' kills end for those that it starts, when it begins to", () => {
+test("a kill ends when the node's restart is requested", () => {
   expect(
     faults(`
       @1 n info kill :one
@@ -29,7 +29,7 @@ test("the nemesis' kills end for those that it starts, when it begins to", () =>
   ).toEqual(["kill n1 2-5", "kill n2 9-"]);
 });
 
-test("nodes that were killed together may start one by one", () => {
+test("nodes that were killed together can restart separately", () => {
   expect(
     faults(`
       @1 n info kill ["n1" "n2" "n3"]
@@ -44,7 +44,7 @@ test("nodes that were killed together may start one by one", () => {
   ).toEqual(["kill n2 1-4", "kill n1 1-5", "kill n4 4-"]);
 });
 
-test("a node that is killed while it starts is down from then on", () => {
+test("a node that is killed while restarting stays down", () => {
   expect(
     faults(`
       @1 n info kill ["n1"]
@@ -57,7 +57,7 @@ test("a node that is killed while it starts is down from then on", () => {
   ).toEqual(["kill n1 1-2", "kill n1 3-"]);
 });
 
-test("a kill ends a pause of the node", () => {
+test("killing a paused node ends its pause", () => {
   expect(
     faults(`
       @1 n info pause ["n1" "n2"]
@@ -70,7 +70,7 @@ test("a kill ends a pause of the node", () => {
   ).toEqual(["pause n2 1-3", "pause n1 1-2", "kill n1 2-"]);
 });
 
-test("cuts of a scenario are partitions; a heal ends them all, but not those of the nemesis", () => {
+test("a scenario's heal ends all of its cuts, but not the nemesis's partitions", () => {
   expect(
     faults(`
       @1 n info start-cut "cut n1 from n2"
@@ -87,26 +87,27 @@ test("cuts of a scenario are partitions; a heal ends them all, but not those of 
   ).toEqual(["partition n1<n2 n2<n1 1-4", "partition n3<n1 2-5", "partition n5<n4 3-4"]);
 });
 
-function sumsOf(lines: string): readonly FaultSum[] | undefined {
+function faultTotals(lines: string): readonly FaultSum[] | undefined {
   const history = historyOf(lines);
   return faultSumsOf(history, faultsIn(history));
 }
 
-function told(lines: string): unknown {
-  return sumsOf(lines)?.map(({ name, count, durationMs, nodes }) => [
+/** Formats each total as `["count kind durationMs", ...nodes]`. */
+function describeTotals(lines: string): unknown {
+  return faultTotals(lines)?.map(({ name, count, durationMs, nodes }) => [
     `${count} ${name} ${durationMs}`,
     ...nodes,
   ]);
 }
 
-test("a history without a fault has no sums, even if something was dropped", () => {
-  expect(sumsOf("0 invoke read nil")).toBeUndefined();
+test("a history without nemesis entries has no fault totals", () => {
+  expect(faultTotals("0 invoke read nil")).toBeUndefined();
 });
 
-describe("in the sums a cut", () => {
-  test("hits the node that is cut from all others", () => {
+describe("a partition is attributed to", () => {
+  test("the isolated node, if one node is cut off", () => {
     expect(
-      told(`
+      describeTotals(`
         @10 n info start-partition :one
         @20 n info start-partition [:isolated {"n1" #{"n2" "n3"}, "n2" #{"n1"}, "n3" #{"n1"}}]
         @60 n info stop-partition nil
@@ -116,9 +117,9 @@ describe("in the sums a cut", () => {
     ).toEqual([["1 partition 40", "n1"]]);
   });
 
-  test("hits both sides where a majority is cut from the rest", () => {
+  test("both sides of a majority split", () => {
     expect(
-      told(`
+      describeTotals(`
         @0 n info start-partition :majority
         @0 n info start-partition [:isolated {"n10" #{"n1"}, "n2" #{"n1"}, "n1" #{"n10" "n2"}}]
         @0 n info start-cut "cut n10 to n2"
@@ -129,9 +130,9 @@ describe("in the sums a cut", () => {
     ).toEqual([["2 partition 30", "a", "b", "c", "d", "e", "n1", "n2", "n10"]]);
   });
 
-  test("hits the one that nobody hears", () => {
+  test("the sender, if its outbound links are cut", () => {
     expect(
-      told(`
+      describeTotals(`
         @0 n info start-one-way [:mute :one]
         @0 n info start-one-way [:isolated {"n2" #{"n1"}, "n3" #{"n1"}, "n4" #{"n1"}}]
         @8 n info stop-one-way nil
@@ -139,18 +140,18 @@ describe("in the sums a cut", () => {
     ).toEqual([["1 one-way 8", "n1"]]);
   });
 
-  // So does Maelstrom write a ring of majorities of two nodes.
-  test.each(["{}", '{"n0" #{}, "n1" #{}}'])("of nobody is none: %s", (cuts) => {
+  // The second form is how Maelstrom records a majorities ring of two nodes.
+  test.each(["{}", '{"n0" #{}, "n1" #{}}'])("no node if it cuts no links: %s", (cuts) => {
     const lines = `
       @0 n info start-partition :majorities-ring
       @0 n info start-partition [:isolated ${cuts}]`;
-    expect(told(lines)).toEqual([]);
+    expect(describeTotals(lines)).toEqual([]);
   });
 });
 
-test("kills and pauses last while any node is hit, whoever did it", () => {
+test("the duration of kills and pauses is the time during which any node was affected", () => {
   expect(
-    told(`
+    describeTotals(`
       @0 n info kill :one
       @0 n info kill {"n3" :killed}
       @10 n info kill ["n1"]
@@ -169,9 +170,9 @@ test("kills and pauses last while any node is hit, whoever did it", () => {
   ]);
 });
 
-test("faults of messages hit no node of their own", () => {
+test("message faults are not attributed to any node", () => {
   expect(
-    told(`
+    describeTotals(`
       @0 n info start-loss 0.1
       @0 n info start-loss :loss
       @5 n info start-duplicate 0.1
@@ -183,7 +184,7 @@ test("faults of messages hit no node of their own", () => {
   ).toEqual([["1 loss 20"], ["1 duplicate 30"]]);
 });
 
-test("the results have the sums", () => {
+test("fault totals are converted to EDN", () => {
   const counts = { dropped: 7, doubled: 2 };
   const lines = `
     @0 n info kill :one
@@ -192,9 +193,9 @@ test("the results have the sums", () => {
     @0 n info start-loss :loss
     @9 n info start :all
     @9 n info start {"n1" :started}`;
-  const sums = sumsOf(lines);
-  if (sums === undefined) throw new Error("There are faults");
-  const results = faultSumsToEdn(sums, counts);
+  const totals = faultTotals(lines);
+  if (totals === undefined) throw new Error("Expected fault totals");
+  const results = faultSumsToEdn(totals, counts);
   expect(writeEdn(results)).toBe(
     "{:faults {:kill {:count 1, :duration-ms 9, :node-count 1}, :loss {:count 1, :duration-ms 9}}, " +
       ":dropped-count 7, :doubled-count 2}",

@@ -10,6 +10,7 @@ import {
 import { runVirtual } from "../../../../src/tester/virtual.ts";
 import { guestOf, guestThat, guestThatAnswers } from "../../guests.ts";
 
+/** Runs a virtual test and returns the nemesis entries of its history. */
 async function entries(options: Partial<TestOptions>): Promise<readonly Operation[]> {
   const { history } = await runVirtual(
     completeOptions({
@@ -32,7 +33,7 @@ function timed(operations: readonly Operation[]): readonly string[] {
   return operations.map(({ f, timeNs, value }) => `${timeNs} ${f} ${writeEdn(value)}`);
 }
 
-describe("each fault is noted as Jepsen notes it", () => {
+describe("history entries match Jepsen's format", () => {
   test("partition", async () => {
     const [first, second, third, fourth] = texts(
       await entries({ faults: ["partition"], partitionKinds: ["one"], isolatedNode: "n1" }),
@@ -47,13 +48,13 @@ describe("each fault is noted as Jepsen notes it", () => {
   });
 
   test("one-way", async () => {
-    const noted = texts(await entries({ faults: ["one-way"], oneWayGroups: ["one"] }));
-    expect(noted[0]).toMatch(/^info start-one-way \[:(deaf|mute) :one\]$/);
-    expect(noted[1]).toMatch(/^info start-one-way \[:isolated \{"n\d" #\{"n\d"/);
-    expect(noted[3]).toBe("info stop-one-way :network-healed");
+    const lines = texts(await entries({ faults: ["one-way"], oneWayGroups: ["one"] }));
+    expect(lines[0]).toMatch(/^info start-one-way \[:(deaf|mute) :one\]$/);
+    expect(lines[1]).toMatch(/^info start-one-way \[:isolated \{"n\d" #\{"n\d"/);
+    expect(lines[3]).toBe("info stop-one-way :network-healed");
   });
 
-  test("kill, whose end is for all nodes", async () => {
+  test("kill, followed by a start of all nodes", async () => {
     const [first, second, third, fourth] = texts(
       await entries({ faults: ["kill"], killGroups: ["one"] }),
     );
@@ -69,7 +70,7 @@ describe("each fault is noted as Jepsen notes it", () => {
     );
   });
 
-  test("pause, whose end is for all nodes", async () => {
+  test("pause, followed by a resume of all nodes", async () => {
     const [first, second, third, fourth] = texts(
       await entries({ faults: ["pause"], pauseGroups: ["majority"] }),
     );
@@ -103,25 +104,25 @@ describe("each fault is noted as Jepsen notes it", () => {
   });
 });
 
-describe("faults", () => {
-  test("alternate, the first at once, at intervals uniform from 0 to twice the nemesis interval", async () => {
+describe("the nemesis", () => {
+  test("starts a fault immediately, then toggles it at random intervals around the mean", async () => {
     const operations = await entries({ faults: ["partition"], timeLimitSeconds: 2000 });
-    const begun = operations.filter((_, place) => place % 2 === 0).slice(0, -1);
-    expect(begun[0]?.timeNs).toBe(0);
-    begun.forEach(({ f }, place) => {
-      expect(f).toBe(place % 2 === 0 ? "start-partition" : "stop-partition");
+    const requests = operations.filter((_, index) => index % 2 === 0).slice(0, -1);
+    expect(requests[0]?.timeNs).toBe(0);
+    requests.forEach(({ f }, index) => {
+      expect(f).toBe(index % 2 === 0 ? "start-partition" : "stop-partition");
     });
-    const gaps = begun
+    const gaps = requests
       .slice(1)
-      .map(({ timeNs }, place) => (timeNs - (begun[place]?.timeNs ?? 0)) / 1e9);
+      .map(({ timeNs }, index) => (timeNs - (requests[index]?.timeNs ?? 0)) / 1e9);
     const mean = gaps.reduce((sum, gap) => sum + gap, 0) / gaps.length;
     expect(Math.abs(mean - 4)).toBeLessThan(0.4);
     expect(Math.max(...gaps)).toBeLessThanOrEqual(8);
   });
 
-  test("draw the four kinds of partition about equally often", async () => {
+  test("picks the four kinds of partition about equally often", async () => {
     const operations = await entries({ faults: ["partition"], timeLimitSeconds: 4000 });
-    const starts = operations.filter(({ f }, place) => f === "start-partition" && place % 4 === 0);
+    const starts = operations.filter(({ f }, index) => f === "start-partition" && index % 4 === 0);
     const counts = Map.groupBy(starts, ({ value }) => writeEdn(value));
     expect([...counts.keys()].toSorted()).toEqual([
       ":majorities-ring",
@@ -134,40 +135,40 @@ describe("faults", () => {
     }
   });
 
-  test("come and go each at its own times, whatever others there are", async () => {
+  test("schedules each fault independently of the others", async () => {
     const alone = await entries({ faults: ["partition"] });
     const together = await entries({ faults: ["partition", "loss", "pause"] });
-    // The end of the load, and with it of all faults, may differ.
+    // Exclude the final stop, because the workload may end at a different time.
     const own = together.filter(({ f }) => f.endsWith("partition")).slice(0, -2);
     expect(timed(own)).toEqual(timed(alone.slice(0, -2)));
   });
 
-  test("all end at the end of the load, whether they are on or not", async () => {
+  test("stops every fault when the workload ends, even inactive ones", async () => {
     const operations = await entries({ faults: FAULTS });
     const ends = operations.slice(-2 * FAULTS.length).map(({ f }) => f);
     const names = FAULTS.map((fault) => FAULT_KINDS[fault].stopName);
     expect(ends.toSorted()).toEqual([...names, ...names].toSorted());
-    // Maelstrom's come first.
+    // Maelstrom's faults are stopped first.
     expect(ends.slice(0, 6).join(" ")).toBe(
       "stop-partition stop-partition resume resume start start",
     );
   });
 
-  test("kill a node: it forgets everything, and is drawn a new node with other random numbers", async () => {
-    const draws: string[] = [];
-    const noting = guestThat(({ message, node, pass }) => {
-      if (message.body.type === "init") draws.push(`${message.dest} ${node.random()}`);
+  test("restarts a killed node with a fresh random stream", async () => {
+    const samples: string[] = [];
+    const recorder = guestThat(({ message, node, pass }) => {
+      if (message.body.type === "init") samples.push(`${message.dest} ${node.random()}`);
       pass();
     });
     await runVirtual(
       completeOptions({ faults: ["kill"], nodes: ["n1"], rate: 0, nemesisIntervalSeconds: 5 }),
-      noting,
+      recorder,
     );
-    expect(draws.length).toBeGreaterThan(1);
-    expect(new Set(draws).size).toBe(draws.length);
+    expect(samples.length).toBeGreaterThan(1);
+    expect(new Set(samples).size).toBe(samples.length);
   });
 
-  test("pause a node: what comes meanwhile it reads afterwards, in order, and then its timers run", async () => {
+  test("suspends a paused node's timers and requests until it resumes", async () => {
     const gaps: number[] = [];
     let lastMs = 0;
     const ticking = guestThat(({ message, node, pass }) => {
@@ -189,7 +190,7 @@ describe("faults", () => {
     expect(history.at(-1)?.type).toBe("ok");
   });
 
-  test("pause a node for longer than clients wait: none gets a late answer, which would mute it", async () => {
+  test("can pause a node beyond the client timeout without causing late replies", async () => {
     const nodes = { nodes: nodeNames(3), rate: 20, isFaithful: true } as const;
     const { violations, warnings, history } = await runVirtual(
       completeOptions({ ...nodes, faults: ["pause"], nemesisIntervalSeconds: 8, seed: 1 }),
@@ -200,7 +201,7 @@ describe("faults", () => {
     expect(history.at(-1)?.type).toBe("ok");
   });
 
-  test("pause nobody who was killed", async () => {
+  test("does not pause a node that is down", async () => {
     const pauses = texts(
       await entries({ faults: ["kill", "pause"], nodes: ["n1"], timeLimitSeconds: 200 }),
     ).filter((text) => text.startsWith("info pause {"));
@@ -208,7 +209,7 @@ describe("faults", () => {
     expect(pauses).toContain('info pause {"n1" :paused}');
   });
 
-  test("come one at a time: none while a node that was killed is being started", async () => {
+  test("does nothing else while a node is restarting", async () => {
     const { end, history } = await runVirtual(
       completeOptions({
         faults: ["kill", "pause", "partition"],
@@ -223,14 +224,14 @@ describe("faults", () => {
     const all = history.filter(({ process }) => process === "nemesis");
     const starts = all.filter(({ f }) => f === "start");
     expect(starts.length).toBeGreaterThan(4);
-    for (const [place, { f }] of all.entries()) {
-      if (place % 2 === 0) expect(all[place + 1]?.f).toBe(f);
+    for (const [index, { f }] of all.entries()) {
+      if (index % 2 === 0) expect(all[index + 1]?.f).toBe(f);
     }
   });
 
-  test("of processes share a schedule: each of its turns is one's or the other's", async () => {
+  test("shares one schedule between kill and pause", async () => {
     const operations = await entries({ faults: ["kill", "pause"], timeLimitSeconds: 4000 });
-    const turns = operations.filter((_, place) => place % 2 === 0).slice(0, -2);
+    const turns = operations.filter((_, index) => index % 2 === 0).slice(0, -2);
     expect(Math.abs(turns.length - 1000)).toBeLessThan(100);
     for (const [start, stop] of [
       ["kill", "start"],
@@ -238,11 +239,11 @@ describe("faults", () => {
     ] as const) {
       const own = turns.filter(({ f }) => f === start || f === stop);
       expect(Math.abs(own.length - 500)).toBeLessThan(80);
-      own.forEach(({ f }, place) => expect(f).toBe(place % 2 === 0 ? start : stop));
+      own.forEach(({ f }, index) => expect(f).toBe(index % 2 === 0 ? start : stop));
     }
   });
 
-  test("can be confined to a node, again and again", async () => {
+  test("always isolates the same node if isolatedNode is set", async () => {
     const operations = await entries({
       faults: ["partition"],
       partitionKinds: ["one"],

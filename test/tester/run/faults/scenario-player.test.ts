@@ -15,28 +15,34 @@ import { inferConcurrency } from "../../../../src/tester/history/calls.ts";
 import { runVirtual } from "../../../../src/tester/virtual.ts";
 import { type StrategyName } from "../../../../src/broadcast/strategies/index.ts";
 import { guestOf, guestThatAnswers } from "../../guests.ts";
-import { noneLost, outsideLoad } from "../../../support/said.ts";
 
 const NODES = ["n1", "n2", "n3", "n4", "n5"];
 const BASE: Partial<TestOptions> = { timeLimitSeconds: 10, rate: 20, seed: 3, latencyMs: 20 };
 
-interface Played extends Outcome {
-  /** `1000 kill ["n3"]`: what the nemesis' process noted, times in whole milliseconds. */
-  readonly notes: readonly string[];
-  /** `1000 drop n1>n2`, between nodes. */
-  readonly events: readonly { timeMs: number; event: string; src: string; dest: string }[];
+interface NetworkEvent {
+  /** Milliseconds since the start of the workload. */
+  readonly timeMs: number;
+  readonly event: string;
+  readonly src: string;
+  readonly dest: string;
+}
+
+interface ScenarioRun extends Outcome {
+  /** The nemesis entries of the history, such as `1000 kill ["n3"]`, with times in whole milliseconds. */
+  readonly entries: readonly string[];
+  readonly events: readonly NetworkEvent[];
 }
 
 async function play(
   text: string,
-  given: Partial<TestOptions> = {},
-  makeGuest = guestOf("tree"),
-): Promise<Played> {
-  const nodes = given.nodes ?? NODES;
-  const options = { ...BASE, nodes, scenario: parseScenario(text, nodes), ...given };
-  const events: Played["events"][number][] = [];
+  overrides: Partial<TestOptions> = {},
+  makeNode = guestOf("tree"),
+): Promise<ScenarioRun> {
+  const nodes = overrides.nodes ?? NODES;
+  const options = { ...BASE, nodes, scenario: parseScenario(text, nodes), ...overrides };
+  const events: NetworkEvent[] = [];
   let originMs = 0;
-  const outcome = await runVirtual(completeOptions(options), makeGuest, {
+  const outcome = await runVirtual(completeOptions(options), makeNode, {
     observer: {
       phase(phase, timeMs) {
         if (phase === "load") originMs = timeMs;
@@ -46,14 +52,14 @@ async function play(
       },
     },
   });
-  const notes = outcome.history
+  const entries = outcome.history
     .filter(({ process }) => process === "nemesis")
     .map(({ timeNs, f, value }) => `${Math.floor(timeNs / 1e6)} ${f} ${writeEdn(value)}`);
-  return { ...outcome, notes, events };
+  return { ...outcome, entries, events };
 }
 
-/** What was received between nodes in an interval: `n1>n2`, each once, sorted. */
-function heard({ events }: Played, fromMs: number, toMs: number): readonly string[] {
+/** The sorted, distinct links (`n1>n2`) over which a server message was delivered in an interval. */
+function activeLinks({ events }: ScenarioRun, fromMs: number, toMs: number): readonly string[] {
   const links = events
     .filter(({ event, timeMs }) => event === "recv" && timeMs >= fromMs && timeMs < toMs)
     .filter(({ src, dest }) => src.startsWith("n") && dest.startsWith("n"))
@@ -61,78 +67,74 @@ function heard({ events }: Played, fromMs: number, toMs: number): readonly strin
   return [...new Set(links)].toSorted();
 }
 
-function between(one: string, other: string, links: readonly string[]): readonly string[] {
-  return links.filter((link) => link === `${one}>${other}` || link === `${other}>${one}`);
+function between(a: string, b: string, links: readonly string[]): readonly string[] {
+  return links.filter((link) => link === `${a}>${b}` || link === `${b}>${a}`);
 }
 
-describe("a step is carried out at its time", () => {
-  test("cut, in both directions, until the heal", async () => {
-    const played = await play("2s cut n1,n2 from rest; 6s heal", {}, guestOf("direct"));
-    expect(played.notes).toEqual([
+describe("scenario steps", () => {
+  test("cut blocks both directions until the heal", async () => {
+    const run = await play("2s cut n1,n2 from rest; 6s heal", {}, guestOf("direct"));
+    expect(run.entries).toEqual([
       '2000 start-cut "cut n1,n2 from rest"',
       '2000 start-cut [:isolated {"n1" #{"n3" "n4" "n5"}, "n2" #{"n3" "n4" "n5"}, ' +
         '"n3" #{"n1" "n2"}, "n4" #{"n1" "n2"}, "n5" #{"n1" "n2"}}]',
       "6000 stop-cut nil",
       "6000 stop-cut :network-healed",
     ]);
-    const during = heard(played, 2025, 6000);
+    const during = activeLinks(run, 2025, 6000);
     expect(during).toContain("n1>n2");
     expect(during).toContain("n5>n3");
     expect(between("n1", "n3", during)).toEqual([]);
     expect(between("n2", "n5", during)).toEqual([]);
-    expect(between("n1", "n3", heard(played, 0, 2000))).toEqual(["n1>n3", "n3>n1"]);
-    expect(between("n1", "n3", heard(played, 6000, 9000))).toEqual(["n1>n3", "n3>n1"]);
+    expect(between("n1", "n3", activeLinks(run, 0, 2000))).toEqual(["n1>n3", "n3>n1"]);
+    expect(between("n1", "n3", activeLinks(run, 6000, 9000))).toEqual(["n1>n3", "n3>n1"]);
   });
 
-  test("cut in one direction", async () => {
-    const played = await play("2s cut n1 to n2", {}, guestOf("direct"));
-    expect(between("n1", "n2", heard(played, 2025, 10_000))).toEqual(["n2>n1"]);
-    expect(between("n1", "n3", heard(played, 2025, 10_000))).toEqual(["n1>n3", "n3>n1"]);
+  test("a one-way cut blocks only one direction", async () => {
+    const run = await play("2s cut n1 to n2", {}, guestOf("direct"));
+    expect(between("n1", "n2", activeLinks(run, 2025, 10_000))).toEqual(["n2>n1"]);
+    expect(between("n1", "n3", activeLinks(run, 2025, 10_000))).toEqual(["n1>n3", "n3>n1"]);
   });
 
-  test("isolate: each of them hears nobody, and is heard by nobody", async () => {
-    const played = await play("2s isolate n4,n5", {}, guestOf("direct"));
-    const during = heard(played, 2025, 9900);
+  test("isolate cuts each listed node off from every other node", async () => {
+    const run = await play("2s isolate n4,n5", {}, guestOf("direct"));
+    const during = activeLinks(run, 2025, 9900);
     expect(during.filter((link) => /[45]/u.test(link))).toEqual([]);
     expect(during).toContain("n1>n2");
   });
 
-  test("several cuts add up, and one heal ends them", async () => {
-    const played = await play(
-      "1s cut n1 from n2; 2s cut n3 from n4; 5s heal",
-      {},
-      guestOf("direct"),
-    );
-    const during = heard(played, 2025, 5000);
+  test("cuts accumulate, and one heal ends them all", async () => {
+    const run = await play("1s cut n1 from n2; 2s cut n3 from n4; 5s heal", {}, guestOf("direct"));
+    const during = activeLinks(run, 2025, 5000);
     expect([...between("n1", "n2", during), ...between("n3", "n4", during)]).toEqual([]);
-    expect(between("n1", "n2", heard(played, 5000, 9000)).length).toBe(2);
-    const { values } = judge(played.history, { workload: "broadcast", nodes: NODES });
+    expect(between("n1", "n2", activeLinks(run, 5000, 9000)).length).toBe(2);
+    const { values } = judge(run.history, { workload: "broadcast", nodes: NODES });
     expect(values?.heals.map(({ timeNs }) => timeNs)).toEqual([5e9]);
   });
 
-  test("drop: the next message on that way, and no other", async () => {
-    const played = await play("2s drop n1 to n2", {}, guestOf("direct"));
-    const lost = played.events.filter(({ event }) => event === "drop");
+  test("drop loses exactly the next message on the link", async () => {
+    const run = await play("2s drop n1 to n2", {}, guestOf("direct"));
+    const lost = run.events.filter(({ event }) => event === "drop");
     expect(lost.map(({ src, dest }) => `${src}>${dest}`)).toEqual(["n1>n2"]);
-    const next = played.events.find(
+    const next = run.events.find(
       ({ event, src, dest, timeMs }) =>
         event === "send" && src === "n1" && dest === "n2" && timeMs >= 2000,
     );
     expect(lost[0]?.timeMs).toBe(next?.timeMs ?? NaN);
-    expect(played.notes.map((note) => note.replace(/^\d+ /u, ""))).toEqual([
+    expect(run.entries.map((entry) => entry.replace(/^\d+ /u, ""))).toEqual([
       'drop "drop n1 to n2"',
       "drop :dropped",
     ]);
-    const [fault, ...others] = faultsIn(played.history);
+    const [fault, ...others] = faultsIn(run.history);
     expect(fault).toMatchObject({ kind: "loss", detail: "drop n1 to n2", endMs: fault?.startMs });
     expect(others).toEqual([]);
   });
 
-  test("drop: messages by their types and numbers, each counted whatever became of the others", async () => {
+  test("drop selects a message by type and ordinal, counting dropped messages too", async () => {
     const steps =
       "0s drop n1 to n2 broadcast 2; 0s drop n1 to n2 broadcast 3; 0s drop n1 to n2 x 1";
-    const played = await play(steps, {}, guestOf("flood"));
-    const sent = played.events.filter(
+    const run = await play(steps, {}, guestOf("flood"));
+    const sent = run.events.filter(
       ({ event, src, dest }) => event !== "recv" && src === "n1" && dest === "n2",
     );
     expect(sent.slice(0, 6).map(({ event }) => event)).toEqual([
@@ -147,15 +149,19 @@ describe("a step is carried out at its time", () => {
   });
 
   test.each([
-    ['{"type":"read"}', ["invoke read", "ok read"], noneLost(1)],
-    ['{"type":"broadcast","message":"; # x"}', ["invoke broadcast", "ok broadcast"], noneLost(2)],
+    ['{"type":"read"}', ["invoke read", "ok read"], "Valid: no values lost (1 broadcast)."],
+    [
+      '{"type":"broadcast","message":"; # x"}',
+      ["invoke broadcast", "ok broadcast"],
+      "Valid: no values lost (2 broadcast).",
+    ],
     [
       '{"type":"gossip"}',
       ["info ask"],
-      'Unknown: a client sent n2 {"type":"gossip"}, which is no request of broadcast, so nobody knows what should follow.',
+      'Unknown: a client sent {"type":"gossip"} to n2. The broadcast workload has no such request, so its effect cannot be checked.',
     ],
   ])(
-    "ask: an operation if the workload has it, else there is nothing to judge: %s",
+    "ask is checked as an operation only if the workload defines the request: %s",
     async (body, operations, headline) => {
       const text = `0s broadcast 7 at n1; 1s ask n2 ${body}`;
       const { history } = await play(text, { rate: 0, timeLimitSeconds: 2 }, guestOf("flood"));
@@ -166,18 +172,18 @@ describe("a step is carried out at its time", () => {
     },
   );
 
-  test("drop: that nothing came to be dropped is no fault", async () => {
-    const played = await play("2s drop n1 to n2", {}, guestOf("local"));
-    expect(played.notes.map((note) => note.replace(/^\d+ /u, ""))).toEqual([
+  test("drop records no fault if no message is ever sent", async () => {
+    const run = await play("2s drop n1 to n2", {}, guestOf("local"));
+    expect(run.entries.map((entry) => entry.replace(/^\d+ /u, ""))).toEqual([
       'drop "drop n1 to n2"',
       "drop :no-message",
     ]);
-    expect(faultsIn(played.history)).toEqual([]);
+    expect(faultsIn(run.history)).toEqual([]);
   });
 
-  test("lose and duplicate, until the heal", async () => {
-    const played = await play("2s lose 100%; 4s heal; 6s duplicate 100%; 8s heal");
-    expect(played.notes).toEqual([
+  test("lose and duplicate last until the heal", async () => {
+    const run = await play("2s lose 100%; 4s heal; 6s duplicate 100%; 8s heal");
+    expect(run.entries).toEqual([
       "2000 start-scenario-loss 1.0",
       "2000 start-scenario-loss :loss",
       "4000 stop-scenario-loss nil",
@@ -187,61 +193,61 @@ describe("a step is carried out at its time", () => {
       "8000 stop-scenario-duplicate nil",
       "8000 stop-scenario-duplicate :no-duplicates",
     ]);
-    expect(heard(played, 2025, 4000)).toEqual([]);
-    const received = (fromMs: number, toMs: number): readonly Played["events"][number][] =>
-      played.events.filter(
+    expect(activeLinks(run, 2025, 4000)).toEqual([]);
+    const received = (fromMs: number, toMs: number): readonly NetworkEvent[] =>
+      run.events.filter(
         ({ event, src, timeMs }) =>
           event === "recv" && src.startsWith("n") && timeMs >= fromMs && timeMs < toMs,
       );
     expect(received(4025, 6000).length).toBeGreaterThan(10);
-    expect(played.faultCounts.doubled).toBeGreaterThan(10);
-    expect(faultsIn(played.history)).toMatchObject([
-      { kind: "loss", detail: "100 %", startMs: 2000, endMs: 4000 },
-      { kind: "duplicate", detail: "100 %", startMs: 6000, endMs: 8000 },
+    expect(run.faultCounts.doubled).toBeGreaterThan(10);
+    expect(faultsIn(run.history)).toMatchObject([
+      { kind: "loss", detail: "100%", startMs: 2000, endMs: 4000 },
+      { kind: "duplicate", detail: "100%", startMs: 6000, endMs: 8000 },
     ]);
   });
 
-  test("kill and restart", async () => {
-    const played = await play("2s kill n3; 5s restart n3");
-    expect(played.notes.slice(0, 3)).toEqual([
+  test("a killed node sends nothing until it is restarted", async () => {
+    const run = await play("2s kill n3; 5s restart n3");
+    expect(run.entries.slice(0, 3)).toEqual([
       '2000 kill ["n3"]',
       '2000 kill {"n3" :killed}',
       '5000 start ["n3"]',
     ]);
-    expect(played.notes[3]).toMatch(/^50\d\d start \{"n3" :started\}$/u);
-    expect(played.notes.length).toBe(4);
-    const own = played.events.filter(({ src, event }) => src === "n3" && event === "send");
+    expect(run.entries[3]).toMatch(/^50\d\d start \{"n3" :started\}$/u);
+    expect(run.entries.length).toBe(4);
+    const own = run.events.filter(({ src, event }) => src === "n3" && event === "send");
     expect(own.some(({ timeMs }) => timeMs > 2000 && timeMs < 5000)).toBeFalse();
     expect(own.some(({ timeMs }) => timeMs >= 5000)).toBeTrue();
-    expect(played.violations).toEqual([]);
+    expect(run.violations).toEqual([]);
   });
 
-  test("pause and resume", async () => {
-    const played = await play("2s pause n2; 4s resume n2");
-    expect(played.notes).toEqual([
+  test("a paused node sends nothing until it is resumed", async () => {
+    const run = await play("2s pause n2; 4s resume n2");
+    expect(run.entries).toEqual([
       '2000 pause ["n2"]',
       '2000 pause {"n2" :paused}',
       '4000 resume ["n2"]',
       '4000 resume {"n2" :resumed}',
     ]);
-    const own = played.events.filter(({ src, event }) => src === "n2" && event === "send");
+    const own = run.events.filter(({ src, event }) => src === "n2" && event === "send");
     expect(own.some(({ timeMs }) => timeMs > 2010 && timeMs < 4000)).toBeFalse();
     expect(own.some(({ timeMs }) => timeMs >= 4000)).toBeTrue();
   });
 
-  test("broadcast, of integers and texts, which set-full judges like those of the load", async () => {
-    const played = await play('4s broadcast 1000000 at n3; 5s broadcast "</script>" at n1');
-    const own = played.history.filter(({ process }) => Number(process) >= 1e9).map(toEdnLine);
+  test("broadcast sends integers and strings, which are checked like any other value", async () => {
+    const run = await play('4s broadcast 1000000 at n3; 5s broadcast "</script>" at n1');
+    const own = run.history.filter(({ process }) => Number(process) >= 1e9).map(toEdnLine);
     expect(own.length).toBe(4);
     expect(own[0]).toContain(
       ":time 4000000000, :type :invoke, :process 1000000002, :f :broadcast, :value 1000000}",
     );
     expect(own[3]).toContain(':type :ok, :process 1000000005, :f :broadcast, :value "</script>"}');
-    const asked = played.events.find(
+    const request = run.events.find(
       ({ timeMs, dest, src }) => timeMs === 4000 && dest === "n3" && src.startsWith("c"),
     );
-    expect(asked?.event).toBe("send");
-    const { values, validity } = judge(played.history, { workload: "broadcast" });
+    expect(request?.event).toBe("send");
+    const { values, validity } = judge(run.history, { workload: "broadcast" });
     expect(validity).toBeTrue();
     const { outcomes = [] } = values ?? {};
     for (const value of [1_000_000, "</script>"]) {
@@ -249,7 +255,7 @@ describe("a step is carried out at its time", () => {
     }
   });
 
-  test("broadcast, which adds an element where the workload is g-set", async () => {
+  test("broadcast sends an add in the g-set workload", async () => {
     const { history } = await play("4s broadcast 5000 at n3", { workload: "g-set", rate: 0 });
     const own = history.filter(({ process }) => process === 1e9 + 2);
     expect(own.map(({ type, f, value }) => `${type} ${f} ${String(value)}`)).toEqual([
@@ -258,27 +264,29 @@ describe("a step is carried out at its time", () => {
     ]);
   });
 
-  test("a broadcast that nobody passes on is lost, and one at a node that is down times out", async () => {
-    const played = await play(
+  test("a broadcast to a dead node times out, and an unforwarded one is lost with its node", async () => {
+    const run = await play(
       "1s kill n3; 2s broadcast 5000 at n3; 3s broadcast 6000 at n1; 4s kill n1; 5s restart n1",
       {},
       guestOf("local"),
     );
-    const [invoked, timedOut] = played.history.filter(({ process }) => process === 1e9 + 2);
+    const [invoked, timedOut] = run.history.filter(({ process }) => process === 1e9 + 2);
     expect([invoked?.type, timedOut?.type, writeEdn(timedOut?.error ?? null)]).toEqual([
       "invoke",
       "info",
       ":net-timeout",
     ]);
     const options = { workload: "broadcast", nodes: NODES, isDurable: false } as const;
-    const { values } = judge(played.history, options);
+    const { values } = judge(run.history, options);
     expect(values?.lostWithNode).toContain(6000);
     expect(values?.lostWithNode).not.toContain(5000);
   });
 
-  test("steps of the same time are carried out as they stand", async () => {
-    const { notes } = await play("2s kill n3; 2s pause n3; 2s restart n3; 2s pause n3; 2s kill n3");
-    expect(notes.slice(0, 10)).toEqual([
+  test("steps with the same time run in the order written", async () => {
+    const { entries } = await play(
+      "2s kill n3; 2s pause n3; 2s restart n3; 2s pause n3; 2s kill n3",
+    );
+    expect(entries.slice(0, 10)).toEqual([
       '2000 kill ["n3"]',
       '2000 kill {"n3" :killed}',
       '2000 pause ["n3"]',
@@ -293,8 +301,8 @@ describe("a step is carried out at its time", () => {
   });
 });
 
-test("a step that finds nothing to do says so", async () => {
-  const { notes } = await play(
+test("a step with no effect is recorded as a no-op", async () => {
+  const { entries } = await play(
     "1s heal; 1s restart n1; 1s resume n1; 2s pause n1; 3s pause n1; 4s kill n2; 5s kill n2",
   );
   for (const text of [
@@ -304,14 +312,13 @@ test("a step that finds nothing to do says so", async () => {
     '3000 pause {"n1" :already-paused}',
     '5000 kill {"n2" :already-down}',
   ]) {
-    expect(notes).toContain(text);
+    expect(entries).toContain(text);
   }
 });
 
-test("at the end of the load everything is healed, resumed and started again", async () => {
-  const played = await play("2s cut n1 from rest; 3s pause n2,n4; 4s kill n3,n4");
-  const [healed, ...others] = played.notes.slice(-6).map((note) => note.replace(/^\d+ /u, ""));
-  expect([healed, ...others]).toEqual([
+test("when the workload ends, the network is healed and all nodes are resumed or restarted", async () => {
+  const run = await play("2s cut n1 from rest; 3s pause n2,n4; 4s kill n3,n4");
+  expect(run.entries.slice(-6).map((entry) => entry.replace(/^\d+ /u, ""))).toEqual([
     "stop-cut nil",
     "stop-cut :network-healed",
     'resume ["n2"]',
@@ -319,7 +326,7 @@ test("at the end of the load everything is healed, resumed and started again", a
     'start ["n3" "n4"]',
     'start {"n3" :started, "n4" :started}',
   ]);
-  const { validity } = judge(played.history, {
+  const { validity } = judge(run.history, {
     workload: "broadcast",
     nodes: NODES,
     isDurable: false,
@@ -327,22 +334,22 @@ test("at the end of the load everything is healed, resumed and started again", a
   expect(validity).toBeTrue();
 });
 
-test("a step at the very end of the load is carried out, and its broadcast is waited for", async () => {
-  const { history, notes } = await play("10s broadcast 77777 at n2; 10s kill n5", { rate: 1 });
+test("a step exactly at the time limit still runs, and its broadcast is awaited", async () => {
+  const { history, entries } = await play("10s broadcast 77777 at n2; 10s kill n5", { rate: 1 });
   expect(history.some(({ type, value }) => type === "ok" && value === 77_777)).toBeTrue();
-  expect(notes[0]).toBe('10000 kill ["n5"]');
+  expect(entries[0]).toBe('10000 kill ["n5"]');
   expect(history.filter(({ isFinal, type }) => isFinal && type === "ok").length).toBe(5);
 });
 
-test("a node that is killed before it answered its init is not blamed for it", async () => {
-  const slow = guestThatAnswers("init", ({ node, pass }) => void node.after(500, pass));
-  const { violations, notes, end } = await play(
+test("killing a node before it replies to init is not a violation", async () => {
+  const slow = guestThatAnswers("init", ({ node, pass }) => node.after(500, pass));
+  const { violations, entries, end } = await play(
     "2s kill n3; 3s restart n3; 3.2s kill n3; 4s restart n3",
     {},
     slow,
   );
   expect([end, violations]).toEqual(["complete", []]);
-  expect(notes.map((note) => note.split(" ")[1])).toEqual([
+  expect(entries.map((entry) => entry.split(" ")[1])).toEqual([
     "kill",
     "kill",
     "start",
@@ -354,8 +361,8 @@ test("a node that is killed before it answered its init is not blamed for it", a
   ]);
 });
 
-/** All that happened before a time, as the journal and the history have it. */
-async function before(
+/** Runs a test and returns its network events and history entries up to `untilMs`. */
+async function traceUntil(
   untilMs: number,
   strategy: StrategyName,
   options: Partial<TestOptions>,
@@ -368,15 +375,15 @@ async function before(
         if (phase === "load") originMs = timeMs;
       },
       network(event, { id, src, dest, body }, timeMs) {
-        if (timeMs < originMs + untilMs)
-          lines.push(`${timeMs} ${event} ${id} ${src}>${dest} ${body}`);
+        if (timeMs >= originMs + untilMs) return;
+        lines.push(`${timeMs} ${event} ${id} ${src}>${dest} ${body}`);
       },
     },
   });
   return [...lines, ...history.filter(({ timeNs }) => timeNs < untilMs * 1e6).map(toEdnLine)];
 }
 
-describe("before its first step a run is the same as without it", () => {
+describe("a scenario does not affect the run before its first step", () => {
   const text = "4s kill n3; 4s cut n1 from rest; 5s broadcast 5000 at n2; 6s heal; 7s restart n3";
   const nemesis = {
     faults: ["partition", "kill", "pause", "loss"],
@@ -386,22 +393,22 @@ describe("before its first step a run is the same as without it", () => {
     ["tree", { latencyDistribution: "exponential" }],
     ["direct", nemesis],
     ["relay", { hasJitter: false }],
-  ] as const)("%s", async (strategy, given) => {
-    const options = { ...BASE, ...given };
+  ] as const)("%s", async (strategy, overrides) => {
+    const options = { ...BASE, ...overrides };
     const scenario = parseScenario(text, NODES);
-    const without = await before(4000, strategy, options);
+    const without = await traceUntil(4000, strategy, options);
     expect(without.length).toBeGreaterThan(50);
-    expect(await before(4000, strategy, { ...options, scenario })).toEqual(without);
-    const all = await before(9000, strategy, { ...options, scenario });
-    expect(all).not.toEqual(await before(9000, strategy, options));
+    expect(await traceUntil(4000, strategy, { ...options, scenario })).toEqual(without);
+    const all = await traceUntil(9000, strategy, { ...options, scenario });
+    expect(all).not.toEqual(await traceUntil(9000, strategy, options));
   });
 });
 
-describe("mixed with the nemesis", () => {
-  test("no run fails that would not fail without, and nothing is held against the nodes", async () => {
+describe("a scenario combined with the nemesis", () => {
+  test("causes no spurious violations, warnings or invalid verdicts", async () => {
     for (const seed of [1, 2, 3]) {
       const nodes = nodeNames(5);
-      const played = await play(
+      const run = await play(
         "1s kill n1; 2s pause n2; 3s kill n2,n3; 4s restart n1,n2; 5s resume n0; 6s cut n0 from rest; " +
           "7s kill n0,n1,n4; 8s heal; 9s restart n0,n1,n2,n3,n4; 9.5s kill n4",
         {
@@ -412,9 +419,9 @@ describe("mixed with the nemesis", () => {
           concurrency: 20,
         },
       );
-      const warnings = played.warnings.filter(({ kind }) => kind !== "low-rate");
-      expect([seed, played.violations, warnings]).toEqual([seed, [], []]);
-      const { history } = played;
+      const warnings = run.warnings.filter(({ kind }) => kind !== "low-rate");
+      expect([seed, run.violations, warnings]).toEqual([seed, [], []]);
+      const { history } = run;
       const { validity } = judge(history, {
         workload: "broadcast",
         nodes,
@@ -425,36 +432,36 @@ describe("mixed with the nemesis", () => {
     }
   });
 
-  test("the nemesis starts nobody who runs already", async () => {
+  test("does not make the nemesis restart a node that is already running", async () => {
     const options = { faults: ["kill"], killGroups: ["all"], nemesisIntervalSeconds: 3 } as const;
-    const { notes } = await play("0s restart n1; 1ms restart n1", options);
+    const { entries } = await play("0s restart n1; 1ms restart n1", options);
     expect(
-      notes.some((note) => note.includes('start {"n1" :already-running, "n2" :started')),
+      entries.some((entry) => entry.includes('start {"n1" :already-running, "n2" :started')),
     ).toBeTrue();
   });
 });
 
-test("its processes do not change how many workers a stored history is taken to have", async () => {
+test("a scenario's clients do not affect the concurrency inferred from the history", async () => {
   const { history } = await play("1s broadcast 5000 at n3; 2s broadcast 6000 at n3");
   expect(inferConcurrency(history)).toBe(5);
 });
 
-describe("a scenario that makes no sense is refused", () => {
+describe("an invalid scenario is rejected", () => {
   test.each([
-    ["11s heal", {}, outsideLoad("11s heal", 10)],
+    ["11s heal", {}, "Step 1 (11s heal) is outside the time limit of 10 s"],
     [
       "1s heal; 2s broadcast 1 at n1",
       { workload: "echo" },
-      "Step 2 (2s broadcast 1 at n1): nodes of the workload echo take no broadcast",
+      "Step 2 (2s broadcast 1 at n1): the echo workload has no broadcast operation",
     ],
-  ] as const)("%s", async (text, given, message) => {
-    await expect(play(text, given)).rejects.toThrow(message);
+  ] as const)("%s", async (text, overrides, message) => {
+    await expect(play(text, overrides)).rejects.toThrow(message);
   });
 
-  test("a node that there is not", async () => {
+  test("a step with an unknown node", async () => {
     const scenario = [{ atMs: 0, action: "cut", nodes: ["n1"], from: ["n7"] }] as const;
     await expect(play("", { scenario })).rejects.toThrow(
-      'Step 1 (0s cut n1 from n7): there is no node "n7"',
+      'Step 1 (0s cut n1 from n7): unknown node "n7"',
     );
   });
 });

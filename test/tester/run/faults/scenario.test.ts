@@ -7,7 +7,6 @@ import {
   type ScenarioStep,
 } from "../../../../src/tester/run/faults/scenario.ts";
 import { ANY_CHARACTER } from "../../../support/any-character.ts";
-import { STEP_WITHOUT_TIME } from "../../../support/said.ts";
 
 const NODES = ["n1", "n2", "n3", "n4", "n5"];
 
@@ -15,7 +14,8 @@ function parse(text: string): Scenario {
   return parseScenario(text, NODES);
 }
 
-function complaint(text: string): string {
+/** Returns the message of the error that parsing `text` throws. */
+function parseError(text: string): string {
   try {
     parse(text);
   } catch (error) {
@@ -24,18 +24,19 @@ function complaint(text: string): string {
   return "none";
 }
 
-describe("a scenario in words", () => {
-  test("may have a text as long as eddy's own node takes, and none that is longer", () => {
-    const [start, end] = ['0s broadcast "', '" at n1; 1s heal'];
-    expect(parse(start + "x".repeat(524_288) + end)).toHaveLength(2);
+function withString(length: number): string {
+  return `0s broadcast "${"x".repeat(length)}" at n1; 1s heal`;
+}
+
+describe("parseScenario", () => {
+  test("accepts strings up to the length that eddy's node accepts", () => {
+    expect(parse(withString(524_288))).toHaveLength(2);
     for (const length of [524_289, 2_000_000]) {
-      expect(complaint(start + "x".repeat(length) + end)).toEndWith(
-        "a text may have 524288 characters at most",
-      );
+      expect(parseError(withString(length))).toEndWith("the limit is 524288 characters");
     }
   });
 
-  test("has steps with semicolons between them, each a time and an action", () => {
+  test("parses steps separated by semicolons", () => {
     expect(parse("2s cut n1,n2 from rest; 6s heal; 7s kill n3; 9s restart n3")).toEqual([
       { atMs: 2000, action: "cut", nodes: ["n1", "n2"], from: "rest" },
       { atMs: 6000, action: "heal" },
@@ -44,16 +45,16 @@ describe("a scenario in words", () => {
     ]);
   });
 
-  test("may have a step a line, comments, and empty lines", () => {
+  test("accepts one step per line, comments and blank lines", () => {
     expect(
-      parse('# the hub\n\n2s pause "n1"# stands still\r\n  4.5s resume n1; # up\n# the end'),
+      parse('# the hub\n\n2s pause "n1"# stalls\r\n  4.5s resume n1; # up\n# the end'),
     ).toEqual([
       { atMs: 2000, action: "pause", nodes: ["n1"] },
       { atMs: 4500, action: "resume", nodes: ["n1"] },
     ]);
   });
 
-  test("cuts in both directions, in one, and a node from all", () => {
+  test("parses two-way cuts, one-way cuts and isolate", () => {
     expect(
       parse("1s cut n1 from n2, n3; 1s cut n1 to n2; 1s cut n5 to rest; 2s isolate n4"),
     ).toEqual([
@@ -64,7 +65,7 @@ describe("a scenario in words", () => {
     ]);
   });
 
-  test("broadcasts integers and texts, which may hold anything", () => {
+  test("parses broadcasts of integers and of strings with special characters", () => {
     expect(
       parse('4s broadcast 1000 at n3; 4s broadcast -1 at n1; 5s broadcast "a; \\"b\\" # at" at n2'),
     ).toEqual([
@@ -74,14 +75,14 @@ describe("a scenario in words", () => {
     ]);
   });
 
-  test("is sorted by time; steps of one time stay as they stand", () => {
+  test("sorts the steps by time, keeping ties in their written order", () => {
     const steps = parse("3s heal; 1500ms kill n2; 1.5s kill n1; 0s kill n3; 2.3s heal");
     expect(formatScenario(steps)).toBe(
       "0s kill n3; 1500ms kill n2; 1500ms kill n1; 2300ms heal; 3s heal",
     );
   });
 
-  test("loses and doubles messages, all with a probability or the next on a way", () => {
+  test("parses lose, duplicate and drop", () => {
     expect(parse("1s lose 20%; 2s duplicate 0.5; 3s drop n1 to n2; 4s heal")).toEqual([
       { atMs: 1000, action: "lose", probability: 0.2 },
       { atMs: 2000, action: "duplicate", probability: 0.5 },
@@ -90,84 +91,89 @@ describe("a scenario in words", () => {
     ]);
   });
 
-  test("is read as people write: minutes, capitals, and the line ends of an old Mac", () => {
+  test("accepts minutes, capitalised actions and CR line endings", () => {
     expect(formatScenario(parse("# two\r1m Kill n1\r1.5m Heal"))).toBe("60s kill n1; 90s heal");
   });
 
-  test("is empty without a step", () => {
+  test("returns an empty scenario if there are no steps", () => {
     expect(parse("")).toEqual([]);
     expect(parse(" ;; \n# nothing")).toEqual([]);
   });
 
-  test("names a node that is called rest, or has a comma in its name, in quotes", () => {
+  test("accepts quoted node names that would otherwise be syntax", () => {
     const nodes = ["rest", "a,b", "#1"];
     const text = '1s cut "rest" from rest; 2s kill "a,b","#1"';
     expect(formatScenario(parseScenario(text, nodes))).toBe(text);
   });
 });
 
-describe("a wrong step is shown with what would be right", () => {
-  const actions =
-    "there is no such action; the actions are cut, isolate, drop, lose, duplicate, heal, kill, " +
+describe("an error identifies the step and what was expected", () => {
+  const noTime = "a step must start with a time, such as 2s or 1500ms";
+  const unknownAction =
+    "unknown action; expected one of cut, isolate, drop, lose, duplicate, heal, kill, " +
     "restart, pause, resume, broadcast, ask";
-  const broadcast = 'right would be broadcast 1000 at n3 or broadcast "a text" at n3';
+  const expected = "invalid syntax; expected a step like";
+  const broadcast = `${expected} broadcast 1000 at n3 or broadcast "a string" at n3`;
   test.each([
-    ["kill n3", `Step 1 (kill n3): ${STEP_WITHOUT_TIME}`],
-    ["2 kill n3", `Step 1 (2 kill n3): ${STEP_WITHOUT_TIME}`],
-    ["2s heal; -1s heal", `Step 2 (-1s heal): ${STEP_WITHOUT_TIME}`],
-    ["2s heal\n3s  kil n3", `Step 2 (3s  kil n3): ${actions}`],
-    ["2s", `Step 1 (2s): ${actions}`],
-    ["2s toString n1", `Step 1 (2s toString n1): ${actions}`],
-    ["2s kill n9", 'Step 1 (2s kill n9): there is no node "n9"; the nodes are n1, n2, n3, n4, n5'],
-    ["2s kill", "Step 1 (2s kill): right would be kill n3"],
-    ["2s kill n1,", "Step 1 (2s kill n1,): right would be kill n3"],
-    ["2s kill n1 n2", "Step 1 (2s kill n1 n2): right would be kill n3"],
-    ["2s kill n1,n1", "Step 1 (2s kill n1,n1): n1 is named twice"],
-    ["2s heal n1", "Step 1 (2s heal n1): right would be heal"],
+    ["kill n3", `Step 1 (kill n3): ${noTime}`],
+    ["2 kill n3", `Step 1 (2 kill n3): ${noTime}`],
+    ["2s heal; -1s heal", `Step 2 (-1s heal): ${noTime}`],
+    ["2s heal\n3s  kil n3", `Step 2 (3s  kil n3): ${unknownAction}`],
+    ["2s", `Step 1 (2s): ${unknownAction}`],
+    ["2s toString n1", `Step 1 (2s toString n1): ${unknownAction}`],
+    ["2s kill n9", 'Step 1 (2s kill n9): unknown node "n9"; the nodes are n1, n2, n3, n4, n5'],
+    ["2s kill", `Step 1 (2s kill): ${expected} kill n3`],
+    ["2s kill n1,", `Step 1 (2s kill n1,): ${expected} kill n3`],
+    ["2s kill n1 n2", `Step 1 (2s kill n1 n2): ${expected} kill n3`],
+    ["2s kill n1,n1", "Step 1 (2s kill n1,n1): n1 is listed twice"],
+    ["2s heal n1", `Step 1 (2s heal n1): ${expected} heal`],
     ["2s cut n1 from n2,n1", "Step 1 (2s cut n1 from n2,n1): n1 cannot be cut from itself"],
     [
       "2s cut n1 of n2",
-      "Step 1 (2s cut n1 of n2): right would be cut n1,n2 from rest or cut n1 to n2 (in one direction)",
+      `Step 1 (2s cut n1 of n2): ${expected} cut n1,n2 from rest or cut n1 to n2 (in one direction)`,
     ],
-    ["2s lose 120%", "Step 1 (2s lose 120%): 120% is more than all messages; write 20% or 0.2"],
-    ["2s lose much", "Step 1 (2s lose much): right would be lose 20%"],
+    [
+      "2s lose 120%",
+      "Step 1 (2s lose 120%): 120% is more than 100%; write a probability such as 20% or 0.2",
+    ],
+    ["2s lose much", `Step 1 (2s lose much): ${expected} lose 20%`],
     [
       "2s drop n1",
-      "Step 1 (2s drop n1): right would be drop n1 to n2 (the next message) or drop n1 to n2 broadcast 3 (the third message of that type)",
+      `Step 1 (2s drop n1): ${expected} drop n1 to n2 (the next message) or drop n1 to n2 broadcast 3 (the third message of that type)`,
     ],
     ["2s broadcast 1.5 at n1", `Step 1 (2s broadcast 1.5 at n1): ${broadcast}`],
     [
       "2s broadcast 99999999999999999999 at n1",
-      "Step 1 (2s broadcast 99999999999999999999 at n1): 99999999999999999999 is too large: integers " +
-        "end at 9007199254740991",
+      "Step 1 (2s broadcast 99999999999999999999 at n1): 99999999999999999999 is out of range; " +
+        "the limit is ±9007199254740991",
     ],
     ["2s broadcast 1 on n1", `Step 1 (2s broadcast 1 on n1): ${broadcast}`],
     ['2s broadcast "1 at n1', `Step 1 (2s broadcast "1 at n1): ${broadcast}`],
     ['2s broadcast "\\x" at n1', 'Step 1 (2s broadcast "\\x" at n1): "\\x" is not a JSON string'],
   ])("%s", (text, message) => {
-    expect(complaint(text)).toBe(message);
+    expect(parseError(text)).toBe(message);
   });
 
-  test("of many nodes only some are listed", () => {
+  test("a long list of nodes is truncated", () => {
     const nodes = Array.from({ length: 1000 }, (_, index) => `n${index}`);
     expect(() => parseScenario("1s kill x", nodes)).toThrow("n10, n11 and 988 more");
   });
 });
 
-test("what is formatted is parsed as the same scenario", () => {
+test("any scenario round-trips through formatScenario and parseScenario", () => {
   const nodes = [...NODES, "rest", "a b", '"', "#", "ünï;,"];
   const time = fc.oneof(fc.nat(100_000), fc.double({ min: 0, max: 1e6, noNaN: true }));
-  const probability = fc.double({ min: 0, max: 1, noNaN: true }).map((drawn) => drawn || 0);
+  const probability = fc.double({ min: 0, max: 1, noNaN: true }).map((value) => value || 0);
   const group = fc.subarray(nodes, { minLength: 1 });
   const step = fc.oneof(
     group.chain((some): fc.Arbitrary<object> => {
       const others = nodes.filter((name) => !some.includes(name));
       const rest = fc.constant("rest");
-      const whom =
+      const farSide =
         others.length === 0 ? rest : fc.oneof(rest, fc.subarray(others, { minLength: 1 }));
       return fc.oneof(
-        whom.map((from) => ({ action: "cut", nodes: some, from })),
-        whom.map((to) => ({ action: "cut-one-way", nodes: some, to })),
+        farSide.map((from) => ({ action: "cut", nodes: some, from })),
+        farSide.map((to) => ({ action: "cut-one-way", nodes: some, to })),
       );
     }),
     fc.record({
@@ -201,7 +207,7 @@ test("what is formatted is parsed as the same scenario", () => {
     .map(([atMs, action]) => ({ atMs: atMs || 0, ...action }) as ScenarioStep);
   fc.assert(
     fc.property(fc.array(timed), (steps) => {
-      const sorted = steps.toSorted((one, other) => one.atMs - other.atMs);
+      const sorted = steps.toSorted((a, b) => a.atMs - b.atMs);
       expect(parseScenario(formatScenario(steps), nodes)).toEqual(sorted);
     }),
   );
