@@ -222,7 +222,7 @@ export class Unanswered extends Error {
   override readonly name = "RequestError";
   readonly kind: "timeout" | "error" | "malformed" | "crash";
   /** The fields to add to the operation's completion in the history. */
-  readonly noted: Pick<Operation, "error" | "exception">;
+  readonly historyFields: Pick<Operation, "error" | "exception">;
   /** True if the request definitely did not take effect. */
   readonly isDefinite: boolean;
 
@@ -234,7 +234,7 @@ export class Unanswered extends Error {
   ) {
     super(message);
     this.kind = kind;
-    this.noted = historyFields;
+    this.historyFields = historyFields;
     this.isDefinite = isDefinite;
   }
 }

@@ -210,7 +210,7 @@ export class Load {
         failsOn === "errors and timeouts"
           ? error.kind !== "malformed"
           : failsOn === "definite errors" && error.isDefinite;
-      return { type: hasFailed ? "fail" : "info", value, ...error.noted };
+      return { type: hasFailed ? "fail" : "info", value, ...error.historyFields };
     }
   }
 

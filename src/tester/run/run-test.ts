@@ -4,18 +4,11 @@
  * clock and the cluster.
  */
 
-import {
-  type FaultCounts,
-  type NetCounts,
-  Network,
-  type NetworkObserver,
-  type PacketContent,
-} from "./network.ts";
+import { type FaultCounts, type NetCounts, Network, type NetworkObserver } from "./network.ts";
 import { Clients } from "./clients.ts";
 import { reached, type Clock } from "./time.ts";
 import { type Delays } from "./jitter.ts";
 import { type Cluster, type NodeObserver } from "./nodes/cluster.ts";
-import { type Edn } from "../history/edn.ts";
 import { OutputValidator } from "./output-validator.ts";
 import { type Operation } from "../history/history.ts";
 import { Incidents, type Violation, type Warning } from "./incidents.ts";
@@ -57,7 +50,7 @@ export interface Outcome extends ServiceUse {
   /** "unanswered" means that no node ever replied validly to one of the workload's request types. */
   readonly end: "complete" | "violation" | "unanswered" | "aborted";
   readonly history: readonly Operation[];
-  /** The clock time at which the history starts. All other times here are clock times. */
+  /** The clock time at which the history starts. Its timestamps are relative to this; others are not. */
   readonly originMs: number;
   readonly net: NetCounts;
   readonly faultCounts: FaultCounts;
@@ -112,9 +105,8 @@ export async function runTest(
     network,
     control: setup,
     options,
-    record: (f: string, value: Edn) =>
-      history.record({ type: "info", process: "nemesis", f, value }),
-    ask: (node: string, body: PacketContent) => load.sendScenarioRequest(node, body),
+    record: (f, value) => history.record({ type: "info", process: "nemesis", f, value }),
+    ask: (node, body) => load.sendScenarioRequest(node, body),
     failed: stop.reject,
   };
   const scenario = playScenario(faultContext, adds);

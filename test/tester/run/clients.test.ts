@@ -48,7 +48,7 @@ describe("a reply", () => {
   for (const [code, name, isDefinite] of errors) {
     test(`with error ${code} is ${name}, ${isDefinite ? "definite" : "indefinite"}`, () => {
       const error = errorFor({ type: "error", in_reply_to: 1, code, text: "no" });
-      expect(writeEdn(error.noted.error ?? null)).toBe(`[${name} "no"]`);
+      expect(writeEdn(error.historyFields.error ?? null)).toBe(`[${name} "no"]`);
       expect(error).toMatchObject({ kind: "error", isDefinite });
     });
   }
@@ -64,7 +64,7 @@ test("an error code written as a float is unknown", () => {
 });
 
 test("a malformed reply is recorded in Jepsen's exception format", () => {
-  const { exception = null } = errorFor({ type: "read_ok" }).noted;
+  const { exception = null } = errorFor({ type: "read_ok" }).historyFields;
   expect(writeEdn(exception)).toBe(
     "{:via [{:type clojure.lang.ExceptionInfo, " +
       ':message "Malformed RPC response: missing key \\"messages\\"", ' +

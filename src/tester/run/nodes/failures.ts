@@ -171,7 +171,7 @@ function readShebang(path: string): string {
   return head.startsWith("#!") ? (head.split("\n")[0] ?? "") : "";
 }
 
-/** The first bytes of a file, as Latin-1. Empty if the file is unreadable, as an executable may be. */
+/** The first bytes of a file, as Latin-1. Empty if it cannot be read (it may be execute-only). */
 function readHead(path: string, byteCount = HEAD_BYTES): string {
   const bytes = Buffer.alloc(byteCount);
   try {
@@ -189,7 +189,7 @@ export const TAIL_LINES = 32;
 
 const TAIL_BYTES = 8192;
 
-/** Formats the tail of a node's log under a heading with its path. Empty if the log is. */
+/** Formats the tail of a node's log under a heading with its path. Returns "" for an empty log. */
 export function describeLog(path: string): string {
   const file = openSync(path, "r");
   const { size } = fstatSync(file);

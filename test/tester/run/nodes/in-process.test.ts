@@ -35,7 +35,7 @@ class TestCluster {
         return true;
       },
       onExit: () => expect.unreachable(),
-      onViolation: (name: string, message: string) => this.record(`${name} violated ${message}`),
+      onViolation: (name: string, message: string) => this.record(`${name} violation: ${message}`),
     };
     const options = {
       seed: 1,
