@@ -8,6 +8,9 @@ import { isObject } from "./json.ts";
 import { isName } from "./names.ts";
 import { cutBelow, LEVELS_AT_MOST } from "./nesting.ts";
 
+/** Longer lines are truncated in the log. */
+const MAX_EXCERPT_LENGTH = 200;
+
 /** The payload of a message. All other keys are defined by the workload. */
 export interface Body {
   readonly type: string;
@@ -69,6 +72,11 @@ export function parseMessage(line: string): Message {
   if (!isObject(body)) throw new MalformedMessage("body must be an object", envelope);
   if (!isBody(body)) throw new MalformedMessage(describeInvalidBody(body), envelope);
   return { src, dest, body, line, answered: false, isExpired: false };
+}
+
+/** Shortens a line for the log. */
+export function excerpt(line: string): string {
+  return line.length <= MAX_EXCERPT_LENGTH ? line : `${line.slice(0, MAX_EXCERPT_LENGTH)}…`;
 }
 
 function parseJson(line: string): unknown {

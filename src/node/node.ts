@@ -7,7 +7,14 @@
 
 import { describe, ErrorCode, malformed, messageOf, RpcError } from "./errors.ts";
 import { type Host, isLogged, type Keep, type LogLevel } from "./host.ts";
-import { type Body, isClient, MalformedMessage, type Message, parseMessage } from "./message.ts";
+import {
+  type Body,
+  excerpt,
+  isClient,
+  MalformedMessage,
+  type Message,
+  parseMessage,
+} from "./message.ts";
 import { type Names, NO_NAMES, parseNames } from "./names.ts";
 import { isService } from "./services.ts";
 import { type Timer, Timers } from "./timers.ts";
@@ -30,9 +37,6 @@ const DEFAULT_RPC_TIMEOUT_MS = 5000;
 
 /** A failed init cannot be retried, because the listeners that succeeded would run twice. */
 const INIT_FAILED = "this node failed to initialize; restart its process";
-
-/** Longer lines are truncated in the log. */
-const MAX_EXCERPT_LENGTH = 200;
 
 export class Node {
   readonly #host: Host;
@@ -355,7 +359,10 @@ export class Node {
     if (request.answered) throw new Error(`Cannot reply twice to ${excerpt(request.line)}`);
     if (typeof request.body.msg_id !== "number") return false;
     request.answered = true;
-    return !request.isExpired;
+    if (!request.isExpired) return true;
+    const reason = "the process stalled, so the client may have timed out";
+    this.log("warn", `Withheld the reply to ${excerpt(request.line)}: ${reason}`);
+    return false;
   }
 
   #sendEnvelope(dest: string): string {
@@ -419,8 +426,4 @@ function errorLogLevel(error: unknown): LogLevel {
   if (!(error instanceof RpcError)) return "error";
   // Codes from 20 up are routine outcomes, such as a missing key or a failed compare-and-set.
   return error.code >= ErrorCode.keyDoesNotExist ? "debug" : "warn";
-}
-
-function excerpt(text: string): string {
-  return text.length <= MAX_EXCERPT_LENGTH ? text : `${text.slice(0, MAX_EXCERPT_LENGTH)}…`;
 }

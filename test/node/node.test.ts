@@ -351,4 +351,6 @@ test("handles every message in a backlog, but withholds client replies other tha
     message("n2", { type: "hello_ok", in_reply_to: 2 }),
     message("c1", { type: "hello_ok", in_reply_to: 5 }),
   ]);
+  const withheld = host.logged.filter((text) => text.startsWith("warn Withheld the reply"));
+  expect(withheld.map((text) => /"msg_id":(\d+)/.exec(text)?.[1])).toEqual(["2", "3", "4"]);
 });

@@ -4,6 +4,7 @@
  */
 
 import { type Keep } from "../host.ts";
+import { excerpt } from "../message.ts";
 import { joinLine, MIN_ZERO_COPY_BYTES, type Output } from "./output.ts";
 
 /** Larger than a plain batch, so that one commit covers the replies to a whole chunk of input. */
@@ -34,14 +35,17 @@ export interface DurableOutputContext {
   fatal(action: string, error: unknown): never;
 }
 
+interface HeldWrite {
+  readonly lines: string;
+  readonly canExpire: boolean;
+}
+
 export class DurableOutput implements Output {
   readonly #output: Output;
   readonly #context: DurableOutputContext;
   #disk: Disk | undefined;
   /** The writes that are waiting for the next commit, in order. */
-  #held: string[] = [];
-  /** The subset of `#held` that is still sent if the commit outlasts the clients' timeout. */
-  #heldNonExpiring: string[] = [];
+  #held: HeldWrite[] = [];
   #heldLength = 0;
 
   constructor(output: Output, context: DurableOutputContext) {
@@ -60,8 +64,7 @@ export class DurableOutput implements Output {
   }
 
   write(lines: string, canExpire = false): void {
-    this.#held.push(lines);
-    if (!canExpire) this.#heldNonExpiring.push(lines);
+    this.#held.push({ lines, canExpire });
     this.#heldLength += lines.length;
     if (this.#heldLength > MAX_HELD_LENGTH) this.flush();
   }
@@ -74,18 +77,20 @@ export class DurableOutput implements Output {
     // Holding a payload this large would mean copying it, so commit early instead.
     this.flush();
     this.commit();
-    const isWithheld = canExpire && this.#context.isStalled();
-    if (!isWithheld) this.#output.writeAround(head, bytes, tail);
+    if (canExpire && this.#context.isStalled()) this.#logWithheld(head);
+    else this.#output.writeAround(head, bytes, tail);
   }
 
   flush(): void {
     if (this.#held.length === 0) return;
     this.commit();
-    const released = this.#context.isStalled() ? this.#heldNonExpiring : this.#held;
+    const isStalled = this.#context.isStalled();
+    for (const { lines, canExpire } of this.#held) {
+      if (canExpire && isStalled) this.#logWithheld(lines);
+      else this.#output.write(lines);
+    }
     this.#held = [];
-    this.#heldNonExpiring = [];
     this.#heldLength = 0;
-    for (const lines of released) this.#output.write(lines);
     this.#output.flush();
   }
 
@@ -96,6 +101,11 @@ export class DurableOutput implements Output {
     } catch (error) {
       this.#context.fatal("store values", error);
     }
+  }
+
+  #logWithheld(reply: string): void {
+    const reason = "the process stalled during a commit, so the client may have timed out";
+    this.#context.warn(`Withheld the reply ${excerpt(reply)}: ${reason}`);
   }
 
   #append(record: string): void {

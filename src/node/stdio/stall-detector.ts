@@ -6,8 +6,12 @@
 
 import { Backlog, BACKLOG_TICK_MS, MIN_STALL_MS } from "../backlog.ts";
 
-/** The tick interval of an idle process. */
-const IDLE_TICK_MS = 1000;
+/**
+ * The tick interval of an idle process. A measured gap includes the time since the last tick, so a
+ * pause of as little as MIN_STALL_MS - IDLE_TICK_MS can count as a stall. A shorter interval would
+ * be more precise, at the cost of idle CPU.
+ */
+const IDLE_TICK_MS = 250;
 
 /** The most that Bun reads from a pipe at once. */
 const FULL_CHUNK_BYTES = 64 * 1024;

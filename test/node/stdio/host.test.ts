@@ -109,6 +109,7 @@ test("withholds replies to requests that queued up during a long pause", async (
   await node.close();
   expect(written[0]).toEqual(INIT_OK);
   expect(repliedIds(written)).not.toContain(2);
+  expect(await node.stderr).toMatch(/warn Withheld the reply to .*"msg_id":2\}/);
 });
 
 test.each(["commit", "append"])(
@@ -132,7 +133,7 @@ test.each(["commit", "append"])(
   },
 );
 
-test("replies that waited for the disk for longer than clients wait are dropped", async () => {
+test("withholds client replies, but not peer messages, after a very slow commit", async () => {
   const { node, written } = start("slow-disk.ts", `${directory}/jump`);
   node.write(init(["n1", "n2"]));
   await until(() => written.length === 1);
@@ -157,4 +158,7 @@ test("replies that waited for the disk for longer than clients wait are dropped"
     message("n2", { type: "store_ok", in_reply_to: 5 }),
     stored,
   ]);
+  const stderr = await node.stderr;
+  expect(stderr).toMatch(/warn Withheld the reply .*"store_ok","in_reply_to":2\}/);
+  expect(stderr).toMatch(/warn Withheld the reply .*"read_ok"/);
 });
