@@ -107,19 +107,21 @@ test("a reader that stops blocks the node instead of growing it, and loses nothi
 });
 
 test("timers are served while input keeps coming", async () => {
-  const flood = `${line("n2", { type: "broadcast_ok", in_reply_to: 77 })}\n`.repeat(2000);
-  const pushes: string[] = [];
-  // So long a value waits for others before it is passed on.
-  const node = new Process(["--strategy", "tree", "--flush-ms", "200"], (text) => {
-    if (text.includes('"type":"push"')) pushes.push(text);
+  // A regular file is always readable, so Bun fires none of its own timers until the end of it.
+  const inputPath = join(folder, "input");
+  const flood = `${line("n2", { type: "broadcast_ok", in_reply_to: 77 })}\n`.repeat(30_000);
+  const lastRequest = line("n2", { type: "read", msg_id: 2 });
+  writeFileSync(inputPath, `${init()}\n${broadcast(12_345, 1)}\n${flood}${lastRequest}\n`);
+  // n1 is the root of the tree, and the root forwards values only from a timer.
+  const child = Bun.spawn([executable(), "--strategy", "tree"], {
+    stdin: Bun.file(inputPath),
+    stdout: "pipe",
   });
-  node.write(init());
-  node.write(broadcast(5, 1));
-  while (pushes.length === 0) {
-    node.write(flood.trimEnd());
-    await Bun.sleep(1);
-  }
-  expect(await node.close()).toBe(0);
+  const output = (await child.stdout.text()).split("\n");
+  const forwardIndex = output.findIndex((text) => /"type":"push".*\[12345\]/.test(text));
+  const lastReplyIndex = output.findIndex((text) => text.includes('"type":"read_ok"'));
+  expect(forwardIndex).toBeWithin(0, lastReplyIndex);
+  expect(await child.exited).toBe(0);
 });
 
 test("a value of half a MiB is processed", async () => {

@@ -1,5 +1,5 @@
 import { Database } from "bun:sqlite";
-import { afterEach, beforeEach, describe, expect, test } from "bun:test";
+import { afterEach, beforeEach, describe, expect, spyOn, test } from "bun:test";
 import { chmodSync, existsSync, mkdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { DataFile } from "../../../src/node/stdio/data-file.ts";
 import { type FileHeader } from "../../../src/node/stdio/file-header.ts";
@@ -18,6 +18,23 @@ test("replays committed records in order across restarts", () => {
   data.session(["1", '"ä😀"'], ["2"]);
   data.session(["3"]);
   expect(data.session()).toEqual({ records: ["1", '"ä😀"', "2", "3"], warnings: [] });
+});
+
+test("commits with a full sync and a rollback journal", () => {
+  // A test cannot cut the power, so check the settings of the connection that does the writing.
+  const query = spyOn(Database.prototype, "query");
+  const { file } = data.open();
+  file.append("1");
+  file.commit();
+  const connection = query.mock.contexts.at(-1);
+  query.mockRestore();
+  if (!(connection instanceof Database)) throw new Error("The data file ran no query");
+  const settings = ["synchronous", "fullfsync", "journal_mode"].map((name) =>
+    connection.query(`PRAGMA ${name}`).get(),
+  );
+  file.close();
+  const FULL = 2;
+  expect(settings).toEqual([{ synchronous: FULL }, { fullfsync: 1 }, { journal_mode: "delete" }]);
 });
 
 test("discards uncommitted records", () => {

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { emptyFolder } from "../../support/folder.ts";
 import { isRecord } from "../../support/json.ts";
-import { init, INIT_OK, line, message } from "../../support/messages.ts";
+import { init, INIT_OK, line, message, topology, TOPOLOGY_OK } from "../../support/messages.ts";
 import { Process } from "../../support/process.ts";
 import { until } from "../../support/waiting.ts";
 
@@ -26,6 +26,28 @@ function start(script: string, ...args: readonly string[]): Started {
   const node = new Process([fixturePath(script), ...args], onLine, process.execPath);
   return { node, written };
 }
+
+test("writes a broadcast's reply and its whole fan-out in a single system call", async () => {
+  const { node, written } = start("count-writes.ts");
+  node.write(init());
+  await until(() => written.length === 1);
+  node.write(topology(["n2", "n3", "n4", "n5"]));
+  await until(() => written.length === 2);
+  node.write(line("c1", { type: "broadcast", message: 5, msg_id: 2 }));
+  await until(() => written.length === 7);
+  await node.close();
+  expect(written.slice(0, 2)).toEqual([INIT_OK, TOPOLOGY_OK]);
+  const linesPerWrite = (await node.stderr).trim().split("\n").map(Number);
+  expect(linesPerWrite).toEqual([1, 1, 5]);
+});
+
+test("fires successive timers while stdin is idle", async () => {
+  const { node, written } = start("async-node.ts");
+  node.write(init(["n1"]), line("c1", { type: "timers", msg_id: 2 }));
+  await until(() => written.length === 2);
+  expect(await node.close()).toBe(0);
+  expect(written[1]).toEqual(message("c1", { type: "timers_ok", in_reply_to: 2 }));
+});
 
 test("flushes an async handler's reply without waiting for more input", async () => {
   const { node, written } = start("async-node.ts");

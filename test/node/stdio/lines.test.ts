@@ -1,3 +1,4 @@
+import { heapStats } from "bun:jsc";
 import { expect, test } from "bun:test";
 import fc from "../../support/properties.ts";
 import { LineSplitter, MAX_LINE_BYTES } from "../../../src/node/stdio/lines.ts";
@@ -70,13 +71,26 @@ test("accepts a line at the limit, and skips a longer one without losing the nex
   }
 });
 
-test("reports an endless line once", () => {
-  const chunk = Buffer.alloc(1024 * 1024, "x");
+/** The bytes held by live objects, including the contents of buffers. */
+function liveBytes(): number {
+  Bun.gc(true);
+  return heapStats().heapSize;
+}
+
+test("reports an endless line once, and does not hold it in memory", () => {
   let overlongCount = 0;
   const splitter = new LineSplitter(
     () => {},
     () => overlongCount++,
   );
-  for (let count = 0; count < 1024; count++) splitter.push(chunk);
+  const chunkBytes = MAX_LINE_BYTES / 8;
+  const before = liveBytes();
+  for (let sent = 0; sent < 12 * MAX_LINE_BYTES; sent += chunkBytes) {
+    splitter.push(Buffer.alloc(chunkBytes, "x"));
+  }
+  // The buffer for a partial line can grow to twice the limit. The rest is slack for the collector.
+  expect(liveBytes() - before).toBeLessThan(6 * MAX_LINE_BYTES);
+  // Using the splitter here also keeps it alive during the measurement.
+  splitter.end();
   expect(overlongCount).toBe(1);
 });

@@ -1,0 +1,55 @@
+import { afterEach, beforeEach, expect, test } from "bun:test";
+import { closeSync, openSync, readFileSync } from "node:fs";
+import { makeOutput, MIN_ZERO_COPY_BYTES, type Output } from "../../../src/node/stdio/output.ts";
+import { emptyFolder } from "../../support/folder.ts";
+
+const path = `${emptyFolder()}/output`;
+let fd: number;
+let output: Output;
+
+beforeEach(() => {
+  fd = openSync(path, "w");
+  output = makeOutput(fd, (error) => {
+    throw new Error("The output closed unexpectedly", { cause: error });
+  });
+});
+
+afterEach(() => closeSync(fd));
+
+function written(): string {
+  return readFileSync(path, "utf8");
+}
+
+test("buffers lines until they are flushed", () => {
+  output.write("a");
+  output.write("b\nc");
+  expect(written()).toBe("");
+  output.flush();
+  expect(written()).toBe("a\nb\nc\n");
+});
+
+test("never buffers more than 64 Ki characters", () => {
+  const line = "x".repeat(1023);
+  for (let count = 0; count < 200; count++) output.write(line);
+  expect(200 * 1024 - written().length).toBeLessThanOrEqual(64 * 1024);
+});
+
+test("writes a batch whose UTF-8 encoding is larger than the reusable buffer", () => {
+  const line = "€".repeat(100_000);
+  output.write(line);
+  output.flush();
+  expect(written()).toBe(`${line}\n`);
+});
+
+test.each([10, MIN_ZERO_COPY_BYTES])(
+  "keeps a payload of %d bytes in order, and lets the caller reuse its buffer",
+  (byteCount) => {
+    const payload = Buffer.alloc(byteCount, "x");
+    output.write("before");
+    output.writeAround("[", payload, "]");
+    payload.fill("y");
+    output.write("after");
+    output.flush();
+    expect(written()).toBe(`before\n[${"x".repeat(byteCount)}]\nafter\n`);
+  },
+);
