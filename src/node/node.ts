@@ -5,6 +5,7 @@
  * same code runs on stdin and stdout, in a deterministic simulation and in a unit test.
  */
 
+import { EnvelopeCache, formatEnvelope } from "./envelopes.ts";
 import { describe, ErrorCode, malformed, messageOf, RpcError } from "./errors.ts";
 import { type Host, isLogged, type Keep, type LogLevel } from "./host.ts";
 import {
@@ -55,8 +56,10 @@ export class Node {
   /** Reply callbacks of outstanding RPCs, by `msg_id`. */
   readonly #pendingRpcs = new Map<number, (reply: Message) => void>();
   #lastMsgId = 0;
-  /** Serialized envelopes for nodes and services, by destination. */
-  readonly #envelopes = new Map<string, string>();
+  /** Envelopes by destination. An entry also means that the destination has been validated. */
+  readonly #sendEnvelopes = new Map<string, string>();
+  /** Created by `init`. */
+  #replyEnvelopes: EnvelopeCache | undefined;
 
   readonly #timers = new Timers();
   /** The time last passed to `Host.wakeAt`. */
@@ -152,12 +155,18 @@ export class Node {
    */
   send(dest: string | Iterable<string>, body: Body | string): void {
     const json = serialize(body);
-    let lines = "";
-    for (const name of typeof dest === "string" ? [dest] : dest) {
-      const line = `${this.#sendEnvelope(name)}${json}}`;
-      lines = lines === "" ? line : `${lines}\n${line}`;
+    if (typeof dest === "string") {
+      this.#write(`${this.#sendEnvelope(dest)}${json}}`, false);
+      return;
     }
-    if (lines !== "") this.#write(lines, false);
+    // All lines end alike, so the ending is built once and shared.
+    const lineEnd = `${json}}\n`;
+    let lines = "";
+    for (const name of dest) {
+      const envelope = this.#sendEnvelope(name);
+      lines = lines === "" ? envelope : `${lines}${lineEnd}${envelope}`;
+    }
+    if (lines !== "") this.#write(`${lines}${json}}`, false);
   }
 
   /**
@@ -167,8 +176,8 @@ export class Node {
   reply(request: Message, body: Body | string): void {
     const json = serialize(body);
     if (!this.#claimReply(request)) return;
-    const head = this.#replyEnvelope(request) + json.slice(0, -1);
-    this.#write(`${head},"in_reply_to":${request.body.msg_id}}}`, canExpire(request));
+    const head = `${this.#replyEnvelope(request)}${json.slice(0, -1)},"in_reply_to":`;
+    this.#write(`${head}${request.body.msg_id}}}`, canExpire(request));
   }
 
   /**
@@ -280,6 +289,7 @@ export class Node {
     if (this.#id === undefined) {
       this.#id = id;
       this.#names = names;
+      this.#replyEnvelopes = new EnvelopeCache(id);
       this.log("info", `node ${id} initialized, cluster size ${names.list.length}`);
       for (const listener of this.#initListeners) listener();
       this.#isInitialized = true;
@@ -366,20 +376,20 @@ export class Node {
   }
 
   #sendEnvelope(dest: string): string {
-    const cached = this.#envelopes.get(dest);
+    const cached = this.#sendEnvelopes.get(dest);
     if (cached !== undefined) return cached;
     if (!this.isNode(dest) && !isService(dest)) {
       throw new Error(`Cannot send to ${dest}: not a node in this cluster`);
     }
     if (!this.#isUp) throw new Error(`Cannot send to ${dest} before the cluster is up`);
     const envelope = formatEnvelope(this.id, dest);
-    this.#envelopes.set(dest, envelope);
+    this.#sendEnvelopes.set(dest, envelope);
     return envelope;
   }
 
   /** Before `init`, the node replies under the name that the request was addressed to. */
   #replyEnvelope({ src, dest }: Message): string {
-    return this.#envelopes.get(src) ?? formatEnvelope(this.#id ?? dest, src);
+    return this.#replyEnvelopes?.get(src) ?? formatEnvelope(dest, src);
   }
 
   #write(lines: string, isExpirable: boolean): void {
@@ -408,11 +418,6 @@ function canExpire({ src, body }: Message): boolean {
 
 function serialize(body: Body | string): string {
   return typeof body === "string" ? body : JSON.stringify(body);
-}
-
-/** Serializes the start of a message, up to its body. */
-function formatEnvelope(src: string, dest: string): string {
-  return `{"src":${JSON.stringify(src)},"dest":${JSON.stringify(dest)},"body":`;
 }
 
 function toRpcError({ code, text }: Body): RpcError {
