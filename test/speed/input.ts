@@ -1,13 +1,21 @@
-/** What the programs are fed: lines as Maelstrom writes them. */
+/** Benchmark input, formatted exactly as Maelstrom formats it. */
 
 import { closeSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { FOLDER } from "./runners.ts";
 
-export const START: string = `${[
-  '{"id":0,"src":"c0","dest":"n1","body":{"type":"init","node_id":"n1","node_ids":["n1","n2","n3","n4","n5"],"msg_id":1}}',
-  '{"id":1,"src":"c1","dest":"n1","body":{"type":"topology","topology":{"n1":["n2","n3","n4","n5"]},"msg_id":1}}',
-].join("\n")}\n`;
+/** Input files are written in pieces of about this many characters. */
+const WRITE_LENGTH = 2 ** 20;
+
+export const INIT_LINE =
+  '{"id":0,"src":"c0","dest":"n1","body":{"type":"init","node_id":"n1","node_ids":["n1","n2","n3","n4","n5"],"msg_id":1}}\n';
+
+/** Initializes n1 and gives it four neighbours. */
+export const START: string = INIT_LINE + topologyLine(1);
+
+export function topologyLine(msgId: number): string {
+  return `{"id":${msgId},"src":"c1","dest":"n1","body":{"type":"topology","topology":{"n1":["n2","n3","n4","n5"]},"msg_id":${msgId}}}\n`;
+}
 
 export function broadcastLine(value: number, msgId: number): string {
   return `{"id":${msgId},"src":"c2","dest":"n1","body":{"type":"broadcast","message":${value},"msg_id":${msgId}}}\n`;
@@ -17,21 +25,25 @@ export function readLine(msgId: number): string {
   return `{"id":${msgId},"src":"c2","dest":"n1","body":{"type":"read","msg_id":${msgId}}}\n`;
 }
 
-/** An input: how it starts, and its lines one after the other. */
-export interface Lines {
+/** Describes an input file: optional setup lines, then generated lines. */
+export interface InputSpec {
   readonly start?: string;
   line(index: number): string;
   readonly valuesPerLine?: number;
 }
 
-/** Writes a file of `count` lines after the start; returns its path. */
-export function writeInput(name: string, count: number, { start = START, line }: Lines): string {
+/** Writes the setup lines and `count` generated lines to a temporary file. Returns its path. */
+export function writeInput(
+  name: string,
+  count: number,
+  { start = START, line }: InputSpec,
+): string {
   const path = join(FOLDER, name);
   const file = openSync(path, "w");
   let text = start;
   for (let index = 0; index < count; index++) {
     text += line(index);
-    if (text.length < 1 << 20) continue;
+    if (text.length < WRITE_LENGTH) continue;
     writeSync(file, text);
     text = "";
   }

@@ -1,183 +1,125 @@
 /**
- * `make bench`: what the node costs beside a reference in C, the physical limit, and the same node
- * written idiomatically for Bun and for Node.js. All programs take their turns in the same run, and
- * what counts are the ratios: times of a shared machine mean little by themselves.
+ * `make bench`: compares eddy's CPU time, latency and memory with a relay node written in C, in
+ * idiomatic Bun and in idiomatic Node.js. Absolute times on a shared machine mean little, so the
+ * programs run interleaved and each result is also shown as a multiple of the C reference.
+ *
+ *     bun test/speed/run.ts [--full] [--against EDDY]
+ *
+ * The default run takes about two minutes. `--full` runs more rounds, includes the slow baselines in
+ * the largest rows, and adds long-run memory, the tree's hub and leaves, and the test harness.
+ * `--against` adds columns for another eddy executable, for paired comparisons.
  */
 
-import { median } from "../measure/runs.ts";
-import { residentMib } from "../support/process.ts";
-import { printCosts } from "./cost.ts";
-import { broadcastLine, readLine, START, writeInput } from "./input.ts";
-import { printTree } from "./tree.ts";
-import { consume, removeFolder, type Runner, runners, smallest } from "./runners.ts";
+import { parseArgs } from "node:util";
+import { executable } from "../support/executable.ts";
+import { printHarnessCosts } from "./harness.ts";
+import { broadcastLine, writeInput } from "./input.ts";
+import {
+  burstMicros,
+  type Measurement,
+  readMillis,
+  residentMibAfter,
+  roundTripMicros,
+  startupMillis,
+} from "./measurements.ts";
+import {
+  compileReference,
+  compileSmallest,
+  consume,
+  eddyRunners,
+  idiomaticRunners,
+  removeFolder,
+  type Runner,
+} from "./runners.ts";
+import { printTreeCosts } from "./tree.ts";
 
-const ROUNDS = 5;
-const PINGS = 2000;
-const STARTS = 15;
-const READS = 500;
-const ADDS_BETWEEN_READS = 10;
+const TITLE_WIDTH = 42;
+const CELL_WIDTH = 16;
 const MIB = 1024 * 1024;
 
-/** One measured number a program, undefined where it was not measured. */
-type Row = Map<Runner, number>;
+const { values: options } = parseArgs({
+  options: { full: { type: "boolean", default: false }, against: { type: "string" } },
+});
+const rounds = options.full ? 5 : 3;
 
-async function main(): Promise<void> {
-  const programs = runners();
-  const print = (name: string, unit: string, row: Row): void => printRow(name, unit, programs, row);
-  console.log(
-    `best of ${ROUNDS} rounds; ×: eddy's figure divided by the other's (below 1: eddy is better)\n`,
-  );
-  console.log("".padEnd(34), ...programs.map(({ name }) => name.padStart(16)));
-  for (const count of [20_000, 100_000, 1_000_000]) {
-    const input = writeInput("burst", count, { line: add });
-    const row = await inTurns(
-      programs,
-      async (each) => ((await consume(each, input)).seconds * 1e6) / count,
-    );
-    print(`broadcast, burst of ${count}`, "µs CPU", row);
+async function printComparison(): Promise<void> {
+  const reference = compileReference();
+  const fast = [
+    ...eddyRunners("eddy", executable()),
+    ...(options.against === undefined ? [] : eddyRunners("other", options.against)),
+    ...(reference === undefined ? [] : [reference]),
+  ];
+  const all = [...fast, ...idiomaticRunners()];
+  // The idiomatic baselines would take minutes on the largest inputs.
+  const large = options.full ? all : fast;
+
+  async function printRow(title: string, runners: Runner[], measure: Measurement): Promise<void> {
+    const results = await measureInterleaved(runners, measure);
+    const baseline = reference && results.get(reference);
+    const cells = Array.from(results.values(), (result) => formatResult(result, baseline));
+    printLine(title, cells);
   }
-  for (const count of [10_000, 100_000]) {
-    print(
-      `read of ${count} values`,
-      "ms CPU",
-      await inTurns(programs, (each) => readCost(each, count)),
-    );
+
+  console.log(`Best of ${rounds} rounds. ×N is a multiple of the C reference; lower is better.\n`);
+  const names = all.map(({ name }) => name);
+  printLine("", names);
+  await printRow("broadcast, burst of 20,000 (µs CPU)", all, burstMicros(20_000));
+  await printRow("broadcast, burst of 100,000 (µs CPU)", all, burstMicros(100_000));
+  await printRow("broadcast, burst of 1,000,000 (µs CPU)", large, burstMicros(1_000_000));
+  await printRow("read of 10,000 values (ms CPU)", all, readMillis(10_000));
+  await printRow("read of 100,000 values (ms CPU)", large, readMillis(100_000));
+  await printRow("request round trip, p50 (µs)", all, roundTripMicros);
+  await printRow("spawn to init_ok, p50 (ms)", all, startupMillis);
+  await printRow("  smallest possible Bun executable (ms)", [compileSmallest()], startupMillis);
+  await printRow("resident, idle (MiB)", all, residentMibAfter(0));
+  await printRow("resident, after 100,000 broadcasts (MiB)", all, residentMibAfter(100_000));
+}
+
+/** Runs the programs in turn and keeps each one's lowest result, because noise only adds. */
+async function measureInterleaved(
+  runners: readonly Runner[],
+  measure: Measurement,
+): Promise<Map<Runner, number>> {
+  const best = new Map<Runner, number>();
+  for (let round = 0; round < rounds; round++) {
+    for (const runner of runners) {
+      best.set(runner, Math.min(best.get(runner) ?? Infinity, await measure(runner)));
+    }
   }
-  print("ping, median", "µs", await inTurns(programs, pingMicros));
-  // Without arguments, as by default: what only options need is not loaded then.
-  const [own, ...others] = programs;
-  const bare = { name: own?.name ?? "", command: own?.command.slice(0, 1) ?? [] };
-  const starters = [bare, ...others, smallest()];
-  const starts = await inTurns(starters, startMillis);
-  printRow("spawn to init_ok, median", "ms", [bare, ...others], starts);
-  console.log(smallestLine(starters, starts));
-  print("resident, idle", "MiB", await inTurns(programs, (each) => memoryAfter(each, 0)));
-  print(
-    "resident, after 100000 broadcasts",
-    "MiB",
-    await inTurns(programs, (each) => memoryAfter(each, 100_000)),
-  );
-  await printFlatness(programs[0]);
-  await printTree();
+  return best;
 }
 
-/** Each program in turn, round after round; the least of its rounds, since noise only ever adds. */
-async function inTurns(
-  programs: readonly Runner[],
-  measure: (each: Runner) => Promise<number>,
-): Promise<Row> {
-  const all = new Map<Runner, number[]>(programs.map((each) => [each, []]));
-  for (let round = 0; round < ROUNDS; round++) {
-    for (const [each, figures] of all) figures.push(await measure(each));
-  }
-  return new Map([...all].map(([each, figures]) => [each, Math.min(...figures)]));
+function formatResult(result: number, baseline: number | undefined): string {
+  const ratio = baseline === undefined ? "" : ` ×${(result / baseline).toFixed(2)}`;
+  return `${Number(result.toPrecision(3))}${ratio}`;
 }
 
-function printRow(name: string, unit: string, programs: readonly Runner[], row: Row): void {
-  const own = row.get(programs[0] ?? { name: "", command: [] }) ?? Number.NaN;
-  const cells = programs.map((each, place) => {
-    const figure = row.get(each) ?? Number.NaN;
-    const text = figure.toPrecision(3);
-    return (place === 0 ? `${text} ${unit}` : `${text} ×${(own / figure).toFixed(2)}`).padStart(16);
-  });
-  console.log(name.padEnd(34), ...cells);
+function printLine(title: string, cells: readonly string[]): void {
+  console.log(title.padEnd(TITLE_WIDTH) + cells.map((cell) => cell.padStart(CELL_WIDTH)).join(""));
 }
 
-function smallestLine(starters: readonly Runner[], row: Row): string {
-  const figures = [starters[0], starters.at(-1)].map((each) =>
-    each ? (row.get(each) ?? NaN) : NaN,
-  );
-  const [own = NaN, least = NaN] = figures;
-  const name = "  the smallest Bun executable".padEnd(34);
-  return `${name} ${`${least.toPrecision(3)} ×${(own / least).toFixed(2)}`.padStart(16)}`;
-}
-
-function add(index: number): string {
-  return broadcastLine(index, index);
-}
-
-/** CPU milliseconds a read costs, with some broadcasts between reads: the difference that the reads make. */
-async function readCost(each: Runner, count: number): Promise<number> {
-  const total = count + READS * ADDS_BETWEEN_READS;
-  const withReads = (index: number): string => {
-    const isRead = index >= count && (index - count) % ADDS_BETWEEN_READS === 0;
-    return broadcastLine(index, index) + (isRead ? readLine(index) : "");
-  };
-  const without = (await consume(each, writeInput("adds", total, { line: add }))).seconds;
-  const all = (await consume(each, writeInput("reads", total, { line: withReads }))).seconds;
-  return ((all - without) * 1e3) / READS;
-}
-
-async function pingMicros(each: Runner): Promise<number> {
-  const child = Bun.spawn([...each.command], { stdin: "pipe", stdout: "pipe", stderr: "ignore" });
-  const answers = child.stdout.getReader();
-  const micros: number[] = [];
-  child.stdin.write(START);
-  child.stdin.flush();
-  for (let lines = 0; lines < 2;) lines += linesIn((await answers.read()).value);
-  for (let ping = 0; ping < PINGS; ping++) {
-    const before = Bun.nanoseconds();
-    child.stdin.write(readLine(ping));
-    child.stdin.flush();
-    await answers.read();
-    micros.push((Bun.nanoseconds() - before) / 1e3);
-  }
-  await child.stdin.end();
-  await child.exited;
-  return median(micros);
-}
-
-function linesIn(bytes: Uint8Array | undefined): number {
-  return bytes?.reduce((count, byte) => count + (byte === 10 ? 1 : 0), 0) ?? 0;
-}
-
-async function startMillis(each: Runner): Promise<number> {
-  const millis: number[] = [];
-  for (let start = 0; start < STARTS; start++) {
-    const before = Bun.nanoseconds();
-    const child = Bun.spawn([...each.command], { stdin: "pipe", stdout: "pipe", stderr: "ignore" });
-    child.stdin.write(START.slice(0, START.indexOf("\n") + 1));
-    child.stdin.flush();
-    await child.stdout.getReader().read();
-    millis.push((Bun.nanoseconds() - before) / 1e6);
-    await child.stdin.end();
-    await child.exited;
-  }
-  return median(millis);
-}
-
-/** Resident memory of a program that has answered everything and waits. */
-async function memoryAfter(each: Runner, broadcasts: number): Promise<number> {
-  const child = Bun.spawn([...each.command], { stdin: "pipe", stdout: "pipe", stderr: "ignore" });
-  const answers = child.stdout.getReader();
-  child.stdin.write(START);
-  for (let value = 0; value < broadcasts; value++) child.stdin.write(broadcastLine(value, value));
-  child.stdin.flush();
-  for (let lines = 0; lines < 2 + 5 * broadcasts;) lines += linesIn((await answers.read()).value);
-  const mebibytes = residentMib(child.pid);
-  await child.stdin.end();
-  await child.exited;
-  return mebibytes;
-}
-
-/** The largest resident memory must not depend on the number of lines when no value is new. */
-async function printFlatness(eddy: Runner | undefined): Promise<void> {
-  if (eddy === undefined) return;
-  const peaks: string[] = [];
+/** Shows that memory does not grow with the number of messages when no value is new. */
+async function printLongRunMemory(): Promise<void> {
+  console.log("\nPeak memory when the same 1,000 values are broadcast repeatedly:");
   for (const count of [1_000_000, 8_000_000]) {
-    const input = writeInput("flat", count, {
+    const input = writeInput("repeated", count, {
       line: (index) => broadcastLine(index % 1000, index),
     });
-    peaks.push(
-      `${((await consume(eddy, input)).bytes / MIB).toFixed(0)} MiB after ${count / 1e6} M lines`,
-    );
+    const cells: string[] = [];
+    for (const runner of eddyRunners("eddy", executable())) {
+      cells.push(((await consume(runner, input)).bytes / MIB).toFixed(0));
+    }
+    printLine(`after ${count.toLocaleString("en")} messages (MiB)`, cells);
   }
-  console.log(`\npeak memory with 1,000 values told again and again: ${peaks.join(", ")}`);
 }
 
 try {
-  await main();
-  await printCosts();
+  await printComparison();
+  if (options.full) {
+    await printLongRunMemory();
+    await printTreeCosts(options.against === undefined ? [] : [options.against]);
+    await printHarnessCosts();
+  }
 } finally {
   removeFolder();
 }

@@ -1,10 +1,9 @@
-/** The programs that are compared, and how one of them is run and measured. */
+/** Builds the programs under comparison, and measures their resource usage. */
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import packageJson from "../../package.json";
-import { executable } from "../support/executable.ts";
 
 const BASELINES = join(import.meta.dir, "baselines");
 
@@ -15,45 +14,56 @@ export interface Runner {
   readonly command: readonly string[];
 }
 
+export interface Usage {
+  /** User plus system CPU time. */
+  readonly seconds: number;
+  /** Peak resident memory. */
+  readonly bytes: number;
+}
+
 export function removeFolder(): void {
   rmSync(FOLDER, { recursive: true });
 }
 
-/** Every program that can be had here; the C reference needs cc, Node.js's needs node. */
-export function runners(): Runner[] {
-  const all: Runner[] = [{ name: "eddy", command: [executable(), "--strategy", "relay"] }];
-  const reference = join(FOLDER, "reference");
-  if (isThere("cc")) {
-    run("cc", "-O2", "-o", reference, join(BASELINES, "reference.c"));
-    all.push({ name: "C", command: [reference] });
-  }
-  all.push({ name: "Bun", command: [process.execPath, join(BASELINES, "idiomatic-bun.ts")] });
-  if (isThere("node")) {
-    all.push({ name: "Node.js", command: ["node", join(BASELINES, "idiomatic-node.mjs")] });
-  }
-  return all;
+/** An eddy executable with its default strategy, and with `relay`, which the baselines implement. */
+export function eddyRunners(name: string, path: string): Runner[] {
+  return [
+    { name: `${name} default`, command: [path] },
+    { name: `${name} relay`, command: [path, "--strategy", "relay"] },
+  ];
 }
 
-/** The smallest executable, compiled as `make build` compiles eddy. */
-export function smallest(): Runner {
+/** The Bun baseline, and the Node.js baseline if `node` is installed. */
+export function idiomaticRunners(): Runner[] {
+  const bun = { name: "Bun", command: [process.execPath, join(BASELINES, "idiomatic-bun.ts")] };
+  const node = { name: "Node.js", command: ["node", join(BASELINES, "idiomatic-node.mjs")] };
+  return isInstalled("node") ? [bun, node] : [bun];
+}
+
+/** Compiles the C reference. Returns undefined if there is no C compiler. */
+export function compileReference(): Runner | undefined {
+  if (!isInstalled("cc")) return undefined;
+  const path = join(FOLDER, "reference");
+  run("cc", "-O2", "-o", path, join(BASELINES, "reference.c"));
+  return { name: "C", command: [path] };
+}
+
+/** Compiles baselines/smallest.ts with the same flags as eddy. */
+export function compileSmallest(): Runner {
   const path = join(FOLDER, "smallest");
-  const flags = packageJson.scripts.compile.split(" ").slice(2);
-  const words = flags.map((word) =>
-    word === "src/main.ts" ? join(BASELINES, "smallest.ts") : word === "dist/eddy" ? path : word,
-  );
-  run(process.execPath, "build", ...words);
+  const replacements = new Map([
+    ["src/main.ts", join(BASELINES, "smallest.ts")],
+    ["dist/eddy", path],
+  ]);
+  const args = packageJson.scripts.compile.split(" ").slice(1);
+  run(process.execPath, ...args.map((arg) => replacements.get(arg) ?? arg));
   return { name: "smallest", command: [path] };
 }
 
-/**
- * CPU seconds, user and system, of a program that is fed a file through a pipe while another process
- * reads what it writes, as a cluster does; and its largest resident memory in bytes.
- */
-export async function consume(
-  runner: Runner,
-  input: string,
-): Promise<{ seconds: number; bytes: number }> {
-  const [stdin, stdout] = [join(FOLDER, "stdin"), join(FOLDER, "stdout")];
+/** Runs a program on an input file, with pipes for stdin and stdout as in a real cluster. */
+export async function consume(runner: Runner, input: string): Promise<Usage> {
+  const stdin = join(FOLDER, "stdin");
+  const stdout = join(FOLDER, "stdout");
   run("sh", "-c", `rm -f '${stdin}' '${stdout}'; mkfifo '${stdin}' '${stdout}'`);
   const feeder = Bun.spawn(["sh", "-c", `exec cat '${input}' > '${stdin}'`]);
   const reader = Bun.spawn(["sh", "-c", `exec cat < '${stdout}' > /dev/null`]);
@@ -63,17 +73,18 @@ export async function consume(
     stderr: "ignore",
   });
   await Promise.all([child.exited, feeder.exited, reader.exited]);
+  if (child.exitCode !== 0) throw new Error(`${runner.name} exited with code ${child.exitCode}`);
   const usage = child.resourceUsage();
   if (usage === undefined) throw new Error(`Cannot measure ${runner.name}`);
   return { seconds: Number(usage.cpuTime.total) / 1e6, bytes: usage.maxRSS };
 }
 
-/** Runs a program and ends with an error that shows its output if it fails. */
+/** Runs a command to completion. Throws with its stderr if it fails. */
 function run(...command: readonly string[]): void {
   const { exitCode, stderr } = Bun.spawnSync([...command]);
   if (exitCode !== 0) throw new Error(`Cannot run ${command.join(" ")}: ${stderr.toString()}`);
 }
 
-function isThere(program: string): boolean {
+function isInstalled(program: string): boolean {
   return Bun.which(program) !== null;
 }

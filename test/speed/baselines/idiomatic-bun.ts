@@ -1,4 +1,4 @@
-/** The relay node as one writes it for Bun who has read its guides: the console iterator, console.log. */
+/** A relay node in the style of Bun's guides: the console iterator and `console.log`. */
 
 export interface Body {
   type: string;
@@ -17,7 +17,7 @@ function send(dest: string, body: object): void {
 for await (const line of console) {
   if (line === "") continue;
   const { src, body }: { src: string; body: Body } = JSON.parse(line);
-  const reply = (answer: object): void => send(src, { ...answer, in_reply_to: body.msg_id });
+  const reply = (payload: object): void => send(src, { ...payload, in_reply_to: body.msg_id });
   if (body.type === "init") {
     id = String(body["node_id"]);
     reply({ type: "init_ok" });

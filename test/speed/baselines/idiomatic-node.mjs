@@ -1,4 +1,4 @@
-/** The relay node as one writes it for Node.js: readline, console.log. */
+/** A relay node in conventional Node.js style: `readline` and `console.log`. */
 
 import { createInterface } from "node:readline";
 
@@ -12,7 +12,7 @@ function send(dest, body) {
 
 createInterface({ input: process.stdin }).on("line", (line) => {
   const { src, body } = JSON.parse(line);
-  const reply = (answer) => send(src, { ...answer, in_reply_to: body.msg_id });
+  const reply = (payload) => send(src, { ...payload, in_reply_to: body.msg_id });
   if (body.type === "init") {
     id = body.node_id;
     reply({ type: "init_ok" });

@@ -1,7 +1,7 @@
 /*
- * The physical limit: the relay node in C, as plain as a node can be that still answers rightly.
- * It trusts its input (Maelstrom's own spelling), holds integers only, and never waits: what it
- * costs is reading, finding the fields, a hash set, and writing.
+ * A minimal relay node in C, as a lower bound for the benchmark. It assumes input formatted exactly
+ * as Maelstrom formats it, stores only integers and has no timers. Its cost is just reading,
+ * locating fields, a hash set and writing.
  */
 #include <stdint.h>
 #include <stdio.h>
@@ -15,7 +15,7 @@ static char out[4 * CHUNK];
 static size_t out_length;
 static char self[NAME_MAX_];
 static char neighbours[NODES_MAX][NAME_MAX_];
-static char heads[NODES_MAX][256];
+static char envelopes[NODES_MAX][256];
 static int neighbour_count;
 
 static int64_t *slots;
@@ -49,7 +49,7 @@ static void put(const char *text, size_t length) {
 
 static void put_text(const char *text) { put(text, strlen(text)); }
 
-/* Writes the digits before `end` and returns where they begin. */
+/* Writes `number` in decimal so that it ends at `end`. Returns its first character. */
 static char *format(char *end, int64_t number) {
   uint64_t rest = number < 0 ? -(uint64_t)number : (uint64_t)number;
   do *--end = (char)('0' + rest % 10); while (rest /= 10);
@@ -63,6 +63,7 @@ static void put_number(int64_t number) {
   put(at, (size_t)(digits + sizeof digits - at));
 }
 
+/* Inserts into an open-addressing hash set. Returns 1 if the value is new. */
 static int add(int64_t value) {
   if (value_count * 2 >= slot_count) {
     size_t old_count = slot_count;
@@ -122,7 +123,7 @@ static void reply(const char *src, size_t src_length, const char *type, int64_t 
   put_text("}}\n");
 }
 
-static void learn(char *line) {
+static void set_neighbours(char *line) {
   char key[NAME_MAX_ + 8];
   snprintf(key, sizeof key, "\"%s\":[", self);
   char *at = find(line, key);
@@ -130,7 +131,7 @@ static void learn(char *line) {
     size_t length = name_length(at + 1);
     memcpy(neighbours[neighbour_count], at + 1, length);
     neighbours[neighbour_count][length] = 0;
-    snprintf(heads[neighbour_count], sizeof heads[0],
+    snprintf(envelopes[neighbour_count], sizeof envelopes[0],
              "{\"src\":\"%s\",\"dest\":\"%s\",\"body\":{\"type\":\"broadcast\",\"message\":", self,
              neighbours[neighbour_count]);
     neighbour_count++;
@@ -154,7 +155,7 @@ static void handle(char *line) {
     char *first = format(digits + sizeof digits, value);
     for (int i = 0; i < neighbour_count; i++) {
       if (strlen(neighbours[i]) == src_length && memcmp(neighbours[i], src, src_length) == 0) continue;
-      put_text(heads[i]);
+      put_text(envelopes[i]);
       put(first, (size_t)(digits + sizeof digits - first));
       put_text("}}\n");
     }
@@ -165,7 +166,7 @@ static void handle(char *line) {
     memcpy(self, name, name_length(name));
     reply(src, src_length, "init_ok", msg_id);
   } else if (strncmp(type, "topology\"", 9) == 0) {
-    learn(type);
+    set_neighbours(type);
     reply(src, src_length, "topology_ok", msg_id);
   }
 }

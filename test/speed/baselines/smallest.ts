@@ -1,4 +1,4 @@
-/** The smallest executable that answers a first message with the same means: what starting up costs. */
+/** The smallest program that replies to `init` using eddy's IO calls: a floor for startup time. */
 
 import { writeSync } from "node:fs";
 
