@@ -1,25 +1,27 @@
-/** The table of bad input of src/node/README.md: its first column, what is played, and what comes of it. */
+/** One test case for each row of the "Bad input" table in src/node/README.md. */
 
 import { init, INIT_OK, line, message, topology, TOPOLOGY_OK } from "../support/messages.ts";
-import { broadcast, broadcastOk, read, readOk, told } from "./cases.ts";
+import { broadcast, broadcastOk, read, readOk, forwarded } from "./cases.ts";
 
 export interface Row {
-  /** As on the page. */
+  /** The table's first column, verbatim. */
   readonly input: string;
-  /** As on the page: what the sender gets. */
-  readonly answer: string;
+  /** The table's second column, verbatim. */
+  readonly reply: string;
+  /** The node's complete input. */
   readonly lines: readonly string[];
+  /** The node's complete expected output. */
   readonly output: readonly unknown[];
 }
 
-/** Stands for any text. */
+/** A placeholder for error text, which these tests do not compare. */
 export const ANY_TEXT = "(any text)";
 
 function error(code: number, msgId = 7, dest = "c5"): unknown {
   return message(dest, { type: "error", code, text: ANY_TEXT, in_reply_to: msgId });
 }
 
-function asked(body: object): string {
+function request(body: object): string {
   return line("c5", { msg_id: 7, ...body });
 }
 
@@ -27,19 +29,19 @@ function raw(src: string, dest: string, body: string): string {
   return `{"src":${src},"dest":${dest},"body":${body}}`;
 }
 
-const START = init(["n1", "n2", "n3"]);
-const READ = '{"type":"read","msg_id":7}';
+const INIT_LINE = init(["n1", "n2", "n3"]);
+const READ_BODY = '{"type":"read","msg_id":7}';
 
-/** Rows whose input reaches a node that has been initialized; each ends with a read that is served. */
+/** Cases for an initialized node. */
 const AFTER_INIT: readonly Row[] = [
-  row("not JSON; a NUL byte", "nothing", [
+  row("invalid JSON, or a NUL byte", "none", [
     "hello",
     '{"src":',
     "{}{}",
     "\0",
-    `\0${asked({ type: "read" })}`,
+    `\0${request({ type: "read" })}`,
   ]),
-  row("`null`, an array or a number for a message", "nothing", [
+  row("`null`, an array or a number instead of an object", "none", [
     "null",
     "[]",
     "[{}]",
@@ -47,31 +49,35 @@ const AFTER_INIT: readonly Row[] = [
     '"x"',
     "true",
   ]),
-  row("`src` missing, empty or no string", "nothing", [
-    `{"dest":"n1","body":${READ}}`,
-    raw('""', '"n1"', READ),
-    raw("5", '"n1"', READ),
-    raw("null", '"n1"', READ),
+  row("`src` missing, empty or not a string", "none", [
+    `{"dest":"n1","body":${READ_BODY}}`,
+    raw('""', '"n1"', READ_BODY),
+    raw("5", '"n1"', READ_BODY),
+    raw("null", '"n1"', READ_BODY),
   ]),
   row(
-    "`dest` missing, no string, or another node's name",
+    "`dest` missing, not a string, or another node's name",
     "error 12",
-    [`{"src":"c5","body":${READ}}`, raw('"c5"', "{}", READ), raw('"c5"', '"n2"', READ)],
+    [
+      `{"src":"c5","body":${READ_BODY}}`,
+      raw('"c5"', "{}", READ_BODY),
+      raw('"c5"', '"n2"', READ_BODY),
+    ],
     [error(12), error(12), error(12)],
   ),
-  row("`body` no object", "nothing", [
+  row("`body` missing or not an object", "none", [
     `{"src":"c5","dest":"n1"}`,
     raw('"c5"', '"n1"', "null"),
     raw('"c5"', '"n1"', "[1]"),
     raw('"c5"', '"n1"', '"read"'),
   ]),
   row(
-    "`type` missing or no string",
+    "`type` missing or not a string",
     "error 12",
-    [asked({}), asked({ type: 5 }), asked({ type: null }), line("c5", {})],
+    [request({}), request({ type: 5 }), request({ type: null }), line("c5", {})],
     [error(12), error(12), error(12)],
   ),
-  row('`msg_id` 1.5, "1", or beyond 2^53', "nothing: there is no number to answer to", [
+  row('`msg_id` not a safe integer, such as 1.5, "1" or 2^53 + 1', "none", [
     raw('"c5"', '"n1"', '{"type":"read","msg_id":1.5}'),
     raw('"c5"', '"n1"', '{"type":"read","msg_id":"1"}'),
     raw('"c5"', '"n1"', '{"type":"read","msg_id":9007199254740993}'),
@@ -82,9 +88,9 @@ const AFTER_INIT: readonly Row[] = [
     "an unknown type",
     "error 10",
     [
-      asked({ type: "x" }),
-      asked({ type: "" }),
-      asked({ type: "__proto__" }),
+      request({ type: "x" }),
+      request({ type: "" }),
+      request({ type: "__proto__" }),
       line("n2", { type: "x" }),
     ],
     [error(10), error(10), error(10)],
@@ -92,7 +98,7 @@ const AFTER_INIT: readonly Row[] = [
   row(
     "`broadcast` without `message`",
     "error 12",
-    [asked({ type: "broadcast" }), line("n2", { type: "broadcast" })],
+    [request({ type: "broadcast" }), line("n2", { type: "broadcast" })],
     [error(12)],
   ),
   row(
@@ -110,74 +116,75 @@ const AFTER_INIT: readonly Row[] = [
   row(
     "`broadcast` of a value of more than 524,288 characters",
     "error 12",
-    [asked({ type: "broadcast", message: "x".repeat(2 ** 19 - 1) })],
+    [request({ type: "broadcast", message: "x".repeat(2 ** 19 - 1) })],
     [error(12)],
   ),
   row(
-    "another message nested more than 1,000 levels deep",
+    "any other message nested more than 1,000 levels deep",
     "error 12",
     [raw('"c5"', '"n1"', `{"type":"x","msg_id":7,"x":${"[".repeat(999)}${"]".repeat(999)}}`)],
     [error(12)],
   ),
   row(
-    "`topology` without a map, or with neighbours that are no list of names",
+    "`topology` that is not a map from names to lists of names",
     "error 12",
     [
-      asked({ type: "topology" }),
-      asked({ type: "topology", topology: ["n2"] }),
-      asked({ type: "topology", topology: null }),
-      asked({ type: "topology", topology: { n1: "n2" } }),
-      asked({ type: "topology", topology: { n1: [2] } }),
-      asked({ type: "topology", topology: { n2: null } }),
+      request({ type: "topology" }),
+      request({ type: "topology", topology: ["n2"] }),
+      request({ type: "topology", topology: null }),
+      request({ type: "topology", topology: { n1: "n2" } }),
+      request({ type: "topology", topology: { n1: [2] } }),
+      request({ type: "topology", topology: { n2: null } }),
     ],
     Array.from({ length: 6 }, () => error(12)),
   ),
   row(
     "a second `init` with the same names",
-    "`init_ok`; nothing is lost",
+    "`init_ok`; state is kept",
     [init(["n3", "n2", "n1"])],
     [INIT_OK],
   ),
   row(
-    "a second `init` with other names",
-    "error 12; nothing is lost",
+    "a second `init` with different names",
+    "error 12; state is kept",
     [
-      asked({ type: "init", node_id: "n1", node_ids: ["n1", "n2"] }),
-      asked({ type: "init", node_id: "n1", node_ids: ["n1", "n2", "n4"] }),
-      asked({ type: "init", node_id: "n2", node_ids: ["n1", "n2", "n3"] }),
+      request({ type: "init", node_id: "n1", node_ids: ["n1", "n2"] }),
+      request({ type: "init", node_id: "n1", node_ids: ["n1", "n2", "n4"] }),
+      request({ type: "init", node_id: "n2", node_ids: ["n1", "n2", "n3"] }),
     ],
     [error(12), error(12), error(12)],
   ),
-  row("an answer to a request that was never made", "nothing", [
+  row("an unsolicited reply", "none", [
     line("n2", { type: "broadcast_ok", in_reply_to: 1 }),
     line("c9", { type: "x", in_reply_to: 0, msg_id: 1 }),
     line("n2", { type: "error", in_reply_to: 5, code: 13, text: "x" }),
   ]),
 ];
 
+/** Surrounds the bad input with a broadcast and a read, to check that the node still works. */
 function row(
   input: string,
-  answer: string,
+  reply: string,
   lines: readonly string[],
   output: readonly unknown[] = [],
 ): Row {
   return {
     input,
-    answer,
-    lines: [START, topology([]), broadcast(5, 1), ...lines, read(2)],
+    reply,
+    lines: [INIT_LINE, topology([]), broadcast(5, 1), ...lines, read(2)],
     output: [INIT_OK, TOPOLOGY_OK, broadcastOk(1), ...output, readOk([5], 2)],
   };
 }
 
-const INIT = { type: "init", node_id: "n1", node_ids: ["n1"] };
+const INIT_BODY = { type: "init", node_id: "n1", node_ids: ["n1"] };
 
 export const BAD_INPUT: readonly Row[] = [
   ...AFTER_INIT,
   {
-    input: "a client's request before `init`",
-    answer: "error 11, from the name it was addressed to",
+    input: "a client request before `init`",
+    reply: "error 11, from the name in `dest`",
     lines: [
-      asked({ type: "read" }),
+      request({ type: "read" }),
       line("c6", { type: "read", msg_id: 8 }, "n9"),
       line("c6", { msg_id: 9 }, "n9"),
       init(["n1"]),
@@ -190,34 +197,34 @@ export const BAD_INPUT: readonly Row[] = [
     ],
   },
   {
-    input: "a node's message before `init`",
-    answer: "nothing; it is dropped",
+    input: "a peer message before `init`",
+    reply: "none; the message is dropped",
     lines: [
       broadcast(5, 1, "n2"),
       broadcast(6, undefined, "n2"),
       line("n2", { msg_id: 3 }),
-      START,
+      INIT_LINE,
       read(2),
     ],
     output: [INIT_OK, readOk([], 2)],
   },
   {
     input: "`init` without `node_id`, or with one that is not in `node_ids`",
-    answer: "error 12",
+    reply: "error 12",
     lines: [
-      asked({ ...INIT, node_id: undefined }),
-      asked({ ...INIT, node_id: "n2" }),
-      asked({ ...INIT, node_id: 1 }),
+      request({ ...INIT_BODY, node_id: undefined }),
+      request({ ...INIT_BODY, node_id: "n2" }),
+      request({ ...INIT_BODY, node_id: 1 }),
       init(["n1"]),
     ],
     output: [error(12), error(12), error(12), INIT_OK],
   },
   {
-    input: "`init` with `node_ids` missing, empty, with a name twice, or no list of names",
-    answer: "error 12",
+    input: "`init` with `node_ids` missing, empty, with duplicates, or not a list of names",
+    reply: "error 12",
     lines: [
       ...[undefined, [], ["n1", "n1"], "n1", { n1: true }, ["n1", ""], ["n1", null]].map((ids) =>
-        asked({ ...INIT, node_ids: ids }),
+        request({ ...INIT_BODY, node_ids: ids }),
       ),
       init(["n1"]),
     ],
@@ -225,25 +232,25 @@ export const BAD_INPUT: readonly Row[] = [
   },
   {
     input: "a topology that omits this node",
-    answer: "`topology_ok`; it has no neighbours",
+    reply: "`topology_ok`; the node has no neighbours",
     lines: [
-      START,
+      INIT_LINE,
       line("c1", { type: "topology", topology: { n2: ["n1"] }, msg_id: 1 }),
       broadcast(5, 1),
     ],
     output: [INIT_OK, TOPOLOGY_OK, broadcastOk(1)],
   },
   {
-    input: "a topology that names this node itself, strangers, or a neighbour twice",
-    answer: "`topology_ok`; they are ignored",
-    lines: [START, topology(["n1", "n9", "c5", "", "n2", "n2", "__proto__"]), broadcast(5, 1)],
-    output: [INIT_OK, TOPOLOGY_OK, broadcastOk(1), told("n2", 5)],
+    input: "a topology that lists this node, unknown nodes or duplicates as neighbours",
+    reply: "`topology_ok`; those entries are ignored",
+    lines: [INIT_LINE, topology(["n1", "n9", "c5", "", "n2", "n2", "__proto__"]), broadcast(5, 1)],
+    output: [INIT_OK, TOPOLOGY_OK, broadcastOk(1), forwarded("n2", 5)],
   },
   {
-    input: "a `broadcast` with a `g_id` from a client or a stranger",
-    answer: "stored; no `gossip_ok` to a name outside the cluster",
+    input: "`broadcast` with a `g_id` from a client or an unknown node",
+    reply: "no `gossip_ok`; the value is stored",
     lines: [
-      START,
+      INIT_LINE,
       topology([]),
       line("c5", { type: "broadcast", message: 5, g_id: 1 }),
       line("n9", { type: "broadcast", message: 6, g_id: 1 }),

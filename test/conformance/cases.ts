@@ -1,6 +1,5 @@
 /**
- * What any node must answer, whatever runs it: the same cases are played to the in-process node and
- * to the executable.
+ * Protocol conformance cases. Each one runs against both the in-process node and the executable.
  */
 
 import { init, INIT_OK, line, message, topology, TOPOLOGY_OK } from "../support/messages.ts";
@@ -9,7 +8,7 @@ export interface Case {
   readonly name: string;
   readonly strategy: string;
   readonly input: readonly string[];
-  /** All that the node writes, in order. */
+  /** The node's complete output, in order. */
   readonly output: readonly unknown[];
 }
 
@@ -29,16 +28,16 @@ export function readOk(messages: readonly unknown[], msgId: number): unknown {
   return message("c5", { type: "read_ok", messages, in_reply_to: msgId });
 }
 
-export function told(dest: string, value: unknown): unknown {
+export function forwarded(dest: string, value: unknown): unknown {
   return message(dest, { type: "broadcast", message: value });
 }
 
-const STARTED = [init(), topology(["n2", "n3"])];
-const STARTED_OK = [INIT_OK, TOPOLOGY_OK];
+const SETUP = [init(), topology(["n2", "n3"])];
+const SETUP_REPLIES = [INIT_OK, TOPOLOGY_OK];
 
 export const CASES: readonly Case[] = [
   {
-    name: "a node alone stores what it is told and reads it back",
+    name: "a single node stores each value once and returns it on read",
     strategy: "flood",
     input: [init(["n1"]), topology([]), broadcast(5, 1), broadcast(5, 2), broadcast(6, 3), read(4)],
     output: [
@@ -51,81 +50,96 @@ export const CASES: readonly Case[] = [
     ],
   },
   {
-    name: "local tells nobody",
+    name: "local never forwards",
     strategy: "local",
-    input: [...STARTED, broadcast(5, 1), read(2)],
-    output: [...STARTED_OK, broadcastOk(1), readOk([5], 2)],
+    input: [...SETUP, broadcast(5, 1), read(2)],
+    output: [...SETUP_REPLIES, broadcastOk(1), readOk([5], 2)],
   },
   {
-    name: "storm tells all neighbours, always",
+    name: "storm forwards every message to all neighbours",
     strategy: "storm",
-    input: [...STARTED, broadcast(5, undefined, "n2"), broadcast(5, undefined, "n2")],
-    output: [...STARTED_OK, told("n2", 5), told("n3", 5), told("n2", 5), told("n3", 5)],
-  },
-  {
-    name: "flood tells all neighbours when it is new",
-    strategy: "flood",
-    input: [...STARTED, broadcast(5, undefined, "n2"), broadcast(5, undefined, "n3")],
-    output: [...STARTED_OK, told("n2", 5), told("n3", 5)],
-  },
-  {
-    name: "relay tells all neighbours but the sender",
-    strategy: "relay",
-    input: [...STARTED, broadcast(5, undefined, "n2"), broadcast(6, 1)],
-    output: [...STARTED_OK, told("n3", 5), broadcastOk(1), told("n2", 6), told("n3", 6)],
-  },
-  {
-    name: "retry asks all neighbours but the sender for an answer",
-    strategy: "retry",
-    input: [
-      ...STARTED,
-      broadcast(5, 9, "n2"),
-      line("n3", { type: "broadcast_ok", in_reply_to: 1 }),
-    ],
+    input: [...SETUP, broadcast(5, undefined, "n2"), broadcast(5, undefined, "n2")],
     output: [
-      ...STARTED_OK,
+      ...SETUP_REPLIES,
+      forwarded("n2", 5),
+      forwarded("n3", 5),
+      forwarded("n2", 5),
+      forwarded("n3", 5),
+    ],
+  },
+  {
+    name: "flood forwards only new values, to all neighbours",
+    strategy: "flood",
+    input: [...SETUP, broadcast(5, undefined, "n2"), broadcast(5, undefined, "n3")],
+    output: [...SETUP_REPLIES, forwarded("n2", 5), forwarded("n3", 5)],
+  },
+  {
+    name: "relay forwards to all neighbours except the sender",
+    strategy: "relay",
+    input: [...SETUP, broadcast(5, undefined, "n2"), broadcast(6, 1)],
+    output: [
+      ...SETUP_REPLIES,
+      forwarded("n3", 5),
+      broadcastOk(1),
+      forwarded("n2", 6),
+      forwarded("n3", 6),
+    ],
+  },
+  {
+    name: "retry forwards with a msg_id, to all neighbours except the sender",
+    strategy: "retry",
+    input: [...SETUP, broadcast(5, 9, "n2"), line("n3", { type: "broadcast_ok", in_reply_to: 1 })],
+    output: [
+      ...SETUP_REPLIES,
       broadcastOk(9, "n2"),
       message("n3", { type: "broadcast", message: 5, msg_id: 1 }),
     ],
   },
   {
-    name: "resend asks all neighbours but the sender for a gossip_ok",
+    name: "resend forwards with a g_id, to all neighbours except the sender",
     strategy: "resend",
     input: [
-      ...STARTED,
+      ...SETUP,
       line("n2", { type: "broadcast", message: 5, g_id: 3 }),
       line("n3", { type: "gossip_ok", g_id: 1 }),
     ],
     output: [
-      ...STARTED_OK,
+      ...SETUP_REPLIES,
       message("n2", { type: "gossip_ok", g_id: 3 }),
       message("n3", { type: "broadcast", message: 5, g_id: 1 }),
     ],
   },
   {
-    name: "a value that comes before the topology is passed on when it comes",
+    name: "values received before the topology are forwarded when it arrives",
     strategy: "relay",
     input: [init(), broadcast(5, 1), broadcast(6, undefined, "n2"), topology(["n2", "n4"])],
-    output: [INIT_OK, broadcastOk(1), told("n2", 5), told("n4", 5), told("n4", 6), TOPOLOGY_OK],
-  },
-  {
-    name: "a second topology brings new neighbours what they may lack",
-    strategy: "relay",
-    input: [...STARTED, broadcast(5, 1), topology(["n3", "n4"]), broadcast(6, 2)],
     output: [
-      ...STARTED_OK,
+      INIT_OK,
       broadcastOk(1),
-      told("n2", 5),
-      told("n3", 5),
-      told("n4", 5),
+      forwarded("n2", 5),
+      forwarded("n4", 5),
+      forwarded("n4", 6),
       TOPOLOGY_OK,
-      broadcastOk(2),
-      told("n3", 6),
-      told("n4", 6),
     ],
   },
   {
-    name: "a read answers with every kind of value",
+    name: "a second topology sends existing values to the new neighbours",
+    strategy: "relay",
+    input: [...SETUP, broadcast(5, 1), topology(["n3", "n4"]), broadcast(6, 2)],
+    output: [
+      ...SETUP_REPLIES,
+      broadcastOk(1),
+      forwarded("n2", 5),
+      forwarded("n3", 5),
+      forwarded("n4", 5),
+      TOPOLOGY_OK,
+      broadcastOk(2),
+      forwarded("n3", 6),
+      forwarded("n4", 6),
+    ],
+  },
+  {
+    name: "read returns values of any JSON type",
     strategy: "local",
     input: [
       init(["n1"]),

@@ -7,14 +7,15 @@ import { messagesOf, play } from "../support/process.ts";
 import { ANY_TEXT, BAD_INPUT } from "./bad-input.ts";
 import { CASES } from "./cases.ts";
 
-type Player = (strategy: string, lines: readonly string[]) => Promise<unknown[]>;
+/** Feeds `lines` to a fresh node and returns its output, parsed. */
+type Driver = (strategy: string, lines: readonly string[]) => Promise<unknown[]>;
 
-const HOSTS: readonly (readonly [string, Player])[] = [
-  ["the in-process node", playInProcess],
-  ["the executable", playExecutable],
+const HOSTS: readonly (readonly [string, Driver])[] = [
+  ["the in-process node", runInProcess],
+  ["the executable", runExecutable],
 ];
 
-function playInProcess(strategy: string, lines: readonly string[]): Promise<unknown[]> {
+function runInProcess(strategy: string, lines: readonly string[]): Promise<unknown[]> {
   if (!isStrategyName(strategy)) throw new Error(`No such strategy: ${strategy}`);
   const host = new MemoryHost();
   const node = new Node(host);
@@ -23,37 +24,40 @@ function playInProcess(strategy: string, lines: readonly string[]): Promise<unkn
   return Promise.resolve(host.take());
 }
 
-async function playExecutable(strategy: string, lines: readonly string[]): Promise<unknown[]> {
+async function runExecutable(strategy: string, lines: readonly string[]): Promise<unknown[]> {
   const args = ["--strategy", strategy, "--log", "error"];
-  const played = await play(lines.map((line) => `${line}\n`).join(""), args);
-  expect(played.exitCode).toBe(0);
-  return messagesOf(played);
+  const result = await play(lines.map((line) => `${line}\n`).join(""), args);
+  expect(result.exitCode).toBe(0);
+  return messagesOf(result);
 }
 
-/** Replaces the texts of errors, which are for people. */
-function withoutTexts(messages: readonly unknown[]): unknown {
+/** Masks error text, which is not part of the protocol. */
+function maskErrorText(messages: readonly unknown[]): unknown {
   const json = JSON.stringify(messages, (key, value: unknown) =>
     key === "text" && typeof value === "string" && value !== "" ? ANY_TEXT : value,
   );
   return JSON.parse(json);
 }
 
-describe.each(HOSTS)("%s", (_name, playTo) => {
-  test.each(CASES.map((each) => [each.name, each] as const))("%s", async (_case, each) => {
-    expect(await playTo(each.strategy, each.input)).toEqual([...each.output]);
-  });
+describe.each(HOSTS)("%s", (_name, run) => {
+  test.each(CASES.map((testCase) => [testCase.name, testCase] as const))(
+    "%s",
+    async (_case, testCase) => {
+      expect(await run(testCase.strategy, testCase.input)).toEqual([...testCase.output]);
+    },
+  );
 
   test.each(BAD_INPUT.map((row) => [row.input, row] as const))(
     "bad input: %s",
     async (_row, row) => {
-      const output = withoutTexts(await playTo("relay", row.lines));
-      expect(output).toEqual(withoutTexts(row.output));
+      const output = maskErrorText(await run("relay", row.lines));
+      expect(output).toEqual(maskErrorText(row.output));
     },
   );
 });
 
-test("the page of the node has each row of bad input, in these words", async () => {
-  const page = await Bun.file(`${import.meta.dir}/../../src/node/README.md`).text();
-  const rows = page.split("\n").map((row) => row.replace(/ +/g, " "));
-  for (const { input, answer } of BAD_INPUT) expect(rows).toContain(`| ${input} | ${answer} |`);
+test("the manual documents every bad-input case", async () => {
+  const manual = await Bun.file(`${import.meta.dir}/../../src/node/README.md`).text();
+  const rows = manual.split("\n").map((row) => row.replace(/ +/g, " "));
+  for (const { input, reply } of BAD_INPUT) expect(rows).toContain(`| ${input} | ${reply} |`);
 });

@@ -1,4 +1,4 @@
-/** What only the executable can show: streams, signals, options, and where it is started. */
+/** Tests that need the compiled executable: pipes, signals, options and the working directory. */
 
 import { expect, test } from "bun:test";
 import { chmodSync, writeFileSync } from "node:fs";
@@ -11,66 +11,70 @@ import { init, INIT_OK, line, topology } from "../support/messages.ts";
 import { messagesOf, play, Process, residentMib } from "../support/process.ts";
 import { broadcast, broadcastOk, read, readOk } from "./cases.ts";
 
-const ALONE = init(["n1"]);
-const folder = emptyFolder();
+const INIT_SINGLE_NODE = init(["n1"]);
+const directory = emptyFolder();
 
-test("a bunfig.toml, a .env and a tsconfig.json in the working directory change nothing", async () => {
+test("ignores bunfig.toml, .env and tsconfig.json in the working directory", async () => {
   const evil = `require("fs").writeSync(1, "evil\\n"); process.exit(3);`;
-  writeFileSync(join(folder, "evil.js"), evil);
-  writeFileSync(join(folder, "bunfig.toml"), 'preload = ["./evil.js"]\nlogLevel = "debug"\n');
+  writeFileSync(join(directory, "evil.js"), evil);
+  writeFileSync(join(directory, "bunfig.toml"), 'preload = ["./evil.js"]\nlogLevel = "debug"\n');
   writeFileSync(
-    join(folder, ".env"),
+    join(directory, ".env"),
     "BUN_OPTIONS=--preload=./evil.js\nNODE_OPTIONS=--require=./evil.js\n",
   );
-  writeFileSync(join(folder, "tsconfig.json"), "not JSON");
-  writeFileSync(join(folder, "package.json"), "not JSON");
-  const played = await play(`${ALONE}\n`, [], { cwd: folder });
-  expect([messagesOf(played), played.stderr, played.exitCode]).toEqual([[INIT_OK], "", 0]);
+  writeFileSync(join(directory, "tsconfig.json"), "not JSON");
+  writeFileSync(join(directory, "package.json"), "not JSON");
+  const result = await play(`${INIT_SINGLE_NODE}\n`, [], { cwd: directory });
+  expect([messagesOf(result), result.stderr, result.exitCode]).toEqual([[INIT_OK], "", 0]);
 });
 
-test("the build leaves out what would read files of the working directory", () => {
-  // A node reads nothing of the environment, so that a .env that was read could not be seen above.
+test("is compiled with Bun's config autoloading disabled", () => {
+  // The node reads no environment variables, so the test above cannot tell if .env was loaded.
   for (const file of ["dotenv", "bunfig"]) {
     expect(packageJson.scripts.compile).toContain(`--no-compile-autoload-${file}`);
   }
 });
 
-test("at the end of input everything is flushed, a last line without line feed included", async () => {
+test("flushes all output at end of input, even after an unterminated last line", async () => {
   const values = Array.from({ length: 20_000 }, (_, value) => value);
-  const input = [ALONE, ...values.map((value) => broadcast(value, value)), read(99_999)].join("\n");
-  const played = await play(input);
-  expect(played.exitCode).toBe(0);
-  expect(messagesOf(played)).toEqual([
+  const input = [
+    INIT_SINGLE_NODE,
+    ...values.map((value) => broadcast(value, value)),
+    read(99_999),
+  ].join("\n");
+  const result = await play(input);
+  expect(result.exitCode).toBe(0);
+  expect(messagesOf(result)).toEqual([
     INIT_OK,
     ...values.map((value) => broadcastOk(value)),
     readOk(values, 99_999),
   ]);
 });
 
-test("a node with timers still running ends with its input", async () => {
+test("exits at end of input even with timers pending", async () => {
   const input = [init(), topology(["n2"]), broadcast(1, 1)].map((text) => `${text}\n`).join("");
   expect((await play(input, ["--strategy", "retry"])).exitCode).toBe(0);
 });
 
 test.each(["SIGTERM", "SIGINT"] as const)(
-  "%s ends a node with exit code 0 and all output written",
+  "flushes its output and exits with code 0 on %s",
   async (signal) => {
     const lines: string[] = [];
-    const answered = Promise.withResolvers<void>();
+    const replied = Promise.withResolvers<void>();
     const node = new Process([], (text) => {
       lines.push(text);
-      answered.resolve();
+      replied.resolve();
     });
-    node.write(ALONE);
-    await answered.promise;
+    node.write(INIT_SINGLE_NODE);
+    await replied.promise;
     node.signal(signal);
     expect(await node.ended).toBe(0);
     expect(lines.map((text): unknown => JSON.parse(text))).toEqual([INIT_OK]);
   },
 );
 
-test("a reader that is gone ends the node quietly", async () => {
-  const script = `yes '${line("c1", { type: "read", msg_id: 1 })}' | (echo '${ALONE}'; cat) | ('${executable()}'; echo $? >&2) | head -n 3`;
+test("exits quietly when its reader closes the pipe", async () => {
+  const script = `yes '${line("c1", { type: "read", msg_id: 1 })}' | (echo '${INIT_SINGLE_NODE}'; cat) | ('${executable()}'; echo $? >&2) | head -n 3`;
   const child = Bun.spawn(["sh", "-c", script], { stdout: "pipe", stderr: "pipe" });
   const [stdout, stderr] = await Promise.all([
     new Response(child.stdout).text(),
@@ -79,17 +83,17 @@ test("a reader that is gone ends the node quietly", async () => {
   expect([stdout.trim().split("\n").length, stderr]).toEqual([3, "0\n"]);
 });
 
-test("a reader that stops blocks the node instead of growing it, and loses nothing", async () => {
+test("blocks on a stalled reader, with bounded memory and no lost output", async () => {
   const reads = 10_000;
   const value = "x".repeat(20_000);
-  // A node reads: clients would have left if a busy machine takes seconds, and get no answer.
+  // The reads come from a peer, because replies to a client are withheld after a long stall.
   const ids = Array.from({ length: reads }, (_, id) => id);
   const input = [
     init(["n1", "n2"]),
     broadcast(value, 0),
     ...ids.map((id) => line("n2", { type: "read", msg_id: id })),
   ];
-  const measured = join(folder, "measured");
+  const measured = join(directory, "measured");
   const reader = `until [ -e ${measured} ]; do sleep 0.05; done; wc -l`;
   const script = `sh -c 'echo $$ >&2; exec "$0" --strategy local' '${executable()}' | (${reader})`;
   const child = Bun.spawn(["sh", "-c", script], {
@@ -108,7 +112,7 @@ test("a reader that stops blocks the node instead of growing it, and loses nothi
 
 test("timers are served while input keeps coming", async () => {
   // A regular file is always readable, so Bun fires none of its own timers until the end of it.
-  const inputPath = join(folder, "input");
+  const inputPath = join(directory, "input");
   const flood = `${line("n2", { type: "broadcast_ok", in_reply_to: 77 })}\n`.repeat(30_000);
   const lastRequest = line("n2", { type: "read", msg_id: 2 });
   writeFileSync(inputPath, `${init()}\n${broadcast(12_345, 1)}\n${flood}${lastRequest}\n`);
@@ -124,16 +128,18 @@ test("timers are served while input keeps coming", async () => {
   expect(await child.exited).toBe(0);
 });
 
-test("a value of half a MiB is processed", async () => {
+test("accepts a value of half a MiB", async () => {
   const long = "x".repeat(2 ** 19 - 2);
-  const played = await play(`${ALONE}\n${broadcast(long, 1)}\n${read(2)}\n`);
-  expect(messagesOf(played)).toEqual([INIT_OK, broadcastOk(1), readOk([long], 2)]);
+  const result = await play(`${INIT_SINGLE_NODE}\n${broadcast(long, 1)}\n${read(2)}\n`);
+  expect(messagesOf(result)).toEqual([INIT_OK, broadcastOk(1), readOk([long], 2)]);
 });
 
-test("a line of more than 8 MiB is skipped with an error, and the next one is answered", async () => {
-  const played = await play(`${ALONE}\n${broadcast("x".repeat(9 * 1024 * 1024), 1)}\n${read(2)}\n`);
-  expect(messagesOf(played)).toEqual([INIT_OK, readOk([], 2)]);
-  expect(played.stderr).toContain("Skipped a line of more than 8388608 bytes");
+test("logs and skips a line of more than 8 MiB, then handles the next", async () => {
+  const result = await play(
+    `${INIT_SINGLE_NODE}\n${broadcast("x".repeat(9 * 1024 * 1024), 1)}\n${read(2)}\n`,
+  );
+  expect(messagesOf(result)).toEqual([INIT_OK, readOk([], 2)]);
+  expect(result.stderr).toContain("Skipped a line of more than 8388608 bytes");
 });
 
 test("garbage between valid lines never stops the node or reaches stdout", async () => {
@@ -142,18 +148,24 @@ test("garbage between valid lines never stops the node or reaches stdout", async
     state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
     garbage[at] = state >>> 24;
   }
-  const parts = [`${ALONE}\n`, garbage, `\n${broadcast(5, 1)}\n`, garbage, `\n${read(2)}\n`];
-  const played = await play(Buffer.concat(parts.map((part) => Buffer.from(part))), [
+  const parts = [
+    `${INIT_SINGLE_NODE}\n`,
+    garbage,
+    `\n${broadcast(5, 1)}\n`,
+    garbage,
+    `\n${read(2)}\n`,
+  ];
+  const result = await play(Buffer.concat(parts.map((part) => Buffer.from(part))), [
     "--log",
     "error",
   ]);
-  expect([messagesOf(played), played.exitCode]).toEqual([
+  expect([messagesOf(result), result.exitCode]).toEqual([
     [INIT_OK, broadcastOk(1), readOk([5], 2)],
     0,
   ]);
 });
 
-test("a node logs nothing at warn in health, its start at info, and each message at debug", async () => {
+test("a healthy node logs nothing at warn, its startup at info, and every message at debug", async () => {
   const input = [init(["n1", "n2"]), topology(["n2"]), broadcast(5, 1)]
     .map((text) => `${text}\n`)
     .join("");
@@ -171,7 +183,7 @@ test("a node logs nothing at warn in health, its start at info, and each message
   expect(debug.filter((text) => text === "debug sent").length).toBe(4);
 });
 
-test("--help shows every option and strategy, --version the version and the commit", async () => {
+test("--help lists every option and strategy, and --version prints the version and commit", async () => {
   const help = await play("", ["--help"]);
   expect(help.exitCode).toBe(0);
   for (const word of ["--strategy", "--log", "--help", "--version", ...Object.keys(STRATEGIES)]) {
@@ -185,8 +197,8 @@ test("--help shows every option and strategy, --version the version and the comm
   expect(version.exitCode).toBe(0);
 });
 
-test("a wrong option gets a message and exit code 64", async () => {
-  const wrong: readonly (readonly [string[], string])[] = [
+test("rejects an invalid command line with a message and exit code 64", async () => {
+  const cases: readonly (readonly [string[], string])[] = [
     [["--strategy", "magic"], "--strategy must be one of local, storm,"],
     [["--strategy"], "--strategy"],
     [["--log", "loud"], '--log must be one of error, warn, info, debug, not "loud"'],
@@ -204,32 +216,32 @@ test("a wrong option gets a message and exit code 64", async () => {
     [["demo"], "eddy: demo is a command of Maelstrom, not of eddy: use eddy compare, which"],
     [["doc"], "eddy: doc is a command of Maelstrom, not of eddy: see eddy --help and"],
   ];
-  for (const [args, text] of wrong) {
-    const played = await play("", args);
-    expect([args, played.exitCode, played.stdout]).toEqual([args, 64, ""]);
-    expect(played.stderr).toContain(text);
+  for (const [args, text] of cases) {
+    const result = await play("", args);
+    expect([args, result.exitCode, result.stdout]).toEqual([args, 64, ""]);
+    expect(result.stderr).toContain(text);
   }
 });
 
-test("the executable needs nothing of the folder that it lies in", async () => {
-  const copy = join(folder, "node");
+test("runs from any directory with an empty environment", async () => {
+  const copy = join(directory, "node");
   await Bun.write(copy, Bun.file(executable()));
   chmodSync(copy, 0o755);
   const child = Bun.spawn([copy], {
-    cwd: folder,
+    cwd: directory,
     env: {},
-    stdin: Buffer.from(`${ALONE}\n`),
+    stdin: Buffer.from(`${INIT_SINGLE_NODE}\n`),
     stdout: "pipe",
   });
   expect(JSON.parse(await new Response(child.stdout).text())).toEqual(INIT_OK);
 });
 
-test("a log that nobody reads does not stop the node", async () => {
-  // It holds the log's pipe open until the node has answered, and reads nothing.
-  const answered = join(folder, "answered");
-  const holder = `while [ -d ${folder} ] && [ ! -e ${answered} ]; do sleep 0.1; done`;
+test("keeps running when its log is not being read", async () => {
+  // The holder keeps the log's pipe open, without reading it, until the node has replied.
+  const replied = join(directory, "replied");
+  const holder = `while [ -d ${directory} ] && [ ! -e ${replied} ]; do sleep 0.1; done`;
   const bad = "x".repeat(150);
-  const script = `(printf '%s\n' '${ALONE}'; yes '${bad}' | head -n 20000; printf '%s\n' '${read(2)}') | "$1"`;
+  const script = `(printf '%s\n' '${INIT_SINGLE_NODE}'; yes '${bad}' | head -n 20000; printf '%s\n' '${read(2)}') | "$1"`;
   const child = Bun.spawn(
     [
       "sh",
@@ -247,17 +259,17 @@ test("a log that nobody reads does not stop the node", async () => {
   const decoder = new TextDecoder();
   let text = "";
   while (!text.includes("read_ok")) text += decoder.decode((await reader.read()).value);
-  writeFileSync(answered, "");
+  writeFileSync(replied, "");
   await child.exited;
 });
 
 test.each(["--version", "--help", "test --help"])(
-  "a result that cannot be written is a failure: eddy %s > /dev/full",
+  "fails if its output cannot be written: eddy %s > /dev/full",
   async (args) => {
     const full = Bun.file("/dev/full");
     const child = Bun.spawn([executable(), ...args.split(" ")], { stdout: full, stderr: "pipe" });
     const stderr = await new Response(child.stderr).text();
-    expect(stderr).toContain("eddy: cannot write standard output: ENOSPC");
+    expect(stderr).toContain("eddy: cannot write to stdout: ENOSPC");
     expect(await child.exited).toBe(3);
   },
 );

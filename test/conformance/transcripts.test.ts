@@ -1,7 +1,7 @@
 /**
- * Recorded runs of a real Maelstrom, with a node that relays: each recorded input gives the recorded
- * output. Free are the order of lines to different nodes, the order of the values in a read, and the
- * `msg_id` of an answer, which nobody needs.
+ * Replays input recorded from real Maelstrom runs of a relay node, and expects the recorded output.
+ * The comparison ignores ordering across destinations, the order of values in a read, and the
+ * optional `msg_id` on replies.
  */
 
 import { expect, test } from "bun:test";
@@ -13,12 +13,12 @@ import { messagesOf, play } from "../support/process.ts";
 const RECORDED = join(import.meta.dir, "../recorded");
 const INPUTS = [...new Glob("*/*.stdin.jsonl").scanSync(RECORDED)].toSorted();
 
-test.each(INPUTS)("%s gives the recorded output", async (path) => {
+test.each(INPUTS)("%s produces the recorded output", async (path) => {
   const input = await Bun.file(join(RECORDED, path)).text();
   const recorded = await Bun.file(join(RECORDED, path.replace("stdin", "stdout"))).text();
-  const played = await play(input, ["--strategy", "relay"]);
-  expect([played.exitCode, played.stderr]).toEqual([0, ""]);
-  expect(byDestination(messagesOf(played))).toEqual(
+  const result = await play(input, ["--strategy", "relay"]);
+  expect([result.exitCode, result.stderr]).toEqual([0, ""]);
+  expect(byDestination(messagesOf(result))).toEqual(
     byDestination(
       recorded
         .trim()
@@ -28,19 +28,19 @@ test.each(INPUTS)("%s gives the recorded output", async (path) => {
   );
 });
 
-/** What each name was sent, in order. */
+/** Groups message bodies by destination, preserving their order. */
 function byDestination(messages: readonly unknown[]): Map<string, unknown[]> {
   const sent = new Map<string, unknown[]>();
   for (const message of messages) {
-    const { dest, body } = normalized(message);
+    const { dest, body } = normalize(message);
     sent.set(dest, [...(sent.get(dest) ?? []), body]);
   }
   return sent;
 }
 
-function normalized(message: unknown): { dest: string; body: unknown } {
+function normalize(message: unknown): { dest: string; body: unknown } {
   if (!isRecord(message) || typeof message["dest"] !== "string" || !isRecord(message["body"])) {
-    throw new Error(`No message: ${JSON.stringify(message)}`);
+    throw new Error(`Not a message: ${JSON.stringify(message)}`);
   }
   const { msg_id: msgId, messages, ...body } = message["body"];
   if (!("in_reply_to" in body) && msgId !== undefined) body["msg_id"] = msgId;
