@@ -11,8 +11,8 @@ import { type JudgeOptions } from "../verdict/verdict.ts";
 import { EdnError, EdnSymbol, isVector } from "../history/edn.ts";
 import { HistoryError, NoOperation, isByClient, type Operation } from "../history/history.ts";
 import { readHistoryFile } from "./history-reader.ts";
-import { findHistory, findRun, readBeside, readFolder } from "./run-reader.ts";
-import { judgeRun, type JudgedRun, type KnownRun } from "../verdict/judged-run.ts";
+import { findHistory, findRun, readRunSettings, readRunMetadata } from "./run-reader.ts";
+import { judgeRun, type JudgedRun, type RunMetadata } from "../verdict/judged-run.ts";
 import { findFile, UnreadableFile, type ReadingProgress } from "./text-file.ts";
 import { paceIn } from "../run/pace.ts";
 import { summaryWithoutVerdict } from "../verdict/summary.ts";
@@ -35,7 +35,7 @@ export interface Check extends Required<JudgedRun> {
   readonly path: string;
 }
 
-const NO_METADATA: KnownRun = { end: "complete", judgedWith: {} };
+const NO_METADATA: RunMetadata = { end: "complete", judgedWith: {} };
 
 const STILL_RUNNING = "The test is still running, so there is no verdict yet.";
 
@@ -64,7 +64,7 @@ async function loadAndCheck(path: string, options: CheckFileOptions): Promise<Ch
   const history = isSingleRegister(stored) ? stored.map(addPlaceholderKey) : stored;
   const completions = stored.filter((entry) => isByClient(entry) && entry.type !== "invoke");
   const isTruncated = isComplete && completions.length < countedOperations;
-  const run: KnownRun & { readonly judgedWith: JudgeOptions } = {
+  const run: RunMetadata & { readonly judgedWith: JudgeOptions } = {
     ...metadata,
     end: isTruncated ? "cut off" : metadata.end,
     challenge: checkOptions.challenge,
@@ -80,13 +80,13 @@ async function loadAndCheck(path: string, options: CheckFileOptions): Promise<Ch
   return { ...checked, summary, path: historyPath };
 }
 
-function locateHistory(path: string): { historyPath: string; metadata: KnownRun } {
+function locateHistory(path: string): { historyPath: string; metadata: RunMetadata } {
   const directory = findRun(path);
   if (directory === undefined) {
-    const metadata = hasHistoryName(path) ? readBeside(dirname(path)) : NO_METADATA;
+    const metadata = hasHistoryName(path) ? readRunSettings(dirname(path)) : NO_METADATA;
     return { historyPath: path, metadata };
   }
-  const metadata = readFolder(directory);
+  const metadata = readRunMetadata(directory);
   return { historyPath: findHistory(directory, metadata), metadata };
 }
 

@@ -15,7 +15,7 @@ import {
 import { inShort, NoOperation, toOperation, type Operation } from "../history/history.ts";
 import { makeCompactReader, ReadBook } from "../history/reads.ts";
 import { ADD_NAMES } from "../workloads/index.ts";
-import { linesOf, type ReadingProgress } from "./text-file.ts";
+import { streamLines, type ReadingProgress } from "./text-file.ts";
 
 /** Maps a process to the node it reads from. Reads from the same node tend to be similar. */
 type NodeForProcess = (process: number) => number | string;
@@ -36,7 +36,7 @@ export async function readHistoryFile(
   const parser = new HistoryParser(nodeForProcess);
   let parsedLines = 0;
   const remainder: string[] = [];
-  for await (const line of linesOf(path, progress)) {
+  for await (const line of streamLines(path, progress)) {
     if (remainder.length === 0 && parser.tryParseLine(line, parsedLines + 1)) parsedLines++;
     else remainder.push(line);
   }

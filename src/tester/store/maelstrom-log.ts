@@ -3,10 +3,12 @@
 import { EdnError, itemsOf, readAllEdn } from "../history/edn.ts";
 import { printable } from "../history/text.ts";
 import { parseModels } from "../checkers/txn/models.ts";
-import { type KnownRun } from "../verdict/judged-run.ts";
+import { type RunMetadata } from "../verdict/judged-run.ts";
 
 /** Extracts the options that affect the verdict. Returns undefined if the log has no command line. */
-export function askedIn(log: string): Pick<KnownRun, "judgedWith" | "load"> | undefined {
+export function parseTestOptions(
+  log: string,
+): Pick<RunMetadata, "judgedWith" | "load"> | undefined {
   const start = /^ :argv\s+(?=\()/mu.exec(log);
   if (start === null) return undefined;
   const args = readStringList(log.slice(start.index + start[0].length));
@@ -64,7 +66,7 @@ const CLASS_PREFIXES = /^(?:[a-z][\w$]*(?:\.[\w$]+)+: )+/u;
 const MAX_MESSAGE_LENGTH = 4000;
 
 /** Returns how the test ended if it crashed or was aborted, and undefined otherwise. */
-export function cutOffIn(log: string): Pick<KnownRun, "end" | "reason"> | undefined {
+export function parseAbnormalEnd(log: string): Pick<RunMetadata, "end" | "reason"> | undefined {
   const crash = [...log.matchAll(CRASHED)].at(-1);
   if (crash !== undefined) {
     return { end: "failed", reason: exceptionMessage(log.slice(crash.index + crash[0].length)) };

@@ -12,7 +12,7 @@ import {
 import { paceToEdn } from "../run/pace.ts";
 import { availabilityToEdn, netToEdn, statsToEdn } from "../verdict/stats.ts";
 import { challengeToEdn } from "../verdict/challenge.ts";
-import { faultSumsToEdn } from "../run/faults/fault-book.ts";
+import { faultTotalsToEdn } from "../run/faults/fault-book.ts";
 import { extrasToEdn } from "../checkers/sets/extras.ts";
 import { validityToEdn } from "../checkers/validity.ts";
 import { type Verdict } from "../verdict/verdict.ts";
@@ -78,7 +78,7 @@ function extensionsToEdn(verdict: Verdict): EdnMap | undefined {
   const setEntries = values ? extrasToEdn(values, isDurable).entries : [];
   const common = ednMap({
     load: pace && paceToEdn(pace),
-    nemesis: faultTotals && faultSumsToEdn(faultTotals, faultCounts),
+    nemesis: faultTotals && faultTotalsToEdn(faultTotals, faultCounts),
   });
   const entries = [...setEntries, ...common.entries];
   return entries.length === 0 ? undefined : new EdnMap(entries);

@@ -7,7 +7,7 @@ import { messageOf } from "../../node/errors.ts";
 import { type Pace } from "../run/pace.ts";
 import { type StoredRun } from "../verdict/judged-run.ts";
 import { type StaleRead } from "../run/services.ts";
-import { STOPPED } from "../verdict/summary.ts";
+import { NO_VERDICT_HEADLINES } from "../verdict/summary.ts";
 import { type Circumstances } from "../checkers/checker.ts";
 import { UnreadableFile } from "./text-file.ts";
 
@@ -27,7 +27,7 @@ export function parseRun(text: string, readResults = (): string => "{}"): Stored
   try {
     JSON.parse(text, rejectNull);
     const run: StoredRun = JSON.parse(text);
-    if (run.end !== "complete" && !Object.hasOwn(STOPPED, run.end)) {
+    if (run.end !== "complete" && !Object.hasOwn(NO_VERDICT_HEADLINES, run.end)) {
       throw new Error(`unknown end ${JSON.stringify(run.end)}`);
     }
     return "exit-code" in run ? migrateVersion1(text, readResults()) : run;

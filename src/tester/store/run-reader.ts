@@ -7,10 +7,10 @@ import { EdnError, EdnMap, readEdn } from "../history/edn.ts";
 import { HistoryError } from "../history/history.ts";
 import { nodeNames } from "../workloads/test-options.ts";
 import { printable } from "../history/text.ts";
-import { netCountsOf, type AvailabilityGoal } from "../verdict/stats.ts";
+import { parseNetCounts, type AvailabilityGoal } from "../verdict/stats.ts";
 import { validityOfEdn } from "../checkers/validity.ts";
-import { askedIn, cutOffIn } from "./maelstrom-log.ts";
-import { type KnownRun } from "../verdict/judged-run.ts";
+import { parseTestOptions, parseAbnormalEnd } from "./maelstrom-log.ts";
+import { type RunMetadata } from "../verdict/judged-run.ts";
 import { parseRun } from "./run-json.ts";
 import { findFile, readText, UnreadableFile } from "./text-file.ts";
 
@@ -60,7 +60,7 @@ function startTimeMs(directory: string): number {
 }
 
 /** Returns the path of the run's history. Throws a HistoryError if it has none. */
-export function findHistory(directory: string, { settings, reason }: KnownRun): string {
+export function findHistory(directory: string, { settings, reason }: RunMetadata): string {
   const path = findFile(directory, "history.edn");
   if (path !== undefined) return path;
   if (settings?.some(([name, text]) => name === "history" && text === "none")) {
@@ -79,8 +79,8 @@ export function findHistory(directory: string, { settings, reason }: KnownRun): 
  * Reads all metadata in a run directory. Throws UnreadableFile rather than skip a file that might show
  * that the test did not finish.
  */
-export function readFolder(directory: string): KnownRun {
-  const settings = readBeside(directory);
+export function readRunMetadata(directory: string): RunMetadata {
+  const settings = readRunSettings(directory);
   const results = readResults(directory);
   const fromResults = results instanceof EdnMap ? extractMetadata(results) : undefined;
   const hasRunJson = settings.repeat !== undefined;
@@ -99,10 +99,10 @@ export function readFolder(directory: string): KnownRun {
 }
 
 /** Reads run.json, or else jepsen.log. Ignores results.edn, so it suits checking a bare history.edn. */
-export function readBeside(directory: string): KnownRun {
+export function readRunSettings(directory: string): RunMetadata {
   const runPath = findFile(directory, "run.json");
   if (runPath === undefined) {
-    return { end: "complete", judgedWith: {}, ...askedIn(readLog(directory)) };
+    return { end: "complete", judgedWith: {}, ...parseTestOptions(readLog(directory)) };
   }
   const resultsPath = findFile(directory, "results.json");
   const stored = parseRun(readText(runPath), () =>
@@ -120,12 +120,12 @@ function readLog(directory: string): string {
  * Infers how a run with neither run.json nor results ended. eddy's first release wrote no run.json. It
  * created the journal at the start and the results at the end, so a journal alone means unfinished.
  */
-function inferEnd(directory: string): Pick<KnownRun, "end" | "reason"> | undefined {
+function inferEnd(directory: string): Pick<RunMetadata, "end" | "reason"> | undefined {
   const hasJournal = findFile(directory, "journal.jsonl") !== undefined;
-  return cutOffIn(readLog(directory)) ?? (hasJournal ? { end: "running" } : undefined);
+  return parseAbnormalEnd(readLog(directory)) ?? (hasJournal ? { end: "running" } : undefined);
 }
 
-function extractMetadata(results: EdnMap): Omit<KnownRun, "end"> {
+function extractMetadata(results: EdnMap): Omit<RunMetadata, "end"> {
   const net = results.mapAt("net");
   const isDurable = results.mapAt("eddy")?.get("durable?");
   const missedAvailability = results.mapAt("availability")?.get("valid?") === false;
@@ -133,7 +133,7 @@ function extractMetadata(results: EdnMap): Omit<KnownRun, "end"> {
   const count = results.mapAt("stats")?.get("count");
   return {
     judgedWith: {
-      net: net && netCountsOf(net),
+      net: net && parseNetCounts(net),
       isDurable: typeof isDurable === "boolean" ? isDurable : undefined,
       availability: missedAvailability ? UNREACHABLE_GOAL : undefined,
     },

@@ -94,7 +94,10 @@ function decompressionError(path: string): UnreadableFile {
 export type ReadingProgress = (bytesRead: number, totalBytes: number) => void;
 
 /** Streams the lines of a file, which may be larger than memory. Throws UnreadableFile. */
-export async function* linesOf(path: string, progress?: ReadingProgress): AsyncGenerator<string> {
+export async function* streamLines(
+  path: string,
+  progress?: ReadingProgress,
+): AsyncGenerator<string> {
   let decoder: TextDecoder | undefined;
   let parts: string[] = [];
   try {

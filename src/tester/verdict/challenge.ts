@@ -87,7 +87,7 @@ function challenge(name: string, title: string, options: string, limits?: Limits
   return { name, title, args: options.split(" "), limits };
 }
 
-export function limitsOf(name: string | undefined): Limits | undefined {
+export function findLimits(name: string | undefined): Limits | undefined {
   return CHALLENGES.find((known) => known.name === name)?.limits;
 }
 
@@ -98,13 +98,13 @@ export interface ChallengeVerdict {
 }
 
 /** Returns undefined if the challenge is unknown or has no limits. `latenciesMs` must be sorted. */
-export function judgeChallenge(
+export function checkChallenge(
   name: string | undefined,
   messagesPerOperation: number | undefined,
   latenciesMs: readonly number[] = [],
   lateFraction: number = 0,
 ): ChallengeVerdict | undefined {
-  const bounds = limitsOf(name);
+  const bounds = findLimits(name);
   if (name === undefined || bounds === undefined) return undefined;
   const latency = (fraction: number): number | undefined =>
     latenciesMs.length > 0 ? quantile(latenciesMs, fraction) : undefined;

@@ -3,13 +3,18 @@
 import { type Validity } from "../checkers/validity.ts";
 import { type Operation } from "../history/history.ts";
 import { type AskedLoad } from "../run/pace.ts";
-import { type STOPPED, type Summary, summaryOf, summaryWithoutVerdict } from "./summary.ts";
+import {
+  type NO_VERDICT_HEADLINES,
+  type Summary,
+  summaryOf,
+  summaryWithoutVerdict,
+} from "./summary.ts";
 import { judge, type JudgeOptions, type Verdict } from "./verdict.ts";
 
 /** The contents of run.json. Member names are part of the stored format. */
 export interface StoredRun {
   /** Written as "running" when the test starts, and left that way if the harness is killed. */
-  readonly end: "complete" | keyof typeof STOPPED;
+  readonly end: "complete" | keyof typeof NO_VERDICT_HEADLINES;
   /** Process id of the harness while the test is running. */
   readonly pid?: number;
   /** The harness's exit code. Even a complete test exits with 3 if a node exited early. */
@@ -33,7 +38,7 @@ export interface StoredRun {
 }
 
 /** Everything known about a run besides its history, from run.json or the run's other files. */
-export interface KnownRun extends Partial<StoredRun> {
+export interface RunMetadata extends Partial<StoredRun> {
   readonly end: StoredRun["end"];
   readonly judgedWith: StoredRun["judgedWith"];
   /** The load options of a run recorded by Maelstrom itself. */
@@ -46,7 +51,7 @@ export interface KnownRun extends Partial<StoredRun> {
 
 /** A run, fresh or loaded from the store, with its verdict and summary. */
 export interface JudgedRun {
-  readonly run: KnownRun;
+  readonly run: RunMetadata;
   readonly history: readonly Operation[];
   /** Meaningless, and possibly absent, unless the test ran to completion. */
   readonly verdict?: Verdict;
@@ -56,7 +61,7 @@ export interface JudgedRun {
 /** Throws a HistoryError if the history contains a malformed operation. */
 export function judgeRun(
   history: readonly Operation[],
-  run: KnownRun & { readonly judgedWith: JudgeOptions },
+  run: RunMetadata & { readonly judgedWith: JudgeOptions },
 ): Required<JudgedRun> {
   const { end, judgedWith, challenge, recorded } = run;
   const verdict = judge(history, { ...judgedWith, challenge });

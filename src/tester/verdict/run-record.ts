@@ -1,7 +1,7 @@
 /** Converts a checked run to the plain data that the web UI displays. Messages come from the journal. */
 
 import { callsIn, type NodeName } from "../history/calls.ts";
-import { limitsOf, type Limits } from "./challenge.ts";
+import { findLimits, type Limits } from "./challenge.ts";
 import { killsIn, livesOf, readsIn } from "../checkers/sets/lives.ts";
 import { elementsOf } from "../checkers/sets/set-full.ts";
 import { type Reason, type ValuesVerdict } from "../checkers/checker.ts";
@@ -34,7 +34,7 @@ export interface RunRecord
   readonly challenge?: (Limits & { readonly name: string }) | undefined;
 }
 
-interface VerdictRecord extends Omit<Summary, "validity" | "doubts" | "reasons"> {
+interface VerdictRecord extends Pick<Summary, "headline" | "title" | "text" | "rows"> {
   readonly validity: "valid" | "invalid" | "unknown" | "none";
   readonly reasons: readonly ReasonRecord[];
   /** The summary's caveats, followed by protocol violations and warnings. */
@@ -93,7 +93,7 @@ export function recordOf(name: string, checked: JudgedRun): RunRecord {
   const verdict = run.end === "complete" ? checked.verdict : undefined;
   const remarks = run.remarks ?? (reason === undefined ? [] : [reason]);
   const first = history.find(isByClient);
-  const limits = limitsOf(challenge);
+  const limits = findLimits(challenge);
   return {
     name,
     settings,

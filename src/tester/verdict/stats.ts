@@ -40,12 +40,16 @@ type Tally = Record<Call["type"], number>;
 export const CRASH = "crash";
 
 /** Invalid if some kind of operation never succeeded. Operations still pending are not counted. */
-export function judgeStats(calls: readonly Call[]): Stats {
+export function checkStats(calls: readonly Call[]): Stats {
   const completed = calls.filter(isEnded);
   const byF = [...Map.groupBy(completed, ({ invocation }) => invocation.f)]
     .map(([f, group]) => [f, countOutcomes(group)] as const)
     .toSorted(([a], [b]) => (a < b ? -1 : 1));
-  return { validity: neverOk(byF).length === 0, all: countOutcomes(completed), byF };
+  return {
+    validity: operationsWithoutSuccess(byF).length === 0,
+    all: countOutcomes(completed),
+    byF,
+  };
 }
 
 function countOutcomes(calls: readonly Call[]): Tally {
@@ -55,7 +59,7 @@ function countOutcomes(calls: readonly Call[]): Tally {
 }
 
 /** Names of the operations that never succeeded, not counting deliberate client crashes. */
-export function neverOk(byF: Stats["byF"]): string[] {
+export function operationsWithoutSuccess(byF: Stats["byF"]): string[] {
   return byF.filter(([f, { ok }]) => ok === 0 && f !== CRASH).map(([f]) => f);
 }
 
@@ -76,7 +80,7 @@ function tallyToEdn({ ok, fail, info }: Tally, validity: Validity): EdnMap {
 }
 
 /** Latencies of the successful calls, in whole milliseconds and ascending order. */
-export function answerTimesIn(calls: readonly Call[]): readonly number[] {
+export function requestLatencies(calls: readonly Call[]): readonly number[] {
   return calls
     .filter(({ type }) => type === "ok")
     .map(({ invocation, completion }) => (completion.timeNs - invocation.timeNs) / 1e6)
@@ -98,7 +102,7 @@ export interface Availability {
  * Always valid if there is no goal. Maelstrom rounds the fraction to a 32-bit float before comparing,
  * so 9 successes out of 10 miss a goal of 0.9 by 2e-8. Here they meet it.
  */
-export function judgeAvailability(
+export function checkAvailability(
   { all: { ok, fail, info } }: Stats,
   goal: AvailabilityGoal | undefined,
 ): Availability {
@@ -118,7 +122,7 @@ export function availabilityToEdn({ validity, okFraction }: Availability): EdnMa
  * reply. They are grouped by class, most frequent first, with one example each, and never make a run
  * invalid. Follows jepsen.checker/unhandled-exceptions.
  */
-export function exceptionsIn(history: readonly Operation[]): EdnMap {
+export function checkExceptions(history: readonly Operation[]): EdnMap {
   const thrown = history.filter(({ type, exception }) => type === "info" && exception);
   const byClass = Map.groupBy(thrown, ({ exception }) => keyOf(exceptionClass(exception)));
   const exceptions = [...byClass.values()]
@@ -161,7 +165,7 @@ export interface ErrorCount {
 const NET_TIMEOUT = Keyword.of("net-timeout");
 
 /** Groups the errors of all calls, most frequent first. */
-export function errorsIn(calls: readonly Call[]): readonly ErrorCount[] {
+export function groupErrors(calls: readonly Call[]): readonly ErrorCount[] {
   const failed = calls.filter(({ completion }) => completion.error !== undefined);
   const groups = Map.groupBy(failed, ({ completion: { f, error = null } }) =>
     `${f} ${formatError(error)}`.replaceAll(/\d+/gu, "0"),
@@ -177,7 +181,7 @@ export function errorsIn(calls: readonly Call[]): readonly ErrorCount[] {
     });
 }
 
-export function countOf(errors: readonly ErrorCount[]): number {
+export function totalErrorCount(errors: readonly ErrorCount[]): number {
   return errors.reduce((sum, { count }) => sum + count, 0);
 }
 
@@ -219,7 +223,7 @@ function countsToEdn({ sent, received, messages }: MessageCounts, operationCount
 }
 
 /** Reads the `:net` map of a results.edn. Returns undefined if any count is missing. */
-export function netCountsOf(net: EdnMap): NetCounts | undefined {
+export function parseNetCounts(net: EdnMap): NetCounts | undefined {
   const [all, clients, servers] = ["all", "clients", "servers"].map((name) => {
     const keys = ["send-count", "recv-count", "msg-count"];
     const [sent, received, messages] = keys.map((key) => net.mapAt(name)?.get(key));

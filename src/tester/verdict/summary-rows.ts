@@ -11,11 +11,11 @@
 import { quantile } from "../checkers/sets/set-full.ts";
 import { nodesText } from "../history/calls.ts";
 import { count, excerpt, few, ranges } from "../history/text.ts";
-import { type FaultSum } from "../run/faults/fault-book.ts";
+import { type FaultTotal } from "../run/faults/fault-book.ts";
 import { FAULT_KINDS } from "../run/faults/kinds.ts";
 import { type CasCount } from "../run/services.ts";
 import { type LimitVerdict } from "./challenge.ts";
-import { countOf, CRASH, neverOk, type ErrorCount } from "./stats.ts";
+import { totalErrorCount, CRASH, operationsWithoutSuccess, type ErrorCount } from "./stats.ts";
 import { type Verdict } from "./verdict.ts";
 
 export type SummaryRow = readonly [label: string, value: string];
@@ -53,7 +53,7 @@ export function formatErrors(errors: readonly ErrorCount[]): string {
   return few(
     errors,
     (error) => `${error.count} × ${excerpt(error.text)} (${nodesText(error.nodes)})`,
-    (rest) => count(countOf(rest), "other error"),
+    (rest) => count(totalErrorCount(rest), "other error"),
   ).join("; ");
 }
 
@@ -78,7 +78,7 @@ function describeOperations({ stats, operationCount, timeoutCount, pace }: Verdi
 
 /** Skips errors reported elsewhere: timeouts, and those of operations that never succeeded. */
 function describeErrors({ stats, errors }: Verdict): string {
-  const neverSucceeded = new Set(neverOk(stats.byF));
+  const neverSucceeded = new Set(operationsWithoutSuccess(stats.byF));
   const unreported = errors.filter(({ f, isTimeout }) => !isTimeout && !neverSucceeded.has(f));
   return formatErrors(unreported.map((error) => ({ ...error, text: `${error.f}: ${error.text}` })));
 }
@@ -118,7 +118,7 @@ function describeFaults({ faultTotals, faultCounts, nodes }: Verdict): string {
 }
 
 /** Example: "2 kills (3.5 s on n0, n2)". Nodes are listed only if the fault spared some. */
-function describeFault(total: FaultSum, clusterSize: number | undefined): string {
+function describeFault(total: FaultTotal, clusterSize: number | undefined): string {
   const faults = count(total.count, FAULT_KINDS[total.name].noun);
   const seconds = (total.durationMs / 1000).toFixed(1);
   const isClusterWide = total.nodes.length === 0 || total.nodes.length === clusterSize;

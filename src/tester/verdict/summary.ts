@@ -11,7 +11,7 @@ import { isVector, writeEdn } from "../history/edn.ts";
 import { count, few, percentBelow, printable, ranges } from "../history/text.ts";
 import { type Outcome } from "../run/run-test.ts";
 import { WORKLOADS } from "../workloads/index.ts";
-import { neverOk } from "./stats.ts";
+import { operationsWithoutSuccess } from "./stats.ts";
 import { formatErrors, formatLimit, summaryRows, type SummaryRow } from "./summary-rows.ts";
 import { type Verdict } from "./verdict.ts";
 
@@ -35,7 +35,7 @@ interface Headline {
 }
 
 /** The headline for each state in which a run cannot be checked. The keys are stored in run.json. */
-export const STOPPED = {
+export const NO_VERDICT_HEADLINES = {
   violation: "The test was stopped, so there is no verdict.",
   unanswered: "Invalid: the nodes did not reply correctly to a request, so the test was stopped.",
   aborted: "The test was interrupted, so there is no verdict.",
@@ -70,12 +70,19 @@ export function summaryOf(verdict: Verdict, recorded: Validity = verdict.validit
 }
 
 export function summaryWithoutVerdict(
-  end: keyof typeof STOPPED,
-  headline: string = STOPPED[end],
+  end: keyof typeof NO_VERDICT_HEADLINES,
+  headline: string = NO_VERDICT_HEADLINES[end],
 ): Summary {
-  const summary = { headline, text: headline, reasons: [], doubts: [], rows: [] };
-  if (end === "unanswered") return { validity: false, title: "Invalid", ...summary };
-  return { validity: "none", title: "No verdict", ...summary };
+  const isInvalid = end === "unanswered";
+  return {
+    validity: isInvalid ? false : "none",
+    headline,
+    title: isInvalid ? "Invalid" : "No verdict",
+    text: headline,
+    reasons: [],
+    doubts: [],
+    rows: [],
+  };
 }
 
 /** Describes every protocol violation, and the first warning of each kind. */
@@ -152,7 +159,7 @@ function describeRecordedMismatch(verdict: Verdict, recorded: Validity): string 
 function listReasons(verdict: Verdict): Reason[] {
   const { work, stats, errors, availability, challenge } = verdict;
   const reasons: Reason[] = [];
-  for (const f of neverOk(stats.byF)) {
+  for (const f of operationsWithoutSuccess(stats.byF)) {
     const causes = formatErrors(errors.filter((error) => error.f === f));
     reasons.push({ text: causes === "" ? `no ${f} succeeded` : `no ${f} succeeded: ${causes}` });
   }

@@ -7,9 +7,9 @@
 import { type Edn, type EdnMap } from "../history/edn.ts";
 import {
   faultsIn,
-  faultSumsOf,
+  computeFaultTotals,
   type FaultRecord,
-  type FaultSum,
+  type FaultTotal,
 } from "../run/faults/fault-book.ts";
 import { ASK } from "../run/faults/scenario.ts";
 import { type Operation } from "../history/history.ts";
@@ -19,18 +19,18 @@ import { type CasCount } from "../run/services.ts";
 import { WORKLOADS, type WorkloadName } from "../workloads/index.ts";
 import { callsIn, inferConcurrency, type Call } from "../history/calls.ts";
 import {
-  countOf,
-  judgeAvailability,
+  totalErrorCount,
+  checkAvailability,
   type Availability,
   type AvailabilityGoal,
-  errorsIn,
+  groupErrors,
   type ErrorCount,
-  exceptionsIn,
-  judgeStats,
+  checkExceptions,
+  checkStats,
   type Stats,
-  answerTimesIn,
+  requestLatencies,
 } from "./stats.ts";
-import { judgeChallenge, type ChallengeVerdict } from "./challenge.ts";
+import { checkChallenge, type ChallengeVerdict } from "./challenge.ts";
 import {
   type Circumstances,
   type ValuesVerdict,
@@ -79,7 +79,7 @@ export interface Verdict extends Omit<JudgeOptions, "availability" | "challenge"
   /** Faults injected by the nemesis or the scenario, ordered by start time. */
   readonly faults: readonly FaultRecord[];
   /** One total per kind of fault that took effect. Undefined if no faults were requested. */
-  readonly faultTotals: readonly FaultSum[] | undefined;
+  readonly faultTotals: readonly FaultTotal[] | undefined;
   /** Nodes on which no operation succeeded after they were killed. */
   readonly unrecoveredNodes: readonly string[];
 }
@@ -88,21 +88,21 @@ export interface Verdict extends Omit<JudgeOptions, "availability" | "challenge"
 export function judge(history: readonly Operation[], options: JudgeOptions): Verdict {
   const { workload, nodes, net, concurrency = inferConcurrency(history) } = options;
   const calls = callsIn(history, nodes, concurrency);
-  const stats = judgeStats(calls);
-  const availability = judgeAvailability(stats, options.availability);
+  const stats = checkStats(calls);
+  const availability = checkAvailability(stats, options.availability);
   const work = WORKLOADS[workload].judge({ ...options, concurrency, calls, history });
   const maelstromWorkloadValidity =
     work.breaks === undefined ? (work.maelstromValidity ?? work.validity) : "unknown";
   const common = [stats.validity, availability.validity];
   const serverMessagesPerOperation =
     net && calls.length > 0 ? net.servers.messages / calls.length : undefined;
-  const challenge = judgeChallenge(
+  const challenge = checkChallenge(
     options.challenge,
     serverMessagesPerOperation,
     work.values?.stableLatenciesMs,
     options.pace?.lateFraction,
   );
-  const errors = errorsIn(calls);
+  const errors = groupErrors(calls);
   const faults = faultsIn(history);
   const unsupportedRequest =
     history.find(({ f, process }) => f === ASK && process === "nemesis")?.value ?? null;
@@ -113,18 +113,18 @@ export function judge(history: readonly Operation[], options: JudgeOptions): Ver
     unsupportedRequest,
     maelstromValidity: mergeValidity([...common, maelstromWorkloadValidity]),
     operationCount: calls.length,
-    timeoutCount: countOf(errors.filter(({ isTimeout }) => isTimeout)),
+    timeoutCount: totalErrorCount(errors.filter(({ isTimeout }) => isTimeout)),
     stats,
     availability,
-    exceptions: exceptionsIn(history),
+    exceptions: checkExceptions(history),
     serverMessagesPerOperation,
     challenge,
     work,
     values: work.values,
-    requestLatenciesMs: answerTimesIn(calls),
+    requestLatenciesMs: requestLatencies(calls),
     errors,
     faults,
-    faultTotals: faultSumsOf(history, faults),
+    faultTotals: computeFaultTotals(history, faults),
     unrecoveredNodes: findUnrecoveredNodes(history, calls, nodes),
   };
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { askedIn, cutOffIn } from "../../../src/tester/store/maelstrom-log.ts";
+import { parseTestOptions, parseAbnormalEnd } from "../../../src/tester/store/maelstrom-log.ts";
 
 const PREAMBLE = `2026-01-01 12:00:00,000{GMT}	INFO	[jepsen test runner] jepsen.core: Running test
 2026-01-01 12:00:20,000{GMT}	INFO	[node n1] maelstrom.process: Test crashed!
@@ -13,22 +13,22 @@ Caused by: java.lang.Exception: something else
 `;
 
 function crashReason(exception: string): string | undefined {
-  return cutOffIn(`${PREAMBLE}${CRASH}${exception}`)?.reason;
+  return parseAbnormalEnd(`${PREAMBLE}${CRASH}${exception}`)?.reason;
 }
 
 describe("detecting an abnormal end in jepsen.log", () => {
   test("ignores a crash message that a node logged", () => {
-    expect(cutOffIn("")).toBeUndefined();
-    expect(cutOffIn(PREAMBLE)).toBeUndefined();
+    expect(parseAbnormalEnd("")).toBeUndefined();
+    expect(parseAbnormalEnd(PREAMBLE)).toBeUndefined();
   });
 
   test("extracts the exception's message without its class or stack trace", () => {
     const log = `${PREAMBLE}${CRASH}java.util.concurrent.ExecutionException: clojure.lang.ExceptionInfo: Node n1 is\nno node\n${STACK}`;
-    expect(cutOffIn(log)).toEqual({ end: "failed", reason: "Node n1 is\nno node" });
+    expect(parseAbnormalEnd(log)).toEqual({ end: "failed", reason: "Node n1 is\nno node" });
   });
 
   test("tolerates trailing whitespace", () => {
-    expect(cutOffIn(CRASH.replace("\n", " \t\n"))?.end).toBe("failed");
+    expect(parseAbnormalEnd(CRASH.replace("\n", " \t\n"))?.end).toBe("failed");
   });
 
   test("keeps a stack trace that the crashed node wrote itself", () => {
@@ -51,18 +51,18 @@ Full STDERR logs are available in /tmp/node-logs/n1.log`;
 java.lang.RuntimeException: timed out
 INFO [2021-02-07 16:33:26,180] main - jepsen.store Wrote
 `;
-    expect(cutOffIn(log)).toEqual({ end: "failed", reason: "timed out" });
+    expect(parseAbnormalEnd(log)).toEqual({ end: "failed", reason: "timed out" });
   });
 
   test("handles a missing message and truncates a long one", () => {
-    expect(cutOffIn(`${PREAMBLE}${CRASH}`)).toEqual({ end: "failed", reason: undefined });
+    expect(parseAbnormalEnd(`${PREAMBLE}${CRASH}`)).toEqual({ end: "failed", reason: undefined });
     expect(crashReason("x".repeat(10_000))).toBe(`${"x".repeat(4000)}…`);
   });
 
   test("recognises an aborted test", () => {
     const line =
       "2026-01-01 12:00:09,000{GMT}	INFO	[Thread-2] jepsen.core: SIGTERM caught; aborting...\n";
-    expect(cutOffIn(PREAMBLE + line)).toEqual({ end: "aborted" });
+    expect(parseAbnormalEnd(PREAMBLE + line)).toEqual({ end: "aborted" });
   });
 });
 
@@ -79,25 +79,27 @@ describe("parsing test options from jepsen.log", () => {
   test("reads the consistency models, the availability goal and the load", () => {
     const models = ["--consistency-models", "read-committed,repeatable-read"];
     const load = ["--rate", "5", "--rate", "1000", "--time-limit=20"];
-    expect(askedIn(logWithArgs("test", ...models, "--availability", "total", ...load))).toEqual({
+    expect(
+      parseTestOptions(logWithArgs("test", ...models, "--availability", "total", ...load)),
+    ).toEqual({
       judgedWith: {
         consistencyModels: ["read-committed", "repeatable-read"],
         availability: "total",
       },
       load: { rate: 1000, timeLimitSeconds: 20, concurrency: 4 },
     });
-    const { judgedWith } = askedIn(logWithArgs("test", "--availability", "0.99")) ?? {};
+    const { judgedWith } = parseTestOptions(logWithArgs("test", "--availability", "0.99")) ?? {};
     expect(judgedWith?.availability).toBe(0.99);
   });
 
   test("falls back to Maelstrom's defaults", () => {
-    expect(askedIn(logWithArgs("test", "-w", "txn-list-append"))).toEqual({
+    expect(parseTestOptions(logWithArgs("test", "-w", "txn-list-append"))).toEqual({
       judgedWith: { consistencyModels: ["strong-serializable"], availability: undefined },
       load: { rate: 5, timeLimitSeconds: 60, concurrency: 4 },
     });
   });
 
   test("returns undefined if the log has no command line", () => {
-    expect(askedIn(PREAMBLE)).toBeUndefined();
+    expect(parseTestOptions(PREAMBLE)).toBeUndefined();
   });
 });

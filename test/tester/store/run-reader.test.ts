@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { symlinkSync, utimesSync } from "node:fs";
 import { join } from "node:path";
-import { findRun, readFolder } from "../../../src/tester/store/run-reader.ts";
+import { findRun, readRunMetadata } from "../../../src/tester/store/run-reader.ts";
 import { formatRun } from "../../../src/tester/store/run-json.ts";
 import { directoryFactory, RUN } from "./runs.ts";
 
@@ -53,15 +53,15 @@ const CRASHED = "WARN\t[main] jepsen.core: Test crashed!\r\njava.lang.Error: no 
 describe("detecting an unfinished test", () => {
   test("from the run.json written at the start", () => {
     const files = { "history.edn": "", "run.json": RUNNING };
-    expect(readFolder(makeDirectory(files)).end).toBe("running");
+    expect(readRunMetadata(makeDirectory(files)).end).toBe("running");
   });
 
   test("from a journal without results, as the first release left it", () => {
     const files = { "history.edn": "", "journal.jsonl": "" };
-    expect(readFolder(makeDirectory(files)).end).toBe("running");
+    expect(readRunMetadata(makeDirectory(files)).end).toBe("running");
     const ended = { ...files, "results.edn": "{:valid? true}" };
-    expect(readFolder(makeDirectory(ended)).end).toBe("complete");
-    expect(readFolder(makeDirectory({ "history.edn": "" })).end).toBe("complete");
+    expect(readRunMetadata(makeDirectory(ended)).end).toBe("complete");
+    expect(readRunMetadata(makeDirectory({ "history.edn": "" })).end).toBe("complete");
   });
 
   test.each<readonly [string, Record<string, string | Uint8Array>]>([
@@ -69,23 +69,26 @@ describe("detecting an unfinished test", () => {
     ["is in UTF-16", { "jepsen.log": Buffer.from(`\uFEFF${CRASHED}`, "utf16le") }],
     ["is compressed", { "jepsen.log.gz": Bun.gzipSync(Buffer.from(CRASHED)) }],
   ])("from a jepsen.log that %s", (_, files) => {
-    expect(readFolder(makeDirectory(files))).toMatchObject({ end: "failed", reason: "no node" });
+    expect(readRunMetadata(makeDirectory(files))).toMatchObject({
+      end: "failed",
+      reason: "no node",
+    });
   });
 
   test("from a run.json with a byte order mark", () => {
     const files = { "run.json": `\uFEFF${formatRun({ ...RUN, end: "aborted" })}` };
-    expect(readFolder(makeDirectory(files)).end).toBe("aborted");
+    expect(readRunMetadata(makeDirectory(files)).end).toBe("aborted");
   });
 });
 
 test("an unreadable jepsen.log is an error and is not skipped", () => {
   const log = Buffer.from([0xfd, 0x37, 0x7a, 0x58, 0x5a, 0]);
-  expect(() => readFolder(makeDirectory({ "jepsen.log.xz": log }))).toThrow(
+  expect(() => readRunMetadata(makeDirectory({ "jepsen.log.xz": log }))).toThrow(
     "extract it first with unxz",
   );
 });
 
 test.each([[["n0", "n1"]], [["n1", "n2"]]])("infers the nodes %j from their log files", (names) => {
   const logs = names.map((name) => [`node-logs/${name}.log`, ""] as const);
-  expect(readFolder(makeDirectory(Object.fromEntries(logs))).judgedWith.nodes).toEqual(names);
+  expect(readRunMetadata(makeDirectory(Object.fromEntries(logs))).judgedWith.nodes).toEqual(names);
 });

@@ -3,7 +3,7 @@ import { existsSync, readlinkSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import {
   findFile,
-  linesOf,
+  streamLines,
   readText,
   readUtf8,
   replaceText,
@@ -32,7 +32,7 @@ describe("reading a text file", () => {
     writeFileSync(path, bytes);
     expect(readText(path)).toBe(TEXT);
     expect(new TextDecoder("utf-8", { ignoreBOM: true }).decode(readUtf8(path))).toBe(TEXT);
-    const lines = await Array.fromAsync(linesOf(path));
+    const lines = await Array.fromAsync(streamLines(path));
     expect(lines.map((line) => line.trim())).toEqual(["one é", "two", ""]);
   });
 
@@ -46,7 +46,9 @@ test("progress is reported in compressed bytes", async () => {
   const bytes = Bun.gzipSync(Buffer.from(TEXT.repeat(1000)));
   writeFileSync(join(directory, "progress.gz"), bytes);
   const reports: number[][] = [];
-  await Array.fromAsync(linesOf(join(directory, "progress.gz"), (...sizes) => reports.push(sizes)));
+  await Array.fromAsync(
+    streamLines(join(directory, "progress.gz"), (...sizes) => reports.push(sizes)),
+  );
   expect(reports.at(-1)).toEqual([bytes.length, bytes.length]);
 });
 
@@ -64,7 +66,7 @@ describe("the error for an unreadable file", () => {
     writeFileSync(path, bytes);
     const message = `run.${extension} is in ${extension} format; extract it first with ${program}`;
     expect(() => readText(path)).toThrow(message);
-    await expect(Array.fromAsync(linesOf(path))).rejects.toThrow(message);
+    await expect(Array.fromAsync(streamLines(path))).rejects.toThrow(message);
   });
 
   test("reports a truncated gzip stream", async () => {
@@ -72,7 +74,7 @@ describe("the error for an unreadable file", () => {
     writeFileSync(path, Bun.gzipSync(Buffer.from(TEXT.repeat(1000))).subarray(0, 40));
     const message = "truncated.gz cannot be decompressed: it is corrupt or truncated";
     expect(() => readText(path)).toThrow(message);
-    await expect(Array.fromAsync(linesOf(path))).rejects.toThrow(message);
+    await expect(Array.fromAsync(streamLines(path))).rejects.toThrow(message);
   });
 });
 

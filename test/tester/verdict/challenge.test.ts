@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { resultsOf } from "../../../src/tester/store/results.ts";
 import {
   CHALLENGES,
-  judgeChallenge,
+  checkChallenge,
   type ChallengeVerdict,
 } from "../../../src/tester/verdict/challenge.ts";
 import { judgeBroadcast } from "./histories.ts";
@@ -34,6 +34,6 @@ test("results.edn reports each limit with its measured value", () => {
 });
 
 test("a lagging harness excuses high latencies but not a high message count", () => {
-  const limits = judgeChallenge("3d", 31, [700], 0.5)?.limits ?? [];
+  const limits = checkChallenge("3d", 31, [700], 0.5)?.limits ?? [];
   expect(limits.map(({ validity }) => validity)).toEqual([false, "unknown", "unknown"]);
 });

@@ -207,12 +207,12 @@ describe("headline", () => {
 
   test("does not repeat the reason for an unknown verdict as a caveat", () => {
     const verdict = history().broadcast(0).check();
-    const work = {
+    const work: Verdict["work"] = {
       ...verdict.work,
       validity: "unknown",
       unknown: "gave up",
       doubts: ["gave up"],
-    } as const;
+    };
     expect(findings({ ...verdict, validity: "unknown", work })).toEqual(["Unknown: gave up."]);
   });
 });

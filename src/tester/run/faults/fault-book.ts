@@ -16,12 +16,12 @@ import {
 } from "../../history/edn.ts";
 import { isByClient, type Operation } from "../../history/history.ts";
 import { type FaultCounts } from "../network.ts";
-import { FAULT_KINDS, FAULTS, type FaultKind, type FaultLook, type FaultName } from "./kinds.ts";
+import { FAULT_KINDS, FAULTS, type FaultKind, type FaultDisplay, type FaultName } from "./kinds.ts";
 import { ASK } from "./scenario.ts";
 import { DROP, SCENARIO_FAULTS } from "./scenario-player.ts";
 
 /** One fault, as plain JSON. Times are in milliseconds since the start of the history. */
-export interface FaultRecord extends FaultLook {
+export interface FaultRecord extends FaultDisplay {
   readonly kind: FaultName;
   /** The variant or parameter of the fault, such as "majorities-ring", "one" or "20%". */
   readonly detail: string;
@@ -37,7 +37,7 @@ export interface FaultRecord extends FaultLook {
 }
 
 /** Totals over all faults of one kind. */
-export interface FaultSum {
+export interface FaultTotal {
   readonly name: FaultName;
   /** Number of times the fault started. */
   readonly count: number;
@@ -201,10 +201,10 @@ function formatValue(value: Edn): string {
 }
 
 /** Returns one total per kind of fault that occurred, or undefined if no faults were requested. */
-export function faultSumsOf(
+export function computeFaultTotals(
   history: readonly Operation[],
   faults: readonly FaultRecord[],
-): readonly FaultSum[] | undefined {
+): readonly FaultTotal[] | undefined {
   if (history.every((entry) => isByClient(entry) || entry.f === ASK)) return undefined;
   const historyEndMs = (history.at(-1)?.timeNs ?? 0) / 1e6;
   const byKind = Map.groupBy(faults, ({ kind }) => kind);
@@ -219,7 +219,7 @@ function totalForKind(
   name: FaultName,
   faults: readonly FaultRecord[],
   historyEndMs: number,
-): FaultSum {
+): FaultTotal {
   let durationMs = 0;
   let coveredUntilMs = 0;
   for (const fault of faults) {
@@ -254,7 +254,7 @@ function isolatedNodes(cuts: FaultRecord["cuts"]): readonly string[] {
 }
 
 /** `:nemesis` in the `:eddy` section of results.edn. */
-export function faultSumsToEdn(totals: readonly FaultSum[], counts?: FaultCounts): EdnMap {
+export function faultTotalsToEdn(totals: readonly FaultTotal[], counts?: FaultCounts): EdnMap {
   const entries = totals.map(({ name, count, durationMs, nodes }) => [
     name,
     ednMap({

@@ -18,23 +18,23 @@ export type GroupKind = (typeof GROUP_KINDS)[number];
 const MAX_PERFECT_RING_SIZE = 5;
 
 export function partition(kind: PartitionKind, nodes: readonly string[], random: Random): Cuts {
-  if (kind !== "majorities-ring") return cutOff(nodes, drawPart(kind, nodes, random), "rest");
+  if (kind !== "majorities-ring") return cutLinks(nodes, pickGroup(kind, nodes, random), "rest");
   return nodes.length <= MAX_PERFECT_RING_SIZE
     ? perfectRing(nodes, random)
     : stochasticRing(nodes, random);
 }
 
 /** Picks a random group to cut off. For a majority partition, that group is the minority. */
-export function drawPart(
+export function pickGroup(
   kind: GroupKind,
   nodes: readonly string[],
   random: Random,
 ): readonly string[] {
-  return drawTargets(kind === "majority" ? "minority" : kind, nodes, random);
+  return pickTargets(kind === "majority" ? "minority" : kind, nodes, random);
 }
 
 /** Cuts the links between `group` and `others`: inbound only if "deaf", outbound only if "mute". */
-export function cutOff(
+export function cutLinks(
   nodes: readonly string[],
   group: readonly string[],
   others: readonly string[] | "rest",
@@ -110,7 +110,7 @@ export const TARGET_KINDS = [
 export type TargetKind = (typeof TARGET_KINDS)[number];
 
 /** Picks a random group of the given size, preserving the order of `nodes`. */
-export function drawTargets(
+export function pickTargets(
   kind: TargetKind,
   nodes: readonly string[],
   random: Random,

@@ -11,9 +11,9 @@ import { type Cuts, type Disturbance, type Network, type PacketContent } from ".
 import { type Random } from "../random.ts";
 import { type Clock } from "../time.ts";
 import {
-  cutOff,
-  drawPart,
-  drawTargets,
+  cutLinks,
+  pickGroup,
+  pickTargets,
   partition,
   type GroupKind,
   type PartitionKind,
@@ -26,7 +26,7 @@ export const FAULTS = ["partition", "kill", "pause", "one-way", "loss", "duplica
 export type FaultName = (typeof FAULTS)[number];
 
 /** How a kind of fault is displayed. */
-export interface FaultLook {
+export interface FaultDisplay {
   readonly hits: "nodes" | "links" | "messages";
   /** A colour from the web UI's palette. */
   readonly colour: "bad" | "cut" | "loss" | "duplicate";
@@ -34,7 +34,7 @@ export interface FaultLook {
   readonly mark: string;
 }
 
-export interface FaultKind extends FaultLook {
+export interface FaultKind extends FaultDisplay {
   /** Names one occurrence in the summary. The plural adds an "s". */
   readonly noun: string;
   /** Describes the active fault: a clause for network faults, or a state ("down") for node faults. */
@@ -113,11 +113,11 @@ export interface FaultOptions {
 }
 
 // Result values of network faults in the history.
-export const LOSING: Keyword = Keyword.of("loss");
-export const DUPLICATING: Keyword = Keyword.of("duplicate");
+export const LOSS_STARTED: Keyword = Keyword.of("loss");
+export const DUPLICATION_STARTED: Keyword = Keyword.of("duplicate");
 /** Marks the end of a partition or of message loss. Convergence time is measured from this entry. */
 export const HEALED: Keyword = Keyword.of("network-healed");
-export const NOT_DUPLICATING: Keyword = Keyword.of("no-duplicates");
+export const DUPLICATION_STOPPED: Keyword = Keyword.of("no-duplicates");
 
 export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
   /** Splits the network into groups that cannot communicate. */
@@ -137,8 +137,8 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
       // Generated even if unused, so that `isolatedNode` does not shift the random stream.
       const randomCuts = partition(kind, nodes, random);
       const isFixed = kind === "one" && isolatedNode !== undefined;
-      const cuts = isFixed ? cutOff(nodes, [isolatedNode], "rest") : randomCuts;
-      return [Keyword.of(kind), { cuts }, isolated(cuts)];
+      const cuts = isFixed ? cutLinks(nodes, [isolatedNode], "rest") : randomCuts;
+      return [Keyword.of(kind), { cuts }, cutsToEdn(cuts)];
     }),
   },
 
@@ -158,9 +158,9 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
       return {
         start() {
           const kind = random.pick(killGroups);
-          killed = drawTargets(kind, nodes, random);
+          killed = pickTargets(kind, nodes, random);
           for (const name of killed) control.kill(name);
-          return [targetKindToEdn(kind), states(killed, () => "killed")];
+          return [targetKindToEdn(kind), nodeResultsToEdn(killed, () => "killed")];
         },
         stop: () => restart(control, killed, nodes),
       };
@@ -181,15 +181,15 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     make: ({ options: { nodes, pauseGroups }, control }, random) => ({
       start() {
         const kind = random.pick(pauseGroups);
-        const paused = drawTargets(kind, nodes, random).filter((name) =>
+        const paused = pickTargets(kind, nodes, random).filter((name) =>
           ["up", "paused"].includes(control.stateOf(name)),
         );
         for (const name of paused) control.pause(name);
-        return [targetKindToEdn(kind), states(paused, () => "paused")];
+        return [targetKindToEdn(kind), nodeResultsToEdn(paused, () => "paused")];
       },
       stop() {
         for (const name of nodes) control.resume(name);
-        return states(nodes, () => "resumed");
+        return nodeResultsToEdn(nodes, () => "resumed");
       },
     }),
   },
@@ -208,8 +208,8 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     make: networkFault("one-way", HEALED, ({ nodes, oneWayGroups }, random) => {
       const kind = random.pick(oneWayGroups);
       const direction = random.pick(["deaf", "mute"] as const);
-      const cuts = cutOff(nodes, drawPart(kind, nodes, random), "rest", direction);
-      return [[Keyword.of(direction), Keyword.of(kind)], { cuts }, isolated(cuts)];
+      const cuts = cutLinks(nodes, pickGroup(kind, nodes, random), "rest", direction);
+      return [[Keyword.of(direction), Keyword.of(kind)], { cuts }, cutsToEdn(cuts)];
     }),
   },
 
@@ -225,7 +225,7 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     actions: ["lose", "heal"],
     guesses: ["0s drop n0 to n1", "0s lose 50%"],
     make: networkFault("loss", HEALED, ({ lossProbability }) => {
-      return [new Float(lossProbability), { lossProbability }, LOSING];
+      return [new Float(lossProbability), { lossProbability }, LOSS_STARTED];
     }),
   },
 
@@ -240,8 +240,8 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     stopName: "stop-duplicate",
     actions: ["duplicate", "heal"],
     guesses: ["0s duplicate 100%"],
-    make: networkFault("duplicate", NOT_DUPLICATING, ({ duplicateProbability }) => {
-      return [new Float(duplicateProbability), { duplicateProbability }, DUPLICATING];
+    make: networkFault("duplicate", DUPLICATION_STOPPED, ({ duplicateProbability }) => {
+      return [new Float(duplicateProbability), { duplicateProbability }, DUPLICATION_STARTED];
     }),
   },
 };
@@ -269,7 +269,7 @@ function networkFault(
 }
 
 /** Jepsen's notation for a partition: `[:isolated {"n1" #{"n2"}}]` means that n1 cannot receive from n2. */
-export function isolated(cuts: Cuts): Edn {
+export function cutsToEdn(cuts: Cuts): Edn {
   const receivers = [...cuts].map(
     ([receiver, sources]) => [receiver, new EdnSet([...sources])] as const,
   );
@@ -289,10 +289,10 @@ export async function restart(
 ): Promise<Edn> {
   const started = new Set(killed.filter((name) => control.stateOf(name) === "down"));
   await Promise.all([...started].map((name) => control.restart(name)));
-  return states(reported, (name) => (started.has(name) ? "started" : "already-running"));
+  return nodeResultsToEdn(reported, (name) => (started.has(name) ? "started" : "already-running"));
 }
 
 /** Jepsen's notation for a result per node: `{"n1" :killed, …}`. */
-export function states(names: readonly string[], result: (name: string) => string): Edn {
+export function nodeResultsToEdn(names: readonly string[], result: (name: string) => string): Edn {
   return new EdnMap(names.map((name) => [name, Keyword.of(result(name))]));
 }

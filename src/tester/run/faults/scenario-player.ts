@@ -13,20 +13,20 @@ import { type Cuts, type Disturbance, type Packet } from "../network.ts";
 import { reached } from "../time.ts";
 import { type RunnableWorkload } from "../runnable-workload.ts";
 import {
-  DUPLICATING,
+  DUPLICATION_STARTED,
   FAULT_KINDS,
   HEALED,
-  isolated,
-  LOSING,
-  NOT_DUPLICATING,
+  cutsToEdn,
+  LOSS_STARTED,
+  DUPLICATION_STOPPED,
   restart,
-  states,
+  nodeResultsToEdn,
   type FaultContext,
   type FaultKind,
   type FaultName,
   type NodeControl,
 } from "./kinds.ts";
-import { cutOff } from "./groups.ts";
+import { cutLinks } from "./groups.ts";
 import { formatAction, type DropAction, type ScenarioAction } from "./scenario.ts";
 
 type NetworkAction = "cut" | "lose" | "duplicate";
@@ -50,7 +50,7 @@ export const SCENARIO_FAULTS: Readonly<Record<NetworkAction, NetworkFault>> = {
     startName: "start-scenario-duplicate",
     stopName: "stop-scenario-duplicate",
     kind: "duplicate",
-    endValue: NOT_DUPLICATING,
+    endValue: DUPLICATION_STOPPED,
   },
 };
 
@@ -107,21 +107,25 @@ export class ScenarioPlayer {
     const { kill, pause } = FAULT_KINDS;
     switch (step.action) {
       case "cut":
-        return this.#cut(id, step, cutOff(nodes, step.nodes, step.from));
+        return this.#cut(id, step, cutLinks(nodes, step.nodes, step.from));
       case "cut-one-way":
-        return this.#cut(id, step, cutOff(nodes, step.nodes, step.to, "mute"));
+        return this.#cut(id, step, cutLinks(nodes, step.nodes, step.to, "mute"));
       case "isolate":
-        return this.#cut(id, step, cutOff(nodes, step.nodes, nodes));
+        return this.#cut(id, step, cutLinks(nodes, step.nodes, nodes));
       case "drop":
         return this.#startDrop(id, step);
       case "lose":
         this.#disturb("lose", "scenario lose", { lossProbability: step.probability });
-        return this.#record(SCENARIO_FAULTS.lose.startName, new Float(step.probability), LOSING);
+        return this.#record(
+          SCENARIO_FAULTS.lose.startName,
+          new Float(step.probability),
+          LOSS_STARTED,
+        );
       case "duplicate": {
         const { probability } = step;
         const { startName } = SCENARIO_FAULTS.duplicate;
         this.#disturb("duplicate", "scenario duplicate", { duplicateProbability: probability });
-        return this.#record(startName, new Float(probability), DUPLICATING);
+        return this.#record(startName, new Float(probability), DUPLICATION_STARTED);
       }
       case "heal":
         return this.#heal();
@@ -146,7 +150,7 @@ export class ScenarioPlayer {
 
   #cut(id: string, step: ScenarioAction, cuts: Cuts): void {
     this.#disturb("cut", id, { cuts });
-    this.#record(SCENARIO_FAULTS.cut.startName, formatAction(step), isolated(cuts));
+    this.#record(SCENARIO_FAULTS.cut.startName, formatAction(step), cutsToEdn(cuts));
   }
 
   #disturb(action: NetworkAction, id: string, disturbance: Disturbance): void {
@@ -186,7 +190,7 @@ export class ScenarioPlayer {
   }
 
   #applyToNodes(f: string, nodes: readonly string[], action: NodeAction): void {
-    const results = states(nodes, (node) => action(this.#context.control, node));
+    const results = nodeResultsToEdn(nodes, (node) => action(this.#context.control, node));
     this.#record(f, nodes, results);
   }
 

@@ -1,9 +1,9 @@
 import fc from "../../../support/properties.ts";
 import { describe, expect, test } from "bun:test";
 import {
-  cutOff,
-  drawPart,
-  drawTargets,
+  cutLinks,
+  pickGroup,
+  pickTargets,
   partition,
   PARTITION_KINDS,
   type PartitionKind,
@@ -91,7 +91,7 @@ describe("a two-sided partition", () => {
   });
 
   test("cuts every link between the two sides", () => {
-    const cuts = cutOff(["n1", "n2", "n3"], ["n2"], "rest");
+    const cuts = cutLinks(["n1", "n2", "n3"], ["n2"], "rest");
     expect([...cuts]).toEqual([
       ["n1", new Set(["n2"])],
       ["n2", new Set(["n1", "n3"])],
@@ -170,13 +170,13 @@ describe("majorities-ring", () => {
 
 describe("a one-way partition", () => {
   test("deaf: cuts only the group's inbound links", () => {
-    expect([...cutOff(["n1", "n2", "n3"], ["n2"], "rest", "deaf")]).toEqual([
+    expect([...cutLinks(["n1", "n2", "n3"], ["n2"], "rest", "deaf")]).toEqual([
       ["n2", new Set(["n1", "n3"])],
     ]);
   });
 
   test("mute: cuts only the group's outbound links", () => {
-    expect([...cutOff(["n1", "n2", "n3"], ["n2"], "rest", "mute")]).toEqual([
+    expect([...cutLinks(["n1", "n2", "n3"], ["n2"], "rest", "mute")]).toEqual([
       ["n1", new Set(["n2"])],
       ["n3", new Set(["n2"])],
     ]);
@@ -187,7 +187,7 @@ test("every node is equally likely to be cut off", () => {
   const random = new Random(1, "test");
   const counts = new Map<string, number>();
   for (let round = 0; round < 5000; round++) {
-    for (const name of drawPart("one", nodeNames(5), random)) {
+    for (const name of pickGroup("one", nodeNames(5), random)) {
       counts.set(name, (counts.get(name) ?? 0) + 1);
     }
   }
@@ -199,7 +199,7 @@ function sizes(kind: TargetKind, nodeCount: number): ReadonlySet<number> {
   const random = new Random(1, "targets");
   const nodes = nodeNames(nodeCount);
   return new Set(
-    Array.from({ length: 500 }, () => drawTargets(kind, nodes, random).length).toSorted(),
+    Array.from({ length: 500 }, () => pickTargets(kind, nodes, random).length).toSorted(),
   );
 }
 
@@ -224,7 +224,7 @@ test("targets are picked uniformly at random and keep the order of the nodes", (
   const nodes = nodeNames(12);
   const counts = new Map<string, number>();
   for (let round = 0; round < 2000; round++) {
-    const picked = drawTargets("minority", nodes, random);
+    const picked = pickTargets("minority", nodes, random);
     expect(picked).toEqual(nodes.filter((name) => picked.includes(name)));
     for (const name of picked) counts.set(name, (counts.get(name) ?? 0) + 1);
   }

@@ -3,9 +3,9 @@ import { historyOf } from "../../verdict/histories.ts";
 import { writeEdn } from "../../../../src/tester/history/edn.ts";
 import {
   faultsIn,
-  faultSumsOf,
-  faultSumsToEdn,
-  type FaultSum,
+  computeFaultTotals,
+  faultTotalsToEdn,
+  type FaultTotal,
 } from "../../../../src/tester/run/faults/fault-book.ts";
 
 /** Formats each fault of a shorthand history: `kill n1 1-3` means that n1 was down from 1 to 3 ms. */
@@ -87,9 +87,9 @@ test("a scenario's heal ends all of its cuts, but not the nemesis's partitions",
   ).toEqual(["partition n1<n2 n2<n1 1-4", "partition n3<n1 2-5", "partition n5<n4 3-4"]);
 });
 
-function faultTotals(lines: string): readonly FaultSum[] | undefined {
+function faultTotals(lines: string): readonly FaultTotal[] | undefined {
   const history = historyOf(lines);
-  return faultSumsOf(history, faultsIn(history));
+  return computeFaultTotals(history, faultsIn(history));
 }
 
 /** Formats each total as `["count kind durationMs", ...nodes]`. */
@@ -195,7 +195,7 @@ test("fault totals are converted to EDN", () => {
     @9 n info start {"n1" :started}`;
   const totals = faultTotals(lines);
   if (totals === undefined) throw new Error("Expected fault totals");
-  const results = faultSumsToEdn(totals, counts);
+  const results = faultTotalsToEdn(totals, counts);
   expect(writeEdn(results)).toBe(
     "{:faults {:kill {:count 1, :duration-ms 9, :node-count 1}, :loss {:count 1, :duration-ms 9}}, " +
       ":dropped-count 7, :doubled-count 2}",
