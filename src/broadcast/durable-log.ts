@@ -76,7 +76,7 @@ export class DurableLog {
 
   /** Saves values from another node, or from an earlier incarnation of this one. */
   appendSegment(segment: LogSegment): void {
-    this.#append(encodeSegment(segment, segment.first, segment.values.map(encodeValue).join()));
+    this.#append(encodeSegment(segment, segment.first, segment.values));
   }
 }
 

@@ -89,7 +89,11 @@ export class ValueSet {
 
   #encodeBatch(): void {
     if (this.#unencoded.length === 0) return;
-    const json = this.#unencoded.join();
+    // For integers, JSON.stringify is faster than join, which creates a string per element.
+    const json =
+      this.#texts.size === 0
+        ? JSON.stringify(this.#unencoded).slice(1, -1)
+        : this.#unencoded.join();
     this.#unencoded = [];
     this.#reserve(1 + json.length * MAX_BYTES_PER_CHAR);
     if (this.#byteLength > 0) this.#buffer[this.#byteLength++] = COMMA;

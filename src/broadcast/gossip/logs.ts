@@ -9,7 +9,7 @@ import { type DurableLog, randomIncarnation } from "../durable-log.ts";
 import { type Verbs } from "../strategy.ts";
 import { type Value, type ValueSet } from "../values.ts";
 import { MAX_SEGMENT_CHARS } from "./config.ts";
-import { encodeSegment, encodeValue, type LogSegment, type Origin } from "./wire.ts";
+import { encodedLength, encodeSegment, type LogSegment, type Origin } from "./wire.ts";
 
 export interface EncodedSegment {
   readonly json: string;
@@ -36,54 +36,56 @@ export class Log {
     return this.#values.length;
   }
 
+  /** Throws if `index` is out of range. */
+  at(index: number): Value {
+    const value = this.#values[index];
+    if (value === undefined) throw new RangeError(`No value at index ${index}`);
+    return value;
+  }
+
+  slice(first: number): Value[] {
+    return this.#values.slice(first);
+  }
+
   append(value: Value): void {
     this.#values.push(value);
     this.#cachedSegment = undefined;
   }
 
-  /**
-   * Merges in the values that start at index `first`. Returns the values by which the log grew,
-   * including buffered ones whose gap has now been filled.
-   */
-  merge(first: number, values: readonly Value[]): readonly Value[] {
-    const oldLength = this.length;
+  /** Merges in the values that start at index `first`, and any buffered values that they unblock. */
+  merge(first: number, values: readonly Value[]): void {
     let index = first;
     for (const value of values) {
       if (index > this.length) {
         this.outOfOrder.set(index, value);
       } else if (index === this.length) {
-        this.outOfOrder.delete(index);
+        if (this.outOfOrder.size > 0) this.outOfOrder.delete(index);
         this.append(value);
       }
       index++;
     }
     this.#drainOutOfOrder();
-    return this.#values.slice(oldLength);
   }
 
   /** Encodes the values from index `first` on, stopping early at `MAX_SEGMENT_CHARS`. */
   encodeFrom(first: number): EncodedSegment {
     if (this.#cachedSegment?.first === first) return this.#cachedSegment;
-    const encoded: string[] = [];
-    let chars = 0;
-    for (const value of this.#values.slice(first)) {
-      if (chars >= MAX_SEGMENT_CHARS) break;
-      const json = encodeValue(value);
-      encoded.push(json);
-      chars += json.length;
+    let end = first;
+    for (let chars = 0; end < this.length && chars < MAX_SEGMENT_CHARS; end++) {
+      chars += encodedLength(this.at(end));
     }
-    const json = encodeSegment(this.origin, first, encoded.join());
-    this.#cachedSegment = { json, first, end: first + encoded.length };
+    const json = encodeSegment(this.origin, first, this.#values.slice(first, end));
+    this.#cachedSegment = { json, first, end };
     return this.#cachedSegment;
   }
 
   /** Encodes an empty segment at the end of the log, which reports just its length. */
   encodeLength(): string {
-    return encodeSegment(this.origin, this.length, "");
+    return encodeSegment(this.origin, this.length, []);
   }
 
   #drainOutOfOrder(): void {
-    for (;;) {
+    while (this.outOfOrder.size > 0) {
       const next = this.outOfOrder.get(this.length);
       if (next === undefined) return;
       this.outOfOrder.delete(this.length);
@@ -100,7 +102,8 @@ export class LogStore {
   readonly local: Log;
   /** Sum of the lengths of all logs. */
   total = 0;
-  readonly #logsByOrigin = new Map<string, Log>();
+  /** By node, then by incarnation. Nested, so that a lookup need not build a string key. */
+  readonly #logsByOrigin = new Map<string, Map<number, Log>>();
   readonly #values: ValueSet;
   readonly #durableLog: DurableLog | undefined;
 
@@ -119,11 +122,15 @@ export class LogStore {
 
   /** Returns the log of an origin, creating it on first use. */
   logFor({ name, incarnation }: Origin): Log {
-    const key = `${incarnation} ${name}`;
-    let log = this.#logsByOrigin.get(key);
+    let incarnations = this.#logsByOrigin.get(name);
+    if (incarnations === undefined) {
+      incarnations = new Map();
+      this.#logsByOrigin.set(name, incarnations);
+    }
+    let log = incarnations.get(incarnation);
     if (log === undefined) {
       log = new Log({ name, incarnation });
-      this.#logsByOrigin.set(key, log);
+      incarnations.set(incarnation, log);
       this.logs.push(log);
     }
     return log;
@@ -138,11 +145,15 @@ export class LogStore {
   /** Merges a segment into its log, and stores and persists what is new. True if the log grew. */
   merge(log: Log, { first, values }: LogSegment): boolean {
     const oldLength = log.length;
-    const appended = log.merge(first, values);
-    if (appended.length === 0) return false;
-    this.total += appended.length;
-    for (const value of appended) this.#values.add(value);
-    this.#durableLog?.appendSegment({ ...log.origin, first: oldLength, values: appended });
+    log.merge(first, values);
+    if (log.length === oldLength) return false;
+    this.total += log.length - oldLength;
+    for (let index = oldLength; index < log.length; index++) this.#values.add(log.at(index));
+    this.#durableLog?.appendSegment({
+      ...log.origin,
+      first: oldLength,
+      values: log.slice(oldLength),
+    });
     return true;
   }
 

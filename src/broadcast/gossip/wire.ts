@@ -95,9 +95,8 @@ function decodeKind(body: Body): PushKind {
   return "delta";
 }
 
-/** Encodes a segment. `values` holds results of `encodeValue`, separated by commas. */
-export function encodeSegment(origin: Origin, first: number, values: string): string {
-  return `[${JSON.stringify(origin.name)},${origin.incarnation},${first},[${values}]]`;
+export function encodeSegment(origin: Origin, first: number, values: readonly Value[]): string {
+  return JSON.stringify([origin.name, origin.incarnation, first, values]);
 }
 
 /** Throws a malformed-request error if the segment is invalid. */
@@ -113,7 +112,16 @@ export function decodeSegment(segment: unknown, node: Node): LogSegment {
 }
 
 export function encodeValue(value: Value): string {
-  return typeof value === "number" ? `${value}` : JSON.stringify(value);
+  return JSON.stringify(value);
+}
+
+/** The length of `encodeValue(value)`. For an integer, it is computed without creating the string. */
+export function encodedLength(value: Value): number {
+  if (typeof value === "string") return encodeValue(value).length;
+  const magnitude = Math.abs(value);
+  let length = value < 0 ? 2 : 1;
+  for (let power = 10; power <= magnitude; power *= 10) length++;
+  return length;
 }
 
 /** Throws a malformed-request error if the value is invalid. */

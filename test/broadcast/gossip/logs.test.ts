@@ -10,16 +10,15 @@ test("a log holds the longest gap-free prefix, whatever order segments arrive in
     fc.property(fc.array(segment), (segments) => {
       const log = new Log(ORIGIN);
       const received = new Set<number>();
-      const appended: unknown[] = [];
       for (const [first, count] of segments) {
         const values = Array.from({ length: count }, (_, offset) => first + offset);
         for (const value of values) received.add(value);
-        appended.push(...log.merge(first, values));
+        log.merge(first, values);
         let length = 0;
         while (received.has(length)) length++;
         expect(log.length).toBe(length);
       }
-      expect(appended).toEqual(Array.from({ length: log.length }, (_, value) => value));
+      expect(log.slice(0)).toEqual(Array.from({ length: log.length }, (_, value) => value));
     }),
   );
 });
@@ -39,6 +38,7 @@ test("releases a buffered value when it is resent with its predecessors", () => 
   const log = new Log(ORIGIN);
   log.merge(1, [11, 12]);
   expect(log.outOfOrder.size).toBe(2);
-  expect(log.merge(0, [10, 11, 12])).toEqual([10, 11, 12]);
+  log.merge(0, [10, 11, 12]);
+  expect(log.slice(0)).toEqual([10, 11, 12]);
   expect(log.outOfOrder.size).toBe(0);
 });
