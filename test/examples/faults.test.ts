@@ -1,8 +1,7 @@
-/** The examples keep what their workloads ask for, whatever happens. */
+/** The TypeScript examples pass their workloads' checkers under faults. */
 
-import { reasonsOf } from "../tester/verdict/histories.ts";
 import { expect, test } from "bun:test";
-import { type Guest, type Host, KV, Node, RpcError } from "eddy";
+import { ErrorCode, type Guest, type Host, KV, Node, RpcError } from "eddy";
 import {
   completeOptions,
   nodeNames,
@@ -19,17 +18,18 @@ import { makeNode as makeLog } from "../../src/examples/log.ts";
 import { makeNode as makeProxy } from "../../src/examples/lin-kv-proxy.ts";
 import { makeNode as makeRegisters } from "../../src/examples/registers.ts";
 import { makeNode as makeIds } from "../../src/examples/unique-ids.ts";
+import { reasonsOf } from "../tester/verdict/histories.ts";
 
-async function verdictOn(
+async function runAndCheck(
   makeNode: (host: Host) => Guest,
   options: Partial<TestOptions>,
 ): Promise<Verdict> {
   const load = { nodes: nodeNames(3), latencyMs: 20, rate: 50, timeLimitSeconds: 15, seed: 1 };
-  const test = completeOptions({ ...load, nemesisIntervalSeconds: 3, ...options });
-  const outcome = await runVirtual(test, makeNode);
-  const odd = outcome.warnings.filter(({ kind }) => kind !== "low-rate");
-  expect([outcome.end, odd]).toEqual(["complete", []]);
-  return judge(outcome.history, { ...test, ...outcome });
+  const complete = completeOptions({ ...load, nemesisIntervalSeconds: 3, ...options });
+  const outcome = await runVirtual(complete, makeNode);
+  const warnings = outcome.warnings.filter(({ kind }) => kind !== "low-rate");
+  expect([outcome.end, warnings]).toEqual(["complete", []]);
+  return judge(outcome.history, { ...complete, ...outcome });
 }
 
 const faults = ["partition"] as const;
@@ -50,28 +50,28 @@ test.each([
     makeRegisters,
     { ...REGISTERS, consistencyModels: parseModels("read-committed") },
   ],
-] as const)("%s is valid, whatever is cut or killed", async (_, makeNode, options) => {
-  const { validity, work, operationCount, availability } = await verdictOn(makeNode, options);
+] as const)("%s is valid under faults", async (_, makeNode, options) => {
+  const { validity, work, operationCount, availability } = await runAndCheck(makeNode, options);
   expect([validity, work.reasons]).toEqual([true, []]);
   expect(operationCount).toBeGreaterThan(200);
   if (options.workload.endsWith("counter")) expect(availability.okFraction).toBe(1);
 });
 
-test("registers.ts is no more than read committed", async () => {
-  const { validity } = await verdictOn(makeRegisters, REGISTERS);
+test("registers.ts fails a check stronger than read committed", async () => {
+  const { validity } = await runAndCheck(makeRegisters, REGISTERS);
   expect(validity).toBe(false);
 });
 
-test("a counter that reads seq-kv without a write before is told why it is wrong", async () => {
-  const verdict = await verdictOn(makeStaleCounter, { workload: "g-counter", seed: 1 });
+test("explains the failure of a counter that returns stale seq-kv reads", async () => {
+  const verdict = await runAndCheck(makeStaleCounter, { workload: "g-counter", seed: 1 });
   expect(reasonsOf(verdict.work)).toEqual([
-    "the counter should be 361 at the end",
-    "n2 read 356, 5 too little",
-    `n2's last read of key "value" was answered from a state 2 writes old: seq-kv may do that`,
+    "expected a final value of 361",
+    "n2 read 356 (5 too low)",
+    `n2's last read of key "value" was stale by 2 writes, which seq-kv allows`,
   ]);
 });
 
-/** Each add is done, but a read takes what seq-kv says. */
+/** A counter that adds correctly, but reads from seq-kv without first forcing a fresh view. */
 function makeStaleCounter(host: Host): Node {
   const node = new Node(host);
   const store = new KV(node, "seq-kv");
@@ -83,7 +83,8 @@ function makeStaleCounter(host: Host): Node {
         await store.compareAndSet("value", sum, next, { createIfNotExists: sum === 0 });
         break;
       } catch (error) {
-        if (!(error instanceof RpcError && error.code === 22)) throw error;
+        if (!(error instanceof RpcError && error.code === ErrorCode.preconditionFailed))
+          throw error;
       }
     }
     node.reply(request, { type: "add_ok" });
