@@ -1,57 +1,71 @@
 /**
- * Clusters that a seed draws, with load and faults, in virtual time and on all cores:
+ * Deterministic simulation testing of the broadcast strategies. Each seed generates a cluster, a
+ * workload and faults. Seeds run in virtual time, on all cores.
  *
- *     bun test/simulator.ts --seeds 1000                 seeds 1 to 1000
- *     bun test/simulator.ts --seed 17                    one of them
- *     bun test/simulator.ts --seed 5000 --seconds 60     as many as fit into a minute
- *     bun test/simulator.ts --seed 17 --narrow           the mildest knobs with which it still fails
- *     bun test/simulator.ts --strategy tree --nodes 3    knobs that are not drawn, for all seeds
- *     bun test/simulator.ts --calm --seeds 100           nothing goes wrong
- *     bun test/simulator.ts --knobs                      all knobs, and what a seed chooses from
+ *     bun test/simulator.ts --seeds 1000                 run seeds 1 to 1000
+ *     bun test/simulator.ts --seed 17                    run one seed
+ *     bun test/simulator.ts --seed 5000 --seconds 60     run as many seeds as fit in a minute
+ *     bun test/simulator.ts --seed 17 --narrow           find the mildest settings that still fail
+ *     bun test/simulator.ts --strategy tree --nodes 3    fix some knobs for all seeds
+ *     bun test/simulator.ts --calm --seeds 100           run without faults
+ *     bun test/simulator.ts --knobs                      list the knobs and their values
  *
- * First there are load and faults, then all heals, then all nodes must agree in time, and then fall
- * silent. Nothing may be lost, invented or shown twice. In a calm cluster no more may be sent than values
- * need. simulator/limits.ts says what may take how long.
+ * Once the faults have healed, the nodes must converge in time and then quiesce. No value may be
+ * lost, invented or duplicated. A run without faults must also stay within a message budget. The
+ * limits are in simulator/limits.ts.
  */
 
-import { draw, type Knob, narrow } from "./simulator/draw.ts";
-import { runTrial } from "./simulator/trial.ts";
-import { argsOf, parseSeedArgs, runSeeds } from "./support/seeds.ts";
+import { generateTrial, type Knob, narrow } from "./simulator/generate.ts";
+import { runTrial, type Trial } from "./simulator/trial.ts";
+import { argsOf, parseSeedArgs, runSeeds, type Settings } from "./support/seeds.ts";
 
-/** With these settings a seed has all choices. */
-const { knobs } = draw(1, { calm: "false", strategy: "tree", nodes: "3", "bad-lines": "none" });
-const isFlag = ({ choices }: Knob): boolean => choices.includes("false");
+/** Some knobs restrict the choices of others. These settings leave every choice open. */
+const UNRESTRICTED = { calm: "false", strategy: "tree", nodes: "3", "bad-lines": "none" };
+
+const { knobs } = generateTrial(1, UNRESTRICTED);
+
 const {
-  knobs: areAsked,
-  narrow: isNarrowed,
+  knobs: shouldListKnobs,
+  narrow: shouldNarrow,
   ...settings
 } = parseSeedArgs(
   knobs.filter((knob) => !isFlag(knob)).map(({ name }) => name),
   ["knobs", "narrow", ...knobs.filter(isFlag).map(({ name }) => name)],
 );
 
-if (areAsked) {
+if (shouldListKnobs) {
   for (const { name, choices } of knobs) console.log(`--${name}`.padEnd(16), choices.join(" "));
   process.exit();
 }
 
-// What is wrong with the settings is wrong for every seed.
-draw(1, settings);
+// Report invalid settings once, rather than for every seed.
+generateTrial(1, settings);
 
-await runSeeds("drawn clusters", settings, async (seed) => {
-  const drawn = draw(seed, settings);
-  const { failures, healsMs, messages } = await runTrial(drawn.trial);
-  const heals = `${healsMs.length} heals within ${Math.round(Math.max(0, ...healsMs))} ms`;
-  const text = `${argsOf(drawn.settings)}; ${messages} messages, ${heals}`;
-  if (!isNarrowed || failures.length === 0) return { text, failures };
-  const narrowed = await narrow(
-    seed,
-    settings,
-    async (trial) => (await runTrial(trial)).failures.length > 0,
-  );
-  const left = argsOf(draw(seed, narrowed).settings);
-  const set = Object.entries(narrowed).filter(([name]) => knobs.some((knob) => knob.name === name));
-  const command = argsOf({ seed: String(seed), ...Object.fromEntries(set) });
-  const narrower = `Narrowed to ${left}: bun test/simulator.ts ${command}`;
-  return { text, failures: [...failures, narrower] };
+await runSeeds("random clusters", settings, async (seed) => {
+  const generated = generateTrial(seed, settings);
+  const { failures, healsMs, messages } = await runTrial(generated.trial);
+  const heals = `${healsMs.length} heals, slowest convergence ${Math.round(Math.max(0, ...healsMs))} ms`;
+  const text = `${argsOf(generated.settings)}; ${messages} messages, ${heals}`;
+  if (!shouldNarrow || failures.length === 0) return { text, failures };
+  const narrowed = await narrow(seed, settings, fails);
+  return { text, failures: [...failures, describeNarrowed(seed, narrowed)] };
 });
+
+function isFlag({ choices }: Knob): boolean {
+  return choices.includes("false");
+}
+
+async function fails(trial: Trial): Promise<boolean> {
+  const { failures } = await runTrial(trial);
+  return failures.length > 0;
+}
+
+/** Lists the knobs that still matter, and the command that reproduces the narrowed failure. */
+function describeNarrowed(seed: number, narrowed: Settings): string {
+  const remaining = argsOf(generateTrial(seed, narrowed).settings);
+  const fixed = Object.entries(narrowed).filter(([name]) =>
+    knobs.some((knob) => knob.name === name),
+  );
+  const args = argsOf({ seed: String(seed), ...Object.fromEntries(fixed) });
+  return `Narrowed to ${remaining}: bun test/simulator.ts ${args}`;
+}

@@ -4,7 +4,7 @@ import { describe, expect, test } from "bun:test";
 import { type FaultName } from "../../src/tester/run/faults/kinds.ts";
 import { completeOptions, nodeNames } from "../../src/tester/workloads/test-options.ts";
 import { type StrategyName } from "../../src/broadcast/strategies/index.ts";
-import { CALM } from "../simulator/surroundings.ts";
+import { CALM } from "../simulator/environment.ts";
 import { runTrial, type Trial } from "../simulator/trial.ts";
 
 type Fault = FaultName | "none";

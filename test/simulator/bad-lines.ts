@@ -1,103 +1,113 @@
 /**
- * Lines that nobody should send, made of those that a node has heard: garbage, which it must refuse, and
- * lies, which have the form of messages and say something wrong.
+ * Generates bad input by mutating the lines that a node has received. Garbage is malformed and must
+ * be rejected. Lies are well-formed messages with wrong contents.
  */
 
 import { isClient } from "../../src/node/message.ts";
 import { type Random } from "../../src/tester/run/random.ts";
 import { isRecord } from "../support/json.ts";
 
-export const BAD_LINE_KINDS = ["none", "garbage", "lies"] as const;
-export type BadLineKind = (typeof BAD_LINE_KINDS)[number];
+export type BadLineKind = "none" | "garbage" | "lies";
 
-/** The client that bad lines come from, unless they come from a node. Nobody reads its answers. */
-export const STRANGER = "c999999";
+/** The sender of bad lines that do not come from a node. Replies to it are discarded. */
+export const BAD_CLIENT = "c999999";
 
-/** How many of the latest lines that a node has heard are remembered. */
-const HEARD_AT_MOST = 100;
+/** Number of recent lines kept as material for mutation. */
+const MAX_RECENT_LINES = 100;
 
-const GARBAGE_ONE_OF = 10;
-const LIES_A_LINE = 3;
+/** One line in this many is followed by garbage. */
+const GARBAGE_ODDS = 10;
+const LIES_PER_LINE = 3;
 
-/** A node may answer a lie with messages to many others, each of which brings new lies. */
-const LIES_AT_MOST = 1000;
-const CHANGES_AT_MOST = 4;
+/** Lies trigger messages, which trigger more lies. Without a limit, the run would never end. */
+const MAX_LIES = 1000;
+const MAX_MUTATIONS_PER_LIE = 4;
 
-/** One lie of so many is a flood: parts of it are there a thousand times. */
-const FLOOD_ONE_OF = 200;
+/** One repeated array element in this many is repeated a thousand times. */
+const FLOOD_ODDS = 200;
 
 const NUMBERS = [0, 1, 2, 7, 999, 2 ** 30, 2 ** 31, 2 ** 53 - 1, 2 ** 53, 1e308, -0, -1, 0.5];
-const TEXTS = ["", "n1", "x".repeat(1000), "__proto__", "\u2028", "\ud800", "\0", "1e400"];
+const STRINGS = ["", "n1", "x".repeat(1000), "__proto__", "\u2028", "\ud800", "\0", "1e400"];
 
-/** Returns what comes behind a line that a node hears. */
-export function makeBadLines(kind: BadLineKind, random: Random): (line: string) => string[] {
-  if (kind === "none") return () => [];
-  const heard: string[] = [];
-  let lies = 0;
-  return (line) => {
-    if (heard.length === HEARD_AT_MOST) heard.shift();
-    heard.push(line);
-    if (kind === "garbage") {
-      return random.below(GARBAGE_ONE_OF) === 0 ? [garbage(random, random.pick(heard))] : [];
+export class BadLines {
+  readonly #kind: BadLineKind;
+  readonly #random: Random;
+  readonly #recent: string[] = [];
+  #lieCount = 0;
+
+  constructor(kind: BadLineKind, random: Random) {
+    this.#kind = kind;
+    this.#random = random;
+  }
+
+  /** Returns the bad lines to inject after a genuine one. */
+  after(line: string): string[] {
+    if (this.#kind === "none") return [];
+    const random = this.#random;
+    const recent = this.#recent;
+    if (recent.length === MAX_RECENT_LINES) recent.shift();
+    recent.push(line);
+    if (this.#kind === "garbage") {
+      return random.below(GARBAGE_ODDS) === 0 ? [makeGarbage(random, random.pick(recent))] : [];
     }
-    if (lies >= LIES_AT_MOST) return [];
-    lies += LIES_A_LINE;
-    return Array.from({ length: LIES_A_LINE }, () => lie(random, random.pick(heard)));
-  };
+    if (this.#lieCount >= MAX_LIES) return [];
+    this.#lieCount += LIES_PER_LINE;
+    return Array.from({ length: LIES_PER_LINE }, () => makeLie(random, random.pick(recent)));
+  }
 }
 
-function garbage(random: Random, line: string): string {
+function makeGarbage(random: Random, line: string): string {
   return random.pick([
     line.slice(0, random.below(line.length)),
     line + line,
     JSON.stringify([line]),
     line.replace(/"type":"\w+"/u, '"type":5').replace(/"msg_id":\d+/u, '"msg_id":"x"'),
-    fromStranger({ type: "broadcast" }),
-    fromStranger({ type: "nonsense" }),
-    fromStranger({}),
+    fromBadClient({ type: "broadcast" }),
+    fromBadClient({ type: "nonsense" }),
+    fromBadClient({}),
   ]);
 }
 
-function fromStranger(body: object): string {
-  return JSON.stringify({ src: STRANGER, dest: "n1", body: { msg_id: 1, ...body } });
+function fromBadClient(body: object): string {
+  return JSON.stringify({ src: BAD_CLIENT, dest: "n1", body: { msg_id: 1, ...body } });
 }
 
-/** A line whose parts were changed, left out, repeated or exchanged. */
-function lie(random: Random, line: string): string {
+/** Copies a message, with some fields of its body changed, removed, repeated or overwritten. */
+function makeLie(random: Random, line: string): string {
   const message: unknown = JSON.parse(line);
-  if (!isRecord(message)) throw new Error(`No message: ${line}`);
-  for (let left = 1 + random.below(CHANGES_AT_MOST); left > 0; left--) {
-    change(random, message["body"]);
+  if (!isRecord(message)) throw new Error(`Not a message: ${line}`);
+  for (let remaining = 1 + random.below(MAX_MUTATIONS_PER_LIE); remaining > 0; remaining--) {
+    mutate(random, message["body"]);
   }
-  if (isClient(String(message["src"]))) message["src"] = STRANGER;
+  if (isClient(String(message["src"]))) message["src"] = BAD_CLIENT;
   return JSON.stringify(message).toWellFormed();
 }
 
-/** Changes one part somewhere in a parsed value. */
-function change(random: Random, parent: unknown): void {
+/** Mutates one random field or element, at any depth. */
+function mutate(random: Random, parent: unknown): void {
   if (typeof parent !== "object" || parent === null) return;
   const keys = Object.keys(parent);
   if (keys.length === 0) return;
   const key = random.pick(keys);
-  const part: unknown = Reflect.get(parent, key);
-  if (typeof part === "object" && part !== null && random.below(4) > 0) change(random, part);
+  const child: unknown = Reflect.get(parent, key);
+  if (typeof child === "object" && child !== null && random.below(4) > 0) mutate(random, child);
   else if (Array.isArray(parent) && random.below(4) === 0) {
-    const copies = random.below(FLOOD_ONE_OF) === 0 ? 1000 : 1;
-    parent.push(...Array.from({ length: copies }, () => part));
+    const copies = random.below(FLOOD_ODDS) === 0 ? 1000 : 1;
+    parent.push(...Array.from({ length: copies }, () => child));
   } else {
     const kind = random.below(8);
     if (kind === 0) Reflect.deleteProperty(parent, key);
-    else if (kind === 1) Reflect.set(parent, random.pick(keys), part);
-    else Reflect.set(parent, key, another(random, part));
+    else if (kind === 1) Reflect.set(parent, random.pick(keys), child);
+    else Reflect.set(parent, key, replacement(random, child));
   }
 }
 
-/** Mostly of the same kind. */
-function another(random: Random, part: unknown): unknown {
-  const isSame = random.below(4) > 0;
-  if (typeof part === "number" && isSame) {
-    return random.pick([part + 1, part - 1, random.below(1000), random.pick(NUMBERS)]);
+/** Returns a replacement value, usually of the same type. */
+function replacement(random: Random, child: unknown): unknown {
+  const keepsType = random.below(4) > 0;
+  if (typeof child === "number" && keepsType) {
+    return random.pick([child + 1, child - 1, random.below(1000), random.pick(NUMBERS)]);
   }
-  if (typeof part === "string" && isSame) return random.pick(TEXTS);
-  return random.pick([random.pick(NUMBERS), random.pick(TEXTS), null, true, [], {}]);
+  if (typeof child === "string" && keepsType) return random.pick(STRINGS);
+  return random.pick([random.pick(NUMBERS), random.pick(STRINGS), null, true, [], {}]);
 }

@@ -1,8 +1,10 @@
-/** What `tree` and `direct` cost and take, calm and while messages are lost and parents die; `bun test/measure/tree.ts` has all figures. */
+/**
+ * Upper bounds on the message counts and latencies of `tree` and `direct`, with and without faults.
+ * `bun test/measure/tree.ts` prints the full measurements.
+ */
 
 import { expect, test } from "bun:test";
-import { makeNode } from "../../src/broadcast/make-node.ts";
-import { type NodeOptions } from "../../src/broadcast/make-node.ts";
+import { makeNode, type NodeOptions } from "../../src/broadcast/make-node.ts";
 import { nodeNames, type TestOptions } from "../../src/tester/workloads/test-options.ts";
 import { quantile } from "../../src/tester/checkers/sets/set-full.ts";
 import { simulate } from "../../src/tester/virtual.ts";
@@ -10,17 +12,23 @@ import { ROWS } from "../measure/rows.ts";
 import { openNodes } from "../support/nodes.ts";
 import { watchSpread } from "../support/spread.ts";
 
-const STAR: Partial<TestOptions> = {
+const CHALLENGE_3D: Partial<TestOptions> = {
   nodes: nodeNames(25),
   latencyMs: 100,
   rate: 100,
   timeLimitSeconds: 20,
   seed: 1,
 };
-const FEW: Partial<TestOptions> = { ...STAR, nodes: nodeNames(5), latencyMs: 0, rate: 10 };
+const SMALL_CLUSTER: Partial<TestOptions> = {
+  ...CHALLENGE_3D,
+  nodes: nodeNames(5),
+  latencyMs: 0,
+  rate: 10,
+};
 
-/** Messages are server messages a broadcast, halved; latencies are stable latencies in ms. */
-interface Most {
+/** Percentiles are of the stable latency, in ms. */
+interface LatencyLimits {
+  /** Server messages per operation, assuming that half of all operations are broadcasts. */
   readonly messages: number;
   readonly p50: number;
   readonly p95: number;
@@ -28,45 +36,51 @@ interface Most {
   readonly max: number;
 }
 
-test.each<[string, NodeOptions, Partial<TestOptions>, Most]>([
-  ["tree", { strategy: "tree" }, STAR, { messages: 1.65, p50: 160, p95: 305, p99: 316, max: 330 }],
+test.each<[string, NodeOptions, Partial<TestOptions>, LatencyLimits]>([
   [
-    "tree with windows of 900 ms, with fewer messages than any node that was published",
+    "tree",
+    { strategy: "tree" },
+    CHALLENGE_3D,
+    { messages: 1.65, p50: 160, p95: 305, p99: 316, max: 330 },
+  ],
+  [
+    "tree with a 900 ms window",
     { strategy: "tree", flushMs: 900 },
-    STAR,
+    CHALLENGE_3D,
     { messages: 0.9, p50: 600, p95: 1000, p99: 1010, max: 1087 },
   ],
   [
     "direct",
     { strategy: "direct" },
-    STAR,
+    CHALLENGE_3D,
     { messages: 12.9, p50: 88, p95: 100, p99: 104, max: 108 },
   ],
   [
-    "5 nodes without latency",
+    "tree with 5 nodes and no latency",
     { strategy: "tree" },
-    FEW,
+    SMALL_CLUSTER,
     { messages: 2.5, p50: 0, p95: 0, p99: 10, max: 10 },
   ],
-])("%s", async (_, node, options, most) => {
+])("%s: stays within its limits", async (_, node, options, limits) => {
   const { perBroadcast, p50, p95, p99, max, lost } = await simulate(options, (host) =>
     makeNode(host, node),
   );
-  const figures = { messages: perBroadcast / 2, p50, p95, p99, max };
+  const metrics = { messages: perBroadcast / 2, p50, p95, p99, max };
   for (const name of ["messages", "p50", "p95", "p99", "max"] as const) {
-    expect([name, figures[name]]).toEqual([name, Math.min(figures[name], most[name])]);
+    expect(metrics[name], name).toBeLessThanOrEqual(limits[name]);
   }
   expect(lost).toBe(0);
 });
 
-/** Messages an operation, and how long a value takes from the first node to the last, in ms. */
-interface Spread {
+/** Percentiles are of the time that a value takes from the first node to the last, in ms. */
+interface SpreadLimits {
+  /** Server messages per operation. */
   readonly messages: number;
   readonly p50: number;
   readonly p99: number;
 }
 
-test.each<[string, Spread]>([
+test.each<[string, SpreadLimits]>([
   ["direct, rate 10", { messages: 21, p50: 115, p99: 120 }],
   ["1 % lost, rate 10", { messages: 9, p50: 450, p99: 1600 }],
   ["10 % lost, rate 10", { messages: 11, p50: 1300, p99: 2600 }],
@@ -77,11 +91,11 @@ test.each<[string, Spread]>([
   ["during ring partitions, rate 50", { messages: 4, p50: 1050, p99: 2900 }],
   ["values of 20,000 characters", { messages: 12.5, p50: 330, p99: 450 }],
   ["a value, then silence for 300 s", { messages: 1100, p50: 220, p99: 220 }],
-])("%s", async (name, most) => {
-  const row = ROWS.find((each) => each.name === name);
-  if (row === undefined) throw new Error(`No row ${name}`);
+])("%s: stays within its limits", async (name, limits) => {
+  const row = ROWS.find((candidate) => candidate.name === name);
+  if (row === undefined) throw new Error(`Unknown benchmark: ${name}`);
   const { strategy = "tree", isPartitioned } = row;
-  // Fifty long values show as much as two hundred.
+  // The first 50 steps are representative, and keep the test fast.
   const options = { ...row.options, scenario: row.options.scenario?.slice(0, 50) ?? [] };
   const nodes = openNodes({ strategy });
   const spread = watchSpread(nodes, { ...options, isPartitioned });
@@ -89,12 +103,12 @@ test.each<[string, Spread]>([
     observer: spread.observer,
   });
   const spreadsMs = spread.spreadsMs();
-  const figures = {
+  const metrics = {
     messages: perBroadcast / (options.rate === 0 ? 1 : 2),
     p50: quantile(spreadsMs, 0.5),
     p99: quantile(spreadsMs, 0.99),
   };
-  for (const figure of ["messages", "p50", "p99"] as const) {
-    expect([figure, figures[figure]]).toEqual([figure, Math.min(figures[figure], most[figure])]);
+  for (const metric of ["messages", "p50", "p99"] as const) {
+    expect(metrics[metric], metric).toBeLessThanOrEqual(limits[metric]);
   }
 });

@@ -1,143 +1,147 @@
-/** What a cluster may take, in time and in messages. Whoever changes a protocol sets these anew. */
+/**
+ * Upper bounds on convergence time and message counts. They are deliberately independent of
+ * src/broadcast/gossip/config.ts, so that a change to the protocol has to be justified here too.
+ */
 
+import { type StrategyName } from "../../src/broadcast/strategies/index.ts";
 import { type LatencyDistribution } from "../../src/tester/run/network.ts";
+import { type TestOptions } from "../../src/tester/workloads/test-options.ts";
 import { type Trial } from "./trial.ts";
 
-/** So often a node asks for what is missing or overdue: somewhat more than a round trip, within bounds. */
-function tickMs(hopMs: number): number {
-  return Math.min(Math.max(3 * hopMs, 600), 2000);
+type AntiEntropyStrategy = "tree" | "direct";
+
+export function hasAntiEntropy(strategy: StrategyName): strategy is AntiEntropyStrategy {
+  return strategy === "tree" || strategy === "direct";
 }
 
-/**
- * What `tree` and `direct` wait for before they mend something: the longest way that a value can take
- * has one of each.
- */
-interface Patience {
-  /** Until an answer is overdue, and a node that seems to be dead is asked once more. */
-  readonly askMs: (tickMs: number) => number;
-  /** Until somebody tells a restarted node, or one whose clock jumped, what it lacks. */
-  readonly wokenMs: (nodeCount: number) => number;
-  /** Until a batch goes on to the next level of the tree. */
+/** The delays on the path to convergence. In the worst case, a value incurs all of them. */
+interface RepairDelays {
+  /** Noticing a loss, plus waiting for the next retry of a sync request. */
+  readonly retryMs: (tickMs: number) => number;
+  /** Bringing a node up to date after a restart or a clock jump. */
+  readonly catchUpMs: (nodeCount: number) => number;
+  /** The batching window at each level of the tree. */
   readonly windowMs: number;
-  /** Until it has found another node to hear from, when a link is cut for good. */
-  readonly severedMs: (tickMs: number, nodeCount: number) => number;
+  /** Routing around a link that never heals. */
+  readonly failoverMs: (tickMs: number, nodeCount: number) => number;
 }
 
-const PATIENCE: Readonly<Record<"tree" | "direct", Patience>> = {
+const REPAIR_DELAYS: Readonly<Record<AntiEntropyStrategy, RepairDelays>> = {
   tree: {
-    askMs: (tickMs) => (4 + 8) * tickMs,
-    // A parent tells its children something every eight seconds, and is asked after ten of silence.
-    wokenMs: () => 10_000,
+    retryMs: (tickMs) => (4 + 8) * tickMs,
+    // A parent sends a heartbeat every 8 s, and is probed after 10 s of silence.
+    catchUpMs: () => 10_000,
     windowMs: 1000,
-    // A parent is given up after seven ticks; the next ones bring another.
-    severedMs: (tickMs) => (7 + 4) * tickMs,
+    // Seven ticks to give up on a parent, and four to find another.
+    failoverMs: (tickMs) => (7 + 4) * tickMs,
   },
   direct: {
-    // An acknowledgement may wait for three seconds.
-    askMs: (tickMs) => 3000 + (5 + 8) * tickMs,
-    wokenMs: rumourMs,
+    // An acknowledgement may be delayed by 3 s.
+    retryMs: (tickMs) => 3000 + (5 + 8) * tickMs,
+    catchUpMs: epidemicMs,
     windowMs: 0,
-    severedMs: (_, nodeCount) => rumourMs(nodeCount),
+    failoverMs: (_, nodeCount) => epidemicMs(nodeCount),
   },
 };
 
-/**
- * What a node of `direct` told only some others before it died spreads like a rumour: about twice as
- * many know it after each comparison, of which each node begins one every six seconds.
- */
-function rumourMs(nodeCount: number): number {
-  return (3 + Math.ceil(Math.log2(nodeCount))) * 6000;
-}
+/** The retry interval of `retry` and `resend`. */
+const RETRY_MS = 1000;
 
-/** `retry` and `resend` repeat what was not answered after so long. */
-const REPEAT_MS = 1000;
+/** The CPU time that the virtual harness charges for one line of input. */
+const CPU_MS_PER_LINE = 0.015;
 
-/** In virtual time a core takes so long for a line. */
-const LINE_MS = 0.015;
+/** Allowance per message for queueing in the node and the network. */
+const QUEUEING_MS = 50;
 
-/** What a node and the network may be busy with besides, for each message. */
-const BUSY_MS = 50;
-
-/** The last of many draws of a distribution is below so many times its mean. */
-const SLOWEST: Readonly<Record<LatencyDistribution, number>> = {
+/** The largest latency to expect from each distribution, as a multiple of its mean. */
+const MAX_LATENCY_FACTOR: Readonly<Record<LatencyDistribution, number>> = {
   constant: 1,
   uniform: 2,
   exponential: 6,
 };
 
-interface Trouble {
+interface RepairConditions {
   readonly nodeCount: number;
-  /** What the slowest message takes. */
+  /** The highest one-way latency. */
   readonly hopMs: number;
-  /** Whether a node was restarted, or a clock jumped. */
+  /** True if a node was restarted or a clock jumped. */
   readonly isWoken: boolean;
+  /** True if a link stays cut permanently. */
   readonly isSevered?: boolean;
   readonly flushMs?: number | undefined;
 }
 
-/** So long after the end of all faults nodes of `tree` or `direct` agree. */
-export function repairWithinMs(strategy: "tree" | "direct", trouble: Trouble): number {
-  const { nodeCount, hopMs, isWoken, isSevered = false, flushMs } = trouble;
-  const { askMs, wokenMs, windowMs, severedMs } = PATIENCE[strategy];
+/** The time within which `tree` or `direct` must converge after the last fault ends. */
+export function repairWithinMs(
+  strategy: AntiEntropyStrategy,
+  conditions: RepairConditions,
+): number {
+  const { nodeCount, hopMs, isWoken, isSevered = false, flushMs } = conditions;
+  const { retryMs, catchUpMs, windowMs, failoverMs } = REPAIR_DELAYS[strategy];
+  const tickMs = Math.min(Math.max(3 * hopMs, 600), 2000);
   const depth = strategy === "tree" ? Math.ceil(Math.log2(nodeCount + 1)) : 0;
+  // Two round trips, with 100 ms to spare.
+  const syncMs = 4 * hopMs + 100;
   return (
-    askMs(tickMs(hopMs)) +
-    (isSevered ? severedMs(tickMs(hopMs), nodeCount) : 0) +
-    (isWoken ? wokenMs(nodeCount) : 0) +
-    // A question and its answer twice, each time with 100 ms to spare.
-    4 * (4 * hopMs + 100) +
+    retryMs(tickMs) +
+    (isSevered ? failoverMs(tickMs, nodeCount) : 0) +
+    (isWoken ? catchUpMs(nodeCount) : 0) +
+    4 * syncMs +
     depth * (2 * (flushMs ?? windowMs) + hopMs)
   );
 }
 
-/** So long after the end of the last fault all nodes must have every value that some node had then. */
-export function healWithinMs({ options, node, slowMs, jumps }: Trial): number {
+/** The time after a heal within which every node must have all values that any node had then. */
+export function convergenceLimitMs({ options, node, slowMs, jumps }: Trial): number {
   const { nodes, latencyMs, latencyDistribution, faults } = options;
-  const slowestMs = Math.max(0, ...Object.values(slowMs));
-  const hopMs = latencyMs * SLOWEST[latencyDistribution] + slowestMs + BUSY_MS;
-  const { strategy, flushMs } = node;
-  if (strategy !== "tree" && strategy !== "direct") {
-    return REPEAT_MS + (diameterOf(options) + 1) * hopMs + repeatingMs(options);
+  const extraDelayMs = Math.max(0, ...Object.values(slowMs));
+  const hopMs = latencyMs * MAX_LATENCY_FACTOR[latencyDistribution] + extraDelayMs + QUEUEING_MS;
+  if (!hasAntiEntropy(node.strategy)) {
+    return RETRY_MS + (maxDiameter(options) + 1) * hopMs + retryBacklogMs(options);
   }
-  return repairWithinMs(strategy, {
+  return repairWithinMs(node.strategy, {
     nodeCount: nodes.length,
     hopMs,
-    flushMs,
+    flushMs: node.flushMs,
     isWoken: faults.includes("kill") || jumps.length > 0,
   });
 }
 
-/** How many hops the two nodes that are the furthest apart are from each other, at most. */
-function diameterOf({ nodes, topology }: Trial["options"]): number {
+/**
+ * The time for `direct` to spread a value by anti-entropy alone. Every node syncs with a random peer
+ * every 6 s, and each such round roughly doubles the number of nodes that have the value.
+ */
+function epidemicMs(nodeCount: number): number {
+  return (3 + Math.ceil(Math.log2(nodeCount))) * 6000;
+}
+
+/** An upper bound on the number of hops between any two nodes. */
+function maxDiameter({ nodes, topology }: TestOptions): number {
   if (topology === "total") return 1;
   if (topology === "line") return nodes.length;
   if (topology === "grid") return 2 * Math.ceil(Math.sqrt(nodes.length));
   return 2 * Math.ceil(Math.log2(nodes.length + 1));
 }
 
-/**
- * For how long a core is busy with what is repeated: at most each value from each node to each
- * neighbour, of which there are five outside of `total`, and its answer.
- */
-function repeatingMs({ nodes, rate, timeLimitSeconds, topology }: Trial["options"]): number {
-  const neighbours = topology === "total" ? nodes.length : 5;
-  return rate * timeLimitSeconds * nodes.length * neighbours * LINE_MS;
+/** The CPU time for one round of retries, if every node resends every value to every neighbour. */
+function retryBacklogMs({ nodes, rate, timeLimitSeconds, topology }: TestOptions): number {
+  const maxNeighbours = topology === "total" ? nodes.length : 5;
+  return rate * timeLimitSeconds * nodes.length * maxNeighbours * CPU_MS_PER_LINE;
 }
 
 /**
- * Messages that a node sends to others in a second, on average, when there is nothing to say. Nodes of
- * `direct` compare what they have every six seconds, and parents of `tree` speak every eight.
+ * Messages per node per second in an idle cluster. `direct` syncs every 6 s, and `tree` sends a
+ * heartbeat every 8 s.
  */
 export const SILENT_MESSAGES_A_SECOND = 0.4;
 
-/** Messages that a node sends in a silent second while others do not answer. `direct` asks each now and then. */
-export function searchingMessagesASecond({ options, node }: Trial): number {
+/** Messages per node per second in an idle, partitioned cluster. `direct` retries every peer. */
+export function maxPartitionedRate({ options, node }: Trial): number {
   return node.strategy === "direct" ? 4 + options.nodes.length / 10 : 3;
 }
 
 /**
- * Messages that a value may cost in a calm cluster, for each node that it goes to: itself, a question
- * whether it came, and the answer. Where a round trip takes longer than a tick `direct` asks again before
- * the answer is there. Batches make it less.
+ * Messages per value and recipient in a run without faults. The delta, a sync request and its
+ * response make three. `direct` also retries the request if the RTT is longer than a tick.
  */
-export const MESSAGES_A_NODE_AND_VALUE = 7;
+export const MAX_MESSAGES_PER_DELIVERY = 7;

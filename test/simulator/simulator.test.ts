@@ -1,31 +1,31 @@
-/** A few drawn clusters, and that the simulator notices what is wrong. `make soak` runs thousands. */
+/** Runs a few seeds, and checks that the simulator detects failures. `make soak` runs thousands. */
 
 import { describe, expect, test } from "bun:test";
 import { parseScenario } from "../../src/tester/run/faults/scenario.ts";
 import { completeOptions, nodeNames } from "../../src/tester/workloads/test-options.ts";
 import { argsOf } from "../support/seeds.ts";
-import { draw, narrow } from "./draw.ts";
-import { CALM } from "./surroundings.ts";
+import { generateTrial, narrow } from "./generate.ts";
+import { CALM } from "./environment.ts";
 import { runTrial, type Trial } from "./trial.ts";
 
-describe("drawn clusters keep what is promised", () => {
+describe("random clusters meet their guarantees", () => {
   const seeds = Array.from({ length: 12 }, (_, index) => index + 1);
-  const drawn = [
-    ...seeds.map((seed) => draw(seed)),
-    ...["tree", "direct"].map((strategy) => draw(1, { calm: "true", strategy })),
+  const generated = [
+    ...seeds.map((seed) => generateTrial(seed)),
+    ...["tree", "direct"].map((strategy) => generateTrial(1, { calm: "true", strategy })),
     ...["tree", "direct", "retry", "resend"].map((strategy) =>
-      draw(1, { calm: "false", strategy, nodes: "3", "bad-lines": "lies" }),
+      generateTrial(1, { calm: "false", strategy, nodes: "3", "bad-lines": "lies" }),
     ),
   ];
-  test.each(drawn.map(({ settings, trial }) => [argsOf(settings), trial] as const))(
+  test.each(generated.map(({ settings, trial }) => [argsOf(settings), trial] as const))(
     "%s",
     async (_, trial) => expect((await runTrial(trial)).failures).toEqual([]),
   );
 });
 
-test("a node that lacks values for too long after a heal is a failure, whatever it reads in the end", async () => {
+test("reports slow convergence after a heal, even if the final reads are complete", async () => {
   const nodes = nodeNames(3);
-  const patient: Trial = {
+  const trial: Trial = {
     ...CALM,
     isCalm: false,
     cuts: [{ fromMs: 0, untilMs: 2000, names: ["n1"], isOneWay: false }],
@@ -33,15 +33,15 @@ test("a node that lacks values for too long after a heal is a failure, whatever 
     node: { strategy: "retry" },
     hasDisks: false,
   };
-  expect((await runTrial(patient, 1500)).failures).toEqual([]);
-  const hasty = await runTrial(patient, 1);
-  expect(hasty.failures).toHaveLength(1);
-  expect(hasty.failures[0]).toMatch(/^n.* lacks \d+ values.* 1 ms after a heal$/);
-  const { failures } = await runTrial({ ...patient, node: { strategy: "relay" } }, 1500);
-  expect(failures.join("\n")).toMatch(/lacks \d+ values.* 1500 ms after a heal$/m);
+  expect((await runTrial(trial, 1500)).failures).toEqual([]);
+  const strict = await runTrial(trial, 1);
+  expect(strict.failures).toHaveLength(1);
+  expect(strict.failures[0]).toMatch(/^n.* lacks \d+ values.* 1 ms after the heal at \d+ ms$/);
+  const { failures } = await runTrial({ ...trial, node: { strategy: "relay" } }, 1500);
+  expect(failures.join("\n")).toMatch(/lacks \d+ values.* 1500 ms after the heal at \d+ ms$/m);
 });
 
-test("a calm cluster in which nodes take another parent is a failure", async () => {
+test("reports a change of parent in a run that is supposed to be calm", async () => {
   const cut = { faults: ["partition"], partitionKinds: ["one"], isolatedNode: "n0" } as const;
   const options = { nodes: nodeNames(5), rate: 20, timeLimitSeconds: 8, latencyMs: 10, seed: 1 };
   const { failures } = await runTrial({
@@ -50,25 +50,25 @@ test("a calm cluster in which nodes take another parent is a failure", async () 
     node: { strategy: "tree" },
     hasDisks: false,
   });
-  expect(failures.join("\n")).toMatch(/^Values went \d+ ways in a tree of 5 nodes$/m);
+  expect(failures.join("\n")).toMatch(/^Values used \d+ directed links in a tree of 5 nodes$/m);
 });
 
-test("a draw that fails is narrowed to the knobs that matter", async () => {
-  const rough = { strategy: "retry", loss: "0.3", pause: "true", nodes: "25", rate: "50" };
-  const narrowed = await narrow(1, { calm: "false", ...rough }, ({ options }) =>
+test("narrows a failing trial to the knobs that matter", async () => {
+  const harsh = { strategy: "retry", loss: "0.3", pause: "true", nodes: "25", rate: "50" };
+  const narrowed = await narrow(1, { calm: "false", ...harsh }, ({ options }) =>
     Promise.resolve(options.faults.includes("loss") && options.nodes.length > 2),
   );
-  const left = draw(1, narrowed).settings;
-  expect(left).toEqual({ nodes: "3", loss: "0.05" });
+  const remaining = generateTrial(1, narrowed).settings;
+  expect(remaining).toEqual({ nodes: "3", loss: "0.05" });
 });
 
 test.each([undefined, 900])(
-  "a pause of all nodes for a second costs at most 30 %% more messages (--flush-ms %p)",
+  "pausing all nodes for a second costs at most 30 %% more messages (--flush-ms %p)",
   async (flushMs) => {
     const nodes = nodeNames(25);
     const load = { nodes, latencyMs: 100, rate: 100, timeLimitSeconds: 5, seed: 1 };
-    const messagesWith = async (steps: string): Promise<number> => {
-      const options = completeOptions({ ...load, scenario: parseScenario(steps, nodes) });
+    const messagesWith = async (scenario: string): Promise<number> => {
+      const options = completeOptions({ ...load, scenario: parseScenario(scenario, nodes) });
       const node = { strategy: "tree", flushMs } as const;
       const run = await runTrial({ ...CALM, isCalm: false, options, node, hasDisks: false });
       expect(run.failures).toEqual([]);

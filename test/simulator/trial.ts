@@ -1,93 +1,103 @@
-/** A cluster with its load and all that goes wrong in it, run in virtual time and judged by what users see. */
+/** Runs one trial, a cluster with its load and faults, in virtual time and checks the outcome. */
 
 import { type NodeOptions } from "../../src/broadcast/make-node.ts";
-import { type BroadcastServer } from "../../src/broadcast/server.ts";
 import { type Value } from "../../src/broadcast/values.ts";
 import { isClient } from "../../src/node/message.ts";
 import { type Operation } from "../../src/tester/history/history.ts";
-import { type TestOptions } from "../../src/tester/workloads/test-options.ts";
 import { type RunObserver } from "../../src/tester/run/run-test.ts";
 import { judge } from "../../src/tester/verdict/verdict.ts";
 import { runVirtual } from "../../src/tester/virtual.ts";
-import { watchHeals } from "../support/heals.ts";
+import { type TestOptions } from "../../src/tester/workloads/test-options.ts";
+import { type Servers, watchHeals } from "../support/heals.ts";
 import { openNodes } from "../support/nodes.ts";
+import { type Environment, VALUE_MARKER, withEnvironment } from "./environment.ts";
 import {
-  healWithinMs,
-  MESSAGES_A_NODE_AND_VALUE,
-  searchingMessagesASecond,
+  convergenceLimitMs,
+  hasAntiEntropy,
+  MAX_MESSAGES_PER_DELIVERY,
+  maxPartitionedRate,
   SILENT_MESSAGES_A_SECOND,
 } from "./limits.ts";
-import { MARK, type Surroundings, surround } from "./surroundings.ts";
 
-export interface Trial extends Surroundings {
-  /** With the nemesis' faults; `recoverySeconds` follows from the limits. */
+export interface Trial extends Environment {
+  /** Includes the nemesis's faults. `recoverySeconds` is ignored, and derived from the limits. */
   readonly options: TestOptions;
   readonly node: NodeOptions;
-  /** Whether nodes keep what they know when they are killed. Then nothing may be lost at all. */
+  /** With disks, no acknowledged value may be lost, even if its node is killed. */
   readonly hasDisks: boolean;
 }
 
-export interface TrialRun {
-  /** Sentences; empty if all is well. */
+export interface TrialResult {
+  /** Empty if the trial passed. */
   readonly failures: readonly string[];
+  /** The time to converge after each heal. */
   readonly healsMs: readonly number[];
-  /** Between nodes. */
+  /** Number of messages between servers. */
   readonly messages: number;
 }
 
-/** After everything has healed, nodes are listened to for so long. */
-const SILENCE_MS = 20_000;
+/** Observes a run, and reports violations at its end. */
+interface Monitor {
+  readonly observer: RunObserver;
+  readonly failures: () => readonly string[];
+}
+
+/** Length of the period over which the idle message rate is measured. */
+const IDLE_PERIOD_MS = 20_000;
 
 export async function runTrial(
   trial: Trial,
-  withinMs: number = healWithinMs(trial),
-): Promise<TrialRun> {
+  withinMs: number = convergenceLimitMs(trial),
+): Promise<TrialResult> {
   const { hasDisks, badLines, cuts } = trial;
   const { makeGuest, servers } = openNodes(trial.node);
   const isCut = (timeMs: number): boolean =>
     cuts.some(({ fromMs, untilMs }) => timeMs >= fromMs && timeMs < untilMs);
   const heals = watchHeals(servers, { withinMs, isRough: isCut });
-  const errors: string[] = [];
-  const recoverySeconds = Math.ceil((withinMs + lastCutMs(trial) + SILENCE_MS) / 1000);
+  const recoverySeconds = Math.ceil((withinMs + cutOverhangMs(trial) + IDLE_PERIOD_MS) / 1000);
   const options = { ...trial.options, recoverySeconds };
-  const watches = [heals, watchSilence({ ...trial, options }, withinMs), watchCosts(trial)];
-  const outcome = await runVirtual(options, surround(makeGuest, trial), {
-    observer: allOf(watches.map(({ observer }) => observer)),
+  const monitors: Monitor[] = [
+    heals,
+    monitorIdleRate({ ...trial, options }, withinMs),
+    monitorMessageBudget(trial),
+  ];
+
+  const failures: string[] = [];
+  const outcome = await runVirtual(options, withEnvironment(makeGuest, trial), {
+    observer: combine(monitors.map(({ observer }) => observer)),
     hasDisks,
-    // A node that lies makes others tell more than a storm has; limits.ts says what is too much.
+    // Lies can cause enough traffic to look like a message storm. limits.ts applies instead.
     stormMessages: Infinity,
-    log: (name, _level, text) => errors.push(`${name} logs an error: ${text}`),
+    log: (name, _level, text) => failures.push(`${name} logged an error: ${text}`),
   });
-  const failures = [...errors, ...outcome.violations.map(({ message }) => message)];
-  if (outcome.end !== "complete") failures.push(`It ended with ${outcome.end}`);
-  const { values } = judge(outcome.history, {
-    ...options,
-    net: outcome.net,
-    isDurable: hasDisks,
-  });
-  if (values === undefined) throw new Error("A broadcast test has a verdict on its values");
+  failures.push(...outcome.violations.map(({ message }) => message));
+  if (outcome.end !== "complete") failures.push(`The run ended early: ${outcome.end}`);
+
+  const { values } = judge(outcome.history, { ...options, net: outcome.net, isDurable: hasDisks });
+  if (values === undefined) throw new Error("The verdict has no broadcast results");
   const { lost, phantoms, duplicates, vanished } = values;
-  if (duplicates.length > 0) failures.push(`Reads show ${duplicates.length} values twice`);
+  if (duplicates.length > 0) failures.push(`${duplicates.length} values were duplicated in reads`);
   if (vanished.length > 0) failures.push(`${vanished.length} values vanished from a node`);
   if (badLines === "lies") {
-    // A member that lies can add values, and keep others from being told, but take nothing away.
-    const mayForget = options.faults.includes("kill") && !hasDisks;
-    if (!mayForget) failures.push(...forgotten(outcome.history, servers));
+    // A lying peer can add values and disrupt replication, but it cannot remove a stored value.
+    const mayLoseState = options.faults.includes("kill") && !hasDisks;
+    if (!mayLoseState) failures.push(...checkRetention(outcome.history, servers));
   } else {
     if (lost.length > 0) failures.push(`${lost.length} values were lost`);
-    if (phantoms.length > 0) failures.push(`Reads show ${phantoms.length} values of nobody`);
-    failures.push(...apart(servers), ...watches.flatMap((watch) => watch.failures()));
+    if (phantoms.length > 0)
+      failures.push(`${phantoms.length} values were read but never broadcast`);
+    failures.push(...checkConverged(servers), ...monitors.flatMap((monitor) => monitor.failures()));
   }
   return { failures, healsMs: heals.healsMs, messages: outcome.net.servers.messages };
 }
 
-/** How long after the load the last cut ends. */
-function lastCutMs({ cuts, options }: Trial): number {
-  const lastMs = Math.max(0, ...cuts.map(({ untilMs }) => untilMs));
-  return Math.max(0, lastMs - options.timeLimitSeconds * 1000);
+/** The time by which the last cut outlasts the load. */
+function cutOverhangMs({ cuts, options }: Trial): number {
+  const lastEndMs = Math.max(0, ...cuts.map(({ untilMs }) => untilMs));
+  return Math.max(0, lastEndMs - options.timeLimitSeconds * 1000);
 }
 
-function allOf(observers: readonly RunObserver[]): RunObserver {
+function combine(observers: readonly RunObserver[]): RunObserver {
   return {
     phase: (...event) => observers.forEach(({ phase }) => phase?.(...event)),
     operation: (...event) => observers.forEach(({ operation }) => operation?.(...event)),
@@ -95,109 +105,109 @@ function allOf(observers: readonly RunObserver[]): RunObserver {
   };
 }
 
-/** Sentences about values that were acknowledged, and that no node has. */
-function forgotten(
-  history: readonly Operation[],
-  servers: ReadonlyMap<string, BroadcastServer>,
-): string[] {
-  const kept = new Set([...servers.values()].flatMap(({ values }) => [...values].map(String)));
+/** Checks that every acknowledged value is still on at least one node. */
+function checkRetention(history: readonly Operation[], servers: Servers): string[] {
+  const stored = new Set([...servers.values()].flatMap(({ values }) => [...values].map(String)));
   return history
-    .filter(({ f, type, value }) => f === "broadcast" && type === "ok" && !kept.has(String(value)))
-    .map(({ value }) => `${String(value)} was acknowledged, and no node has it`);
+    .filter(
+      ({ f, type, value }) => f === "broadcast" && type === "ok" && !stored.has(String(value)),
+    )
+    .map(({ value }) => `${String(value)} was acknowledged, but no node has it`);
 }
 
-/** A sentence if nodes lack something that another has. */
-function apart(servers: ReadonlyMap<string, BroadcastServer>): string[] {
-  const all = new Set<Value>();
-  for (const { values } of servers.values()) for (const value of values) all.add(value);
-  const names = [...servers].flatMap(([name, { values }]) =>
-    values.size < all.size ? [name] : [],
-  );
-  return names.length === 0 ? [] : [`In the end ${names.slice(0, 5).join(", ")} lack values`];
+/** Checks that all nodes ended up with the same values. */
+function checkConverged(servers: Servers): string[] {
+  const union = new Set<Value>([...servers.values()].flatMap(({ values }) => [...values]));
+  const lagging = [...servers]
+    .filter(([, { values }]) => values.size < union.size)
+    .map(([name]) => name);
+  if (lagging.length === 0) return [];
+  return [`Values are still missing at the end on ${lagging.slice(0, 5).join(", ")}`];
+}
+
+interface IdlePeriod {
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** In messages per node per second. */
+  readonly maxRate: number;
+  messages: number;
 }
 
 /**
- * Counts what nodes say to each other when there is nothing to say: before the final reads, and before
- * the end of a cut that outlasted the load.
+ * Checks that the cluster quiesces. The message rate is measured just before the final reads, and
+ * just before the end of each cut that outlasts the load.
  */
-function watchSilence(
-  trial: Trial,
-  withinMs: number,
-): { readonly observer: RunObserver; readonly failures: () => string[] } {
+function monitorIdleRate(trial: Trial, withinMs: number): Monitor {
   const { options, node, cuts } = trial;
-  const silences: {
-    readonly fromMs: number;
-    readonly toMs: number;
-    readonly atMostASecond: number;
-    messages: number;
-  }[] = [];
+  const periods: IdlePeriod[] = [];
+
   const observer: RunObserver = {
     phase: (phase, timeMs) => {
       if (phase !== "recover") return;
-      const readMs = timeMs + options.recoverySeconds * 1000;
-      // The chapter's strategies repeat every value until it is answered.
-      const cutEndsMs = isRepairing(node) ? cuts.map(({ untilMs }) => untilMs) : [];
-      for (const toMs of [readMs, ...cutEndsMs]) {
-        const fromMs = toMs - SILENCE_MS;
-        const atMostASecond =
-          toMs === readMs ? SILENT_MESSAGES_A_SECOND : searchingMessagesASecond(trial);
-        if (fromMs >= timeMs + withinMs) {
-          silences.push({ fromMs, toMs, atMostASecond, messages: 0 });
-        }
-      }
+      const addPeriod = (toMs: number, maxRate: number): void => {
+        const fromMs = toMs - IDLE_PERIOD_MS;
+        if (fromMs >= timeMs + withinMs) periods.push({ fromMs, toMs, maxRate, messages: 0 });
+      };
+      addPeriod(timeMs + options.recoverySeconds * 1000, SILENT_MESSAGES_A_SECOND);
+      // The other strategies keep resending every value for as long as a cut lasts.
+      if (!hasAntiEntropy(node.strategy)) return;
+      for (const { untilMs } of cuts) addPeriod(untilMs, maxPartitionedRate(trial));
     },
     network: (event, { src, dest }, timeMs) => {
       if (event !== "send" || isClient(src) || isClient(dest)) return;
-      for (const silence of silences) {
-        if (timeMs >= silence.fromMs && timeMs < silence.toMs) silence.messages++;
+      for (const period of periods) {
+        if (timeMs >= period.fromMs && timeMs < period.toMs) period.messages++;
       }
     },
   };
+
   const failures = (): string[] =>
-    silences.flatMap(({ toMs, atMostASecond, messages }) => {
-      const aSecond = messages / options.nodes.length / (SILENCE_MS / 1000);
-      if (aSecond <= atMostASecond) return [];
-      const many = `${aSecond.toFixed(2)} messages a second and node`;
-      return [`${many} up to ${Math.round(toMs)} ms, when there is nothing to say`];
+    periods.flatMap(({ toMs, maxRate, messages }) => {
+      const rate = messages / options.nodes.length / (IDLE_PERIOD_MS / 1000);
+      if (rate <= maxRate) return [];
+      return [
+        `Idle nodes each sent ${rate.toFixed(2)} messages per second before ${Math.round(toMs)} ms`,
+      ];
     });
   return { observer, failures };
 }
 
-function isRepairing({ strategy }: Trial["node"]): boolean {
-  return strategy === "tree" || strategy === "direct";
-}
-
-/** Counts in a calm cluster of `tree` or `direct` what a value costs, by the marks of values. */
-function watchCosts({ options, node, isCalm }: Trial): {
-  readonly observer: RunObserver;
-  readonly failures: () => string[];
-} {
-  if (!isCalm || !isRepairing(node)) return { observer: {}, failures: () => [] };
-  const others = options.nodes.length - 1;
-  /** Between which nodes values went. */
-  const ways = new Set<string>();
-  let values = 0;
+/** Checks the message count of `tree` or `direct` in a run without faults, and that `tree` is stable. */
+function monitorMessageBudget({ options, node, isCalm }: Trial): Monitor {
+  if (!isCalm || !hasAntiEntropy(node.strategy)) return { observer: {}, failures: () => [] };
+  const nodeCount = options.nodes.length;
+  /** The directed links that carried values. */
+  const links = new Set<string>();
+  let broadcasts = 0;
   let messages = 0;
   let endMs = 0;
+
   const observer: RunObserver = {
-    phase: (_phase, timeMs) => (endMs = timeMs),
+    phase: (_phase, timeMs) => {
+      endMs = timeMs;
+    },
     network: (event, { src, dest, body }) => {
       if (event !== "send" || isClient(src)) return;
       if (isClient(dest)) {
-        if (body.includes('"broadcast_ok"')) values++;
+        if (body.includes('"broadcast_ok"')) broadcasts++;
         return;
       }
       messages++;
-      if (body.includes(MARK)) ways.add(`${src} ${dest}`);
+      if (body.includes(VALUE_MARKER)) links.add(`${src} ${dest}`);
     },
   };
+
   const failures = (): string[] => {
     const found: string[] = [];
-    const forSilence = (options.nodes.length * endMs * SILENT_MESSAGES_A_SECOND) / 1000;
-    const atMost = Math.round(values * others * MESSAGES_A_NODE_AND_VALUE + forSilence);
-    if (messages > atMost) found.push(`${messages} messages for ${values} values, not ${atMost}`);
-    if (node.strategy === "tree" && ways.size > 2 * others) {
-      found.push(`Values went ${ways.size} ways in a tree of ${options.nodes.length} nodes`);
+    const idleBudget = (nodeCount * endMs * SILENT_MESSAGES_A_SECOND) / 1000;
+    const budget = Math.round(
+      broadcasts * (nodeCount - 1) * MAX_MESSAGES_PER_DELIVERY + idleBudget,
+    );
+    if (messages > budget) {
+      found.push(`${broadcasts} broadcasts took ${messages} messages (limit ${budget})`);
+    }
+    if (node.strategy === "tree" && links.size > 2 * (nodeCount - 1)) {
+      found.push(`Values used ${links.size} directed links in a tree of ${nodeCount} nodes`);
     }
     return found;
   };

@@ -1,4 +1,4 @@
-/** Clusters that the simulator once drew, and in which a protocol failed. */
+/** Regression tests for bugs that the simulator found. */
 
 import { expect, test } from "bun:test";
 import {
@@ -6,24 +6,24 @@ import {
   nodeNames,
   type TestOptions,
 } from "../../src/tester/workloads/test-options.ts";
-import { CALM } from "./surroundings.ts";
+import { CALM } from "./environment.ts";
 import { runTrial, type Trial } from "./trial.ts";
 
-function trialOf(options: Partial<TestOptions>, rest: Partial<Trial>): Trial {
+function makeTrial(options: Partial<TestOptions>, overrides: Partial<Trial>): Trial {
   return {
     ...CALM,
     isCalm: false,
     options: completeOptions(options),
     node: { strategy: "tree" },
     hasDisks: false,
-    ...rest,
+    ...overrides,
   };
 }
 
-const FOUND: readonly (readonly [string, Trial])[] = [
+const REGRESSIONS: readonly (readonly [string, Trial])[] = [
   [
-    "a pause of all nodes is not taken for a round trip: nobody waits long for an answer after it",
-    trialOf(
+    "converges promptly after all nodes were paused",
+    makeTrial(
       {
         nodes: nodeNames(25),
         timeLimitSeconds: 20,
@@ -38,8 +38,8 @@ const FOUND: readonly (readonly [string, Trial])[] = [
     ),
   ],
   [
-    "a node that was restarted while links were cut does not stay empty",
-    trialOf(
+    "a node that restarts during a partition catches up",
+    makeTrial(
       {
         nodes: nodeNames(25),
         timeLimitSeconds: 10,
@@ -65,8 +65,8 @@ const FOUND: readonly (readonly [string, Trial])[] = [
     ),
   ],
   [
-    "nodes whose clocks jump by ten seconds ask for what they lack as soon as others",
-    trialOf(
+    "a clock jump of ten seconds does not delay repair",
+    makeTrial(
       {
         nodes: nodeNames(12),
         timeLimitSeconds: 5,
@@ -88,6 +88,6 @@ const FOUND: readonly (readonly [string, Trial])[] = [
   ],
 ];
 
-test.each(FOUND)("%s", async (_, trial) => {
+test.each(REGRESSIONS)("%s", async (_, trial) => {
   expect((await runTrial(trial)).failures).toEqual([]);
 });

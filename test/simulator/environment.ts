@@ -1,0 +1,226 @@
+/**
+ * Faults beyond those of the nemesis: slow links, overlapping cuts, clock jumps, arbitrary JSON values
+ * and bad input. They are injected by a proxy between a node and its host, so the harness is unaware
+ * of them and its clients still broadcast and read plain integers.
+ */
+
+import { type Guest, type Host, type Keep, type LogLevel } from "../../src/node/host.ts";
+import { isClient } from "../../src/node/message.ts";
+import { Random } from "../../src/tester/run/random.ts";
+import { BAD_CLIENT, type BadLineKind, BadLines } from "./bad-lines.ts";
+
+/** A partition that is independent of the nemesis. */
+export interface Cut {
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** The nodes that receive nothing from the rest of the cluster. */
+  readonly names: readonly string[];
+  /** If true, these nodes can still send to the rest. */
+  readonly isOneWay: boolean;
+}
+
+export interface ClockJump {
+  readonly name: string;
+  readonly atMs: number;
+  readonly byMs: number;
+}
+
+export interface Environment {
+  /** Extra latency for messages to and from each slow node. */
+  readonly slowMs: Readonly<Record<string, number>>;
+  readonly cuts: readonly Cut[];
+  readonly jumps: readonly ClockJump[];
+  /** If true, the clients' integers are replaced with assorted JSON values. */
+  readonly hasPayloads: boolean;
+  /** True for a run without faults. Its values are marked, so that they can be traced in messages. */
+  readonly isCalm: boolean;
+  readonly badLines: BadLineKind;
+}
+
+export const CALM: Environment = {
+  slowMs: {},
+  cuts: [],
+  jumps: [],
+  hasPayloads: false,
+  isCalm: true,
+  badLines: "none",
+};
+
+type ProgramFactory = (host: Host) => Guest;
+
+export function withEnvironment(
+  makeProgram: ProgramFactory,
+  environment: Environment,
+): ProgramFactory {
+  return (host) => new EnvironmentProxy(host, makeProgram, environment);
+}
+
+class EnvironmentProxy implements Guest, Host {
+  readonly logLevel: LogLevel;
+  readonly #host: Host;
+  readonly #environment: Environment;
+  readonly #program: Guest;
+  /** The node's ID, taken from incoming messages. */
+  #name = "";
+  readonly #badLines: BadLines;
+  /** Messages held back by a slow link, ordered by delivery time. */
+  readonly #delayed: { readonly atMs: number; readonly line: string }[] = [];
+  /** When the node wants to be woken, on the host's clock. */
+  #wakeMs = Infinity;
+
+  constructor(host: Host, makeProgram: ProgramFactory, environment: Environment) {
+    this.#host = host;
+    this.logLevel = host.logLevel;
+    this.#environment = environment;
+    const random = new Random(host.random(), "bad lines");
+    this.#badLines = new BadLines(environment.badLines, random);
+    this.#program = makeProgram(this);
+  }
+
+  openDisk(
+    name: string,
+    nodeIds: readonly string[],
+    restore: (record: string) => void,
+  ): Keep | undefined {
+    return this.#host.openDisk?.(name, nodeIds, restore);
+  }
+
+  receive(line: string): void {
+    const [, source = "", name = ""] = /"src":"([^"]*)","dest":"([^"]*)"/u.exec(line) ?? [];
+    this.#name = name;
+    if (isClient(source)) this.#program.receive(this.#replaceValue(line));
+    else if (!this.#isCut(source)) this.#receiveFromNode(line, source);
+    // Bad input starts after `init`, because nodes may not send before the cluster is up.
+    if (line.includes('"type":"init"')) return;
+    for (const bad of this.#badLines.after(line)) this.#program.receive(bad);
+  }
+
+  wake(): void {
+    const now = this.#host.now();
+    for (let next = this.#delayed[0]; next && next.atMs <= now; next = this.#delayed[0]) {
+      this.#delayed.shift();
+      this.#program.receive(next.line);
+    }
+    if (this.#wakeMs <= now) {
+      this.#wakeMs = Infinity;
+      this.#program.wake();
+    }
+    this.#scheduleWake();
+  }
+
+  get isBacklog(): boolean {
+    return this.#host.isBacklog === true;
+  }
+
+  now(): number {
+    const now = this.#host.now();
+    return now + this.#clockOffsetMs(now);
+  }
+
+  random(): number {
+    return this.#host.random();
+  }
+
+  write(lines: string): void {
+    if (!lines.includes(TO_BAD_CLIENT)) return this.#host.write(lines);
+    const others = lines.split("\n").filter((line) => !line.includes(TO_BAD_CLIENT));
+    if (others.length > 0) this.#host.write(others.join("\n"));
+  }
+
+  writeAround(head: string, bytes: Uint8Array, tail: string): void {
+    if (head.includes(TO_BAD_CLIENT)) return;
+    const { isCalm, hasPayloads } = this.#environment;
+    if (!isCalm && !hasPayloads) return this.#host.writeAround(head, bytes, tail);
+    const list = new TextDecoder().decode(bytes);
+    this.#host.write(head + (isCalm ? stripMarkers(list) : toIntegers(list)) + tail);
+  }
+
+  /** A timer set before a clock jump fires late, as it does in a real process that was suspended. */
+  wakeAt(timeMs: number): void {
+    this.#wakeMs = timeMs - this.#clockOffsetMs(this.#host.now());
+    this.#scheduleWake();
+  }
+
+  log(level: LogLevel, text: string): void {
+    this.#host.log(level, text);
+  }
+
+  #replaceValue(line: string): string {
+    const { isCalm, hasPayloads } = this.#environment;
+    if (!isCalm && !hasPayloads) return line;
+    return line.replace(/"message":(\d+)/u, (_, value: string) => {
+      const text = isCalm ? `"${VALUE_MARKER}${value}"` : toPayload(Number(value));
+      return `"message":${text}`;
+    });
+  }
+
+  #receiveFromNode(line: string, source: string): void {
+    const { slowMs } = this.#environment;
+    const now = this.#host.now();
+    const delayMs = Math.max(slowMs[source] ?? 0, slowMs[this.#name] ?? 0);
+    if (delayMs === 0) return this.#program.receive(line);
+    const atMs = now + delayMs;
+    const nextIndex = this.#delayed.findIndex((other) => other.atMs > atMs);
+    this.#delayed.splice(nextIndex < 0 ? this.#delayed.length : nextIndex, 0, { atMs, line });
+    this.#scheduleWake();
+  }
+
+  #isCut(source: string): boolean {
+    const now = this.#host.now();
+    return this.#environment.cuts.some(({ fromMs, untilMs, names, isOneWay }) => {
+      if (now < fromMs || now >= untilMs) return false;
+      const isInside = names.includes(this.#name);
+      return names.includes(source) !== isInside && (!isOneWay || isInside);
+    });
+  }
+
+  #clockOffsetMs(nowMs: number): number {
+    let sum = 0;
+    for (const { name, atMs, byMs } of this.#environment.jumps) {
+      if (name === this.#name && nowMs >= atMs) sum += byMs;
+    }
+    return sum;
+  }
+
+  #scheduleWake(): void {
+    this.#host.wakeAt(Math.min(this.#wakeMs, this.#delayed[0]?.atMs ?? Infinity));
+  }
+}
+
+const TO_BAD_CLIENT = `"dest":"${BAD_CLIENT}"`;
+
+/** Prefixed to each value in a run without faults. */
+export const VALUE_MARKER = "value ";
+
+function stripMarkers(list: string): string {
+  return list.replaceAll(`"${VALUE_MARKER}`, "").replaceAll('"', "");
+}
+
+/** Each payload must survive `JSON.parse` and `JSON.stringify` unchanged, so that it can be mapped back. */
+const PAYLOADS: readonly ((value: number) => string)[] = [
+  (value) => String(value),
+  (value) => JSON.stringify(`text ${value}`),
+  (value) => JSON.stringify(`"quoted" \\ \u0007 \u{1f600} ${value}`),
+  (value) => `{"key":${value},"list":[1,"two",null]}`,
+  (value) => `[[${value}]]`,
+  (value) => `${value}.5`,
+  (value) => String(-1 - value),
+  (value) => JSON.stringify("long ".repeat(20) + value),
+];
+
+function toPayload(value: number): string {
+  const text = PAYLOADS[value % PAYLOADS.length]?.(value) ?? String(value);
+  integersByPayload.set(text, value);
+  return text;
+}
+
+/** The integer behind each payload, by the payload's JSON. */
+const integersByPayload = new Map<string, number>();
+
+/** Maps comma-separated payloads back to their integers. Unknown values pass through. */
+function toIntegers(list: string): string {
+  const values: unknown = JSON.parse(`[${list}]`);
+  if (!Array.isArray(values)) throw new Error(`Not a list: ${list}`);
+  const texts = values.map((value) => JSON.stringify(value));
+  return texts.map((text) => integersByPayload.get(text) ?? text).join();
+}

@@ -1,0 +1,238 @@
+/**
+ * Generates a trial from a seed. Each parameter is a knob with its own random stream, so fixing one
+ * knob on the command line does not disturb the others.
+ */
+
+import { type NodeOptions } from "../../src/broadcast/make-node.ts";
+import { type StrategyName } from "../../src/broadcast/strategies/index.ts";
+import { FAULTS, type FaultName } from "../../src/tester/run/faults/kinds.ts";
+import { LATENCY_DISTRIBUTIONS } from "../../src/tester/run/network.ts";
+import { Random } from "../../src/tester/run/random.ts";
+import { completeOptions, nodeNames, TOPOLOGIES } from "../../src/tester/tester.ts";
+import { type TestOptions } from "../../src/tester/workloads/test-options.ts";
+import { type Settings } from "../support/seeds.ts";
+import { type BadLineKind } from "./bad-lines.ts";
+import { type Cut, type Environment } from "./environment.ts";
+import { hasAntiEntropy } from "./limits.ts";
+import { type Trial } from "./trial.ts";
+
+export interface Knob {
+  readonly name: string;
+  readonly value: string;
+  /** Ordered from mildest to harshest. Repeating a choice makes it more likely. */
+  readonly choices: readonly string[];
+}
+
+export interface GeneratedTrial {
+  readonly trial: Trial;
+  readonly knobs: readonly Knob[];
+  /** The knobs that are not at their mildest choice. */
+  readonly settings: Settings;
+}
+
+/** Bounds the run time, which is quadratic in operations because each read returns every value. */
+const MAX_OPERATIONS = 5000;
+/** Bounds the run time in large clusters, where every value has to reach every node. */
+const MAX_OPERATIONS_TIMES_NODES = 20_000;
+
+const STRATEGY_CHOICES = ["tree", "tree", "tree", "direct", "direct", "retry", "resend"] as const;
+
+export function generateTrial(seed: number, settings: Settings = {}): GeneratedTrial {
+  const knobs = new Knobs(seed, settings);
+  const isCalm = knobs.flag("calm", [false, false, false, false, true]);
+  const strategy = knobs.oneOf("strategy", STRATEGY_CHOICES);
+  const load = generateLoad(knobs, isCalm);
+  const node = generateNodeOptions(knobs, strategy);
+  const hasDisks = knobs.flag("disks", [false, false, false, true]);
+
+  knobs.prefersMildest = isCalm;
+  const nemesis = generateNemesis(knobs, strategy);
+  const options = completeOptions({ ...load, ...nemesis, seed });
+  const environment = generateEnvironment(knobs, strategy, options);
+
+  const harsh = knobs.used.filter(({ value, choices }) => value !== choices[0]);
+  return {
+    trial: { ...environment, isCalm, options, node, hasDisks },
+    knobs: knobs.used,
+    settings: Object.fromEntries(harsh.map(({ name, value }) => [name, value])),
+  };
+}
+
+/** Shrinks a failing trial by turning each knob to the mildest choice at which it still fails. */
+export async function narrow(
+  seed: number,
+  settings: Settings,
+  fails: (trial: Trial) => Promise<boolean>,
+): Promise<Settings> {
+  let narrowed = settings;
+  for (const { name } of generateTrial(seed, settings).knobs) {
+    const knob = generateTrial(seed, narrowed).knobs.find((candidate) => candidate.name === name);
+    const milderChoices = new Set(knob?.choices.slice(0, knob.choices.indexOf(knob.value)));
+    for (const choice of milderChoices) {
+      const candidate = { ...narrowed, [name]: choice };
+      if (await fails(generateTrial(seed, candidate).trial)) {
+        narrowed = candidate;
+        break;
+      }
+    }
+  }
+  return narrowed;
+}
+
+/** Takes the value of each knob from the settings or else at random, and records it. */
+class Knobs {
+  readonly used: Knob[] = [];
+  /** While set, a knob that is absent from the settings gets its mildest choice. */
+  prefersMildest = false;
+  readonly #seed: number;
+  readonly #settings: Settings;
+
+  constructor(seed: number, settings: Settings) {
+    this.#seed = seed;
+    this.#settings = settings;
+  }
+
+  /** The settings may give any non-negative number, not just one of `choices`. */
+  number(name: string, choices: readonly number[]): number {
+    const value = Number(this.#choose(name, choices.map(String)));
+    if (!(value >= 0)) throw new Error(`--${name} must be a number, such as ${choices.join(", ")}`);
+    return value;
+  }
+
+  oneOf<Choice extends string>(name: string, choices: readonly Choice[]): Choice {
+    const value = this.#choose(name, choices);
+    const choice = choices.find((candidate) => candidate === value);
+    if (choice === undefined) {
+      throw new Error(`--${name} must be one of ${[...new Set(choices)].join(", ")}`);
+    }
+    return choice;
+  }
+
+  flag(name: string, choices: readonly boolean[]): boolean {
+    return this.oneOf(name, choices.map(String)) === "true";
+  }
+
+  #choose(name: string, choices: readonly string[]): string {
+    const allowed = this.prefersMildest ? choices.slice(0, 1) : choices;
+    const value = this.#settings[name] ?? new Random(this.#seed, name).pick(allowed);
+    this.used.push({ name, value, choices });
+    return value;
+  }
+}
+
+const SOMETIMES = [false, false, true];
+
+function generateLoad(knobs: Knobs, isCalm: boolean): Partial<TestOptions> {
+  const nodeCount = knobs.number("nodes", [1, 2, 3, 3, 5, 5, 7, 7, 12, 12, 25, 25, 25, 120, 200]);
+  // In a large cluster, a line takes minutes to cross and a full mesh overloads `retry`.
+  const topology = knobs.oneOf(
+    "topology",
+    nodeCount > 12 ? ["tree4", "grid", "tree2"] : TOPOLOGIES,
+  );
+  const timeLimitSeconds = knobs.number("load-seconds", [5, 10, 20]);
+  const maxOperations = Math.min(MAX_OPERATIONS, MAX_OPERATIONS_TIMES_NODES / nodeCount);
+  const rates = (isCalm ? [1, 10, 100, 1000] : [1, 10, 50]).filter(
+    (rate) => rate === 1 || rate * timeLimitSeconds <= maxOperations,
+  );
+  const distributions = isCalm ? (["constant", "uniform"] as const) : LATENCY_DISTRIBUTIONS;
+  return {
+    nodes: nodeNames(nodeCount),
+    topology,
+    timeLimitSeconds,
+    rate: knobs.number("rate", rates),
+    latencyMs: knobs.number("latency", isCalm ? [0, 1, 10, 100, 300, 1000] : [0, 1, 20, 100, 300]),
+    latencyDistribution: knobs.oneOf("distribution", distributions),
+  };
+}
+
+function generateNodeOptions(knobs: Knobs, strategy: StrategyName): NodeOptions {
+  const treeOption = (name: string, values: readonly string[]): number | undefined => {
+    const choices =
+      strategy === "tree" ? ["default", "default", "default", ...values] : ["default"];
+    const value = knobs.oneOf(name, choices);
+    return value === "default" ? undefined : Number(value);
+  };
+  return {
+    strategy,
+    flushMs: treeOption("flush", ["0", "20", "300", "900"]),
+    fanout: treeOption("fanout", ["2", "3", "8"]),
+  };
+}
+
+function generateNemesis(knobs: Knobs, strategy: StrategyName): Partial<TestOptions> {
+  const lossProbability = knobs.number("loss", [0, 0, 0, 0, 0.05, 0.3]);
+  const duplicateProbability = knobs.number("duplicate", [0, 0, 0, 0, 0.1, 0.5]);
+  const isEnabled = new Map<FaultName, boolean>([
+    // Without anti-entropy, a restarted node never gets back the values that it had acknowledged.
+    ["kill", knobs.flag("kill", hasAntiEntropy(strategy) ? SOMETIMES : [false])],
+    ["loss", lossProbability > 0],
+    ["duplicate", duplicateProbability > 0],
+  ]);
+  return {
+    lossProbability,
+    duplicateProbability,
+    nemesisIntervalSeconds: knobs.number("interval", [1, 3, 10]),
+    faults: FAULTS.filter((fault) => isEnabled.get(fault) ?? knobs.flag(fault, SOMETIMES)),
+  };
+}
+
+function generateEnvironment(
+  knobs: Knobs,
+  strategy: StrategyName,
+  { nodes, timeLimitSeconds, seed }: TestOptions,
+): Omit<Environment, "isCalm"> {
+  const extraDelayMs = knobs.number("slow", [0, 0, 0, 0, 0, 0, 0, 0, 50, 400]);
+  const jumpMs = knobs.number("jump", [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 700, 10_000, 3_600_000]);
+  // One lie can trigger a message to every node, which takes too long in a large cluster.
+  const worstLines = nodes.length > 25 ? "none" : "lies";
+  const badLines = knobs.oneOf<BadLineKind>("bad-lines", [
+    "none",
+    "none",
+    "none",
+    "none",
+    "none",
+    "garbage",
+    worstLines,
+  ]);
+  // A forged value could collide with a payload, and be mistaken for the integer behind it.
+  const hasPayloads = knobs.flag("payloads", badLines === "lies" ? [false] : SOMETIMES);
+  // `retry` and `resend` have no backoff, so a long cut takes too long to simulate.
+  const worstCuts = hasAntiEntropy(strategy) ? "long" : "two";
+  const cutPattern = knobs.oneOf("cuts", [
+    "none",
+    "none",
+    "none",
+    "none",
+    "first",
+    "two",
+    worstCuts,
+  ]);
+
+  const random = new Random(seed, "who and when");
+  const loadMs = timeLimitSeconds * 1000;
+  const randomNodes = (): string[] =>
+    random.shuffle(nodes).slice(0, 1 + random.below(Math.ceil(nodes.length / 2)));
+  const cut = (fromMs: number, durationMs: number): Cut => ({
+    fromMs,
+    untilMs: fromMs + durationMs,
+    names: randomNodes(),
+    isOneWay: random.chance(0.3),
+  });
+  const cutStartMs = random.below(loadMs);
+  const makeCuts = {
+    none: () => [],
+    first: () => [cut(0, 3000)],
+    two: () => [cut(cutStartMs, 3000), cut(cutStartMs + 300, 8000)],
+    // Outlasts the load, so that retries back off.
+    long: () => [cut(cutStartMs, loadMs + 60_000)],
+  };
+  const slowNodes = extraDelayMs === 0 ? [] : randomNodes();
+  const jumpingNodes = jumpMs === 0 ? [] : randomNodes();
+  return {
+    slowMs: Object.fromEntries(slowNodes.map((name) => [name, extraDelayMs])),
+    jumps: jumpingNodes.map((name) => ({ name, atMs: random.below(loadMs), byMs: jumpMs })),
+    cuts: makeCuts[cutPattern](),
+    hasPayloads,
+    badLines,
+  };
+}
