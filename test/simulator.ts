@@ -20,7 +20,13 @@ import { runTrial, type Trial } from "./simulator/trial.ts";
 import { argsOf, parseSeedArgs, runSeeds, type Settings } from "./support/seeds.ts";
 
 /** Some knobs restrict the choices of others. These settings leave every choice open. */
-const UNRESTRICTED = { calm: "false", strategy: "tree", nodes: "3", "bad-lines": "none" };
+const UNRESTRICTED = {
+  calm: "false",
+  cuts: "long",
+  strategy: "tree",
+  nodes: "3",
+  "bad-lines": "none",
+};
 
 const { knobs } = generateTrial(1, UNRESTRICTED);
 

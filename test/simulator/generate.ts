@@ -45,6 +45,7 @@ export function generateTrial(seed: number, settings: Settings = {}): GeneratedT
   const node = generateNodeOptions(knobs, strategy);
   const hasDisks = knobs.flag("disks", [false, false, false, true]);
 
+  // The remaining knobs control faults, which are off in a calm run unless they are set explicitly.
   knobs.prefersMildest = isCalm;
   const nemesis = generateNemesis(knobs, strategy);
   const options = completeOptions({ ...load, ...nemesis, seed });
@@ -207,6 +208,10 @@ function generateEnvironment(
     "two",
     worstCuts,
   ]);
+  const longCutSeconds = knobs.number(
+    "cut-seconds",
+    cutPattern === "long" ? longCutChoices(nodes.length) : [60],
+  );
 
   const random = new Random(seed, "who and when");
   const loadMs = timeLimitSeconds * 1000;
@@ -223,8 +228,8 @@ function generateEnvironment(
     none: () => [],
     first: () => [cut(0, 3000)],
     two: () => [cut(cutStartMs, 3000), cut(cutStartMs + 300, 8000)],
-    // Outlasts the load, so that retries back off.
-    long: () => [cut(cutStartMs, loadMs + 60_000)],
+    // Outlasts the load by `longCutSeconds`, so that retries back off.
+    long: () => [cut(cutStartMs, loadMs + longCutSeconds * 1000)],
   };
   const slowNodes = extraDelayMs === 0 ? [] : randomNodes();
   const jumpingNodes = jumpMs === 0 ? [] : randomNodes();
@@ -235,4 +240,11 @@ function generateEnvironment(
     hasPayloads,
     badLines,
   };
+}
+
+/** Large clusters get shorter cuts, because `direct` keeps retrying every unreachable peer. */
+function longCutChoices(nodeCount: number): number[] {
+  if (nodeCount > 25) return [60];
+  if (nodeCount > 12) return [60, 400];
+  return [60, 400, 1000, 3600];
 }

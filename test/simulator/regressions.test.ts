@@ -1,6 +1,6 @@
 /** Regression tests for bugs that the simulator found. */
 
-import { expect, test } from "bun:test";
+import { describe, expect, test } from "bun:test";
 import {
   completeOptions,
   nodeNames,
@@ -90,4 +90,24 @@ const REGRESSIONS: readonly (readonly [string, Trial])[] = [
 
 test.each(REGRESSIONS)("%s", async (_, trial) => {
   expect((await runTrial(trial)).failures).toEqual([]);
+});
+
+describe.each(["tree", "direct"] as const)("%s", (strategy) => {
+  // With no RTT samples, retries used to back off to 22 s, longer than the recovery period.
+  test.each([
+    { seconds: 362, isOneWay: false },
+    { seconds: 1000, isOneWay: true },
+    { seconds: 3600, isOneWay: false },
+  ])("converges within 10 s after a cut of $seconds s", async ({ seconds, isOneWay }) => {
+    const trial = makeTrial(
+      { nodes: nodeNames(2), timeLimitSeconds: 5, rate: 5, latencyMs: 100, seed: 1 },
+      {
+        node: { strategy },
+        cuts: [{ fromMs: 0, untilMs: seconds * 1000, names: ["n0"], isOneWay }],
+      },
+    );
+    const { failures, healsMs } = await runTrial(trial, 10_000);
+    expect(failures).toEqual([]);
+    expect(healsMs).toHaveLength(1);
+  });
 });

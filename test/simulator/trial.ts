@@ -10,7 +10,7 @@ import { runVirtual } from "../../src/tester/virtual.ts";
 import { type TestOptions } from "../../src/tester/workloads/test-options.ts";
 import { type Servers, watchHeals } from "../support/heals.ts";
 import { openNodes } from "../support/nodes.ts";
-import { type Environment, VALUE_MARKER, withEnvironment } from "./environment.ts";
+import { type Cut, type Environment, VALUE_MARKER, withEnvironment } from "./environment.ts";
 import {
   convergenceLimitMs,
   hasAntiEntropy,
@@ -57,7 +57,7 @@ export async function runTrial(
   const recoverySeconds = Math.ceil((withinMs + cutOverhangMs(trial) + IDLE_PERIOD_MS) / 1000);
   const options = { ...trial.options, recoverySeconds };
   const monitors: Monitor[] = [
-    heals,
+    { observer: tickAtCutEnds(heals.observer, cuts), failures: heals.failures },
     monitorIdleRate({ ...trial, options }, withinMs),
     monitorMessageBudget(trial),
   ];
@@ -95,6 +95,24 @@ export async function runTrial(
 function cutOverhangMs({ cuts, options }: Trial): number {
   const lastEndMs = Math.max(0, ...cuts.map(({ untilMs }) => untilMs));
   return Math.max(0, lastEndMs - options.timeLimitSeconds * 1000);
+}
+
+/**
+ * The heal monitor sees time pass only through events. If the nodes are silent when a cut ends, it
+ * would date the heal to their next message and miss the wait. This reports the exact time first.
+ */
+function tickAtCutEnds(observer: RunObserver, cuts: readonly Cut[]): RunObserver {
+  const endsMs = cuts.map(({ untilMs }) => untilMs).toSorted((a, b) => a - b);
+  return {
+    ...observer,
+    network: (event, packet, timeMs) => {
+      while (endsMs[0] !== undefined && endsMs[0] <= timeMs) {
+        observer.network?.(event, packet, endsMs[0]);
+        endsMs.shift();
+      }
+      observer.network?.(event, packet, timeMs);
+    },
+  };
 }
 
 function combine(observers: readonly RunObserver[]): RunObserver {
