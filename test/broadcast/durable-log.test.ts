@@ -224,3 +224,13 @@ test("keeps its log consistent across a restart after republishing such values",
   exchange([boot(disk), peer]);
   expect(readValues(peer).toSorted()).toEqual([1, 7, 9]);
 });
+
+test("appends a value to the disk before it writes the acknowledgement", () => {
+  const disk: string[] = [];
+  const running = boot(disk);
+  running.node.receive(topology([]));
+  const diskAtWrite: string[][] = [];
+  running.host.write = () => diskAtWrite.push([...disk]);
+  broadcast(running, 7);
+  expect(diskAtWrite).toEqual([expect.arrayContaining(["7"])]);
+});

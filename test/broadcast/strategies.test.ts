@@ -127,3 +127,21 @@ test("logs the neighbours, and warns about invalid ones", () => {
     "info neighbours: n2",
   ]);
 });
+
+test("ignores a g_id from a client", () => {
+  const { host, node } = startNode("flood");
+  node.receive(line("c2", { type: "broadcast", message: 1, g_id: 7 }));
+  expect([host.take(), host.logged]).toEqual([[], []]);
+});
+
+test("forwards a value once, even if it arrived twice before the topology", () => {
+  const host = new MemoryHost();
+  const node = new Node(host);
+  new BroadcastServer(node, STRATEGIES.flood.make);
+  node.receive(init(["n1", "n2"], "n2"));
+  host.take();
+  node.receive(line("c2", { type: "broadcast", message: 5 }, "n2"));
+  node.receive(line("c3", { type: "broadcast", message: 5 }, "n2"));
+  host.pass(1000, node);
+  expect(host.take()).toEqual([forwarded("n1")]);
+});

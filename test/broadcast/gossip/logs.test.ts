@@ -42,3 +42,11 @@ test("releases a buffered value when it is resent with its predecessors", () => 
   expect(log.slice(0)).toEqual([10, 11, 12]);
   expect(log.outOfOrder.size).toBe(0);
 });
+
+test("encodes values that were appended since the last encoding", () => {
+  const log = new Log(ORIGIN);
+  log.append(10);
+  expect(log.encodeFrom(0).json).toBe('["n1",5,0,[10]]');
+  log.append('"a"');
+  expect(JSON.parse(log.encodeFrom(0).json)).toEqual(["n1", 5, 0, [10, '"a"']]);
+});

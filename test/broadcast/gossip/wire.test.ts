@@ -1,5 +1,7 @@
 import { expect, test } from "bun:test";
+import { encodedLength, encodeValue } from "../../../src/broadcast/gossip/wire.ts";
 import { line, message, push } from "../../support/messages.ts";
+import fc from "../../support/properties.ts";
 import { readValues, startNode, takeMessages } from "../fixtures.ts";
 
 interface PushResult {
@@ -67,4 +69,13 @@ test("ignores unknown keys", () => {
 test("buffers a value at a huge index without allocating the gap", () => {
   const runs = [["n2", 1, Number.MAX_SAFE_INTEGER, [7]]];
   expect(sendPush({ runs })).toEqual({ errorCode: undefined, values: [] });
+});
+
+test("computes the encoded length of any value", () => {
+  const boundaries = fc.constantFrom(0, 9, 10, -1, -10, 10 ** 15 - 1, 10 ** 15);
+  fc.assert(
+    fc.property(fc.oneof(boundaries, fc.maxSafeInteger(), fc.json()), (value) => {
+      expect(encodedLength(value)).toBe(encodeValue(value).length);
+    }),
+  );
 });
