@@ -77,7 +77,7 @@ test("warns about a damaged journal and shows the readable part", async () => {
     writeFileSync(path, text, "latin1");
     const { exitCode, errors } = await runCommand("report", directory);
     const html = readFileSync(`${directory}/report.html`, "utf8");
-    const [, found] = /id="journal" data-left-out="(\d+)"/u.exec(html) ?? [];
+    const [, found] = /id="journal" data-omitted-lines="(\d+)"/u.exec(html) ?? [];
     expect([exitCode, errors, found]).toEqual([0, warning, leftOut]);
   }
 });
