@@ -34,6 +34,14 @@ test("a restarted node still has the values it acknowledged", async () => {
   ]);
 });
 
+test("commits values at exit even if no output depends on them", async () => {
+  const args = ["--strategy", "local", "--data-dir", dataDir, "--run-id", "7"];
+  // Without a msg_id there is no reply, and without a line feed the line gets a turn of its own.
+  const first = await play(`${INIT_SINGLE_NODE}\n${broadcast(1)}`, args);
+  expect(messagesOf(first)).toEqual([INIT_OK]);
+  expect(messagesOf(await runNode([read(2)]))).toEqual([INIT_OK, readOk([1], 2)]);
+});
+
 test("writes no files without --data-dir", async () => {
   mkdirSync(dataDir);
   await play([INIT_SINGLE_NODE, broadcast(1, 1)].join("\n"), [], { cwd: dataDir });

@@ -189,7 +189,7 @@ test("--help lists every option and strategy, and --version prints the version a
   for (const word of ["--strategy", "--log", "--help", "--version", ...Object.keys(STRATEGIES)]) {
     expect(help.stdout).toContain(word);
   }
-  expect(help.stdout).toMatch(/tree [^]*\(the default\)\n {2}--flush-ms/);
+  expect(help.stdout).toMatch(/tree [^]*\(default\)\n {2}--flush-ms/);
   for (const text of help.stdout.split("\n")) expect(text.length).toBeLessThanOrEqual(80);
   const version = await play("", ["--version"]);
   expect(version.stdout).toMatch(/^\d+\.\d+\.\d+( \([0-9a-f]{10}(-dirty)?\))?\n$/);
@@ -203,18 +203,21 @@ test("rejects an invalid command line with a message and exit code 64", async ()
     [["--strategy"], "--strategy"],
     [["--log", "loud"], '--log must be one of error, warn, info, debug, not "loud"'],
     [["--flush-ms", "3600001"], "--flush-ms must be a number from 0 to 3600000"],
-    [["--speed"], "there is no option --speed"],
-    [["nonsense"], "eddy: there is no command nonsense"],
+    [["--speed"], "unknown option --speed"],
+    [["nonsense"], "eddy: unknown command nonsense"],
     [
       ["serve", "-p", "80"],
-      "eddy: serve is a command of Maelstrom, not of eddy: open report.html of",
+      "eddy: serve is a Maelstrom command that eddy does not have; open a run's report.html",
     ],
     [
       ["analyze"],
-      "eddy: analyze is a command of Maelstrom, not of eddy: use eddy check store/latest",
+      "eddy: analyze is a Maelstrom command that eddy does not have; use eddy check store/latest",
     ],
-    [["demo"], "eddy: demo is a command of Maelstrom, not of eddy: use eddy compare, which"],
-    [["doc"], "eddy: doc is a command of Maelstrom, not of eddy: see eddy --help and"],
+    [
+      ["demo"],
+      "eddy: demo is a Maelstrom command that eddy does not have; use eddy compare, which",
+    ],
+    [["doc"], "eddy: doc is a Maelstrom command that eddy does not have; see eddy --help and"],
   ];
   for (const [args, text] of cases) {
     const result = await play("", args);

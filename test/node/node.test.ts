@@ -354,3 +354,21 @@ test("handles every message in a backlog, but withholds client replies other tha
   const withheld = host.logged.filter((text) => text.startsWith("warn Withheld the reply"));
   expect(withheld.map((text) => /"msg_id":(\d+)/.exec(text)?.[1])).toEqual(["2", "3", "4"]);
 });
+
+test("a node that was up before a restart may send right after init_ok", () => {
+  const host = new MemoryHost();
+  const node = new Node(host);
+  node.onInit(() => node.wasUp());
+  node.onUp(() => node.send("n2", { type: "hello" }));
+  node.receive(init());
+  expect(host.take()).toEqual([INIT_OK, message("n2", { type: "hello" })]);
+});
+
+test("rejects an invalid delay or resend interval before doing anything", async () => {
+  const { host, node } = startNode();
+  expect(() => node.after(NaN, () => {})).toThrow("Cannot wait for NaN ms");
+  expect(await outcome(node.rpc("n2", { type: "ping" }, { resendMs: 0 }))).toEqual(
+    new Error("Cannot resend every 0 ms"),
+  );
+  expect([host.take(), host.wakeMs]).toEqual([[], Infinity]);
+});

@@ -24,6 +24,13 @@ test("fires timers in deadline order, breaking ties by creation order", () => {
   expect(timers.next).toBe(Infinity);
 });
 
+test("a periodic timer does not drift when it fires late", () => {
+  const timers = new Timers();
+  timers.set(10, 10, () => {});
+  timers.run(13, rethrow);
+  expect(timers.next).toBe(20);
+});
+
 test("skips missed periods", () => {
   const timers = new Timers();
   let count = 0;

@@ -37,6 +37,13 @@ test("commits with a full sync and a rollback journal", () => {
   expect(settings).toEqual([{ synchronous: FULL }, { fullfsync: 1 }, { journal_mode: "delete" }]);
 });
 
+test("accepts the same cluster with its nodes in a different order", () => {
+  data.session(["1"]);
+  const { file, records } = data.open({ nodes: ["n2", "n1"] });
+  file.close();
+  expect(records).toEqual(["1"]);
+});
+
 test("discards uncommitted records", () => {
   data.session(["1"]);
   const { file } = data.open();

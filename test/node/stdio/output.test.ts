@@ -1,5 +1,5 @@
-import { afterEach, beforeEach, expect, test } from "bun:test";
-import { closeSync, openSync, readFileSync } from "node:fs";
+import { afterEach, beforeEach, expect, spyOn, test } from "bun:test";
+import * as fs from "node:fs";
 import { makeOutput, MIN_ZERO_COPY_BYTES, type Output } from "../../../src/node/stdio/output.ts";
 import { emptyFolder } from "../../support/folder.ts";
 
@@ -8,16 +8,16 @@ let fd: number;
 let output: Output;
 
 beforeEach(() => {
-  fd = openSync(path, "w");
+  fd = fs.openSync(path, "w");
   output = makeOutput(fd, (error) => {
     throw new Error("The output closed unexpectedly", { cause: error });
   });
 });
 
-afterEach(() => closeSync(fd));
+afterEach(() => fs.closeSync(fd));
 
 function written(): string {
-  return readFileSync(path, "utf8");
+  return fs.readFileSync(path, "utf8");
 }
 
 test("buffers lines until they are flushed", () => {
@@ -53,3 +53,19 @@ test.each([10, MIN_ZERO_COPY_BYTES])(
     expect(written()).toBe(`before\n[${"x".repeat(byteCount)}]\nafter\n`);
   },
 );
+
+test("resumes after partial writes, EAGAIN and EINTR", () => {
+  const errorCodes = ["EAGAIN", "EINTR"];
+  const writeSync = spyOn(fs, "writeSync").mockImplementation((...[, bytes, offset]: unknown[]) => {
+    const code = errorCodes.pop();
+    if (code !== undefined) throw Object.assign(new Error(code), { code });
+    if (!(bytes instanceof Uint8Array)) throw new Error("Expected bytes");
+    const accepted = bytes.subarray(Number(offset), Number(offset) + 3);
+    fs.appendFileSync(path, accepted);
+    return accepted.length;
+  });
+  output.write("one short line");
+  output.flush();
+  writeSync.mockRestore();
+  expect([errorCodes, written()]).toEqual([[], "one short line\n"]);
+});

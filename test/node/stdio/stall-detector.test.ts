@@ -70,3 +70,10 @@ test.each([
   }
   expect(fake.detector.observeInput(SMALL_CHUNK_BYTES)).toBe(expected);
 });
+
+test("the backlog ends soon after a stall, even if no input arrives", () => {
+  const fake = new FakeProcess();
+  fake.pause(6000);
+  fake.run(1000);
+  expect(fake.detector.observeInput(SMALL_CHUNK_BYTES)).toBeFalse();
+});
