@@ -8,7 +8,7 @@ import { type Message } from "../node/message.ts";
 import { type Node } from "../node/node.ts";
 import { DurableLog } from "./durable-log.ts";
 import { Neighbours, Topology } from "./neighbours.ts";
-import { type Strategy, type ValueHandler, type Verbs } from "./strategy.ts";
+import { type Strategy, type ValueHandler, type StrategyContext } from "./strategy.ts";
 import { parseAddElement, parseBroadcastValue, type Value, ValueSet } from "./values.ts";
 
 export const SERVED_WORKLOADS = ["broadcast", "g-set"] as const;
@@ -76,7 +76,7 @@ export class BroadcastServer {
     });
   }
 
-  #makeContext(): Verbs {
+  #makeContext(): StrategyContext {
     const node = this.#node;
     return {
       node,

@@ -10,7 +10,7 @@ import { type Neighbours } from "./neighbours.ts";
 import { type Value, type ValueSet } from "./values.ts";
 
 /** Called once, on `init`, when the node knows its own ID and those of its peers. */
-export type Strategy = (context: Verbs) => void;
+export type Strategy = (context: StrategyContext) => void;
 
 /**
  * Propagates a value that has already been stored and acknowledged.
@@ -27,7 +27,7 @@ export type ValueHandler = (
 ) => void;
 
 /** The facilities that the server provides to a strategy. */
-export interface Verbs {
+export interface StrategyContext {
   /**
    * Sets the handler for broadcast values. Values are held back until the topology is known. If a
    * later topology adds neighbours, every stored value is handled again as new, with just the added

@@ -13,7 +13,7 @@
 import { malformed } from "../../node/errors.ts";
 import { type Message } from "../../node/message.ts";
 import { type Node } from "../../node/node.ts";
-import { type Verbs } from "../strategy.ts";
+import { type StrategyContext } from "../strategy.ts";
 import {
   ACK_TIMEOUT_TICKS,
   BACKOFF_DIVISOR,
@@ -64,7 +64,7 @@ export class Gossip {
   readonly #store: LogStore;
   #nextTickMs = Infinity;
 
-  constructor(context: Verbs, policy: GossipPolicy) {
+  constructor(context: StrategyContext, policy: GossipPolicy) {
     this.#node = context.node;
     this.#policy = policy;
     this.#store = new LogStore(context);

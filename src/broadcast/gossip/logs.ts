@@ -6,7 +6,7 @@
  */
 
 import { type DurableLog, randomIncarnation } from "../durable-log.ts";
-import { type Verbs } from "../strategy.ts";
+import { type StrategyContext } from "../strategy.ts";
 import { type Value, type ValueSet } from "../values.ts";
 import { MAX_SEGMENT_CHARS } from "./config.ts";
 import { encodedLength, encodeSegment, type LogSegment, type Origin } from "./wire.ts";
@@ -108,7 +108,7 @@ export class LogStore {
   readonly #durableLog: DurableLog | undefined;
 
   /** Restores the logs of earlier incarnations from disk, if the node has one. */
-  constructor({ node, values, durableLog }: Verbs) {
+  constructor({ node, values, durableLog }: StrategyContext) {
     this.#values = values;
     for (const segment of durableLog?.takeRestored() ?? []) {
       this.merge(this.logFor(segment), segment);

@@ -8,10 +8,10 @@ import { type Node } from "../../node/node.ts";
 import { ANTI_ENTROPY_INTERVAL_MS, DIRECT_ACK_DELAY_MS } from "../gossip/config.ts";
 import { Gossip, type GossipPolicy } from "../gossip/gossip.ts";
 import { type Peer } from "../gossip/peer.ts";
-import { type Verbs } from "../strategy.ts";
+import { type StrategyContext } from "../strategy.ts";
 
 /** Starts the strategy. Returns the protocol state, for tests that inspect it. */
-export function direct(context: Verbs): Gossip {
+export function direct(context: StrategyContext): Gossip {
   return new DirectMail(context).gossip;
 }
 
@@ -23,7 +23,7 @@ class DirectMail implements GossipPolicy {
   readonly #peers: readonly Peer[];
   #lastAntiEntropyMs: number;
 
-  constructor(context: Verbs) {
+  constructor(context: StrategyContext) {
     const { node } = context;
     this.#node = node;
     this.gossip = new Gossip(context, this);

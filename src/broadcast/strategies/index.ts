@@ -1,6 +1,6 @@
 /** The strategies by name. The first six follow the broadcast chapter of Maelstrom's tutorial. */
 
-import { type Verbs } from "../strategy.ts";
+import { type StrategyContext } from "../strategy.ts";
 import { direct } from "./direct.ts";
 import { flood } from "./flood.ts";
 import { local } from "./local.ts";
@@ -15,7 +15,7 @@ export type StrategyName =
 
 interface StrategyEntry {
   /** Starts the strategy. Only `tree` uses the options. */
-  readonly make: (context: Verbs, options?: TreeOptions) => void;
+  readonly make: (context: StrategyContext, options?: TreeOptions) => void;
   /** One-line description, for `--help` and the web UI. */
   readonly summary: string;
 }

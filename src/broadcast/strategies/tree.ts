@@ -24,7 +24,7 @@ import {
 import { Gossip, type GossipPolicy } from "../gossip/gossip.ts";
 import { type Peer } from "../gossip/peer.ts";
 import { RttEstimator } from "../gossip/rtt-estimator.ts";
-import { type Verbs } from "../strategy.ts";
+import { type StrategyContext } from "../strategy.ts";
 
 export interface TreeOptions {
   /** Batching window for parent-to-child gossip. Defaults to about one RTT. */
@@ -34,7 +34,7 @@ export interface TreeOptions {
 }
 
 /** Starts the strategy. Returns the protocol state, for tests that inspect it. */
-export function tree(context: Verbs, options: TreeOptions = {}): Gossip {
+export function tree(context: StrategyContext, options: TreeOptions = {}): Gossip {
   return new Tree(context, options).gossip;
 }
 
@@ -61,7 +61,7 @@ class Tree implements GossipPolicy {
   #lastBatchMs: number;
   #nextBatchDeadlineMs = Infinity;
 
-  constructor(context: Verbs, { flushMs, fanout }: TreeOptions) {
+  constructor(context: StrategyContext, { flushMs, fanout }: TreeOptions) {
     const { node } = context;
     this.#node = node;
     this.#flushMs = flushMs;
