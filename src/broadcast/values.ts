@@ -117,9 +117,9 @@ export function toValue(json: string): Value {
   return INTEGER.test(compact) && isExactInteger(number) ? number : compact;
 }
 
-/** True if a number survives a round trip through JSON as an integer, which -0 does not. */
-export function isExactInteger(number: number): boolean {
-  return Number.isSafeInteger(number) && !Object.is(number, -0);
+/** True for an integer that survives a round trip through JSON, which -0 does not. */
+export function isExactInteger(value: unknown): value is number {
+  return Number.isSafeInteger(value) && !Object.is(value, -0);
 }
 
 /**
@@ -141,11 +141,7 @@ export function validateValueText(json: string): void {
 /** Returns the `message` field of a `broadcast` request, or undefined if it is missing. */
 export function parseBroadcastValue({ body, line }: Message): Value | undefined {
   const parsed = body["message"];
-  if (
-    typeof parsed === "number" &&
-    isExactInteger(parsed) &&
-    endsWithIntegerBroadcast(line, body)
-  ) {
+  if (isExactInteger(parsed) && endsWithIntegerBroadcast(line, body)) {
     return parsed;
   }
   return parseField(line, "message");

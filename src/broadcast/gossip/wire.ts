@@ -108,7 +108,9 @@ export function decodeSegment(segment: unknown, node: Node): LogSegment {
   if (!isUint(incarnation) || !isUint(first) || !Array.isArray(values)) {
     throw malformed("a log segment must be [node, incarnation, first index, values]");
   }
-  return { name, incarnation, first, values: values.map(decodeValue) };
+  // Integers need no conversion, so the common case reuses the parsed array.
+  const decoded = values.every(isExactInteger) ? values : values.map(decodeValue);
+  return { name, incarnation, first, values: decoded };
 }
 
 export function encodeValue(value: Value): string {
@@ -126,7 +128,7 @@ export function encodedLength(value: Value): number {
 
 /** Throws a malformed-request error if the value is invalid. */
 export function decodeValue(value: unknown): Value {
-  if (typeof value === "number" && isExactInteger(value)) return value;
+  if (isExactInteger(value)) return value;
   if (typeof value !== "string") throw malformed("a value must be an integer or a string of JSON");
   validateValueText(value);
   try {
