@@ -32,7 +32,7 @@ const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 export class RealClock implements Clock {
   readonly #startMs = performance.now();
   readonly #timers = new Timers();
-  #timeout: NodeJS.Timeout | undefined;
+  #timeout: ReturnType<typeof setTimeout> | undefined;
   #timeoutMs = Infinity;
 
   now(): number {
