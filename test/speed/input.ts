@@ -27,8 +27,10 @@ export function readLine(msgId: number): string {
 
 /** Describes an input file: optional setup lines, then generated lines. */
 export interface InputSpec {
+  /** Defaults to initializing n1 with four neighbours. */
   readonly start?: string;
   line(index: number): string;
+  /** Defaults to 1. */
   readonly valuesPerLine?: number;
 }
 

@@ -9,7 +9,7 @@
 import { nodeNames } from "../../src/tester/workloads/test-options.ts";
 import { executable } from "../support/executable.ts";
 import { broadcastLine, type InputSpec, writeInput } from "./input.ts";
-import { consume, removeFolder, type Usage } from "./runners.ts";
+import { consume, removeFolder, type Runner, type Usage } from "./runners.ts";
 
 const ROUNDS = 5;
 const VALUES = 1_000_000;
@@ -45,46 +45,54 @@ const WIRE_FORMATS: readonly WireFormat[] = [
 ];
 
 interface Row {
-  readonly title: string;
-  readonly command: readonly string[];
-  readonly lines: InputSpec;
+  readonly runner: Runner;
+  readonly inputPath: string;
+  readonly usages: Usage[];
 }
 
 /** Prints a hub row and a leaf row for this build, and for each executable path in `others`. */
 export async function printTreeCosts(others: readonly string[] = []): Promise<void> {
-  const relay = [executable(), "--strategy", "relay"];
-  const toRelay: InputSpec = { line: (index) => broadcastLine(index, index) };
-  const rows: Row[] = [{ title: "relay, four neighbours", command: relay, lines: toRelay }];
+  const relayRow = makeRow("relay, four neighbours", [executable(), "--strategy", "relay"], {
+    line: (index) => broadcastLine(index, index),
+  });
+  const rows = [relayRow];
   for (const path of [executable(), ...others]) {
     const command = [path, "--strategy", "tree"];
     const format = detectWireFormat(command);
-    const name = path === executable() ? "" : ` (${path})`;
+    const suffix = path === executable() ? "" : ` (${path})`;
     rows.push(
-      { title: `tree, hub of 24 children${name}`, command, lines: hubInput(format) },
-      { title: `tree, leaf${name}`, command, lines: leafInput(format) },
+      makeRow(`tree, hub of 24 children${suffix}`, command, hubInput(format)),
+      makeRow(`tree, leaf${suffix}`, command, leafInput(format)),
     );
   }
-  const inputs = rows.map(({ lines }, index) =>
-    writeInput(`tree ${index}`, VALUES / (lines.valuesPerLine ?? 1), lines),
-  );
-  const usages: Usage[][] = rows.map(() => []);
+
   for (let round = 0; round < ROUNDS; round++) {
-    for (const [index, { title, command }] of rows.entries()) {
-      usages[index]?.push(await consume({ name: title, command }, inputs[index] ?? ""));
-    }
+    for (const row of rows) row.usages.push(await consume(row.runner, row.inputPath));
   }
-  const bestMicros = usages.map((all) =>
-    Math.min(...all.map(({ seconds }) => (seconds * 1e6) / VALUES)),
+
+  const heading = "per value received (1,000,000 values)";
+  const width = Math.max(heading.length, ...rows.map(({ runner }) => runner.name.length));
+  console.log(`\n${heading.padEnd(width)}`, "µs CPU".padStart(16), "peak MiB".padStart(10));
+  for (const row of rows) {
+    const micros = bestMicros(row);
+    const cpu = `${micros.toPrecision(3)} ×${(micros / bestMicros(relayRow)).toFixed(2)}`;
+    const peakMib = Math.max(...row.usages.map(({ bytes }) => bytes)) / MIB;
+    console.log(row.runner.name.padEnd(width), cpu.padStart(16), peakMib.toFixed(0).padStart(10));
+  }
+}
+
+function makeRow(name: string, command: readonly string[], input: InputSpec): Row {
+  const inputPath = writeInput(
+    `tree-${crypto.randomUUID()}`,
+    VALUES / (input.valuesPerLine ?? 1),
+    input,
   );
-  const width = Math.max(34, ...rows.map(({ title }) => title.length));
-  const heading = "per value received (1,000,000 values)".padEnd(width);
-  console.log(`\n${heading} ${"µs CPU".padStart(16)} ${"peak MiB".padStart(10)}`);
-  for (const [index, { title }] of rows.entries()) {
-    const micros = bestMicros[index] ?? NaN;
-    const ratio = `${micros.toPrecision(3)} ×${(micros / (bestMicros[0] ?? NaN)).toFixed(2)}`;
-    const peak = Math.max(...(usages[index] ?? []).map(({ bytes }) => bytes)) / MIB;
-    console.log(title.padEnd(width), ratio.padStart(16), peak.toFixed(0).padStart(10));
-  }
+  return { runner: { name, command }, inputPath, usages: [] };
+}
+
+/** CPU microseconds per value in the row's fastest round. */
+function bestMicros({ usages }: Row): number {
+  return (Math.min(...usages.map(({ seconds }) => seconds)) * 1e6) / VALUES;
 }
 
 /** Finds the executable's wire format by pushing a value in each and reading it back. */

@@ -73,13 +73,13 @@ interface Row {
 }
 
 /** Returns a function that opens a node's file in the data directory. */
-export function dataFolder({ folder, runId }: DataOptions): OpenDisk {
+export function dataFolder(options: DataOptions): OpenDisk {
   return (name, nodeIds, restore, warn) => {
     // A node name can contain any character, including a slash.
-    const stem = join(folder, encodeURIComponent(name.toWellFormed()));
+    const stem = join(options.folder, encodeURIComponent(name.toWellFormed()));
     return new DataFile({
       path: `${stem}.sqlite`,
-      header: { node: name, nodes: nodeIds, run: runId },
+      header: { node: name, nodes: nodeIds, run: options.runId },
       restore,
       warn,
       legacyPath: existsSync(`${stem}.values`) ? `${stem}.values` : undefined,

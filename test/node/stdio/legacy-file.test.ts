@@ -17,14 +17,14 @@ import { emptyFolder } from "../../support/folder.ts";
 import { startsWithoutValues } from "../../support/said.ts";
 import { type Recovery } from "./temp-data-file.ts";
 
-const directory = emptyFolder();
-const legacyPath = `${directory}/n1.values`;
+const dataDir = emptyFolder();
+const legacyPath = `${dataDir}/n1.values`;
 
 /** A file written by a release that predates SQLite. */
 const LEGACY_SAMPLE = join(import.meta.dir, "../../releases/388d081/data/odd/n1.values");
 
 function open(name: string, nodes = [name], runId = "7"): Disk {
-  return dataFolder({ folder: directory, runId })(
+  return dataFolder({ folder: dataDir, runId })(
     name,
     nodes,
     () => {},
@@ -34,7 +34,7 @@ function open(name: string, nodes = [name], runId = "7"): Disk {
 
 test("escapes any node name to make its file name", () => {
   for (const name of ["n1", "../a b", "\ud800"]) open(name);
-  const files = readdirSync(directory).filter((file) => !file.endsWith("-journal"));
+  const files = readdirSync(dataDir).filter((file) => !file.endsWith("-journal"));
   expect(files.toSorted()).toEqual(["%EF%BF%BD.sqlite", "..%2Fa%20b.sqlite", "n1.sqlite"]);
 });
 
@@ -43,7 +43,7 @@ function session(run = "A", ...newRecords: readonly string[]): Recovery {
   const records: string[] = [];
   const warnings: string[] = [];
   const file = new DataFile({
-    path: `${directory}/n1.sqlite`,
+    path: `${dataDir}/n1.sqlite`,
     header: { node: "n1", nodes: ["n1", "n2"], run },
     restore: (record) => records.push(record),
     warn: (text) => warnings.push(text),
@@ -121,7 +121,7 @@ test("starts without values if the legacy file is empty or ends inside its heade
     writeFileSync(legacyPath, text);
     const warnings = [startsWithoutValues(legacyPath)];
     expect(session()).toEqual({ records: [], warnings });
-    rmSync(`${directory}/n1.sqlite`);
+    rmSync(`${dataDir}/n1.sqlite`);
   }
 });
 
