@@ -23,10 +23,10 @@ export function burstMicros(count: number): Measurement {
 }
 
 /**
- * CPU milliseconds per read of about `count` values: the difference between runs with and without
- * reads. Broadcasts arrive between the reads, so a node cannot simply repeat its last reply.
+ * Two runs whose difference is the CPU time in milliseconds per read of about `count` values.
+ * Broadcasts arrive between the reads, so a node cannot simply repeat its last reply.
  */
-export function readMillis(count: number): Measurement {
+export function readMillis(count: number): [withReads: Measurement, withoutReads: Measurement] {
   const total = count + READS * BROADCASTS_PER_READ;
   const withoutReads = writeInput("without-reads", total, { line: uniqueBroadcast });
   const withReads = writeInput("with-reads", total, {
@@ -35,11 +35,11 @@ export function readMillis(count: number): Measurement {
       return uniqueBroadcast(index) + (isReadDue ? readLine(index) : "");
     },
   });
-  return async (runner) => {
-    const baseSeconds = (await consume(runner, withoutReads)).seconds;
-    const totalSeconds = (await consume(runner, withReads)).seconds;
-    return ((totalSeconds - baseSeconds) * 1e3) / READS;
-  };
+  return [millisPerRead(withReads), millisPerRead(withoutReads)];
+}
+
+function millisPerRead(input: string): Measurement {
+  return async (runner) => ((await consume(runner, input)).seconds * 1e3) / READS;
 }
 
 /** The median time in microseconds from sending a read to receiving its reply. */

@@ -53,8 +53,13 @@ async function printComparison(): Promise<void> {
   // The idiomatic baselines would take minutes on the largest inputs.
   const large = options.full ? all : fast;
 
-  async function printRow(title: string, runners: Runner[], measure: Measurement): Promise<void> {
-    const results = await measureInterleaved(runners, measure);
+  async function printRow(
+    title: string,
+    runners: readonly Runner[],
+    measure: Measurement,
+    measureOverhead?: Measurement,
+  ): Promise<void> {
+    const results = await measureInterleaved(runners, measure, measureOverhead);
     const baseline = reference && results.get(reference);
     const cells = Array.from(results.values(), (result) => formatResult(result, baseline));
     printLine(title, cells);
@@ -66,8 +71,8 @@ async function printComparison(): Promise<void> {
   await printRow("broadcast, burst of 20,000 (µs CPU)", all, burstMicros(20_000));
   await printRow("broadcast, burst of 100,000 (µs CPU)", all, burstMicros(100_000));
   await printRow("broadcast, burst of 1,000,000 (µs CPU)", large, burstMicros(1_000_000));
-  await printRow("read of 10,000 values (ms CPU)", all, readMillis(10_000));
-  await printRow("read of 100,000 values (ms CPU)", large, readMillis(100_000));
+  await printRow("read of 10,000 values (ms CPU)", all, ...readMillis(10_000));
+  await printRow("read of 100,000 values (ms CPU)", large, ...readMillis(100_000));
   await printRow("request round trip, p50 (µs)", all, roundTripMicros);
   await printRow("spawn to init_ok, p50 (ms)", all, startupMillis);
   await printRow("  smallest possible Bun executable (ms)", [compileSmallest()], startupMillis);
@@ -75,18 +80,23 @@ async function printComparison(): Promise<void> {
   await printRow("resident, after 100,000 broadcasts (MiB)", all, residentMibAfter(100_000));
 }
 
-/** Runs the programs in turn and keeps each one's lowest result, because noise only adds. */
+/**
+ * Runs the programs in turn and keeps each one's lowest result, because noise only adds. Overhead is
+ * minimized separately before it is subtracted: the lowest difference would favour a noisy round.
+ */
 async function measureInterleaved(
   runners: readonly Runner[],
   measure: Measurement,
+  measureOverhead: Measurement = () => Promise.resolve(0),
 ): Promise<Map<Runner, number>> {
-  const best = new Map<Runner, number>();
+  const bests = runners.map((runner) => ({ runner, total: Infinity, overhead: Infinity }));
   for (let round = 0; round < rounds; round++) {
-    for (const runner of runners) {
-      best.set(runner, Math.min(best.get(runner) ?? Infinity, await measure(runner)));
+    for (const best of bests) {
+      best.total = Math.min(best.total, await measure(best.runner));
+      best.overhead = Math.min(best.overhead, await measureOverhead(best.runner));
     }
   }
-  return best;
+  return new Map(bests.map(({ runner, total, overhead }) => [runner, total - overhead]));
 }
 
 function formatResult(result: number, baseline: number | undefined): string {
