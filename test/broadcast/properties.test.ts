@@ -64,8 +64,9 @@ test.each(STRATEGY_NAMES)("%s never writes a raw control character", (strategy) 
       const { host, node } = startNode(strategy, ["n2"]);
       for (const [index, [value, padding]] of values.entries()) {
         const text = padTokens(value, padding);
-        for (const [position, carrier] of CARRIERS.entries())
+        for (const [position, carrier] of CARRIERS.entries()) {
           node.receive(carrier(text, 10 * index + position));
+        }
         node.receive(rawLine("c1", `{"type":"echo","echo":${text},"msg_id":1}`));
         node.receive(line("n3", { type: "broadcast", message: index }));
         node.receive(line("c1", { type: "read", msg_id: 1 }));

@@ -44,11 +44,12 @@ export function generateTrial(seed: number, settings: Settings = {}): GeneratedT
   const load = generateLoad(knobs, isCalm);
   const node = generateNodeOptions(knobs, strategy);
   const hasDisks = knobs.flag("disks", [false, false, false, true]);
+  const nemesisIntervalSeconds = knobs.number("interval", [1, 3, 10]);
 
   // The remaining knobs control faults, which are off in a calm run unless they are set explicitly.
   knobs.prefersMildest = isCalm;
   const nemesis = generateNemesis(knobs, strategy);
-  const options = completeOptions({ ...load, ...nemesis, seed });
+  const options = completeOptions({ ...load, ...nemesis, nemesisIntervalSeconds, seed });
   const environment = generateEnvironment(knobs, strategy, options);
 
   const harsh = knobs.used.filter(({ value, choices }) => value !== choices[0]);
@@ -172,7 +173,6 @@ function generateNemesis(knobs: Knobs, strategy: StrategyName): Partial<TestOpti
   return {
     lossProbability,
     duplicateProbability,
-    nemesisIntervalSeconds: knobs.number("interval", [1, 3, 10]),
     faults: FAULTS.filter((fault) => isEnabled.get(fault) ?? knobs.flag(fault, SOMETIMES)),
   };
 }
