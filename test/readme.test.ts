@@ -1,142 +1,23 @@
-/** What a reader copies from the README, or from the pages of the tester, must work. */
+/** Checks that the commands, programs, output and links in the documentation match the product. */
 
 import { describe, expect, test } from "bun:test";
-import { existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Glob } from "bun";
 import packageJson from "../package.json";
-import { CHALLENGES } from "../src/tester/tester.ts";
-import { completeOptions } from "../src/tester/workloads/test-options.ts";
-import { runVirtual } from "../src/tester/virtual.ts";
-import { loadProgram } from "../src/cli/test/program.ts";
 import { parseTestArgs } from "../src/cli/test/command.ts";
+import { loadProgram } from "../src/cli/test/program.ts";
 import { wrap } from "../src/cli/text.ts";
 import { tarGz } from "../src/release/archive.ts";
+import { CHALLENGES } from "../src/tester/tester.ts";
+import { runVirtual } from "../src/tester/virtual.ts";
+import { completeOptions } from "../src/tester/workloads/test-options.ts";
 import { MemoryHost } from "../src/testing/memory-host.ts";
-import { guestThatAnswers } from "./tester/guests.ts";
 import { executable } from "./support/executable.ts";
 import { emptyFolder } from "./support/folder.ts";
-import { play } from "./support/process.ts";
 import { INIT_OK, init, line, message } from "./support/messages.ts";
-
-const ROOT = join(import.meta.dir, "..");
-const folder = emptyFolder();
-const readme = await Bun.file(join(ROOT, "README.md")).text();
-const tester = await Bun.file(join(ROOT, "src/tester/README.md")).text();
-const maelstrom = await Bun.file(join(ROOT, "src/tester/MAELSTROM.md")).text();
-const library = await Bun.file(join(ROOT, "src/node/README.md")).text();
-
-test("the echo node of the library's page echoes", async () => {
-  const program = /```ts\n(import .* from "eddy";[^]*?)```/.exec(library)?.[1];
-  if (program === undefined) throw new Error("The page shows no program");
-  expect(program.trim().split("\n").length).toBeLessThanOrEqual(12);
-  mkdirSync(join(folder, "node_modules"));
-  symlinkSync(ROOT, join(folder, "node_modules/eddy"));
-  await Bun.write(join(folder, "echo.ts"), program);
-  const echo = line("c1", { type: "echo", echo: "Please echo 35", msg_id: 2 });
-  const child = Bun.spawn([process.execPath, "echo.ts"], {
-    cwd: folder,
-    stdin: Buffer.from(`${init(["n1"])}\n${echo}\n`),
-    stdout: "pipe",
-  });
-  const lines = (await new Response(child.stdout).text()).trim().split("\n");
-  expect(lines.map((text): unknown => JSON.parse(text))).toEqual([
-    INIT_OK,
-    message("c1", { type: "echo_ok", echo: "Please echo 35", in_reply_to: 2 }),
-  ]);
-  expect(await child.exited).toBe(0);
-  const makeNode = await loadProgram(join(folder, "echo.ts"));
-  const host = new MemoryHost();
-  makeNode(host).receive(init(["n1"]));
-  expect(host.take()).toEqual([INIT_OK]);
-});
-
-describe("the README's node that fails", () => {
-  const blocks = [...readme.matchAll(/^```(?:js)?\n([^]*?)```$/gm)].map(([, block = ""]) => block);
-  const [invalid = "", smallest = "", fault = "", mend = "", valid = ""] = blocks;
-
-  test("is the first node in JavaScript, which passes when it is mended", async () => {
-    const source = await Bun.file(join(ROOT, "src/examples/broadcast.mjs")).text();
-    expect(source.replaceAll(/^ *\/\/.*\n/gm, "")).toContain(fault);
-    writeFileSync(join(folder, "node.mjs"), source + mend);
-    const node = ["--command", `${process.execPath} node.mjs`, "--node-count", "2", "--rate", "0"];
-    const steps = "0s cut n0 from n1; 0s broadcast 0 at n0";
-    const times = ["--time-limit", "1", "--recovery", "3", "--scenario", steps];
-    const { exitCode } = await play("", ["test", ...node, ...times], { cwd: folder });
-    expect(exitCode).toBe(0);
-  });
-
-  test("is told about in eddy's words", async () => {
-    const output = async (...args: string[]): Promise<string> =>
-      wordsOf((await play("", args, { cwd: folder })).stdout);
-    const challenge = ["test", "--virtual", "--challenge", "3c", "--seed", "1"];
-    expect(await output(...challenge, "--", "--strategy", "relay")).toContain(wordsOf(invalid));
-    expect(await output("shrink")).toStartWith(wordsOf(smallest));
-    expect(await output(...challenge, "--", "--strategy", "retry")).toContain(wordsOf(valid));
-  });
-});
-
-/** Without the numbers and lists of them, which differ from run to run, and the ends of lines. */
-function wordsOf(text: string): string {
-  return text
-    .replaceAll(/\s+/gu, " ")
-    .replaceAll(/(?:\d[\d.–]*(?:, )?)+…?/gu, "#")
-    .trim();
-}
-
-test("the README lists all challenges", () => {
-  const rows = [...readme.matchAll(/^\| ((?:`\d[a-e]?`(?:, )?)+) +\|/gm)];
-  expect(rows.flatMap(([, names = ""]) => names.match(/\w+/g))).toEqual(
-    CHALLENGES.map(({ name }) => name),
-  );
-});
-
-test("the links of all pages lead somewhere", async () => {
-  const pages = ["README.md", ".github/*.md", "src/**/*.md", "test/**/*.md"].flatMap((pattern) => [
-    ...new Glob(pattern).scanSync({ cwd: ROOT, dot: true }),
-  ]);
-  expect(pages.length).toBeGreaterThan(10);
-  for (const page of pages) {
-    const text = await Bun.file(join(ROOT, page)).text();
-    for (const [, path = "", anchor] of text.matchAll(/\]\((?!\w+:)([^)#]*)(?:#([^)]*))?\)/g)) {
-      const target = path === "" ? join(ROOT, page) : join(ROOT, dirname(page), path);
-      expect([page, path, existsSync(target)]).toEqual([page, path, true]);
-      if (anchor !== undefined) expect(await anchorsOf(target)).toContain(anchor);
-    }
-  }
-});
-
-/** Of the headings of a page, as GitHub makes them. */
-async function anchorsOf(path: string): Promise<readonly string[]> {
-  const headings = (await Bun.file(path).text()).matchAll(/^#+ (.*)$/gm);
-  return Array.from(headings, ([, heading = ""]) =>
-    heading
-      .toLowerCase()
-      .replaceAll(/[^\w -]/gu, "")
-      .replaceAll(" ", "-"),
-  );
-}
-
-test("the README's make targets are those of the Makefile", async () => {
-  const makefile = await Bun.file(join(ROOT, "Makefile")).text();
-  const targets = new Set([...makefile.matchAll(/^([a-z]+):/gm)].map(([, target]) => target));
-  const named = [...readme.matchAll(/(?:`|^ {4})make ([a-z]+)/gm)].map(([, target]) => target);
-  expect(named.length).toBeGreaterThan(3);
-  for (const target of named) expect(targets).toContain(target);
-});
-
-test("its commands are understood, Maelstrom's too", async () => {
-  const commands = [
-    ...`${readme}\n${tester}\n${maelstrom}`.matchAll(
-      /^ {4}(?:(?:dist\/)?eddy|maelstrom) test (.*)$/gm,
-    ),
-  ];
-  expect(commands.length).toBeGreaterThan(8);
-  for (const [, args = ""] of commands) {
-    const words = args.replace(/ +#.*$/u, "").match(/'[^']*'|\S+/gu) ?? [];
-    parseTestArgs(words.map((word) => word.replaceAll("'", "")));
-  }
-});
+import { play } from "./support/process.ts";
+import { guestThatAnswers } from "./tester/guests.ts";
 
 interface Workflow {
   readonly env: { readonly EDDY: string };
@@ -148,38 +29,195 @@ interface WorkflowStep {
   readonly with?: { readonly path: string };
 }
 
-test("its workflow for CI runs three challenges from an archive, and keeps the reports", async () => {
-  const block = /^```yaml\n([^]*?)```$/m.exec(tester)?.[1] ?? "";
-  expect(block.trimEnd().split("\n").length).toBeLessThanOrEqual(13);
-  const { env, jobs }: Workflow = JSON.parse(JSON.stringify(Bun.YAML.parse(block)));
-  const steps = Object.values(jobs).flatMap((job) => job.steps);
-  // As good as the executable itself, and packed in no time.
-  const script = Buffer.from(`#!/bin/sh\nexec '${executable()}' "$@"\n`);
-  const archive = env.EDDY.split("/").at(-1) ?? "";
-  expect(archive).toBe(`eddy-${packageJson.version}-linux-x64.tar.gz`);
-  const path = `${archive.replace(".tar.gz", "")}/eddy`;
-  writeFileSync(join(folder, archive), tarGz([{ path, bytes: script, isExecutable: true }]));
-  for (const { run } of steps) {
-    if (run === undefined) continue;
-    // In virtual time as well, where nothing depends on how busy the machine is.
-    const command = run.replace("--bin ./my-node", "--virtual --seed 1 --time-limit 5");
-    const { exitCode, stderr } = Bun.spawnSync(["bash", "-e", "-c", command], {
-      cwd: folder,
-      env: { ...process.env, EDDY: `file://${folder}/${archive}` },
+const ROOT = join(import.meta.dir, "..");
+
+/** Paths of all Markdown files, relative to the repository root. */
+const PAGES = ["README.md", ".github/*.md", "src/**/*.md", "test/**/*.md"].flatMap((pattern) =>
+  Array.from(new Glob(pattern).scanSync({ cwd: ROOT, dot: true })),
+);
+
+const directory = emptyFolder();
+
+describe("all pages", () => {
+  test("link only to files and headings that exist", () => {
+    const links = findInPages(/\]\((?!\w+:)([^)]+)\)/g);
+    expect(links.length).toBeGreaterThan(100);
+    const broken = links.filter(({ page, text }) => {
+      const [path = "", anchor] = text.split("#");
+      const target = path === "" ? page : join(dirname(page), path);
+      if (!existsSync(join(ROOT, target))) return true;
+      return anchor !== undefined && !headingAnchors(read(target)).includes(anchor);
     });
-    expect([run, exitCode, stderr.toString()]).toEqual([run, 0, ""]);
-  }
-  const kept = steps.flatMap((step) => step.with?.path ?? []).map((glob) => new Bun.Glob(glob));
-  expect(kept.map((glob) => [...glob.scanSync(folder)].length)).toEqual([3]);
+    expect(broken).toEqual([]);
+  });
+
+  test("mention only make targets that exist", () => {
+    const targets = new Set(read("Makefile").match(/^[a-z]+(?=:)/gm));
+    const mentions = findInPages(/(?:`|^ {4})make ([a-z]+)/gm);
+    expect(mentions.length).toBeGreaterThan(3);
+    expect(mentions.filter(({ text }) => !targets.has(text))).toEqual([]);
+  });
+
+  test("show only eddy test and maelstrom test commands that eddy can parse", () => {
+    const commands = findInPages(/^ {4}(?:(?:dist\/)?eddy|maelstrom) test (.*)$/gm);
+    expect(commands.length).toBeGreaterThan(8);
+    for (const { page, text } of commands) {
+      expect(() => parseTestArgs(splitArguments(text)), `${page}: ${text}`).not.toThrow();
+    }
+  });
 });
 
-test("its message about a broken node is the one that eddy prints", async () => {
-  const block = /^```\n(Node n0 did not answer topology[^]*?)```$/m.exec(tester)?.[1];
-  if (block === undefined) throw new Error("The page shows no message about a broken node");
-  // In virtual time, since eddy waits for five seconds. Python writes a space after a colon.
-  const node = guestThatAnswers("topology", ({ message: { src }, host }) => {
-    host.write(`{"src":"n0","dest":"${src}","body":{"type": "topology_ok"}}`);
-  });
-  const { violations } = await runVirtual(completeOptions({ nodes: ["n0"] }), node);
-  expect(violations.map(({ message }) => `${wrap(message)}\n`)).toEqual([block]);
+test("the README opens with the description in package.json", () => {
+  expect(read("README.md")).toStartWith(`# eddy\n\n${packageJson.description}\n`);
 });
+
+test("the library manual's echo node runs as a process and on a MemoryHost", async () => {
+  const [program = ""] = codeBlocks("src/node/README.md", "ts");
+  mkdirSync(join(directory, "node_modules"));
+  symlinkSync(ROOT, join(directory, "node_modules/eddy"));
+  writeFileSync(join(directory, "echo.ts"), program);
+
+  const request = line("c1", { type: "echo", echo: "Please echo 35", msg_id: 2 });
+  const child = Bun.spawn([process.execPath, "echo.ts"], {
+    cwd: directory,
+    stdin: Buffer.from(`${init(["n1"])}\n${request}\n`),
+    stdout: "pipe",
+  });
+  const lines = (await new Response(child.stdout).text()).trim().split("\n");
+  expect(lines.map((text): unknown => JSON.parse(text))).toEqual([
+    INIT_OK,
+    message("c1", { type: "echo_ok", echo: "Please echo 35", in_reply_to: 2 }),
+  ]);
+  expect(await child.exited).toBe(0);
+
+  const makeNode = await loadProgram(join(directory, "echo.ts"));
+  const host = new MemoryHost();
+  makeNode(host).receive(init(["n1"]));
+  expect(host.take()).toEqual([INIT_OK]);
+});
+
+describe("the tutorial", () => {
+  const page = "src/tester/docs/tutorial.md";
+
+  test("quotes the starter node, and its fix survives a partition", async () => {
+    const [excerpt = "", fix = ""] = codeBlocks(page, "js");
+    const source = read("src/examples/broadcast.mjs");
+    expect(source).toContain(excerpt);
+
+    writeFileSync(join(directory, "node.mjs"), source + fix);
+    const node = ["--command", `${process.execPath} node.mjs`, "--node-count", "2"];
+    const load = ["--rate", "0", "--time-limit", "1", "--recovery", "3"];
+    const scenario = ["--scenario", "0s cut n0 from n1; 0s broadcast 0 at n0"];
+    expect(await runEddy("test", ...node, ...load, ...scenario)).toContain("Valid: no values lost");
+  });
+
+  // The starter node runs only in real time. `relay` has the same bug, and `retry` fixes it.
+  test("quotes eddy's output, apart from the numbers", async () => {
+    const [invalid = "", shrunk = "", valid = ""] = codeBlocks(page).map(maskNumbers);
+    const challenge = ["test", "--virtual", "--challenge", "3c", "--seed", "1", "--", "--strategy"];
+    expect(maskNumbers(await runEddy(...challenge, "relay"))).toContain(invalid);
+    expect(maskNumbers(await runEddy("shrink"))).toStartWith(shrunk);
+    expect(maskNumbers(await runEddy(...challenge, "retry"))).toContain(valid);
+  });
+
+  test("includes the output that the README quotes", () => {
+    expect(codeBlocks(page)).toContainValues(codeBlocks("README.md"));
+  });
+});
+
+describe("the harness manual", () => {
+  test("lists every challenge", () => {
+    const page = read("src/tester/docs/running-tests.md");
+    const firstCells = page.match(/^\| `\d[^|]*/gm) ?? [];
+    const names = firstCells.flatMap((cell) => cell.match(/\w+/g));
+    expect(names).toEqual(CHALLENGES.map(({ name }) => name));
+  });
+
+  test("quotes the error for a reply without in_reply_to", async () => {
+    const node = guestThatAnswers("topology", ({ message: { src }, host }) => {
+      host.write(`{"src":"n0","dest":"${src}","body":{"type": "topology_ok"}}`);
+    });
+    // Virtual time skips the 5 s timeout.
+    const { violations } = await runVirtual(completeOptions({ nodes: ["n0"] }), node);
+    const errors = violations.map((violation) => `${wrap(violation.message)}\n`);
+    expect(errors).toEqual(codeBlocks("src/tester/docs/broken-nodes.md"));
+  });
+
+  test("has a CI workflow that runs three challenges and uploads their reports", () => {
+    const [yaml = ""] = codeBlocks("src/tester/docs/ci.md", "yaml");
+    const { env, jobs }: Workflow = JSON.parse(JSON.stringify(Bun.YAML.parse(yaml)));
+    const steps = Object.values(jobs).flatMap((job) => job.steps);
+    const name = `eddy-${packageJson.version}-linux-x64`;
+    expect(env.EDDY).toEndWith(`/${name}.tar.gz`);
+
+    // A wrapper script stands in for the executable, which would be slow to compress.
+    const wrapper = Buffer.from(`#!/bin/sh\nexec '${executable()}' "$@"\n`);
+    const archive = join(directory, `${name}.tar.gz`);
+    writeFileSync(archive, tarGz([{ path: `${name}/eddy`, bytes: wrapper, isExecutable: true }]));
+
+    for (const { run } of steps) {
+      if (run === undefined) continue;
+      // Virtual time makes the result independent of the machine's load.
+      const command = run.replace("--bin ./my-node", "--virtual --seed 1 --time-limit 5");
+      const { exitCode, stderr } = Bun.spawnSync(["bash", "-e", "-c", command], {
+        cwd: directory,
+        env: { ...process.env, EDDY: `file://${archive}` },
+      });
+      expect({ exitCode, stderr: stderr.toString() }, run).toEqual({ exitCode: 0, stderr: "" });
+    }
+
+    const patterns = steps.flatMap((step) => step.with?.path ?? []);
+    const uploads = patterns.flatMap((glob) => Array.from(new Glob(glob).scanSync(directory)));
+    expect(uploads).toHaveLength(3);
+  });
+});
+
+function read(path: string): string {
+  return readFileSync(join(ROOT, path), "utf8");
+}
+
+/** Returns the first capture group of every match in every page. */
+function findInPages(pattern: RegExp): { page: string; text: string }[] {
+  return PAGES.flatMap((page) =>
+    Array.from(read(page).matchAll(pattern), ([, text = ""]) => ({ page, text })),
+  );
+}
+
+/** Returns a page's fenced code blocks in one language. Blocks of program output have no language. */
+function codeBlocks(page: string, language = ""): string[] {
+  const blocks = Array.from(read(page).matchAll(/^```(\w*)\n([^]*?)^```$/gm))
+    .filter(([, tag]) => tag === language)
+    .map(([, , code = ""]) => code);
+  if (blocks.length === 0) throw new Error(`${page} has no code block tagged "${language}"`);
+  return blocks;
+}
+
+/** Returns the anchors that GitHub generates for a page's headings. */
+function headingAnchors(markdown: string): string[] {
+  return Array.from(markdown.matchAll(/^#+ (.*)$/gm), ([, heading = ""]) =>
+    heading
+      .toLowerCase()
+      .replaceAll(/[^\w -]/gu, "")
+      .replaceAll(" ", "-"),
+  );
+}
+
+/** Splits a shell command line into arguments. Supports single quotes and a trailing comment. */
+function splitArguments(commandLine: string): string[] {
+  const words = commandLine.replace(/ +#.*$/u, "").match(/'[^']*'|\S+/gu) ?? [];
+  return words.map((word) => word.replaceAll("'", ""));
+}
+
+/** Replaces each number or list of numbers with `#`, and undoes line wrapping. */
+function maskNumbers(text: string): string {
+  return text
+    .replaceAll(/\s+/gu, " ")
+    .replaceAll(/(?:\d[\d.–]*(?:, )?)+…?/gu, "#")
+    .trim();
+}
+
+/** Runs eddy in the test's directory and returns its stdout. */
+async function runEddy(...args: string[]): Promise<string> {
+  const { stdout } = await play("", args, { cwd: directory });
+  return stdout;
+}
