@@ -1,34 +1,34 @@
-# eddy: `make help` lists what there is. Where the Bun of package.json is not on the PATH, it is
-# fetched from the npm registry into .bun/; nothing is installed outside this folder.
+# Run `make help` for the targets. If the Bun version in package.json is not on PATH, it is fetched
+# from npm into .bun/. Nothing is installed outside this directory.
 
 BUN_VERSION := $(shell sed -n 's/.*"packageManager": "bun@\(.*\)".*/\1/p' package.json)
 FETCHED := .bun/$(BUN_VERSION)/node_modules/.bin
 BUN := $(if $(filter $(BUN_VERSION),$(shell bun --version 2>/dev/null)),bun,$(FETCHED)/bun)
-# Scripts of package.json call bun by its name.
+# The scripts in package.json look up `bun` on PATH.
 export PATH := $(CURDIR)/$(FETCHED):$(PATH)
 PREFIX ?= /usr/local
-# Some shells leave the tilde of PREFIX=~/.local as it is.
+# Some shells do not expand the tilde in PREFIX=~/.local.
 BIN = $(DESTDIR)$(patsubst ~%,$(HOME)%,$(PREFIX))/bin
-# npm 12 leaves it out of a package that it installs from git.
+# npm 12 omits the lock file when it installs a package from git.
 LOCK := $(wildcard bun.lock)
-SOURCES := $(shell find src -name '*.ts' -o -name '*.css') package.json $(LOCK) tsconfig.json
+SOURCES := $(shell find src -name '*.ts' -o -name '*.tsx' -o -name '*.css') package.json $(LOCK) tsconfig.json
 
 .PHONY: help build demo test check fmt bench figures pictures screenshot soak dist install uninstall clean
 
 help: ## list the targets
 	@awk -F ': .*## ' '/^[a-z]+:.*## /{printf "make %-10s %s\n", $$1, $$2}' Makefile
 
-build: dist/eddy dist/play.html ## compile the executable, dist/eddy, and dist/play.html
+build: dist/eddy dist/play.html ## build the executable (dist/eddy) and the web UI (dist/play.html)
 
-demo: dist/eddy ## build, then test 25 nodes with partitions for a few seconds
+demo: dist/eddy ## build, then run a short test of 25 nodes with partitions
 	dist/eddy test --node-count 25 --latency 100 --rate 100 --time-limit 6 \
 		--nemesis partition --nemesis-interval 2 --recovery 5
 
-test: dist/eddy ## all tests
-	@# Many tests wait for processes: four at a time keep two cores busy.
-	$(BUN) test --parallel=4 --timeout=20000
+test: dist/eddy ## run the test suite
+	@# Many tests wait on child processes, so it takes four workers to keep two cores busy.
+	$(BUN) test --parallel=4
 
-check: node_modules/.installed ## types, format, lint
+check: node_modules/.installed ## check types, formatting and lint rules
 	$(BUN) check
 	$(BUN) check -p src/node
 	$(BUN) check -p src/broadcast
@@ -38,41 +38,42 @@ check: node_modules/.installed ## types, format, lint
 	$(BUN) fmt --check
 	node_modules/.bin/oxlint --deny-warnings
 
-fmt: node_modules/.installed ## format all files, as make check asks for it
+fmt: node_modules/.installed ## format all files
 	$(BUN) fmt
 
-bench: dist/eddy ## speed, as ratios to a reference in C and to idiomatic Bun and Node.js
-	$(BUN) test/speed/run.ts
+bench: dist/eddy ## benchmark the node against C, Bun and Node.js baselines (ARGS=--full for every table)
+	$(BUN) test/speed/run.ts $(ARGS)
 
-figures: dist/eddy ## the figures of all pages: ours beside the real Maelstrom
+figures: dist/eddy ## remeasure the protocol figures in test/BENCHMARKS.md (takes an hour or more)
 	$(BUN) test/measure/maelstrom.ts
 	$(BUN) test/measure/tree.ts
 	$(BUN) test/measure/tree.ts --real --rows "^tree|^direct"
 	$(BUN) test/measure/idle.ts
 	$(BUN) test/measure/durable.ts
 	$(BUN) test/measure/overload.ts
+	$(BUN) test/speed/stdin.ts
 	dist/eddy compare
 
-pictures: node_modules/.installed ## the pictures of the strategies, .github/strategies
+pictures: node_modules/.installed ## regenerate the strategy diagrams in .github/strategies
 	$(BUN) test/measure/pictures.ts
 
-screenshot: dist/eddy ## the picture of the README, which needs Chromium
+screenshot: dist/eddy ## regenerate the README's screenshot (needs Chromium)
 	$(BUN) test/measure/screenshot.ts
 
-soak: node_modules/.installed ## all that is drawn, on all cores: HOURS=8 make soak
+soak: node_modules/.installed ## run the slow and randomized tests on all cores (HOURS=8 for longer)
 	$(BUN) test/soak.ts
 
-dist: node_modules/.installed ## archives for all platforms and the npm packages, in dist/
+dist: node_modules/.installed ## build release archives and npm packages in dist/
 	$(BUN) src/release/dist.ts
 
-install: dist/eddy ## copy the executable to PREFIX/bin (/usr/local)
+install: dist/eddy ## copy the executable to PREFIX/bin (default /usr/local/bin)
 	install -d "$(BIN)"
 	install -m 755 dist/eddy "$(BIN)/eddy"
 
-uninstall: ## remove it from there
+uninstall: ## remove the installed executable
 	rm -f "$(BIN)/eddy"
 
-clean: ## remove what was built and fetched
+clean: ## remove build output, stored runs and fetched dependencies
 	rm -rf dist store .bun node_modules
 
 dist/eddy: $(SOURCES) node_modules/.installed
@@ -87,7 +88,7 @@ node_modules/.installed: package.json $(LOCK) | $(filter-out bun,$(BUN))
 	@touch $@
 
 .bun/%/node_modules/.bin/bun:
-	@command -v npm >/dev/null || { echo "eddy is built by Bun $*: install it, or npm to fetch it" >&2; exit 1; }
+	@command -v npm >/dev/null || { echo "Building eddy needs Bun $*. Install it, or install npm so that make can fetch it." >&2; exit 1; }
 	@mkdir -p .bun/$*
 	npm install --prefix .bun/$* --cache .bun/cache --no-save --no-package-lock --no-audit --no-fund \
 		--ignore-scripts bun@$*
