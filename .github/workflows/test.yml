@@ -1,4 +1,4 @@
-# Tests on the three systems, tries the archives on each, and attaches them to the release of a tag.
+# Runs the tests on Linux, macOS and Windows, smoke-tests the archives, and publishes tagged releases.
 name: test
 
 on:
@@ -6,7 +6,7 @@ on:
     branches: [main]
     tags: ["v*"]
   pull_request:
-  # By hand it also makes a release, of the version in package.json, and its tag.
+  # A manual run also tags and releases the version in package.json.
   workflow_dispatch:
 
 permissions:
@@ -25,8 +25,10 @@ jobs:
       - run: make check
         if: runner.os == 'Linux'
       - run: make test
+      - run: .bun/*/node_modules/.bin/bun test
+        if: runner.os == 'Linux'
 
-  # There nodes cannot be processes, so that most of the tester has nothing to test.
+  # The harness cannot run nodes as processes on Windows, so most of its tests do not apply.
   test-windows:
     runs-on: windows-2025
     defaults:
@@ -34,7 +36,7 @@ jobs:
         shell: bash
     steps:
       - uses: actions/checkout@v7
-      # npm 12 runs no install script.
+      # npm 12 does not run install scripts.
       - run: |
           npm install --global "bun@$(sed -n 's/.*"packageManager":.*bun@\(.*\)".*/\1/p' package.json)"
           cd "$(npm root --global)/bun" && node install.js
@@ -77,7 +79,7 @@ jobs:
       - uses: actions/download-artifact@v8
         with:
           name: dist
-      # Windows' own tar reads zip as well.
+      # Unlike Git's tar, the one that ships with Windows can extract zip files.
       - run: ${{ runner.os == 'Windows' && '/c/Windows/System32/tar' || 'tar' }} -xf archives/eddy-*-${{ matrix.archive }}
       - run: eddy-*/eddy test --virtual --challenge 3d
       - run: |
@@ -103,7 +105,7 @@ jobs:
           if [ "$GITHUB_REF_TYPE" = tag ]; then
             test "$GITHUB_REF_NAME" = "$tag"
           else
-            # This fails if another commit has the tag.
+            # Fails if the tag already points to another commit.
             git push origin "HEAD:refs/tags/$tag"
           fi
           gh release create "$tag" archives/* npm/*.tgz play.html --verify-tag --generate-notes
