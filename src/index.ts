@@ -1,7 +1,7 @@
 /** The `eddy` entry point: the node library, and the host that runs a node on stdin and stdout. */
 
 export { ErrorCode, RpcError } from "./node/errors.ts";
-export { type Host, LOG_LEVELS, type LogLevel, type Guest as NodeProgram } from "./node/host.ts";
+export { type Host, LOG_LEVELS, type LogLevel, type NodeProgram } from "./node/host.ts";
 export { type CompareAndSetOptions, KV, TimestampOracle } from "./node/kv.ts";
 export { type Body, isClient, type Message } from "./node/message.ts";
 export { type Handler, Node, type RpcOptions } from "./node/node.ts";
@@ -10,4 +10,4 @@ export { StdioHost } from "./node/stdio/host.ts";
 export { type Timer } from "./node/timers.ts";
 
 // The original name of `NodeProgram`, kept for compatibility.
-export { type Guest } from "./node/host.ts";
+export { type NodeProgram as Guest } from "./node/host.ts";

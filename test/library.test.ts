@@ -3,7 +3,7 @@
 import { beforeAll, expect, test } from "bun:test";
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { sharedFolder } from "./support/folder.ts";
+import { sharedDirectory } from "./support/directory.ts";
 
 const ROOT = join(import.meta.dir, "..");
 const manual = await Bun.file(join(ROOT, "src/node/README.md")).text();
@@ -11,7 +11,7 @@ const programs = [...manual.matchAll(/```ts\n(import .* "bun:test";[^]*?)```/g)]
   ([, program = ""]) => program,
 );
 
-const directory = sharedFolder();
+const directory = sharedDirectory();
 
 beforeAll(() => {
   mkdirSync(join(directory, "node_modules"));

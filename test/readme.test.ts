@@ -14,10 +14,10 @@ import { runVirtual } from "../src/tester/virtual.ts";
 import { completeOptions } from "../src/tester/workloads/test-options.ts";
 import { MemoryHost } from "../src/testing/memory-host.ts";
 import { executable } from "./support/executable.ts";
-import { emptyFolder } from "./support/folder.ts";
+import { emptyDirectory } from "./support/directory.ts";
 import { INIT_OK, init, line, message } from "./support/messages.ts";
-import { play } from "./support/process.ts";
-import { guestThatAnswers } from "./tester/guests.ts";
+import { runEddy } from "./support/process.ts";
+import { interceptRequests } from "./tester/node-programs.ts";
 
 interface Workflow {
   readonly env: { readonly EDDY: string };
@@ -36,7 +36,7 @@ const PAGES = ["README.md", ".github/*.md", "src/**/*.md", "test/**/*.md"].flatM
   Array.from(new Glob(pattern).scanSync({ cwd: ROOT, dot: true })),
 );
 
-const directory = emptyFolder();
+const directory = emptyDirectory();
 
 describe("all pages", () => {
   test("link only to files and headings that exist", () => {
@@ -108,16 +108,18 @@ describe("the tutorial", () => {
     const node = ["--command", `${process.execPath} node.mjs`, "--node-count", "2"];
     const load = ["--rate", "0", "--time-limit", "1", "--recovery", "3"];
     const scenario = ["--scenario", "0s cut n0 from n1; 0s broadcast 0 at n0"];
-    expect(await runEddy("test", ...node, ...load, ...scenario)).toContain("Valid: no values lost");
+    expect(await eddyOutput("test", ...node, ...load, ...scenario)).toContain(
+      "Valid: no values lost",
+    );
   });
 
   // The starter node runs only in real time. `relay` has the same bug, and `retry` fixes it.
   test("quotes eddy's output, apart from the numbers", async () => {
     const [invalid = "", shrunk = "", valid = ""] = codeBlocks(page).map(maskNumbers);
     const challenge = ["test", "--virtual", "--challenge", "3c", "--seed", "1", "--", "--strategy"];
-    expect(maskNumbers(await runEddy(...challenge, "relay"))).toContain(invalid);
-    expect(maskNumbers(await runEddy("shrink"))).toStartWith(shrunk);
-    expect(maskNumbers(await runEddy(...challenge, "retry"))).toContain(valid);
+    expect(maskNumbers(await eddyOutput(...challenge, "relay"))).toContain(invalid);
+    expect(maskNumbers(await eddyOutput("shrink"))).toStartWith(shrunk);
+    expect(maskNumbers(await eddyOutput(...challenge, "retry"))).toContain(valid);
   });
 
   test("includes the output that the README quotes", () => {
@@ -134,7 +136,7 @@ describe("the harness manual", () => {
   });
 
   test("quotes the error for a reply without in_reply_to", async () => {
-    const node = guestThatAnswers("topology", ({ message: { src }, host }) => {
+    const node = interceptRequests("topology", ({ message: { src }, host }) => {
       host.write(`{"src":"n0","dest":"${src}","body":{"type": "topology_ok"}}`);
     });
     // Virtual time skips the 5 s timeout.
@@ -217,7 +219,7 @@ function maskNumbers(text: string): string {
 }
 
 /** Runs eddy in the test's directory and returns its stdout. */
-async function runEddy(...args: string[]): Promise<string> {
-  const { stdout } = await play("", args, { cwd: directory });
+async function eddyOutput(...args: string[]): Promise<string> {
+  const { stdout } = await runEddy("", args, { cwd: directory });
   return stdout;
 }

@@ -17,7 +17,7 @@
 
 import { generateTrial, type Knob, narrow } from "./simulator/generate.ts";
 import { runTrial, type Trial } from "./simulator/trial.ts";
-import { argsOf, parseSeedArgs, runSeeds, type Settings } from "./support/seeds.ts";
+import { formatArgs, parseSeedArgs, runSeeds, type Settings } from "./support/seeds.ts";
 
 /** Some knobs restrict the choices of others. These settings leave every choice open. */
 const UNRESTRICTED = {
@@ -51,7 +51,7 @@ await runSeeds("random clusters", settings, async (seed) => {
   const generated = generateTrial(seed, settings);
   const { failures, healsMs, messages } = await runTrial(generated.trial);
   const heals = `${healsMs.length} heals, slowest convergence ${Math.round(Math.max(0, ...healsMs))} ms`;
-  const text = `${argsOf(generated.settings)}; ${messages} messages, ${heals}`;
+  const text = `${formatArgs(generated.settings)}; ${messages} messages, ${heals}`;
   if (!shouldNarrow || failures.length === 0) return { text, failures };
   const narrowed = await narrow(seed, settings, fails);
   return { text, failures: [...failures, describeNarrowed(seed, narrowed)] };
@@ -68,10 +68,10 @@ async function fails(trial: Trial): Promise<boolean> {
 
 /** Lists the knobs that still matter, and the command that reproduces the narrowed failure. */
 function describeNarrowed(seed: number, narrowed: Settings): string {
-  const remaining = argsOf(generateTrial(seed, narrowed).settings);
+  const remaining = formatArgs(generateTrial(seed, narrowed).settings);
   const fixed = Object.entries(narrowed).filter(([name]) =>
     knobs.some((knob) => knob.name === name),
   );
-  const args = argsOf({ seed: String(seed), ...Object.fromEntries(fixed) });
+  const args = formatArgs({ seed: String(seed), ...Object.fromEntries(fixed) });
   return `Narrowed to ${remaining}: bun test/simulator.ts ${args}`;
 }

@@ -11,7 +11,7 @@
  * node restored from a stale backup therefore never reuses an index for a different value.
  */
 
-import { type Keep } from "../node/host.ts";
+import { type AppendRecord } from "../node/host.ts";
 import { isObject } from "../node/json.ts";
 import { type Node } from "../node/node.ts";
 import {
@@ -30,7 +30,7 @@ export class DurableLog {
   readonly incarnation: number;
   /** The last neighbours saved by an earlier incarnation, if any. */
   readonly restoredNeighbours: readonly string[] | undefined;
-  readonly #append: Keep;
+  readonly #append: AppendRecord;
   #restoredSegments: readonly LogSegment[];
   #lastNeighboursRecord: string;
 
@@ -45,7 +45,7 @@ export class DurableLog {
     return new DurableLog(append, replay, randomIncarnation(node));
   }
 
-  private constructor(append: Keep, { segments, neighbours }: Replay, incarnation: number) {
+  private constructor(append: AppendRecord, { segments, neighbours }: Replay, incarnation: number) {
     this.incarnation = incarnation;
     this.restoredNeighbours = neighbours;
     this.#append = append;

@@ -5,7 +5,7 @@ import { DEFAULT_STRATEGY, STRATEGIES, type StrategyName } from "./strategies/in
 import { type TreeOptions } from "./strategies/tree.ts";
 import { malformed } from "../node/errors.ts";
 import { type Host } from "../node/host.ts";
-import { memberText, withoutSpace } from "../node/json.ts";
+import { memberText, stripWhitespace } from "../node/json.ts";
 import { Node } from "../node/node.ts";
 
 export interface NodeOptions extends TreeOptions {
@@ -22,7 +22,7 @@ export function makeNode(host: Host, { strategy, workload, ...options }: NodeOpt
   node.on("echo", (request) => {
     const echo = memberText(request.line, ["body", "echo"]);
     if (echo === undefined) throw malformed('echo requires an "echo" field');
-    node.reply(request, `{"type":"echo_ok","echo":${withoutSpace(echo)}}`);
+    node.reply(request, `{"type":"echo_ok","echo":${stripWhitespace(echo)}}`);
   });
   return node;
 }

@@ -1,9 +1,9 @@
 /** Broadcast values: their representation, the set that stores them, and parsing from requests. */
 
 import { malformed } from "../node/errors.ts";
-import { memberText, withoutSpace } from "../node/json.ts";
+import { memberText, stripWhitespace } from "../node/json.ts";
 import { type Body, type Message } from "../node/message.ts";
-import { cutBelow } from "../node/nesting.ts";
+import { truncateNesting } from "../node/nesting.ts";
 import { canonicalText } from "./canonical-text.ts";
 
 /**
@@ -112,7 +112,7 @@ export class ValueSet {
 
 /** Converts valid JSON text to a value. */
 export function toValue(json: string): Value {
-  const compact = withoutSpace(json);
+  const compact = stripWhitespace(json);
   const number = Number(compact);
   return INTEGER.test(compact) && isExactInteger(number) ? number : compact;
 }
@@ -133,7 +133,7 @@ export function validateValueText(json: string): void {
   if (json.length > MAX_VALUE_CHARS) {
     throw malformed(`value is longer than ${MAX_VALUE_CHARS} characters`);
   }
-  if (cutBelow(MAX_VALUE_DEPTH, json) !== json) {
+  if (truncateNesting(MAX_VALUE_DEPTH, json) !== json) {
     throw malformed(`value is nested more than ${MAX_VALUE_DEPTH} levels deep`);
   }
 }

@@ -10,15 +10,15 @@ import {
   BrokenInput,
   checkFile,
   formatResults,
-  type Check,
-  type ReadingProgress,
+  type CheckedFile,
+  type ProgressCallback,
 } from "../tester/system.ts";
 import { reportFailure, makeCommand, describeFailure, type Command } from "./command.ts";
 import { ExitCode, exitCodeFor } from "./exit.ts";
 import { formatOptions, defineOption, fieldSetter, enable, type Option } from "./options.ts";
 import { canRedraw, stderr, stdout, redraw, printOut, type Stream } from "./terminal.ts";
 import { AVAILABILITY_HELP, availability, consistencyModels } from "./test/options.ts";
-import { NODE_EXITED, summaryText, wrap } from "./text.ts";
+import { NODE_EXITED, formatSummary, wrap } from "./text.ts";
 import { integer, oneOf, UsageError } from "./option-values.ts";
 
 interface CheckSettings {
@@ -88,7 +88,7 @@ async function check(settings: CheckSettings, files: readonly string[]): Promise
   }
   const { printsEdn = false, isJson = false, ...overrides } = settings;
   const out = isJson ? stderr : stdout;
-  let result: Check | undefined;
+  let result: CheckedFile | undefined;
   let exitCode: number;
   let error: string | null = null;
   try {
@@ -116,7 +116,7 @@ const REDRAW_INTERVAL_MS = 200;
 /**
  * Returns a callback that shows a progress line while a history loads, or undefined off a terminal.
  */
-function makeReadProgress(): ReadingProgress | undefined {
+function makeReadProgress(): ProgressCallback | undefined {
   if (!canRedraw()) return undefined;
   let lastRedrawMs = performance.now();
   return (doneBytes, totalBytes) => {
@@ -131,7 +131,7 @@ function makeReadProgress(): ReadingProgress | undefined {
 }
 
 /** Prints the verdict and returns the exit code. */
-function printVerdict(check: Check, out: Stream, printsEdn: boolean): number {
+function printVerdict(check: CheckedFile, out: Stream, printsEdn: boolean): number {
   const { run, summary, verdict } = check;
   if (run.end !== "complete") {
     const explanation =
@@ -144,7 +144,7 @@ function printVerdict(check: Check, out: Stream, printsEdn: boolean): number {
   }
   const results = formatResults(verdict);
   if (printsEdn) out.print(`${results.edn}\n`);
-  out.print(summaryText(summary, out.paint));
+  out.print(formatSummary(summary, out.paint));
   if (run.exitCode === ExitCode.failed) {
     out.print(`\n${NODE_EXITED}`);
     return ExitCode.failed;

@@ -2,8 +2,8 @@
 
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
-import { codeOf } from "../node/errors.ts";
-import { BrokenInput, CannotStart, explainLimit } from "../tester/system.ts";
+import { getErrorCode } from "../node/errors.ts";
+import { BrokenInput, SpawnError, explainLimit } from "../tester/system.ts";
 import { ExitCode } from "./exit.ts";
 import { parseOptions, type Option } from "./options.ts";
 import { printErr, printOut } from "./terminal.ts";
@@ -59,8 +59,7 @@ export function describeFailure(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const missing = findMissingPath(error) ?? findMissingPath(error.cause);
   if (missing !== undefined) return `${missing} does not exist`;
-  const isKnown =
-    error instanceof BrokenInput || error instanceof CannotStart || "syscall" in error;
+  const isKnown = error instanceof BrokenInput || error instanceof SpawnError || "syscall" in error;
   return isKnown ? (explainLimit(error) ?? error.message) : (error.stack ?? error.message);
 }
 
@@ -69,7 +68,7 @@ export function describeFailure(error: unknown): string {
  * file.
  */
 function findMissingPath(error: unknown): string | undefined {
-  const isMissing = error instanceof Error && codeOf(error) === "ENOENT";
+  const isMissing = error instanceof Error && getErrorCode(error) === "ENOENT";
   if (!isMissing || !("path" in error) || typeof error.path !== "string") return undefined;
   // A write can fail with ENOENT only because of the directory, so check that first.
   return [dirname(error.path), error.path].find((path) => !existsSync(path));

@@ -106,7 +106,7 @@ function parseDataOptions(
   if (directory === undefined && runId === undefined) return undefined;
   if (directory === undefined) throw new UsageError("--run-id requires --data-dir");
   if (directory === "") throw new UsageError("--data-dir must not be empty");
-  if (runId !== undefined && runId !== "") return { folder: directory, runId };
+  if (runId !== undefined && runId !== "") return { directory, runId };
   throw new UsageError(
     "--data-dir requires a --run-id that is unique to each test; otherwise values from an earlier " +
       'test would reappear. Try: --run-id "$(date +%s)"',

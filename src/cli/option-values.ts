@@ -1,6 +1,6 @@
 /** Parsers that turn an option's argument into a typed value, or throw a UsageError. */
 
-import { messageOf } from "../node/errors.ts";
+import { getErrorMessage } from "../node/errors.ts";
 
 /** An invalid command line. The message names the option and what it accepts. */
 export class UsageError extends Error {
@@ -15,7 +15,7 @@ export function asUsageError<Value>(
   try {
     return action();
   } catch (error) {
-    throw new UsageError(formatMessage(messageOf(error)));
+    throw new UsageError(formatMessage(getErrorMessage(error)));
   }
 }
 

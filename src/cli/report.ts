@@ -2,10 +2,10 @@
 
 import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { NOTHING_SHOWN, recordOf, type JudgedRun } from "../tester/tester.ts";
-import { messageOf } from "../node/errors.ts";
+import { NO_OBSERVATIONS, toRunRecord, type CheckedRun } from "../tester/tester.ts";
+import { getErrorMessage } from "../node/errors.ts";
 import { checkFile, findFile, readUtf8, replaceText, writeHistory } from "../tester/system.ts";
-import { beginningOf, countMessages, readJournal, type Journal } from "../view/run/journal.ts";
+import { truncateJournal, countMessages, readJournal, type Journal } from "../view/run/journal.ts";
 import { makeRun, type Run } from "../view/run/run.ts";
 import { reportHtml } from "../view/report-page.ts";
 import { latencySvg } from "../view/pictures/latency.ts";
@@ -150,8 +150,8 @@ function rejectConflicts(settings: ReportSettings): void {
 type Recording = Parameters<typeof reportHtml>[0];
 
 /** Builds the record of a run titled `name`, and loads its journal if the directory has one. */
-function loadRecording(directory: string, name: string, checked: JudgedRun): Recording {
-  return { record: recordOf(name, checked), journal: loadJournal(directory, checked.run) };
+function loadRecording(directory: string, name: string, checked: CheckedRun): Recording {
+  return { record: toRunRecord(name, checked), journal: loadJournal(directory, checked.run) };
 }
 
 /**
@@ -160,7 +160,7 @@ function loadRecording(directory: string, name: string, checked: JudgedRun): Rec
  */
 function loadJournal(
   directory: string,
-  { judgedWith: { net } }: JudgedRun["run"],
+  { judgedWith: { net } }: CheckedRun["run"],
 ): Journal | undefined {
   const path = findFile(directory, "journal.jsonl");
   if (path === undefined) return undefined;
@@ -169,15 +169,16 @@ function loadJournal(
     const logPath = findFile(directory, "logs.jsonl");
     const logs = logPath === undefined ? undefined : readUtf8(logPath);
     const count = countMessages(bytes);
-    const leftOut = net === undefined ? 0 : net.all.sent + net.all.received - count;
+    const omittedLines = net === undefined ? 0 : net.all.sent + net.all.received - count;
     // A journal that reached its size limit ends with a marker that gives the number of omitted
     // events.
     const tail = new TextDecoder().decode(bytes.subarray(-100));
-    if (leftOut <= 0 || tail.includes('\n{"event":"truncated"')) return { bytes, logs, leftOut: 0 };
+    if (omittedLines <= 0 || tail.includes('\n{"event":"truncated"'))
+      return { bytes, logs, omittedLines: 0 };
     printErr(`${path} is corrupt or truncated, so the diagrams are missing some messages.`);
-    return count === 0 ? undefined : { bytes, logs, leftOut };
+    return count === 0 ? undefined : { bytes, logs, omittedLines };
   } catch (error) {
-    printErr(`Cannot draw the message diagram: ${messageOf(error)}`);
+    printErr(`Cannot draw the message diagram: ${getErrorMessage(error)}`);
     return undefined;
   }
 }
@@ -200,24 +201,27 @@ export function freeMemory(): void {
 }
 
 /** Writes report.html and both plots into a run directory. Returns the report's path. */
-export function writeReportAndPlots(directory: string, run: JudgedRun): string {
+export function writeReportAndPlots(directory: string, run: CheckedRun): string {
   freeMemory();
   const recording = loadRecording(directory, directory, run);
   const reportPath = join(directory, "report.html");
   replaceText(reportPath, reportHtml(recording));
   freeMemory();
-  const prefix = recording.journal && beginningOf(recording.journal, JOURNAL_PREFIX_BYTES);
+  const prefix = recording.journal && truncateJournal(recording.journal, JOURNAL_PREFIX_BYTES);
   // The plots do not show reads, and a long run has many.
-  const record = { ...recording.record, shown: NOTHING_SHOWN };
+  const record = { ...recording.record, shown: NO_OBSERVATIONS };
   writePlots(toRun({ record, journal: prefix }), directory);
   return reportPath;
 }
 
 function toRun({ record, journal }: Recording): Run {
   if (journal === undefined) return makeRun(record);
-  const { logs, bytes, leftOut } = journal;
+  const { logs, bytes, omittedLines } = journal;
   const decoder = new TextDecoder();
-  return makeRun(record, readJournal(`${decoder.decode(logs)}\n${decoder.decode(bytes)}`, leftOut));
+  return makeRun(
+    record,
+    readJournal(`${decoder.decode(logs)}\n${decoder.decode(bytes)}`, omittedLines),
+  );
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Command lines that invoke this executable, for spawning nodes and for showing to the user. */
 
 import { basename, relative, resolve } from "node:path";
-import { quoted } from "../tester/tester.ts";
+import { shellQuote } from "../tester/tester.ts";
 
 /**
  * The command that starts the built-in node: the compiled executable, or Bun with the entry script.
@@ -15,7 +15,7 @@ export function formatCommandLine(args: readonly string[]): string {
   const self = Bun.isStandaloneExecutable
     ? [shortestInvocation(process.execPath)]
     : ["bun", relative(".", Bun.main)];
-  const words = [...self, ...args].map(quoted);
+  const words = [...self, ...args].map(shellQuote);
   if (process.platform !== "win32") return words.join(" ");
   // PowerShell accepts both kinds of quote, but cmd accepts only double quotes.
   return words.map((word) => word.replace(/^'([^'"]*)'$/u, '"$1"')).join(" ");

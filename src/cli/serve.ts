@@ -25,6 +25,6 @@ export async function serve(
 ): Promise<never> {
   // Without a hint, an interactive user would see a program that appears to hang.
   if (isatty(0)) writeSync(2, INTERACTIVE_HINT);
-  const openDisk = data && (await import("../node/stdio/data-file.ts")).dataFolder(data);
+  const openDisk = data && (await import("../node/stdio/data-file.ts")).dataDirectory(data);
   return new StdioHost(logLevel, openDisk).run((host) => makeNode(host, options));
 }

@@ -2,8 +2,8 @@
 
 import { existsSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import { addressOf } from "../play/address.ts";
-import { failuresIn, quoted } from "../tester/tester.ts";
+import { formatFragment } from "../play/url-fragment.ts";
+import { failuresIn, shellQuote } from "../tester/tester.ts";
 import { checkFile } from "../tester/system.ts";
 import { makeCommand, type Command } from "./command.ts";
 import { reraiseSigintOnExit, ExitCode, abortOnSignal } from "./exit.ts";
@@ -124,7 +124,7 @@ async function storeRun(
   const isFlaky = failedCount < tryCount || seed > 1;
   const count = isFlaky ? FLAKY_TEST_COUNT : 1;
   const directory = process.cwd();
-  const cdPrefix = directory === originalCwd ? "" : `cd ${quoted(directory)} && `;
+  const cdPrefix = directory === originalCwd ? "" : `cd ${shellQuote(directory)} && `;
   const countArgs = isFlaky ? ["--test-count", `${count}`] : [];
   const commandLine = formatCommandLine(
     instance.run.test?.args.toSpliced(1, 0, ...countArgs) ?? [],
@@ -159,5 +159,5 @@ function playLinkArgs(command: TestCommand): readonly string[] {
   const node = parseNodeArgs(nodeArgs)?.node;
   if (node === undefined) return [];
   const overrides = { nodeCount: nodes.length, hasDisks: isDurable, steps: scenario };
-  return [`#${addressOf({ ...command, ...overrides, ...node })}`];
+  return [`#${formatFragment({ ...command, ...overrides, ...node })}`];
 }

@@ -4,7 +4,7 @@ import { writeSync } from "node:fs";
 import { isatty } from "node:tty";
 import { pathToFileURL } from "node:url";
 import { styleText } from "node:util";
-import { codeOf } from "../node/errors.ts";
+import { getErrorCode } from "../node/errors.ts";
 import { makeOutput } from "../node/stdio/output.ts";
 import { printable } from "../tester/tester.ts";
 import { ExitCode } from "./exit.ts";
@@ -98,7 +98,7 @@ export function openInBrowser(target: string | URL): void {
   try {
     Bun.spawn(command, { stdio: ["ignore", "ignore", "ignore"] }).unref();
   } catch (error) {
-    const reason = codeOf(error) === "ENOENT" ? `${command[0]} is not installed` : error;
+    const reason = getErrorCode(error) === "ENOENT" ? `${command[0]} is not installed` : error;
     printErr(`Cannot open ${target}: ${reason}`);
   }
 }

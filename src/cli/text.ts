@@ -54,8 +54,8 @@ export function formatTable(
 export type Paint = (tone: "success" | "failure" | "warning", text: string) => string;
 
 /** Formats a run's summary for 80 columns, without a trailing newline. */
-export function summaryText(summary: Summary, paint: Paint = (_, text) => text): string {
-  const { headline, reasons, doubts, rows } = summary;
+export function formatSummary(summary: Summary, paint: Paint = (_, text) => text): string {
+  const { headline, reasons, caveats: doubts, rows } = summary;
   const width = Math.max(0, ...rows.map(([name]) => name.length));
   return [
     paint(toneFor(summary), wrap(headline)),
@@ -69,7 +69,7 @@ export function summaryText(summary: Summary, paint: Paint = (_, text) => text):
 export const NODE_EXITED =
   "A node exited prematurely, so the test failed regardless of the verdict.";
 
-function toneFor({ validity, doubts }: Summary): Parameters<Paint>[0] {
+function toneFor({ validity, caveats: doubts }: Summary): Parameters<Paint>[0] {
   if (validity === false) return "failure";
   return validity === true && doubts.length === 0 ? "success" : "warning";
 }

@@ -35,7 +35,7 @@ export class Backlog {
   #latestCloseMs = -Infinity;
 
   /** Records an interval in which the process was not seen running. */
-  stoodStill(fromMs: number, toMs: number): void {
+  noteGap(fromMs: number, toMs: number): void {
     const gapMs = toMs - fromMs;
     if (gapMs >= MIN_STALL_MS) {
       this.#latestCloseMs = toMs + MAX_WINDOW_MS;
@@ -46,7 +46,7 @@ export class Backlog {
   }
 
   /** Records that a read filled its buffer, which suggests that more input is queued. */
-  goesOn(nowMs: number): void {
+  noteFullRead(nowMs: number): void {
     if (this.isOpen(nowMs)) this.#extend(nowMs);
   }
 

@@ -22,7 +22,7 @@ export function isDefinite(code: number): boolean {
 }
 
 /** Formats any thrown value for the log, with its stack trace if it has one. Never throws. */
-export function describe(error: unknown): string {
+export function formatThrown(error: unknown): string {
   try {
     if (error instanceof RpcError) return `${error.message} (error ${error.code})`;
     return error instanceof Error ? String(error.stack ?? error.message) : String(error);
@@ -32,12 +32,12 @@ export function describe(error: unknown): string {
 }
 
 /** Returns the message of any thrown value, without a stack trace. */
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? String(error.message) : describe(error);
+export function getErrorMessage(error: unknown): string {
+  return error instanceof Error ? String(error.message) : formatThrown(error);
 }
 
 /** Returns the code of a system error, such as "ENOENT", or undefined if it has none. */
-export function codeOf(error: unknown): unknown {
+export function getErrorCode(error: unknown): unknown {
   return error instanceof Error && "code" in error ? error.code : undefined;
 }
 

@@ -48,17 +48,17 @@ export interface Host {
     name: string,
     nodeIds: readonly string[],
     restore: (record: string) => void,
-  ): Keep | undefined;
+  ): AppendRecord | undefined;
 }
 
 /**
  * Appends a record, which must not contain control characters. The host holds back all later output
  * until the record is durable.
  */
-export type Keep = (record: string) => void;
+export type AppendRecord = (record: string) => void;
 
 /** A program that a host runs, such as a `Node`. */
-export interface Guest {
+export interface NodeProgram {
   /** Handles one line of input, given without its line feed. */
   receive(line: string): void;
   /** Called once the time passed to `Host.wakeAt` is reached. */

@@ -1,6 +1,6 @@
 /** Helpers that work on JSON source text, to preserve details that `JSON.parse` loses, such as 1.0. */
 
-import { endOfString, endOfValue, skipSpace } from "./scan.ts";
+import { endOfString, endOfValue, skipWhitespace } from "./scan.ts";
 
 const WHITESPACE = /[ \t\r\n]+/g;
 
@@ -40,7 +40,7 @@ export function memberText(text: string, path: readonly string[]): string | unde
  * Removes all whitespace outside strings, so that the result is safe to embed in a line-delimited
  * message. `text` must be valid JSON.
  */
-export function withoutSpace(text: string): string {
+export function stripWhitespace(text: string): string {
   if (text.search(WHITESPACE) < 0) return text;
   let compact = "";
   let at = 0;
@@ -55,18 +55,18 @@ export function withoutSpace(text: string): string {
 
 /** Returns the source text of the last member called `name`, if `text` is an object that has one. */
 function findMember(text: string, name: string): string | undefined {
-  let at = skipSpace(text, 0);
+  let at = skipWhitespace(text, 0);
   if (text[at] !== "{") return undefined;
   let found: string | undefined;
-  at = skipSpace(text, at + 1);
+  at = skipWhitespace(text, at + 1);
   while (text[at] === '"') {
     const keyEnd = endOfString(text, at);
     const key: unknown = JSON.parse(text.slice(at, keyEnd));
-    const start = skipSpace(text, skipSpace(text, keyEnd) + 1);
+    const start = skipWhitespace(text, skipWhitespace(text, keyEnd) + 1);
     const end = endOfValue(text, start);
     if (key === name) found = text.slice(start, end);
-    at = skipSpace(text, end);
-    if (text[at] === ",") at = skipSpace(text, at + 1);
+    at = skipWhitespace(text, end);
+    if (text[at] === ",") at = skipWhitespace(text, at + 1);
   }
   return found;
 }

@@ -3,10 +3,10 @@
  * envelope once, so the rest of the node can trust it.
  */
 
-import { messageOf } from "./errors.ts";
+import { getErrorMessage } from "./errors.ts";
 import { isObject } from "./json.ts";
 import { isName } from "./names.ts";
-import { cutBelow, LEVELS_AT_MOST } from "./nesting.ts";
+import { truncateNesting, MAX_NESTING_DEPTH } from "./nesting.ts";
 
 /** Longer lines are truncated in the log. */
 const MAX_EXCERPT_LENGTH = 200;
@@ -60,11 +60,11 @@ export function isClient(name: string): boolean {
  */
 export function parseMessage(line: string): Message {
   // Truncate first: JSON.parse needs about 100 bytes of memory per level of nesting.
-  const truncated = cutBelow(LEVELS_AT_MOST, line);
+  const truncated = truncateNesting(MAX_NESTING_DEPTH, line);
   const envelope = parseJson(truncated);
   if (!isObject(envelope)) throw new MalformedMessage("a message must be an object");
   if (truncated !== line) {
-    throw new MalformedMessage(`nested more than ${LEVELS_AT_MOST} levels deep`, envelope);
+    throw new MalformedMessage(`nested more than ${MAX_NESTING_DEPTH} levels deep`, envelope);
   }
   const { src, dest, body } = envelope;
   if (!isName(src)) throw new MalformedMessage("src must be a non-empty string", envelope);
@@ -83,7 +83,7 @@ function parseJson(line: string): unknown {
   try {
     return JSON.parse(line);
   } catch (error) {
-    throw new MalformedMessage(messageOf(error));
+    throw new MalformedMessage(getErrorMessage(error));
   }
 }
 

@@ -3,13 +3,13 @@
 import { endOfString, isClosing, isOpening, QUOTE } from "./scan.ts";
 
 /** The limit of Maelstrom's JSON parser, Jackson. */
-export const LEVELS_AT_MOST = 1000;
+export const MAX_NESTING_DEPTH = 1000;
 
 /**
  * Replaces each array or object nested deeper than `maxDepth` with null, and drops the rest of its
  * parent's contents. Returns `text` unchanged if nothing is nested that deep.
  */
-export function cutBelow(maxDepth: number, text: string): string {
+export function truncateNesting(maxDepth: number, text: string): string {
   // Most messages are too short to exceed the limit.
   if (text.length <= maxDepth) return text;
   let depth = 0;

@@ -6,8 +6,8 @@
  */
 
 import { EnvelopeCache, formatEnvelope } from "./envelopes.ts";
-import { describe, ErrorCode, malformed, messageOf, RpcError } from "./errors.ts";
-import { type Host, isLogged, type Keep, type LogLevel } from "./host.ts";
+import { formatThrown, ErrorCode, malformed, getErrorMessage, RpcError } from "./errors.ts";
+import { type Host, isLogged, type AppendRecord, type LogLevel } from "./host.ts";
 import {
   type Body,
   excerpt,
@@ -144,7 +144,7 @@ export class Node {
    * `restore`. Returns a function that appends a record, or undefined if the host has no storage.
    * Call it from an `onInit` listener.
    */
-  openDisk(restore: (record: string) => void): Keep | undefined {
+  openDisk(restore: (record: string) => void): AppendRecord | undefined {
     return this.#host.openDisk?.(this.id, this.nodeIds, restore);
   }
 
@@ -269,7 +269,7 @@ export class Node {
   /** Runs the timers that are due. */
   wake(): void {
     this.#timers.run(this.#host.now(), (error) => {
-      this.log("error", `Timer callback failed: ${describe(error)}`);
+      this.log("error", `Timer callback failed: ${formatThrown(error)}`);
     });
     this.#scheduleWake();
   }
@@ -308,7 +308,7 @@ export class Node {
       try {
         listener();
       } catch (error) {
-        this.log("error", `onUp listener failed: ${describe(error)}`);
+        this.log("error", `onUp listener failed: ${formatThrown(error)}`);
       }
     }
   }
@@ -332,10 +332,13 @@ export class Node {
 
   /** Logs why a message could not be handled, and replies with the error. */
   #fail(message: Message, error: unknown): void {
-    this.log(errorLogLevel(error), `Cannot handle ${excerpt(message.line)}: ${describe(error)}`);
+    this.log(
+      errorLogLevel(error),
+      `Cannot handle ${excerpt(message.line)}: ${formatThrown(error)}`,
+    );
     if (message.answered) return;
     const code = error instanceof RpcError ? error.code : ErrorCode.crash;
-    this.reply(message, { type: "error", code, text: messageOf(error) });
+    this.reply(message, { type: "error", code, text: getErrorMessage(error) });
   }
 
   #rejectBeforeInit(message: Message): void {

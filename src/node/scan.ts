@@ -22,7 +22,7 @@ export function isClosing(code: number): boolean {
 }
 
 /** Returns the index of the first non-whitespace character at or after `from` in valid JSON. */
-export function skipSpace(text: string, from: number): number {
+export function skipWhitespace(text: string, from: number): number {
   let at = from;
   while (text.charCodeAt(at) <= SPACE) at++;
   return at;

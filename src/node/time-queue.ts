@@ -3,7 +3,7 @@
  * its own heap index, so it can be removed early in O(log n).
  */
 
-export interface Due {
+export interface Scheduled {
   timeMs: number;
   /** Unique per item. Breaks ties between equal times, lowest first. */
   sequence: number;
@@ -11,7 +11,7 @@ export interface Due {
   index: number;
 }
 
-export class TimeQueue<Item extends Due> {
+export class TimeQueue<Item extends Scheduled> {
   readonly #heap: Item[] = [];
 
   get size(): number {
@@ -77,7 +77,7 @@ export class TimeQueue<Item extends Due> {
   }
 }
 
-function isBefore(first: Due, second: Due): boolean {
+function isBefore(first: Scheduled, second: Scheduled): boolean {
   if (first.timeMs !== second.timeMs) return first.timeMs < second.timeMs;
   return first.sequence < second.sequence;
 }

@@ -3,7 +3,7 @@
  * in the order in which they were set.
  */
 
-import { type Due, TimeQueue } from "./time-queue.ts";
+import { type Scheduled, TimeQueue } from "./time-queue.ts";
 
 export interface Timer {
   /** Cancels the timer. Does nothing if it is no longer pending. */
@@ -65,7 +65,7 @@ export class Timers {
   }
 }
 
-interface Entry extends Timer, Due {
+interface Entry extends Timer, Scheduled {
   readonly periodMs: number;
   readonly callback: () => void;
 }

@@ -1,10 +1,10 @@
 /** Measures the answers to the lessons' questions, and grades guesses against them. */
 
-import { figuresOf } from "../view/run/figures.ts";
+import { computeMetrics } from "../view/run/metrics.ts";
 import { type Run } from "../view/run/run.ts";
-import { plural, timeText } from "../view/run/words.ts";
+import { plural, formatTime } from "../view/run/format.ts";
 import { findValue } from "../view/run/carried-values.ts";
-import { holdersOf } from "../view/run/way.ts";
+import { holdersOf } from "../view/run/trace.ts";
 
 export interface Answer {
   /** The correct answer, to compare with the guess. */
@@ -32,10 +32,10 @@ export function countHolders(run: Run, value: string): number {
 
 /** For example, "12.3 messages per operation, median latency 100 ms, max 200 ms". */
 export function describeCost(run: Run): string {
-  const { perOperation = 0, medianLatencyMs = 0, longestLatencyMs = 0 } = figuresOf(run);
+  const { perOperation = 0, medianLatencyMs = 0, maxLatencyMs = 0 } = computeMetrics(run);
   return (
     `${perOperation.toFixed(1)} messages per operation, ` +
-    `median latency ${timeText(medianLatencyMs)}, max ${timeText(longestLatencyMs)}`
+    `median latency ${formatTime(medianLatencyMs)}, max ${formatTime(maxLatencyMs)}`
   );
 }
 

@@ -240,11 +240,11 @@ export function formatSettings(
 
 /** Returns the eddy arguments that reproduce a contender's run on the command line. */
 export function commandArgs(contender: Experiment): readonly string[] {
-  return ["test", "--virtual", ...testArgsOf(contender), "--", ...formatOptions(contender, true)];
+  return ["test", "--virtual", ...testArgs(contender), "--", ...formatOptions(contender, true)];
 }
 
 /** Returns the `eddy test` options for the cluster, load and faults, omitting the node's own options. */
-export function testArgsOf({ steps, ...contender }: Experiment): readonly string[] {
+export function testArgs({ steps, ...contender }: Experiment): readonly string[] {
   const scenario = steps.length === 0 ? [] : ["--scenario", formatScenario(steps)];
   return [...formatOptions(contender, false), ...scenario];
 }

@@ -3,7 +3,7 @@
  * whose answer is measured from the run, never hard-coded.
  */
 
-import { figuresOf } from "../view/run/figures.ts";
+import { computeMetrics } from "../view/run/metrics.ts";
 import { type Run } from "../view/run/run.ts";
 import { DEFAULT_EXPERIMENT, type Experiment } from "./experiment.ts";
 import {
@@ -13,9 +13,9 @@ import {
   describeMissing,
   type Answer,
 } from "./answers.ts";
-import { describeWay } from "../view/run/sentences.ts";
-import { spreadMs } from "../view/run/way.ts";
-import { plural, timeText } from "../view/run/words.ts";
+import { describeTrace } from "../view/run/descriptions.ts";
+import { propagationMs } from "../view/run/trace.ts";
+import { plural, formatTime } from "../view/run/format.ts";
 import { findValue } from "../view/run/carried-values.ts";
 
 export interface Lesson {
@@ -81,12 +81,12 @@ const PARTITION: Experiment = {
 /** Describes how far VALUE spread. Empty if the user removed the step that broadcasts it. */
 function describeSpread(run: Run): string {
   const value = findValue(run, `${VALUE}`);
-  return value === undefined ? "" : describeWay(run, value);
+  return value === undefined ? "" : describeTrace(run, value);
 }
 
 /** Measures the number of messages it took to spread VALUE. */
 function measureMessages(run: Run): Answer {
-  const { serverMessages } = figuresOf(run);
+  const { serverMessages } = computeMetrics(run);
   return {
     value: serverMessages,
     text: `${plural(serverMessages, "message")}. ${describeSpread(run)}`,
@@ -116,7 +116,7 @@ export const LESSONS: readonly Lesson[] = [
       ],
     },
     measure: (run) => {
-      const { values } = figuresOf(run);
+      const { values } = computeMetrics(run);
       const everywhere = values - countMissing(run);
       return { value: everywhere, text: `${everywhere} of ${values} values reached every node.` };
     },
@@ -201,7 +201,7 @@ export const LESSONS: readonly Lesson[] = [
     experiment: PARTITION,
     tracedValue: "4",
     measure: (run) => {
-      const { lost = 0 } = figuresOf(run);
+      const { lost = 0 } = computeMetrics(run);
       const verdict = lost > 0 ? ` The checker reports ${lost} of them as lost.` : "";
       return { value: classifyDelivery(run), text: `${describeMissing(run)}${verdict}` };
     },
@@ -227,8 +227,8 @@ export const LESSONS: readonly Lesson[] = [
     guess: { unit: "times as many" },
     experiment: { ...PARTITION, strategy: "retry", versus: "relay" },
     measure: (retry, relay) => {
-      const retryMessages = figuresOf(retry).serverMessages;
-      const relayMessages = figuresOf(relay).serverMessages;
+      const retryMessages = computeMetrics(retry).serverMessages;
+      const relayMessages = computeMetrics(relay).serverMessages;
       const ratio = Number((retryMessages / relayMessages).toFixed(1));
       const sent = `${plural(retryMessages, "message")} versus ${relayMessages.toLocaleString("en")}`;
       const missing = `Retry: ${describeMissing(retry)} Relay: ${describeMissing(relay)}`;
@@ -267,7 +267,7 @@ export const LESSONS: readonly Lesson[] = [
     tracedValue: `${VALUE}`,
     challenge: "3d",
     measure: (run) => ({
-      value: spreadMs(run, findValue(run, `${VALUE}`)) ?? 0,
+      value: propagationMs(run, findValue(run, `${VALUE}`)) ?? 0,
       text: `${describeSpread(run)} Over the whole run: ${describeCost(run)}.`,
     }),
     explanation:
@@ -302,7 +302,8 @@ export const LESSONS: readonly Lesson[] = [
     },
     challenge: "3e",
     measure: (batched, unbatched) => {
-      const ratio = figuresOf(batched).serverMessages / figuresOf(unbatched).serverMessages;
+      const ratio =
+        computeMetrics(batched).serverMessages / computeMetrics(unbatched).serverMessages;
       const saved = Math.round((1 - ratio) * 100);
       return {
         value: saved,
@@ -339,7 +340,7 @@ export const LESSONS: readonly Lesson[] = [
       ],
     },
     measure: (run) => {
-      const longest = timeText(figuresOf(run).longestLatencyMs ?? 0);
+      const longest = formatTime(computeMetrics(run).maxLatencyMs ?? 0);
       const text = `${describeMissing(run)} The maximum latency is ${longest}.`;
       return { value: classifyDelivery(run), text };
     },
@@ -399,7 +400,7 @@ const LATE_THRESHOLD_MS = 1000;
 
 /** Picks the multiple-choice answer that describes what happened to the run's values. */
 function classifyDelivery(run: Run): string {
-  const { longestLatencyMs = 0 } = figuresOf(run);
+  const { maxLatencyMs = 0 } = computeMetrics(run);
   if (countMissing(run) > 0) return LOST;
-  return longestLatencyMs > LATE_THRESHOLD_MS ? LATE : ON_TIME;
+  return maxLatencyMs > LATE_THRESHOLD_MS ? LATE : ON_TIME;
 }

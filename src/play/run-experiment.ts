@@ -1,22 +1,22 @@
 /** Runs an experiment in virtual time and builds the model that the viewer displays. */
 
 import {
-  summaryOf,
+  summarizeVerdict,
   summaryWithoutVerdict,
   makeBodyFilter,
   completeOptions,
-  journalTimeOf,
-  judge,
+  toJournalTime,
+  checkHistory,
   nodeNames,
-  recordOf,
-  remarksOn,
+  toRunRecord,
+  describeIncidents,
   runVirtual,
   type MakeGuest,
   type NetworkObserver,
   type TestOptions,
 } from "../tester/tester.ts";
 import { makeNode } from "../broadcast/make-node.ts";
-import { messageReader } from "../view/run/messages.ts";
+import { makeMessageReader } from "../view/run/messages.ts";
 import { makeRun, type Run } from "../view/run/run.ts";
 import { OWN, type Experiment } from "./experiment.ts";
 
@@ -41,7 +41,7 @@ export async function play(experiment: Experiment, options: PlayOptions = {}): P
   const { strategy, flushMs, fanout, hasDisks } = experiment;
   if (strategy === OWN) throw new Error("Running your own node requires eddy play --bin");
   const test = toTestOptions(experiment);
-  const reader = messageReader();
+  const reader = makeMessageReader();
   const keepsBody = makeBodyFilter();
   let eventCount = 0;
   const stop = new AbortController();
@@ -49,8 +49,8 @@ export async function play(experiment: Experiment, options: PlayOptions = {}): P
     const { id, src, dest, body, content } = packet;
     const isKept = event === "send" && keepsBody(packet);
     // Keep this a single literal: an object spread is 100 times slower in V8 (1.6 µs per event).
-    reader.note({
-      timeMs: journalTimeOf(timeMs),
+    reader.addEvent({
+      timeMs: toJournalTime(timeMs),
       event,
       id,
       src,
@@ -75,19 +75,19 @@ export async function play(experiment: Experiment, options: PlayOptions = {}): P
     end,
     judgedWith,
     challenge,
-    remarks: remarksOn(outcome),
+    remarks: describeIncidents(outcome),
     originMs: outcome.originMs,
   };
   if (end === "complete") {
-    const verdict = judge(history, judgedWith);
-    const summary = summaryOf(verdict);
-    return makeRun(recordOf(strategy, { run, history, verdict, summary }), reader);
+    const verdict = checkHistory(history, judgedWith);
+    const summary = summarizeVerdict(verdict);
+    return makeRun(toRunRecord(strategy, { run, history, verdict, summary }), reader);
   }
   const tooLong =
     `The test was stopped after ${(durationMs / 1000).toFixed(1)} s, so there is no verdict. ` +
     "It produced too many messages to display.";
   const summary = summaryWithoutVerdict(end, end === "aborted" ? tooLong : undefined);
-  return makeRun(recordOf(strategy, { run, history, summary }), reader);
+  return makeRun(toRunRecord(strategy, { run, history, summary }), reader);
 }
 
 /** Converts an experiment to the test options that `eddy test` would parse from its command line. */

@@ -2,11 +2,11 @@
 
 export * from "./run/nodes/failures.ts";
 export { engine } from "./run/engine.bun.ts";
-export { CannotStart } from "./run/nodes/processes.ts";
+export { SpawnError } from "./run/nodes/processes.ts";
 export { makeProgress } from "./run/progress.ts";
 export * from "./store/run-writer.ts";
 export { makeJournal } from "./store/journal.ts";
 export { formatResults, type Results } from "./store/results.ts";
 export * from "./store/text-file.ts";
-export { BrokenInput, checkFile, type Check } from "./store/check.ts";
-export { runReal, type Logged } from "./real.ts";
+export { BrokenInput, checkFile, type CheckedFile } from "./store/check.ts";
+export { runReal, type LogListener } from "./real.ts";

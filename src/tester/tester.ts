@@ -4,14 +4,14 @@
  */
 
 export {
-  headingOf,
-  summaryOf,
+  formatWarningHeading,
+  summarizeVerdict,
   summaryWithoutVerdict,
-  remarksOn,
+  describeIncidents,
   type Summary,
 } from "./verdict/summary.ts";
 export { type MakeGuest } from "./run/nodes/in-process.ts";
-export { type FaultRecord } from "./run/faults/fault-book.ts";
+export { type FaultRecord } from "./run/faults/fault-records.ts";
 export { fromJson } from "./history/edn.ts";
 export { FAULTS, type FaultName } from "./run/faults/kinds.ts";
 export { GROUP_KINDS, PARTITION_KINDS, TARGET_KINDS } from "./run/faults/groups.ts";
@@ -31,12 +31,19 @@ export {
   type NetworkObserver,
 } from "./run/network.ts";
 export { TOPOLOGIES, type TopologyName } from "./run/options.ts";
-export { processText } from "./history/calls.ts";
-export { count, excerpt, listed, printable, quoted, ranges } from "./history/text.ts";
-export { judgeRun, type JudgedRun, type StoredRun } from "./verdict/judged-run.ts";
+export { formatProcess } from "./history/calls.ts";
 export {
-  NOTHING_SHOWN,
-  recordOf,
+  pluralize,
+  excerpt,
+  formatList,
+  printable,
+  shellQuote,
+  formatRanges,
+} from "./history/text.ts";
+export { checkRun, type CheckedRun, type StoredRun } from "./verdict/checked-run.ts";
+export {
+  NO_OBSERVATIONS,
+  toRunRecord,
   type OperationRecord,
   type RunRecord,
   type Suspects,
@@ -45,12 +52,12 @@ export { type Outcome, type RunObserver } from "./run/run-test.ts";
 export { failuresIn } from "./shrink/failure.ts";
 export { findSmallest, type Smallest, type Try } from "./shrink/search.ts";
 export { type NetworkEvent } from "./shrink/cause.ts";
-export { journalTimeOf, makeBodyFilter } from "./store/journal.ts";
+export { toJournalTime, makeBodyFilter } from "./store/journal.ts";
 export { type AvailabilityGoal } from "./verdict/stats.ts";
 export { CHALLENGES } from "./verdict/challenge.ts";
 export { parseModels } from "./checkers/txn/models.ts";
 export { type Validity } from "./checkers/validity.ts";
-export { judge, type JudgeOptions } from "./verdict/verdict.ts";
+export { checkHistory, type CheckOptions } from "./verdict/verdict.ts";
 export { type Cycle } from "./checkers/checker.ts";
 export { runVirtual, simulate, type Figures } from "./virtual.ts";
 export { WORKLOAD_NAMES, WORKLOADS, type WorkloadName } from "./workloads/index.ts";

@@ -4,7 +4,7 @@
  * makes it practical to try many seeds.
  */
 
-import { judge } from "./verdict/verdict.ts";
+import { checkHistory } from "./verdict/verdict.ts";
 import { quantile } from "./checkers/sets/set-full.ts";
 import { type Json, toJson } from "./history/edn.ts";
 import { VirtualClock } from "./run/time.ts";
@@ -95,7 +95,7 @@ export async function simulate(
   const outcome = await runVirtual(test, makeProgram, environment);
   const [violation] = outcome.violations;
   if (violation !== undefined && outcome.end !== "complete") throw new Error(violation.message);
-  const verdict = judge(outcome.history, { ...test, ...outcome, isDurable: false });
+  const verdict = checkHistory(outcome.history, { ...test, ...outcome, isDurable: false });
   const { values, operationCount, timeoutCount } = verdict;
   if (values === undefined)
     throw new Error(`simulate() needs a set workload such as broadcast, not ${test.workload}`);

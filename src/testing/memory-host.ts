@@ -1,7 +1,7 @@
 /** A Host for unit tests, with a manual clock and in-memory output, log and storage. */
 
 import { drainMicrotasks } from "bun:jsc";
-import { type Host, type Keep, type LogLevel } from "../node/host.ts";
+import { type Host, type AppendRecord, type LogLevel } from "../node/host.ts";
 import { xorshift32 } from "./xorshift.ts";
 
 export class MemoryHost implements Host {
@@ -48,7 +48,7 @@ export class MemoryHost implements Host {
     _name: string,
     _nodeIds: readonly string[],
     restore: (record: string) => void,
-  ): Keep | undefined {
+  ): AppendRecord | undefined {
     const { disk } = this;
     if (disk === undefined) return undefined;
     disk.forEach((record) => restore(record));

@@ -15,12 +15,12 @@ interface PageParts {
   /** Additional content security policy directive, such as "worker-src blob:". */
   readonly policy?: string;
   /** Fallback text that the script replaces. It stays visible if the script cannot run. */
-  readonly needs: string;
+  readonly fallbackText: string;
 }
 
-export function pageHtml({ script, style, data = "", policy, needs }: PageParts): string {
-  const inlineScript = escaped(script);
-  const inlineStyle = escaped(style);
+export function pageHtml({ script, style, data = "", policy, fallbackText }: PageParts): string {
+  const inlineScript = escapeEndTags(script);
+  const inlineStyle = escapeEndTags(style);
   const directives = [
     "default-src 'none'",
     `script-src '${cspHash(inlineScript)}'`,
@@ -39,10 +39,10 @@ export function pageHtml({ script, style, data = "", policy, needs }: PageParts)
 <script type="text/plain" id="licenses">
 This page bundles the following third-party software:
 
-${escaped(licenses)}</script>
+${escapeEndTags(licenses)}</script>
 ${data}
 <body>
-<p>${needs}</p>
+<p>${fallbackText}</p>
 <script type="module">${inlineScript}</script>
 </body>
 </html>
@@ -50,7 +50,7 @@ ${data}
 }
 
 /** Escapes `</`, which would close the enclosing element. JavaScript strings ignore the added backslash. */
-export function escaped(text: string): string {
+export function escapeEndTags(text: string): string {
   return text.replaceAll("</", String.raw`<\/`);
 }
 

@@ -7,7 +7,7 @@
 import { gzipSync } from "node:zlib";
 import { reportBundle } from "./bundle.ts" with { type: "macro" };
 import { pageHtml } from "./html.ts";
-import { beginningOf, type Journal } from "./run/journal.ts";
+import { truncateJournal, type Journal } from "./run/journal.ts";
 import { type RunRecord } from "../tester/tester.ts";
 
 /** Longer journals are truncated. This limit keeps the report to about 20 MB. */
@@ -21,18 +21,18 @@ interface ReportData {
 }
 
 export function reportHtml({ record, journal }: ReportData): string {
-  const embedded = journal && beginningOf(journal, MAX_JOURNAL_BYTES);
+  const embedded = journal && truncateJournal(journal, MAX_JOURNAL_BYTES);
   const data = [
     dataBlock("record", new TextEncoder().encode(JSON.stringify(record))),
-    embedded === undefined ? "" : dataBlock("journal", embedded.bytes, embedded.leftOut),
+    embedded === undefined ? "" : dataBlock("journal", embedded.bytes, embedded.omittedLines),
     embedded?.logs === undefined ? "" : dataBlock("logs", embedded.logs),
   ].join("\n");
-  return pageHtml({ script, style, data, needs: "This report needs JavaScript." });
+  return pageHtml({ script, style, data, fallbackText: "This report needs JavaScript." });
 }
 
 /** Embeds bytes in a script element that browsers neither run nor display. Base64 needs no escaping. */
-function dataBlock(id: string, bytes: Uint8Array, leftOut = 0): string {
+function dataBlock(id: string, bytes: Uint8Array, omittedLines = 0): string {
   const text = Buffer.from(gzipSync(bytes, { level: 3 })).toString("base64");
   const type = "application/octet-stream";
-  return `<script type="${type}" id="${id}" data-omitted-lines="${leftOut}">${text}</script>`;
+  return `<script type="${type}" id="${id}" data-omitted-lines="${omittedLines}">${text}</script>`;
 }

@@ -1,10 +1,15 @@
 import { describe, expect, test } from "bun:test";
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { sharedFolder } from "../support/folder.ts";
+import { sharedDirectory } from "../support/directory.ts";
 import { runCommand as run } from "../support/process.ts";
-import { FAILED, INVALID_HERE, noneLost, STOPPED } from "../support/said.ts";
+import {
+  FAILED,
+  INVALID_UNLIKE_MAELSTROM,
+  validHeadline,
+  STOPPED,
+} from "../support/expected-text.ts";
 
-const directory = sharedFolder();
+const directory = sharedDirectory();
 
 /** Extracts the run record embedded in a report. */
 function readRecord(path: string): {
@@ -30,7 +35,7 @@ describe("eddy check", () => {
   }
 
   const SUMMARY = [
-    noneLost(1),
+    validHeadline(1),
     "",
     "  operations       2 ok, 0 failed, 0 indeterminate",
     "  server messages  not counted",
@@ -67,7 +72,7 @@ describe("eddy check", () => {
         },
       },
     });
-    expect(errors).toStartWith(`${INVALID_HERE}a read returned the same value`);
+    expect(errors).toStartWith(`${INVALID_UNLIKE_MAELSTROM}a read returned the same value`);
   });
 
   test("with --json, reports why there is no verdict", async () => {

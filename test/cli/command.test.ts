@@ -2,11 +2,11 @@ import { expect, test } from "bun:test";
 import { readdirSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { executable } from "../support/executable.ts";
-import { sharedFolder } from "../support/folder.ts";
+import { sharedDirectory } from "../support/directory.ts";
 
 const CLI = `${import.meta.dir}/../../src/cli`;
 
-const directory = sharedFolder();
+const directory = sharedDirectory();
 
 /** Runs a shell script with $0 set to the temporary directory, then eddy test. Returns stderr. */
 function failureAfter(script: string, ...shell: readonly string[]): string {

@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { currentCommit } from "../../src/cli/commit.ts";
-import { emptyFolder } from "../support/folder.ts";
+import { emptyDirectory } from "../support/directory.ts";
 
-const directory = emptyFolder();
+const directory = emptyDirectory();
 
 function git(...args: readonly string[]): string {
   const author = ["-c", "user.name=a", "-c", "user.email=a@example.org"];

@@ -1,11 +1,11 @@
 import { expect, test } from "bun:test";
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { emptyFolder } from "../support/folder.ts";
+import { emptyDirectory } from "../support/directory.ts";
 import { startIn } from "../support/test-command.ts";
 import { until } from "../support/waiting.ts";
 
-const directory = emptyFolder();
+const directory = emptyDirectory();
 
 test("a second signal exits immediately", async () => {
   const script = `import { abortOnSignal } from "${join(import.meta.dir, "../../src/cli/exit.ts")}";

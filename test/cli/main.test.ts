@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { description } from "../../package.json";
-import { play, runCommand as run } from "../support/process.ts";
+import { runEddy, runCommand as run } from "../support/process.ts";
 
 test.each(["check", "compare", "play", "report", "shrink", "test"] as const)(
   "%s --help prints usage within 80 columns",
@@ -14,13 +14,13 @@ test.each(["check", "compare", "play", "report", "shrink", "test"] as const)(
 );
 
 test("--help shows the description from package.json", async () => {
-  const { stdout } = await play("", ["--help"]);
+  const { stdout } = await runEddy("", ["--help"]);
   expect(stdout.replaceAll("\n", " ")).toContain(description);
 });
 
 test("help and help COMMAND are aliases for --help", async () => {
-  expect(await play("", ["help"])).toEqual(await play("", ["--help"]));
-  expect(await play("", ["help", "test"])).toEqual(await play("", ["test", "--help"]));
+  expect(await runEddy("", ["help"])).toEqual(await runEddy("", ["--help"]));
+  expect(await runEddy("", ["help", "test"])).toEqual(await runEddy("", ["test", "--help"]));
 });
 
 test("test --help starts with three examples and the most used options", async () => {

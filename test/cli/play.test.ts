@@ -2,10 +2,10 @@ import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { playHtml } from "../../src/play/play-page.ts";
-import { play, Process } from "../support/process.ts";
-import { sharedFolder } from "../support/folder.ts";
+import { runEddy, Process } from "../support/process.ts";
+import { sharedDirectory } from "../support/directory.ts";
 
-const directory = sharedFolder();
+const directory = sharedDirectory();
 
 describe("eddy play", () => {
   let server: Process;
@@ -31,7 +31,7 @@ describe("eddy play", () => {
 
   test("reports a port that is in use", async () => {
     const { port } = new URL(url);
-    const { exitCode, stderr } = await play("", ["play", "--port", port]);
+    const { exitCode, stderr } = await runEddy("", ["play", "--port", port]);
     expect([exitCode, stderr]).toEqual([
       3,
       `eddy play: Failed to start server. Is port ${port} in use?\n`,
@@ -53,7 +53,7 @@ describe("eddy play", () => {
 describe("eddy play --write", () => {
   test("writes the playground as a single file", async () => {
     const path = join(directory, "page.html");
-    expect(await play("", ["play", "--write", path])).toEqual({
+    expect(await runEddy("", ["play", "--write", path])).toEqual({
       exitCode: 0,
       stdout: `${path}\n`,
       stderr: "",
@@ -68,7 +68,7 @@ describe("eddy play --write", () => {
     [["here"], 'unexpected argument "here"'],
     [["--bin", import.meta.path, "here"], 'unexpected argument "here"'],
   ])("rejects %j with a usage error", async (args, problem) => {
-    expect(await play("", ["play", ...args])).toEqual({
+    expect(await runEddy("", ["play", ...args])).toEqual({
       exitCode: 64,
       stdout: "",
       stderr: `eddy play: ${problem}\nTry: eddy play --help\n`,
@@ -76,7 +76,7 @@ describe("eddy play --write", () => {
   });
 
   test("reports a file that cannot be written", async () => {
-    const { exitCode, stderr } = await play("", ["play", "--write", directory]);
+    const { exitCode, stderr } = await runEddy("", ["play", "--write", directory]);
     expect([exitCode, stderr]).toEqual([
       3,
       `eddy play: EISDIR: illegal operation on a directory, open '${directory}'\n`,
@@ -84,7 +84,11 @@ describe("eddy play --write", () => {
   });
 
   test("names the parent directory if it is missing", async () => {
-    const { exitCode, stderr } = await play("", ["play", "--write", `${directory}/pages/x.html`]);
+    const { exitCode, stderr } = await runEddy("", [
+      "play",
+      "--write",
+      `${directory}/pages/x.html`,
+    ]);
     expect([exitCode, stderr]).toEqual([3, `eddy play: ${directory}/pages does not exist\n`]);
   });
 });

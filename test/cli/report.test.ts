@@ -1,13 +1,13 @@
 import { describe, expect, test } from "bun:test";
 import { chmodSync, cpSync, existsSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { play, runCommand } from "../support/process.ts";
+import { runEddy, runCommand } from "../support/process.ts";
 import { until } from "../support/waiting.ts";
-import { emptyFolder } from "../support/folder.ts";
+import { emptyDirectory } from "../support/directory.ts";
 
 const RECORDED = join(import.meta.dir, "../recorded/grid-5");
 
-const directory = emptyFolder();
+const directory = emptyDirectory();
 
 describe.skipIf(process.platform !== "linux")("--open", () => {
   test("passes the report to xdg-open", async () => {
@@ -18,7 +18,7 @@ describe.skipIf(process.platform !== "linux")("--open", () => {
     );
     chmodSync(opener, 0o755);
     const args = ["test", "--virtual", "--seed", "1", "--time-limit", "1", "--open"];
-    const { exitCode } = await play("", [...args, "--store", directory], {
+    const { exitCode } = await runEddy("", [...args, "--store", directory], {
       env: { PATH: `${directory}:${process.env["PATH"]}` },
     });
     expect(exitCode).toBe(0);
@@ -29,7 +29,7 @@ describe.skipIf(process.platform !== "linux")("--open", () => {
 
   test("without xdg-open, prints the report's path and keeps the exit code", async () => {
     const args = ["test", "--virtual", "--seed", "1", "--time-limit", "1", "--open"];
-    const { exitCode, stdout, stderr } = await play("", [...args, "--store", directory], {
+    const { exitCode, stdout, stderr } = await runEddy("", [...args, "--store", directory], {
       env: { PATH: directory },
     });
     expect(exitCode).toBe(0);
@@ -39,7 +39,7 @@ describe.skipIf(process.platform !== "linux")("--open", () => {
 
   test("behaves the same way for eddy report", async () => {
     const target = join(directory, "page.html");
-    const { exitCode, stderr } = await play("", ["report", "--open", "-o", target, RECORDED], {
+    const { exitCode, stderr } = await runEddy("", ["report", "--open", "-o", target, RECORDED], {
       env: { PATH: directory },
     });
     expect([exitCode, stderr]).toEqual([0, `Cannot open ${target}: xdg-open is not installed\n`]);
@@ -67,7 +67,7 @@ test("warns about a damaged journal and shows the readable part", async () => {
   const damaged = `${path} is corrupt or truncated, so the diagrams are missing some messages.\n`;
   const compressed =
     "Cannot draw the message diagram: journal.jsonl is in xz format; extract it first with unxz\n";
-  for (const [text, warning, leftOut] of [
+  for (const [text, warning, omittedLines] of [
     [journal, "", "0"],
     [journal.slice(0, journal.length / 2), damaged, expect.stringMatching(/^[1-9]\d+$/u)],
     ["", damaged, undefined],
@@ -78,7 +78,7 @@ test("warns about a damaged journal and shows the readable part", async () => {
     const { exitCode, errors } = await runCommand("report", directory);
     const html = readFileSync(`${directory}/report.html`, "utf8");
     const [, found] = /id="journal" data-omitted-lines="(\d+)"/u.exec(html) ?? [];
-    expect([exitCode, errors, found]).toEqual([0, warning, leftOut]);
+    expect([exitCode, errors, found]).toEqual([0, warning, omittedLines]);
   }
 });
 

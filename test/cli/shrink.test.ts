@@ -2,10 +2,10 @@ import { describe, expect, test } from "bun:test";
 import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { executable } from "../support/executable.ts";
-import { play } from "../support/process.ts";
-import { sharedFolder } from "../support/folder.ts";
+import { runEddy } from "../support/process.ts";
+import { sharedDirectory } from "../support/directory.ts";
 
-const directory = sharedFolder();
+const directory = sharedDirectory();
 
 /** Contains a TypeScript node and a Python node. Their argument selects the bug to inject. */
 const PROGRAMS = join(import.meta.dir, "shrink");
@@ -19,8 +19,8 @@ let storeCount = 0;
 /** Runs `eddy test`, then shrinks that run. Returns the output of both commands. */
 async function shrink(args: readonly string[], nodeArgs: readonly string[]) {
   const store = `${directory}/store-${storeCount++}`;
-  const tested = await play("", ["test", ...args, "--store", store, "--", ...nodeArgs]);
-  const { exitCode, stdout, stderr } = await play("", ["shrink", store]);
+  const tested = await runEddy("", ["test", ...args, "--store", store, "--", ...nodeArgs]);
+  const { exitCode, stdout, stderr } = await runEddy("", ["shrink", store]);
   expect(stderr).toBe("");
   return { tested, exitCode, output: stdout, paragraphs: stdout.split("\n\n") };
 }
@@ -175,8 +175,8 @@ test("suggests a larger time budget if the search runs out of time", async () =>
   const store = `${directory}/out-of-time`;
   const program = ["--command", `'${executable()}'`, "--seed", "3", "--rate", "20"];
   const short = ["--time-limit", "1", "--recovery", "1", "--store", store];
-  await play("", ["test", ...program, ...short, "--", "--strategy", "local"]);
-  const { exitCode, stdout } = await play("", ["shrink", "--time", "1", store]);
+  await runEddy("", ["test", ...program, ...short, "--", "--strategy", "local"]);
+  const { exitCode, stdout } = await runEddy("", ["shrink", "--time", "1", store]);
   expect(exitCode).toBe(2);
   expect(stdout.replaceAll("\n", " ")).toMatch(
     /^No smaller run failed in the same way \(.*\)\. Use --time 5 to search for longer\. $/u,
@@ -198,11 +198,20 @@ describe("nothing to shrink", () => {
 
   test("a run with no recorded command line, or of an unsupported workload", async () => {
     const recorded = join(import.meta.dir, "../recorded/grid-5");
-    const { exitCode, stderr } = await play("", ["shrink", recorded]);
+    const { exitCode, stderr } = await runEddy("", ["shrink", recorded]);
     expect(exitCode).toBe(64);
     expect(stderr).toContain("does not record the test's command line");
-    await play("", ["test", "--virtual", "-w", "echo", "--time-limit", "1", "--store", directory]);
-    const other = await play("", ["shrink", directory]);
+    await runEddy("", [
+      "test",
+      "--virtual",
+      "-w",
+      "echo",
+      "--time-limit",
+      "1",
+      "--store",
+      directory,
+    ]);
+    const other = await runEddy("", ["shrink", directory]);
     expect([other.exitCode, other.stderr]).toEqual([
       64,
       "eddy shrink: only broadcast and g-set runs can be shrunk, not echo\nTry: eddy shrink --help\n",
@@ -212,9 +221,9 @@ describe("nothing to shrink", () => {
 
 test("removes its temporary directories", async () => {
   const store = `${directory}/tidy`;
-  await play("", ["test", "--virtual", ...LOAD, "--store", store, "--", "--strategy", "local"]);
+  await runEddy("", ["test", "--virtual", ...LOAD, "--store", store, "--", "--strategy", "local"]);
   const TMPDIR = `${directory}/tmp`;
   mkdirSync(TMPDIR);
-  await play("", ["shrink", store], { env: { TMPDIR } });
+  await runEddy("", ["shrink", store], { env: { TMPDIR } });
   expect(readdirSync(TMPDIR)).toEqual([]);
 });

@@ -3,11 +3,11 @@ import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { openCommand } from "../../src/cli/terminal.ts";
 import { executable } from "../support/executable.ts";
-import { sharedFolder } from "../support/folder.ts";
-import { INVALID, VALID } from "../support/said.ts";
+import { sharedDirectory } from "../support/directory.ts";
+import { INVALID, VALID } from "../support/expected-text.ts";
 import { until } from "../support/waiting.ts";
 
-const directory = sharedFolder();
+const directory = sharedDirectory();
 
 /** Terminal output can arrive after the process exits, so the shell prints this marker last. */
 const END = "<end>";

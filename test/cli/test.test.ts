@@ -1,4 +1,4 @@
-import { resultsOf } from "../../src/tester/store/results.ts";
+import { verdictToEdn } from "../../src/tester/store/results.ts";
 import { afterAll, beforeEach, describe, expect, test } from "bun:test";
 import {
   chmodSync,
@@ -10,17 +10,17 @@ import {
 } from "node:fs";
 import { relative } from "node:path";
 import { checkFile } from "../../src/tester/store/check.ts";
-import { summaryText } from "../../src/cli/text.ts";
+import { formatSummary } from "../../src/cli/text.ts";
 import { exitCodeFor } from "../../src/cli/exit.ts";
 import { prettyEdn, writeEdn } from "../../src/tester/history/edn.ts";
 import { readHistory } from "../tester/verdict/histories.ts";
 import { executable } from "../support/executable.ts";
 import { SCRIPT, startIn, type Run } from "../support/test-command.ts";
 import { isAlive, until } from "../support/waiting.ts";
-import { emptyFolder } from "../support/folder.ts";
-import { FAILED, INVALID, IS_FOLDER, VALID } from "../support/said.ts";
+import { emptyDirectory } from "../support/directory.ts";
+import { FAILED, INVALID, IS_DIRECTORY, VALID } from "../support/expected-text.ts";
 
-const directory = emptyFolder();
+const directory = emptyDirectory();
 
 function start(args: readonly string[], script?: string): Run {
   return startIn(directory, args, script);
@@ -128,8 +128,8 @@ describe("a test in virtual time", () => {
     const faultsRow = "  faults           1 partition (10.4 s), 116 messages dropped\n";
     expect(output).toContain(faultsRow);
     const checked = await checkFile(`${directory}/store/latest`);
-    expect(summaryText(checked.summary)).toContain(faultsRow);
-    expect(`${prettyEdn(resultsOf(checked.verdict))}\n`).toBe(
+    expect(formatSummary(checked.summary)).toContain(faultsRow);
+    expect(`${prettyEdn(verdictToEdn(checked.verdict))}\n`).toBe(
       readFileSync(`${directory}/store/latest/results.edn`, "utf8"),
     );
   });
@@ -176,7 +176,7 @@ describe("a test in virtual time", () => {
     );
     const check = await checkFile(`${directory}/store/latest`);
     expect(exitCodeFor(check.summary.validity)).toBe(1);
-    expect(`${prettyEdn(resultsOf(check.verdict))}\n`).toBe(
+    expect(`${prettyEdn(verdictToEdn(check.verdict))}\n`).toBe(
       readFileSync(`${directory}/store/latest/results.edn`, "utf8"),
     );
   });
@@ -185,7 +185,7 @@ describe("a test in virtual time", () => {
 describe("usage errors", () => {
   test.each([
     ["--bin", "/nowhere", "--bin: /nowhere does not exist"],
-    ["--bin", "/", `--bin: / ${IS_FOLDER}`],
+    ["--bin", "/", `--bin: / ${IS_DIRECTORY}`],
     ["--", "--nope", "node arguments: unknown option --nope"],
     [
       "--bin",

@@ -3,7 +3,7 @@ import { BroadcastServer } from "../../src/broadcast/server.ts";
 import { isStrategyName, STRATEGIES } from "../../src/broadcast/strategies/index.ts";
 import { Node } from "../../src/node/node.ts";
 import { MemoryHost } from "../../src/testing/memory-host.ts";
-import { messagesOf, play } from "../support/process.ts";
+import { parseMessages, runEddy } from "../support/process.ts";
 import { ANY_TEXT, BAD_INPUT } from "./bad-input.ts";
 import { CASES } from "./cases.ts";
 
@@ -26,9 +26,9 @@ function runInProcess(strategy: string, lines: readonly string[]): Promise<unkno
 
 async function runExecutable(strategy: string, lines: readonly string[]): Promise<unknown[]> {
   const args = ["--strategy", strategy, "--log", "error"];
-  const result = await play(lines.map((line) => `${line}\n`).join(""), args);
+  const result = await runEddy(lines.map((line) => `${line}\n`).join(""), args);
   expect(result.exitCode).toBe(0);
-  return messagesOf(result);
+  return parseMessages(result);
 }
 
 /** Masks error text, which is not part of the protocol. */

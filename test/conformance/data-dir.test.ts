@@ -4,30 +4,35 @@ import { describe, expect, test } from "bun:test";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { Random } from "../../src/tester/run/random.ts";
 import { executable } from "../support/executable.ts";
-import { emptyFolder } from "../support/folder.ts";
+import { emptyDirectory } from "../support/directory.ts";
 import { isRecord } from "../support/json.ts";
 import { init, INIT_OK, line } from "../support/messages.ts";
-import { messagesOf, play, type ProcessResult, Process } from "../support/process.ts";
+import { parseMessages, runEddy, type ProcessResult, Process } from "../support/process.ts";
 import { until } from "../support/waiting.ts";
 import { broadcast, broadcastOk, read, readOk } from "./cases.ts";
-import { noneLost } from "../support/said.ts";
+import { validHeadline } from "../support/expected-text.ts";
 
 const INIT_SINGLE_NODE = init(["n1"]);
 
-const tempDir = emptyFolder();
+const tempDir = emptyDirectory();
 const dataDir = `${tempDir}/data`;
 const file = `${dataDir}/n1.sqlite`;
 
 /** Starts a node on the data directory, feeds it `lines` and waits for it to exit. */
 function runNode(lines: readonly string[], runId = "7"): Promise<ProcessResult> {
-  return play([INIT_SINGLE_NODE, ...lines].join("\n"), ["--data-dir", dataDir, "--run-id", runId]);
+  return runEddy([INIT_SINGLE_NODE, ...lines].join("\n"), [
+    "--data-dir",
+    dataDir,
+    "--run-id",
+    runId,
+  ]);
 }
 
 test("a restarted node still has the values it acknowledged", async () => {
   const first = await runNode([broadcast(1, 1), broadcast("two €", 2)]);
-  expect(messagesOf(first)).toEqual([INIT_OK, broadcastOk(1), broadcastOk(2)]);
+  expect(parseMessages(first)).toEqual([INIT_OK, broadcastOk(1), broadcastOk(2)]);
   const second = await runNode([broadcast(3, 3), read(4)]);
-  expect(messagesOf(second)).toEqual([INIT_OK, broadcastOk(3), readOk([1, "two €", 3], 4)]);
+  expect(parseMessages(second)).toEqual([INIT_OK, broadcastOk(3), readOk([1, "two €", 3], 4)]);
   expect([first, second].map(({ stderr, exitCode }) => [stderr, exitCode])).toEqual([
     ["", 0],
     ["", 0],
@@ -37,14 +42,14 @@ test("a restarted node still has the values it acknowledged", async () => {
 test("commits values at exit even if no output depends on them", async () => {
   const args = ["--strategy", "local", "--data-dir", dataDir, "--run-id", "7"];
   // Without a msg_id there is no reply, and without a line feed the line gets a turn of its own.
-  const first = await play(`${INIT_SINGLE_NODE}\n${broadcast(1)}`, args);
-  expect(messagesOf(first)).toEqual([INIT_OK]);
-  expect(messagesOf(await runNode([read(2)]))).toEqual([INIT_OK, readOk([1], 2)]);
+  const first = await runEddy(`${INIT_SINGLE_NODE}\n${broadcast(1)}`, args);
+  expect(parseMessages(first)).toEqual([INIT_OK]);
+  expect(parseMessages(await runNode([read(2)]))).toEqual([INIT_OK, readOk([1], 2)]);
 });
 
 test("writes no files without --data-dir", async () => {
   mkdirSync(dataDir);
-  await play([INIT_SINGLE_NODE, broadcast(1, 1)].join("\n"), [], { cwd: dataDir });
+  await runEddy([INIT_SINGLE_NODE, broadcast(1, 1)].join("\n"), [], { cwd: dataDir });
   expect(readdirSync(dataDir)).toEqual([]);
 });
 
@@ -61,7 +66,7 @@ test("exits with code 3 on a full disk, without losing an acknowledged value", a
   const acknowledged = stdout.match(/"broadcast_ok"/gu)?.length ?? 0;
   expect(acknowledged).toBeWithin(1, 20_000);
   const stored = Array.from({ length: acknowledged }, (_, index) => index);
-  expect(messagesOf(await runNode([read(2)]))).toEqual([INIT_OK, readOk(stored, 2)]);
+  expect(parseMessages(await runNode([read(2)]))).toEqual([INIT_OK, readOk(stored, 2)]);
 });
 
 async function expectInitFailure(prepare: () => void, message: string): Promise<void> {
@@ -107,7 +112,7 @@ test.each([
   [["--data-dir", "", "--run-id", "1"], "--data-dir must not be empty"],
   [["--run-id", "1"], "--run-id requires --data-dir"],
 ])("rejects invalid options: %j", async (args, message) => {
-  const { stdout, stderr, exitCode } = await play("", args);
+  const { stdout, stderr, exitCode } = await runEddy("", args);
   expect([stdout, exitCode]).toEqual(["", 64]);
   expect(stderr).toContain(message);
 });
@@ -145,7 +150,7 @@ test("loses no acknowledged value when killed at random points in a flood", asyn
 });
 
 function testDurable(args: readonly string[]): Promise<ProcessResult> {
-  return play("", ["test", "--durable", "--store", `${tempDir}/store`, ...args]);
+  return runEddy("", ["test", "--durable", "--store", `${tempDir}/store`, ...args]);
 }
 
 const SHORT_RUN = ["-n", "n1", "--rate", "50", "--time-limit", "1", "--recovery", "0"];
@@ -157,7 +162,7 @@ describe("eddy test --durable", () => {
     const steps =
       "0s broadcast 1 at n0; 0s broadcast 2 at n1; 1s kill n0,n1,n2; 1s restart n0,n1,n2";
     const { exitCode, stdout } = await testDurable([...load, "--scenario", steps]);
-    expect(stdout).toContain(noneLost(2));
+    expect(stdout).toContain(validHeadline(2));
     expect(exitCode).toBe(0);
     expect((await testDurable(SHORT_RUN)).exitCode).toBe(0);
     expect(readdirSync(`${tempDir}/store/latest/node-data`)).toContain("n1.sqlite");

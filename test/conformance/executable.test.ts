@@ -6,13 +6,13 @@ import { join } from "node:path";
 import packageJson from "../../package.json";
 import { STRATEGIES } from "../../src/broadcast/strategies/index.ts";
 import { executable } from "../support/executable.ts";
-import { emptyFolder } from "../support/folder.ts";
+import { emptyDirectory } from "../support/directory.ts";
 import { init, INIT_OK, line, topology } from "../support/messages.ts";
-import { messagesOf, play, Process, residentMib } from "../support/process.ts";
+import { parseMessages, runEddy, Process, residentMib } from "../support/process.ts";
 import { broadcast, broadcastOk, read, readOk } from "./cases.ts";
 
 const INIT_SINGLE_NODE = init(["n1"]);
-const directory = emptyFolder();
+const directory = emptyDirectory();
 
 test("ignores bunfig.toml, .env and tsconfig.json in the working directory", async () => {
   const evil = `require("fs").writeSync(1, "evil\\n"); process.exit(3);`;
@@ -24,8 +24,8 @@ test("ignores bunfig.toml, .env and tsconfig.json in the working directory", asy
   );
   writeFileSync(join(directory, "tsconfig.json"), "not JSON");
   writeFileSync(join(directory, "package.json"), "not JSON");
-  const result = await play(`${INIT_SINGLE_NODE}\n`, [], { cwd: directory });
-  expect([messagesOf(result), result.stderr, result.exitCode]).toEqual([[INIT_OK], "", 0]);
+  const result = await runEddy(`${INIT_SINGLE_NODE}\n`, [], { cwd: directory });
+  expect([parseMessages(result), result.stderr, result.exitCode]).toEqual([[INIT_OK], "", 0]);
 });
 
 test("is compiled with Bun's config autoloading disabled", () => {
@@ -42,9 +42,9 @@ test("flushes all output at end of input, even after an unterminated last line",
     ...values.map((value) => broadcast(value, value)),
     read(99_999),
   ].join("\n");
-  const result = await play(input);
+  const result = await runEddy(input);
   expect(result.exitCode).toBe(0);
-  expect(messagesOf(result)).toEqual([
+  expect(parseMessages(result)).toEqual([
     INIT_OK,
     ...values.map((value) => broadcastOk(value)),
     readOk(values, 99_999),
@@ -53,7 +53,7 @@ test("flushes all output at end of input, even after an unterminated last line",
 
 test("exits at end of input even with timers pending", async () => {
   const input = [init(), topology(["n2"]), broadcast(1, 1)].map((text) => `${text}\n`).join("");
-  expect((await play(input, ["--strategy", "retry"])).exitCode).toBe(0);
+  expect((await runEddy(input, ["--strategy", "retry"])).exitCode).toBe(0);
 });
 
 test.each(["SIGTERM", "SIGINT"] as const)(
@@ -130,15 +130,15 @@ test("timers are served while input keeps coming", async () => {
 
 test("accepts a value of half a MiB", async () => {
   const long = "x".repeat(2 ** 19 - 2);
-  const result = await play(`${INIT_SINGLE_NODE}\n${broadcast(long, 1)}\n${read(2)}\n`);
-  expect(messagesOf(result)).toEqual([INIT_OK, broadcastOk(1), readOk([long], 2)]);
+  const result = await runEddy(`${INIT_SINGLE_NODE}\n${broadcast(long, 1)}\n${read(2)}\n`);
+  expect(parseMessages(result)).toEqual([INIT_OK, broadcastOk(1), readOk([long], 2)]);
 });
 
 test("logs and skips a line of more than 8 MiB, then handles the next", async () => {
-  const result = await play(
+  const result = await runEddy(
     `${INIT_SINGLE_NODE}\n${broadcast("x".repeat(9 * 1024 * 1024), 1)}\n${read(2)}\n`,
   );
-  expect(messagesOf(result)).toEqual([INIT_OK, readOk([], 2)]);
+  expect(parseMessages(result)).toEqual([INIT_OK, readOk([], 2)]);
   expect(result.stderr).toContain("Skipped a line of more than 8388608 bytes");
 });
 
@@ -155,11 +155,11 @@ test("garbage between valid lines never stops the node or reaches stdout", async
     garbage,
     `\n${read(2)}\n`,
   ];
-  const result = await play(Buffer.concat(parts.map((part) => Buffer.from(part))), [
+  const result = await runEddy(Buffer.concat(parts.map((part) => Buffer.from(part))), [
     "--log",
     "error",
   ]);
-  expect([messagesOf(result), result.exitCode]).toEqual([
+  expect([parseMessages(result), result.exitCode]).toEqual([
     [INIT_OK, broadcastOk(1), readOk([5], 2)],
     0,
   ]);
@@ -170,7 +170,7 @@ test("a healthy node logs nothing at warn, its startup at info, and every messag
     .map((text) => `${text}\n`)
     .join("");
   const levels = async (level: string): Promise<string[]> => {
-    const { stderr } = await play(input, ["--strategy", "flood", "--log", level]);
+    const { stderr } = await runEddy(input, ["--strategy", "flood", "--log", level]);
     return stderr
       .split("\n")
       .slice(0, -1)
@@ -184,14 +184,14 @@ test("a healthy node logs nothing at warn, its startup at info, and every messag
 });
 
 test("--help lists every option and strategy, and --version prints the version and commit", async () => {
-  const help = await play("", ["--help"]);
+  const help = await runEddy("", ["--help"]);
   expect(help.exitCode).toBe(0);
   for (const word of ["--strategy", "--log", "--help", "--version", ...Object.keys(STRATEGIES)]) {
     expect(help.stdout).toContain(word);
   }
   expect(help.stdout).toMatch(/tree [^]*\(default\)\n {2}--flush-ms/);
   for (const text of help.stdout.split("\n")) expect(text.length).toBeLessThanOrEqual(80);
-  const version = await play("", ["--version"]);
+  const version = await runEddy("", ["--version"]);
   expect(version.stdout).toMatch(/^\d+\.\d+\.\d+( \([0-9a-f]{10}(-dirty)?\))?\n$/);
   expect(version.stdout).toStartWith(packageJson.version);
   expect(version.exitCode).toBe(0);
@@ -220,7 +220,7 @@ test("rejects an invalid command line with a message and exit code 64", async ()
     [["doc"], "eddy: doc is a Maelstrom command that eddy does not have; see eddy --help and"],
   ];
   for (const [args, text] of cases) {
-    const result = await play("", args);
+    const result = await runEddy("", args);
     expect([args, result.exitCode, result.stdout]).toEqual([args, 64, ""]);
     expect(result.stderr).toContain(text);
   }

@@ -8,7 +8,7 @@ import { expect, test } from "bun:test";
 import { join } from "node:path";
 import { Glob } from "bun";
 import { isRecord } from "../support/json.ts";
-import { messagesOf, play } from "../support/process.ts";
+import { parseMessages, runEddy } from "../support/process.ts";
 
 const RECORDED = join(import.meta.dir, "../recorded");
 const INPUTS = [...new Glob("*/*.stdin.jsonl").scanSync(RECORDED)].toSorted();
@@ -16,9 +16,9 @@ const INPUTS = [...new Glob("*/*.stdin.jsonl").scanSync(RECORDED)].toSorted();
 test.each(INPUTS)("%s produces the recorded output", async (path) => {
   const input = await Bun.file(join(RECORDED, path)).text();
   const recorded = await Bun.file(join(RECORDED, path.replace("stdin", "stdout"))).text();
-  const result = await play(input, ["--strategy", "relay"]);
+  const result = await runEddy(input, ["--strategy", "relay"]);
   expect([result.exitCode, result.stderr]).toEqual([0, ""]);
-  expect(byDestination(messagesOf(result))).toEqual(
+  expect(byDestination(parseMessages(result))).toEqual(
     byDestination(
       recorded
         .trim()

@@ -6,11 +6,11 @@ import { join } from "node:path";
 import { tarGz } from "../../src/release/archive.ts";
 import { examples } from "../../src/release/npm.ts";
 import { executable } from "../support/executable.ts";
-import { emptyFolder } from "../support/folder.ts";
+import { emptyDirectory } from "../support/directory.ts";
 import { init, line } from "../support/messages.ts";
-import { VALID } from "../support/said.ts";
+import { VALID } from "../support/expected-text.ts";
 
-const directory = emptyFolder();
+const directory = emptyDirectory();
 
 const STARTER_NODES = [
   { language: "Python", file: "broadcast.py", interpreters: ["python3"] },

@@ -8,7 +8,7 @@ import {
   type TestOptions,
 } from "../../src/tester/workloads/test-options.ts";
 import { parseModels } from "../../src/tester/checkers/txn/models.ts";
-import { judge, type Verdict } from "../../src/tester/verdict/verdict.ts";
+import { checkHistory, type Verdict } from "../../src/tester/verdict/verdict.ts";
 import { runVirtual } from "../../src/tester/virtual.ts";
 import { makeNode as makeGossipCounter } from "../../src/examples/counter-gossip.ts";
 import { makeNode as makeStoredCounter } from "../../src/examples/counter-seq-kv.ts";
@@ -18,7 +18,7 @@ import { makeNode as makeLog } from "../../src/examples/log.ts";
 import { makeNode as makeProxy } from "../../src/examples/lin-kv-proxy.ts";
 import { makeNode as makeRegisters } from "../../src/examples/registers.ts";
 import { makeNode as makeIds } from "../../src/examples/unique-ids.ts";
-import { reasonsOf } from "../tester/verdict/histories.ts";
+import { reasonTexts } from "../tester/verdict/histories.ts";
 
 async function runAndCheck(
   makeNode: (host: Host) => Guest,
@@ -29,7 +29,7 @@ async function runAndCheck(
   const outcome = await runVirtual(complete, makeNode);
   const warnings = outcome.warnings.filter(({ kind }) => kind !== "low-rate");
   expect([outcome.end, warnings]).toEqual(["complete", []]);
-  return judge(outcome.history, { ...complete, ...outcome });
+  return checkHistory(outcome.history, { ...complete, ...outcome });
 }
 
 const faults = ["partition"] as const;
@@ -64,7 +64,7 @@ test("registers.ts fails a check stronger than read committed", async () => {
 
 test("explains the failure of a counter that returns stale seq-kv reads", async () => {
   const verdict = await runAndCheck(makeStaleCounter, { workload: "g-counter", seed: 1 });
-  expect(reasonsOf(verdict.work)).toEqual([
+  expect(reasonTexts(verdict.work)).toEqual([
     "expected a final value of 361",
     "n2 read 356 (5 too low)",
     `n2's last read of key "value" was stale by 2 writes, which seq-kv allows`,

@@ -5,7 +5,7 @@ import { type Gossip } from "../../src/broadcast/gossip/gossip.ts";
 import { BroadcastServer } from "../../src/broadcast/server.ts";
 import { STRATEGIES } from "../../src/broadcast/strategies/index.ts";
 import { tree } from "../../src/broadcast/strategies/tree.ts";
-import { type Host, type Keep, type LogLevel } from "../../src/node/host.ts";
+import { type Host, type AppendRecord, type LogLevel } from "../../src/node/host.ts";
 import { Node } from "../../src/node/node.ts";
 import { xorshift32 } from "../../src/testing/xorshift.ts";
 import { type CorruptionKind, CORRUPTIONS } from "./corruptions.ts";
@@ -121,7 +121,7 @@ export class ExploredNode implements Host {
     _name: string,
     _nodeIds: readonly string[],
     restore: (record: string) => void,
-  ): Keep | undefined {
+  ): AppendRecord | undefined {
     if (this.#scenario.hasDisks !== true) return undefined;
     this.#records.forEach(restore);
     return (record) => this.#records.push(record);

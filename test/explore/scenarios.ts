@@ -1,7 +1,7 @@
 /** The small clusters to explore, and the guarantees each must meet. */
 
 import { type StrategyName } from "../../src/broadcast/strategies/index.ts";
-import { repairWithinMs, SILENT_MESSAGES_A_SECOND } from "../simulator/limits.ts";
+import { repairLimitMs, MAX_IDLE_MESSAGES_PER_SECOND } from "../simulator/limits.ts";
 import {
   type Deviation,
   type DeviationKind,
@@ -73,10 +73,10 @@ function convergenceDeadlineMs(
   const delayMs = deviations.reduce((sum, { kind }) => sum + (DELAYS_MS[kind] ?? 0), 0);
   return (
     2 * delayMs +
-    repairWithinMs(strategy, {
+    repairLimitMs(strategy, {
       nodeCount: nodes,
       hopMs: latencyMs,
-      isWoken: deviations.some(({ kind }) => KILLS.has(kind)),
+      needsCatchUp: deviations.some(({ kind }) => KILLS.has(kind)),
       isSevered: deviations.some(({ kind }) => kind === "sever"),
     })
   );
@@ -107,7 +107,7 @@ function treeScenario(
     convergeWithinMs: (deviations) =>
       convergenceDeadlineMs({ strategy: "tree", nodes, latencyMs }, deviations),
     settleMs: SETTLE_MS,
-    maxIdleMessagesPerSecond: SILENT_MESSAGES_A_SECOND,
+    maxIdleMessagesPerSecond: MAX_IDLE_MESSAGES_PER_SECOND,
   };
 }
 
@@ -138,7 +138,7 @@ function directScenario(nodes: number): Scenario {
         deviations,
       ),
     settleMs: SETTLE_MS,
-    maxIdleMessagesPerSecond: SILENT_MESSAGES_A_SECOND,
+    maxIdleMessagesPerSecond: MAX_IDLE_MESSAGES_PER_SECOND,
   };
 }
 

@@ -5,8 +5,8 @@
  */
 
 import { mkdtempSync } from "node:fs";
-import { broadcastLine, START, writeInput } from "../speed/input.ts";
-import { consume, FOLDER, removeFolder } from "../speed/runners.ts";
+import { broadcastLine, SETUP_LINES, writeInput } from "../speed/input.ts";
+import { measureUsage, TEMP_DIR, removeTempDir } from "../speed/runners.ts";
 import { executable } from "../support/executable.ts";
 
 const ROUNDS = 5;
@@ -23,7 +23,7 @@ const STRATEGIES = ["relay", "tree"];
 function command(strategy: string, isDurable: boolean): string[] {
   const base = [executable(), "--strategy", strategy];
   if (!isDurable) return base;
-  return [...base, "--data-dir", mkdtempSync(`${FOLDER}/data-`), "--run-id", "1"];
+  return [...base, "--data-dir", mkdtempSync(`${TEMP_DIR}/data-`), "--run-id", "1"];
 }
 
 /** Measures CPU microseconds per broadcast, taking the best of several rounds. */
@@ -33,7 +33,7 @@ async function measureBurst(strategy: string): Promise<string> {
   for (let round = 0; round < ROUNDS; round++) {
     for (const [index, isDurable] of [false, true].entries()) {
       const runner = { name: strategy, command: command(strategy, isDurable) };
-      const { seconds } = await consume(runner, input);
+      const { seconds } = await measureUsage(runner, input);
       best[index] = Math.min(best[index] ?? Infinity, (seconds * 1e6) / BURST);
     }
   }
@@ -66,7 +66,7 @@ async function measureLatency(
     child.stdin.write(text);
     child.stdin.flush();
   };
-  child.stdin.write(START);
+  child.stdin.write(SETUP_LINES);
   const startMs = performance.now();
   sendUpTo(inFlight);
   let rest = "";
@@ -102,5 +102,5 @@ try {
     }
   }
 } finally {
-  removeFolder();
+  removeTempDir();
 }

@@ -66,7 +66,7 @@ async function measureProcesses(): Promise<readonly number[]> {
         if (phase === "recover") measured.resolve(measureChildren());
       },
     };
-    const processes = { command: [executable()], logFolder: directory } as const;
+    const processes = { command: [executable()], logDir: directory } as const;
     const outcome = await runReal(options, processes, { observer });
     if (outcome.end !== "complete") throw new Error(outcome.violations[0]?.message);
     return await measured.promise;

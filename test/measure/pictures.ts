@@ -20,7 +20,7 @@ const SETTING = {
   seed: 15,
 } as const;
 
-export const PICTURED: readonly StrategyName[] = [
+export const PICTURED_STRATEGIES: readonly StrategyName[] = [
   "local",
   "storm",
   "flood",
@@ -36,7 +36,7 @@ const STORM_END_MS = 615;
 /** After this time, `direct` sends only periodic syncs. */
 const END_MS = 3000;
 
-export async function pictureOf(strategy: StrategyName): Promise<string> {
+export async function renderPicture(strategy: StrategyName): Promise<string> {
   const isStorm = strategy === "storm";
   // Skip the storm's recovery period, during which its queues would exhaust memory.
   const recoverySeconds = isStorm ? 0 : 10;
@@ -50,9 +50,9 @@ export async function pictureOf(strategy: StrategyName): Promise<string> {
 if (import.meta.main) {
   const directory = join(import.meta.dir, "../../.github/strategies");
   mkdirSync(directory, { recursive: true });
-  for (const strategy of PICTURED) {
+  for (const strategy of PICTURED_STRATEGIES) {
     const path = join(directory, `${strategy}.svg`);
-    writeFileSync(path, await pictureOf(strategy));
+    writeFileSync(path, await renderPicture(strategy));
     console.log(path);
   }
 }

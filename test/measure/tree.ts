@@ -23,7 +23,7 @@ import { parseArgs } from "node:util";
 import { isStrategyName, type StrategyName } from "../../src/broadcast/strategies/index.ts";
 import { quantile } from "../../src/tester/checkers/sets/set-full.ts";
 import { simulate } from "../../src/tester/virtual.ts";
-import { isFirstProcess, onAllCores } from "../support/cores.ts";
+import { isParentProcess, onAllCores } from "../support/cores.ts";
 import { watchHeals } from "../support/heals.ts";
 import { watchSpread } from "../support/spread.ts";
 import { type Row, ROWS } from "./rows.ts";
@@ -59,13 +59,13 @@ async function measure({ row, strategy, seed }: Job): Promise<Run> {
     return { ...run, spreadsMs: [], healsMs: [] };
   }
   const path = resolve(flags.of, "test/support/nodes.ts");
-  const { openNodes }: typeof import("../support/nodes.ts") = await import(path);
-  const nodes = openNodes({ strategy, flushMs });
+  const { inspectableNodes }: typeof import("../support/nodes.ts") = await import(path);
+  const nodes = inspectableNodes({ strategy, flushMs });
   const spread = watchSpread(nodes, { ...options, isPartitioned });
   const heals = watchHeals(nodes.servers);
   const { perBroadcast, p50, p95, p99, max, lost } = await simulate(
     { ...options, seed },
-    spread.makeGuest,
+    spread.makeProgram,
     {
       observer: {
         ...heals.observer,
@@ -129,7 +129,7 @@ const lines: readonly Line[] = ROWS.filter(({ name }) => pattern.test(name)).fla
 );
 
 let printed = 0;
-if (isFirstProcess) {
+if (isParentProcess) {
   printCells("", "msgs/op", "spread", "stable latency", "convergence p50, max", "lost");
   printCells("---", "---", "---", "---", "---", "---");
 }

@@ -3,26 +3,26 @@ import { Backlog } from "../../src/node/backlog.ts";
 
 test("a stall as long as the client timeout opens the window for 200 ms", () => {
   const backlog = new Backlog();
-  backlog.stoodStill(1000, 6000);
+  backlog.noteGap(1000, 6000);
   expect([6000, 6199, 6200].map((timeMs) => backlog.isOpen(timeMs))).toEqual([true, true, false]);
 });
 
 test("neither a shorter stall nor a minute of idle ticks opens the window", () => {
   const backlog = new Backlog();
-  backlog.stoodStill(0, 4400);
+  backlog.noteGap(0, 4400);
   expect(backlog.isOpen(4400)).toBeFalse();
   for (let timeMs = 5000; timeMs < 65_000; timeMs += 1000) {
-    backlog.stoodStill(timeMs, timeMs + 1000);
+    backlog.noteGap(timeMs, timeMs + 1000);
   }
   expect(backlog.isOpen(65_000)).toBeFalse();
 });
 
 test("full chunks keep the window open, for at most five seconds", () => {
   const backlog = new Backlog();
-  backlog.goesOn(100);
+  backlog.noteFullRead(100);
   expect(backlog.isOpen(100)).toBeFalse();
-  backlog.stoodStill(0, 10_000);
-  for (let timeMs = 10_000; timeMs < 20_000; timeMs += 100) backlog.goesOn(timeMs);
+  backlog.noteGap(0, 10_000);
+  for (let timeMs = 10_000; timeMs < 20_000; timeMs += 100) backlog.noteFullRead(timeMs);
   expect([14_999, 15_000, 20_000].map((timeMs) => backlog.isOpen(timeMs))).toEqual([
     true,
     false,
@@ -32,16 +32,16 @@ test("full chunks keep the window open, for at most five seconds", () => {
 
 test("a second stall before the backlog is read extends the window", () => {
   const backlog = new Backlog();
-  backlog.stoodStill(0, 6000);
-  backlog.stoodStill(6000, 6400);
+  backlog.noteGap(0, 6000);
+  backlog.noteGap(6000, 6400);
   expect([6400, 6599, 6600].map((timeMs) => backlog.isOpen(timeMs))).toEqual([true, true, false]);
 });
 
 test("regular ticks do not extend the window, and a later short stall does not reopen it", () => {
   const backlog = new Backlog();
-  backlog.stoodStill(0, 6000);
-  for (let timeMs = 6000; timeMs < 6200; timeMs += 50) backlog.stoodStill(timeMs, timeMs + 50);
+  backlog.noteGap(0, 6000);
+  for (let timeMs = 6000; timeMs < 6200; timeMs += 50) backlog.noteGap(timeMs, timeMs + 50);
   expect(backlog.isOpen(6200)).toBeFalse();
-  backlog.stoodStill(6200, 7200);
+  backlog.noteGap(6200, 7200);
   expect(backlog.isOpen(7200)).toBeFalse();
 });

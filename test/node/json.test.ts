@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import fc from "../support/properties.ts";
-import { memberText, withoutSpace } from "../../src/node/json.ts";
+import { memberText, stripWhitespace } from "../../src/node/json.ts";
 
 test("memberText returns the exact source text of a member", () => {
   const cases: readonly (readonly [string, string | undefined])[] = [
@@ -46,14 +46,14 @@ test("strips whitespace except inside strings", () => {
     ['"a b"', '"a b"'],
     ['\n[ "\\\\" , " " ]', '["\\\\"," "]'],
   ];
-  for (const [text, compact] of cases) expect(withoutSpace(text)).toBe(compact);
+  for (const [text, compact] of cases) expect(stripWhitespace(text)).toBe(compact);
 });
 
 test("stripping whitespace undoes any indentation", () => {
   const indent = fc.constantFrom(1, 7, "\t", "\r", " \n");
   fc.assert(
     fc.property(fc.jsonValue(), indent, (value, space) => {
-      expect(withoutSpace(JSON.stringify(value, null, space))).toBe(JSON.stringify(value));
+      expect(stripWhitespace(JSON.stringify(value, null, space))).toBe(JSON.stringify(value));
     }),
   );
 });

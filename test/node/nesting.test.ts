@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import fc from "../support/properties.ts";
-import { cutBelow } from "../../src/node/nesting.ts";
+import { truncateNesting } from "../../src/node/nesting.ts";
 import { ANY_CHARACTER } from "../support/any-character.ts";
 
 test("replaces values that are nested too deeply with null", () => {
@@ -13,14 +13,14 @@ test("replaces values that are nested too deeply with null", () => {
     ['{"a":"[[[', '{"a":"[[['],
     ['{"a":"\\', '{"a":"\\'],
   ];
-  for (const [text, expected] of cases) expect(cutBelow(2, text)).toBe(expected);
+  for (const [text, expected] of cases) expect(truncateNesting(2, text)).toBe(expected);
 });
 
 test("leaves shallow JSON unchanged, and never throws on arbitrary text", () => {
   fc.assert(
     fc.property(fc.json({ maxDepth: 3 }), fc.string({ unit: ANY_CHARACTER }), (json, text) => {
-      expect(cutBelow(9, json)).toBe(json);
-      cutBelow(2, text);
+      expect(truncateNesting(9, json)).toBe(json);
+      truncateNesting(2, text);
     }),
   );
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import fc from "../support/properties.ts";
-import { type Due, TimeQueue } from "../../src/node/time-queue.ts";
+import { type Scheduled, TimeQueue } from "../../src/node/time-queue.ts";
 
 test("behaves like a sorted list under random adds, takes and removals", () => {
   const step = fc.oneof(
@@ -10,8 +10,8 @@ test("behaves like a sorted list under random adds, takes and removals", () => {
   );
   fc.assert(
     fc.property(fc.array(step), (steps) => {
-      const queue = new TimeQueue<Due>();
-      let model: Due[] = [];
+      const queue = new TimeQueue<Scheduled>();
+      let model: Scheduled[] = [];
       for (const [sequence, step] of steps.entries()) {
         if (step === "take") {
           expect(queue.take()).toBe(model.shift());

@@ -5,7 +5,7 @@ import {
   DEFAULT_EXPERIMENT,
   displayName,
 } from "../../src/play/experiment.ts";
-import { quoted } from "../../src/tester/history/text.ts";
+import { shellQuote } from "../../src/tester/history/text.ts";
 import { LESSONS } from "../../src/play/lessons.ts";
 import { toTestOptions } from "../../src/play/run-experiment.ts";
 import { parseTestArgs } from "../../src/cli/test/command.ts";
@@ -18,7 +18,7 @@ test("the command includes the test options, the steps and the node's options", 
   const faults = ["partition", "loss"] as const;
   const tree = { strategy: "tree", flushMs: 50, fanout: 2 } as const;
   const args = commandArgs({ ...DEFAULT_EXPERIMENT, steps, faults, ...tree });
-  expect(args.map(quoted).join(" ")).toBe(
+  expect(args.map(shellQuote).join(" ")).toBe(
     "test --virtual --node-count 9 --topology grid --latency 100 --latency-dist constant " +
       "--rate 5 --time-limit 10 --recovery 5 --seed 1 --nemesis partition,loss --nemesis-interval 3 " +
       `--scenario '2s kill n3; 2500ms broadcast "it'\\''s" at n1' ` +

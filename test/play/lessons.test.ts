@@ -4,8 +4,8 @@ import { gradeGuess, countHolders } from "../../src/play/answers.ts";
 import { LESSONS, VALUE, type Lesson } from "../../src/play/lessons.ts";
 import { withSteps } from "../../src/play/steps.ts";
 import { play } from "../../src/play/run-experiment.ts";
-import { heldBy, spreadMs } from "../../src/view/run/way.ts";
-import { figuresOf } from "../../src/view/run/figures.ts";
+import { valuesHeldBy, propagationMs } from "../../src/view/run/trace.ts";
+import { computeMetrics } from "../../src/view/run/metrics.ts";
 import { type Run } from "../../src/view/run/run.ts";
 import { findValue } from "../../src/view/run/carried-values.ts";
 
@@ -50,7 +50,7 @@ describe("lessons", () => {
       text: "0 of 3 values reached every node.",
     });
     const [run] = await runsOf(lesson("alone").experiment);
-    expect(figuresOf(run).lost).toBe(3);
+    expect(computeMetrics(run).lost).toBe(3);
     expect(await measured("alone", { strategy: "flood" })).toEqual({
       value: 3,
       text: "3 of 3 values reached every node.",
@@ -61,7 +61,7 @@ describe("lessons", () => {
     const { experiment } = lesson("storm");
     const [run] = await runsOf(experiment);
     const [slower] = await runsOf({ ...experiment, latencyMs: 200 });
-    const [all = 0, fewer = 0] = [run, slower].map((each) => figuresOf(each).serverMessages);
+    const [all = 0, fewer = 0] = [run, slower].map((each) => computeMetrics(each).serverMessages);
     expect(all).toBeGreaterThan(1000);
     expect(fewer).toBeLessThan(all / 5);
   });
@@ -89,12 +89,12 @@ describe("lessons", () => {
       text: "All 16 values reached every node.",
     });
     const [retry, relay] = await runsOf(lesson("retry").experiment);
-    const ratio = figuresOf(retry).serverMessages / figuresOf(relay).serverMessages;
+    const ratio = computeMetrics(retry).serverMessages / computeMetrics(relay).serverMessages;
     expect(ratio).toBeWithin(2, 4);
-    expect([figuresOf(retry).lost, figuresOf(relay).lost]).toEqual([0, 2]);
+    expect([computeMetrics(retry).lost, computeMetrics(relay).lost]).toEqual([0, 2]);
     // The lost values are exactly those missing from the last read.
     const { texts, fates } = relay.record.values;
-    const lastRead = heldBy(relay, "n8", Infinity);
+    const lastRead = valuesHeldBy(relay, "n8", Infinity);
     expect(texts.filter((_, index) => fates[index] === "lost")).toEqual(
       texts.filter((text) => !lastRead.includes(text)),
     );
@@ -102,11 +102,13 @@ describe("lessons", () => {
     if (cut === undefined) throw new Error("The lesson has no partition");
     const { experiment } = lesson("retry");
     const [longer] = await runsOf({ ...experiment, steps: [cut, { atMs: 7000, action: "heal" }] });
-    expect(figuresOf(longer).serverMessages).toBeGreaterThan(figuresOf(retry).serverMessages);
+    expect(computeMetrics(longer).serverMessages).toBeGreaterThan(
+      computeMetrics(retry).serverMessages,
+    );
     const column = { atMs: 3000, action: "cut", nodes: ["n0", "n3", "n6"], from: "rest" } as const;
     const { experiment: once } = lesson("partition");
     const [twice] = await runsOf({ ...once, steps: once.steps.toSpliced(1, 0, column) });
-    expect(figuresOf(twice).lost ?? 0).toBeGreaterThan(figuresOf(relay).lost ?? 0);
+    expect(computeMetrics(twice).lost ?? 0).toBeGreaterThan(computeMetrics(relay).lost ?? 0);
   });
 
   test("latency: a line takes 24 hops, and only tree4 passes challenge 3d", async () => {
@@ -114,14 +116,14 @@ describe("lessons", () => {
     const { value } = measure(...(await runsOf(experiment)));
     expect(gradeGuess(2400, value, " ms")).toMatch(/Correct|close enough/u);
     const [line] = await runsOf({ ...experiment, rate: 0 });
-    expect(figuresOf(line).serverMessages).toBe(24);
+    expect(computeMetrics(line).serverMessages).toBe(24);
     const topologies = ["grid", "tree4", "total"] as const;
     const runs = await Promise.all(
       topologies.map((topology) => runsOf({ ...experiment, topology })),
     );
     const meets3d = runs.map(([run]) => {
-      const { perOperation = 0, medianLatencyMs = 0, longestLatencyMs = 0 } = figuresOf(run);
-      return perOperation <= 30 && medianLatencyMs < 400 && longestLatencyMs <= 600;
+      const { perOperation = 0, medianLatencyMs = 0, maxLatencyMs = 0 } = computeMetrics(run);
+      return perOperation <= 30 && medianLatencyMs < 400 && maxLatencyMs <= 600;
     });
     expect(meets3d).toEqual([false, true, false]);
   });
@@ -129,19 +131,19 @@ describe("lessons", () => {
   test("batching: saves messages and adds latency, within the limits of challenge 3e", async () => {
     const { experiment } = lesson("batching");
     const runs = await runsOf(experiment);
-    const [batched, unbatched] = runs.map(figuresOf);
+    const [batched, unbatched] = runs.map(computeMetrics);
     // Each value waits for the 500 ms window at most once.
     const spreads = runs[0].record.values.texts.map((text) =>
-      spreadMs(runs[0], findValue(runs[0], text) ?? -1),
+      propagationMs(runs[0], findValue(runs[0], text) ?? -1),
     );
     expect(Math.max(...spreads.map((timeMs) => timeMs ?? Infinity))).toBeWithin(500, 1000);
     expect(batched?.serverMessages).toBeLessThan((unbatched?.serverMessages ?? 0) / 2);
     expect(batched?.medianLatencyMs).toBeGreaterThan(unbatched?.medianLatencyMs ?? Infinity);
     for (const flushMs of [100, 1000]) {
       const [run] = await runsOf({ ...experiment, flushMs, versus: undefined });
-      expect(figuresOf(run).medianLatencyMs).toBeLessThan(1000);
-      expect(figuresOf(run).longestLatencyMs).toBeLessThan(2000);
-      expect(figuresOf(run).perOperation).toBeLessThan(20);
+      expect(computeMetrics(run).medianLatencyMs).toBeLessThan(1000);
+      expect(computeMetrics(run).maxLatencyMs).toBeLessThan(2000);
+      expect(computeMetrics(run).perOperation).toBeLessThan(20);
     }
   });
 
@@ -169,10 +171,9 @@ describe("lessons", () => {
     const [durable] = await runsOf({ ...experiment, hasDisks: true });
     expect(lesson("disk").measure(durable, durable).value).toBe("Yes, on every node");
     // While n4 is down, the value is on its disk.
-    expect([without, durable].map((run) => heldBy(run, "n4", 2500).includes(`${VALUE}`))).toEqual([
-      false,
-      true,
-    ]);
+    expect(
+      [without, durable].map((run) => valuesHeldBy(run, "n4", 2500).includes(`${VALUE}`)),
+    ).toEqual([false, true]);
   });
 });
 

@@ -12,7 +12,7 @@ import {
 import { join } from "node:path";
 import { type Browser, type Page } from "playwright-core";
 import { hasBrowser, launchBrowser } from "../support/browser.ts";
-import { emptyFolder } from "../support/folder.ts";
+import { emptyDirectory } from "../support/directory.ts";
 import { Process } from "../support/process.ts";
 import { isAlive, until } from "../support/waiting.ts";
 
@@ -24,7 +24,7 @@ const SILENT = FLOOD.replace("in neighbours:", "in []:");
 /** A node that records its PID and never replies. */
 const UNRESPONSIVE = '#!/bin/sh\necho $$ >> "$0.pids"\nexec cat > /dev/null\n';
 
-const directory = emptyFolder();
+const directory = emptyDirectory();
 let servers: Process[] = [];
 afterEach(async () => {
   for (const server of servers) server.signal("SIGKILL");
@@ -239,7 +239,9 @@ describe.skipIf(!hasBrowser)("a user's node in the browser", () => {
     );
     const { page } = await open(url);
     const lines = page.locator(".lines li");
-    expect(await lines.last().textContent()).toContain("Node n0 exited with code 1 during the test.");
+    expect(await lines.last().textContent()).toContain(
+      "Node n0 exited with code 1 during the test.",
+    );
     expect(await lines.nth(-2).textContent()).toContain("NameError: name 'nowhere' is not defined");
     expect(await page.locator(".verdict-line p").textContent()).toStartWith("Node n0 exited with");
     await page.getByText("n0 is stopped.").waitFor();

@@ -10,14 +10,14 @@ import { makeRun } from "../../src/view/run/run.ts";
 import {
   hasBrowser,
   launchBrowser,
-  seriousFindings,
+  accessibilityViolations,
   sharedPage,
-  shownSeconds,
-  type Sight,
+  visibleSeconds,
+  type DisplayOptions,
 } from "../support/browser.ts";
 import { executable } from "../support/executable.ts";
-import { sharedFolder } from "../support/folder.ts";
-import { outsideLoad } from "../support/said.ts";
+import { sharedDirectory } from "../support/directory.ts";
+import { outsideTimeLimit } from "../support/expected-text.ts";
 
 const HOSTILE = `</script><img src=x onerror="document.title='1'">it's`;
 
@@ -25,7 +25,7 @@ const HOSTILE = `</script><img src=x onerror="document.title='1'">it's`;
 const SMALL =
   "strategy=flood&nodes=5&topology=grid&latency=50&distribution=constant&rate=10&time=3&recovery=1&seed=1";
 
-const directory = sharedFolder();
+const directory = sharedDirectory();
 const path = join(directory, "play.html");
 beforeAll(() => writeFileSync(path, playHtml()));
 
@@ -117,7 +117,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
   const load = sharedPage(SPY);
 
   /** Opens the page and waits until the first run is rendered. */
-  async function open(fragment: string, display?: Sight): Promise<Page> {
+  async function open(fragment: string, display?: DisplayOptions): Promise<Page> {
     const page = await load(`file://${path}#${fragment}`, display);
     await ready(page);
     return page;
@@ -271,7 +271,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
 
   test("dragging pans the diagram, and Ctrl+wheel zooms it", async () => {
     const page = await open(SMALL);
-    const [from, to] = await shownSeconds(page);
+    const [from, to] = await visibleSeconds(page);
     const box = await page.locator(".diagram-canvas").boundingBox();
     if (box === null) throw new Error("Diagram not found");
     const now = await page.locator(".now").textContent();
@@ -279,7 +279,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     await page.mouse.down();
     await page.mouse.move(box.x + box.width - 150, box.y + 60, { steps: 4 });
     await page.mouse.up();
-    const [pannedFrom, pannedTo] = await shownSeconds(page);
+    const [pannedFrom, pannedTo] = await visibleSeconds(page);
     expect(pannedFrom).toBeGreaterThan(from);
     expect(pannedTo - pannedFrom).toBeCloseTo(to - from, 2);
     // A drag must not count as a click, which would have moved the playback position.
@@ -287,7 +287,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     await page.keyboard.down("Control");
     await page.mouse.wheel(0, -200);
     await page.keyboard.up("Control");
-    const [zoomedFrom, zoomedTo] = await shownSeconds(page);
+    const [zoomedFrom, zoomedTo] = await visibleSeconds(page);
     expect(zoomedTo - zoomedFrom).toBeLessThan((to - from) * 0.7);
   });
 
@@ -478,7 +478,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     await page.keyboard.press("Control+Enter");
     await page
       .locator(".problems", {
-        hasText: `Cannot run this experiment. ${outsideLoad("4s heal", 3)}.`,
+        hasText: `Cannot run this experiment. ${outsideTimeLimit("4s heal", 3)}.`,
       })
       .waitFor();
   });
@@ -495,10 +495,10 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     expect(answer?.y).toBeLessThan(800);
     await page.locator(".map-node").first().click();
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(400);
-    expect(await seriousFindings(page)).toEqual([]);
+    expect(await accessibilityViolations(page)).toEqual([]);
     await toggle(page, "Settings");
     await page.emulateMedia({ colorScheme: "dark" });
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(400);
-    expect(await seriousFindings(page)).toEqual([]);
+    expect(await accessibilityViolations(page)).toEqual([]);
   });
 });

@@ -3,8 +3,8 @@ import { parseScenario } from "../../src/tester/run/faults/scenario.ts";
 import { nodeNames } from "../../src/tester/workloads/test-options.ts";
 import { DEFAULT_EXPERIMENT, type Experiment } from "../../src/play/experiment.ts";
 import { play } from "../../src/play/run-experiment.ts";
-import { heldBy } from "../../src/view/run/way.ts";
-import { outsideLoad } from "../support/said.ts";
+import { valuesHeldBy } from "../../src/view/run/trace.ts";
+import { outsideTimeLimit } from "../support/expected-text.ts";
 
 const NODES = nodeNames(7);
 
@@ -40,7 +40,7 @@ describe("running an experiment", () => {
     for (const hasDisks of [false, true]) {
       const run = await play({ ...experimentWith("retry"), hasDisks }, { maxEvents: 1500 });
       expect(run.record.verdict.validity).toBe("none");
-      held.push(heldBy(run, "n1", 1500).length);
+      held.push(valuesHeldBy(run, "n1", 1500).length);
     }
     const [without = NaN, onDisk = NaN] = held;
     expect(without).toBe(0);
@@ -50,6 +50,6 @@ describe("running an experiment", () => {
   test("rejects invalid options", async () => {
     const steps = [{ atMs: 9000, action: "heal" }] as const;
     const run = play({ ...experimentWith("tree"), steps });
-    await expect(run).rejects.toThrow(outsideLoad("9s heal", 4));
+    await expect(run).rejects.toThrow(outsideTimeLimit("9s heal", 4));
   });
 });

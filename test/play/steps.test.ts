@@ -11,9 +11,9 @@ import {
   withSteps,
   extendToFit,
 } from "../../src/play/steps.ts";
-import { FIRST_OF_OWN } from "../../src/play/own.ts";
+import { DEFAULT_OWN_EXPERIMENT } from "../../src/play/own-node.ts";
 import { play } from "../../src/play/run-experiment.ts";
-import { itemAt } from "../../src/view/run/lists.ts";
+import { itemAt } from "../../src/view/run/arrays.ts";
 
 test("inserts a new step after existing steps with the same time", () => {
   const steps = withSteps(
@@ -107,7 +107,7 @@ test.each([
   "a late step extends the time limit, and a fault extends the recovery period: %j",
   (step, load, recovery) => {
     const { timeLimitSeconds, recoverySeconds } = extendToFit(
-      { ...FIRST_OF_OWN, steps: [step] },
+      { ...DEFAULT_OWN_EXPERIMENT, steps: [step] },
       step.atMs,
     );
     expect([timeLimitSeconds, recoverySeconds]).toEqual([load, recovery]);

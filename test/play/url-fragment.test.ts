@@ -7,7 +7,7 @@ import {
   type Scenario,
 } from "../../src/tester/tester.ts";
 import { STRATEGY_NAMES, type StrategyName } from "../../src/broadcast/strategies/index.ts";
-import { addressOf, formatPageFragment, readAddress } from "../../src/play/address.ts";
+import { formatFragment, formatPageFragment, parseFragment } from "../../src/play/url-fragment.ts";
 import { LESSONS } from "../../src/play/lessons.ts";
 import {
   DEFAULT_EXPERIMENT,
@@ -79,14 +79,17 @@ describe("the URL fragment", () => {
   test("round-trips any experiment", () => {
     fc.assert(
       fc.property(experiment, (input) => {
-        expect(readAddress(`#${addressOf(input)}`)).toEqual({ experiment: input, problems: [] });
+        expect(parseFragment(`#${formatFragment(input)}`)).toEqual({
+          experiment: input,
+          problems: [],
+        });
       }),
     );
   });
 
   test("round-trips every lesson's experiment", () => {
     for (const { experiment } of LESSONS) {
-      expect(readAddress(addressOf(experiment))).toEqual({ experiment, problems: [] });
+      expect(parseFragment(formatFragment(experiment))).toEqual({ experiment, problems: [] });
     }
   });
 
@@ -98,9 +101,9 @@ describe("the URL fragment", () => {
     const fragment = formatPageFragment({ ...experiment, rate: 7 }, viewState);
     expect(fragment).toMatch(/^lesson=alone&strategy=local&.*&at=1234$/u);
     const changed = { ...experiment, rate: 7 };
-    expect(readAddress(fragment)).toEqual({ experiment: changed, ...viewState, problems: [] });
-    expect(readAddress("lesson=alone").experiment).toEqual(experiment);
-    expect(readAddress("lesson=none").problems[0]).toStartWith(
+    expect(parseFragment(fragment)).toEqual({ experiment: changed, ...viewState, problems: [] });
+    expect(parseFragment("lesson=alone").experiment).toEqual(experiment);
+    expect(parseFragment("lesson=none").problems[0]).toStartWith(
       "lesson must be one of alone, storm,",
     );
   });
@@ -108,7 +111,7 @@ describe("the URL fragment", () => {
   test("does not restore a lesson's steps after they were removed", () => {
     for (const lesson of LESSONS) {
       const experiment = { ...lesson.experiment, steps: [] };
-      expect(readAddress(formatPageFragment(experiment, { lesson })).experiment).toEqual(
+      expect(parseFragment(formatPageFragment(experiment, { lesson })).experiment).toEqual(
         experiment,
       );
     }
@@ -126,7 +129,7 @@ describe("the URL fragment", () => {
         { atMs: 6000, action: "heal" },
       ],
     };
-    expect(addressOf(experiment)).toBe(
+    expect(formatFragment(experiment)).toBe(
       "strategy=tree&flush=50&versus=relay&nodes=9&topology=grid&latency=100&distribution=constant" +
         "&rate=5&time=10&recovery=5&seed=1&faults=partition,kill&interval=3" +
         "&steps=2s+cut+n1,n2+from+rest;+6s+heal",
@@ -135,7 +138,7 @@ describe("the URL fragment", () => {
 
   test("parses an empty fragment as the default experiment", () => {
     for (const fragment of ["", "#"]) {
-      expect(readAddress(fragment)).toEqual({ experiment: DEFAULT_EXPERIMENT, problems: [] });
+      expect(parseFragment(fragment)).toEqual({ experiment: DEFAULT_EXPERIMENT, problems: [] });
     }
   });
 
@@ -163,6 +166,9 @@ describe("the URL fragment", () => {
       'The steps were ignored. Step 1 (2s kill n77): unknown node "n77"; the nodes are n0, n1, n2, n3, n4, n5, n6, n7, n8.',
     ],
   ])("reports %s as invalid and uses the default", (fragment, problem) => {
-    expect(readAddress(fragment)).toEqual({ experiment: DEFAULT_EXPERIMENT, problems: [problem] });
+    expect(parseFragment(fragment)).toEqual({
+      experiment: DEFAULT_EXPERIMENT,
+      problems: [problem],
+    });
   });
 });

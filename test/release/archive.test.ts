@@ -1,7 +1,7 @@
 import { expect, setSystemTime, test } from "bun:test";
 import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { tarGz, zip } from "../../src/release/archive.ts";
-import { emptyFolder } from "../support/folder.ts";
+import { emptyDirectory } from "../support/directory.ts";
 
 const FILES = [
   { path: "a/program", bytes: Buffer.from("#!/bin/sh\necho hello\n"), isExecutable: true },
@@ -9,7 +9,7 @@ const FILES = [
   { path: "a/long", bytes: Buffer.from("0123456789".repeat(10_000)) },
 ];
 
-const directory = emptyFolder();
+const directory = emptyDirectory();
 
 function run(...command: readonly string[]): string {
   const { stdout, stderr, exitCode } = Bun.spawnSync([...command], { cwd: directory });

@@ -2,11 +2,11 @@ import { expect, test } from "bun:test";
 import { cpSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import packageJson from "../../package.json";
-import { emptyFolder } from "../support/folder.ts";
+import { emptyDirectory } from "../support/directory.ts";
 
 const ROOT = join(import.meta.dir, "../..");
 
-const directory = emptyFolder();
+const directory = emptyDirectory();
 
 test("make dist rejects a version that has no recordings in test/releases", () => {
   cpSync(join(ROOT, "src"), join(directory, "src"), { recursive: true });

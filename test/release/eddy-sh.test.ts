@@ -3,9 +3,9 @@
 import { beforeEach, expect, test } from "bun:test";
 import { chmodSync, cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { emptyFolder } from "../support/folder.ts";
+import { emptyDirectory } from "../support/directory.ts";
 
-const directory = emptyFolder();
+const directory = emptyDirectory();
 const BUILD_NOTICE = "eddy: building the executable (first run only)\n";
 
 function writeProgram(path: string, text: string): void {

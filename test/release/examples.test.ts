@@ -2,10 +2,10 @@ import { expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { tarGz } from "../../src/release/archive.ts";
 import { examples, vendoredLibrary } from "../../src/release/npm.ts";
-import { emptyFolder } from "../support/folder.ts";
+import { emptyDirectory } from "../support/directory.ts";
 import { INIT_OK, init } from "../support/messages.ts";
 
-const directory = emptyFolder();
+const directory = emptyDirectory();
 
 test("an example from a release archive runs under Bun without contacting a registry", async () => {
   const requests: string[] = [];

@@ -2,9 +2,9 @@ import { expect, test } from "bun:test";
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { executable } from "../support/executable.ts";
-import { emptyFolder } from "../support/folder.ts";
+import { emptyDirectory } from "../support/directory.ts";
 
-const directory = emptyFolder();
+const directory = emptyDirectory();
 
 /** Runs make without rebuilding the executable, even if the sources are newer. */
 function make(...args: readonly string[]): void {

@@ -8,8 +8,8 @@ import { tarGz } from "../../src/release/archive.ts";
 import { mainPackage, platformPackage, type Package } from "../../src/release/npm.ts";
 import { TARGETS } from "../../src/release/build.ts";
 import { executable } from "../support/executable.ts";
-import { sharedFolder } from "../support/folder.ts";
-import { INVALID } from "../support/said.ts";
+import { sharedDirectory } from "../support/directory.ts";
+import { INVALID } from "../support/expected-text.ts";
 
 /** The targets that match this machine; on Linux, both glibc and musl. */
 const HOST_TARGETS = TARGETS.filter(
@@ -18,7 +18,7 @@ const HOST_TARGETS = TARGETS.filter(
 
 const OFFLINE = ["--offline", "--no-audit", "--no-fund", "--cache", "cache"];
 
-const directory = sharedFolder();
+const directory = sharedDirectory();
 
 beforeAll(async () => {
   writeFileSync(join(directory, "package.json"), "{}");

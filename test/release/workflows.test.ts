@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { TARGETS } from "../../src/release/build.ts";
-import { emptyFolder } from "../support/folder.ts";
+import { emptyDirectory } from "../support/directory.ts";
 
 const ROOT = join(import.meta.dir, "../..");
 const text = readFileSync(join(ROOT, ".github/workflows/test.yml"), "utf8");
@@ -40,7 +40,7 @@ test("CI smoke-tests every release target except musl", () => {
   expect(tested).toEqual(archives);
 });
 
-const directory = emptyFolder();
+const directory = emptyDirectory();
 
 /**
  * Runs a step's script as if triggered by a tag or by the main branch. Returns undefined on

@@ -16,7 +16,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import packageJson from "../../package.json";
 import { init, line } from "../support/messages.ts";
-import { play } from "../support/process.ts";
+import { runEddy } from "../support/process.ts";
 import kept from "./common/data/odd/kept.json";
 import { runLine } from "./workspace.ts";
 
@@ -93,5 +93,5 @@ async function recordValues(): Promise<void> {
     return line("c1", body).replace('"?"', () => value);
   });
   const input = [init(kept.nodes), ...requests].join("\n");
-  await play(input, ["--data-dir", join(release, "data/odd"), "--run-id", kept.run]);
+  await runEddy(input, ["--data-dir", join(release, "data/odd"), "--run-id", kept.run]);
 }

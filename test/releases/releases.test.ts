@@ -3,12 +3,12 @@
 import { afterAll, expect, test } from "bun:test";
 import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { endOfValue, skipSpace } from "../../src/node/scan.ts";
-import { readAddress } from "../../src/play/address.ts";
+import { endOfValue, skipWhitespace } from "../../src/node/scan.ts";
+import { parseFragment } from "../../src/play/url-fragment.ts";
 import { checkFile } from "../../src/tester/system.ts";
 import { isRecord } from "../support/json.ts";
 import { init, line } from "../support/messages.ts";
-import { play } from "../support/process.ts";
+import { runEddy } from "../support/process.ts";
 import { find, type StoredValues, readLines, unpackReleases, runLine } from "./workspace.ts";
 
 const directory = unpackReleases();
@@ -93,7 +93,7 @@ test.each(disks)("%s: a node started with %s recovers every value", async (path,
   const options = [...args.split(" "), "--data-dir", data, "--run-id", kept.run];
   for (const incarnation of ["first", "second"]) {
     const input = [init(kept.nodes), line("c1", { type: "read", msg_id: 2 })].join("\n");
-    const { stdout, stderr } = await play(input, options);
+    const { stdout, stderr } = await runEddy(input, options);
     const list = stdout.split(/"(?:messages|value)":/u)[1] ?? "";
     expect([incarnation, stderr, splitArray(list).toSorted()]).toEqual([
       incarnation,
@@ -106,7 +106,7 @@ test.each(disks)("%s: a node started with %s recovers every value", async (path,
 /** Splits a JSON array into the source text of its elements, since JSON.parse rounds large numbers. */
 function splitArray(list: string): readonly string[] {
   const elements: string[] = [];
-  for (let at = skipSpace(list, 1); at < list.length && list[at] !== "]";) {
+  for (let at = skipWhitespace(list, 1); at < list.length && list[at] !== "]";) {
     const end = endOfValue(list, at);
     elements.push(list.slice(at, end));
     at = list[end] === "," ? end + 1 : end;
@@ -115,5 +115,5 @@ function splitArray(list: string): readonly string[] {
 }
 
 test.each(linesIn("links.txt"))("%s: eddy play opens %s", (_, link) => {
-  expect(readAddress(link).problems).toEqual([]);
+  expect(parseFragment(link).problems).toEqual([]);
 });

@@ -9,7 +9,7 @@ import { nodeNames, type TestOptions } from "../../src/tester/workloads/test-opt
 import { quantile } from "../../src/tester/checkers/sets/set-full.ts";
 import { simulate } from "../../src/tester/virtual.ts";
 import { ROWS } from "../measure/rows.ts";
-import { openNodes } from "../support/nodes.ts";
+import { inspectableNodes } from "../support/nodes.ts";
 import { watchSpread } from "../support/spread.ts";
 
 const CHALLENGE_3D: Partial<TestOptions> = {
@@ -97,9 +97,9 @@ test.each<[string, SpreadLimits]>([
   const { strategy = "tree", isPartitioned } = row;
   // The first 50 steps are representative, and keep the test fast.
   const options = { ...row.options, scenario: row.options.scenario?.slice(0, 50) ?? [] };
-  const nodes = openNodes({ strategy });
+  const nodes = inspectableNodes({ strategy });
   const spread = watchSpread(nodes, { ...options, isPartitioned });
-  const { perBroadcast } = await simulate({ ...options, seed: 1 }, spread.makeGuest, {
+  const { perBroadcast } = await simulate({ ...options, seed: 1 }, spread.makeProgram, {
     observer: spread.observer,
   });
   const spreadsMs = spread.spreadsMs();

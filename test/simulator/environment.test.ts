@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { type Guest, type Host } from "../../src/node/host.ts";
+import { type NodeProgram, type Host } from "../../src/node/host.ts";
 import { MemoryHost } from "../../src/testing/memory-host.ts";
 import { line } from "../support/messages.ts";
 import { CALM, type Environment, withEnvironment } from "./environment.ts";
@@ -7,7 +7,7 @@ import { CALM, type Environment, withEnvironment } from "./environment.ts";
 interface Recorder {
   readonly host: MemoryHost;
   /** The wrapped program, as the host sees it. */
-  readonly program: Guest;
+  readonly program: NodeProgram;
   /** The host, as the program sees it. */
   readonly inner: Host;
   /** The messages and wake-ups that reached the program, with the time on its own clock. */

@@ -4,7 +4,12 @@
  * of them and its clients still broadcast and read plain integers.
  */
 
-import { type Guest, type Host, type Keep, type LogLevel } from "../../src/node/host.ts";
+import {
+  type NodeProgram,
+  type Host,
+  type AppendRecord,
+  type LogLevel,
+} from "../../src/node/host.ts";
 import { isClient } from "../../src/node/message.ts";
 import { Random } from "../../src/tester/run/random.ts";
 import { BAD_CLIENT, type BadLineKind, BadLines } from "./bad-lines.ts";
@@ -46,7 +51,7 @@ export const CALM: Environment = {
   badLines: "none",
 };
 
-type ProgramFactory = (host: Host) => Guest;
+type ProgramFactory = (host: Host) => NodeProgram;
 
 export function withEnvironment(
   makeProgram: ProgramFactory,
@@ -55,11 +60,11 @@ export function withEnvironment(
   return (host) => new EnvironmentProxy(host, makeProgram, environment);
 }
 
-class EnvironmentProxy implements Guest, Host {
+class EnvironmentProxy implements NodeProgram, Host {
   readonly logLevel: LogLevel;
   readonly #host: Host;
   readonly #environment: Environment;
-  readonly #program: Guest;
+  readonly #program: NodeProgram;
   /** The node's ID, taken from incoming messages. */
   #name = "";
   readonly #badLines: BadLines;
@@ -81,7 +86,7 @@ class EnvironmentProxy implements Guest, Host {
     name: string,
     nodeIds: readonly string[],
     restore: (record: string) => void,
-  ): Keep | undefined {
+  ): AppendRecord | undefined {
     return this.#host.openDisk?.(name, nodeIds, restore);
   }
 

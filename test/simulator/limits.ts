@@ -65,18 +65,15 @@ interface RepairConditions {
   /** The highest one-way latency. */
   readonly hopMs: number;
   /** True if a node was restarted or a clock jumped. */
-  readonly isWoken: boolean;
+  readonly needsCatchUp: boolean;
   /** True if a link stays cut permanently. */
   readonly isSevered?: boolean;
   readonly flushMs?: number | undefined;
 }
 
 /** The time within which `tree` or `direct` must converge after the last fault ends. */
-export function repairWithinMs(
-  strategy: AntiEntropyStrategy,
-  conditions: RepairConditions,
-): number {
-  const { nodeCount, hopMs, isWoken, isSevered = false, flushMs } = conditions;
+export function repairLimitMs(strategy: AntiEntropyStrategy, conditions: RepairConditions): number {
+  const { nodeCount, hopMs, needsCatchUp, isSevered = false, flushMs } = conditions;
   const { retryMs, catchUpMs, windowMs, failoverMs } = REPAIR_DELAYS[strategy];
   const tickMs = Math.min(Math.max(3 * hopMs, 600), 2000);
   const depth = strategy === "tree" ? Math.ceil(Math.log2(nodeCount + 1)) : 0;
@@ -85,7 +82,7 @@ export function repairWithinMs(
   return (
     retryMs(tickMs) +
     (isSevered ? failoverMs(tickMs, nodeCount) : 0) +
-    (isWoken ? catchUpMs(nodeCount) : 0) +
+    (needsCatchUp ? catchUpMs(nodeCount) : 0) +
     4 * syncMs +
     depth * (2 * (flushMs ?? windowMs) + hopMs)
   );
@@ -99,11 +96,11 @@ export function convergenceLimitMs({ options, node, slowMs, jumps }: Trial): num
   if (!hasAntiEntropy(node.strategy)) {
     return RETRY_MS + (maxDiameter(options) + 1) * hopMs + retryBacklogMs(options);
   }
-  return repairWithinMs(node.strategy, {
+  return repairLimitMs(node.strategy, {
     nodeCount: nodes.length,
     hopMs,
     flushMs: node.flushMs,
-    isWoken: faults.includes("kill") || jumps.length > 0,
+    needsCatchUp: faults.includes("kill") || jumps.length > 0,
   });
 }
 
@@ -133,7 +130,7 @@ function retryBacklogMs({ nodes, rate, timeLimitSeconds, topology }: TestOptions
  * Messages per node per second in an idle cluster. `direct` syncs every 6 s, and `tree` sends a
  * heartbeat every 8 s.
  */
-export const SILENT_MESSAGES_A_SECOND = 0.4;
+export const MAX_IDLE_MESSAGES_PER_SECOND = 0.4;
 
 /** Messages per node per second in an idle, partitioned cluster. `direct` retries every peer. */
 export function maxPartitionedRate({ options, node }: Trial): number {

@@ -3,7 +3,7 @@
 import { describe, expect, test } from "bun:test";
 import { parseScenario } from "../../src/tester/run/faults/scenario.ts";
 import { completeOptions, nodeNames } from "../../src/tester/workloads/test-options.ts";
-import { argsOf } from "../support/seeds.ts";
+import { formatArgs } from "../support/seeds.ts";
 import { generateTrial, narrow } from "./generate.ts";
 import { CALM } from "./environment.ts";
 import { runTrial, type Trial } from "./trial.ts";
@@ -17,7 +17,7 @@ describe("random clusters meet their guarantees", () => {
       generateTrial(1, { calm: "false", strategy, nodes: "3", "bad-lines": "lies" }),
     ),
   ];
-  test.each(generated.map(({ settings, trial }) => [argsOf(settings), trial] as const))(
+  test.each(generated.map(({ settings, trial }) => [formatArgs(settings), trial] as const))(
     "%s",
     async (_, trial) => expect((await runTrial(trial)).failures).toEqual([]),
   );

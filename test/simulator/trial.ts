@@ -5,18 +5,18 @@ import { type Value } from "../../src/broadcast/values.ts";
 import { isClient } from "../../src/node/message.ts";
 import { type Operation } from "../../src/tester/history/history.ts";
 import { type RunObserver } from "../../src/tester/run/run-test.ts";
-import { judge } from "../../src/tester/verdict/verdict.ts";
+import { checkHistory } from "../../src/tester/verdict/verdict.ts";
 import { runVirtual } from "../../src/tester/virtual.ts";
 import { type TestOptions } from "../../src/tester/workloads/test-options.ts";
 import { type Servers, watchHeals } from "../support/heals.ts";
-import { openNodes } from "../support/nodes.ts";
+import { inspectableNodes } from "../support/nodes.ts";
 import { type Cut, type Environment, VALUE_MARKER, withEnvironment } from "./environment.ts";
 import {
   convergenceLimitMs,
   hasAntiEntropy,
   MAX_MESSAGES_PER_DELIVERY,
   maxPartitionedRate,
-  SILENT_MESSAGES_A_SECOND,
+  MAX_IDLE_MESSAGES_PER_SECOND,
 } from "./limits.ts";
 
 export interface Trial extends Environment {
@@ -50,10 +50,10 @@ export async function runTrial(
   withinMs: number = convergenceLimitMs(trial),
 ): Promise<TrialResult> {
   const { hasDisks, badLines, cuts } = trial;
-  const { makeGuest, servers } = openNodes(trial.node);
+  const { makeProgram, servers } = inspectableNodes(trial.node);
   const isCut = (timeMs: number): boolean =>
     cuts.some(({ fromMs, untilMs }) => timeMs >= fromMs && timeMs < untilMs);
-  const heals = watchHeals(servers, { withinMs, isRough: isCut });
+  const heals = watchHeals(servers, { withinMs, isFaulty: isCut });
   const recoverySeconds = Math.ceil((withinMs + cutOverhangMs(trial) + IDLE_PERIOD_MS) / 1000);
   const options = { ...trial.options, recoverySeconds };
   const monitors: Monitor[] = [
@@ -63,7 +63,7 @@ export async function runTrial(
   ];
 
   const failures: string[] = [];
-  const outcome = await runVirtual(options, withEnvironment(makeGuest, trial), {
+  const outcome = await runVirtual(options, withEnvironment(makeProgram, trial), {
     observer: combine(monitors.map(({ observer }) => observer)),
     hasDisks,
     // Lies can cause enough traffic to look like a message storm. limits.ts applies instead.
@@ -73,7 +73,11 @@ export async function runTrial(
   failures.push(...outcome.violations.map(({ message }) => message));
   if (outcome.end !== "complete") failures.push(`The run ended early: ${outcome.end}`);
 
-  const { values } = judge(outcome.history, { ...options, net: outcome.net, isDurable: hasDisks });
+  const { values } = checkHistory(outcome.history, {
+    ...options,
+    net: outcome.net,
+    isDurable: hasDisks,
+  });
   if (values === undefined) throw new Error("The verdict has no broadcast results");
   const { lost, phantoms, duplicates, vanished } = values;
   if (duplicates.length > 0) failures.push(`${duplicates.length} values were duplicated in reads`);
@@ -166,7 +170,7 @@ function monitorIdleRate(trial: Trial, withinMs: number): Monitor {
         const fromMs = toMs - IDLE_PERIOD_MS;
         if (fromMs >= timeMs + withinMs) periods.push({ fromMs, toMs, maxRate, messages: 0 });
       };
-      addPeriod(timeMs + options.recoverySeconds * 1000, SILENT_MESSAGES_A_SECOND);
+      addPeriod(timeMs + options.recoverySeconds * 1000, MAX_IDLE_MESSAGES_PER_SECOND);
       // The other strategies keep resending every value for as long as a cut lasts.
       if (!hasAntiEntropy(node.strategy)) return;
       for (const { untilMs } of cuts) addPeriod(untilMs, maxPartitionedRate(trial));
@@ -217,7 +221,7 @@ function monitorMessageBudget({ options, node, isCalm }: Trial): Monitor {
 
   const failures = (): string[] => {
     const found: string[] = [];
-    const idleBudget = (nodeCount * endMs * SILENT_MESSAGES_A_SECOND) / 1000;
+    const idleBudget = (nodeCount * endMs * MAX_IDLE_MESSAGES_PER_SECOND) / 1000;
     const budget = Math.round(
       broadcasts * (nodeCount - 1) * MAX_MESSAGES_PER_DELIVERY + idleBudget,
     );

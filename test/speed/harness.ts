@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { executable } from "../support/executable.ts";
 import { cpuSeconds } from "../support/process.ts";
-import { FOLDER } from "./runners.ts";
+import { TEMP_DIR } from "./runners.ts";
 
 /** The sampling interval for CPU time. Work done after the last sample is not counted. */
 const SAMPLE_MS = 20;
@@ -14,13 +14,13 @@ interface Benchmark {
   readonly budget: string;
 }
 
-const STORE = ["--store", join(FOLDER, "store")];
+const STORE = ["--store", join(TEMP_DIR, "store")];
 const THOUSAND_NODES =
   "--node-count 1000 --topology tree4 --latency 10 --rate 10 --time-limit 20".split(" ");
 
 /** Prints the harness's wall time, CPU time and memory (excluding node processes) and its budget. */
 export async function printHarnessCosts(): Promise<void> {
-  const history = join(FOLDER, "history.edn");
+  const history = join(TEMP_DIR, "history.edn");
   await Bun.write(history, broadcastHistory());
   const benchmarks: readonly Benchmark[] = [
     {

@@ -2,7 +2,7 @@
 
 import { closeSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { FOLDER } from "./runners.ts";
+import { TEMP_DIR } from "./runners.ts";
 
 /** Input files are written in pieces of about this many characters. */
 const WRITE_LENGTH = 2 ** 20;
@@ -11,7 +11,7 @@ export const INIT_LINE =
   '{"id":0,"src":"c0","dest":"n1","body":{"type":"init","node_id":"n1","node_ids":["n1","n2","n3","n4","n5"],"msg_id":1}}\n';
 
 /** Initializes n1 and gives it four neighbours. */
-export const START: string = INIT_LINE + topologyLine(1);
+export const SETUP_LINES: string = INIT_LINE + topologyLine(1);
 
 export function topologyLine(msgId: number): string {
   return `{"id":${msgId},"src":"c1","dest":"n1","body":{"type":"topology","topology":{"n1":["n2","n3","n4","n5"]},"msg_id":${msgId}}}\n`;
@@ -38,9 +38,9 @@ export interface InputSpec {
 export function writeInput(
   name: string,
   count: number,
-  { start = START, line }: InputSpec,
+  { start = SETUP_LINES, line }: InputSpec,
 ): string {
-  const path = join(FOLDER, name);
+  const path = join(TEMP_DIR, name);
   const file = openSync(path, "w");
   let text = start;
   for (let index = 0; index < count; index++) {

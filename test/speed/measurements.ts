@@ -3,7 +3,7 @@
 import { median } from "../measure/runs.ts";
 import { residentMib } from "../support/process.ts";
 import { broadcastLine, INIT_LINE, readLine, topologyLine, writeInput } from "./input.ts";
-import { consume, type Runner } from "./runners.ts";
+import { measureUsage, type Runner } from "./runners.ts";
 
 const ROUND_TRIPS = 2000;
 const STARTUPS = 15;
@@ -19,7 +19,7 @@ export type Measurement = (runner: Runner) => Promise<number>;
 /** CPU microseconds per broadcast in a burst of `count` distinct values, including startup. */
 export function burstMicros(count: number): Measurement {
   const input = writeInput("burst", count, { line: uniqueBroadcast });
-  return async (runner) => ((await consume(runner, input)).seconds * 1e6) / count;
+  return async (runner) => ((await measureUsage(runner, input)).seconds * 1e6) / count;
 }
 
 /**
@@ -39,7 +39,7 @@ export function readMillis(count: number): [withReads: Measurement, withoutReads
 }
 
 function millisPerRead(input: string): Measurement {
-  return async (runner) => ((await consume(runner, input)).seconds * 1e3) / READS;
+  return async (runner) => ((await measureUsage(runner, input)).seconds * 1e3) / READS;
 }
 
 /** The median time in microseconds from sending a read to receiving its reply. */

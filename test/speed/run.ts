@@ -25,10 +25,10 @@ import {
 import {
   compileReference,
   compileSmallest,
-  consume,
+  measureUsage,
   eddyRunners,
   idiomaticRunners,
-  removeFolder,
+  removeTempDir,
   type Runner,
 } from "./runners.ts";
 import { printTreeCosts } from "./tree.ts";
@@ -117,7 +117,7 @@ async function printLongRunMemory(): Promise<void> {
     });
     const cells: string[] = [];
     for (const runner of eddyRunners("eddy", executable())) {
-      cells.push(((await consume(runner, input)).bytes / MIB).toFixed(0));
+      cells.push(((await measureUsage(runner, input)).bytes / MIB).toFixed(0));
     }
     printLine(`after ${count.toLocaleString("en")} messages (MiB)`, cells);
   }
@@ -131,5 +131,5 @@ try {
     await printHarnessCosts();
   }
 } finally {
-  removeFolder();
+  removeTempDir();
 }

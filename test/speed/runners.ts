@@ -7,7 +7,7 @@ import packageJson from "../../package.json";
 
 const BASELINES = join(import.meta.dir, "baselines");
 
-export const FOLDER: string = mkdtempSync(join(tmpdir(), "eddy-bench-"));
+export const TEMP_DIR: string = mkdtempSync(join(tmpdir(), "eddy-bench-"));
 
 export interface Runner {
   readonly name: string;
@@ -21,8 +21,8 @@ export interface Usage {
   readonly bytes: number;
 }
 
-export function removeFolder(): void {
-  rmSync(FOLDER, { recursive: true });
+export function removeTempDir(): void {
+  rmSync(TEMP_DIR, { recursive: true });
 }
 
 /** An eddy executable with its default strategy, and with `relay`, which the baselines implement. */
@@ -43,14 +43,14 @@ export function idiomaticRunners(): Runner[] {
 /** Compiles the C reference. Returns undefined if there is no C compiler. */
 export function compileReference(): Runner | undefined {
   if (!isInstalled("cc")) return undefined;
-  const path = join(FOLDER, "reference");
+  const path = join(TEMP_DIR, "reference");
   run("cc", "-O2", "-o", path, join(BASELINES, "reference.c"));
   return { name: "C", command: [path] };
 }
 
 /** Compiles baselines/smallest.ts with the same flags as eddy. */
 export function compileSmallest(): Runner {
-  const path = join(FOLDER, "smallest");
+  const path = join(TEMP_DIR, "smallest");
   const replacements = new Map([
     ["src/main.ts", join(BASELINES, "smallest.ts")],
     ["dist/eddy", path],
@@ -61,9 +61,9 @@ export function compileSmallest(): Runner {
 }
 
 /** Runs a program on an input file, with pipes for stdin and stdout as in a real cluster. */
-export async function consume(runner: Runner, input: string): Promise<Usage> {
-  const stdin = join(FOLDER, "stdin");
-  const stdout = join(FOLDER, "stdout");
+export async function measureUsage(runner: Runner, input: string): Promise<Usage> {
+  const stdin = join(TEMP_DIR, "stdin");
+  const stdout = join(TEMP_DIR, "stdout");
   run("sh", "-c", `rm -f '${stdin}' '${stdout}'; mkfifo '${stdin}' '${stdout}'`);
   const feeder = Bun.spawn(["sh", "-c", `exec cat '${input}' > '${stdin}'`]);
   const reader = Bun.spawn(["sh", "-c", `exec cat < '${stdout}' > /dev/null`]);

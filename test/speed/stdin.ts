@@ -7,7 +7,7 @@
 
 import { join } from "node:path";
 import { broadcastLine, writeInput } from "./input.ts";
-import { consume, removeFolder } from "./runners.ts";
+import { measureUsage, removeTempDir } from "./runners.ts";
 
 const LINES = 1_000_000;
 const ROUNDS = 5;
@@ -25,11 +25,14 @@ try {
   const input = writeInput("lines", LINES, { line: (index) => broadcastLine(index, index) });
   for (let round = 0; round < ROUNDS; round++) {
     for (const reader of readers) {
-      reader.bestSeconds = Math.min(reader.bestSeconds, (await consume(reader, input)).seconds);
+      reader.bestSeconds = Math.min(
+        reader.bestSeconds,
+        (await measureUsage(reader, input)).seconds,
+      );
     }
   }
 } finally {
-  removeFolder();
+  removeTempDir();
 }
 
 console.log(`CPU time to read ${LINES.toLocaleString("en")} lines from a pipe, best of ${ROUNDS}:`);

@@ -9,7 +9,7 @@
 import { nodeNames } from "../../src/tester/workloads/test-options.ts";
 import { executable } from "../support/executable.ts";
 import { broadcastLine, type InputSpec, writeInput } from "./input.ts";
-import { consume, removeFolder, type Runner, type Usage } from "./runners.ts";
+import { measureUsage, removeTempDir, type Runner, type Usage } from "./runners.ts";
 
 const ROUNDS = 5;
 const VALUES = 1_000_000;
@@ -67,7 +67,7 @@ export async function printTreeCosts(others: readonly string[] = []): Promise<vo
   }
 
   for (let round = 0; round < ROUNDS; round++) {
-    for (const row of rows) row.usages.push(await consume(row.runner, row.inputPath));
+    for (const row of rows) row.usages.push(await measureUsage(row.runner, row.inputPath));
   }
 
   const heading = "per value received (1,000,000 values)";
@@ -163,6 +163,6 @@ if (import.meta.main) {
   try {
     await printTreeCosts(process.argv.slice(2));
   } finally {
-    removeFolder();
+    removeTempDir();
   }
 }

@@ -29,7 +29,7 @@ export function launchBrowser(): Promise<Browser> {
   });
 }
 
-export interface Sight {
+export interface DisplayOptions {
   readonly viewport?: { readonly width: number; readonly height: number };
   readonly reducedMotion?: "reduce" | "no-preference";
 }
@@ -38,7 +38,7 @@ export interface Sight {
  * Shares one tab between all tests of a scope, because a new tab is a new process that compiles every
  * script again. A test fails if the page logs an error or a warning, or makes a network request.
  */
-export function sharedPage(script = ""): (url: string, display?: Sight) => Promise<Page> {
+export function sharedPage(script = ""): (url: string, display?: DisplayOptions) => Promise<Page> {
   let browser: Browser;
   let page: Page;
   let problems: string[] = [];
@@ -79,7 +79,7 @@ export function sharedPage(script = ""): (url: string, display?: Sight) => Promi
 }
 
 /** The time range that the diagram shows, in seconds. */
-export async function shownSeconds(page: Page): Promise<readonly [from: number, to: number]> {
+export async function visibleSeconds(page: Page): Promise<readonly [from: number, to: number]> {
   await page.evaluate("new Promise(requestAnimationFrame)");
   const label = await page.locator(".diagram-canvas").getAttribute("aria-label");
   const times = [...(label ?? "").matchAll(/([-\d.]+) (m?s)\b/gu)];
@@ -90,7 +90,7 @@ export async function shownSeconds(page: Page): Promise<readonly [from: number, 
 }
 
 /** Accessibility violations that axe-core rates serious or critical. */
-export async function seriousFindings(page: Page): Promise<unknown> {
+export async function accessibilityViolations(page: Page): Promise<unknown> {
   if (!(await page.evaluate("'axe' in globalThis"))) await page.evaluate(AXE);
   return page.evaluate(
     `axe.run({ resultTypes: ["violations"], preload: false }).then(({ violations }) => violations

@@ -5,7 +5,7 @@
 
 import { availableParallelism } from "node:os";
 
-export const isFirstProcess: boolean = process.send === undefined;
+export const isParentProcess: boolean = process.send === undefined;
 
 interface Work<Job, Result> {
   readonly jobs: Iterable<Job>;
@@ -17,7 +17,7 @@ interface Work<Job, Result> {
 }
 
 export async function onAllCores<Job, Result>(work: Work<Job, Result>): Promise<void> {
-  if (!isFirstProcess) return serve(work);
+  if (!isParentProcess) return serve(work);
   const jobs = work.jobs[Symbol.iterator]();
   const cores = work.cores ?? availableParallelism();
   await Promise.all(Array.from({ length: cores }, () => runWorker(jobs, work)));

@@ -2,9 +2,9 @@ import { expect, test } from "bun:test";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { findBrowser } from "./find-browser.ts";
-import { emptyFolder } from "./folder.ts";
+import { emptyDirectory } from "./directory.ts";
 
-const directory = emptyFolder();
+const directory = emptyDirectory();
 
 function install(name: string): string {
   const path = join(directory, name);

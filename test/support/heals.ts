@@ -14,7 +14,7 @@ interface HealOptions {
   /** Slower convergence counts as a failure. */
   readonly withinMs?: number;
   /** True while a fault that the nemesis does not control is active. */
-  readonly isRough?: (timeMs: number) => boolean;
+  readonly isFaulty?: (timeMs: number) => boolean;
 }
 
 interface HealWatch {
@@ -30,7 +30,7 @@ const STOPS = new Map(FAULTS.map((fault) => [FAULT_KINDS[fault].stopName, fault]
 const ALL = Keyword.of("all");
 
 export function watchHeals(servers: Servers, options: HealOptions = {}): HealWatch {
-  const { withinMs = Infinity, isRough: isFaulty = () => false } = options;
+  const { withinMs = Infinity, isFaulty = () => false } = options;
   const healsMs: number[] = [];
   const failures: string[] = [];
   const active = new Set<FaultName>();

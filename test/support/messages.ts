@@ -1,6 +1,6 @@
 /** Builders for the messages that tests exchange with a node. */
 
-import { PROTOCOL } from "../../src/broadcast/gossip/wire.ts";
+import { PROTOCOL_VERSION } from "../../src/broadcast/gossip/wire.ts";
 
 export const FIVE: readonly string[] = ["n1", "n2", "n3", "n4", "n5"];
 
@@ -24,7 +24,7 @@ export function topology(neighbours: readonly string[], id = "n1"): string {
 
 /** A gossip push from n2 to n1. */
 export function push(runs: unknown, more: object = {}): string {
-  return line("n2", { type: "push", v: PROTOCOL, runs, total: 0, at: 0, ...more });
+  return line("n2", { type: "push", v: PROTOCOL_VERSION, runs, total: 0, at: 0, ...more });
 }
 
 export const INIT_OK: unknown = message("c0", { type: "init_ok", in_reply_to: 1 });

@@ -7,12 +7,12 @@ import { type Host } from "../../src/node/host.ts";
 import { Node } from "../../src/node/node.ts";
 
 export interface InspectableNodes {
-  readonly makeGuest: (host: Host) => Node;
+  readonly makeProgram: (host: Host) => Node;
   /** The latest incarnation of each node, by name. A node appears once it has received `init`. */
   readonly servers: ReadonlyMap<string, BroadcastServer>;
 }
 
-export function openNodes({ strategy, ...options }: NodeOptions): InspectableNodes {
+export function inspectableNodes({ strategy, ...options }: NodeOptions): InspectableNodes {
   const servers = new Map<string, BroadcastServer>();
   const makeProgram = (host: Host): Node => {
     const node = new Node(host);
@@ -22,5 +22,5 @@ export function openNodes({ strategy, ...options }: NodeOptions): InspectableNod
     });
     return node;
   };
-  return { makeGuest: makeProgram, servers };
+  return { makeProgram, servers };
 }

@@ -10,7 +10,7 @@ export interface ProcessResult {
 }
 
 /** Runs the executable with this input, and waits for it to exit. */
-export async function play(
+export async function runEddy(
   input: string | Uint8Array,
   args: readonly string[] = [],
   options: { readonly cwd?: string; readonly env?: Record<string, string> } = {},
@@ -34,12 +34,12 @@ export async function runCommand(
   name: "check" | "compare" | "play" | "report" | "shrink" | "test",
   ...args: readonly string[]
 ): Promise<{ exitCode: number; output: string; errors: string }> {
-  const { exitCode, stdout, stderr } = await play("", [name, ...args]);
+  const { exitCode, stdout, stderr } = await runEddy("", [name, ...args]);
   return { exitCode, output: stdout, errors: stderr };
 }
 
 /** Parses a node's stdout. Throws if a line is not JSON or the final newline is missing. */
-export function messagesOf({ stdout }: ProcessResult): unknown[] {
+export function parseMessages({ stdout }: ProcessResult): unknown[] {
   const lines = stdout.split("\n");
   if (lines.pop() !== "") throw new Error(`Unterminated last line: ${stdout.slice(-200)}`);
   return lines.map((line): unknown => JSON.parse(line));

@@ -44,7 +44,7 @@ export function parseSeedArgs(
 }
 
 /** Formats settings as command-line arguments. */
-export function argsOf(settings: Settings): string {
+export function formatArgs(settings: Settings): string {
   const args = Object.entries(settings).map(([name, value]) =>
     value === "true" ? `--${name}` : value === "false" ? `--no-${name}` : `--${name} ${value}`,
   );
@@ -90,7 +90,7 @@ export async function runSeeds(
       failed++;
       for (const failure of failures.slice(0, 10)) console.log(`     ${failure}`);
       const script = relative(process.cwd(), process.argv[1] ?? "");
-      console.log(`repeat: bun ${script} ${argsOf({ seed: String(each), ...others })}`);
+      console.log(`repeat: bun ${script} ${formatArgs({ seed: String(each), ...others })}`);
     },
     cores: count === 1 ? 1 : cores === undefined ? undefined : Number(cores),
   });

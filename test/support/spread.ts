@@ -19,14 +19,14 @@ interface SpreadOptions {
 }
 
 interface SpreadWatch {
-  readonly makeGuest: MakeGuest;
+  readonly makeProgram: MakeGuest;
   readonly observer: RunObserver;
   /** Sorted propagation times of the values that reached every node. */
   readonly spreadsMs: () => readonly number[];
 }
 
 export function watchSpread(
-  { makeGuest: makeProgram, servers }: InspectableNodes,
+  { makeProgram, servers }: InspectableNodes,
   { nodes = [], scenario = [], isPartitioned = false }: SpreadOptions,
 ): SpreadWatch {
   const names = steadyNodes(nodes, scenario);
@@ -68,7 +68,7 @@ export function watchSpread(
   };
 
   return {
-    makeGuest: makeWatched,
+    makeProgram: makeWatched,
     observer: {
       operation({ f, timeNs }) {
         if (!isPartitioned || timeNs < 1e9) return;

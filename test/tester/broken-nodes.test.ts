@@ -15,8 +15,8 @@ import { VirtualClock } from "../../src/tester/run/time.ts";
 import { runReal } from "../../src/tester/system.ts";
 import { runVirtual } from "../../src/tester/virtual.ts";
 import { completeOptions, type TestOptions } from "../../src/tester/workloads/test-options.ts";
-import { sharedFolder } from "../support/folder.ts";
-import { reply, guestThat, guestThatAnswers, nodeThatWrites } from "./guests.ts";
+import { sharedDirectory } from "../support/directory.ts";
+import { reply, interceptAll, interceptRequests, nodeThatWrites } from "./node-programs.ts";
 
 function run(makeProgram: NodeFactory, options: Partial<TestOptions> = {}): Promise<Outcome> {
   const short = { nodes: ["n1", "n2", "n3"], timeLimitSeconds: 2, rate: 20, seed: 3 };
@@ -39,7 +39,7 @@ type ReplyBody = Record<string, unknown> | null;
 
 /** A node that sends this reply to every request of the given type. */
 function replyingWith(type: string, body: ReplyBody): NodeFactory {
-  return guestThatAnswers(type, (call) => body && reply(call, body));
+  return interceptRequests(type, (call) => body && reply(call, body));
 }
 
 const INVALID_LINE = "wrote a line to stdout that is not a valid message: ";
@@ -136,7 +136,7 @@ describe("diagnoses a node that sends", () => {
       ['""', 'src is "", but must be "n2"'],
     ]) {
       const line = `{"src":${src},"dest":"n1","body":{"type":"hello"}}`;
-      const eager = guestThat(({ message, host, node, pass }) => {
+      const eager = interceptAll(({ message, host, node, pass }) => {
         if (message.dest !== "n2" || message.body.type !== "init") return pass();
         // Wait until the other nodes have started.
         node.after(10, () => host.write(line));
@@ -151,7 +151,7 @@ describe("diagnoses a node that sends", () => {
   });
 
   test("to nodes that have not started", async () => {
-    const eager = guestThatAnswers("init", ({ message, host, pass }) => {
+    const eager = interceptRequests("init", ({ message, host, pass }) => {
       pass();
       for (const name of ["n1", "n2", "n3"]) host.write(hello(message.dest, name));
     });
@@ -252,7 +252,7 @@ const rejecting: NodeFactory = (host) => {
 
 describe("the test continues with a warning when a node", () => {
   /** Replies to every broadcast except that of 0 after the client has timed out. */
-  const late = guestThatAnswers("broadcast", ({ message, node, pass }) => {
+  const late = interceptRequests("broadcast", ({ message, node, pass }) => {
     if (message.body["message"] === 0) pass();
     else node.after(6000, pass);
   });
@@ -262,7 +262,7 @@ describe("the test continues with a warning when a node", () => {
   test.each<[title: string, node: NodeFactory, options: Partial<TestOptions>, expected: RegExp]>([
     [
       "replies to init twice",
-      guestThatAnswers("init", (call) => {
+      interceptRequests("init", (call) => {
         call.pass();
         call.node.after(1, call.pass);
       }),
@@ -304,7 +304,7 @@ describe("the test continues with a warning when a node", () => {
     // The right value, but written as a float.
     ["with in_reply_to \\d+\\.0", (id) => JSON.rawJSON(`${id}.0`)],
   ])("replies %s", async (how, inReplyTo) => {
-    const mismatched = guestThatAnswers("read", (call) => {
+    const mismatched = interceptRequests("read", (call) => {
       const id = inReplyTo(call.message.body.msg_id);
       reply(call, { type: "read_ok", in_reply_to: id, messages: [] });
       call.pass();
@@ -414,7 +414,7 @@ test("records only the first violation, and none after the test has ended", () =
 });
 
 describe("diagnoses a process that", () => {
-  const directory = sharedFolder();
+  const directory = sharedDirectory();
   const silent = "Node n1 did not reply to init with init_ok: timed out after 0.5 s. ";
 
   test.each<[title: string, program: string, expected: string, end: string, isFaithful?: boolean]>([
@@ -449,7 +449,7 @@ describe("diagnoses a process that", () => {
     const options = completeOptions({ nodes: ["n1"], initTimeoutSeconds: 0.5, isFaithful });
     const outcome = await runReal(
       options,
-      { command: [`${directory}/node`], logFolder: directory },
+      { command: [`${directory}/node`], logDir: directory },
       {},
     );
     expect(summarize(outcome)).toStartWith(`violation, ${expected}`);

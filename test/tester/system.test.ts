@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
-import { valueOf } from "../../src/tester/history/history.ts";
+import { operationValue } from "../../src/tester/history/history.ts";
 import { runReal } from "../../src/tester/system.ts";
 import { completeOptions } from "../../src/tester/workloads/test-options.ts";
-import { sharedFolder } from "../support/folder.ts";
+import { sharedDirectory } from "../support/directory.ts";
 
-const directory = sharedFolder();
+const directory = sharedDirectory();
 
 for (const [language, interpreter, file] of [
   ["Python", "python3", "healthy.py"],
@@ -26,7 +26,7 @@ for (const [language, interpreter, file] of [
       });
       const outcome = await runReal(
         options,
-        { command: [`${import.meta.dir}/run/nodes/${file}`], logFolder: directory },
+        { command: [`${import.meta.dir}/run/nodes/${file}`], logDir: directory },
         {},
       );
       expect(outcome.end).toBe("complete");
@@ -38,7 +38,9 @@ for (const [language, interpreter, file] of [
       expect(completions.every(({ type }) => type === "ok")).toBe(true);
       const reads = outcome.history.filter(({ isFinal, type }) => isFinal && type === "ok");
       expect(reads).toHaveLength(3);
-      expect(new Set(reads.map((read) => JSON.stringify(sorted(valueOf(read))))).size).toBe(1);
+      expect(new Set(reads.map((read) => JSON.stringify(sorted(operationValue(read))))).size).toBe(
+        1,
+      );
     },
   );
 }

@@ -12,7 +12,7 @@ import { engine as browser } from "../../src/tester/run/engine.browser.ts";
 import { engine as bun } from "../../src/tester/run/engine.bun.ts";
 import { simulateOracle } from "./oracle.ts";
 import { runVirtual, simulate } from "../../src/tester/virtual.ts";
-import { guestOf, guestThat, guestThatAnswers } from "./guests.ts";
+import { strategyNode, interceptAll, interceptRequests } from "./node-programs.ts";
 
 const LARGE: Partial<TestOptions> = {
   nodes: nodeNames(25),
@@ -27,7 +27,7 @@ function expectNear(actual: number, expected: number): void {
 }
 
 describe("the relay strategy matches its measurements on Maelstrom", () => {
-  // Measurements from src/tester/MAELSTROM.md. Each value takes 24 messages on a tree or a line of 25
+  // Measurements from test/BENCHMARKS.md. Each value takes 24 messages on a tree or a line of 25
   // nodes, and 56 on a grid, where it crosses some links in both directions.
   const rows = [
     { topology: "tree4", latencyMs: 100, perBroadcast: 24, quantiles: [361, 484, 503, 523] },
@@ -36,7 +36,7 @@ describe("the relay strategy matches its measurements on Maelstrom", () => {
   ] as const;
   for (const { topology, latencyMs, perBroadcast, quantiles } of rows) {
     test(`${topology}, latency ${latencyMs} ms`, async () => {
-      const run = await simulate({ ...LARGE, topology, latencyMs, seed: 1 }, guestOf("relay"));
+      const run = await simulate({ ...LARGE, topology, latencyMs, seed: 1 }, strategyNode("relay"));
       expectNear(run.p50, quantiles[0]);
       expectNear(run.p95, quantiles[1]);
       expectNear(run.p99, quantiles[2]);
@@ -59,8 +59,8 @@ describe("partitions", () => {
   };
 
   test("make relay lose values, but not retry", async () => {
-    expect((await simulate(partitioned, guestOf("relay"))).lost).toBeGreaterThan(40);
-    const retry = await simulate(partitioned, guestOf("retry"));
+    expect((await simulate(partitioned, strategyNode("relay"))).lost).toBeGreaterThan(40);
+    const retry = await simulate(partitioned, strategyNode("retry"));
     expect([retry.lost, retry.neverRead]).toEqual([0, 0]);
   });
 
@@ -116,7 +116,7 @@ describe("the Bun and browser engines produce identical runs", () => {
           const network: NetworkObserver = (type, { id, src, dest, body }, timeMs) =>
             lines.push(`${timeMs} ${type} ${id} ${src} ${dest} ${body}`);
           const environment = { engine, observer: { network } };
-          const { history } = await runVirtual(options, guestOf(strategy), environment);
+          const { history } = await runVirtual(options, strategyNode(strategy), environment);
           return [...lines, ...history.map(toEdnLine)].join("\n");
         }),
       );
@@ -129,14 +129,14 @@ describe("the Bun and browser engines produce identical runs", () => {
 test("CPU time per line limits a message storm, and makes requests time out", async () => {
   const { timedOut } = await simulate(
     { rate: 10, timeLimitSeconds: 10, seed: 1 },
-    guestOf("storm"),
+    strategyNode("storm"),
     { lineMs: 1, logLevel: "error", stormMessages: Infinity },
   );
   expect(timedOut).toBeGreaterThan(5);
 });
 
 test("simulate throws on a protocol violation instead of returning misleading metrics", async () => {
-  const broken = guestThat(({ host, pass }) => {
+  const broken = interceptAll(({ host, pass }) => {
     host.write("not JSON");
     pass();
   });
@@ -144,7 +144,10 @@ test("simulate throws on a protocol violation instead of returning misleading me
 });
 
 test("metrics agree with the history and the network counts", async () => {
-  const metrics = await simulate({ seed: 1, rate: 20, timeLimitSeconds: 10 }, guestOf("relay"));
+  const metrics = await simulate(
+    { seed: 1, rate: 20, timeLimitSeconds: 10 },
+    strategyNode("relay"),
+  );
   const { outcome, broadcasts, operations, serverMessages } = metrics;
   const invoked = outcome.history.filter(({ type }) => type === "invoke");
   expect(operations).toBe(invoked.length);
@@ -156,7 +159,7 @@ test("metrics agree with the history and the network counts", async () => {
 
 test("an infinite loop stops the test, even in faithful mode, and the error names the node", async () => {
   const engine = { ...bun, runInTime: (work: () => void) => bun.runInTime(work, 300) };
-  const endless = guestThatAnswers("read", () => {
+  const endless = interceptRequests("read", () => {
     for (;;);
   });
   for (const isFaithful of [false, true]) {

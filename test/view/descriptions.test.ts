@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { nodeNames, type TestOptions } from "../../src/tester/workloads/test-options.ts";
-import { figuresOf, clientRequests } from "../../src/view/run/figures.ts";
+import { computeMetrics, clientRequests } from "../../src/view/run/metrics.ts";
 import {
   makeValueCounter,
   suitableLayouts,
@@ -8,8 +8,8 @@ import {
   parentsAt,
 } from "../../src/view/run/cluster.ts";
 import { makeRun } from "../../src/view/run/run.ts";
-import { describeCluster, describeNode, describeWay } from "../../src/view/run/sentences.ts";
-import { readerOf, recordRun } from "../support/view-run.ts";
+import { describeCluster, describeNode, describeTrace } from "../../src/view/run/descriptions.ts";
+import { readEvents, recordRun } from "../support/view-run.ts";
 import { findValue } from "../../src/view/run/carried-values.ts";
 
 const GRID = { nodes: nodeNames(5), latencyMs: 100, rate: 5, timeLimitSeconds: 3, seed: 1 };
@@ -79,7 +79,7 @@ describe("describeTrace", () => {
     strategy: "flood" | "local" | "relay",
   ): Promise<string> {
     const { run } = await recordRun({ ...LINE, ...options }, strategy);
-    return describeWay(run, findValue(run, "7") ?? -1);
+    return describeTrace(run, findValue(run, "7") ?? -1);
   }
 
   test("reports how long the value took to reach every node", async () => {
@@ -112,18 +112,18 @@ test("describeTrace gives no cause when it does not recognise the protocol", asy
   const body = { type: "gossip", data: [7] };
   const gossip = { event: "send", id: 9999, src: "n1", dest: "n0", type: "gossip", body } as const;
   const text = JSON.stringify(body);
-  const run = makeRun(record, readerOf([...events, { ...gossip, timeMs: 9000, text }]));
-  expect(describeWay(run, findValue(run, "7") ?? -1)).toBe("Only n1 received value 7.");
+  const run = makeRun(record, readEvents([...events, { ...gossip, timeMs: 9000, text }]));
+  expect(describeTrace(run, findValue(run, "7") ?? -1)).toBe("Only n1 received value 7.");
 });
 
 test("the viewer's metrics match the verdict's", async () => {
   const { run } = await recordRun({ ...GRID, rate: 20, faults: ["partition"] }, "relay");
-  const metrics = figuresOf(run);
+  const metrics = computeMetrics(run);
   const rows = new Map(run.record.verdict.rows);
   const lost = run.record.verdict.suspects.find(({ name }) => name === "lost")?.values ?? [];
   expect(metrics.lost).toBe(lost.length);
   expect(rows.get("server messages")).toStartWith((metrics.perOperation ?? 0).toFixed(2));
-  expect(rows.get("stable latency")).toContain(`max ${metrics.longestLatencyMs} ms`);
+  expect(rows.get("stable latency")).toContain(`max ${metrics.maxLatencyMs} ms`);
 });
 
 test("a client request has a latency only if it got a reply", async () => {

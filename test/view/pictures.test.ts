@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { makeRun } from "../../src/view/run/run.ts";
 import { latencySvg } from "../../src/view/pictures/latency.ts";
 import { messagesSvg } from "../../src/view/pictures/messages.ts";
-import { PICTURED, pictureOf } from "../measure/pictures.ts";
-import { play } from "../support/process.ts";
-import { readerOf, recordRun } from "../support/view-run.ts";
-import { sharedFolder } from "../support/folder.ts";
+import { PICTURED_STRATEGIES, renderPicture } from "../measure/pictures.ts";
+import { runEddy } from "../support/process.ts";
+import { readEvents, recordRun } from "../support/view-run.ts";
+import { sharedDirectory } from "../support/directory.ts";
 
 const ROOT = join(import.meta.dir, "../..");
 const OPTIONS = { latencyMs: 50, rate: 20, timeLimitSeconds: 3, seed: 1 };
@@ -23,7 +23,7 @@ function countCrosses(svg: string): number {
 
 describe("messages.svg", () => {
   test("traces a value with an arrow per message and a dot per node", async () => {
-    const svg = await pictureOf("flood");
+    const svg = await renderPicture("flood");
     // The client's request and its reply, then n1-n2, n2-n3, n1-n4, n2-n5 and n4-n5 in both directions.
     expect(countOccurrences(svg, ">broadcast 0</text></g>")).toBe(11);
     expect(countOccurrences(svg, ">broadcast_ok</text></g>")).toBe(1);
@@ -92,7 +92,7 @@ describe("messages.svg", () => {
   test("includes events truncated from the journal in the total", async () => {
     const { record, events, run } = await recordRun(OPTIONS, "relay");
     expect(messagesSvg(run, { maxEvents: 10_000 })).not.toContain("The first ");
-    const reader = readerOf(events.slice(0, 100));
+    const reader = readEvents(events.slice(0, 100));
     reader.addMissingEvents(1_000);
     const truncated = makeRun(record, reader);
     const shown = /The first (\d+) of ([\d,]+) events\./u.exec(messagesSvg(truncated));
@@ -106,7 +106,7 @@ describe("messages.svg", () => {
       type: MARKUP,
       text: JSON.stringify({ type: MARKUP }),
     }));
-    const run = makeRun(record, readerOf(withMarkup));
+    const run = makeRun(record, readEvents(withMarkup));
     const svg = messagesSvg(run, { maxEvents: 20 });
     expect(svg).not.toContain("<script");
     expect(svg).toContain(
@@ -130,19 +130,28 @@ test("latency.svg marks lost values", async () => {
 
 test("every strategy diagram exists and is linked from the strategies README", () => {
   const page = readFileSync(join(ROOT, "src/broadcast/strategies/README.md"), "utf8");
-  for (const strategy of PICTURED) {
+  for (const strategy of PICTURED_STRATEGIES) {
     expect(page).toContain(`.github/strategies/${strategy}.svg`);
     expect(existsSync(join(ROOT, `.github/strategies/${strategy}.svg`))).toBeTrue();
   }
 });
 
 describe("eddy report --svg", () => {
-  const directory = sharedFolder();
+  const directory = sharedDirectory();
 
   test("writes both SVG files for a stored run, tracing the value given by --value", async () => {
-    await play("", ["test", "--virtual", "--seed", "1", "--time-limit", "2", "--store", directory]);
+    await runEddy("", [
+      "test",
+      "--virtual",
+      "--seed",
+      "1",
+      "--time-limit",
+      "2",
+      "--store",
+      directory,
+    ]);
     const latest = join(directory, "latest");
-    const { exitCode, stdout } = await play("", ["report", "--svg", "--value", "0", latest]);
+    const { exitCode, stdout } = await runEddy("", ["report", "--svg", "--value", "0", latest]);
     expect([exitCode, stdout]).toEqual([0, `${latest}/messages-0.svg\n${latest}/latency.svg\n`]);
     const svg = readFileSync(join(latest, "messages-0.svg"), "utf8");
     expect(svg).toContain("<title>Messages that carried value 0, and their replies</title>");
@@ -151,9 +160,9 @@ describe("eddy report --svg", () => {
   test("traces a value in the g-set workload", async () => {
     const store = join(directory, "g-set");
     const testArgs = ["--virtual", "-w", "g-set", "--seed", "1", "--time-limit", "2"];
-    await play("", ["test", ...testArgs, "--store", store]);
+    await runEddy("", ["test", ...testArgs, "--store", store]);
     const args = ["report", "--svg", "--value=0", join(store, "latest")];
-    expect((await play("", args)).exitCode).toBe(0);
+    expect((await runEddy("", args)).exitCode).toBe(0);
     const svg = readFileSync(join(store, "latest/messages-0.svg"), "utf8");
     expect([
       countOccurrences(svg, ">add 0</text></g>"),
@@ -163,7 +172,7 @@ describe("eddy report --svg", () => {
 
   test("writes only latency.svg for a Maelstrom run, and explains why", async () => {
     const maelstromRun = join(ROOT, "test/recorded/tree4-25-partition");
-    const { exitCode, stdout } = await play("", [
+    const { exitCode, stdout } = await runEddy("", [
       "report",
       "--svg",
       "-o",
@@ -184,7 +193,7 @@ describe("eddy report --svg", () => {
     [["--svg", "--value", "nope"], "--value: no message or read in this run contains nope"],
   ])("rejects %p with a usage error", async (args, text) => {
     const maelstromRun = join(ROOT, "test/recorded/grid-5");
-    const { exitCode, stderr } = await play("", ["report", ...args, maelstromRun]);
+    const { exitCode, stderr } = await runEddy("", ["report", ...args, maelstromRun]);
     expect(exitCode).toBe(64);
     expect(stderr).toBe(`eddy report: ${text}\nTry: eddy report --help\n`);
   });

@@ -3,30 +3,30 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Locator, type Page } from "playwright-core";
 import { nodeNames } from "../../src/tester/workloads/test-options.ts";
-import { summaryOf, judge, recordOf } from "../../src/tester/tester.ts";
+import { summarizeVerdict, checkHistory, toRunRecord } from "../../src/tester/tester.ts";
 import { type RunRecord } from "../../src/tester/verdict/run-record.ts";
-import { messagesCarrying, propagationOf } from "../../src/view/run/way.ts";
+import { messagesCarrying, propagationOf } from "../../src/view/run/trace.ts";
 import { reportHtml } from "../../src/view/report-page.ts";
-import { historyOf } from "../tester/verdict/histories.ts";
+import { parseShorthand } from "../tester/verdict/histories.ts";
 import {
   hasBrowser,
-  seriousFindings,
+  accessibilityViolations,
   sharedPage,
-  shownSeconds,
-  type Sight,
+  visibleSeconds,
+  type DisplayOptions,
 } from "../support/browser.ts";
-import { play } from "../support/process.ts";
+import { runEddy } from "../support/process.ts";
 import { recordRun, type Recorded } from "../support/view-run.ts";
-import { sharedFolder } from "../support/folder.ts";
-import { clientRequests } from "../../src/view/run/figures.ts";
+import { sharedDirectory } from "../support/directory.ts";
+import { clientRequests } from "../../src/view/run/metrics.ts";
 import { findValue } from "../../src/view/run/carried-values.ts";
-import { timeText } from "../../src/view/run/words.ts";
+import { formatTime } from "../../src/view/run/format.ts";
 
 const MARKUP = '</script><img src=x onerror="document.title=1">';
 const RUN = { end: "complete", judgedWith: {} } as const;
 const RECORDED = join(import.meta.dir, "../recorded");
 
-const directory = sharedFolder();
+const directory = sharedDirectory();
 
 const path = join(directory, "report.html");
 let recorded: Recorded;
@@ -51,7 +51,7 @@ beforeAll(async () => {
 function renderReport(record: RunRecord, { events } = recorded): string {
   const log = { time: 1234, event: "log", node: "n1", text: `\u001b[31m${MARKUP}\u001b[0m` };
   const logs = new TextEncoder().encode(JSON.stringify(log));
-  return reportHtml({ record, journal: { bytes: encodeJournal(events), logs, leftOut: 0 } });
+  return reportHtml({ record, journal: { bytes: encodeJournal(events), logs, omittedLines: 0 } });
 }
 
 function encodeJournal(events: Recorded["events"]): Uint8Array {
@@ -65,13 +65,13 @@ function encodeJournal(events: Recorded["events"]): Uint8Array {
 
 /** Read skew: process 1 sees process 0's append to key 1, but not its append to key 2. */
 function recordWithCycle(): RunRecord {
-  const history = historyOf(`
+  const history = parseShorthand(`
     0 invoke txn [[:append 1 5] [:append 2 6]]
     1 invoke txn [[:r 1 nil] [:r 2 nil]]
     0 ok txn [[:append 1 5] [:append 2 6]]
     1 ok txn [[:r 1 [5]] [:r 2 nil]]`);
-  const verdict = judge(history, { workload: "txn-list-append" });
-  return recordOf("a run", { run: RUN, history, verdict, summary: summaryOf(verdict) });
+  const verdict = checkHistory(history, { workload: "txn-list-append" });
+  return toRunRecord("a run", { run: RUN, history, verdict, summary: summarizeVerdict(verdict) });
 }
 
 test("the run record includes each reported dependency cycle", () => {
@@ -114,13 +114,13 @@ async function drag(
   await page.mouse.down();
   await page.mouse.move(box.x + to * box.width, y, { steps: 4 });
   await page.mouse.up();
-  return shownSeconds(page);
+  return visibleSeconds(page);
 }
 
 describe.skipIf(!hasBrowser)("report.html in a browser", () => {
   const load = sharedPage();
 
-  async function open(path: string, sight?: Sight): Promise<Page> {
+  async function open(path: string, sight?: DisplayOptions): Promise<Page> {
     const page = await load(`file://${path}`, sight);
     await page.waitForSelector("html[data-ready]", { state: "attached" });
     return page;
@@ -133,7 +133,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     await displayOptions.getByLabel("to", { exact: true }).fill("6");
     await displayOptions.getByLabel("from").fill("5");
     await displayOptions.getByLabel("from").press("Tab");
-    expect(await shownSeconds(page)).toEqual([5, 6]);
+    expect(await visibleSeconds(page)).toEqual([5, 6]);
     await displayOptions.getByRole("button", { name: "Space events evenly" }).click();
     await page.getByText("Not to scale").waitFor();
     const node = page.getByRole("button", { name: /^n3\b/u });
@@ -162,7 +162,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(400);
     for (const colorScheme of ["light", "dark"] as const) {
       await page.emulateMedia({ colorScheme });
-      expect(await seriousFindings(page)).toEqual([]);
+      expect(await accessibilityViolations(page)).toEqual([]);
     }
     await page.fill('input[placeholder="a value"]', "3");
     await page.keyboard.press("Enter");
@@ -270,13 +270,13 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
       const { y, height } = (await part.boundingBox()) ?? { y: Infinity, height: 0 };
       expect(y + height).toBeLessThan(720);
     }
-    const [from, to] = await shownSeconds(page);
+    const [from, to] = await visibleSeconds(page);
     const carriers = messagesCarrying(run, findValue(run, lost) ?? -1);
     expect(carriers.length).toBeGreaterThan(2);
     // The event log also lists when each node got it, for users who cannot see the diagram.
     const { changes } = propagationOf(run, findValue(run, lost));
     expect(await page.locator(".lines .change").allTextContents()).toEqual(
-      changes.map(({ node, timeMs }) => `${timeText(timeMs)}${node}has value ${lost}`),
+      changes.map(({ node, timeMs }) => `${formatTime(timeMs)}${node}has value ${lost}`),
     );
     for (const message of carriers) {
       expect(message.sendMs / 1000).toBeWithin(from - 0.001, to + 0.001);
@@ -285,9 +285,16 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
   });
 
   test("renders a counter history that has no journal, node names or values", async () => {
-    const history = historyOf("0 invoke add 4 \n 0 ok add 4 \n 0 invoke read nil \n 0 ok read 4");
-    const verdict = judge(history, { workload: "g-counter" });
-    const record = recordOf("a run", { run: RUN, history, verdict, summary: summaryOf(verdict) });
+    const history = parseShorthand(
+      "0 invoke add 4 \n 0 ok add 4 \n 0 invoke read nil \n 0 ok read 4",
+    );
+    const verdict = checkHistory(history, { workload: "g-counter" });
+    const record = toRunRecord("a run", {
+      run: RUN,
+      history,
+      verdict,
+      summary: summarizeVerdict(verdict),
+    });
     const target = join(directory, "counter.html");
     writeFileSync(target, reportHtml({ record, journal: undefined }));
     const page = await open(target);
@@ -323,7 +330,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     ]);
     expect(await page.locator(".chip[aria-pressed=true]").allTextContents()).toContain("echo");
     // The cursor starts at the end of the first operation that a reason cites.
-    const endMs = timeText(message.sendMs + latencyMs);
+    const endMs = formatTime(message.sendMs + latencyMs);
     expect(await page.locator(".now").textContent()).toBe(endMs);
     const caption = page.locator(".way", { hasText: "n1 echoed the wrong text" });
     expect(await caption.getByRole("button").count()).toBe(0);
@@ -376,7 +383,12 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
 
   test("a report of a Maelstrom run explains which parts need a journal", async () => {
     const target = join(directory, "maelstrom.html");
-    const report = await play("", ["report", "-o", target, join(RECORDED, "tree4-25-partition")]);
+    const report = await runEddy("", [
+      "report",
+      "-o",
+      target,
+      join(RECORDED, "tree4-25-partition"),
+    ]);
     expect([report.exitCode, report.stdout]).toEqual([0, `${target}\n`]);
     const page = await open(target);
     expect(await page.textContent("main")).toContain("need a readable journal.jsonl");

@@ -3,15 +3,15 @@ import { isServer } from "../../src/node/services.ts";
 import { nodeNames } from "../../src/tester/workloads/test-options.ts";
 import { assignKindColours, type ColourName } from "../../src/view/palette.ts";
 import { CLIENTS_LANE, layOutLanes } from "../../src/view/pictures/space-time.ts";
-import { faultsAt, hearingAt, parentsAt } from "../../src/view/run/cluster.ts";
+import { faultsAt, clusterStatusAt, parentsAt } from "../../src/view/run/cluster.ts";
 import { readJournal } from "../../src/view/run/journal.ts";
 import { type NetworkEvent } from "../../src/view/run/messages.ts";
 import { makeRun, type Run } from "../../src/view/run/run.ts";
 import { advancePlayback, selectMessages } from "../../src/view/run/selection.ts";
 import { findValue, valueFromJson, valuesIn } from "../../src/view/run/carried-values.ts";
-import { holdersOf, messagesCarrying, propagationOf, trimTrace } from "../../src/view/run/way.ts";
+import { holdersOf, messagesCarrying, propagationOf, trimTrace } from "../../src/view/run/trace.ts";
 import { isRecord } from "../support/json.ts";
-import { readerOf, recordRun } from "../support/view-run.ts";
+import { readEvents, recordRun } from "../support/view-run.ts";
 
 const TREE = { nodes: nodeNames(9), latencyMs: 100, rate: 60, timeLimitSeconds: 5, seed: 1 };
 
@@ -127,7 +127,7 @@ test("faults have a time span and name the affected nodes", async () => {
 
 test("a node with a protocol violation is shown as down for the rest of the run", async () => {
   const { record, events } = await recordRun({ ...TREE, timeLimitSeconds: 1 }, "tree");
-  const reader = readerOf(events.filter(({ timeMs }) => timeMs < 800));
+  const reader = readEvents(events.filter(({ timeMs }) => timeMs < 800));
   reader.log({ timeMs: 800, node: "n1", text: "Node n1 exited", isViolation: true });
   const run = makeRun({ ...record, lastOperationMs: 0 }, reader);
   const [stop, ...others] = run.faults;
@@ -136,8 +136,8 @@ test("a node with a protocol violation is shown as down for the rest of the run"
   expect([stop?.kind, nodes]).toEqual(["stop", ["n1"]]);
   expect(startMs).toBeCloseTo(800 - (record.originMs ?? NaN));
   expect(endMs).toBe(run.endMs);
-  expect([...hearingAt(run, startMs).killed]).toEqual([...nodes]);
-  expect(hearingAt(run, startMs - 1).killed.size).toBe(0);
+  expect([...clusterStatusAt(run, startMs).killed]).toEqual([...nodes]);
+  expect(clusterStatusAt(run, startMs - 1).killed.size).toBe(0);
 });
 
 test("a message keeps its type when its body is oddly formatted or missing", async () => {
@@ -173,11 +173,14 @@ test("a node's parent is the peer it requests acks from, until it stops requesti
   const { record: base } = await recordRun({ ...TREE, timeLimitSeconds: 0 }, "local");
   const record = { ...base, originMs: 0 };
   const ackRequests = [push(0, "n1", "n0", true), push(1, "n2", "n1", true)];
-  const run = makeRun(record, readerOf([...ackRequests, push(2, "n0", "n1"), push(3, "n1", "n0")]));
+  const run = makeRun(
+    record,
+    readEvents([...ackRequests, push(2, "n0", "n1"), push(3, "n1", "n0")]),
+  );
   expect(parentsOf(run, 2)).toEqual({ n1: "n0", n2: "n1" });
   expect(parentsOf(run, 3)).toEqual({ n1: undefined, n2: "n1" });
   // If every push requests an ack, there is no tree.
-  expect(parentsOf(makeRun(record, readerOf(ackRequests)), 3)).toEqual({});
+  expect(parentsOf(makeRun(record, readEvents(ackRequests)), 3)).toEqual({});
 });
 
 test("message kinds named after Object.prototype members get a colour too", () => {
@@ -214,7 +217,7 @@ function valuesOf(body: unknown): readonly unknown[] {
 
 test("a service is not counted as a node and gets the last lane", async () => {
   const { record } = await recordRun({ ...TREE, timeLimitSeconds: 1 }, "local");
-  const reader = readerOf([
+  const reader = readEvents([
     { timeMs: 0, event: "send", id: 0, src: "c1", dest: "n1", type: "read" },
     { timeMs: 1, event: "send", id: 1, src: "n1", dest: "lin-kv", type: "read" },
     { timeMs: 2, event: "send", id: 2, src: "n2", dest: "n1", type: "read" },

@@ -36,7 +36,7 @@ import {
   decodePush,
   encodePush,
   type LogSegment,
-  PROTOCOL,
+  PROTOCOL_VERSION,
   type PushHeader,
   type PushKind,
 } from "./wire.ts";
@@ -178,7 +178,7 @@ export class Gossip {
   #receive({ src, body }: Message): void {
     if (!this.#node.isOther(src)) throw malformed("push is only accepted from other nodes");
     const peer = this.peer(src);
-    if (body["v"] !== PROTOCOL) {
+    if (body["v"] !== PROTOCOL_VERSION) {
       this.#onVersionMismatch(peer);
       return;
     }

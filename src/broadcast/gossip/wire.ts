@@ -19,7 +19,7 @@ import { type Node } from "../../node/node.ts";
 import { isExactInteger, toValue, validateValueText, type Value } from "../values.ts";
 
 /** Bump this when the meaning of a push changes. Nodes ignore pushes of any other version. */
-export const PROTOCOL = 2;
+export const PROTOCOL_VERSION = 2;
 
 /** One incarnation of a node, that is, one process from start to exit. */
 export interface Origin {
@@ -62,7 +62,7 @@ export interface Push extends PushHeader {
 /** Encodes the body of a push from results of `encodeSegment`. */
 export function encodePush(segments: readonly string[], header: PushHeader): string {
   const { kind, total, at, echo, root, ack } = header;
-  let json = `{"type":"push","v":${PROTOCOL},"runs":[${segments.join()}],"total":${total},"at":${at}`;
+  let json = `{"type":"push","v":${PROTOCOL_VERSION},"runs":[${segments.join()}],"total":${total},"at":${at}`;
   if (kind === "syncRequest") json += ',"ask":true';
   if (kind === "syncResponse") json += ',"re":true';
   if (echo !== undefined) json += `,"echo":${echo}`;

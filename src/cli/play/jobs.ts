@@ -5,8 +5,8 @@
 import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { type OwnNews } from "../../play/own.ts";
-import { listed, recordOf, type JudgedRun } from "../../tester/tester.ts";
+import { type ServerUpdate } from "../../play/own-node.ts";
+import { formatList, toRunRecord, type CheckedRun } from "../../tester/tester.ts";
 import { makeJournal } from "../../tester/system.ts";
 import { shrinkTest } from "../shrink/search.ts";
 import { checkOutcome, makeInstance } from "../test/instance.ts";
@@ -16,7 +16,7 @@ import { type Send } from "./server.ts";
 
 export interface FinishedRun {
   readonly command: TestCommand;
-  readonly checked: JudgedRun;
+  readonly checked: CheckedRun;
 }
 
 const PROGRESS_INTERVAL_MS = 100;
@@ -35,7 +35,7 @@ export async function streamRun(
   const add = (line: string): void => {
     lines += `${line}\n`;
   };
-  const addUpdate = (update: OwnNews): void => add(JSON.stringify(update));
+  const addUpdate = (update: ServerUpdate): void => add(JSON.stringify(update));
   const flush = (): void => {
     if (lines !== "") send(lines);
     lines = "";
@@ -69,14 +69,14 @@ export async function streamRun(
         },
         network(event, packet, timeMs) {
           if (packet.content["type"] === "init_ok") awaitingInit?.delete(packet.src);
-          journal.note(event, packet, timeMs);
+          journal.recordEvent(event, packet, timeMs);
         },
       },
     });
-    journal.blame(outcome.violations);
+    journal.recordViolations(outcome.violations);
     journal.close();
     const checked = checkOutcome(makeInstance(command, 1), outcome);
-    const record = JSON.stringify({ record: recordOf(name, checked) });
+    const record = JSON.stringify({ record: toRunRecord(name, checked) });
     add(stripLogPaths(record, directory.path, command.nodes));
     return { command, checked };
   } finally {
@@ -106,7 +106,7 @@ export async function streamShrink(
   send: Send,
   signal: AbortSignal,
 ): Promise<void> {
-  const sendUpdate = (update: OwnNews): void => send(`${JSON.stringify(update)}\n`);
+  const sendUpdate = (update: ServerUpdate): void => send(`${JSON.stringify(update)}\n`);
   const progress = (waits: string): void => sendUpdate({ reachedMs: 0, waits });
   const found = await shrinkTest(command, checked, SHRINK_SECONDS, signal, progress);
   if (typeof found === "string") return sendUpdate({ problem: found });
@@ -122,5 +122,5 @@ function describeWait(
   if (awaitingInit === undefined) return `Building (${seconds} s)`;
   if (awaitingInit.size === 0 || seconds === 0) return undefined;
   const have = awaitingInit.size === 1 ? "has" : "have";
-  return `${listed([...awaitingInit])} ${have} not replied to init after ${seconds} s`;
+  return `${formatList([...awaitingInit])} ${have} not replied to init after ${seconds} s`;
 }

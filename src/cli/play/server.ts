@@ -4,8 +4,8 @@
  * same-origin only.
  */
 
-import { messageOf } from "../../node/errors.ts";
-import { type OwnNews } from "../../play/own.ts";
+import { getErrorMessage } from "../../node/errors.ts";
+import { type ServerUpdate } from "../../play/own-node.ts";
 
 /** Streams text to the browser. Does nothing once the client has disconnected. */
 export type Send = (text: string) => void;
@@ -86,7 +86,7 @@ export function startServer({ port, html, jobs }: ServerOptions): PlayServer {
  * Reports a failed job, for example because the executable is missing in the middle of a rebuild.
  */
 function sendError(error: unknown, send: Send): void {
-  const update: OwnNews = { problem: messageOf(error) };
+  const update: ServerUpdate = { problem: getErrorMessage(error) };
   send(`${JSON.stringify(update)}\n`);
 }
 

@@ -1,9 +1,9 @@
 /** `eddy play --bin FILE`: runs a user's node in the playground, and reruns it on every save. */
 
 import { basename, resolve } from "node:path";
-import { addressOf, readAddress } from "../../play/address.ts";
-import { OWN, SETTINGS, testArgsOf, type Experiment } from "../../play/experiment.ts";
-import { FIRST_OF_OWN, firstSteps, type OwnNode } from "../../play/own.ts";
+import { formatFragment, parseFragment } from "../../play/url-fragment.ts";
+import { OWN, SETTINGS, testArgs, type Experiment } from "../../play/experiment.ts";
+import { DEFAULT_OWN_EXPERIMENT, firstSteps, type OwnNode } from "../../play/own-node.ts";
 import { playHtml } from "../../play/play-page.ts";
 import { CHALLENGES } from "../../tester/tester.ts";
 import { ExitCode, abortOnSignal } from "../exit.ts";
@@ -169,7 +169,7 @@ function parse(args: readonly string[]): PlayCommand | undefined {
   const userArgs = testTokens
     .filter(({ name }) => name !== "challenge")
     .flatMap((token) => token.args);
-  const initial = commandWith([...testArgsOf(FIRST_OF_OWN), ...userArgs]);
+  const initial = commandWith([...testArgs(DEFAULT_OWN_EXPERIMENT), ...userArgs]);
   // Add the default client requests only if the user specified no load.
   const hasCustomLoad = values.has("rate") || values.has("scenario");
   const steps = hasCustomLoad ? initial.scenario : firstSteps(initial.workload, initial.nodes);
@@ -182,7 +182,7 @@ function parse(args: readonly string[]): PlayCommand | undefined {
       ? basename(bin)
       : (shellCommand.match(/[^\s/"']+\.\w+(?=["']|\s|$)/gu)?.at(-1) ?? shellCommand),
     workload,
-    address: addressOf({ ...toExperiment(initial), steps }),
+    address: formatFragment({ ...toExperiment(initial), steps }),
     goal,
     eddy: formatCommandLine([]),
   };
@@ -191,18 +191,18 @@ function parse(args: readonly string[]): PlayCommand | undefined {
     initial,
     node,
     commandFor(address) {
-      const { experiment, problems } = readAddress(address);
+      const { experiment, problems } = parseFragment(address);
       if (problems[0] !== undefined) throw new UsageError(problems[0]);
       const limits = goal?.address === address ? ["--challenge", goal.name] : [];
       // A one-node line topology has no entry for that node, which crashes many implementations.
       const topology = experiment.nodeCount === 1 ? "grid" : experiment.topology;
-      return commandWith([...limits, ...testArgsOf({ ...experiment, topology })]);
+      return commandWith([...limits, ...testArgs({ ...experiment, topology })]);
     },
   };
 }
 
 function toAddress(command: TestCommand): string {
-  return addressOf(toExperiment(command));
+  return formatFragment(toExperiment(command));
 }
 
 function toExperiment(command: TestCommand): Experiment {

@@ -4,12 +4,12 @@ import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
-  count,
+  pluralize,
   failuresIn,
   findSmallest,
   formatAction,
   formatScenario,
-  type JudgedRun,
+  type CheckedRun,
   type NetworkEvent,
   type Smallest,
   type Try,
@@ -39,7 +39,7 @@ export interface ShrinkResult extends Smallest {
  */
 export async function shrinkTest(
   command: TestCommand,
-  checked: Omit<JudgedRun, "summary">,
+  checked: Omit<CheckedRun, "summary">,
   seconds: number,
   signal: AbortSignal,
   progress: (text: string) => void,
@@ -59,7 +59,7 @@ export async function shrinkTest(
   let isSlow = false;
   const effort = (): string => {
     const elapsedSeconds = Math.ceil((performance.now() - startMs) / 1000);
-    return `${count(attemptCount, "attempt")}, ${elapsedSeconds} s`;
+    return `${pluralize(attemptCount, "attempt")}, ${elapsedSeconds} s`;
   };
   for (const variant of variantsToTry(command)) {
     const runner = await makeRunner(variant).catch((error: unknown) => {
@@ -77,7 +77,7 @@ export async function shrinkTest(
       signal: deadline,
       async attempt(candidate, signal) {
         attemptCount++;
-        progress(`${effort()}, now trying ${count(candidate.nodes.length, "node")}`);
+        progress(`${effort()}, now trying ${pluralize(candidate.nodes.length, "node")}`);
         const { checked, events } = await runAttempt(
           toTestCommand(variant, candidate),
           runner,
@@ -148,7 +148,7 @@ function describeResult(
         ? `The failure is flaky (${failedCount} of ${tryCount} attempts), which suggests a race.`
         : "";
   return [
-    `${headline}${connective} ${count(minimal.nodes.length, "node")} (${effort}):`,
+    `${headline}${connective} ${pluralize(minimal.nodes.length, "node")} (${effort}):`,
     steps.join("\n"),
     ...[cause, reproducibility].filter((text) => text !== ""),
   ];
@@ -207,7 +207,7 @@ export function parseRecordedArgs(args: readonly string[]): TestCommand {
 }
 
 interface AttemptResult {
-  readonly checked: JudgedRun;
+  readonly checked: CheckedRun;
   readonly events: readonly NetworkEvent[];
 }
 

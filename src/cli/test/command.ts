@@ -8,7 +8,7 @@ import {
   completeOptions,
   formatScenario,
   nodeNames,
-  quoted,
+  shellQuote,
 } from "../../tester/tester.ts";
 import { readText } from "../../tester/system.ts";
 import { NODE_OPTIONS } from "../node.ts";
@@ -69,7 +69,7 @@ function rejectStrayArguments(tokens: readonly Token[], nodeArgs: readonly strin
   const command = ["test", ...options, ...(hasNode ? [] : program)];
   if (passed.length > 0) command.push("--", ...passed);
   throw new UsageError(
-    `unexpected argument before --: ${stray.map(quoted).join(" ")}. ` +
+    `unexpected argument before --: ${stray.map(shellQuote).join(" ")}. ` +
       `To ${hasNode ? "pass it to the node" : "test that program"}:\n    ${formatCommandLine(command)}`,
   );
 }

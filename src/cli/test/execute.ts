@@ -1,8 +1,8 @@
 /** Executes one test from start to finish: run, check, store and report. */
 
 import { existsSync } from "node:fs";
-import { summaryWithoutVerdict, type JudgedRun, type Outcome } from "../../tester/tester.ts";
-import { formatResults, makeProgress, noteOnSize, Store } from "../../tester/system.ts";
+import { summaryWithoutVerdict, type CheckedRun, type Outcome } from "../../tester/tester.ts";
+import { formatResults, makeProgress, historySizeWarnings, Store } from "../../tester/system.ts";
 import { reportFailure, describeFailure } from "../command.ts";
 import { ExitCode, exitCodeFor } from "../exit.ts";
 import { writeReportAndPlots, freeMemory } from "../report.ts";
@@ -32,7 +32,7 @@ export async function executeTest(
     store = new Store(storeDir, workload, new Date(), historyForm);
     store.writeRun({ ...run, pid: process.pid });
     onStoreCreated(store.path);
-    const notes = [...store.notes, ...noteOnSize(historyForm, command)];
+    const notes = [...store.warnings, ...historySizeWarnings(historyForm, command)];
     for (const text of notes) printErr(`eddy test: ${text}`);
     outcome = await runAndRecord(instance, store, runner, signal);
     result = conclude(instance, store, outcome, signal.reason);
@@ -71,17 +71,17 @@ async function runAndRecord(
       observer: {
         phase: progress.phase,
         operation(operation, kept) {
-          history.note(operation, kept);
+          history.append(operation, kept);
           progress.operation(operation);
         },
         network(event, packet, timeMs) {
-          journal.note(event, packet, timeMs);
+          journal.recordEvent(event, packet, timeMs);
           progress.network(event, packet, timeMs);
         },
       },
     });
     const finished = await Promise.race([outcome, crash.promise]);
-    journal.blame(finished.violations);
+    journal.recordViolations(finished.violations);
     return finished;
   } finally {
     process.off("uncaughtException", uncaught);
@@ -124,7 +124,7 @@ function conclude(
 }
 
 /** A failure to write the report or the plots is printed, but does not change the verdict. */
-function writeReport({ command }: TestInstance, path: string, checked: JudgedRun): void {
+function writeReport({ command }: TestInstance, path: string, checked: CheckedRun): void {
   try {
     const reportPath = writeReportAndPlots(path, checked);
     if (command.opensReport) openInBrowser(reportPath);

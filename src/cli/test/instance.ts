@@ -5,11 +5,11 @@
 
 import {
   formatScenario,
-  judgeRun,
-  remarksOn,
+  checkRun,
+  describeIncidents,
   summaryWithoutVerdict,
-  type JudgedRun,
-  type JudgeOptions,
+  type CheckedRun,
+  type CheckOptions,
   type Outcome,
   type StoredRun,
 } from "../../tester/tester.ts";
@@ -69,7 +69,7 @@ function describeSettings(command: TestCommand): StoredRun["settings"] {
  * The checker's inputs other than the history. The outcome, once there is one, adds the run's
  * counters.
  */
-function checkerOptions(command: TestCommand, outcome: Partial<Outcome> = {}): JudgeOptions {
+function checkerOptions(command: TestCommand, outcome: Partial<Outcome> = {}): CheckOptions {
   const { workload, nodes, concurrency, consistencyModels, availability, isDurable } = command;
   const requested = { workload, nodes, concurrency, consistencyModels, availability, isDurable };
   const { net, faultCounts, pace, staleReads, casCounts } = outcome;
@@ -86,16 +86,16 @@ export interface TestResult {
 export function checkOutcome(
   { command, run: initial }: TestInstance,
   outcome: Outcome,
-): JudgedRun & { readonly run: StoredRun } {
+): CheckedRun & { readonly run: StoredRun } {
   const { end, violations, history } = outcome;
   const observed = {
     end,
     reason: violations[0]?.message,
-    remarks: remarksOn(outcome),
+    remarks: describeIncidents(outcome),
     originMs: outcome.originMs,
   };
   const judgedWith = checkerOptions(command, outcome);
   const run = { ...initial, ...observed, judgedWith };
   if (end !== "complete") return { run, history, summary: summaryWithoutVerdict(end) };
-  return { ...judgeRun(history, { ...run, judgedWith }), run };
+  return { ...checkRun(history, { ...run, judgedWith }), run };
 }

@@ -13,7 +13,7 @@ import {
   parseModels,
   parseScenario,
   PARTITION_KINDS,
-  quoted,
+  shellQuote,
   TARGET_KINDS,
   TOPOLOGIES,
   WORKLOAD_NAMES,
@@ -21,7 +21,7 @@ import {
   type FaultName,
   type Scenario,
 } from "../../tester/tester.ts";
-import { HISTORY_FORMS, readText } from "../../tester/system.ts";
+import { HISTORY_FORMATS, readText } from "../../tester/system.ts";
 import {
   HELP_OPTION,
   disable,
@@ -245,7 +245,7 @@ names a file, the steps are read from it`,
       set(draft, input) {
         draft.scenario = readScenario(input, draft.nodes);
         if (draft.scenario.length > 0) return;
-        draft.notes.push(`--scenario ${quoted(input)} has no steps`);
+        draft.notes.push(`--scenario ${shellQuote(input)} has no steps`);
       },
       omitFromRepeat: true,
     },
@@ -305,7 +305,7 @@ const OUTPUT: readonly Option<Draft>[] = [
     "--history FORMAT",
     "full (Maelstrom's format), compact (for long runs: set reads record only what is new), " +
       "or none",
-    set("historyForm", oneOf(HISTORY_FORMS)),
+    set("historyForm", oneOf(HISTORY_FORMATS)),
   ),
   defineOption("--edn", "print the results as EDN before the summary", set("printsEdn", enable)),
   defineOption(

@@ -1,12 +1,17 @@
 /** Prints the outcome of a test, for people and for scripts. */
 
 import { join } from "node:path";
-import { failuresIn, headingOf, type JudgedRun, type Outcome } from "../../tester/tester.ts";
+import {
+  failuresIn,
+  formatWarningHeading,
+  type CheckedRun,
+  type Outcome,
+} from "../../tester/tester.ts";
 import { describeLog } from "../../tester/system.ts";
 import { ExitCode } from "../exit.ts";
 import { formatCommandLine } from "../self.ts";
 import { printOut, type Stream } from "../terminal.ts";
-import { summaryText, wrap } from "../text.ts";
+import { formatSummary, wrap } from "../text.ts";
 import { type TestInstance, type TestResult } from "./instance.ts";
 import { DEFAULTS } from "./settings.ts";
 
@@ -14,7 +19,7 @@ import { DEFAULTS } from "./settings.ts";
 export function printIncidents({ out }: TestInstance, { violations, warnings }: Outcome): void {
   for (const { message } of violations) out.print(`${wrap(message)}\n`);
   for (const warning of warnings) {
-    const heading = headingOf(warning);
+    const heading = formatWarningHeading(warning);
     const text = wrap(`${heading} ${warning.message}`).slice(heading.length);
     out.print(`${out.paint("warning", heading)}${text}\n`);
   }
@@ -34,12 +39,12 @@ export function printLogs(out: Stream, path: string, violations: Outcome["violat
 export function printVerdict(
   { command, out }: TestInstance,
   path: string,
-  checked: JudgedRun,
+  checked: CheckedRun,
 ): void {
   const { summary } = checked;
-  out.print(summaryText(summary, out.paint));
+  out.print(formatSummary(summary, out.paint));
   out.print(`\nResults: ${path}`);
-  if (summary.validity === false || summary.doubts.length > 0) {
+  if (summary.validity === false || summary.caveats.length > 0) {
     out.print(`Report:  ${join(path, "report.html")}`);
   }
   if (failuresIn(checked).length === 0) return;

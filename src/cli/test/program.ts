@@ -7,7 +7,7 @@
 import { drainMicrotasks } from "bun:jsc";
 import { readFileSync, statSync } from "node:fs";
 import * as eddy from "../../index.ts";
-import { type Guest, type Host } from "../../node/host.ts";
+import { type NodeProgram, type Host } from "../../node/host.ts";
 import * as testing from "../../testing.ts";
 import { engine } from "../../tester/system.ts";
 import { MemoryHost } from "../../testing/memory-host.ts";
@@ -148,6 +148,6 @@ function cannotStart(reason: string): UsageError {
   return new UsageError(`--bin: ${reason}.\n${PROGRAM_TEMPLATE}`);
 }
 
-function isNodeProgram(node: unknown): node is Guest {
+function isNodeProgram(node: unknown): node is NodeProgram {
   return typeof node === "object" && node !== null && "receive" in node && "wake" in node;
 }

@@ -3,10 +3,10 @@
 import { existsSync, mkdirSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { makeNode } from "../../broadcast/make-node.ts";
-import { describe } from "../../node/errors.ts";
+import { formatThrown } from "../../node/errors.ts";
 import { type LogLevel } from "../../node/host.ts";
 import {
-  quoted,
+  shellQuote,
   runVirtual,
   WORKLOADS,
   type MakeGuest,
@@ -17,10 +17,10 @@ import {
 import {
   runReal,
   TextFile,
-  whatLinkHides,
-  whyNoProcesses,
-  whyNotExecutable,
-  type Logged,
+  checkSymlink,
+  checkPlatform,
+  checkExecutable,
+  type LogListener,
 } from "../../tester/system.ts";
 import { parseNodeArgs, type NodeCommand } from "../node.ts";
 import { nodeCommand, formatCommandLine } from "../self.ts";
@@ -44,7 +44,7 @@ interface RunContext {
    */
   readonly directory: string;
   /** Called for each line that a node logs. */
-  readonly logged?: Logged | undefined;
+  readonly logged?: LogListener | undefined;
   readonly observer: RunObserver;
   readonly signal: AbortSignal;
 }
@@ -72,7 +72,7 @@ function usesBuiltInNode({ bin, shellCommand }: TestCommand): boolean {
 }
 
 function realTimeRunner(command: TestCommand): Runner {
-  const problem = whyNoProcesses(process.platform);
+  const problem = checkPlatform(process.platform);
   if (problem !== undefined) throw new UsageError(problem);
   const program = resolveNodeCommand(command);
   const isBuiltIn = usesBuiltInNode(command);
@@ -92,9 +92,9 @@ function realTimeRunner(command: TestCommand): Runner {
         test,
         {
           command: [...program, ...(needsDataArgs ? dataArgs : [])],
-          logFolder: logDir,
-          workFolder: needsWorkDir ? dataDir : undefined,
-          logged,
+          logDir,
+          workDir: needsWorkDir ? dataDir : undefined,
+          onLog: logged,
         },
         { observer, signal, stormMessages: isBuiltIn ? Infinity : undefined },
       );
@@ -116,15 +116,15 @@ function resolveNodeCommand(command: TestCommand): readonly [string, ...string[]
     return [...nodeCommand(), ...builtInNodeArgs(command)];
   }
   const path = resolve(bin);
-  const problem = whyNotExecutable(path);
+  const problem = checkExecutable(path);
   if (problem !== undefined) {
     const hints = [
-      /\s/u.test(bin) ? `To run a program with arguments, use --command ${quoted(bin)}` : [],
+      /\s/u.test(bin) ? `To run a program with arguments, use --command ${shellQuote(bin)}` : [],
       findProgramProblem(path) ? [] : "If it exports makeNode, use --virtual to run it as is",
     ];
     throw new UsageError([`--bin: ${problem}`, ...hints.flat()].join("\n"));
   }
-  const warning = whatLinkHides(path);
+  const warning = checkSymlink(path);
   if (warning !== undefined) printErr(`eddy test: ${warning}`);
   return [path, ...nodeArgs];
 }
@@ -155,7 +155,7 @@ async function programRunner(path: string, nodeArgs: readonly string[]): Promise
   return {
     ...virtualRunner(makeProgram, { logLevel: "info" }),
     onUncaught(error) {
-      if (++count <= MAX_UNCAUGHT_REPORTS) printErr(UNCAUGHT_HEADING + describe(error));
+      if (++count <= MAX_UNCAUGHT_REPORTS) printErr(UNCAUGHT_HEADING + formatThrown(error));
     },
   };
 }

@@ -1,7 +1,7 @@
 /** The parsed form of an `eddy test` command line, and its defaults. */
 
 import { DEFAULT_OPTIONS, type AvailabilityGoal, type TestOptions } from "../../tester/tester.ts";
-import { type HistoryForm } from "../../tester/system.ts";
+import { type HistoryFormat } from "../../tester/system.ts";
 
 /** A parsed command line. `seed` is that of the first test; later tests use consecutive seeds. */
 export interface TestCommand extends TestOptions {
@@ -18,7 +18,7 @@ export interface TestCommand extends TestOptions {
   readonly challenge: string | undefined;
   /** The parent directory of all run directories. */
   readonly storeDir: string;
-  readonly historyForm: HistoryForm;
+  readonly historyForm: HistoryFormat;
   /** If true, stdout carries a single JSON object and nothing else. */
   readonly isJson: boolean;
   /** If true, the results are printed as EDN before the summary. */

@@ -3,8 +3,8 @@
  * programs that were written to run on stdin and stdout.
  */
 
-import { describe } from "../../node/errors.ts";
-import { type Guest, type Host } from "../../node/host.ts";
+import { formatThrown } from "../../node/errors.ts";
+import { type NodeProgram, type Host } from "../../node/host.ts";
 import { type Timer, Timers } from "../../node/timers.ts";
 
 /**
@@ -21,12 +21,12 @@ export function runIn(process: ProgramProcess, work: () => void): void {
   work();
 }
 
-export interface ProgramProcess extends Host, Guest {
+export interface ProgramProcess extends Host, NodeProgram {
   readonly isRunning: boolean;
   /**
    * Mirrors `StdioHost.run`. It never resolves, because a program does not observe its own exit.
    */
-  run(source: Guest | ((host: Host) => Guest)): Promise<never>;
+  run(source: NodeProgram | ((host: Host) => NodeProgram)): Promise<never>;
   /** Backs the program's `setTimeout` and `setInterval`. */
   setTimer(delayMs: number, periodMs: number, callback: () => void): Timer;
 }
@@ -41,7 +41,7 @@ export function runningProcess(): ProgramProcess {
 
 export function makeProcess(host: Host): ProgramProcess {
   const timers = new Timers();
-  let program: Guest | undefined;
+  let program: NodeProgram | undefined;
   let programWakeMs = Infinity;
   const scheduleWake = (): void => host.wakeAt(Math.min(timers.next, programWakeMs));
 
@@ -76,7 +76,7 @@ export function makeProcess(host: Host): ProgramProcess {
     wake() {
       runIn(process, () => {
         timers.run(host.now(), (error) =>
-          host.log("error", `Timer callback failed: ${describe(error)}`),
+          host.log("error", `Timer callback failed: ${formatThrown(error)}`),
         );
         if (host.now() >= programWakeMs) {
           programWakeMs = Infinity;

@@ -13,7 +13,7 @@
 import { Database, SQLiteError } from "bun:sqlite";
 import { accessSync, constants, existsSync, mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { messageOf } from "../errors.ts";
+import { getErrorMessage } from "../errors.ts";
 import { type Disk, type OpenDisk } from "./durable-output.ts";
 import { checkHeader, type FileHeader, formatHeader } from "./file-header.ts";
 import { readLegacyFile } from "./legacy-file.ts";
@@ -47,7 +47,7 @@ const MAX_UNCOMMITTED_LENGTH = 1024 * 1024;
 
 export interface DataOptions {
   /** `--data-dir`. All nodes get the same arguments, so each creates its own file here. */
-  readonly folder: string;
+  readonly directory: string;
   /** `--run-id`. Distinguishes this run from earlier ones that used the same node names. */
   readonly runId: string;
 }
@@ -73,10 +73,10 @@ interface Row {
 }
 
 /** Returns a function that opens a node's file in the data directory. */
-export function dataFolder(options: DataOptions): OpenDisk {
+export function dataDirectory(options: DataOptions): OpenDisk {
   return (name, nodeIds, restore, warn) => {
     // A node name can contain any character, including a slash.
-    const stem = join(options.folder, encodeURIComponent(name.toWellFormed()));
+    const stem = join(options.directory, encodeURIComponent(name.toWellFormed()));
     return new DataFile({
       path: `${stem}.sqlite`,
       header: { node: name, nodes: nodeIds, run: options.runId },
@@ -184,7 +184,7 @@ export class DataFile implements Disk {
     try {
       for (const record of records.split(SEPARATOR)) this.#options.restore(record);
     } catch (error) {
-      throw this.#corruptionError(`row ${this.#rowCount} is invalid (${messageOf(error)})`);
+      throw this.#corruptionError(`row ${this.#rowCount} is invalid (${getErrorMessage(error)})`);
     }
   }
 

@@ -3,7 +3,7 @@
  * before it is on disk, so the node never acknowledges a value that a crash could lose.
  */
 
-import { type Keep } from "../host.ts";
+import { type AppendRecord } from "../host.ts";
 import { excerpt } from "../message.ts";
 import { joinLine, MIN_ZERO_COPY_BYTES, type Output } from "./output.ts";
 
@@ -54,7 +54,11 @@ export class DurableOutput implements Output {
   }
 
   /** Implements `Host.openDisk`. */
-  openDisk(name: string, nodeIds: readonly string[], restore: (record: string) => void): Keep {
+  openDisk(
+    name: string,
+    nodeIds: readonly string[],
+    restore: (record: string) => void,
+  ): AppendRecord {
     try {
       this.#disk = this.#context.openDisk(name, nodeIds, restore, this.#context.warn);
     } catch (error) {

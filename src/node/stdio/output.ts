@@ -5,7 +5,7 @@
  */
 
 import { writeSync } from "node:fs";
-import { codeOf } from "../errors.ts";
+import { getErrorCode } from "../errors.ts";
 
 /** A batch is flushed early once it exceeds this many UTF-16 code units. */
 const MAX_BATCH_LENGTH = 64 * 1024;
@@ -67,7 +67,7 @@ export function makeOutput(fd: number, onClose: (error?: Error) => void): Output
       try {
         offset += writeSync(fd, bytes, offset);
       } catch (error) {
-        const code = codeOf(error);
+        const code = getErrorCode(error);
         if (code === "EAGAIN") Bun.sleepSync(RETRY_MS);
         else if (code === "EPIPE") return onClose();
         else if (code !== "EINTR") return onClose(error instanceof Error ? error : undefined);

@@ -34,7 +34,7 @@ export class StallDetector {
   /** Records a chunk of input. Returns true if it may have queued up during a stall. */
   observeInput(byteCount: number): boolean {
     const nowMs = this.#observe();
-    if (byteCount >= FULL_CHUNK_BYTES) this.#backlog.goesOn(nowMs);
+    if (byteCount >= FULL_CHUNK_BYTES) this.#backlog.noteFullRead(nowMs);
     return this.#backlog.isOpen(nowMs);
   }
 
@@ -52,7 +52,7 @@ export class StallDetector {
   /** Records that the process is running, and returns the current time. */
   #observe(): number {
     const nowMs = this.#now();
-    this.#backlog.stoodStill(this.#lastSeenMs, nowMs);
+    this.#backlog.noteGap(this.#lastSeenMs, nowMs);
     this.#lastSeenMs = nowMs;
     return nowMs;
   }

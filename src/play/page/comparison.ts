@@ -1,13 +1,13 @@
 /** The table that compares the metrics of two runs and marks the better one in each column. */
 
 import { element } from "../../view/page/dom.ts";
-import { figuresOf, type RunFigures } from "../../view/run/figures.ts";
+import { computeMetrics, type RunMetrics } from "../../view/run/metrics.ts";
 import { type Run } from "../../view/run/run.ts";
-import { timeText } from "../../view/run/words.ts";
+import { formatTime } from "../../view/run/format.ts";
 import { countMissing } from "../answers.ts";
 
 /** Lower is better in every column. */
-type Column = readonly [name: string, metric: keyof RunFigures, format: (value: number) => string];
+type Column = readonly [name: string, metric: keyof RunMetrics, format: (value: number) => string];
 
 const COLUMNS: readonly Column[] = [
   ["Values lost", "lost", String],
@@ -17,12 +17,12 @@ const COLUMNS: readonly Column[] = [
     "perOperation",
     (sent) => sent.toLocaleString("en", { maximumFractionDigits: 1, minimumFractionDigits: 1 }),
   ],
-  ["Median latency", "medianLatencyMs", timeText],
-  ["Max latency", "longestLatencyMs", timeText],
+  ["Median latency", "medianLatencyMs", formatTime],
+  ["Max latency", "maxLatencyMs", formatTime],
 ];
 
 export function comparison(names: readonly string[], runs: readonly Run[]): HTMLElement {
-  const metrics = runs.map(figuresOf);
+  const metrics = runs.map(computeMetrics);
   const missing = runs.map(countMissing);
   const headers = ["", ...COLUMNS.map(([name]) => name)].map((text) =>
     element("th", { scope: "col", text }),

@@ -1,13 +1,13 @@
 /** Makes the cluster map interactive: adds actions for nodes and messages, and drag-to-partition. */
 
 import { type Scenario, type ScenarioAction, type ScenarioValue } from "../../tester/tester.ts";
-import { messageOf } from "../../node/errors.ts";
-import { hearingAt } from "../../view/run/cluster.ts";
+import { getErrorMessage } from "../../node/errors.ts";
+import { clusterStatusAt } from "../../view/run/cluster.ts";
 import { button, element, svgElement } from "../../view/page/dom.ts";
 import { type Point } from "../../view/page/map-layout.ts";
-import { pointIn, type ClusterMap } from "../../view/page/map.ts";
-import { type Actions } from "../../view/page/panel.ts";
-import { type State } from "../../view/page/state.ts";
+import { pointerPosition, type ClusterMap } from "../../view/page/map.ts";
+import { type PanelActions } from "../../view/page/panel.ts";
+import { type ViewerState } from "../../view/page/state.ts";
 import { actionsFor, partitionByLine, dropSteps, hasNetworkFaultAt, toStepTime } from "../steps.ts";
 
 interface EditorOptions {
@@ -29,16 +29,16 @@ interface EditorOptions {
 const MIN_DRAG_PX = 12;
 
 /** Returns the time for a step added at the current playback position. */
-function stepMs({ view }: State, { endMs, canExtend }: EditorOptions): number {
+function stepMs({ view }: ViewerState, { endMs, canExtend }: EditorOptions): number {
   return Math.min(toStepTime(view.cursorMs), canExtend ? endMs : endMs - 1);
 }
 
 /** Builds the action controls for the details panel of the selected node or message. */
-export function panelActions(options: EditorOptions): Actions {
+export function panelActions(options: EditorOptions): PanelActions {
   const { steps, endMs, canExtend, value, onAdd, onReject } = options;
   return (state) => {
     const { run, view } = state;
-    const { opened: node, selected } = view;
+    const { openNode: node, selected } = view;
     if (selected !== undefined) {
       const drop = dropSteps(run, selected, canExtend ? Infinity : endMs);
       const onDrop = (): void => onAdd(drop, selected.sendMs);
@@ -47,7 +47,7 @@ export function panelActions(options: EditorOptions): Actions {
     // Faults cannot be injected into services.
     if (node === undefined || !run.nodes.includes(node)) return [];
     const atMs = stepMs(state, options);
-    const { killed, paused } = hearingAt(run, atMs);
+    const { killed, paused } = clusterStatusAt(run, atMs);
     const condition = {
       isKilled: killed.has(node),
       isPaused: paused.has(node),
@@ -71,7 +71,7 @@ export function panelActions(options: EditorOptions): Actions {
         try {
           choose(parseAction(input.value));
         } catch (error) {
-          onReject(messageOf(error));
+          onReject(getErrorMessage(error));
         }
       });
       return form;
@@ -97,7 +97,11 @@ export function panelActions(options: EditorOptions): Actions {
 }
 
 /** Lets the user partition the network by dragging a line across the map. */
-export function enableDragToPartition(state: State, map: ClusterMap, options: EditorOptions): void {
+export function enableDragToPartition(
+  state: ViewerState,
+  map: ClusterMap,
+  options: EditorOptions,
+): void {
   const { nodes } = state.run;
   const { frame } = map;
   const line = svgElement("line");
@@ -111,7 +115,7 @@ export function enableDragToPartition(state: State, map: ClusterMap, options: Ed
   frame.addEventListener("pointerdown", (event) => {
     if (event.button !== 0) return;
     wasDrag = false;
-    dragStart = pointIn(frame, event);
+    dragStart = pointerPosition(frame, event);
   });
   frame.addEventListener("pointermove", (event) => {
     if (dragStart !== undefined) drawLine(event, dragStart);
@@ -120,7 +124,7 @@ export function enableDragToPartition(state: State, map: ClusterMap, options: Ed
     const from = dragStart;
     endLine();
     if (from === undefined || !wasDrag) return;
-    const action = partitionByLine(from, pointIn(frame, event), nodes, map.points);
+    const action = partitionByLine(from, pointerPosition(frame, event), nodes, map.points);
     const atMs = stepMs(state, options);
     if (action !== undefined) options.onAdd([{ atMs, ...action }], atMs);
     else options.onReject("All nodes are on the same side of that line. Draw it between nodes.");
@@ -131,7 +135,7 @@ export function enableDragToPartition(state: State, map: ClusterMap, options: Ed
 
   /** Draws the line and highlights the nodes it would cut off. */
   function drawLine(event: PointerEvent, from: Point): void {
-    const to = pointIn(frame, event);
+    const to = pointerPosition(frame, event);
     if (!wasDrag) {
       if (Math.hypot(to.x - from.x, to.y - from.y) < MIN_DRAG_PX) return;
       wasDrag = true;

@@ -5,9 +5,9 @@
 
 import { nodeNames, parseScenario, ScenarioError } from "../../tester/tester.ts";
 import { button, element, labelled } from "../../view/page/dom.ts";
-import { readAddress } from "../address.ts";
+import { parseFragment } from "../url-fragment.ts";
 import { OWN, SETTINGS, formatSettings, type Experiment, type Setting } from "../experiment.ts";
-import { type OwnNode } from "../own.ts";
+import { type OwnNode } from "../own-node.ts";
 import { formatLines } from "../steps.ts";
 
 /** Random seeds stay below this, so that they are easy to read out. */
@@ -67,7 +67,7 @@ export function settingsForm(onChange: (experiment: Experiment) => void, own?: O
     const data = new FormData(root);
     const pairs = [...new Set(data.keys())].map((key) => [key, data.getAll(key).join(",")]);
     const params = new URLSearchParams(pairs.filter(([, text]) => text !== ""));
-    return { ...readAddress(`${params}`).experiment, steps: experiment.steps };
+    return { ...parseFragment(`${params}`).experiment, steps: experiment.steps };
   }
 
   return { root, show };

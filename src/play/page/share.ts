@@ -1,7 +1,7 @@
 /** The Share panel: offers a link to the run, and the command that reproduces it in a terminal. */
 
-import { quoted } from "../../tester/tester.ts";
-import { button, copyFrom, element } from "../../view/page/dom.ts";
+import { shellQuote } from "../../tester/tester.ts";
+import { button, copyText, element } from "../../view/page/dom.ts";
 import { type Run } from "../../view/run/run.ts";
 import { commandArgs, type Experiment } from "../experiment.ts";
 
@@ -31,7 +31,7 @@ export function share(
   const link = element("code", { tabindex: 0 });
   const copy = button("Copy link", { title: "Opens this run at the current position" }, () => {
     link.textContent = currentLink();
-    void copyFrom(
+    void copyText(
       link,
       "Link copied. It includes the lesson, your steps and the playback position.",
       onStatus,
@@ -43,7 +43,7 @@ export function share(
     const spans = args.flatMap((text) => [element("span", { text }), new Text(" ")]);
     const command = element("code", { tabindex: 0 }, spans);
     const copy = button(`Copy command${labelSuffix}`, {}, () => {
-      void copyFrom(command, "Command copied. Paste it into a terminal.", onStatus);
+      void copyText(command, "Command copied. Paste it into a terminal.", onStatus);
     });
     return [copy, command];
   }
@@ -67,7 +67,7 @@ export function share(
           ];
         }
         const suffix = contenders.length > 1 ? ` for ${contender.strategy}` : "";
-        return copyableCommand(suffix, ["eddy", ...commandArgs(contender)].map(quoted));
+        return copyableCommand(suffix, ["eddy", ...commandArgs(contender)].map(shellQuote));
       });
       commands.replaceChildren(...parts);
     },

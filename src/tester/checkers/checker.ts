@@ -10,7 +10,7 @@ import { type SetFullVerdict } from "./sets/set-full.ts";
 import { type Validity } from "./validity.ts";
 
 /** Facts about a run that its history does not record. */
-export interface Circumstances {
+export interface RunContext {
   /** Node names in test order. If omitted, each worker is treated as a separate node. */
   readonly nodes?: readonly string[] | undefined;
   /** Inferred from the history if omitted. */
@@ -28,7 +28,7 @@ export interface Circumstances {
   readonly staleReads?: readonly StaleRead[] | undefined;
 }
 
-export interface WorkloadInput extends Circumstances {
+export interface WorkloadInput extends RunContext {
   readonly calls: readonly Call[];
   /** The full history, including nemesis operations. */
   readonly history: readonly Operation[];
@@ -47,19 +47,19 @@ export interface WorkloadVerdict {
   /** Maelstrom's verdict on the same history, if it can differ from ours. */
   readonly maelstromValidity?: Validity;
   /** Set if Maelstrom's checker would crash on this history, and says why. */
-  readonly breaks?: string | undefined;
+  readonly maelstromCrash?: string | undefined;
   /** The default consistency model, such as "strong-serializable", if the run specified none. */
-  readonly assumed?: string | undefined;
+  readonly assumedModels?: string | undefined;
   /** The headline of a valid run: "no values lost (87 broadcast)". */
-  readonly proof: string;
+  readonly validText: string;
   /** Why the run is invalid, root cause first. */
   readonly reasons: readonly Reason[];
   /** Observations that weaken the verdict without making the run invalid. */
-  readonly doubts?: readonly string[];
+  readonly caveats?: readonly string[];
   /** The explanation to show if the verdict is unknown. */
-  readonly unknown?: string | undefined;
+  readonly unknownText?: string | undefined;
   /** The explanation to show if the run fails a check that Maelstrom does not have. */
-  readonly stricter?: string;
+  readonly stricterText?: string;
   /** Workload-specific rows for the summary. */
   readonly rows?: readonly (readonly [name: string, text: string])[];
   /** Per-value results. Only set workloads (broadcast, g-set) have them. */

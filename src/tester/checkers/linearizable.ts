@@ -65,7 +65,7 @@ interface SearchBudget {
 
 const MAX_COMPARISONS = 10_000_000;
 
-export function newComparisons(): SearchBudget {
+export function newSearchBudget(): SearchBudget {
   return { comparisonsLeft: MAX_COMPARISONS };
 }
 
@@ -73,9 +73,9 @@ export function newComparisons(): SearchBudget {
 const BEAM = { width: 30, maxExpansions: 600 } as const;
 
 /** Checks the operations on one register, which is initially nil. They may be in any order. */
-export function judgeRegister<Operation extends RegisterOperation>(
+export function checkRegister<Operation extends RegisterOperation>(
   operations: readonly Operation[],
-  budget: SearchBudget = newComparisons(),
+  budget: SearchBudget = newSearchBudget(),
 ): RegisterVerdict<Operation> {
   const search = new Search(budget);
   const operation = search.run(operations);

@@ -14,7 +14,7 @@ export function validityToEdn(validity: Validity): Edn {
   return validity === "unknown" ? Keyword.of("unknown") : validity;
 }
 
-export function validityOfEdn(value: Edn | undefined): Validity | undefined {
+export function validityFromEdn(value: Edn | undefined): Validity | undefined {
   if (value === Keyword.of("unknown")) return "unknown";
   return typeof value === "boolean" ? value : undefined;
 }

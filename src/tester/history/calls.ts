@@ -31,12 +31,12 @@ export interface Call {
  * Throws HistoryError where Jepsen would throw: on a completion without an invocation, on a second
  * invocation by a busy process, and on an index that does not increase.
  */
-export function callsIn(
+export function pairCalls(
   history: readonly Operation[],
   nodes?: readonly string[],
   concurrency: number | undefined = inferConcurrency(history),
 ): Call[] {
-  const nodeOf = assignmentOf(nodes, concurrency);
+  const nodeOf = makeNodeResolver(nodes, concurrency);
   const completed: Call[] = [];
   const pending = new Map<number, Operation>();
   let previousIndex = -1;
@@ -65,7 +65,7 @@ function reject(operation: Operation, problem: string): never {
   throw new HistoryError(`${problem}: ${excerpt(toEdnLine(operation))}`);
 }
 
-export function isEnded({ invocation, completion }: Call): boolean {
+export function isCompleted({ invocation, completion }: Call): boolean {
   return completion !== invocation;
 }
 
@@ -79,12 +79,12 @@ export function toTaggedOperation(operation: Operation): Tagged {
 }
 
 /** A call's completion, as Jepsen prints it in results.edn. */
-export function operationOf({ completion }: Call): Tagged {
+export function completionToEdn({ completion }: Call): Tagged {
   return toTaggedOperation(completion);
 }
 
 /** `n1`, or `worker 3` if the nodes are unknown. */
-export function nodeText(node: NodeName): string {
+export function formatNode(node: NodeName): string {
   return typeof node === "string" ? node : `worker ${node}`;
 }
 
@@ -92,20 +92,22 @@ export function nodeText(node: NodeName): string {
 const MAX_NAMED_NODES = 5;
 
 /** `n1, n2` or `6 nodes` */
-export function nodesText(nodes: readonly NodeName[]): string {
-  return nodes.length > MAX_NAMED_NODES ? `${nodes.length} nodes` : nodes.map(nodeText).join(", ");
+export function formatNodes(nodes: readonly NodeName[]): string {
+  return nodes.length > MAX_NAMED_NODES
+    ? `${nodes.length} nodes`
+    : nodes.map(formatNode).join(", ");
 }
 
 /** `process 3, 4.201 to 4.310 s`, or `process 3, invoked at 4.201 s` for an indeterminate call. */
-export function timesOf({ process, invocation, completion, type }: Call): string {
+export function formatCallTimes({ process, invocation, completion, type }: Call): string {
   const start = formatSeconds(invocation.timeNs);
   const times =
     type === "info" ? `invoked at ${start} s` : `${start} to ${formatSeconds(completion.timeNs)} s`;
-  return `${processText(process)}, ${times}`;
+  return `${formatProcess(process)}, ${times}`;
 }
 
 /** `process 3`, or `a client` for a scenario client, whose ten-digit number would not help. */
-export function processText(process: number): string {
+export function formatProcess(process: number): string {
   return process < FIRST_SCENARIO_PROCESS ? `process ${process}` : "a client";
 }
 
@@ -128,7 +130,7 @@ export function scenarioProcess(count: number, node: number, nodeCount: number):
  * Returns a function that maps a process to its node. If the concurrency is unknown, each process is
  * treated as a separate node: one node may then have two names, but two nodes never share one.
  */
-export function assignmentOf(
+export function makeNodeResolver(
   nodes: readonly string[] | undefined,
   concurrency: number = Infinity,
 ): (process: number) => NodeName {

@@ -1,7 +1,7 @@
 /** EDN, the format of Jepsen's histories and results: types, parser, printers and JSON conversion. */
 
 export * from "./edn/types.ts";
-export { GrowingList, isIntegers, makeListReader, SharedVector } from "./edn/long-lists.ts";
+export { GrowingList, isIntegerArray, makeListReader, SharedVector } from "./edn/long-lists.ts";
 export { EdnError, readAllEdn, readEdn } from "./edn/read.ts";
 export { displayEdn, prettyEdn, writeEdn } from "./edn/write.ts";
-export { fromBody, fromJson, jsonText, toJson, toJsonObject, type Json } from "./edn/json.ts";
+export { fromBody, fromJson, toJsonString, toJson, toJsonObject, type Json } from "./edn/json.ts";

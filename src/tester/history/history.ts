@@ -4,8 +4,8 @@
  */
 
 import { EdnMap, Keyword, Tagged, displayEdn, writeEdn, type Edn, type EdnEntry } from "./edn.ts";
-import { readToEdn, type ReadBook, type SetRead } from "./reads.ts";
-import { valueText } from "./text.ts";
+import { readToEdn, type ReadStore, type SetRead } from "./reads.ts";
+import { formatValue } from "./text.ts";
 
 const OPERATION_TYPES = ["invoke", "ok", "fail", "info"] as const;
 
@@ -43,15 +43,15 @@ export class HistoryError extends Error {
 }
 
 /** An EDN form is not an operation at all, which usually means the file is not a history. */
-export class NoOperation extends HistoryError {
+export class NotAnOperationError extends HistoryError {
   override readonly name = "NotAnOperationError";
 
   constructor(form: Edn, detail = "") {
-    super(`Not an operation${detail}: ${valueText(form)}`);
+    super(`Not an operation${detail}: ${formatValue(form)}`);
   }
 }
 
-export function isByClient(operation: Operation): boolean {
+export function isClientOperation(operation: Operation): boolean {
   return typeof operation.process === "number";
 }
 
@@ -59,17 +59,21 @@ export function isByClient(operation: Operation): boolean {
  * Returns a client operation of a set workload in compact form, where a read is stored as a delta.
  * `node` can be any key that identifies the node that served it.
  */
-export function inShort(operation: Operation, node: number | string, store: ReadBook): Operation {
+export function compactOperation(
+  operation: Operation,
+  node: number | string,
+  store: ReadStore,
+): Operation {
   const { f, type, value } = operation;
-  if (f !== "read") store.noteAdd(type, value);
-  const read = f === "read" && type === "ok" ? store.keep(node, value) : undefined;
+  if (f !== "read") store.recordAdd(type, value);
+  const read = f === "read" && type === "ok" ? store.recordRead(node, value) : undefined;
   return read === undefined ? operation : { ...operation, value: null, read };
 }
 
 /** Throws HistoryError if the form is not an operation. `position` is the default `:index`. */
 export function toOperation(form: Edn, position: number): Operation {
   const map = form instanceof Tagged ? form.value : form;
-  if (!(map instanceof EdnMap)) throw new NoOperation(form);
+  if (!(map instanceof EdnMap)) throw new NotAnOperationError(form);
   const process = map.get("process");
   const name = typeof process === "number" ? process : keywordName(process);
   const type = OPERATION_TYPES.find((known) => known === keywordName(map.get("type")));
@@ -77,10 +81,10 @@ export function toOperation(form: Edn, position: number): Operation {
   const index = map.get("index") ?? position;
   const timeNs = map.get("time") ?? -1;
   if (name === undefined || type === undefined || f === undefined) {
-    throw new NoOperation(form, " (missing :process, :type or :f)");
+    throw new NotAnOperationError(form, " (missing :process, :type or :f)");
   }
   if (typeof index !== "number" || typeof timeNs !== "number") {
-    throw new HistoryError(`:index and :time must be numbers: ${valueText(form)}`);
+    throw new HistoryError(`:index and :time must be numbers: ${formatValue(form)}`);
   }
   const value = map.get("value") ?? null;
   return { index, timeNs, type, process: name, f, value, ...parseOptionalFields(map) };
@@ -124,7 +128,7 @@ export function toEdn(operation: Operation): EdnMap {
     [Keyword.of("type"), Keyword.of(type)],
     [Keyword.of("process"), processToEdn(process)],
     [Keyword.of("f"), Keyword.of(f)],
-    [Keyword.of("value"), valueOf(operation)],
+    [Keyword.of("value"), operationValue(operation)],
   ];
   if (operation.isFinal) entries.push([Keyword.of("final?"), true]);
   if (operation.exception !== undefined) {
@@ -139,7 +143,7 @@ function processToEdn(process: number | string): Edn {
 }
 
 /** Returns an operation's value, expanding a compact read. */
-export function valueOf({ value, read }: Operation): Edn {
+export function operationValue({ value, read }: Operation): Edn {
   return read === undefined ? value : readToEdn(read);
 }
 
@@ -151,7 +155,7 @@ export function toEdnLine(operation: Operation): string {
 /** A line of history.txt, without the newline: process, type, f, value and, if any, the error. */
 export function toTextLine(operation: Operation): string {
   const { type, process, f, error } = operation;
-  const value = writeEdn(valueOf(operation));
+  const value = writeEdn(operationValue(operation));
   const columns = [writeEdn(processToEdn(process)), `:${type}`, `:${f}`, value];
   if (error !== undefined && error !== null && error !== false) columns.push(displayEdn(error));
   return columns.join("\t");

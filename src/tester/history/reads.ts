@@ -33,7 +33,7 @@ interface NodeState {
   size: number;
 }
 
-export class ReadBook {
+export class ReadStore {
   readonly #values: Edn[] = [];
   readonly #ids = new Map<number | string, number>();
   readonly #nodes = new Map<number | string, NodeState>();
@@ -62,7 +62,7 @@ export class ReadBook {
   }
 
   /** Records the invocation or completion of an add. */
-  noteAdd(type: string, value: Edn): void {
+  recordAdd(type: string, value: Edn): void {
     const id = this.idOf(value);
     if (type === "invoke") this.#unconfirmed.add(id);
     else if (type === "ok") this.#unconfirmed.delete(id);
@@ -72,7 +72,7 @@ export class ReadBook {
    * Records a read. `node` can be any key that identifies the node. Null counts as an empty list; for
    * any other value that is not a list, the result is undefined.
    */
-  keep(node: number | string, value: Edn): SetRead | undefined {
+  recordRead(node: number | string, value: Edn): SetRead | undefined {
     const state = this.#stateOf(node);
     const delta = this.#appendDelta(value, state) ?? this.#scanDelta(value, state);
     return delta && this.#apply(delta, value, state);
@@ -160,7 +160,7 @@ function toIdArray(ids: readonly number[]): Int32Array {
 
 /** A read of a set, stored as a delta from its node's previous read. */
 export interface SetRead extends Delta {
-  readonly store: ReadBook;
+  readonly store: ReadStore;
   /** Undefined for a node's first read. */
   readonly previous: SetRead | undefined;
   /**
@@ -224,7 +224,7 @@ export function makeCompactWriter(): (read: SetRead, index: number) => Edn {
 
 /** Returns a function that decodes a compact read, or returns undefined for any other value. */
 export function makeCompactReader(
-  store: ReadBook,
+  store: ReadStore,
 ): (value: Edn, index: number) => SetRead | undefined {
   /** Maps the index of a node's latest read to that of its first read, which identifies the node. */
   const nodes = new Map<number, number>();

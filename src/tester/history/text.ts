@@ -17,7 +17,7 @@ export function excerpt(text: string, maxLength: number = EXCERPT_LENGTH): strin
 }
 
 /** Formats a value as truncated, printable EDN. */
-export function valueText(value: Edn): string {
+export function formatValue(value: Edn): string {
   return excerpt(writeEdn(value));
 }
 
@@ -35,7 +35,7 @@ export function printable(text: string): string {
 const MAX_LISTED_ITEMS = 8;
 
 /** "a, b and 3 more" */
-export function listed(items: readonly string[], conjunction = "and"): string {
+export function formatList(items: readonly string[], conjunction = "and"): string {
   const rest = items.length - MAX_LISTED_ITEMS;
   const all = rest > 0 ? [...items.slice(0, MAX_LISTED_ITEMS), `${rest} more`] : items;
   return all.length < 2
@@ -44,37 +44,37 @@ export function listed(items: readonly string[], conjunction = "and"): string {
 }
 
 /** Quotes one argument for a POSIX shell, if it needs quoting. */
-export function quoted(text: string): string {
+export function shellQuote(text: string): string {
   return /^[\w@%+=:,./-]+$/u.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }
 
 /** Formats the last lines of a node's stdout for an error message. */
 export function describeOutput(lines: readonly string[]): string {
   if (lines.length === 0) return "It wrote nothing to stdout.";
-  return shown("Last lines of its stdout:", lines);
+  return formatSection("Last lines of its stdout:", lines);
 }
 
 /** Formats a heading followed by indented, truncated lines. */
-export function shown(heading: string, lines: readonly string[]): string {
+export function formatSection(heading: string, lines: readonly string[]): string {
   return [heading, ...lines.map((line) => `  ${excerpt(line)}`)].join("\n");
 }
 
-export function count(amount: number, noun: string): string {
+export function pluralize(amount: number, noun: string): string {
   return `${amount} ${noun}${amount === 1 ? "" : "s"}`;
 }
 
 /** "once", "twice", "3 times" */
-export function times(count: number): string {
-  return ["never", "once", "twice"][count] ?? `${count} times`;
+export function formatTimes(pluralize: number): string {
+  return ["never", "once", "twice"][pluralize] ?? `${pluralize} times`;
 }
 
 /** Rounds down, so that a missed target never looks as if it was met. */
-export function percentBelow(fraction: number): string {
+export function formatPercentDown(fraction: number): string {
   return `${(Math.floor(fraction * 1000) / 10).toFixed(1)}%`;
 }
 
 /** Describes the first `limit` items one by one, and the rest together in one last entry. */
-export function few<Item, Description = string>(
+export function describeFirstFew<Item, Description = string>(
   items: readonly Item[],
   describe: (item: Item) => Description,
   describeRest: (rest: readonly Item[]) => Description,
@@ -91,7 +91,7 @@ interface ValueRange {
 }
 
 /** Formats sorted values, collapsing consecutive integers into ranges: `1–4, 7, 9–12`. */
-export function ranges(values: readonly Edn[]): string {
+export function formatRanges(values: readonly Edn[]): string {
   const found: ValueRange[] = [];
   for (const value of values) {
     const range = found.at(-1);
@@ -99,6 +99,6 @@ export function ranges(values: readonly Edn[]): string {
     else found.push({ first: value, last: value });
   }
   const formatRange = ({ first, last }: ValueRange): string =>
-    first === last ? valueText(first) : `${valueText(first)}–${valueText(last)}`;
-  return few(found, formatRange, () => "…", 12).join(", ");
+    first === last ? formatValue(first) : `${formatValue(first)}–${formatValue(last)}`;
+  return describeFirstFew(found, formatRange, () => "…", 12).join(", ");
 }

@@ -48,7 +48,7 @@ export class Clients {
 
 interface Request {
   readonly type: string;
-  readonly schema: AnswerForm;
+  readonly schema: ReplySchema;
   readonly timeoutMs: number;
 }
 
@@ -75,11 +75,11 @@ export class Client {
   /** Sends `body` with a `msg_id` appended as its last key, and waits for the matching reply. */
   request(
     body: PacketContent,
-    schema: AnswerForm,
+    schema: ReplySchema,
     timeoutMs: number,
-  ): Promise<PacketContent | Unanswered> {
+  ): Promise<PacketContent | RequestError> {
     const { clock, network } = this.#context;
-    const { promise, resolve } = Promise.withResolvers<PacketContent | Unanswered>();
+    const { promise, resolve } = Promise.withResolvers<PacketContent | RequestError>();
     const type = `${body["type"]}`;
     const content = { ...body, msg_id: ++this.#msgId };
     this.#lastRequest = { type, schema, timeoutMs };
@@ -88,8 +88,9 @@ export class Client {
       this.#settle = undefined;
       deadline.cancel();
       this.#lastReply = reply;
-      const result = resultOf(reply, `${type}_ok`, schema);
-      if (reply !== undefined && result instanceof Unanswered) this.#warnAbout(type, reply, result);
+      const result = validateReply(reply, `${type}_ok`, schema);
+      if (reply !== undefined && result instanceof RequestError)
+        this.#warnAbout(type, reply, result);
       resolve(result);
     };
     // In virtual time the node can reply, and then throw, within this call. Inside a promise executor
@@ -102,7 +103,7 @@ export class Client {
    * Explains why the last request failed, showing the expected reply and what arrived instead.
    * `lastLines` is the tail of the node's stdout, if available.
    */
-  describeFailure({ kind, message }: Unanswered, lastLines?: readonly string[]): string {
+  describeFailure({ kind, message }: RequestError, lastLines?: readonly string[]): string {
     const { node } = this;
     const { type, schema, timeoutMs } = this.#lastRequest;
     const payload = schema.payload && { [schema.payload]: schema.kind?.example ?? "…" };
@@ -155,7 +156,7 @@ export class Client {
   }
 
   /** Warns about a malformed reply, or about an error code that leaves a write indeterminate by accident. */
-  #warnAbout(type: string, reply: PacketContent, error: Unanswered): void {
+  #warnAbout(type: string, reply: PacketContent, error: RequestError): void {
     const { node } = this;
     const { incidents } = this.#context;
     if (error.kind === "malformed") {
@@ -181,17 +182,17 @@ function slowStartHint(timeoutMs: number): string {
 }
 
 /** The expected shape of a reply. Its type must always be the request's type followed by `_ok`. */
-export interface AnswerForm {
+export interface ReplySchema {
   /** The key that holds the result, if there is one. */
   readonly payload?: string;
   /** The required type of the result. If omitted, any value is accepted. */
-  readonly kind?: PayloadKind;
+  readonly kind?: PayloadType;
   /** An open schema checks only the reply's `type`, and allows any other keys. */
   readonly isOpen?: boolean;
 }
 
 /** A value type from Maelstrom's reply schemas. */
-export interface PayloadKind {
+export interface PayloadType {
   /** For error messages, such as "a list". */
   readonly name: string;
   /** A sample JSON value for error messages. */
@@ -201,13 +202,13 @@ export interface PayloadKind {
 }
 
 /** Maelstrom's schemas also accept null as a list. */
-export const LIST: PayloadKind = {
+export const LIST: PayloadType = {
   name: "a list",
   example: [1, 2],
   includes: (value) => value === null || Array.isArray(value) || value instanceof SharedVector,
 };
 
-export const INTEGER: PayloadKind = {
+export const INTEGER: PayloadType = {
   name: "an integer",
   example: 3,
   includes: (value) => Number.isInteger(value) || isBigInteger(value),
@@ -218,7 +219,7 @@ function isBigInteger(value: unknown): boolean {
 }
 
 /** A request that did not get a successful reply. "crash" is a deliberate, simulated client crash. */
-export class Unanswered extends Error {
+export class RequestError extends Error {
   override readonly name = "RequestError";
   readonly kind: "timeout" | "error" | "malformed" | "crash";
   /** The fields to add to the operation's completion in the history. */
@@ -227,7 +228,7 @@ export class Unanswered extends Error {
   readonly isDefinite: boolean;
 
   constructor(
-    kind: Unanswered["kind"],
+    kind: RequestError["kind"],
     message = "",
     historyFields: Pick<Operation, "error" | "exception"> = {},
     isDefinite = false,
@@ -257,24 +258,24 @@ function kebabCase(name: string): string {
  * Returns the reply if it is valid, and otherwise an error for a timeout (no reply), an error reply or
  * a schema mismatch. Follows `check-body` and `with-errors` in Maelstrom's client.clj.
  */
-export function resultOf(
+export function validateReply(
   reply: PacketContent | undefined,
   type: string,
-  schema: AnswerForm,
-): PacketContent | Unanswered {
+  schema: ReplySchema,
+): PacketContent | RequestError {
   if (reply === undefined) {
-    return new Unanswered("timeout", "timed out", { error: Keyword.of("net-timeout") });
+    return new RequestError("timeout", "timed out", { error: Keyword.of("net-timeout") });
   }
   if (reply["type"] === "error") {
     const { code, text = null } = reply;
     const name = ERROR_NAMES.get(code) ?? "unknown";
     const historyFields = { error: [Keyword.of(name), fromJson(text)] };
     const hasFailed = typeof code === "number" && isDefinite(code);
-    return new Unanswered("error", `${name}: ${JSON.stringify(text)}`, historyFields, hasFailed);
+    return new RequestError("error", `${name}: ${JSON.stringify(text)}`, historyFields, hasFailed);
   }
   const mismatch = findMismatch(reply, type, schema);
   if (mismatch === undefined) return reply;
-  return new Unanswered("malformed", mismatch, {
+  return new RequestError("malformed", mismatch, {
     error: `indeterminate: Malformed RPC response: ${mismatch}`,
     exception: malformedException(mismatch, reply),
   });
@@ -283,7 +284,7 @@ export function resultOf(
 function findMismatch(
   reply: PacketContent,
   type: string,
-  { payload, kind, isOpen }: AnswerForm,
+  { payload, kind, isOpen }: ReplySchema,
 ): string | undefined {
   if (reply["type"] !== type) {
     return `type must be "${type}", but is ${JSON.stringify(reply["type"])}`;

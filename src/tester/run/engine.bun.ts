@@ -2,7 +2,7 @@
 
 import { drainMicrotasks } from "bun:jsc";
 import { createContext, Script } from "node:vm";
-import { codeOf } from "../../node/errors.ts";
+import { getErrorCode } from "../../node/errors.ts";
 import { type Engine } from "./engine.ts";
 
 /** Only a `vm` script can be interrupted by a timeout, so the work is called from one. */
@@ -25,7 +25,7 @@ export const engine: Engine = {
       script.runInContext(scope, { timeout: timeoutMs });
       return true;
     } catch (error) {
-      if (codeOf(error) !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
+      if (getErrorCode(error) !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
       return false;
     }
   },

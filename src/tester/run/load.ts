@@ -3,8 +3,8 @@
  * completion. Modelled on Jepsen's generator/interpreter.clj and Maelstrom's core.clj and client.clj.
  */
 
-import { type Client, type Clients, Unanswered } from "./clients.ts";
-import { fromJson, jsonText } from "../history/edn.ts";
+import { type Client, type Clients, RequestError } from "./clients.ts";
+import { fromJson, toJsonString } from "../history/edn.ts";
 import { type Nemesis } from "./faults/nemesis.ts";
 import { ASK } from "./faults/scenario.ts";
 import { type Entry } from "./recorder.ts";
@@ -12,7 +12,7 @@ import { type RunOptions } from "./options.ts";
 import { type PacketContent } from "./network.ts";
 import { LoadSchedule, type Pace } from "./pace.ts";
 import { Random } from "./random.ts";
-import { reached, type Clock } from "./time.ts";
+import { sleepUntil, type Clock } from "./time.ts";
 import { scenarioProcess } from "../history/calls.ts";
 import {
   type Caller,
@@ -38,7 +38,7 @@ interface LoadContext {
   /** Appends an entry to the history. `node` is the node that the client is connected to. */
   readonly record: (entry: Entry, node: string) => void;
   /** Stops the test because no node handles one of the workload's request types. */
-  readonly giveUp: (client: Client, error: Unanswered) => void;
+  readonly giveUp: (client: Client, error: RequestError) => void;
   /** Reports an internal error in the harness. */
   readonly onError: (error: unknown) => void;
 }
@@ -112,7 +112,7 @@ export class Load {
       }
     }
     // With no operations the loop can finish early, but the load phase still lasts the full time limit.
-    if (rate === 0) await reached(clock, endMs);
+    if (rate === 0) await sleepUntil(clock, endMs);
   }
 
   /** Runs every worker's final operations concurrently, and resolves when all have completed. */
@@ -141,7 +141,7 @@ export class Load {
     const { clients, options, workload, record } = this.#context;
     const invocation = workload.invocationFor?.(body);
     if (invocation === undefined) {
-      const value = [node, jsonText(fromJson(body))];
+      const value = [node, toJsonString(fromJson(body))];
       record({ type: "info", process: "nemesis", f: ASK, value }, node);
       void clients.open(node).request(body, { isOpen: true }, this.#timeoutMs);
       return;
@@ -164,7 +164,9 @@ export class Load {
   #dispatch(): void {
     const { clock, workload, onError } = this.#context;
     const workers = this.#workers;
-    const worker = workload.drawsWorkers ? this.#workerRandom.pick(workers.free) : workers.next();
+    const worker = workload.picksRandomWorker
+      ? this.#workerRandom.pick(workers.free)
+      : workers.next();
     if (worker === undefined) throw new Error("Cannot dispatch without a free worker");
     workers.advance();
     this.#invoke(worker, this.#generator.next(worker, clock.now()), false).catch(onError);
@@ -186,9 +188,9 @@ export class Load {
     record({ ...entry, ...completion }, node);
     if (completion.type === "info") {
       // As in Jepsen, a process with an indeterminate operation is retired and replaced.
-      this.#generator.inDoubt?.(worker);
+      this.#generator.onIndeterminate?.(worker);
       worker.process += options.concurrency;
-      worker.needsNewClient = !workload.keepsClients;
+      worker.needsNewClient = !workload.reusesClients;
     }
     worker.isFree = true;
     this.#wake?.();
@@ -200,12 +202,12 @@ export class Load {
       const result = await perform(async (body, schema = {}) => {
         const reply = await client.request(body, schema, this.#timeoutMs);
         this.#trackReply(client, `${body["type"]}`, reply);
-        if (reply instanceof Unanswered) throw reply;
+        if (reply instanceof RequestError) throw reply;
         return reply;
       });
       return { type: "ok", value: result };
     } catch (error) {
-      if (!(error instanceof Unanswered)) throw error;
+      if (!(error instanceof RequestError)) throw error;
       const hasFailed =
         failsOn === "errors and timeouts"
           ? error.kind !== "malformed"
@@ -215,9 +217,9 @@ export class Load {
   }
 
   /** Gives up early if the first few requests of a type all time out or get malformed replies. */
-  #trackReply(client: Client, type: string, reply: PacketContent | Unanswered): void {
+  #trackReply(client: Client, type: string, reply: PacketContent | RequestError): void {
     const { clock, options, giveUp } = this.#context;
-    if (!(reply instanceof Unanswered) || reply.kind === "error") {
+    if (!(reply instanceof RequestError) || reply.kind === "error") {
       this.#handledTypes.add(type);
       return;
     }

@@ -5,7 +5,7 @@
  */
 
 import { isClient } from "../../node/message.ts";
-import { type Due, TimeQueue } from "../../node/time-queue.ts";
+import { type Scheduled, TimeQueue } from "../../node/time-queue.ts";
 import { makeRandoms, type Random } from "./random.ts";
 import { type Clock } from "./time.ts";
 import { type Delays, NO_DELAYS } from "./jitter.ts";
@@ -31,16 +31,16 @@ export type NetworkObserver = (type: NetworkEventType, packet: Packet, timeMs: n
 export type Cuts = ReadonlyMap<string, ReadonlySet<string>>;
 
 /** The effect of an active fault on messages between servers. */
-export interface Disturbance {
+export interface FaultEffect {
   readonly cuts?: Cuts;
   readonly lossProbability?: number;
   readonly duplicateProbability?: number;
   /** Limits loss and duplication to one directed link, such as `n1>n2`. */
-  readonly way?: string;
+  readonly link?: string;
   /** Limits loss and duplication to matching packets. Called for every candidate, so it may count them. */
-  readonly isPicked?: (packet: Packet) => boolean;
+  readonly filter?: (packet: Packet) => boolean;
   /** Called each time this fault loses or duplicates a message. */
-  readonly lost?: () => void;
+  readonly onHit?: () => void;
 }
 
 export interface NetworkOptions {
@@ -76,7 +76,7 @@ export interface NetCounts {
 export const LATENCY_DISTRIBUTIONS = ["constant", "uniform", "exponential"] as const;
 export type LatencyDistribution = (typeof LATENCY_DISTRIBUTIONS)[number];
 
-interface QueuedPacket extends Due {
+interface QueuedPacket extends Scheduled {
   readonly packet: Packet;
 }
 
@@ -103,7 +103,7 @@ export class Network {
   /** One random stream per directed link, so that traffic on one link never affects another. */
   readonly #latencyRandoms = new Map<string, Random>();
   /** Active faults, by name. */
-  readonly #faults = new Map<string, Disturbance>();
+  readonly #faults = new Map<string, FaultEffect>();
   readonly #clientCounter: Counter = { sent: 0, received: 0 };
   readonly #serverCounter: Counter = { sent: 0, received: 0 };
   readonly #faultCounts = { dropped: 0, doubled: 0 };
@@ -182,7 +182,7 @@ export class Network {
   }
 
   /** Starts a fault, replacing any active fault with the same name. */
-  disturb(name: string, fault: Disturbance): void {
+  injectFault(name: string, fault: FaultEffect): void {
     this.#faults.set(name, fault);
   }
 
@@ -217,11 +217,11 @@ export class Network {
     let isHit = false;
     for (const [name, fault] of this.#faults) {
       const probability = fault[effect] ?? 0;
-      if (probability === 0 || (fault.way ?? link) !== link) continue;
+      if (probability === 0 || (fault.link ?? link) !== link) continue;
       // Keep going after a hit: every filter must see the packet, because it may be counting.
-      const matches = fault.isPicked?.(packet) ?? true;
+      const matches = fault.filter?.(packet) ?? true;
       if (isHit || !matches || !this.#randomFor(`${name} ${link}`).chance(probability)) continue;
-      fault.lost?.();
+      fault.onHit?.();
       isHit = true;
     }
     return isHit;

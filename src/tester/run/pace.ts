@@ -87,14 +87,14 @@ export class LoadSchedule {
 }
 
 /** The options that define the target load. */
-export type AskedLoad = Pick<RunOptions, "rate" | "timeLimitSeconds" | "concurrency">;
+export type LoadTarget = Pick<RunOptions, "rate" | "timeLimitSeconds" | "concurrency">;
 
 /**
  * Estimates the pace from a history alone, such as one recorded by Maelstrom. Where the gap between two
  * invocations exceeds the longest scheduled interval, the excess is attributed to the nodes if all
  * workers were busy, and to the harness otherwise.
  */
-export function paceIn(history: readonly Operation[], target: AskedLoad): Pace | undefined {
+export function estimatePace(history: readonly Operation[], target: LoadTarget): Pace | undefined {
   const { rate, timeLimitSeconds, concurrency } = target;
   const endMs = Math.min(timeLimitSeconds * 1000, (history.at(-1)?.timeNs ?? 0) / 1e6);
   if (!(rate > 0 && endMs > 0)) return undefined;

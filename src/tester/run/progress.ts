@@ -1,8 +1,8 @@
 /** Live output during a test: the requested operation and network logs, and a status line on a terminal. */
 
-import { faultsIn } from "./faults/fault-book.ts";
-import { isByClient, toTextLine, type Operation } from "../history/history.ts";
-import { count } from "../history/text.ts";
+import { extractFaults } from "./faults/fault-records.ts";
+import { isClientOperation, toTextLine, type Operation } from "../history/history.ts";
+import { pluralize } from "../history/text.ts";
 import { formatLine } from "./wire.ts";
 import { type Phase, type RunObserver } from "./run-test.ts";
 
@@ -56,10 +56,10 @@ export function makeProgress(options: ProgressOptions, { note, redraw }: Screen)
 
   function draw(): void {
     const elapsedMs = options.isVirtual ? lastEventMs : performance.now() - startMs;
-    const faults = faultsIn(faultEntries)
+    const faults = extractFaults(faultEntries)
       .filter(({ endMs }) => endMs === null)
       .map(({ kind, detail }) => (detail ? `${kind} (${detail})` : kind));
-    const counts = `${count(operationCount, "operation")}  ${count(messageCount, "message")}`;
+    const counts = `${pluralize(operationCount, "operation")}  ${pluralize(messageCount, "message")}`;
     const seconds = (elapsedMs / 1000).toFixed(1);
     redraw(
       `${seconds} s  ${PHASE_LABELS[currentPhase]}  ${counts}  ${faults.join(", ") || "no faults"}`,
@@ -83,7 +83,7 @@ export function makeProgress(options: ProgressOptions, { note, redraw }: Screen)
       lastEventMs = timeMs;
     },
     operation(operation) {
-      if (!isByClient(operation)) faultEntries.push(operation);
+      if (!isClientOperation(operation)) faultEntries.push(operation);
       else if (operation.type === "invoke") operationCount++;
       if (!options.isVerbose) return;
       log(`${(operation.timeNs / 1e9).toFixed(3)} s\t${toTextLine(operation)}`);

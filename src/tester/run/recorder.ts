@@ -1,7 +1,7 @@
 /** Records a test's history: the invocations and completions of the clients and the nemesis. */
 
-import { inShort, type Operation } from "../history/history.ts";
-import { ReadBook } from "../history/reads.ts";
+import { compactOperation, type Operation } from "../history/history.ts";
+import { ReadStore } from "../history/reads.ts";
 import { type RunnableWorkload } from "./runnable-workload.ts";
 import { type Clock } from "./time.ts";
 
@@ -17,7 +17,7 @@ export class Recorder {
   readonly #clock: Clock;
   readonly #adds: RunnableWorkload["adds"];
   readonly #observer: OperationObserver;
-  readonly #reads = new ReadBook();
+  readonly #reads = new ReadStore();
 
   constructor(clock: Clock, adds: RunnableWorkload["adds"], observer: OperationObserver) {
     this.#clock = clock;
@@ -34,7 +34,7 @@ export class Recorder {
     const timeNs = Math.round((this.#clock.now() - this.originMs) * 1e6);
     const operation = { index: this.operations.length, timeNs, ...entry };
     const isSetOperation = this.#adds !== undefined && node !== undefined;
-    const stored = isSetOperation ? inShort(operation, node, this.#reads) : operation;
+    const stored = isSetOperation ? compactOperation(operation, node, this.#reads) : operation;
     this.operations.push(stored);
     if (entry.type === "invoke" && entry.f === (this.#adds?.f ?? entry.f)) this.addCount++;
     this.#observer.operation?.(operation, stored);

@@ -6,7 +6,7 @@
 
 import { type FaultCounts, type NetCounts, Network, type NetworkObserver } from "./network.ts";
 import { Clients } from "./clients.ts";
-import { reached, type Clock } from "./time.ts";
+import { sleepUntil, type Clock } from "./time.ts";
 import { type Delays } from "./jitter.ts";
 import { type Cluster, type NodeObserver } from "./nodes/cluster.ts";
 import { OutputValidator } from "./output-validator.ts";
@@ -15,7 +15,7 @@ import { Incidents, type Violation, type Warning } from "./incidents.ts";
 import { Load } from "./load.ts";
 import { type FaultContext } from "./faults/kinds.ts";
 import { makeNemesis } from "./faults/nemesis.ts";
-import { playScenario } from "./faults/scenario-player.ts";
+import { makeScenarioPlayer } from "./faults/scenario-player.ts";
 import { type RunOptions } from "./options.ts";
 import { describeLag, type Pace } from "./pace.ts";
 import { addServices, type ServiceUse } from "./services.ts";
@@ -70,7 +70,7 @@ export async function runTest(
 ): Promise<Outcome> {
   const { clock, observer = {}, delays, signal } = environment;
   const { stormMessages = options.isFaithful ? Infinity : STORM_MESSAGES } = environment;
-  const { adds, shownAs: readKey, hasTopology = false } = workload;
+  const { adds, readKey, hasTopology = false } = workload;
   const stop = Promise.withResolvers<Exclude<Outcome["end"], "complete">>();
   const incidents = new Incidents(clock, options.isFaithful, stop.resolve);
   const history = new Recorder(clock, adds, observer);
@@ -109,7 +109,7 @@ export async function runTest(
     ask: (node, body) => load.sendScenarioRequest(node, body),
     failed: stop.reject,
   };
-  const scenario = playScenario(faultContext, adds);
+  const scenario = makeScenarioPlayer(faultContext, adds);
 
   async function runPhases(): Promise<"complete"> {
     const enter = (phase: Phase): void => observer.phase?.(phase, clock.now());
@@ -130,7 +130,7 @@ export async function runTest(
     await nemesis.end();
     await scenario.end();
     enter("recover");
-    await reached(clock, clock.now() + options.recoverySeconds * 1000);
+    await sleepUntil(clock, clock.now() + options.recoverySeconds * 1000);
     enter("read");
     await load.runFinal();
     return "complete";

@@ -1,12 +1,12 @@
 /** The interface between a run and a workload: the operations to invoke and the requests they send. */
 
 import { type Edn, type EdnEntry } from "../history/edn.ts";
-import { type AnswerForm } from "./clients.ts";
+import { type ReplySchema } from "./clients.ts";
 import { type PacketContent } from "./network.ts";
 import { type Random } from "./random.ts";
 
 /** Sends a request to the worker's node. Rejects with a `RequestError` unless a valid reply arrives. */
-export type Ask = (body: PacketContent, schema?: AnswerForm) => Promise<PacketContent>;
+export type SendRequest = (body: PacketContent, schema?: ReplySchema) => Promise<PacketContent>;
 
 /** A client operation. It usually sends one request; in `kafka` it may send two. */
 export interface Invocation {
@@ -21,7 +21,7 @@ export interface Invocation {
    */
   readonly failsOn: "errors and timeouts" | "definite errors" | "nothing";
   /** Resolves to the value of the completed operation, or rejects with the error from `send`. */
-  perform(send: Ask): Promise<Edn>;
+  perform(send: SendRequest): Promise<Edn>;
 }
 
 /** The worker that invokes an operation. */
@@ -52,7 +52,7 @@ export interface Generator {
   /** Returns the next operation for this worker. */
   next(caller: Caller, nowMs: number): Invocation;
   /** Called when one of this worker's operations completes as indeterminate. */
-  inDoubt?(caller: Caller): void;
+  onIndeterminate?(caller: Caller): void;
   /**
    * Called after the recovery period. Returns the worker's next final operation, a time at which to
    * call again, or undefined when the worker is done. If omitted, the test ends with the load.
@@ -66,13 +66,13 @@ export interface RunnableWorkload {
   /** Returns the operation that sends this request, or undefined if the workload has none. */
   invocationFor?(body: PacketContent): Invocation | undefined;
   /** For set workloads: the key of a read reply that holds the values. */
-  readonly shownAs?: string;
+  readonly readKey?: string;
   /** Send every node a `topology` message before the load. */
   readonly hasTopology?: boolean;
   /** Assign each operation to a random free worker instead of round-robin. */
-  readonly drawsWorkers?: boolean;
+  readonly picksRandomWorker?: boolean;
   /** Keep a client after an indeterminate operation instead of opening a new one. */
-  readonly keepsClients?: boolean;
+  readonly reusesClients?: boolean;
   /** Overrides the default request timeout of 5 s. */
   timeoutMs?(latencyMs: number): number;
   makeGenerator(random: Random, options: OperationOptions): Generator;

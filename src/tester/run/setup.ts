@@ -5,8 +5,8 @@
  */
 
 import { grid, line, total, tree, type Topology } from "../../node/topology.ts";
-import { type AnswerForm, type Client, type Clients, Unanswered } from "./clients.ts";
-import { reached, type Clock } from "./time.ts";
+import { type ReplySchema, type Client, type Clients, RequestError } from "./clients.ts";
+import { sleepUntil, type Clock } from "./time.ts";
 import type { Cluster } from "./nodes/cluster.ts";
 import type { OutputValidator } from "./output-validator.ts";
 import type { Incidents, ViolationKind } from "./incidents.ts";
@@ -17,7 +17,7 @@ import { Random } from "./random.ts";
 import { formatLine } from "./wire.ts";
 
 /** Maelstrom checks only the type of the reply to `init`. */
-const INIT_OK: AnswerForm = { isOpen: true };
+const INIT_OK: ReplySchema = { isOpen: true };
 
 const TOPOLOGY_TIMEOUT_MS = 5000;
 
@@ -40,7 +40,7 @@ interface Setup extends NodeControl {
   /** Opens one client per node, as Jepsen does for every workload, and sends the topology if it has one. */
   sendTopology(hasTopology: boolean): Promise<void>;
   /** Stops the test, reporting the reply that the client expected and what it got instead. */
-  giveUp(client: Client, error: Unanswered, kind?: "no-answer" | "unanswered"): void;
+  giveUp(client: Client, error: RequestError, kind?: "no-answer" | "unanswered"): void;
 }
 
 export function makeSetup(context: SetupContext): Setup {
@@ -62,14 +62,14 @@ export function makeSetup(context: SetupContext): Setup {
     const reply = await client.request(body, INIT_OK, options.initTimeoutSeconds * 1000);
     const wasKilled = states.get(name) !== client;
     if (wasKilled) return;
-    if (reply instanceof Unanswered) giveUp(client, reply);
+    if (reply instanceof RequestError) giveUp(client, reply);
     // Maelstrom also closes this client, so a second reply to init has no recipient.
     client.close();
     states.set(name, "up");
     validator.onInitialized(name);
   }
 
-  function giveUp(client: Client, error: Unanswered, kind: ViolationKind = "no-answer"): void {
+  function giveUp(client: Client, error: RequestError, kind: ViolationKind = "no-answer"): void {
     const lastLines = cluster.lastLines?.(client.node);
     incidents.violate(kind, client.node, client.describeFailure(error, lastLines));
   }
@@ -79,7 +79,7 @@ export function makeSetup(context: SetupContext): Setup {
       const startMs = clock.now();
       await Promise.all(
         random.shuffle(options.nodes).map(async (name, index) => {
-          await reached(clock, startMs + index * START_INTERVAL_MS);
+          await sleepUntil(clock, startMs + index * START_INTERVAL_MS);
           await startNode(name);
         }),
       );
@@ -92,7 +92,7 @@ export function makeSetup(context: SetupContext): Setup {
         opened.map(async (client) => {
           const body = { type: "topology", topology };
           const reply = await client.request(body, {}, TOPOLOGY_TIMEOUT_MS);
-          if (reply instanceof Unanswered) giveUp(client, reply);
+          if (reply instanceof RequestError) giveUp(client, reply);
         }),
       );
     },

@@ -16,7 +16,7 @@ export interface Clock {
 }
 
 /** Resolves at `timeMs`, or as soon as possible after it. */
-export function reached(clock: Clock, timeMs: number): Promise<void> {
+export function sleepUntil(clock: Clock, timeMs: number): Promise<void> {
   return new Promise((resolve) => clock.at(timeMs, resolve));
 }
 

@@ -4,10 +4,10 @@
  * Everything that Maelstrom accepts is accepted here too, with a warning if it looks like a mistake.
  */
 
-import { messageOf } from "../../node/errors.ts";
+import { getErrorMessage } from "../../node/errors.ts";
 import { isObject, memberText } from "../../node/json.ts";
 import { isClient } from "../../node/message.ts";
-import { cutBelow, LEVELS_AT_MOST } from "../../node/nesting.ts";
+import { truncateNesting, MAX_NESTING_DEPTH } from "../../node/nesting.ts";
 import { endOfString, endOfValue } from "../../node/scan.ts";
 import { makeListReader, SharedVector } from "../history/edn.ts";
 import { type PacketContent } from "./network.ts";
@@ -179,8 +179,8 @@ export function parseFirstValue(line: string): FirstValue {
 }
 
 function checkDepth(text: string): void {
-  if (cutBelow(LEVELS_AT_MOST, text) === text) return;
-  throw new InvalidLineError(`JSON nested more than ${LEVELS_AT_MOST} levels deep`);
+  if (truncateNesting(MAX_NESTING_DEPTH, text) === text) return;
+  throw new InvalidLineError(`JSON nested more than ${MAX_NESTING_DEPTH} levels deep`);
 }
 
 function tryParseLine(line: string): FirstValue | undefined {
@@ -202,7 +202,7 @@ function parseLeadingObject(line: string): FirstValue {
     const hadControls = text.length > end - start;
     return { value, text, rest: line.slice(end).trim(), hadControls };
   } catch (error) {
-    throw new InvalidLineError(`invalid JSON (${messageOf(error)})`, { cause: error });
+    throw new InvalidLineError(`invalid JSON (${getErrorMessage(error)})`, { cause: error });
   }
 }
 

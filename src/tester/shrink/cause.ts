@@ -5,8 +5,8 @@ import { isClient } from "../../node/message.ts";
 import { isServer } from "../../node/services.ts";
 import { type Json } from "../history/edn.ts";
 import { type NetworkEventType, type Packet, type PacketContent } from "../run/network.ts";
-import { excerpt, listed, times } from "../history/text.ts";
-import { ADD_NAMES } from "../workloads/index.ts";
+import { excerpt, formatList, formatTimes } from "../history/text.ts";
+import { ADD_OPERATIONS } from "../workloads/index.ts";
 import { type Failure } from "./failure.ts";
 
 export interface NetworkEvent extends Packet {
@@ -57,7 +57,7 @@ function causeOfRead(events: Events, { kind, value }: Failure): string {
   const node = events[index]?.src ?? "";
   const [first, second] = receivedBy(node, lifeOf(events.slice(0, index), node)).filter(
     ({ src, content }) =>
-      (!isClient(src) || ADD_NAMES.has(`${content["type"]}`)) && carries(content, value),
+      (!isClient(src) || ADD_OPERATIONS.has(`${content["type"]}`)) && carries(content, value),
   );
   const it = `${node} returned ${JSON.stringify(value)}`;
   if (first === undefined) return `${it}, but received no message that contains it.`;
@@ -104,14 +104,14 @@ function causeOfLoss(events: Events, node: string, value: Json, told: NetworkEve
   const sent = toNode.filter(({ type }) => type === "send");
   if (sent.length === 0) {
     const others = carriers.flatMap(({ src, dest }) => (isServer(src) ? dest : []));
-    const names = listed([...new Set(others)]);
+    const names = formatList([...new Set(others)]);
     // A protocol that writes values in some other way seems to tell nobody.
     return names && `${shown} was sent to ${names}, but never to ${node}.`;
   }
   if (toNode.length < 2 * sent.length) return "";
-  const senders = listed([...new Set(sent.map(({ src }) => src))]);
+  const senders = formatList([...new Set(sent.map(({ src }) => src))]);
   const those = sent.length === 1 ? "That message was" : "All of those messages were";
-  return `${senders} sent ${shown} to ${node} ${times(sent.length)}. ${those} dropped, with no further retry.`;
+  return `${senders} sent ${shown} to ${node} ${formatTimes(sent.length)}. ${those} dropped, with no further retry.`;
 }
 
 function receivedBy(node: string, events: Events): Events {

@@ -5,9 +5,9 @@
  */
 
 import { Keyword, toJson, type Edn, type Json } from "../history/edn.ts";
-import { type JudgedRun } from "../verdict/judged-run.ts";
-import { valueText, times } from "../history/text.ts";
-import { callsIn, type NodeName, nodeText } from "../history/calls.ts";
+import { type CheckedRun } from "../verdict/checked-run.ts";
+import { formatValue, formatTimes } from "../history/text.ts";
+import { pairCalls, type NodeName, formatNode } from "../history/calls.ts";
 
 export type FailureKind = "missing" | "phantom" | "repeated" | "violation";
 
@@ -22,7 +22,7 @@ export interface Failure {
 }
 
 /** The most telling ones first. Empty if nothing went wrong that a smaller run could show. */
-export function failuresIn(judged: Omit<JudgedRun, "summary">): readonly Failure[] {
+export function failuresIn(judged: Omit<CheckedRun, "summary">): readonly Failure[] {
   const { run, history, verdict } = judged;
   const { end, reason = "", judgedWith } = run;
   const { nodes, concurrency } = judgedWith;
@@ -30,38 +30,38 @@ export function failuresIn(judged: Omit<JudgedRun, "summary">): readonly Failure
   if (end !== "complete" || verdict?.values === undefined) return [];
   const { missing, vanished, phantoms, duplicates, lostWithNode } = verdict.values;
   return [
-    ...callsIn(history, nodes, concurrency)
+    ...pairCalls(history, nodes, concurrency)
       .filter(({ completion }) => completion.isFinal && completion.error === NET_TIMEOUT)
       .map(({ node }): Failure => {
-        const text = `${nodeText(node)} did not reply to the final read`;
-        return { kind: "violation", node: nodeText(node), text };
+        const text = `${formatNode(node)} did not reply to the final read`;
+        return { kind: "violation", node: formatNode(node), text };
       }),
     ...missing.flatMap(({ node, values }) =>
       values.map((value) =>
-        lacking(node, value, `${nodeText(node)} is missing value ${valueText(value)}`),
+        lacking(node, value, `${formatNode(node)} is missing value ${formatValue(value)}`),
       ),
     ),
     ...(verdict.isDurable ? lostWithNode : []).map((value): Failure => {
-      const text = `Value ${valueText(value)} was lost when every node that had it was killed`;
+      const text = `Value ${formatValue(value)} was lost when every node that had it was killed`;
       return { kind: "missing", value: toJson(value), text };
     }),
     // A run of a scenario has no reads during the load, so that only its last reads can lack the value.
     ...vanished.map(({ node, element }) =>
-      lacking(node, element, `${nodeText(node)} lost value ${valueText(element)}`),
+      lacking(node, element, `${formatNode(node)} lost value ${formatValue(element)}`),
     ),
     ...phantoms.map((value): Failure => {
-      const text = `A read returned value ${valueText(value)}, which was never broadcast`;
+      const text = `A read returned value ${formatValue(value)}, which was never broadcast`;
       return { kind: "phantom", value: toJson(value), text };
     }),
     ...duplicates.map(([value, count]): Failure => {
-      const text = `A read returned value ${valueText(value)} ${times(count)}`;
+      const text = `A read returned value ${formatValue(value)} ${formatTimes(count)}`;
       return { kind: "repeated", value: toJson(value), text };
     }),
   ];
 }
 
 function lacking(node: NodeName, value: Edn, text: string): Failure {
-  return { kind: "missing", value: toJson(value), node: nodeText(node), text };
+  return { kind: "missing", value: toJson(value), node: formatNode(node), text };
 }
 
 const NET_TIMEOUT = Keyword.of("net-timeout");

@@ -5,7 +5,7 @@
 
 import { toJson } from "../history/edn.ts";
 import { FAULT_KINDS } from "../run/faults/kinds.ts";
-import { faultsIn, type FaultRecord } from "../run/faults/fault-book.ts";
+import { extractFaults, type FaultRecord } from "../run/faults/fault-records.ts";
 import {
   formatScenario,
   parseScenario,
@@ -14,8 +14,8 @@ import {
 } from "../run/faults/scenario.ts";
 import { type Operation } from "../history/history.ts";
 import { nodeNames } from "../workloads/test-options.ts";
-import { assignmentOf } from "../history/calls.ts";
-import { ADD_NAMES } from "../workloads/index.ts";
+import { makeNodeResolver } from "../history/calls.ts";
+import { ADD_OPERATIONS } from "../workloads/index.ts";
 
 export interface Plan {
   readonly nodes: readonly string[];
@@ -37,9 +37,9 @@ const RESTART = "0s kill n0; 0s restart n0";
 /** The smallest first: of few nodes, few values and little time, with the kinds of fault of the run. */
 export function guessesFor(run: FailedRun): readonly Plan[] {
   const { nodes, history, latencyMs, timeLimitSeconds } = run;
-  const present = faultsIn(history);
+  const present = extractFaults(history);
   const kinds = new Set(present.map(({ kind }) => kind));
-  const faults = ["", ...[...kinds].flatMap((kind) => FAULT_KINDS[kind].guesses ?? [])];
+  const faults = ["", ...[...kinds].flatMap((kind) => FAULT_KINDS[kind].minimalScenarios ?? [])];
   const killMs = present.find(({ kind }) => kind === "kill")?.startMs ?? Infinity;
   if (broadcastsIn(run).some(({ atMs }) => atMs > killMs)) faults.splice(1, 0, RESTART);
   const counts = [1, 2, 5, nodes.length].filter((count) => count <= nodes.length);
@@ -71,7 +71,7 @@ export function copiesOf(run: FailedRun): readonly Plan[] {
   const { nodes, history, timeLimitSeconds, latencyMs } = run;
   const all = broadcastsIn(run);
   const failed = all.filter(({ value }) => run.values.includes(value));
-  const faults = faultsIn(history);
+  const faults = extractFaults(history);
   const around = failed.slice(0, VALUES_COPIED).map((broadcast) => {
     const present = faults.filter(({ startMs, endMs }) => {
       return startMs <= broadcast.atMs + AFTER_MS && (endMs ?? Infinity) >= broadcast.atMs;
@@ -103,9 +103,9 @@ function lastMs(steps: readonly ScenarioStep[]): number {
 type Broadcast = Extract<ScenarioStep, { action: "broadcast" }>;
 
 function broadcastsIn({ history, nodes, concurrency }: FailedRun): readonly Broadcast[] {
-  const nodeOf = assignmentOf(nodes, concurrency);
+  const nodeOf = makeNodeResolver(nodes, concurrency);
   return history.flatMap(({ process, type, f, value, timeNs }): readonly Broadcast[] => {
-    if (typeof process !== "number" || type !== "invoke" || !ADD_NAMES.has(f)) return [];
+    if (typeof process !== "number" || type !== "invoke" || !ADD_OPERATIONS.has(f)) return [];
     const node = nodeOf(process);
     const given = toJson(value);
     if (typeof node !== "string" || (typeof given !== "number" && typeof given !== "string"))

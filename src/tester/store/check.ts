@@ -5,18 +5,23 @@
 
 import { realpathSync } from "node:fs";
 import { basename, dirname } from "node:path";
-import { codeOf } from "../../node/errors.ts";
-import { assignmentOf } from "../history/calls.ts";
-import { type JudgeOptions } from "../verdict/verdict.ts";
+import { getErrorCode } from "../../node/errors.ts";
+import { makeNodeResolver } from "../history/calls.ts";
+import { type CheckOptions } from "../verdict/verdict.ts";
 import { EdnError, EdnSymbol, isVector } from "../history/edn.ts";
-import { HistoryError, NoOperation, isByClient, type Operation } from "../history/history.ts";
+import {
+  HistoryError,
+  NotAnOperationError,
+  isClientOperation,
+  type Operation,
+} from "../history/history.ts";
 import { readHistoryFile } from "./history-reader.ts";
 import { findHistory, findRun, readRunSettings, readRunMetadata } from "./run-reader.ts";
-import { judgeRun, type JudgedRun, type RunMetadata } from "../verdict/judged-run.ts";
-import { findFile, UnreadableFile, type ReadingProgress } from "./text-file.ts";
-import { paceIn } from "../run/pace.ts";
+import { checkRun, type CheckedRun, type RunMetadata } from "../verdict/checked-run.ts";
+import { findFile, UnreadableFile, type ProgressCallback } from "./text-file.ts";
+import { estimatePace } from "../run/pace.ts";
 import { summaryWithoutVerdict } from "../verdict/summary.ts";
-import { recognize } from "../workloads/index.ts";
+import { inferWorkload } from "../workloads/index.ts";
 import { printable } from "../history/text.ts";
 
 /** The input cannot be checked: the file is missing, is not EDN, or is not a well-formed history. */
@@ -25,12 +30,12 @@ export class BrokenInput extends Error {
 }
 
 /** These options override the ones stored with the run or inferred from its files. */
-interface CheckFileOptions extends Partial<JudgeOptions> {
+interface CheckFileOptions extends Partial<CheckOptions> {
   /** Called as the history file is read. */
-  readonly progress?: ReadingProgress | undefined;
+  readonly progress?: ProgressCallback | undefined;
 }
 
-export interface Check extends Required<JudgedRun> {
+export interface CheckedFile extends Required<CheckedRun> {
   /** Path of the history file that was read. */
   readonly path: string;
 }
@@ -43,7 +48,10 @@ const STILL_RUNNING = "The test is still running, so there is no verdict yet.";
 const ONLY_KEY = new EdnSymbol("(the only one here)");
 
 /** Throws BrokenInput, with a message that names the path and the problem. */
-export async function checkFile(path: string, options: CheckFileOptions = {}): Promise<Check> {
+export async function checkFile(
+  path: string,
+  options: CheckFileOptions = {},
+): Promise<CheckedFile> {
   try {
     return await loadAndCheck(path, options);
   } catch (error) {
@@ -51,7 +59,7 @@ export async function checkFile(path: string, options: CheckFileOptions = {}): P
   }
 }
 
-async function loadAndCheck(path: string, options: CheckFileOptions): Promise<Check> {
+async function loadAndCheck(path: string, options: CheckFileOptions): Promise<CheckedFile> {
   const { progress, ...overrides } = options;
   const { historyPath, metadata } = locateHistory(path);
   const { load, challenge, countedOperations = 0 } = metadata;
@@ -59,22 +67,22 @@ async function loadAndCheck(path: string, options: CheckFileOptions): Promise<Ch
   const isComplete = metadata.end === "complete";
   // Successive reads of one node are similar, so they are stored as deltas per node. If the nodes are
   // unknown, each process is treated as its own node.
-  const nodeForProcess = assignmentOf(checkOptions.nodes, checkOptions.concurrency);
+  const nodeForProcess = makeNodeResolver(checkOptions.nodes, checkOptions.concurrency);
   const stored = await readHistoryFile(historyPath, nodeForProcess, !isComplete, progress);
   const history = isSingleRegister(stored) ? stored.map(addPlaceholderKey) : stored;
-  const completions = stored.filter((entry) => isByClient(entry) && entry.type !== "invoke");
+  const completions = stored.filter((entry) => isClientOperation(entry) && entry.type !== "invoke");
   const isTruncated = isComplete && completions.length < countedOperations;
-  const run: RunMetadata & { readonly judgedWith: JudgeOptions } = {
+  const run: RunMetadata & { readonly judgedWith: CheckOptions } = {
     ...metadata,
     end: isTruncated ? "cut off" : metadata.end,
     challenge: checkOptions.challenge,
     judgedWith: {
       ...checkOptions,
-      workload: recognize(history, workloadDirectoryName(historyPath), checkOptions.workload),
-      pace: checkOptions.pace ?? (load && paceIn(history, load)),
+      workload: inferWorkload(history, workloadDirectoryName(historyPath), checkOptions.workload),
+      pace: checkOptions.pace ?? (load && estimatePace(history, load)),
     },
   };
-  const checked = judgeRun(history, run);
+  const checked = checkRun(history, run);
   const isRunning = run.end === "running" && run.pid !== undefined && isAlive(run.pid);
   const summary = isRunning ? summaryWithoutVerdict(run.end, STILL_RUNNING) : checked.summary;
   return { ...checked, summary, path: historyPath };
@@ -110,7 +118,9 @@ function isSingleRegister(history: readonly Operation[]): boolean {
 }
 
 function addPlaceholderKey(operation: Operation): Operation {
-  return isByClient(operation) ? { ...operation, value: [ONLY_KEY, operation.value] } : operation;
+  return isClientOperation(operation)
+    ? { ...operation, value: [ONLY_KEY, operation.value] }
+    : operation;
 }
 
 /** Wraps errors caused by the input. Any other error is a bug and is rethrown. */
@@ -121,7 +131,7 @@ function toBrokenInput(path: string, error: unknown): BrokenInput {
     error instanceof UnreadableFile ||
     isSystemError(error);
   if (!isInputError) throw error;
-  const isParseError = error instanceof EdnError || error instanceof NoOperation;
+  const isParseError = error instanceof EdnError || error instanceof NotAnOperationError;
   const problem =
     isParseError && !hasHistoryName(path) ? describeWrongFile(path, error.message) : error.message;
   return new BrokenInput(printable(`Cannot check ${path}: ${problem}`), { cause: error });
@@ -141,5 +151,5 @@ function hasHistoryName(path: string): boolean {
 
 /** True for errors with a code such as ENOENT or EACCES. */
 function isSystemError(error: unknown): error is Error {
-  return typeof codeOf(error) === "string";
+  return typeof getErrorCode(error) === "string";
 }

@@ -12,10 +12,15 @@ import {
   Tagged,
   type Edn,
 } from "../history/edn.ts";
-import { inShort, NoOperation, toOperation, type Operation } from "../history/history.ts";
-import { makeCompactReader, ReadBook } from "../history/reads.ts";
-import { ADD_NAMES } from "../workloads/index.ts";
-import { streamLines, type ReadingProgress } from "./text-file.ts";
+import {
+  compactOperation,
+  NotAnOperationError,
+  toOperation,
+  type Operation,
+} from "../history/history.ts";
+import { makeCompactReader, ReadStore } from "../history/reads.ts";
+import { ADD_OPERATIONS } from "../workloads/index.ts";
+import { streamLines, type ProgressCallback } from "./text-file.ts";
 
 /** Maps a process to the node it reads from. Reads from the same node tend to be similar. */
 type NodeForProcess = (process: number) => number | string;
@@ -31,7 +36,7 @@ export async function readHistoryFile(
   path: string,
   nodeForProcess: NodeForProcess = (process) => process,
   allowTruncated = false,
-  progress?: ReadingProgress,
+  progress?: ProgressCallback,
 ): Promise<readonly Operation[]> {
   const parser = new HistoryParser(nodeForProcess);
   let parsedLines = 0;
@@ -49,7 +54,7 @@ export async function readHistoryFile(
 class HistoryParser {
   readonly operations: Operation[] = [];
   readonly #nodeForProcess: NodeForProcess;
-  readonly #book = new ReadBook();
+  readonly #book = new ReadStore();
   readonly #decodeDelta = makeCompactReader(this.#book);
   /** Parses a long list incrementally, reusing the prefix it shares with the node's previous one. */
   readonly #parseList = makeListReader<number | string>(/^[\s,]+/u, (items) =>
@@ -69,7 +74,8 @@ class HistoryParser {
       return true;
     } catch (error) {
       if (error instanceof EdnError) return false;
-      if (error instanceof NoOperation) error.message = `line ${lineNumber}: ${error.message}`;
+      if (error instanceof NotAnOperationError)
+        error.message = `line ${lineNumber}: ${error.message}`;
       throw error;
     }
   }
@@ -118,7 +124,7 @@ class HistoryParser {
     const read = this.#decodeDelta(value, index);
     if (read !== undefined) return { ...operation, value: null, read };
     if (typeof process !== "number") return operation;
-    return inShort(operation, this.#nodeForProcess(process), this.#book);
+    return compactOperation(operation, this.#nodeForProcess(process), this.#book);
   }
 }
 
@@ -127,5 +133,5 @@ function detectSetWorkload({ process, f, value }: Operation): boolean | undefine
   if (typeof process !== "number") return undefined;
   const isCompactRead = value instanceof Tagged;
   if (isCompactRead) return true;
-  return f === "read" ? undefined : ADD_NAMES.has(f);
+  return f === "read" ? undefined : ADD_OPERATIONS.has(f);
 }

@@ -36,9 +36,9 @@ const LOG_BUDGET = 16_000_000;
 
 export interface EventJournal {
   /** Records a network event. Events beyond the limit are only counted. */
-  note(event: NetworkEventType, packet: Packet, timeMs: number): void;
+  recordEvent(event: NetworkEventType, packet: Packet, timeMs: number): void;
   /** Records protocol violations in the log file. */
-  blame(violations: Incidents["violations"]): void;
+  recordViolations(violations: Incidents["violations"]): void;
   /** Records a line that a node wrote to stderr. */
   log(node: string, text: string, timeMs: number): void;
   close(): void;
@@ -61,20 +61,20 @@ export function makeJournal(
   let logLength = 0;
 
   function writeLog(event: "log" | "wrong", node: string, text: string, timeMs: number): void {
-    logs.add(JSON.stringify({ time: journalTimeOf(timeMs), event, node, text }));
+    logs.add(JSON.stringify({ time: toJournalTime(timeMs), event, node, text }));
   }
 
   return {
-    note(event, packet, timeMs) {
+    recordEvent(event, packet, timeMs) {
       if (++eventCount > maxEvents) return;
       const { id, src, dest, body, content } = packet;
       // Servers may send each other any body, even one without a type.
       const type = content["type"] ?? null;
-      const line = JSON.stringify({ time: journalTimeOf(timeMs), event, id, src, dest, type });
+      const line = JSON.stringify({ time: toJournalTime(timeMs), event, id, src, dest, type });
       const hasBody = event === "send" && keepsBody(packet);
       events.add(hasBody ? `${line.slice(0, -1)},"body":${body}}` : line);
     },
-    blame(violations) {
+    recordViolations(violations) {
       for (const { node = "", timeMs, message } of violations) {
         // Keep the offending line, which is indented, but not the log excerpt that follows it.
         const [first = "", second = ""] = message.split("\n");
@@ -108,6 +108,6 @@ export function makeBodyFilter(budget: number = LONG_BODY_BUDGET): (packet: Pack
 }
 
 /** Rounds to the journal's resolution of one microsecond. */
-export function journalTimeOf(timeMs: number): number {
+export function toJournalTime(timeMs: number): number {
   return Math.round(timeMs * 1000) / 1000;
 }

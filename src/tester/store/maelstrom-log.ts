@@ -3,7 +3,7 @@
 import { EdnError, itemsOf, readAllEdn } from "../history/edn.ts";
 import { printable } from "../history/text.ts";
 import { parseModels } from "../checkers/txn/models.ts";
-import { type RunMetadata } from "../verdict/judged-run.ts";
+import { type RunMetadata } from "../verdict/checked-run.ts";
 
 /** Extracts the options that affect the verdict. Returns undefined if the log has no command line. */
 export function parseTestOptions(

@@ -12,7 +12,7 @@ import {
 import { paceToEdn } from "../run/pace.ts";
 import { availabilityToEdn, netToEdn, statsToEdn } from "../verdict/stats.ts";
 import { challengeToEdn } from "../verdict/challenge.ts";
-import { faultTotalsToEdn } from "../run/faults/fault-book.ts";
+import { faultTotalsToEdn } from "../run/faults/fault-records.ts";
 import { extrasToEdn } from "../checkers/sets/extras.ts";
 import { validityToEdn } from "../checkers/validity.ts";
 import { type Verdict } from "../verdict/verdict.ts";
@@ -27,7 +27,7 @@ export interface Results {
 }
 
 export function formatResults(verdict: Verdict): Results {
-  const results = resultsOf(verdict);
+  const results = verdictToEdn(verdict);
   return { edn: prettyEdn(results), line: formatLine(results), json: toJsonObject(results) };
 }
 
@@ -49,7 +49,7 @@ function formatLine(results: EdnMap): string {
   return writeEdn(new EdnMap([...new Map([...leading.entries, ...metrics])]));
 }
 
-export function resultsOf(verdict: Verdict): EdnMap {
+export function verdictToEdn(verdict: Verdict): EdnMap {
   const { exceptions, stats, availability, net, operationCount, challenge } = verdict;
   return ednMap({
     ...PLOT_CHECKERS,

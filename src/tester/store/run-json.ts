@@ -3,12 +3,12 @@
  * `eddy report` reach the same verdict as `eddy test` did. Maelstrom does not write this file.
  */
 
-import { messageOf } from "../../node/errors.ts";
+import { getErrorMessage } from "../../node/errors.ts";
 import { type Pace } from "../run/pace.ts";
-import { type StoredRun } from "../verdict/judged-run.ts";
+import { type StoredRun } from "../verdict/checked-run.ts";
 import { type StaleRead } from "../run/services.ts";
 import { NO_VERDICT_HEADLINES } from "../verdict/summary.ts";
-import { type Circumstances } from "../checkers/checker.ts";
+import { type RunContext } from "../checkers/checker.ts";
 import { UnreadableFile } from "./text-file.ts";
 
 /** Stored as `form`. Increment it whenever the format changes. */
@@ -33,7 +33,7 @@ export function parseRun(text: string, readResults = (): string => "{}"): Stored
     return "exit-code" in run ? migrateVersion1(text, readResults()) : run;
   } catch (error) {
     throw new UnreadableFile(
-      `run.json is corrupt (${messageOf(error)}), so the test may not have finished. ` +
+      `run.json is corrupt (${getErrorMessage(error)}), so the test may not have finished. ` +
         "To check the history anyway, copy history.edn to another directory",
     );
   }
@@ -58,7 +58,7 @@ interface Version1Results {
 
 /** Version 1 kept some of the checkers' options in results.json, and used kebab-case keys. */
 function migrateVersion1(run: string, results: string): StoredRun {
-  const old: Omit<StoredRun, "judgedWith"> & Circumstances = JSON.parse(camelCaseKeys(run));
+  const old: Omit<StoredRun, "judgedWith"> & RunContext = JSON.parse(camelCaseKeys(run));
   const { nodes, concurrency, consistencyModels, ...rest } = old;
   const { challenge, eddy = {} }: Version1Results = JSON.parse(camelCaseKeys(results));
   const { nemesis, staleReads } = eddy;

@@ -8,9 +8,9 @@ import { HistoryError } from "../history/history.ts";
 import { nodeNames } from "../workloads/test-options.ts";
 import { printable } from "../history/text.ts";
 import { parseNetCounts, type AvailabilityGoal } from "../verdict/stats.ts";
-import { validityOfEdn } from "../checkers/validity.ts";
+import { validityFromEdn } from "../checkers/validity.ts";
 import { parseTestOptions, parseAbnormalEnd } from "./maelstrom-log.ts";
-import { type RunMetadata } from "../verdict/judged-run.ts";
+import { type RunMetadata } from "../verdict/checked-run.ts";
 import { parseRun } from "./run-json.ts";
 import { findFile, readText, UnreadableFile } from "./text-file.ts";
 
@@ -138,7 +138,7 @@ function extractMetadata(results: EdnMap): Omit<RunMetadata, "end"> {
       availability: missedAvailability ? UNREACHABLE_GOAL : undefined,
     },
     challenge: typeof challenge === "string" ? challenge : undefined,
-    recorded: validityOfEdn(results.get("valid?")),
+    recorded: validityFromEdn(results.get("valid?")),
     countedOperations: typeof count === "number" ? count : undefined,
   };
 }

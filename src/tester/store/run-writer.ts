@@ -5,14 +5,14 @@
 
 import { lstatSync, mkdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { codeOf, messageOf } from "../../node/errors.ts";
+import { getErrorCode, getErrorMessage } from "../../node/errors.ts";
 import { toEdnLine, toTextLine, type Operation } from "../history/history.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
 import { makeCompactWriter } from "../history/reads.ts";
 import { WORKLOADS } from "../workloads/index.ts";
 import { makeJournal, type EventJournal } from "./journal.ts";
 import { type Results } from "./results.ts";
-import { type StoredRun } from "../verdict/judged-run.ts";
+import { type StoredRun } from "../verdict/checked-run.ts";
 import { formatRun } from "./run-json.ts";
 import { replaceFile, replaceText, TextFile, writeText } from "./text-file.ts";
 
@@ -20,8 +20,8 @@ import { replaceFile, replaceText, TextFile, writeText } from "./text-file.ts";
  * How the history is stored. "full" matches Maelstrom's files. "compact" stores each read of a set as
  * a delta from an earlier read (see ../history/reads.ts).
  */
-export const HISTORY_FORMS = ["full", "compact", "none"] as const;
-export type HistoryForm = (typeof HISTORY_FORMS)[number];
+export const HISTORY_FORMATS = ["full", "compact", "none"] as const;
+export type HistoryFormat = (typeof HISTORY_FORMATS)[number];
 
 /** The output directory of one run. */
 export class Store {
@@ -29,10 +29,10 @@ export class Store {
   readonly history: HistoryFiles;
   readonly journal: EventJournal;
   /** Non-fatal problems with setting up the directory, to be shown to the user. */
-  readonly notes: readonly string[];
+  readonly warnings: readonly string[];
 
   /** Creates the run's directory, and `root` if necessary, then points the `latest` links at it. */
-  constructor(root: string, workload: string, startedAt: Date, format: HistoryForm = "full") {
+  constructor(root: string, workload: string, startedAt: Date, format: HistoryFormat = "full") {
     const workloadDirectory = join(root, workload);
     mkdirSync(workloadDirectory, { recursive: true });
     const name = createRunDirectory(workloadDirectory, startedAt);
@@ -42,7 +42,7 @@ export class Store {
       new TextFile(join(this.path, "journal.jsonl")),
       new TextFile(join(this.path, "logs.jsonl")),
     );
-    this.notes = [
+    this.warnings = [
       ...replaceLink(name, join(workloadDirectory, "latest")),
       ...replaceLink(join(workload, name), join(root, "latest")),
     ];
@@ -67,7 +67,7 @@ function createRunDirectory(parent: string, startedAt: Date): string {
       mkdirSync(join(parent, name));
       return name;
     } catch (error) {
-      if (codeOf(error) !== "EEXIST") throw error;
+      if (getErrorCode(error) !== "EEXIST") throw error;
     }
   }
 }
@@ -91,24 +91,24 @@ function replaceLink(target: string, path: string): string[] {
         `Cannot link ${path} to this run: it is a directory, perhaps a copy of an older run. Remove it`,
       ];
     }
-    return [`Cannot link ${path} to this run: ${messageOf(error)}`];
+    return [`Cannot link ${path} to this run: ${getErrorMessage(error)}`];
   }
 }
 
 /** Streams operations to history.edn and history.txt. */
 interface HistoryFiles {
   /** `operation` has its full value. `inMemory` is the same operation with a read reduced to a delta. */
-  note(operation: Operation, inMemory: Operation): void;
+  append(operation: Operation, inMemory: Operation): void;
   close(): void;
 }
 
-export function openHistory(directory: string, format: HistoryForm): HistoryFiles {
-  if (format === "none") return { note() {}, close() {} };
+export function openHistory(directory: string, format: HistoryFormat): HistoryFiles {
+  if (format === "none") return { append() {}, close() {} };
   const edn = new TextFile(join(directory, "history.edn"));
   const text = new TextFile(join(directory, "history.txt"));
   const encodeDelta = makeCompactWriter();
   return {
-    note(operation, { read }) {
+    append(operation, { read }) {
       const stored =
         format === "compact" && read !== undefined
           ? { ...operation, value: encodeDelta(read, operation.index) }
@@ -135,7 +135,7 @@ export function writeHistory(path: string, operations: readonly Operation[]): vo
 const SIZE_WARNING_BYTES = 1e9;
 
 /** Returns a warning if the test is expected to write more than 1 GB of history. */
-export function noteOnSize(format: HistoryForm, test: TestOptions): string[] {
+export function historySizeWarnings(format: HistoryFormat, test: TestOptions): string[] {
   const { workload, rate, timeLimitSeconds } = test;
   if (format !== "full" || WORKLOADS[workload].adds === undefined) return [];
   // Half of the operations add a value and half are reads. The average read returns half of the

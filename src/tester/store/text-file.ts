@@ -5,7 +5,7 @@
 
 import { existsSync, lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { codeOf } from "../../node/errors.ts";
+import { getErrorCode } from "../../node/errors.ts";
 
 /** The file cannot be read as text. The message explains why, and what to do about it. */
 export class UnreadableFile extends Error {
@@ -91,12 +91,12 @@ function decompressionError(path: string): UnreadableFile {
 }
 
 /** Both sizes refer to the file on disk, before decompression. */
-export type ReadingProgress = (bytesRead: number, totalBytes: number) => void;
+export type ProgressCallback = (bytesRead: number, totalBytes: number) => void;
 
 /** Streams the lines of a file, which may be larger than memory. Throws UnreadableFile. */
 export async function* streamLines(
   path: string,
-  progress?: ReadingProgress,
+  progress?: ProgressCallback,
 ): AsyncGenerator<string> {
   let decoder: TextDecoder | undefined;
   let parts: string[] = [];
@@ -120,7 +120,7 @@ export async function* streamLines(
 /** Opens a file as a stream of decompressed bytes. */
 async function openStream(
   path: string,
-  progress?: ReadingProgress,
+  progress?: ProgressCallback,
 ): Promise<ReadableStream<Uint8Array>> {
   const file = Bun.file(path);
   // The path may be a pipe, which can be read only once, so peek at the magic bytes through a tee.
@@ -193,7 +193,7 @@ export function writeText(path: string, text: string, flag: "w" | "a" = "w"): vo
   try {
     writeFileSync(path, text, { flag });
   } catch (error) {
-    const isDiskFull = error instanceof Error && codeOf(error) === "ENOSPC";
+    const isDiskFull = error instanceof Error && getErrorCode(error) === "ENOSPC";
     if (isDiskFull) error.message = `no space left on the disk that holds ${dirname(path)}`;
     throw error;
   }

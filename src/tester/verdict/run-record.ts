@@ -1,21 +1,21 @@
 /** Converts a checked run to the plain data that the web UI displays. Messages come from the journal. */
 
-import { callsIn, type NodeName } from "../history/calls.ts";
+import { pairCalls, type NodeName } from "../history/calls.ts";
 import { findLimits, type Limits } from "./challenge.ts";
-import { killsIn, livesOf, readsIn } from "../checkers/sets/lives.ts";
+import { makeKillLookup, groupByIncarnation, collectReads } from "../checkers/sets/incarnations.ts";
 import { elementsOf } from "../checkers/sets/set-full.ts";
 import { type Reason, type ValuesVerdict } from "../checkers/checker.ts";
-import { type JudgeOptions } from "./verdict.ts";
-import { jsonText, keyOf, type Edn } from "../history/edn.ts";
-import { faultsIn, type FaultRecord } from "../run/faults/fault-book.ts";
-import { isByClient, type Operation } from "../history/history.ts";
-import { type JudgedRun, type StoredRun } from "./judged-run.ts";
+import { type CheckOptions } from "./verdict.ts";
+import { toJsonString, keyOf, type Edn } from "../history/edn.ts";
+import { extractFaults, type FaultRecord } from "../run/faults/fault-records.ts";
+import { isClientOperation, type Operation } from "../history/history.ts";
+import { type CheckedRun, type StoredRun } from "./checked-run.ts";
 import { type Summary } from "./summary.ts";
-import { ADD_NAMES, WORKLOADS } from "../workloads/index.ts";
+import { ADD_OPERATIONS, WORKLOADS } from "../workloads/index.ts";
 
 /** JSON-serialisable. Times are in milliseconds since the start of the history. */
 export interface RunRecord
-  extends Pick<JudgeOptions, "nodes" | "isDurable">, Pick<StoredRun, "originMs"> {
+  extends Pick<CheckOptions, "nodes" | "isDurable">, Pick<StoredRun, "originMs"> {
   /** The display name, usually the path of the run's directory. */
   readonly name: string;
   readonly settings: StoredRun["settings"];
@@ -81,10 +81,10 @@ interface ObservationsRecord {
   /** Integers are stored as numbers, other values as JSON text. */
   readonly value: readonly (number | string)[];
   /** True if observations beyond MAX_OBSERVATIONS were dropped. */
-  readonly isCutOff: boolean;
+  readonly isTruncated: boolean;
 }
 
-export function recordOf(name: string, checked: JudgedRun): RunRecord {
+export function toRunRecord(name: string, checked: CheckedRun): RunRecord {
   const { run, history, summary } = checked;
   const { settings = [], repeat, challenge, reason } = run;
   const { nodes, concurrency, isDurable } = run.judgedWith;
@@ -92,7 +92,7 @@ export function recordOf(name: string, checked: JudgedRun): RunRecord {
   const isSet = WORKLOADS[workload].adds !== undefined;
   const verdict = run.end === "complete" ? checked.verdict : undefined;
   const remarks = run.remarks ?? (reason === undefined ? [] : [reason]);
-  const first = history.find(isByClient);
+  const first = history.find(isClientOperation);
   const limits = findLimits(challenge);
   return {
     name,
@@ -109,23 +109,23 @@ export function recordOf(name: string, checked: JudgedRun): RunRecord {
       text: summary.text,
       rows: summary.rows,
       reasons: summary.reasons.map(toReasonRecord),
-      remarks: [...summary.doubts, ...remarks],
+      remarks: [...summary.caveats, ...remarks],
       suspects: verdict?.values ? groupSuspects(verdict.values) : [],
     },
     values: toValuesRecord(isSet ? history : [], verdict?.values),
-    faults: verdict?.faults ?? faultsIn(history),
-    shown: isSet ? findObservations(history, nodes, concurrency) : NOTHING_SHOWN,
+    faults: verdict?.faults ?? extractFaults(history),
+    shown: isSet ? findObservations(history, nodes, concurrency) : NO_OBSERVATIONS,
     firstOperationMs: first && first.timeNs / 1e6,
     lastOperationMs: (history.at(-1)?.timeNs ?? 0) / 1e6,
     challenge: limits && { name: challenge ?? "", ...limits },
   };
 }
 
-export const NOTHING_SHOWN: RunRecord["shown"] = {
+export const NO_OBSERVATIONS: RunRecord["shown"] = {
   timeMs: [],
   node: [],
   value: [],
-  isCutOff: false,
+  isTruncated: false,
 };
 
 const VALIDITIES = { true: "valid", false: "invalid", unknown: "unknown", none: "none" } as const;
@@ -145,12 +145,12 @@ function toValuesRecord(
 ): ValuesRecord {
   const outcomes = new Map(verdict?.outcomes.map((outcome) => [keyOf(outcome.element), outcome]));
   const lostWithNode = new Set(verdict?.lostWithNode.map(keyOf));
-  const adds = history.filter(({ f, type }) => type === "invoke" && ADD_NAMES.has(f));
+  const adds = history.filter(({ f, type }) => type === "invoke" && ADD_OPERATIONS.has(f));
   const values = [...Map.groupBy(adds, ({ value }) => keyOf(value))].flatMap(([key, [first]]) => {
     return first === undefined ? [] : [{ key, first, outcome: outcomes.get(key) }];
   });
   return {
-    texts: values.map(({ first }) => jsonText(first.value)),
+    texts: values.map(({ first }) => toJsonString(first.value)),
     broadcastMs: values.map(({ first }) => first.timeNs / 1e6),
     knownMs: values.map(({ outcome }) => (outcome?.known ? outcome.known.timeNs / 1e6 : null)),
     latencyMs: values.map(({ outcome }) => (outcome?.kind === "stable" ? outcome.latencyMs : null)),
@@ -189,7 +189,7 @@ function groupSuspects(verdict: ValuesVerdict): Suspects[] {
 
 /** Deduplicates, because one value can be reported for several nodes. */
 function toJsonSet(values: readonly Edn[]): Set<string> {
-  return new Set(values.map(jsonText));
+  return new Set(values.map(toJsonString));
 }
 
 /** Bounds the size of a report: a thousand nodes with thousands of values would overwhelm a browser. */
@@ -201,9 +201,9 @@ function findObservations(
   nodes: readonly string[] | undefined,
   concurrency: number | undefined,
 ): ObservationsRecord {
-  const { book, reads } = readsIn(callsIn(history, nodes, concurrency));
-  const readings = livesOf(reads, killsIn(history))
-    .flatMap(({ readings }) => readings)
+  const { store: book, reads } = collectReads(pairCalls(history, nodes, concurrency));
+  const readings = groupByIncarnation(reads, makeKillLookup(history))
+    .flatMap(({ deltas: readings }) => readings)
     .toSorted((a, b) => a.completion.index - b.completion.index);
   const observations = readings.values().flatMap(({ node, completion, added }) => {
     const timeMs = Math.round(completion.timeNs / 1e5) / 10;
@@ -215,7 +215,7 @@ function findObservations(
   return {
     timeMs: kept.map(({ timeMs }) => timeMs),
     node: kept.map(({ node }) => (typeof node === "number" ? node : (nodes?.indexOf(node) ?? -1))),
-    value: kept.map(({ value }) => (typeof value === "number" ? value : jsonText(value))),
-    isCutOff: taken.length > kept.length,
+    value: kept.map(({ value }) => (typeof value === "number" ? value : toJsonString(value))),
+    isTruncated: taken.length > kept.length,
   };
 }

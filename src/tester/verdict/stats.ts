@@ -19,7 +19,7 @@ import { type Operation } from "../history/history.ts";
 import { validityToEdn, type Validity } from "../checkers/validity.ts";
 import {
   compareNodes,
-  isEnded,
+  isCompleted,
   toTaggedOperation,
   type Call,
   type NodeName,
@@ -41,7 +41,7 @@ export const CRASH = "crash";
 
 /** Invalid if some kind of operation never succeeded. Operations still pending are not counted. */
 export function checkStats(calls: readonly Call[]): Stats {
-  const completed = calls.filter(isEnded);
+  const completed = calls.filter(isCompleted);
   const byF = [...Map.groupBy(completed, ({ invocation }) => invocation.f)]
     .map(([f, group]) => [f, countOutcomes(group)] as const)
     .toSorted(([a], [b]) => (a < b ? -1 : 1));

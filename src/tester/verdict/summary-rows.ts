@@ -9,9 +9,9 @@
  */
 
 import { quantile } from "../checkers/sets/set-full.ts";
-import { nodesText } from "../history/calls.ts";
-import { count, excerpt, few, ranges } from "../history/text.ts";
-import { type FaultTotal } from "../run/faults/fault-book.ts";
+import { formatNodes } from "../history/calls.ts";
+import { pluralize, excerpt, describeFirstFew, formatRanges } from "../history/text.ts";
+import { type FaultTotal } from "../run/faults/fault-records.ts";
 import { FAULT_KINDS } from "../run/faults/kinds.ts";
 import { type CasCount } from "../run/services.ts";
 import { type LimitVerdict } from "./challenge.ts";
@@ -50,10 +50,10 @@ export function summaryRows(verdict: Verdict): SummaryRow[] {
  * every operation may fail with a different text.
  */
 export function formatErrors(errors: readonly ErrorCount[]): string {
-  return few(
+  return describeFirstFew(
     errors,
-    (error) => `${error.count} × ${excerpt(error.text)} (${nodesText(error.nodes)})`,
-    (rest) => count(totalErrorCount(rest), "other error"),
+    (error) => `${error.count} × ${excerpt(error.text)} (${formatNodes(error.nodes)})`,
+    (rest) => pluralize(totalErrorCount(rest), "other error"),
   ).join("; ");
 }
 
@@ -72,7 +72,7 @@ function describeOperations({ stats, operationCount, timeoutCount, pace }: Verdi
   let text = `${ok} ok, ${fail} failed, ${info - crashes} indeterminate`;
   if (pace) text += ` (${formatRate(pace.reachedRate)}/s, target ${pace.askedRate}/s)`;
   if (timeoutCount > 0) text += `; ${timeoutCount} timed out`;
-  if (crashes > 0) text += `; ${count(crashes, "client")} crashed on purpose`;
+  if (crashes > 0) text += `; ${pluralize(crashes, "client")} crashed on purpose`;
   return text;
 }
 
@@ -103,7 +103,7 @@ function describeLatency({ values, requestLatenciesMs }: Verdict): string {
 /** The failure rate measures contention: a node has to retry when another one wins the race. */
 function describeCas(cas: CasCount): string {
   const failedPercent = Math.round((100 * cas.failedCount) / cas.count);
-  return `${count(cas.count, "request")} to ${cas.service}, ${failedPercent}% failed`;
+  return `${pluralize(cas.count, "request")} to ${cas.service}, ${failedPercent}% failed`;
 }
 
 function describeFaults({ faultTotals, faultCounts, nodes }: Verdict): string {
@@ -111,7 +111,7 @@ function describeFaults({ faultTotals, faultCounts, nodes }: Verdict): string {
   const parts = faultTotals.map((total) => describeFault(total, nodes?.length));
   if (parts.length === 0) parts.push("none");
   if (faultCounts !== undefined) {
-    parts.push(`${count(faultCounts.dropped, "message")} dropped`);
+    parts.push(`${pluralize(faultCounts.dropped, "message")} dropped`);
     if (faultCounts.doubled > 0) parts.push(`${faultCounts.doubled} duplicated`);
   }
   return parts.join(", ");
@@ -119,11 +119,11 @@ function describeFaults({ faultTotals, faultCounts, nodes }: Verdict): string {
 
 /** Example: "2 kills (3.5 s on n0, n2)". Nodes are listed only if the fault spared some. */
 function describeFault(total: FaultTotal, clusterSize: number | undefined): string {
-  const faults = count(total.count, FAULT_KINDS[total.name].noun);
+  const faults = pluralize(total.count, FAULT_KINDS[total.name].noun);
   const seconds = (total.durationMs / 1000).toFixed(1);
   const isClusterWide = total.nodes.length === 0 || total.nodes.length === clusterSize;
   if (isClusterWide) return `${faults} (${seconds} s)`;
-  return `${faults} (${seconds} s on ${nodesText(total.nodes)})`;
+  return `${faults} (${seconds} s on ${formatNodes(total.nodes)})`;
 }
 
 /**
@@ -145,7 +145,7 @@ function describeConvergence({ values }: Verdict): string {
 function describeLostWithNode({ values }: Verdict): string {
   const lost = values?.lostWithNode ?? [];
   if (lost.length === 0) return "";
-  return `${count(lost.length, "value")} held only by killed nodes (lost by Maelstrom's rules): ${ranges(lost)}`;
+  return `${pluralize(lost.length, "value")} held only by killed nodes (lost by Maelstrom's rules): ${formatRanges(lost)}`;
 }
 
 /** Missed limits are listed among the reasons instead. */

@@ -6,9 +6,15 @@
 
 import { type Reason, type ValuesVerdict } from "../checkers/checker.ts";
 import { validityToEdn, type Validity } from "../checkers/validity.ts";
-import { nodesText } from "../history/calls.ts";
+import { formatNodes } from "../history/calls.ts";
 import { isVector, writeEdn } from "../history/edn.ts";
-import { count, few, percentBelow, printable, ranges } from "../history/text.ts";
+import {
+  pluralize,
+  describeFirstFew,
+  formatPercentDown,
+  printable,
+  formatRanges,
+} from "../history/text.ts";
 import { type Outcome } from "../run/run-test.ts";
 import { WORKLOADS } from "../workloads/index.ts";
 import { operationsWithoutSuccess } from "./stats.ts";
@@ -25,7 +31,7 @@ export interface Summary {
   /** Why the run is invalid, root cause first. */
   readonly reasons: readonly Reason[];
   /** Findings that weaken the verdict without making the run invalid. */
-  readonly doubts: readonly string[];
+  readonly caveats: readonly string[];
   readonly rows: readonly SummaryRow[];
 }
 
@@ -53,7 +59,7 @@ const NO_SERVER_MESSAGES =
 const MAX_MISSING_GROUPS = 5;
 
 /** `recorded` is the validity in the run's stored results.edn, if it has one. */
-export function summaryOf(verdict: Verdict, recorded: Validity = verdict.validity): Summary {
+export function summarizeVerdict(verdict: Verdict, recorded: Validity = verdict.validity): Summary {
   const headline = chooseHeadline(verdict);
   const mismatch = describeRecordedMismatch(verdict, recorded);
   // Values, names and errors come from the nodes under test and may contain control characters.
@@ -64,7 +70,7 @@ export function summaryOf(verdict: Verdict, recorded: Validity = verdict.validit
     title: headline.title,
     text,
     reasons: listReasons(verdict).map((reason) => ({ ...reason, text: printable(reason.text) })),
-    doubts: listCaveats(verdict).map(printable),
+    caveats: listCaveats(verdict).map(printable),
     rows: summaryRows(verdict).map(([label, value]) => [label, printable(value)]),
   };
 }
@@ -80,20 +86,20 @@ export function summaryWithoutVerdict(
     title: isInvalid ? "Invalid" : "No verdict",
     text: headline,
     reasons: [],
-    doubts: [],
+    caveats: [],
     rows: [],
   };
 }
 
 /** Describes every protocol violation, and the first warning of each kind. */
-export function remarksOn({ violations, warnings }: Outcome): string[] {
+export function describeIncidents({ violations, warnings }: Outcome): string[] {
   return [
     ...violations.map(({ message }) => message),
-    ...warnings.map((warning) => `${headingOf(warning)} ${warning.message}`),
+    ...warnings.map((warning) => `${formatWarningHeading(warning)} ${warning.message}`),
   ];
 }
 
-export function headingOf(warning: Outcome["warnings"][number]): string {
+export function formatWarningHeading(warning: Outcome["warnings"][number]): string {
   return warning.count > 1 ? `Warning (first of ${warning.count}):` : "Warning:";
 }
 
@@ -112,12 +118,15 @@ function validHeadline({ maelstromValidity, work, values }: Verdict): Headline {
   const hasMissingValues = values !== undefined && values.missing.length > 0;
   const title =
     maelstromValidity === true && hasMissingValues ? "Valid by Maelstrom's rules" : "Valid";
-  if (work.breaks === undefined) return { title, text: `${work.proof}.` };
-  return { title, text: `${work.proof}. Maelstrom would report unknown: ${work.breaks}.` };
+  if (work.maelstromCrash === undefined) return { title, text: `${work.validText}.` };
+  return {
+    title,
+    text: `${work.validText}. Maelstrom would report unknown: ${work.maelstromCrash}.`,
+  };
 }
 
 function invalidHeadline(verdict: Verdict): Headline {
-  const { assumed } = verdict.work;
+  const { assumedModels: assumed } = verdict.work;
   const title = assumed
     ? `Invalid under ${assumed} (assumed, because the run does not record a consistency model)`
     : "Invalid";
@@ -131,7 +140,7 @@ function explainStricterVerdict({ maelstromValidity, work, challenge }: Verdict)
   if (work.validity !== false) {
     return `Maelstrom would report ${theirs}, but the run exceeds the limits of challenge ${challenge?.name}.`;
   }
-  return `Maelstrom would report ${theirs}, but ${work.breaks ?? work.stricter ?? "eddy is stricter"}.`;
+  return `Maelstrom would report ${theirs}, but ${work.maelstromCrash ?? work.stricterText ?? "eddy is stricter"}.`;
 }
 
 function explainUnknown({ work, pace, challenge, unsupportedRequest, workload }: Verdict): string {
@@ -139,12 +148,12 @@ function explainUnknown({ work, pace, challenge, unsupportedRequest, workload }:
     const [node, body] = unsupportedRequest;
     return `a client sent ${body} to ${node}. The ${workload} workload has no such request, so its effect cannot be checked.`;
   }
-  if (work.validity === "unknown") return `${work.unknown ?? "there is nothing to check"}.`;
+  if (work.validity === "unknown") return `${work.unknownText ?? "there is nothing to check"}.`;
   const hasUnreliableLatency = challenge?.limits.some(
     ({ validity, actual }) => validity === "unknown" && actual !== undefined,
   );
   if (hasUnreliableLatency && pace !== undefined) {
-    return `the harness ran behind schedule ${percentBelow(pace.lateFraction)} of the time, which may have inflated the latencies. Try a less busy machine.`;
+    return `the harness ran behind schedule ${formatPercentDown(pace.lateFraction)} of the time, which may have inflated the latencies. Try a less busy machine.`;
   }
   return `the run lacks some of the metrics that challenge ${challenge?.name} requires.`;
 }
@@ -168,7 +177,7 @@ function listReasons(verdict: Verdict): Reason[] {
   }
   reasons.push(...work.reasons);
   if (!availability.validity) {
-    const percent = percentBelow(availability.okFraction ?? 1);
+    const percent = formatPercentDown(availability.okFraction ?? 1);
     reasons.push({
       text: `only ${percent} of operations succeeded, below the --availability target`,
     });
@@ -182,8 +191,8 @@ function listReasons(verdict: Verdict): Reason[] {
 function listCaveats(verdict: Verdict): string[] {
   const { validity, work, challenge, faultTotals, values, unrecoveredNodes } = verdict;
   // The headline already gives the checker's reason for an unknown verdict.
-  const inHeadline = validity === "unknown" && work.validity === "unknown" ? work.unknown : "";
-  const caveats = (work.doubts ?? []).filter((caveat) => caveat !== inHeadline);
+  const inHeadline = validity === "unknown" && work.validity === "unknown" ? work.unknownText : "";
+  const caveats = (work.caveats ?? []).filter((caveat) => caveat !== inHeadline);
   if (sentNoServerMessages(verdict)) {
     if (work.validity === true) caveats.push(NO_SERVER_MESSAGES);
   } else if (values !== undefined && values.missing.length > 0) {
@@ -199,7 +208,7 @@ function listCaveats(verdict: Verdict): string[] {
   // Set workloads report such nodes themselves, based on the final reads.
   if (values === undefined && unrecoveredNodes.length > 0) {
     caveats.push(
-      `no operation succeeded on ${nodesText(unrecoveredNodes)} after a kill, so this run did not test recovery there`,
+      `no operation succeeded on ${formatNodes(unrecoveredNodes)} after a kill, so this run did not test recovery there`,
     );
   }
   return caveats;
@@ -212,10 +221,10 @@ function sentNoServerMessages({ workload, nodes = [], net }: Verdict): boolean {
 
 /** Example: "missing from the final reads: 7 on n1; 8–9 on n2, n3". */
 function describeMissingValues({ missing, lost }: ValuesVerdict): string {
-  const groups = few(
-    [...Map.groupBy(missing, ({ values }) => ranges(values))],
-    ([values, group]) => `${values} on ${nodesText(group.map(({ node }) => node))}`,
-    (rest) => `others on ${count(rest.flatMap(([, group]) => group).length, "more node")}`,
+  const groups = describeFirstFew(
+    [...Map.groupBy(missing, ({ values }) => formatRanges(values))],
+    ([values, group]) => `${values} on ${formatNodes(group.map(({ node }) => node))}`,
+    (rest) => `others on ${pluralize(rest.flatMap(([, group]) => group).length, "more node")}`,
     MAX_MISSING_GROUPS,
   );
   const text = `missing from the final reads: ${groups.join("; ")}`;

@@ -6,18 +6,18 @@
 
 import { type Edn, type EdnMap } from "../history/edn.ts";
 import {
-  faultsIn,
+  extractFaults,
   computeFaultTotals,
   type FaultRecord,
   type FaultTotal,
-} from "../run/faults/fault-book.ts";
+} from "../run/faults/fault-records.ts";
 import { ASK } from "../run/faults/scenario.ts";
 import { type Operation } from "../history/history.ts";
 import { type Pace } from "../run/pace.ts";
 import { type FaultCounts } from "../run/network.ts";
 import { type CasCount } from "../run/services.ts";
 import { WORKLOADS, type WorkloadName } from "../workloads/index.ts";
-import { callsIn, inferConcurrency, type Call } from "../history/calls.ts";
+import { pairCalls, inferConcurrency, type Call } from "../history/calls.ts";
 import {
   totalErrorCount,
   checkAvailability,
@@ -31,15 +31,11 @@ import {
   requestLatencies,
 } from "./stats.ts";
 import { checkChallenge, type ChallengeVerdict } from "./challenge.ts";
-import {
-  type Circumstances,
-  type ValuesVerdict,
-  type WorkloadVerdict,
-} from "../checkers/checker.ts";
+import { type RunContext, type ValuesVerdict, type WorkloadVerdict } from "../checkers/checker.ts";
 import { mergeValidity, type Validity } from "../checkers/validity.ts";
-import { killsIn } from "../checkers/sets/lives.ts";
+import { makeKillLookup } from "../checkers/sets/incarnations.ts";
 
-export interface JudgeOptions extends Circumstances {
+export interface CheckOptions extends RunContext {
   readonly workload: WorkloadName;
   readonly availability?: AvailabilityGoal | undefined;
   /** Name of the Gossip Glomers challenge whose limits apply. */
@@ -51,7 +47,7 @@ export interface JudgeOptions extends Circumstances {
 }
 
 /** The results of all checkers, along with the options they ran with. */
-export interface Verdict extends Omit<JudgeOptions, "availability" | "challenge"> {
+export interface Verdict extends Omit<CheckOptions, "availability" | "challenge"> {
   /** The overall result, including any challenge limits. */
   readonly validity: Validity;
   /** `[node body]` of the first scenario request that the workload does not define, or null. */
@@ -85,14 +81,14 @@ export interface Verdict extends Omit<JudgeOptions, "availability" | "challenge"
 }
 
 /** Throws a HistoryError if the history contains a malformed operation. */
-export function judge(history: readonly Operation[], options: JudgeOptions): Verdict {
+export function checkHistory(history: readonly Operation[], options: CheckOptions): Verdict {
   const { workload, nodes, net, concurrency = inferConcurrency(history) } = options;
-  const calls = callsIn(history, nodes, concurrency);
+  const calls = pairCalls(history, nodes, concurrency);
   const stats = checkStats(calls);
   const availability = checkAvailability(stats, options.availability);
-  const work = WORKLOADS[workload].judge({ ...options, concurrency, calls, history });
+  const work = WORKLOADS[workload].check({ ...options, concurrency, calls, history });
   const maelstromWorkloadValidity =
-    work.breaks === undefined ? (work.maelstromValidity ?? work.validity) : "unknown";
+    work.maelstromCrash === undefined ? (work.maelstromValidity ?? work.validity) : "unknown";
   const common = [stats.validity, availability.validity];
   const serverMessagesPerOperation =
     net && calls.length > 0 ? net.servers.messages / calls.length : undefined;
@@ -103,7 +99,7 @@ export function judge(history: readonly Operation[], options: JudgeOptions): Ver
     options.pace?.lateFraction,
   );
   const errors = groupErrors(calls);
-  const faults = faultsIn(history);
+  const faults = extractFaults(history);
   const unsupportedRequest =
     history.find(({ f, process }) => f === ASK && process === "nemesis")?.value ?? null;
   const validity = mergeValidity([...common, work.validity, challenge?.validity ?? true]);
@@ -134,7 +130,7 @@ function findUnrecoveredNodes(
   calls: readonly Call[],
   nodes: readonly string[] = [],
 ): string[] {
-  const killsByNode = killsIn(history);
+  const killsByNode = makeKillLookup(history);
   const succeeded = calls.filter(({ type }) => type === "ok");
   const lastSuccess = new Map(succeeded.map(({ node, invocation }) => [node, invocation.index]));
   return nodes.filter((node) => {

@@ -9,8 +9,8 @@ import { INTEGER } from "../run/clients.ts";
 import { EdnList, ednMap, fromJson, keyOf, type Edn } from "../history/edn.ts";
 import { HistoryError, toEdnLine, type Operation } from "../history/history.ts";
 import { type StaleRead } from "../run/services.ts";
-import { listed, valueText, count } from "../history/text.ts";
-import { isEnded, operationOf, type Call, nodeText } from "../history/calls.ts";
+import { formatList, formatValue, pluralize } from "../history/text.ts";
+import { isCompleted, completionToEdn, type Call, formatNode } from "../history/calls.ts";
 import { type Reason, type WorkloadInput, type WorkloadVerdict } from "../checkers/checker.ts";
 import { type Invocation } from "../run/runnable-workload.ts";
 import { oncePerWorker, request, type Workload } from "./workload.ts";
@@ -54,7 +54,7 @@ function counter(minDelta: number): Workload {
       if (type === "add" && Number.isSafeInteger(delta)) return add(Number(delta));
       return type === READ.f ? READ : undefined;
     },
-    judge: checkCounter,
+    check: checkCounter,
   };
 }
 
@@ -71,7 +71,7 @@ function isCounterOperation({ f, type, value }: Operation): boolean {
 function checkCounter({ calls, staleReads = [] }: WorkloadInput): WorkloadVerdict {
   // Like Maelstrom, ignore adds that never completed.
   const adds = calls.filter(
-    (call) => call.completion.f === "add" && isEnded(call) && call.type !== "fail",
+    (call) => call.completion.f === "add" && isCompleted(call) && call.type !== "fail",
   );
   const acceptable = acceptableTotals(adds);
   const finalReads = calls.filter(({ type, completion }) => type === "ok" && completion.isFinal);
@@ -82,15 +82,15 @@ function checkCounter({ calls, staleReads = [] }: WorkloadInput): WorkloadVerdic
   const validity = wrong.length === 0;
   return {
     validity,
-    proof:
+    validText:
       finalReads.length === 0
         ? "no final read succeeded, so there was nothing to check"
-        : `${count(finalReads.length, "final read")} returned the expected total`,
+        : `${pluralize(finalReads.length, "final read")} returned the expected total`,
     reasons: validity ? [] : explainWrongReads(wrong, adds, acceptable, staleReads),
     toEdn: () =>
       ednMap({
         "valid?": validity,
-        errors: validity ? null : new EdnList(wrong.map(operationOf)),
+        errors: validity ? null : new EdnList(wrong.map(completionToEdn)),
         "final-reads": new EdnList(finalReads.map(({ completion }) => completion.value)),
         acceptable: new EdnList(toRanges(acceptable).map((range) => range.map(fromJson))),
       }),
@@ -143,10 +143,10 @@ function explainWrongReads(
   const totals = toRanges(acceptable).map(([low, high]) =>
     low === high ? `${low}` : `${low} to ${high}`,
   );
-  const addsByNode = Map.groupBy(adds, ({ node }) => nodeText(node));
+  const addsByNode = Map.groupBy(adds, ({ node }) => formatNode(node));
   const byValue = Map.groupBy(wrong, ({ completion }) => keyOf(completion.value));
   const details = [...byValue.values()].flatMap((reads): Reason[] => {
-    const nodes = [...new Set(reads.map(({ node }) => nodeText(node)))];
+    const nodes = [...new Set(reads.map(({ node }) => formatNode(node)))];
     const stale = staleReads.filter(({ node }) => nodes.includes(node));
     return [
       {
@@ -154,13 +154,13 @@ function explainWrongReads(
         calls: reads,
       },
       ...stale.map(({ service, node, key, writesBehind }) => {
-        const lag = count(writesBehind, "write");
+        const lag = pluralize(writesBehind, "write");
         const text = `${node}'s last read of key ${key} was stale by ${lag}, which ${service} allows`;
         return { text };
       }),
     ];
   });
-  return [{ text: `expected a final value of ${listed(totals, "or")}` }, ...details];
+  return [{ text: `expected a final value of ${formatList(totals, "or")}` }, ...details];
 }
 
 /** Describes how far a read is from the nearest valid total, and whose adds it appears to be missing. */
@@ -170,7 +170,7 @@ function describeWrongRead(
   acceptable: ReadonlySet<bigint>,
   addsByNode: ReadonlyMap<string, readonly Call[]>,
 ): string {
-  const observed = `${nodes.join(", ")} read ${valueText(value)}`;
+  const observed = `${nodes.join(", ")} read ${formatValue(value)}`;
   const read = toInteger(value);
   if (read === undefined) return `${observed}, which is not an integer`;
   const distances = [...acceptable].map((sum) => Number(sum - read));

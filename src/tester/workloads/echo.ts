@@ -1,9 +1,17 @@
 /** The echo workload (Maelstrom's workload/echo.clj): a node must send back the string it receives. */
 
-import { EdnList, EdnMap, ednMap, fromBody, isEqual, jsonText, type Edn } from "../history/edn.ts";
+import {
+  EdnList,
+  EdnMap,
+  ednMap,
+  fromBody,
+  isEqual,
+  toJsonString,
+  type Edn,
+} from "../history/edn.ts";
 import { type Call } from "../history/calls.ts";
 import { type WorkloadInput, type WorkloadVerdict } from "../checkers/checker.ts";
-import { count } from "../history/text.ts";
+import { pluralize } from "../history/text.ts";
 import { type Invocation } from "../run/runnable-workload.ts";
 import { request, type Workload } from "./workload.ts";
 
@@ -13,8 +21,8 @@ export const ECHO: Workload = {
   initialScenario: '100ms ask n0 {"type":"echo","echo":"Hello"}',
   operations: ["echo"],
   isLocal: true,
-  judge: checkEcho,
-  drawsWorkers: true,
+  check: checkEcho,
+  picksRandomWorker: true,
   makeGenerator: (random) => ({
     next: () => echoRequest(`Please echo ${random.below(PAYLOAD_COUNT)}`),
   }),
@@ -41,14 +49,14 @@ function checkEcho({ calls }: WorkloadInput): WorkloadVerdict {
   const validity = wrong.length === 0;
   return {
     validity,
-    proof: "every reply echoed its request",
+    validText: "every reply echoed its request",
     reasons: wrong.slice(0, 1).map((call) => {
       const sent = call.invocation.value;
       const reply = call.completion.value;
       // A failed operation keeps the value it was invoked with.
-      const received = isEqual(sent, reply) ? "an error" : jsonText(reply);
-      const requests = count(wrong.length, "request");
-      const text = `${requests} not echoed correctly. First mismatch: sent ${jsonText(sent)}, received ${received}`;
+      const received = isEqual(sent, reply) ? "an error" : toJsonString(reply);
+      const requests = pluralize(wrong.length, "request");
+      const text = `${requests} not echoed correctly. First mismatch: sent ${toJsonString(sent)}, received ${received}`;
       return { text, calls: [call] };
     }),
     toEdn: () => {

@@ -1,6 +1,6 @@
 /** The workload registry. To add a workload, list it in WORKLOAD_NAMES and WORKLOADS. */
 
-import { HistoryError, isByClient, type Operation } from "../history/history.ts";
+import { HistoryError, isClientOperation, type Operation } from "../history/history.ts";
 import { G_COUNTER, PN_COUNTER } from "./counters.ts";
 import { ECHO } from "./echo.ts";
 import { KAFKA } from "./kafka.ts";
@@ -38,7 +38,7 @@ export const WORKLOADS: Readonly<Record<WorkloadName, Workload>> = {
 };
 
 /** The names of the operations that add a value to a set, across all workloads. */
-export const ADD_NAMES: ReadonlySet<string> = new Set(
+export const ADD_OPERATIONS: ReadonlySet<string> = new Set(
   Object.values(WORKLOADS).flatMap(({ adds }) => adds?.f ?? []),
 );
 
@@ -48,12 +48,12 @@ export const ADD_NAMES: ReadonlySet<string> = new Set(
  * client operations is treated as broadcast. Throws a HistoryError if the operations match no workload,
  * or do not match the `requested` one.
  */
-export function recognize(
+export function inferWorkload(
   operations: readonly Operation[],
   directory: string,
   requested?: WorkloadName,
 ): WorkloadName {
-  const clientOps = operations.filter(isByClient);
+  const clientOps = operations.filter(isClientOperation);
   const kinds = new Set(clientOps.map(({ f }) => f));
   const names = requested === undefined ? WORKLOAD_NAMES : [requested];
   const candidates = names.filter((name) => kinds.isSubsetOf(new Set(WORKLOADS[name].operations)));

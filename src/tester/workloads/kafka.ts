@@ -5,13 +5,13 @@
  */
 
 import { isObject } from "../../node/json.ts";
-import { INTEGER, type PayloadKind, Unanswered } from "../run/clients.ts";
+import { INTEGER, type PayloadType, RequestError } from "../run/clients.ts";
 import { type Edn, type EdnEntry, EdnMap, fromJson, Keyword } from "../history/edn.ts";
 import { type Random } from "../run/random.ts";
-import { judgeKafka } from "../checkers/kafka/kafka-checker.ts";
-import { higher, type Offset } from "../checkers/kafka/log.ts";
+import { checkKafka } from "../checkers/kafka/kafka-checker.ts";
+import { maxOffset, type Offset } from "../checkers/kafka/log.ts";
 import {
-  type Ask,
+  type SendRequest,
   type Caller,
   type Generator,
   type Invocation,
@@ -35,7 +35,7 @@ const CRASH: Invocation = {
   f: "crash",
   value: null,
   failsOn: "nothing",
-  perform: () => Promise.reject(new Unanswered("crash")),
+  perform: () => Promise.reject(new RequestError("crash")),
 };
 
 export const KAFKA: Workload = {
@@ -49,7 +49,7 @@ export const KAFKA: Workload = {
     if (type !== "poll" || !OFFSETS.includes(offsets)) return undefined;
     return poll((ask) => new KafkaClient(parseOffsets(offsets)).poll(ask));
   },
-  judge: judgeKafka,
+  check: checkKafka,
 };
 
 /** A worker's progress through the final phase. */
@@ -83,7 +83,7 @@ export function makeKafkaGenerator(
     clients.getOrInsertComputed(index, () => new KafkaClient());
 
   function assign(caller: Caller, keys: readonly string[], seekToBeginning: boolean): Invocation {
-    const perform = async (ask: Ask): Promise<Edn> => {
+    const perform = async (ask: SendRequest): Promise<Edn> => {
       await clientOf(caller).assign(ask, keys, seekToBeginning);
       return keys;
     };
@@ -105,7 +105,7 @@ export function makeKafkaGenerator(
 
   /** Records an offset in `sent` or `polled`, and forgets the key once polls have caught up. */
   function recordOffset(offsets: Map<string, Offset>, key: string, offset: Offset): void {
-    for (const map of [highest, offsets]) map.set(key, higher(map.get(key) ?? 0, offset));
+    for (const map of [highest, offsets]) map.set(key, maxOffset(map.get(key) ?? 0, offset));
     if ((polled.get(key) ?? -1) < (sent.get(key) ?? -1)) return;
     sent.delete(key);
     polled.delete(key);
@@ -127,7 +127,7 @@ export function makeKafkaGenerator(
       if (value === undefined) return pollNext(caller);
       return send(`${key}`, value, (offset) => recordOffset(sent, `${key}`, offset));
     },
-    inDoubt({ index }) {
+    onIndeterminate({ index }) {
       clients.delete(index);
     },
     /** Crashes, assigns all keys, then polls until it has seen every offset known at the start. */
@@ -166,21 +166,21 @@ function send(key: string, msg: number, onOffset: (offset: Offset) => void = () 
   });
 }
 
-function poll(runPoll: (ask: Ask) => Promise<PollResult>): Invocation {
-  const perform = async (ask: Ask): Promise<Edn> => {
+function poll(runPoll: (ask: SendRequest) => Promise<PollResult>): Invocation {
+  const perform = async (ask: SendRequest): Promise<Edn> => {
     return [[Keyword.of("poll"), (await runPoll(ask)).messages]];
   };
   return { f: "poll", value: [[Keyword.of("poll")]], failsOn: "definite errors", perform };
 }
 
-const OFFSETS: PayloadKind = {
+const OFFSETS: PayloadType = {
   name: "an object that maps keys to integer offsets",
   example: { "7": 3 },
   includes: (value) => isObject(value) && Object.values(value).every(INTEGER.includes),
 };
 
 /** Maelstrom's schema accepts null in place of a list. */
-const MESSAGES: PayloadKind = {
+const MESSAGES: PayloadType = {
   name: "an object that maps keys to lists of [offset, message]",
   example: { "7": [[3, 1]] },
   includes: (value) =>
@@ -214,7 +214,7 @@ export class KafkaClient {
    * Replaces the assigned keys. With `seekToBeginning`, every key starts from offset 0. Otherwise a key keeps its
    * current position, or starts from its committed offset if it is newly assigned.
    */
-  async assign(ask: Ask, keys: readonly string[], seekToBeginning: boolean): Promise<void> {
+  async assign(ask: SendRequest, keys: readonly string[], seekToBeginning: boolean): Promise<void> {
     if (seekToBeginning) {
       this.#positions = new Map(keys.map((key) => [key, 0]));
       return;
@@ -229,7 +229,7 @@ export class KafkaClient {
   }
 
   /** Polls all assigned keys and commits the offsets received. */
-  async poll(ask: Ask): Promise<PollResult> {
+  async poll(ask: SendRequest): Promise<PollResult> {
     const request = { type: "poll", offsets: offsetsToJson(this.#positions) };
     const { msgs } = await ask(request, { payload: "msgs", kind: MESSAGES });
     const lists = isObject(msgs) ? Object.entries(msgs) : [];
@@ -238,10 +238,10 @@ export class KafkaClient {
     const highest = new Map<string, Offset>();
     for (const [key, list] of lists) {
       const offsets = Array.isArray(list) ? list.map(([offset]) => toOffset(offset)) : [];
-      const last = offsets.reduce<Offset>(higher, -1);
+      const last = offsets.reduce<Offset>(maxOffset, -1);
       const next = typeof last === "bigint" ? last + 1n : last + 1;
-      positions.set(key, higher(positions.get(key) ?? 0, next));
-      if (offsets.length > 0) highest.set(key, higher(last, 0));
+      positions.set(key, maxOffset(positions.get(key) ?? 0, next));
+      if (offsets.length > 0) highest.set(key, maxOffset(last, 0));
     }
     this.#positions = positions;
     if (highest.size > 0) {

@@ -19,13 +19,13 @@ import {
 } from "../history/edn.ts";
 import { HistoryError, toEdnLine, type Operation } from "../history/history.ts";
 import { type Random } from "../run/random.ts";
-import { listed, valueText, count } from "../history/text.ts";
-import { operationOf, type Call, nodeText, timesOf } from "../history/calls.ts";
+import { formatList, formatValue, pluralize } from "../history/text.ts";
+import { completionToEdn, type Call, formatNode, formatCallTimes } from "../history/calls.ts";
 import { type Reason, type WorkloadInput, type WorkloadVerdict } from "../checkers/checker.ts";
 import { mergeValidity, validityToEdn } from "../checkers/validity.ts";
 import {
-  judgeRegister,
-  newComparisons,
+  checkRegister,
+  newSearchBudget,
   type RegisterCall,
   type RegisterOperation,
   type RegisterVerdict,
@@ -51,7 +51,7 @@ export const LIN_KV: Workload = {
   operations: ["read", "write", "cas"],
   accepts: ({ value }) => isPair(value),
   workersPerNode: WORKERS_PER_NODE,
-  keepsClients: true,
+  reusesClients: true,
   timeoutMs: (latencyMs) => Math.max(MIN_TIMEOUT_MS, LATENCIES_PER_TIMEOUT * latencyMs),
   makeGenerator,
   invocationFor({ type, key = null, value = null, from = null, to = null }) {
@@ -59,7 +59,7 @@ export const LIN_KV: Workload = {
     if (type === "write") return write(key, value);
     return type === "cas" ? cas(key, from, to) : undefined;
   },
-  judge: checkLinKv,
+  check: checkLinKv,
 };
 
 interface Group {
@@ -143,7 +143,7 @@ function checkLinKv({ calls }: WorkloadInput): WorkloadVerdict {
   const operations = calls
     .toSorted((a, b) => a.invocation.index - b.invocation.index)
     .map(toKeyOperation);
-  const comparisons = newComparisons();
+  const comparisons = newSearchBudget();
   const keys = [...Map.groupBy(operations, ({ key }) => keyOf(key)).values()]
     // All keys share one search budget. Check the expensive ones last so they cannot starve the rest.
     .toSorted((a, b) => countIndeterminate(a) - countIndeterminate(b))
@@ -152,7 +152,7 @@ function checkLinKv({ calls }: WorkloadInput): WorkloadVerdict {
       const relevant = keyOps.filter(({ type, call }) => type === "ok" || call.kind !== "read");
       const operations = relevant.filter(({ type }) => type !== "fail");
       const failed = relevant.filter(({ type }) => type === "fail");
-      const verdict = judgeRegister(operations, comparisons);
+      const verdict = checkRegister(operations, comparisons);
       return { key: keyOps[0]?.key ?? null, operations, failed, verdict };
     })
     .toSorted((a, b) => compare(a.key, b.key));
@@ -160,9 +160,9 @@ function checkLinKv({ calls }: WorkloadInput): WorkloadVerdict {
   const unknowns = keys.flatMap(describeUnknown);
   return {
     validity,
-    proof: `all operations on ${count(keys.length, "key")} are linearizable`,
-    unknown: unknowns[0],
-    doubts: validity === true ? unmatchedCas(calls) : unknowns,
+    validText: `all operations on ${pluralize(keys.length, "key")} are linearizable`,
+    unknownText: unknowns[0],
+    caveats: validity === true ? unmatchedCas(calls) : unknowns,
     reasons: keys.flatMap(describeFailure),
     // Knossos races two algorithms and its per-key output depends on the winner, so it is not reproduced.
     toEdn: () =>
@@ -223,7 +223,7 @@ function registerToEdn(verdict: RegisterVerdict<Call>): EdnMap {
   const linearizable = ednMap({
     "valid?": validity,
     cause: verdict.validity === "unknown" ? "too many orders are possible" : undefined,
-    op: verdict.validity === true ? undefined : operationOf(verdict.operation),
+    op: verdict.validity === true ? undefined : completionToEdn(verdict.operation),
     possible: verdict.validity === false ? new EdnList(verdict.possible) : undefined,
   });
   return ednMap({ linearizable, "valid?": validity });
@@ -232,8 +232,8 @@ function registerToEdn(verdict: RegisterVerdict<Call>): EdnMap {
 function describeUnknown({ key, verdict }: KeyVerdict): string[] {
   if (verdict.validity !== "unknown") return [];
   return [
-    `gave up on key ${valueText(key)}: ${verdict.pendingCount} operations were pending or indeterminate ` +
-      `at once (${timesOf(verdict.operation)}), which allows too many orderings to search. ` +
+    `gave up on key ${formatValue(key)}: ${verdict.pendingCount} operations were pending or indeterminate ` +
+      `at once (${formatCallTimes(verdict.operation)}), which allows too many orderings to search. ` +
       "Try a shorter test, a lower rate or fewer workers",
   ];
 }
@@ -244,13 +244,13 @@ function describeFailure({ key, operations, failed, verdict }: KeyVerdict): Reas
   const { operation: wrong, possible } = verdict;
   const { call, completion } = wrong;
   const observed =
-    call.kind === "cas" ? `acknowledged a ${formatCall(call)}` : `read ${valueText(call.value)}`;
+    call.kind === "cas" ? `acknowledged a ${formatCall(call)}` : `read ${formatValue(call.value)}`;
   const needed = call.kind === "cas" ? call.from : call.value;
-  const values = listed(possible.map(valueText), "or");
+  const values = formatList(possible.map(formatValue), "or");
   const isExplained = possible.some((value) => isEqual(value, needed));
   const sentences = [
-    `key ${valueText(key)} is not linearizable: ` +
-      `${nodeText(wrong.node)} ${observed} (${timesOf(wrong)}).`,
+    `key ${formatValue(key)} is not linearizable: ` +
+      `${formatNode(wrong.node)} ${observed} (${formatCallTimes(wrong)}).`,
     isExplained
       ? `The value could have been ${values} at that point, but no ordering is consistent with both this cas and the other replies.`
       : `At that point the value could only have been ${values}.`,
@@ -259,10 +259,10 @@ function describeFailure({ key, operations, failed, verdict }: KeyVerdict): Reas
   const past = changes.filter((op) => op !== wrong && op.invoked < completion.index);
   const setters = possible.flatMap((value) => past.findLast((op) => sets(value, op)) ?? []);
   if (setters.length > 0)
-    sentences.push(`It was set by ${listed(setters.map(describeOperation), "or")}.`);
+    sentences.push(`It was set by ${formatList(setters.map(describeOperation), "or")}.`);
   const rejected = failed.findLast((op) => op.invoked < completion.index && sets(needed, op));
   if (!isExplained && rejected !== undefined && !changes.some((op) => sets(needed, op))) {
-    const error = valueText(rejected.completion.error ?? null);
+    const error = formatValue(rejected.completion.error ?? null);
     sentences.push(
       `Only the ${describeOperation(rejected)} could explain it, but that failed with ${error} and must not take effect.`,
     );
@@ -272,7 +272,7 @@ function describeFailure({ key, operations, failed, verdict }: KeyVerdict): Reas
   );
   if (concurrent.length > 0) {
     sentences.push(
-      `Concurrent operations: ${listed(concurrent.toReversed().map(describeOperation))}.`,
+      `Concurrent operations: ${formatList(concurrent.toReversed().map(describeOperation))}.`,
     );
   }
   const source = past.findLast((op) => sets(needed, op));
@@ -286,10 +286,10 @@ function sets(value: Edn, { call }: KeyOperation): boolean {
 
 function describeOperation(operation: KeyOperation): string {
   const suffix = operation.type === "info" ? ", indeterminate" : "";
-  return `${formatCall(operation.call)} at ${nodeText(operation.node)} (${timesOf(operation)}${suffix})`;
+  return `${formatCall(operation.call)} at ${formatNode(operation.node)} (${formatCallTimes(operation)}${suffix})`;
 }
 
 function formatCall(call: RegisterCall): string {
-  if (call.kind === "cas") return `cas from ${valueText(call.from)} to ${valueText(call.to)}`;
-  return `${call.kind} ${valueText(call.value)}`;
+  if (call.kind === "cas") return `cas from ${formatValue(call.from)} to ${formatValue(call.to)}`;
+  return `${call.kind} ${formatValue(call.value)}`;
 }

@@ -6,21 +6,21 @@
  * (Maelstrom records the exception text), and final reads are marked with `:final? true`.
  */
 
-import { fromJson, isIntegers, itemsOf } from "../history/edn.ts";
+import { fromJson, isIntegerArray, itemsOf } from "../history/edn.ts";
 import { LIST } from "../run/clients.ts";
-import { judgeSet } from "../checkers/sets/set-checker.ts";
+import { checkSet } from "../checkers/sets/set-checker.ts";
 import { type Invocation } from "../run/runnable-workload.ts";
 import { oncePerWorker, request, type Workload } from "./workload.ts";
 
 export const BROADCAST: Workload = {
-  ...setWorkload({ adds: "broadcast", key: "message", shownAs: "messages", handlesErrors: true }),
+  ...setWorkload({ adds: "broadcast", key: "message", readKey: "messages", handlesErrors: true }),
   hasTopology: true,
 };
 
 export const G_SET: Workload = setWorkload({
   adds: "add",
   key: "element",
-  shownAs: "value",
+  readKey: "value",
   handlesErrors: false,
 });
 
@@ -31,19 +31,19 @@ interface SetProtocol {
   /** The request field that holds the value to add. */
   readonly key: string;
   /** The field of a read reply that holds the values. */
-  readonly shownAs: string;
+  readonly readKey: string;
   /** If false, every operation without a successful reply is indeterminate. */
   readonly handlesErrors: boolean;
 }
 
-function setWorkload({ adds, key, shownAs, handlesErrors }: SetProtocol): Workload {
+function setWorkload({ adds, key, readKey, handlesErrors }: SetProtocol): Workload {
   const read = request({
     f: "read",
     value: null,
-    expects: { payload: shownAs, kind: LIST },
+    expects: { payload: readKey, kind: LIST },
     failsOn: handlesErrors ? "errors and timeouts" : "nothing",
     // Reads are large and frequent, so skip the conversion for integer lists, which are already valid EDN.
-    toValue: ({ [shownAs]: list }) => (isIntegers(list) ? list : fromJson(list)),
+    toValue: ({ [readKey]: list }) => (isIntegerArray(list) ? list : fromJson(list)),
   });
   const add = (value: number | string): Invocation => {
     const failsOn = handlesErrors ? "definite errors" : "nothing";
@@ -62,8 +62,8 @@ function setWorkload({ adds, key, shownAs, handlesErrors }: SetProtocol): Worklo
       }
       return type === "read" ? read : undefined;
     },
-    shownAs,
-    judge: judgeSet,
+    readKey,
+    check: checkSet,
     makeGenerator(random) {
       let next = 0;
       return { next: () => (random.chance(0.5) ? read : add(next++)), final: oncePerWorker(read) };

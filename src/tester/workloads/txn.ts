@@ -4,8 +4,8 @@
  */
 
 import { fromJson, isVector, Keyword, type Edn } from "../history/edn.ts";
-import { type PayloadKind } from "../run/clients.ts";
-import { judgeTransactions } from "../checkers/txn/txn-checker.ts";
+import { type PayloadType } from "../run/clients.ts";
+import { checkTransactions } from "../checkers/txn/txn-checker.ts";
 import { makeMicroOpGenerator } from "./micro-operations.ts";
 import { type Invocation } from "../run/runnable-workload.ts";
 import { request, type Workload } from "./workload.ts";
@@ -32,7 +32,7 @@ export const TXN_LIST_APPEND: Workload = transactions("append", "lists.ts");
 export const TXN_RW_REGISTER: Workload = transactions("w", "registers.ts");
 
 function transactions(write: keyof typeof REPLY_FORMATS, example: string): Workload {
-  const kind: PayloadKind = {
+  const kind: PayloadType = {
     ...REPLY_FORMATS[write],
     includes: (txn) =>
       Array.isArray(txn) &&
@@ -59,7 +59,7 @@ function transactions(write: keyof typeof REPLY_FORMATS, example: string): Workl
     operations: ["txn"],
     accepts: ({ value }) =>
       isVector(value) && value.every((step) => isVector(step) && names.has(step[0])),
-    keepsClients: true,
+    reusesClients: true,
     makeGenerator(random, { maxTxnLength, ...keys }) {
       const nextMicroOp = makeMicroOpGenerator(random, keys);
       return {
@@ -74,7 +74,7 @@ function transactions(write: keyof typeof REPLY_FORMATS, example: string): Workl
     },
     invocationFor: ({ txn }) =>
       Array.isArray(txn) && kind.includes(txn) ? txnRequest(txn) : undefined,
-    judge: (input) => judgeTransactions(write, input),
+    check: (input) => checkTransactions(write, input),
   };
 }
 

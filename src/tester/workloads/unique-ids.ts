@@ -4,8 +4,14 @@
  */
 
 import { EdnMap, areComparable, compare, ednMap, keyOf, type Edn } from "../history/edn.ts";
-import { listed, valueText, count, few, times } from "../history/text.ts";
-import { type Call, nodeText, timesOf } from "../history/calls.ts";
+import {
+  formatList,
+  formatValue,
+  pluralize,
+  describeFirstFew,
+  formatTimes,
+} from "../history/text.ts";
+import { type Call, formatNode, formatCallTimes } from "../history/calls.ts";
 import { type Reason, type WorkloadInput, type WorkloadVerdict } from "../checkers/checker.ts";
 import { type Invocation } from "../run/runnable-workload.ts";
 import { request, type Workload } from "./workload.ts";
@@ -22,10 +28,10 @@ export const UNIQUE_IDS: Workload = {
   initialScenario: '100ms ask n0 {"type":"generate"}; 600ms ask LAST {"type":"generate"}',
   operations: ["generate"],
   isLocal: true,
-  keepsClients: true,
+  reusesClients: true,
   makeGenerator: () => ({ next: () => GENERATE }),
   invocationFor: ({ type }) => (type === GENERATE.f ? GENERATE : undefined),
-  judge: checkUniqueIds,
+  check: checkUniqueIds,
 };
 
 /** An ID that was returned more than once, with the calls that received it in completion order. */
@@ -53,9 +59,9 @@ function checkUniqueIds({ calls }: WorkloadInput): WorkloadVerdict {
   }
   return {
     validity: duplicates.length === 0,
-    proof: `no duplicates among ${count(acknowledged.length, "ID")}`,
+    validText: `no duplicates among ${pluralize(acknowledged.length, "ID")}`,
     reasons: describeDuplicates(duplicates),
-    breaks,
+    maelstromCrash: breaks,
     toEdn: () =>
       ednMap({
         "valid?": duplicates.length === 0,
@@ -82,14 +88,14 @@ function duplicatesToEdn(duplicates: readonly Duplicate[]): EdnMap {
 
 /** Describes the duplicates in order of first appearance, with the nodes that returned them. */
 function describeDuplicates(duplicates: readonly Duplicate[]): readonly Reason[] {
-  return few<Duplicate, Reason>(
+  return describeFirstFew<Duplicate, Reason>(
     duplicates,
     ({ id, calls }) => {
-      const sources = calls.map((call) => `by ${nodeText(call.node)} (${timesOf(call)})`);
-      const text = `ID ${valueText(id)} was returned ${times(calls.length)}: ${listed(sources)}`;
+      const sources = calls.map((call) => `by ${formatNode(call.node)} (${formatCallTimes(call)})`);
+      const text = `ID ${formatValue(id)} was returned ${formatTimes(calls.length)}: ${formatList(sources)}`;
       return { text, calls };
     },
-    (others) => ({ text: `${count(others.length, "more duplicated ID")}` }),
+    (others) => ({ text: `${pluralize(others.length, "more duplicated ID")}` }),
   );
 }
 
@@ -97,7 +103,7 @@ function describeDuplicates(duplicates: readonly Duplicate[]): readonly Reason[]
 function describeMaelstromCrash(id: Edn, other: Edn): string | undefined {
   if (areComparable(other, id)) return undefined;
   return (
-    `its checker crashes because it cannot compare IDs ${valueText(other)} and ${valueText(id)}. ` +
+    `its checker crashes because it cannot compare IDs ${formatValue(other)} and ${formatValue(id)}. ` +
     "Use only numbers or only strings as IDs"
   );
 }

@@ -5,10 +5,10 @@
 
 import { fromJson, type Edn } from "../history/edn.ts";
 import { type Operation } from "../history/history.ts";
-import { type AnswerForm } from "../run/clients.ts";
+import { type ReplySchema } from "../run/clients.ts";
 import { type PacketContent } from "../run/network.ts";
 import {
-  type Ask,
+  type SendRequest,
   type Caller,
   type Invocation,
   type RunnableWorkload,
@@ -32,12 +32,12 @@ export interface Workload extends RunnableWorkload {
   /** The default concurrency per node. The total must be a multiple of this times the node count. */
   readonly workersPerNode?: number;
   /** Checks a history. Throws a HistoryError if an operation is malformed. */
-  judge(input: WorkloadInput): WorkloadVerdict;
+  check(input: WorkloadInput): WorkloadVerdict;
 }
 
 interface RequestOptions extends Pick<Invocation, "f" | "value" | "failsOn"> {
   readonly fields?: PacketContent;
-  readonly expects?: AnswerForm;
+  readonly expects?: ReplySchema;
   readonly toValue?: (reply: PacketContent) => Edn;
 }
 
@@ -53,7 +53,7 @@ export function request({
   expects,
   toValue = (reply) => (expects?.payload ? fromJson(reply[expects.payload]) : value),
 }: RequestOptions): Invocation {
-  const perform = async (ask: Ask): Promise<Edn> =>
+  const perform = async (ask: SendRequest): Promise<Edn> =>
     toValue(await ask({ type: f, ...fields }, expects));
   return { f, value, failsOn, perform };
 }

@@ -1,13 +1,13 @@
 /** Charts of stable latency, request latency and message rate. */
 
 import uPlot from "uplot";
-import { stableLatencies, clientRequests } from "../run/figures.ts";
-import { itemAt } from "../run/lists.ts";
+import { stableLatencies, clientRequests } from "../run/metrics.ts";
+import { itemAt } from "../run/arrays.ts";
 import { type Kind } from "../run/messages.ts";
 import { findValue } from "../run/carried-values.ts";
-import { timeText } from "../run/words.ts";
+import { formatTime } from "../run/format.ts";
 import { element } from "./dom.ts";
-import { type State } from "./state.ts";
+import { type ViewerState } from "./state.ts";
 
 const HEIGHT = 240;
 
@@ -42,7 +42,7 @@ interface Charts {
 }
 
 /** `scrollToDiagram` is called after a click on a point changes the view. */
-export function mountCharts(state: State, scrollToDiagram: () => void): Charts {
+export function mountCharts(state: ViewerState, scrollToDiagram: () => void): Charts {
   const root = element("div", { class: "charts" });
   let plots: uPlot[] = [];
   // `before` is undefined on the first render and after a theme change. Rebuild with the current colours.
@@ -104,7 +104,7 @@ export function mountCharts(state: State, scrollToDiagram: () => void): Charts {
 
 /** A series that plots items with no latency (lost or unanswered) above all other points. */
 function missingLatencySeries(
-  { colours }: State,
+  { colours }: ViewerState,
   label: string,
   items: readonly { readonly latencyMs: number | undefined }[],
 ): Series {
@@ -113,7 +113,7 @@ function missingLatencySeries(
   return { label, colour: colours.bad, shape: "points", ys };
 }
 
-function stableLatencyCharts(state: State): readonly Chart[] {
+function stableLatencyCharts(state: ViewerState): readonly Chart[] {
   const { colours, run } = state;
   const { values, challenge } = run.record;
   if (values.texts.length === 0) return [];
@@ -143,7 +143,7 @@ function stableLatencyCharts(state: State): readonly Chart[] {
         },
         missingLatencySeries(state, "lost", items),
       ],
-      onClick: (index) => state.follow(findValue(run, itemAt(items, index).text)),
+      onClick: (index) => state.trace(findValue(run, itemAt(items, index).text)),
     },
     {
       title: "Latency distribution",
@@ -158,7 +158,7 @@ function stableLatencyCharts(state: State): readonly Chart[] {
 }
 
 /** Client request latencies, for workloads that do not broadcast values. */
-function requestLatencyCharts(state: State): readonly Chart[] {
+function requestLatencyCharts(state: ViewerState): readonly Chart[] {
   const { run } = state;
   const items = run.record.values.texts.length > 0 ? [] : clientRequests(run);
   if (items.length === 0) return [];
@@ -191,7 +191,10 @@ function requestLatencyCharts(state: State): readonly Chart[] {
   ];
 }
 
-function seriesStyle({ colours }: State, { name, colour }: Kind): Pick<Series, "label" | "colour"> {
+function seriesStyle(
+  { colours }: ViewerState,
+  { name, colour }: Kind,
+): Pick<Series, "label" | "colour"> {
   return { label: name, colour: colours[colour] };
 }
 
@@ -203,7 +206,7 @@ const BUCKET_WIDTHS_MS = [
 ] as const;
 
 /** Server messages sent per second, by kind. */
-function messageRateCharts(state: State): readonly Chart[] {
+function messageRateCharts(state: ViewerState): readonly Chart[] {
   const { messages, kinds, eventMs, startMs, endMs } = state.run;
   const lastMs = eventMs.at(-1) ?? endMs;
   const bucketMs =
@@ -236,7 +239,7 @@ function messageRateCharts(state: State): readonly Chart[] {
   ];
 }
 
-function plotOptions(state: State, { label, isTime, unit, series }: Chart): uPlot.Options {
+function plotOptions(state: ViewerState, { label, isTime, unit, series }: Chart): uPlot.Options {
   const { colours, run } = state;
   const limitMs = isTime ? 0 : (run.record.challenge?.maxLatencyMs ?? 0);
   const axis: uPlot.Axis = {
@@ -275,7 +278,7 @@ function plotOptions(state: State, { label, isTime, unit, series }: Chart): uPlo
       },
     ],
     series: [
-      { label, value: (_, x) => (x === null ? "–" : timeText(isTime ? x * 1000 : x)) },
+      { label, value: (_, x) => (x === null ? "–" : formatTime(isTime ? x * 1000 : x)) },
       ...series.map((entry) => seriesOptions(entry, unit)),
     ],
     hooks: isTime
@@ -303,14 +306,14 @@ function seriesOptions({ label, colour, shape }: Series, unit: string): uPlot.Se
   };
 }
 
-function showDraggedRange(plot: uPlot, state: State): void {
+function showDraggedRange(plot: uPlot, state: ViewerState): void {
   const { left, width } = plot.select;
   state.showRange(plot.posToVal(left, "x") * 1000, plot.posToVal(left + width, "x") * 1000);
   plot.setSelect({ left: 0, top: 0, width: 0, height: 0 }, false);
 }
 
 /** Shades the periods with active faults in the background of a time chart. */
-function shadeFaults(plot: uPlot, { run, colours }: State): void {
+function shadeFaults(plot: uPlot, { run, colours }: ViewerState): void {
   const { ctx, bbox } = plot;
   ctx.save();
   ctx.beginPath();
@@ -327,7 +330,7 @@ function shadeFaults(plot: uPlot, { run, colours }: State): void {
 }
 
 /** Draws the challenge's latency limits as labelled, dashed lines. */
-function drawLimits(plot: uPlot, { colours, run }: State): void {
+function drawLimits(plot: uPlot, { colours, run }: ViewerState): void {
   const limits = run.record.challenge;
   if (limits === undefined) return;
   const { ctx, bbox } = plot;

@@ -2,21 +2,21 @@
 
 import { type Kind } from "../run/messages.ts";
 import { findValue, type Value } from "../run/carried-values.ts";
-import { plural, truncate } from "../run/words.ts";
+import { plural, truncate } from "../run/format.ts";
 import { button, element, labelled, select } from "./dom.ts";
-import { type State } from "./state.ts";
+import { type ViewerState } from "./state.ts";
 
 /** Switches between tracing one value and showing all messages. */
-export function valueControl(state: State): HTMLElement {
+export function valueControl(state: ViewerState): HTMLElement {
   const { hasJournal, record } = state.run;
-  const showAll = button("All messages", {}, () => state.follow(undefined));
+  const showAll = button("All messages", {}, () => state.trace(undefined));
   const input = element("input", { type: "text", placeholder: "a value", autocomplete: "off" });
   input.addEventListener("change", () => {
     const typed = input.value.trim();
     const value = findValue(state.run, typed);
     const isUnknown = value === undefined && typed !== "";
     input.setCustomValidity(isUnknown ? `No message or read contains ${truncate(typed)}.` : "");
-    if (input.reportValidity()) state.follow(value);
+    if (input.reportValidity()) state.trace(value);
   });
   state.listen(({ view: { tracedValue, pinnedMessages } }, before) => {
     const isShowingAll = tracedValue === undefined && pinnedMessages === undefined;
@@ -29,7 +29,7 @@ export function valueControl(state: State): HTMLElement {
   const hint = "Show only the messages that carried this value, and their replies";
   const stepButton = (text: string, name: string, direction: number): HTMLElement =>
     button(text, { "aria-label": `Trace the ${name} value` }, () =>
-      state.follow(adjacentValue(state, direction)),
+      state.trace(adjacentValue(state, direction)),
     );
   return element("div", { class: "group" }, [
     ...(hasJournal ? [showAll] : []),
@@ -40,7 +40,7 @@ export function valueControl(state: State): HTMLElement {
 }
 
 /** The next or previous value in broadcast order. If none is traced yet, the first or last. */
-function adjacentValue({ run, view }: State, direction: number): Value | undefined {
+function adjacentValue({ run, view }: ViewerState, direction: number): Value | undefined {
   const { texts } = run.record.values;
   const startIndex = direction > 0 ? -1 : texts.length;
   const index = view.tracedValue === undefined ? startIndex : texts.indexOf(`${view.tracedValue}`);
@@ -48,7 +48,7 @@ function adjacentValue({ run, view }: State, direction: number): Value | undefin
 }
 
 /** Zoom buttons, and the toggle that gives each client its own lane. */
-export function zoomControl(state: State): HTMLElement {
+export function zoomControl(state: ViewerState): HTMLElement {
   const expand = button("Expand clients", { hidden: state.run.clients.length < 2 }, () =>
     state.change({ areClientsExpanded: !state.view.areClientsExpanded }),
   );
@@ -63,7 +63,7 @@ export function zoomControl(state: State): HTMLElement {
 }
 
 /** Rarely used controls, shown in their own section. */
-export function displayOptions(state: State): HTMLElement {
+export function displayOptions(state: ViewerState): HTMLElement {
   const layouts = state.layouts.map((name) => [name, name] as const);
   const layout = select(layouts, state.view.layout, (layout) => state.change({ layout }));
   const evenSpacing = button("Space events evenly", {}, () =>
@@ -102,7 +102,7 @@ function secondsInput(): HTMLInputElement {
 }
 
 /** The legend: a toggle for each message kind, and the fault symbols. */
-export function legend(state: State): HTMLElement {
+export function legend(state: ViewerState): HTMLElement {
   const groups = Map.groupBy(state.run.kinds, ({ isClient }) => isClient);
   const showAll = button("Show all nodes", {}, () => state.change({ nodeFilter: "" }));
   state.listen(({ view }) => {
@@ -120,7 +120,7 @@ export function legend(state: State): HTMLElement {
   ]);
 }
 
-function chip(state: State, { id, name, colour, count }: Kind): HTMLElement {
+function chip(state: ViewerState, { id, name, colour, count }: Kind): HTMLElement {
   const swatch = element("span", { class: "swatch", "aria-hidden": "true" });
   swatch.style.background = `var(--${colour})`;
   const toggle = button("", { class: "chip", title: plural(count, "message") }, () => {
@@ -134,7 +134,7 @@ function chip(state: State, { id, name, colour, count }: Kind): HTMLElement {
 }
 
 /** Legend entries for the faults and drops that occur in this run. */
-function faultLegend({ run }: State): HTMLElement {
+function faultLegend({ run }: ViewerState): HTMLElement {
   const symbols = new Map<string, readonly [kind: string, colour: string]>(
     run.faults.map(({ mark, kind, colour }) => [mark, [kind, colour]]),
   );

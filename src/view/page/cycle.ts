@@ -4,7 +4,7 @@
  * transaction is wide enough for its label.
  */
 
-import { type Cycle, processText } from "../../tester/tester.ts";
+import { type Cycle, formatProcess } from "../../tester/tester.ts";
 import { svgElement } from "./dom.ts";
 
 const WIDTH = 360;
@@ -28,7 +28,7 @@ export function cycleDiagram(cycle: Cycle): SVGSVGElement {
     return { x: LANE_LABEL_WIDTH + from * step, y, width: (to - from) * step, reason };
   });
   const names = lanes.map((process, lane) =>
-    label(30, (lane + 0.5) * LANE_HEIGHT, processText(process)),
+    label(30, (lane + 0.5) * LANE_HEIGHT, formatProcess(process)),
   );
   const parts = boxes.flatMap((box, index) => {
     const { x, y, width, reason } = box;

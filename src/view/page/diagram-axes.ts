@@ -2,8 +2,8 @@
 
 import { type ScaleLinear } from "d3-scale";
 import { type Scene } from "../pictures/space-time.ts";
-import { timeText } from "../run/words.ts";
-import { type State } from "./state.ts";
+import { formatTime } from "../run/format.ts";
+import { type ViewerState } from "./state.ts";
 
 /** Draws grid lines and time labels, skipping those that would overlap. */
 export function drawAxis(
@@ -22,7 +22,7 @@ export function drawAxis(
   let last = { x: -Infinity, text: "" };
   for (const tick of eventTimes.length > 0 ? eventTimes : x.ticks((right - left) / 110)) {
     const tickX = Math.round(x(tick)) + 0.5;
-    const text = timeText(tick);
+    const text = formatTime(tick);
     if (tickX - last.x < 70 || text === last.text) continue;
     last = { x: tickX, text };
     pen.moveTo(tickX, top - 4);
@@ -33,7 +33,7 @@ export function drawAxis(
 }
 
 /** Draws the playback cursor, which marks the time shown on the map. */
-export function drawCursor(state: State, pen: CanvasRenderingContext2D, scene: Scene): void {
+export function drawCursor(state: ViewerState, pen: CanvasRenderingContext2D, scene: Scene): void {
   const { colours, left, right, top, bottom } = scene;
   const { cursorMs } = state.view;
   const x = scene.xOfTime(cursorMs);
@@ -52,7 +52,11 @@ export function drawCursor(state: State, pen: CanvasRenderingContext2D, scene: S
   pen.fill();
 }
 
-export function drawLaneLabels(state: State, pen: CanvasRenderingContext2D, scene: Scene): void {
+export function drawLaneLabels(
+  state: ViewerState,
+  pen: CanvasRenderingContext2D,
+  scene: Scene,
+): void {
   const { colours, left, top, bottom, labels, laneHeight } = scene;
   const { nodeFilter, hoveredNode } = state.view;
   const size = laneHeight < 18 ? 10 : 12;

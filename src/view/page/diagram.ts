@@ -20,13 +20,13 @@ import {
   type Scene,
 } from "../pictures/space-time.ts";
 import { type Message } from "../run/messages.ts";
-import { itemAt } from "../run/lists.ts";
+import { itemAt } from "../run/arrays.ts";
 import { messagesNear } from "../run/selection.ts";
-import { propagationOf } from "../run/way.ts";
-import { timeText } from "../run/words.ts";
+import { propagationOf } from "../run/trace.ts";
+import { formatTime } from "../run/format.ts";
 import { drawAxis, drawCursor, drawLaneLabels } from "./diagram-axes.ts";
 import { prepareCanvas, element } from "./dom.ts";
-import { type State } from "./state.ts";
+import { type ViewerState } from "./state.ts";
 
 const AXIS_HEIGHT = 26;
 const RIGHT_MARGIN = 10;
@@ -67,7 +67,7 @@ interface MessageSample {
 }
 
 export class Diagram {
-  readonly #state: State;
+  readonly #state: ViewerState;
   readonly #canvas = element("canvas", { role: "img", class: "diagram-canvas" });
   /** Makes the frame scrollable when the lanes do not fit. */
   readonly #spacer = element("div");
@@ -86,7 +86,7 @@ export class Diagram {
   /** The x coordinate of each pressed pointer, by pointer ID. */
   readonly #pressedPointers = new Map<number, number>();
 
-  constructor(state: State) {
+  constructor(state: ViewerState) {
     this.#state = state;
     this.#lanes = this.#layOutLanes();
     const canvas = this.#canvas;
@@ -135,7 +135,7 @@ export class Diagram {
     } else {
       const selected = messageAt(this.#arrows, event.offsetX, event.offsetY);
       if (selected === undefined) this.#scrubTo(event);
-      this.#state.change({ selected, opened: undefined });
+      this.#state.change({ selected, openNode: undefined });
     }
   }
 
@@ -305,7 +305,7 @@ export class Diagram {
       overflow > 1 ? "Scroll the diagram to see more nodes." : "",
     ];
     this.#note.textContent = notes.join(" ").trim();
-    const [from, to] = state.view.range.map(timeText);
+    const [from, to] = state.view.range.map(formatTime);
     this.#canvas.ariaLabel = `Space-time diagram, ${from} to ${to}. The event log lists the same messages as text.`;
   }
 

@@ -96,7 +96,7 @@ export function prepareCanvas(
 }
 
 /** Copies an element's text and reports the outcome. If the clipboard is unavailable, selects the text instead. */
-export async function copyFrom(
+export async function copyText(
   source: HTMLElement,
   successMessage: string,
   report: (text: string) => void,

@@ -3,12 +3,12 @@
  * node gained or lost the traced value.
  */
 
-import { binarySearch } from "../run/lists.ts";
+import { binarySearch } from "../run/arrays.ts";
 import { type Message } from "../run/messages.ts";
-import { propagationOf } from "../run/way.ts";
-import { truncate, timeText } from "../run/words.ts";
+import { propagationOf } from "../run/trace.ts";
+import { truncate, formatTime } from "../run/format.ts";
 import { element, select } from "./dom.ts";
-import { type State } from "./state.ts";
+import { type ViewerState } from "./state.ts";
 
 interface Entry {
   readonly timeMs: number;
@@ -22,7 +22,7 @@ interface Entry {
 /** Rows have a fixed height so that only the visible ones need rendering. A run can have a million. */
 const ROW_HEIGHT = 22;
 
-export function eventLog(state: State): readonly HTMLElement[] {
+export function eventLog(state: ViewerState): readonly HTMLElement[] {
   const { run } = state;
   const names = [["", "all nodes"], ...run.nodes.map((name) => [name, name] as const)] as const;
   const nodeSelect = select(names, state.view.nodeFilter, (nodeFilter) =>
@@ -74,7 +74,7 @@ export function eventLog(state: State): readonly HTMLElement[] {
   function row({ timeMs, subject, text, kind, message }: Entry, index: number): HTMLElement {
     const attributes = { class: kind, "aria-current": index === currentIndex() && "true" };
     const item = element("li", attributes, [
-      element("span", { class: "note", text: timeText(timeMs) }),
+      element("span", { class: "note", text: formatTime(timeMs) }),
       element("b", { text: subject }),
       element("code", { text }),
     ]);
@@ -87,7 +87,7 @@ export function eventLog(state: State): readonly HTMLElement[] {
   }
 }
 
-function collectEntries({ run, view }: State): readonly Entry[] {
+function collectEntries({ run, view }: ViewerState): readonly Entry[] {
   const { selection, nodeFilter, tracedValue, search } = view;
   const messages = selection.map((message) => ({
     timeMs: message.sendMs,

@@ -1,7 +1,7 @@
 /** Keyboard shortcuts, active unless a form control has focus. */
 
 import { button, element } from "./dom.ts";
-import { type State } from "./state.ts";
+import { type ViewerState } from "./state.ts";
 
 const HELP = `Space      play or pause
 ← →        previous or next event
@@ -13,7 +13,7 @@ Shift ← →  pan the diagram
 Home End   pan to the start or end
 ?          show this help`;
 
-const SHORTCUTS: Readonly<Record<string, (state: State, root: HTMLElement) => void>> = {
+const SHORTCUTS: Readonly<Record<string, (state: ViewerState, root: HTMLElement) => void>> = {
   " ": (state) => state.togglePlaying(),
   ArrowLeft: (state) => state.step(-1),
   ArrowRight: (state) => state.step(1),
@@ -31,7 +31,7 @@ const SHORTCUTS: Readonly<Record<string, (state: State, root: HTMLElement) => vo
 };
 
 /** Pans the diagram by a fraction of the visible range. */
-function pan(state: State, fraction: number): void {
+function pan(state: ViewerState, fraction: number): void {
   const [from, to] = state.view.range;
   state.pan((to - from) * fraction);
 }
@@ -46,7 +46,11 @@ function focusNode(root: HTMLElement, direction: 1 | -1): void {
 }
 
 /** Handles shortcuts for the viewer in `root` until `signal` aborts. Returns the help button. */
-export function bindShortcuts(state: State, root: HTMLElement, signal: AbortSignal): HTMLElement {
+export function bindShortcuts(
+  state: ViewerState,
+  root: HTMLElement,
+  signal: AbortSignal,
+): HTMLElement {
   const help = element("pre", { class: "keys", popover: "auto", text: HELP });
   const helpButton = button("?", { "aria-label": "Keyboard shortcuts" }, () => {});
   helpButton.popoverTargetElement = help;

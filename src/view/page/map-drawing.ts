@@ -2,19 +2,19 @@
 
 import { addCross } from "../pictures/space-time.ts";
 import {
-  hearingAt,
+  clusterStatusAt,
   isRelated,
   type ValueCounts,
   type ClusterStatus,
   type Parents,
 } from "../run/cluster.ts";
-import { itemAt } from "../run/lists.ts";
+import { itemAt } from "../run/arrays.ts";
 import { type Message } from "../run/messages.ts";
 import { messagesNear } from "../run/selection.ts";
-import { holdersOf, propagationOf } from "../run/way.ts";
-import { truncate } from "../run/words.ts";
+import { holdersOf, propagationOf } from "../run/trace.ts";
+import { truncate } from "../run/format.ts";
 import { type Point } from "./map-layout.ts";
-import { type State } from "./state.ts";
+import { type ViewerState } from "./state.ts";
 
 interface MapScene {
   readonly context: CanvasRenderingContext2D;
@@ -52,20 +52,20 @@ const MIN_LABELLED_RADIUS = 9;
 
 /** Paints a single frame. Create a new one for each frame. */
 export class MapPainter {
-  readonly #state: State;
+  readonly #state: ViewerState;
   readonly #scene: MapScene;
   readonly #positions: ReadonlyMap<string, Point>;
   readonly #status: ClusterStatus;
   /** The nodes that hold the traced value. */
   readonly #holders: ReadonlySet<string>;
 
-  constructor(state: State, scene: MapScene) {
+  constructor(state: ViewerState, scene: MapScene) {
     const { run, view } = state;
     const names = [...run.nodes, ...run.services];
     this.#state = state;
     this.#scene = scene;
     this.#positions = new Map(names.map((name, index) => [name, itemAt(scene.points, index)]));
-    this.#status = hearingAt(run, view.cursorMs);
+    this.#status = clusterStatusAt(run, view.cursorMs);
     this.#holders = holdersOf(run, view.tracedValue, view.cursorMs);
   }
 

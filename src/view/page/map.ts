@@ -2,7 +2,7 @@
 
 import { parentsAt, type Parents } from "../run/cluster.ts";
 import { type Message } from "../run/messages.ts";
-import { describeCluster } from "../run/sentences.ts";
+import { describeCluster } from "../run/descriptions.ts";
 import { button, prepareCanvas, element } from "./dom.ts";
 import { MapPainter, type Dot } from "./map-drawing.ts";
 import {
@@ -12,8 +12,8 @@ import {
   serpentineLayout,
   type Point,
 } from "./map-layout.ts";
-import { type State } from "./state.ts";
-import { STILL } from "./theme.ts";
+import { type ViewerState } from "./state.ts";
+import { PREFERS_REDUCED_MOTION } from "./theme.ts";
 
 const LAYOUTS = { grid: gridLayout, line: serpentineLayout, circle: circleLayout } as const;
 
@@ -33,7 +33,7 @@ export interface ClusterMap {
   readonly points: readonly Point[];
 }
 
-export function clusterMap(state: State): ClusterMap {
+export function clusterMap(state: ViewerState): ClusterMap {
   const { run } = state;
   const canvas = element("canvas", { class: "map-canvas", role: "img" });
   const summary = element("p", { class: "map-facts note" });
@@ -71,7 +71,7 @@ export function clusterMap(state: State): ClusterMap {
     const selected = messageAt(event);
     const node = nodeAt(event);
     if (selected === undefined && node !== undefined) state.open(node);
-    else state.change({ selected, opened: undefined });
+    else state.change({ selected, openNode: undefined });
   });
   state.listen(({ view }, before) => {
     if (frame.clientWidth === 0 || frame.clientHeight === 0) return;
@@ -110,12 +110,12 @@ export function clusterMap(state: State): ClusterMap {
   }
 
   function messageAt(event: MouseEvent): Message | undefined {
-    return nearestTo(pointIn(canvas, event), dots, HIT_RADIUS_PX)?.message;
+    return nearestTo(pointerPosition(canvas, event), dots, HIT_RADIUS_PX)?.message;
   }
 
   function nodeAt(event: MouseEvent): string | undefined {
     const candidates = points.map((point, index) => ({ ...point, name: names[index] }));
-    return nearestTo(pointIn(canvas, event), candidates, Math.max(12, radius() + 4))?.name;
+    return nearestTo(pointerPosition(canvas, event), candidates, Math.max(12, radius() + 4))?.name;
   }
 
   function radius(): number {
@@ -141,7 +141,7 @@ export function clusterMap(state: State): ClusterMap {
     const services = run.services.map((_, index) => ({ x: (index - (length - 1) / 2) / 2, y: 0 }));
     const targets = [...nodes, ...services];
     const [halfWidth, halfHeight] = halfExtents(width, height, radius() + 8);
-    const skipsAnimation = isImmediate || STILL.matches;
+    const skipsAnimation = isImmediate || PREFERS_REDUCED_MOTION.matches;
     let isMoving = false;
     points = targets.map((target, node) => {
       const goal = { x: width / 2 + target.x * halfWidth, y: height / 2 + target.y * halfHeight };
@@ -168,7 +168,7 @@ function nearestTo<Candidate extends Point>(
 }
 
 /** The pointer's position relative to an element. */
-export function pointIn(container: HTMLElement, { clientX, clientY }: MouseEvent): Point {
+export function pointerPosition(container: HTMLElement, { clientX, clientY }: MouseEvent): Point {
   const { left, top } = container.getBoundingClientRect();
   return { x: clientX - left, y: clientY - top };
 }

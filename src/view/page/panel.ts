@@ -3,13 +3,13 @@
  * advances.
  */
 
-import { describeMessage, describeNode } from "../run/sentences.ts";
+import { describeMessage, describeNode } from "../run/descriptions.ts";
 import { button, element } from "./dom.ts";
 import { type Point } from "./map-layout.ts";
-import { type State } from "./state.ts";
+import { type ViewerState } from "./state.ts";
 
 /** Returns the action buttons for the pinned node or message at the current time. */
-export type Actions = (state: State) => readonly HTMLElement[];
+export type PanelActions = (state: ViewerState) => readonly HTMLElement[];
 
 const POINTER_OFFSET_PX = 14;
 
@@ -18,10 +18,10 @@ const MAX_UNPINNED_LINES = 2;
 
 /** Adds the panel to `container` and keeps it within its bounds. `signal` removes the document-level listener. */
 export function addPanel(
-  state: State,
+  state: ViewerState,
   container: HTMLElement,
   signal: AbortSignal,
-  getActions: Actions = () => [],
+  getActions: PanelActions = () => [],
 ): void {
   const title = element("strong");
   const text = element("p");
@@ -40,10 +40,10 @@ export function addPanel(
   };
   document.addEventListener("keydown", forgetPointer, { signal });
   state.listen(({ run, view }, before) => {
-    const { opened, selected, hovered, hoveredNode, cursorMs, isPlaying } = view;
-    const isPinned = opened !== undefined || selected !== undefined;
-    const message = opened === undefined ? (selected ?? hovered) : undefined;
-    const node = opened ?? (message === undefined ? hoveredNode : undefined);
+    const { openNode, selected, hovered, hoveredNode, cursorMs, isPlaying } = view;
+    const isPinned = openNode !== undefined || selected !== undefined;
+    const message = openNode === undefined ? (selected ?? hovered) : undefined;
+    const node = openNode ?? (message === undefined ? hoveredNode : undefined);
     root.hidden = message === undefined && node === undefined;
     root.classList.toggle("is-kept", isPinned);
     // During playback the text changes too often for a screen reader.
@@ -53,12 +53,13 @@ export function addPanel(
       message === undefined ? describeNode(run, node ?? "", cursorMs) : describeMessage(message);
     title.textContent = first;
     text.textContent = lines.slice(0, isPinned ? undefined : MAX_UNPINNED_LINES).join("\n");
-    const isSame = before?.opened === opened && before?.selected === selected;
+    const isSame = before?.openNode === openNode && before?.selected === selected;
     if (isPinned && !isPlaying && !(isSame && before?.cursorMs === cursorMs)) {
       actions.replaceChildren(...getActions(state));
     }
     if (!isSame || !isPinned) position();
-    if (opened !== undefined && before?.opened !== opened) root.focus({ preventScroll: true });
+    if (openNode !== undefined && before?.openNode !== openNode)
+      root.focus({ preventScroll: true });
   });
 
   /** Positions the panel next to the pointer, or next to the focused element. */

@@ -1,18 +1,18 @@
 /** Playback controls, and the overview strip that shows the whole run's faults and values. */
 
 import { scaleLinear } from "d3-scale";
-import { itemAt } from "../run/lists.ts";
+import { itemAt } from "../run/arrays.ts";
 import { parseValue, type Value } from "../run/carried-values.ts";
-import { holdersOf, propagationOf } from "../run/way.ts";
-import { truncate, timeText } from "../run/words.ts";
+import { holdersOf, propagationOf } from "../run/trace.ts";
+import { truncate, formatTime } from "../run/format.ts";
 import { button, prepareCanvas, element, labelled, select } from "./dom.ts";
-import { type State } from "./state.ts";
+import { type ViewerState } from "./state.ts";
 
 /** Playback speeds, in hops per second. */
 const SPEEDS = [0.25, 0.5, 1, 2, 5, 10, 50] as const;
 
 /** The play button, time slider and speed selector. */
-export function playbackControls(state: State): HTMLElement {
+export function playbackControls(state: ViewerState): HTMLElement {
   const { run } = state;
   let lastFrameMs = 0;
   const play = button("Play", { class: "primary" }, () => state.togglePlaying());
@@ -42,8 +42,8 @@ export function playbackControls(state: State): HTMLElement {
     }
     if (before?.cursorMs === view.cursorMs) return;
     slider.value = `${view.cursorMs}`;
-    now.textContent = timeText(view.cursorMs);
-    slider.setAttribute("aria-valuetext", timeText(view.cursorMs));
+    now.textContent = formatTime(view.cursorMs);
+    slider.setAttribute("aria-valuetext", formatTime(view.cursorMs));
   });
   const timeAndSpeed = element("div", { class: "group" }, [now, labelled("Speed", speed)]);
   return element("div", { class: "player" }, [play, slider, timeAndSpeed]);
@@ -67,7 +67,7 @@ const DRAG_THRESHOLD_PX = 3;
  * The overview strip: faults along the top, above one row per value or, without values, a histogram of messages.
  * Dragging sets the diagram's range. Clicking traces a value, or moves the cursor if there are none.
  */
-export function overviewStrip(state: State): readonly HTMLElement[] {
+export function overviewStrip(state: ViewerState): readonly HTMLElement[] {
   const { run } = state;
   const { nodes, messages, faults, startMs, endMs } = run;
   /** In broadcast order, drawn from the bottom up. */
@@ -96,7 +96,7 @@ export function overviewStrip(state: State): readonly HTMLElement[] {
   });
   root.addEventListener("pointerup", ({ offsetX, offsetY }) => {
     if (!isDrag(offsetX)) {
-      if (hasValues) state.follow(valueAt(offsetY));
+      if (hasValues) state.trace(valueAt(offsetY));
       else state.moveTo(x.invert(offsetX));
     }
     dragFrom = undefined;
@@ -129,14 +129,14 @@ export function overviewStrip(state: State): readonly HTMLElement[] {
   }
 
   function tooltipAt(timeMs: number, offsetY: number): string {
-    if (!hasValues) return timeText(timeMs);
+    if (!hasValues) return formatTime(timeMs);
     const value = valueAt(offsetY);
     const { broadcastMs = NaN } = propagationOf(run, value);
     const coverage =
       broadcastMs <= timeMs
         ? `on ${holdersOf(run, value, timeMs).size} of ${nodes.length} nodes`
         : "not broadcast yet";
-    return `Value ${truncate(`${value}`)} at ${timeText(timeMs)}: ${coverage}`;
+    return `Value ${truncate(`${value}`)} at ${formatTime(timeMs)}: ${coverage}`;
   }
 
   function draw(): void {

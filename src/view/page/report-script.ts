@@ -1,12 +1,12 @@
 /** Entry point of report.html. Shows the verdict immediately, and the full viewer once the journal is parsed. */
 
-import { messageOf } from "../../node/errors.ts";
+import { getErrorMessage } from "../../node/errors.ts";
 import { type RunRecord } from "../../tester/tester.ts";
-import { journalReader } from "../run/journal.ts";
+import { makeJournalReader } from "../run/journal.ts";
 import { type MessageReader } from "../run/messages.ts";
 import { makeRun } from "../run/run.ts";
 import { brand, element } from "./dom.ts";
-import { showStory } from "./story.ts";
+import { showInitialFocus } from "./focus.ts";
 import { themeSwitch } from "./theme.ts";
 import { verdictLine } from "./verdict.ts";
 import { mountViewer, type Viewer } from "./viewer.ts";
@@ -27,12 +27,12 @@ async function showReport(): Promise<void> {
     main.replaceChildren(element("section", { class: "board" }, [verdictLine(record), loading]));
     await waitForPaint();
     viewer = mountViewer(main, makeRun(record, await readMessages()));
-    showStory(viewer.state);
+    showInitialFocus(viewer.state);
     requestAnimationFrame(() => {
       document.documentElement.dataset["ready"] = "true";
     });
   } catch (error) {
-    const text = `Cannot display this report: ${messageOf(error)}`;
+    const text = `Cannot display this report: ${getErrorMessage(error)}`;
     main.replaceChildren(element("p", { class: "notice", role: "alert", text }));
     throw error;
   }
@@ -55,16 +55,16 @@ async function readRecord(): Promise<RunRecord> {
 
 /** Streams the journal, since a long run's text can take hundreds of megabytes. */
 async function readMessages(): Promise<MessageReader | undefined> {
-  const leftOut = Number(document.getElementById("journal")?.dataset["omittedLines"] ?? 0);
+  const omittedLines = Number(document.getElementById("journal")?.dataset["omittedLines"] ?? 0);
   const [logs, events] = ["logs", "journal"].map((id) =>
     readDataBlock(id)?.pipeThrough(new TextDecoderStream()),
   );
   if (events === undefined) return undefined;
-  const journal = journalReader(leftOut);
-  for await (const text of logs ?? []) journal.take(text);
+  const journal = makeJournalReader(omittedLines);
+  for await (const text of logs ?? []) journal.write(text);
   // The logs may end in the middle of a line.
-  journal.take("\n");
-  for await (const text of events) journal.take(text);
+  journal.write("\n");
+  for await (const text of events) journal.write(text);
   return journal.finish();
 }
 

@@ -35,7 +35,7 @@ export interface View extends MessageFilter, MessageSelection {
   /** The node under the pointer, in either the map or the diagram. */
   readonly hoveredNode: string | undefined;
   /** The node whose details panel is pinned. */
-  readonly opened: string | undefined;
+  readonly openNode: string | undefined;
   /** The event log's search text. */
   readonly search: string;
   /** True if each client has its own lane in the diagram. */
@@ -54,9 +54,9 @@ const FILTER_FIELDS = ["hiddenKinds", "nodeFilter", "tracedValue", "pinnedMessag
 /** Limits how far the diagram can zoom in. */
 const MIN_RANGE_MS = 0.05;
 
-type Listener = (state: State, before: View | undefined) => void;
+type Listener = (state: ViewerState, before: View | undefined) => void;
 
-export class State {
+export class ViewerState {
   readonly run: Run;
   readonly countsAt: (atMs: number) => ValueCounts;
   readonly links: readonly Link[];
@@ -68,12 +68,12 @@ export class State {
   /** The view that listeners last rendered. */
   #renderedView: View | undefined;
   /** The other viewer in a side-by-side comparison. */
-  #sibling: State | undefined;
+  #sibling: ViewerState | undefined;
   readonly #listeners: Listener[] = [];
   #isScheduled = false;
 
   /** `before` is the previous run's state. Its view settings carry over where they apply to this run. */
-  constructor(run: Run, before?: State) {
+  constructor(run: Run, before?: ViewerState) {
     this.run = run;
     this.countsAt = makeValueCounter(run);
     this.links = linksOf(run);
@@ -94,7 +94,7 @@ export class State {
       selected: undefined,
       hovered: undefined,
       hoveredNode: undefined,
-      opened: undefined,
+      openNode: undefined,
       search: previousView?.search ?? "",
       areClientsExpanded: previousView?.areClientsExpanded ?? false,
       isEvenlySpaced: previousView?.isEvenlySpaced ?? false,
@@ -110,7 +110,7 @@ export class State {
   }
 
   /** The layout the user chose for the previous run, if it also suits this one. */
-  #inheritedLayout(before: State | undefined): Layout | undefined {
+  #inheritedLayout(before: ViewerState | undefined): Layout | undefined {
     const layout = before?.view.layout;
     const isChosen = layout !== before?.layouts[0];
     return isChosen ? this.layouts.find((name) => name === layout) : undefined;
@@ -125,7 +125,7 @@ export class State {
   }
 
   /** Keeps the cursor, time range and traced value in sync with another viewer from now on. */
-  showWith(other: State): void {
+  syncWith(other: ViewerState): void {
     this.#sibling = other;
     other.#sibling = this;
     this.#syncSibling(this.#view);
@@ -217,7 +217,7 @@ export class State {
     this.showRange(start, start + to - from);
   }
 
-  get isOver(): boolean {
+  get isAtEnd(): boolean {
     return this.#view.cursorMs >= this.run.endMs;
   }
 
@@ -257,12 +257,12 @@ export class State {
 
   /** Pins a node's details panel. Pauses playback, because the panel's actions apply at the cursor. */
   open(node: string): void {
-    this.change({ opened: node, selected: undefined, isPlaying: false });
+    this.change({ openNode: node, selected: undefined, isPlaying: false });
   }
 
   /** Closes the details panel. */
   close(): void {
-    this.change({ opened: undefined, selected: undefined, hoveredNode: undefined });
+    this.change({ openNode: undefined, selected: undefined, hoveredNode: undefined });
   }
 
   /** Moves to the next or previous event among the visible messages, and selects its message. */
@@ -276,12 +276,12 @@ export class State {
       .filter(({ timeMs }) => (timeMs - cursorMs) * direction > 0 && timeMs < Infinity)
       .toSorted((a, b) => (a.timeMs - b.timeMs) * direction);
     if (next === undefined) return;
-    this.change({ selected: next.message, opened: undefined, isPlaying: false });
+    this.change({ selected: next.message, openNode: undefined, isPlaying: false });
     this.moveTo(next.timeMs);
   }
 
   /** Traces a value by showing only the messages that carried it. Pass undefined to show all messages again. */
-  follow(tracedValue: Value | undefined): void {
+  trace(tracedValue: Value | undefined): void {
     this.#focusOn({ tracedValue, pinnedMessages: undefined });
   }
 

@@ -30,7 +30,9 @@ export function themeSwitch(onChange: () => void): HTMLElement {
 const PREFERS_DARK = matchMedia("(prefers-color-scheme: dark)");
 
 /** Matches if the user has asked for less animation. */
-export const STILL: MediaQueryList = matchMedia("(prefers-reduced-motion: reduce)");
+export const PREFERS_REDUCED_MOTION: MediaQueryList = matchMedia(
+  "(prefers-reduced-motion: reduce)",
+);
 
 function isDark(): boolean {
   const { colorScheme } = document.documentElement.style;

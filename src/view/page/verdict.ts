@@ -1,14 +1,14 @@
 /** The verdict: a one-line summary above the diagram, and the full results below it. */
 
 import { type RunRecord, type Suspects } from "../../tester/tester.ts";
-import { exceedsMessageLimit, figuresOf, computeMessageUsage } from "../run/figures.ts";
+import { exceedsMessageLimit, computeMetrics, computeMessageUsage } from "../run/metrics.ts";
 import { type Run } from "../run/run.ts";
 import { messagesForOperations } from "../run/selection.ts";
-import { capitalise, truncate } from "../run/words.ts";
+import { capitalise, truncate } from "../run/format.ts";
 import { cycleDiagram } from "./cycle.ts";
-import { button, copyFrom, element } from "./dom.ts";
-import { type State } from "./state.ts";
-import { firstAnomalousValue } from "./story.ts";
+import { button, copyText, element } from "./dom.ts";
+import { type ViewerState } from "./state.ts";
+import { firstAnomalousValue } from "./focus.ts";
 import { findValue } from "../run/carried-values.ts";
 
 /** `name` identifies the node program on pages that offer several. */
@@ -64,7 +64,7 @@ const ONE_DECIMAL = { minimumFractionDigits: 1, maximumFractionDigits: 1 };
 /** Server message counts. Omitted for a single node, or if the journal is missing or truncated. */
 function messageCounts(run: Run): readonly HTMLElement[] {
   if (!run.hasJournal || run.missingEvents > 0 || run.nodes.length === 1) return [];
-  const { serverMessages, perOperation } = figuresOf(run);
+  const { serverMessages, perOperation } = computeMetrics(run);
   const counts = [
     [serverMessages.toLocaleString("en"), serverMessages === 1 ? " message" : " messages"],
     [perOperation?.toLocaleString("en", ONE_DECIMAL) ?? "–", " per operation"],
@@ -78,7 +78,7 @@ function messageCounts(run: Run): readonly HTMLElement[] {
 }
 
 /** The full results: failure reasons, metrics and suspect values. */
-export function resultsSection(state: State, scrollToDiagram: () => void): HTMLElement {
+export function resultsSection(state: ViewerState, scrollToDiagram: () => void): HTMLElement {
   const { record } = state.run;
   const { headline, text, reasons, rows, remarks, suspects } = record.verdict;
   const items = reasons.map(({ text, operations, cycle }) => {
@@ -118,13 +118,13 @@ const INITIAL_SUSPECT_LINKS = 16;
 const MAX_SUSPECT_LINKS = 2000;
 
 function suspectList(
-  state: State,
+  state: ViewerState,
   { name, explanation, values }: Suspects,
   scrollToDiagram: () => void,
 ): HTMLElement {
   const link = (text: string): HTMLElement =>
     button(truncate(text), { class: "link", title: `Trace value ${truncate(text)}` }, () => {
-      state.follow(findValue(state.run, text));
+      state.trace(findValue(state.run, text));
       scrollToDiagram();
     });
   const list = element("div", { class: "group" }, values.slice(0, INITIAL_SUSPECT_LINKS).map(link));
@@ -149,7 +149,7 @@ function reproduceCommand(command: string): HTMLElement {
   const code = element("code", { text: command, tabindex: 0 });
   const status = element("span", { class: "note", role: "status" });
   const copy = button("Copy", { "aria-label": "Copy the command" }, () => {
-    void copyFrom(code, "Copied.", (text) => {
+    void copyText(code, "Copied.", (text) => {
       status.textContent = text;
     });
   });

@@ -1,7 +1,7 @@
 /** Assembles the viewer for a run. Used by both report.html and `eddy play`. */
 
 import { type Run } from "../run/run.ts";
-import { missingDataNotices } from "../run/sentences.ts";
+import { missingDataNotices } from "../run/descriptions.ts";
 import { mountCharts } from "./charts.ts";
 import { displayOptions, legend, valueControl, zoomControl } from "./controls.ts";
 import { Diagram } from "./diagram.ts";
@@ -9,18 +9,18 @@ import { element } from "./dom.ts";
 import { eventLog } from "./event-log.ts";
 import { clusterMap, type ClusterMap } from "./map.ts";
 import { bindShortcuts } from "./keys.ts";
-import { addPanel, type Actions } from "./panel.ts";
-import { State } from "./state.ts";
-import { focusCaption, failureMessages } from "./story.ts";
+import { addPanel, type PanelActions } from "./panel.ts";
+import { ViewerState } from "./state.ts";
+import { focusCaption, failureMessages } from "./focus.ts";
 import { playbackControls, overviewStrip } from "./playback.ts";
 import { evidence, resultsSection, verdictLine } from "./verdict.ts";
 
 export interface Viewer {
-  readonly state: State;
+  readonly state: ViewerState;
   /** Undefined without a journal. */
   readonly map: ClusterMap | undefined;
   /** Playback controls. Side-by-side viewers share one set. */
-  readonly tape: HTMLElement;
+  readonly playback: HTMLElement;
   /** Releases listeners. Call this before replacing the viewer. */
   close(): void;
 }
@@ -31,9 +31,9 @@ interface ViewerOptions {
   /** Extra usage hint shown below the map and diagram. */
   readonly hint?: string;
   /** Action buttons for the details panel. */
-  readonly actions?: Actions | undefined;
+  readonly actions?: PanelActions | undefined;
   /** The previous viewer's state, whose view settings carry over. */
-  readonly before?: State | undefined;
+  readonly before?: ViewerState | undefined;
 }
 
 /**
@@ -41,9 +41,9 @@ interface ViewerOptions {
  * sections follow below.
  */
 export function mountViewer(root: HTMLElement, run: Run, options: ViewerOptions = {}): Viewer {
-  const state = new State(run, options.before);
+  const state = new ViewerState(run, options.before);
   const lifetime = new AbortController();
-  const tape = playbackControls(state);
+  const playback = playbackControls(state);
   const map = run.hasJournal ? clusterMap(state) : undefined;
   const hasBroadcasts = run.record.values.texts.length > 0;
   const hasValues = hasBroadcasts && run.nodes.length > 0;
@@ -54,7 +54,7 @@ export function mountViewer(root: HTMLElement, run: Run, options: ViewerOptions 
     board.append(element("div", { class: "controls" }, [focusCaption(state), valueControl(state)]));
   }
   if (map !== undefined)
-    board.append(mapAndDiagram(state, map, tape, options, root, lifetime.signal));
+    board.append(mapAndDiagram(state, map, playback, options, root, lifetime.signal));
   else if (hasValues) board.append(element("div", { class: "strip" }, overviewStrip(state)));
   const scrollToDiagram = (): void => board.scrollIntoView({ behavior: "smooth", block: "start" });
   const charts = mountCharts(state, scrollToDiagram);
@@ -73,16 +73,16 @@ export function mountViewer(root: HTMLElement, run: Run, options: ViewerOptions 
     charts.close();
     lifetime.abort();
   };
-  return { state, map, tape, close };
+  return { state, map, playback, close };
 }
 
 const HINT = "Click a node or a message for details.";
 
 /** The map and the diagram side by side, with shared playback controls. */
 function mapAndDiagram(
-  state: State,
+  state: ViewerState,
   map: ClusterMap,
-  tape: HTMLElement,
+  playback: HTMLElement,
   { hint = "", actions }: ViewerOptions,
   root: HTMLElement,
   signal: AbortSignal,
@@ -98,7 +98,7 @@ function mapAndDiagram(
         bindShortcuts(state, root, signal),
       ]),
     ]),
-    element("div", { class: "strip" }, [tape, ...overviewStrip(state)]),
+    element("div", { class: "strip" }, [playback, ...overviewStrip(state)]),
     element("p", { class: "hint note", text: `${HINT} ${hint}` }),
   ]);
   const evidenceElements = evidence(run);

@@ -1,6 +1,6 @@
 /** Draws and hit-tests the message arrows of a space-time diagram. */
 
-import { itemAt } from "../run/lists.ts";
+import { itemAt } from "../run/arrays.ts";
 import { formatLabel } from "../run/labels.ts";
 import { type Message } from "../run/messages.ts";
 import { addCross, type Pen, type Scene } from "./space-time.ts";

@@ -1,7 +1,7 @@
 /** Renders latency.svg: each value's stable latency over time, with faults shaded. */
 
 import { scaleLinear } from "d3-scale";
-import { stableLatencies } from "../run/figures.ts";
+import { stableLatencies } from "../run/metrics.ts";
 import { type Run } from "../run/run.ts";
 import { formatCoordinate, tooltip, svgDocument, tag, text } from "./svg.ts";
 

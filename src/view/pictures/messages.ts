@@ -4,13 +4,13 @@
  */
 
 import { mapPalette } from "../palette.ts";
-import { binarySearch, itemAt } from "../run/lists.ts";
+import { binarySearch, itemAt } from "../run/arrays.ts";
 import { type Message } from "../run/messages.ts";
 import { type Run } from "../run/run.ts";
-import { describeTiming } from "../run/sentences.ts";
+import { describeTiming } from "../run/descriptions.ts";
 import { type Value } from "../run/carried-values.ts";
-import { messagesCarrying, propagationOf } from "../run/way.ts";
-import { truncate, timeText } from "../run/words.ts";
+import { messagesCarrying, propagationOf } from "../run/trace.ts";
+import { truncate, formatTime } from "../run/format.ts";
 import { layOutArrows, drawArrows } from "./arrows.ts";
 import {
   CLIENTS_LANE,
@@ -170,7 +170,7 @@ function timeLabels(scene: Scene, events: readonly number[]): string[] {
   let lastText = "";
   for (const eventIndex of events) {
     const y = scene.xOf(0, eventIndex);
-    const label = timeText(itemAt(scene.run.eventMs, eventIndex));
+    const label = formatTime(itemAt(scene.run.eventMs, eventIndex));
     if (label === lastText || y - lastY < 14) continue;
     labels.push(text(LEFT - 12, y + 4, "end", label));
     lastY = y;

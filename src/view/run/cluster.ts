@@ -1,7 +1,7 @@
 /** Cluster state at a point in time (value counts, partitions, tree parents) and the links between nodes. */
 
 import { grid } from "../../node/topology.ts";
-import { binarySearch } from "./lists.ts";
+import { binarySearch } from "./arrays.ts";
 import { type Fault, type Run } from "./run.ts";
 
 export interface ValueCounts {
@@ -56,7 +56,7 @@ export interface ClusterStatus {
   readonly groups: readonly (readonly string[])[];
 }
 
-export function hearingAt(run: Run, timeMs: number): ClusterStatus {
+export function clusterStatusAt(run: Run, timeMs: number): ClusterStatus {
   const faults = faultsAt(run, timeMs);
   const cuts = cutsOf(faults);
   const nodesAffectedBy = (...kinds: readonly Fault["kind"][]): ReadonlySet<string> =>

@@ -1,7 +1,7 @@
 /** Parses journal.jsonl, and truncates journals that are too large to display. */
 
 import { isObject } from "../../node/json.ts";
-import { EVENT_TYPES, messageReader, type MessageReader } from "./messages.ts";
+import { EVENT_TYPES, makeMessageReader, type MessageReader } from "./messages.ts";
 
 const LINE_FEED = "\n".charCodeAt(0);
 const OPEN_BRACE = "{".charCodeAt(0);
@@ -15,23 +15,23 @@ export interface Journal {
   /** The nodes' log output, also as JSON lines. */
   readonly logs?: Uint8Array | undefined;
   /** Number of lines omitted from `bytes`. */
-  readonly leftOut: number;
+  readonly omittedLines: number;
 }
 
 /** Truncates a journal to the complete lines that fit in `maxBytes`. */
-export function beginningOf(journal: Journal, maxBytes: number): Journal {
+export function truncateJournal(journal: Journal, maxBytes: number): Journal {
   const { bytes, logs } = journal;
   if (bytes.length <= maxBytes) return journal;
   const end = bytes.lastIndexOf(LINE_FEED, maxBytes) + 1;
-  let leftOut = journal.leftOut;
+  let omittedLines = journal.omittedLines;
   for (
     let offset = bytes.indexOf(LINE_FEED, end);
     offset >= 0;
     offset = bytes.indexOf(LINE_FEED, offset + 1)
   ) {
-    leftOut++;
+    omittedLines++;
   }
-  return { bytes: bytes.subarray(0, end), logs, leftOut };
+  return { bytes: bytes.subarray(0, end), logs, omittedLines };
 }
 
 /** Counts send and recv lines, such as `{"time":1.5,"event":"send",…`. Scans bytes to avoid decoding 100 MB of text. */
@@ -50,31 +50,31 @@ export function countMessages(bytes: Uint8Array): number {
 
 interface JournalReader {
   /** Parses the next chunk, which may end in the middle of a line. */
-  take(text: string): void;
+  write(text: string): void;
   finish(): MessageReader;
 }
 
 /** Creates a streaming parser that skips malformed lines. `omittedLines` counts lines already truncated from the input. */
-export function journalReader(leftOut = 0): JournalReader {
-  const reader = messageReader();
+export function makeJournalReader(omittedLines = 0): JournalReader {
+  const reader = makeMessageReader();
   let partialLine = "";
   return {
-    take(text) {
+    write(text) {
       const lines = (partialLine + text).split("\n");
       partialLine = lines.pop() ?? "";
       for (const line of lines) readLine(line, reader);
     },
     finish() {
       readLine(partialLine, reader);
-      reader.addMissingEvents(leftOut);
+      reader.addMissingEvents(omittedLines);
       return reader;
     },
   };
 }
 
-export function readJournal(text: string, leftOut = 0): MessageReader {
-  const reader = journalReader(leftOut);
-  reader.take(text);
+export function readJournal(text: string, omittedLines = 0): MessageReader {
+  const reader = makeJournalReader(omittedLines);
+  reader.write(text);
   return reader.finish();
 }
 
@@ -103,7 +103,7 @@ function readLine(line: string, reader: MessageReader): void {
   // Force a copy: a substring would keep the whole journal text alive.
   const text = parsedBody && ` ${rawBody(line)}`.slice(1);
   // Keep this a single literal: with a spread, V8 takes 1.6 µs per line, about 100 times as long.
-  reader.note({ timeMs: time, event, id, src, dest, type, body: parsedBody, text });
+  reader.addEvent({ timeMs: time, event, id, src, dest, type, body: parsedBody, text });
 }
 
 /** The body exactly as the node wrote it. `"body":` cannot match inside an earlier string, where quotes are escaped. */

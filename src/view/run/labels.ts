@@ -2,7 +2,7 @@
 
 import { type Message } from "./messages.ts";
 import { type Body } from "./carried-values.ts";
-import { truncate } from "./words.ts";
+import { truncate } from "./format.ts";
 
 /** Body keys that usually hold a message's payload, in order of preference. */
 const PAYLOAD_KEYS = [

@@ -104,7 +104,7 @@ export interface Network {
 
 /** Builds a `Network` from a run's events, which must arrive in order. */
 export interface MessageReader {
-  note(event: NetworkEvent): void;
+  addEvent(event: NetworkEvent): void;
   /** Records that a message was received or dropped. */
   endMessage(id: number, endMessage: "recv" | "drop", timeMs: number): void;
   log(line: LogLine): void;
@@ -122,7 +122,7 @@ const EMPTY: readonly never[] = [];
 
 type Mutable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
 
-export function messageReader(): MessageReader {
+export function makeMessageReader(): MessageReader {
   return new NetworkBuilder();
 }
 
@@ -144,7 +144,7 @@ class NetworkBuilder implements MessageReader {
   /** Time of the first client request other than init and topology. */
   #firstRequestMs: number | undefined;
 
-  note(event: NetworkEvent): void {
+  addEvent(event: NetworkEvent): void {
     if (event.event === "send") this.#addSend(event);
     else this.endMessage(event.id, event.event, event.timeMs);
   }

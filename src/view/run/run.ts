@@ -7,8 +7,8 @@ import { isClient } from "../../node/message.ts";
 import { compareNames } from "../../node/names.ts";
 import { isServer, SERVICE_NAMES } from "../../node/services.ts";
 import { type FaultRecord, type RunRecord } from "../../tester/tester.ts";
-import { itemAt } from "./lists.ts";
-import { messageReader, type MessageReader, type Network } from "./messages.ts";
+import { itemAt } from "./arrays.ts";
+import { makeMessageReader, type MessageReader, type Network } from "./messages.ts";
 import { parseValue, type Value } from "./carried-values.ts";
 
 export interface Run extends Omit<Network, "events"> {
@@ -52,7 +52,7 @@ export interface ValueChange {
 
 /** `journal`, if given, must already have received all of the run's events. */
 export function makeRun(record: RunRecord, journal?: MessageReader): Run {
-  const { events, ...network } = (journal ?? messageReader()).finish(record);
+  const { events, ...network } = (journal ?? makeMessageReader()).finish(record);
   const { messages, eventMs, parentChanges, logs } = network;
   const names = new Set<string>();
   for (const { src, dest } of messages) names.add(src).add(dest);

@@ -1,11 +1,11 @@
 /** Chooses which messages and which time range to display, and paces playback. */
 
-import { binarySearch } from "./lists.ts";
+import { binarySearch } from "./arrays.ts";
 import { type OperationRecord } from "../../tester/tester.ts";
 import { SETUP_KIND_IDS, type Message } from "./messages.ts";
 import { type Run } from "./run.ts";
 import { type Value } from "./carried-values.ts";
-import { messagesCarrying, propagationOf, trimTrace } from "./way.ts";
+import { messagesCarrying, propagationOf, trimTrace } from "./trace.ts";
 
 export interface MessageFilter {
   /** IDs of the message kinds to hide. */

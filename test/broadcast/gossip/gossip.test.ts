@@ -3,7 +3,7 @@
 import { describe, expect, test } from "bun:test";
 import { MAX_TICK_MS } from "../../../src/broadcast/gossip/config.ts";
 import { type Gossip } from "../../../src/broadcast/gossip/gossip.ts";
-import { PROTOCOL } from "../../../src/broadcast/gossip/wire.ts";
+import { PROTOCOL_VERSION } from "../../../src/broadcast/gossip/wire.ts";
 import { BroadcastServer } from "../../../src/broadcast/server.ts";
 import { tree } from "../../../src/broadcast/strategies/tree.ts";
 import { Node } from "../../../src/node/node.ts";
@@ -30,7 +30,7 @@ function startTree(nodeIds: readonly string[] = ["n1", "n2"]): TreeNode {
 }
 
 function emptyPush(src: string, fields: object): string {
-  return line(src, { type: "push", v: PROTOCOL, runs: [], total: 0, at: 0, ...fields });
+  return line(src, { type: "push", v: PROTOCOL_VERSION, runs: [], total: 0, at: 0, ...fields });
 }
 
 function broadcast(value: unknown): string {

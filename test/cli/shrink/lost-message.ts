@@ -5,10 +5,10 @@
 
 import { expect, test } from "bun:test";
 import { join } from "node:path";
-import { play } from "../../support/process.ts";
-import { sharedFolder } from "../../support/folder.ts";
+import { runEddy } from "../../support/process.ts";
+import { sharedDirectory } from "../../support/directory.ts";
 
-const directory = sharedFolder();
+const directory = sharedDirectory();
 
 test.skipIf(Bun.which("python3") === null)(
   "shrinks a Python node that never retransmits to two processes",
@@ -16,7 +16,7 @@ test.skipIf(Bun.which("python3") === null)(
     const program = ["--command", `python3 ${join(import.meta.dir, "gossip.py")}`];
     const load = ["--seed", "3", "--rate", "20", "--time-limit", "3", "--recovery", "2"];
     const faults = ["--nemesis", "partition", "--nemesis-interval", "1"];
-    await play("", [
+    await runEddy("", [
       "test",
       ...program,
       ...load,
@@ -26,7 +26,7 @@ test.skipIf(Bun.which("python3") === null)(
       "--",
       "no-retry",
     ]);
-    const { stdout } = await play("", ["shrink", "--time", "150", directory]);
+    const { stdout } = await runEddy("", ["shrink", "--time", "150", directory]);
     const [headline, steps, cause] = stdout.split("\n\n");
     expect(headline).toStartWith("n1 is missing value 0, with 2 nodes (");
     expect(steps).toBe("    0 ms   cut n0 from n1\n    0 ms   broadcast 0 at n0");

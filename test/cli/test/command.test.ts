@@ -5,8 +5,8 @@ import { UsageError } from "../../../src/cli/option-values.ts";
 import { formatCommandLine } from "../../../src/cli/self.ts";
 import { type TestCommand } from "../../../src/cli/test/settings.ts";
 import { parseTestArgs } from "../../../src/cli/test/command.ts";
-import { sharedFolder } from "../../support/folder.ts";
-import { outsideLoad, STEP_WITHOUT_TIME } from "../../support/said.ts";
+import { sharedDirectory } from "../../support/directory.ts";
+import { outsideTimeLimit, STEP_WITHOUT_TIME } from "../../support/expected-text.ts";
 
 function parse(...args: readonly string[]): TestCommand {
   const command = parseTestArgs(args);
@@ -14,7 +14,7 @@ function parse(...args: readonly string[]): TestCommand {
   return command;
 }
 
-const directory = sharedFolder();
+const directory = sharedDirectory();
 
 /** Writes a temporary file and returns its path. */
 function write(text: string): string {
@@ -398,7 +398,7 @@ describe("a scenario", () => {
   test("must fit within the time limit", () => {
     expect(() => parse("--scenario", "2s heal", "--time-limit", "1")).toThrow(UsageError);
     expect(() => parse("--scenario", "2s heal", "--time-limit", "1")).toThrow(
-      outsideLoad("2s heal", 1),
+      outsideTimeLimit("2s heal", 1),
     );
   });
 

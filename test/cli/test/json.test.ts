@@ -3,10 +3,10 @@ import { chmodSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { executable } from "../../support/executable.ts";
 import { startIn } from "../../support/test-command.ts";
 import { until } from "../../support/waiting.ts";
-import { emptyFolder } from "../../support/folder.ts";
-import { STOPPED, VALID } from "../../support/said.ts";
+import { emptyDirectory } from "../../support/directory.ts";
+import { STOPPED, VALID } from "../../support/expected-text.ts";
 
-const directory = emptyFolder();
+const directory = emptyDirectory();
 
 const VIRTUAL = ["--virtual", "--seed", "7", "--time-limit", "2", "--rate", "20"];
 

@@ -5,10 +5,10 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { executable } from "../../support/executable.ts";
 import { startIn } from "../../support/test-command.ts";
-import { emptyFolder } from "../../support/folder.ts";
-import { noneLost, VALID, WROTE_NO_MESSAGE } from "../../support/said.ts";
+import { emptyDirectory } from "../../support/directory.ts";
+import { validHeadline, VALID, INVALID_MESSAGE } from "../../support/expected-text.ts";
 
-const directory = emptyFolder();
+const directory = emptyDirectory();
 
 /** Writes an echo node that runs `beforeReply` before each reply. */
 function writeEcho(beforeReply: string): string {
@@ -40,7 +40,7 @@ test("runs a program without Bun, npm or a network, and prints the repeat comman
     },
   );
   const output = stdout.toString();
-  expect(output).toContain(`Node n1 ${WROTE_NO_MESSAGE}`);
+  expect(output).toContain(`Node n1 ${INVALID_MESSAGE}`);
   expect(output).toContain("lost,1");
   expect(output).toMatch(
     / test --virtual -w echo --time-limit 1 --bin node\.ts --seed 1 -- lost 1\n$/,
@@ -71,7 +71,7 @@ test("does not stop the built-in storm strategy as a message storm", async () =>
   const time = ["--latency", "1", "--time-limit", "1", "--recovery", "20"];
   const args = ["--virtual", "--seed", "1", ...load, ...time, "--", "--strategy", "storm"];
   const { output, exitCode } = await startIn(directory, args).ended;
-  expect(output).toContain(`\n${noneLost(1)}`);
+  expect(output).toContain(`\n${validHeadline(1)}`);
   expect(exitCode).toBe(0);
 });
 

@@ -8,7 +8,7 @@ import { completeOptions } from "../../../src/tester/workloads/test-options.ts";
 import { runVirtual } from "../../../src/tester/virtual.ts";
 import { BroadcastServer } from "../../../src/broadcast/server.ts";
 import { tree } from "../../../src/broadcast/strategies/tree.ts";
-import { type Guest, type Host, type Keep } from "../../../src/node/host.ts";
+import { type NodeProgram, type Host, type AppendRecord } from "../../../src/node/host.ts";
 import { isClient } from "../../../src/node/message.ts";
 import { Node } from "../../../src/node/node.ts";
 
@@ -31,7 +31,7 @@ async function measure(minutes: number): Promise<void> {
   /** The latest incarnation of each node. */
   const incarnations = new Map<string, Incarnation>();
   const windows: { messages: number; bytes: number }[] = [];
-  const makeProgram = (host: Host): Guest => {
+  const makeProgram = (host: Host): NodeProgram => {
     const { wrapper, detach } = detachableHost(host);
     const node = new Node(wrapper);
     const server = new BroadcastServer(node, (context) => tree(context));
@@ -86,7 +86,7 @@ async function measure(minutes: number): Promise<void> {
  */
 function detachableHost(host: Host): { readonly wrapper: Host; readonly detach: () => void } {
   let inner: Host | undefined = host;
-  let persist: Keep | undefined;
+  let persist: AppendRecord | undefined;
   const wrapper: Host = Object.create(host);
   wrapper.writeAround = (head, _bytes, tail) => inner?.writeAround(head, NOTHING, tail);
   wrapper.openDisk = (...args) => {

@@ -2,7 +2,7 @@ import { Database } from "bun:sqlite";
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { TempDataFile } from "./temp-data-file.ts";
-import { startsWithoutValues } from "../../support/said.ts";
+import { startsWithoutValues } from "../../support/expected-text.ts";
 
 let data: TempDataFile;
 

@@ -4,7 +4,7 @@ import { chmodSync, existsSync, mkdirSync, rmSync, truncateSync, writeFileSync }
 import { DataFile } from "../../../src/node/stdio/data-file.ts";
 import { type FileHeader } from "../../../src/node/stdio/file-header.ts";
 import { TempDataFile, HEADER } from "./temp-data-file.ts";
-import { startsWithoutValues } from "../../support/said.ts";
+import { startsWithoutValues } from "../../support/expected-text.ts";
 
 let data: TempDataFile;
 

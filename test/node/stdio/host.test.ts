@@ -1,13 +1,13 @@
 import { expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { emptyFolder } from "../../support/folder.ts";
+import { emptyDirectory } from "../../support/directory.ts";
 import { isRecord } from "../../support/json.ts";
 import { init, INIT_OK, line, message, topology, TOPOLOGY_OK } from "../../support/messages.ts";
 import { Process } from "../../support/process.ts";
 import { until } from "../../support/waiting.ts";
 
-const directory = emptyFolder();
+const directory = emptyDirectory();
 
 interface Started {
   readonly node: Process;

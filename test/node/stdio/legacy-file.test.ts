@@ -11,20 +11,20 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { DataFile, dataFolder } from "../../../src/node/stdio/data-file.ts";
+import { DataFile, dataDirectory } from "../../../src/node/stdio/data-file.ts";
 import { type Disk } from "../../../src/node/stdio/durable-output.ts";
-import { emptyFolder } from "../../support/folder.ts";
-import { startsWithoutValues } from "../../support/said.ts";
+import { emptyDirectory } from "../../support/directory.ts";
+import { startsWithoutValues } from "../../support/expected-text.ts";
 import { type Recovery } from "./temp-data-file.ts";
 
-const dataDir = emptyFolder();
+const dataDir = emptyDirectory();
 const legacyPath = `${dataDir}/n1.values`;
 
 /** A file written by a release that predates SQLite. */
 const LEGACY_SAMPLE = join(import.meta.dir, "../../releases/388d081/data/odd/n1.values");
 
 function open(name: string, nodes = [name], runId = "7"): Disk {
-  return dataFolder({ folder: dataDir, runId })(
+  return dataDirectory({ directory: dataDir, runId })(
     name,
     nodes,
     () => {},

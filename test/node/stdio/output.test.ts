@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, spyOn, test } from "bun:test";
 import * as fs from "node:fs";
 import { makeOutput, MIN_ZERO_COPY_BYTES, type Output } from "../../../src/node/stdio/output.ts";
-import { emptyFolder } from "../../support/folder.ts";
+import { emptyDirectory } from "../../support/directory.ts";
 
-const path = `${emptyFolder()}/output`;
+const path = `${emptyDirectory()}/output`;
 let fd: number;
 let output: Output;
 

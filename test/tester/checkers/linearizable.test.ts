@@ -3,7 +3,7 @@ import fc from "../../support/properties.ts";
 import { compare, isEqual, type Edn } from "../../../src/tester/history/edn.ts";
 import { Random } from "../../../src/tester/run/random.ts";
 import {
-  judgeRegister,
+  checkRegister,
   type RegisterCall,
   type RegisterOperation,
   type RegisterVerdict,
@@ -27,9 +27,9 @@ const LINEARIZABLE = { validity: true } as const;
 
 describe("register semantics", () => {
   test("the initial value is nil", () => {
-    expect(judgeRegister([cas(null, 1, [0, 1]), read(1, [2, 3])])).toEqual(LINEARIZABLE);
+    expect(checkRegister([cas(null, 1, [0, 1]), read(1, [2, 3])])).toEqual(LINEARIZABLE);
     const early = cas(1, 2, [0, 1]);
-    expect(judgeRegister([early])).toEqual({
+    expect(checkRegister([early])).toEqual({
       validity: false,
       operation: early,
       possible: [null],
@@ -38,9 +38,9 @@ describe("register semantics", () => {
 
   test("only concurrent operations may be reordered", () => {
     const writes = [write(1, [0, 1]), write(2, [2, 6])];
-    expect(judgeRegister([...writes, read(1, [3, 4]), read(2, [5, 7])])).toEqual(LINEARIZABLE);
+    expect(checkRegister([...writes, read(1, [3, 4]), read(2, [5, 7])])).toEqual(LINEARIZABLE);
     const stale = read(1, [5, 7]);
-    expect(judgeRegister([...writes, read(2, [3, 4]), stale])).toEqual({
+    expect(checkRegister([...writes, read(2, [3, 4]), stale])).toEqual({
       validity: false,
       operation: stale,
       possible: [2],
@@ -50,7 +50,7 @@ describe("register semantics", () => {
   test("an illegal read lists every value that the register could have held during it", () => {
     const illegal = read(9, [3, 8]);
     const others = [write(1, [0, 1]), write(2, [4, 5]), cas(2, 3, [6, 9]), write(4, [10, 11])];
-    expect(judgeRegister([...others, illegal])).toEqual({
+    expect(checkRegister([...others, illegal])).toEqual({
       validity: false,
       operation: illegal,
       possible: [1, 2, 3],
@@ -60,10 +60,10 @@ describe("register semantics", () => {
   test("an indeterminate operation may take effect late or never, but at most once", () => {
     const indeterminate = write(2, [0]);
     const writes = [write(1, [1, 2]), indeterminate];
-    expect(judgeRegister([...writes, read(1, [3, 4])])).toEqual(LINEARIZABLE);
-    expect(judgeRegister([...writes, read(1, [3, 4]), read(2, [5, 6])])).toEqual(LINEARIZABLE);
+    expect(checkRegister([...writes, read(1, [3, 4])])).toEqual(LINEARIZABLE);
+    expect(checkRegister([...writes, read(1, [3, 4]), read(2, [5, 6])])).toEqual(LINEARIZABLE);
     const again = read(1, [7, 8]);
-    expect(judgeRegister([...writes, read(2, [5, 6]), again])).toEqual({
+    expect(checkRegister([...writes, read(2, [5, 6]), again])).toEqual({
       validity: false,
       operation: again,
       possible: [2],
@@ -71,14 +71,14 @@ describe("register semantics", () => {
   });
 
   test('a read of nil always matches, and 1 is distinct from "1"', () => {
-    expect(judgeRegister([write(1, [0, 1]), read(null, [2, 3])])).toEqual(LINEARIZABLE);
-    expect(judgeRegister([write(1, [0, 1]), read("1", [2, 3])]).validity).toBe(false);
+    expect(checkRegister([write(1, [0, 1]), read(null, [2, 3])])).toEqual(LINEARIZABLE);
+    expect(checkRegister([write(1, [0, 1]), read("1", [2, 3])]).validity).toBe(false);
   });
 
   test("the verdict is unknown if the search budget runs out", () => {
     const swaps = Array.from({ length: 12 }, (_, value) => cas(value, value + 1, [value, 100]));
     const last = read(99, [50, 60]);
-    expect(judgeRegister([write(0, [20, 70]), ...swaps, last], { comparisonsLeft: 10 })).toEqual({
+    expect(checkRegister([write(0, [20, 70]), ...swaps, last], { comparisonsLeft: 10 })).toEqual({
       validity: "unknown",
       operation: last,
       pendingCount: 14,
@@ -111,7 +111,7 @@ describe("linearizability search", () => {
     );
     fc.assert(
       fc.property(operations, (generated) => {
-        expect(sorted(judgeRegister(generated))).toEqual(checkByBruteForce(generated));
+        expect(sorted(checkRegister(generated))).toEqual(checkByBruteForce(generated));
       }),
       { numRuns: 2000 },
     );
@@ -130,11 +130,11 @@ describe("linearizability search", () => {
       value = (call && applyCall(value, call)) ?? value;
       return read(value, [100 + 2 * at, 101 + 2 * at]);
     });
-    expect(judgeRegister([...indeterminate, ...reads])).toEqual(LINEARIZABLE);
+    expect(checkRegister([...indeterminate, ...reads])).toEqual(LINEARIZABLE);
   }, 60_000);
 
   test("handles 10,000 operations from 10 clients", () => {
-    expect(judgeRegister(simulateRegister(10_000, 10))).toEqual(LINEARIZABLE);
+    expect(checkRegister(simulateRegister(10_000, 10))).toEqual(LINEARIZABLE);
   });
 
   test("finds a single illegal read among 1,000 operations", () => {
@@ -145,7 +145,7 @@ describe("linearizability search", () => {
     const illegal = operations.map((operation, index): RegisterOperation =>
       index === last ? { ...operation, call: { kind: "read", value: 7 } } : operation,
     );
-    expect(judgeRegister(illegal)).toMatchObject({
+    expect(checkRegister(illegal)).toMatchObject({
       validity: false,
       operation: illegal[last],
     });

@@ -2,23 +2,23 @@ import { describe, expect, test } from "bun:test";
 import { writeEdn } from "../../../src/tester/history/edn.ts";
 import { HistoryError, type Operation } from "../../../src/tester/history/history.ts";
 import {
-  callsIn,
+  pairCalls,
   inferConcurrency,
-  processText,
+  formatProcess,
   scenarioProcess,
 } from "../../../src/tester/history/calls.ts";
-import { historyOf, readHistory } from "../verdict/histories.ts";
+import { parseShorthand, readHistory } from "../verdict/histories.ts";
 
 /** Pairs a history's operations and formats each call as `invocation-completion type node`. */
 function describeCalls(...lines: readonly string[]): readonly string[] {
-  const calls = callsIn(readHistory(lines.join("\n")), ["n0", "n1"], 3);
+  const calls = pairCalls(readHistory(lines.join("\n")), ["n0", "n1"], 3);
   return calls.map(({ node, type, invocation, completion }) => {
     return `${invocation.index}-${completion.index} ${type} ${node}`;
   });
 }
 
 test("a scenario client is shown without its process number", () => {
-  expect([3, scenarioProcess(1, 2, 5)].map(processText)).toEqual(["process 3", "a client"]);
+  expect([3, scenarioProcess(1, 2, 5)].map(formatProcess)).toEqual(["process 3", "a client"]);
 });
 
 describe("pairing invocations with completions", () => {
@@ -66,7 +66,7 @@ describe("pairing invocations with completions", () => {
 });
 
 function infer(...lines: readonly string[]): number | undefined {
-  return inferConcurrency(historyOf(lines.join("\n")));
+  return inferConcurrency(parseShorthand(lines.join("\n")));
 }
 
 function finalReads(...processes: readonly number[]): string[] {

@@ -1,13 +1,13 @@
 import { expect, test } from "bun:test";
 import { GrowingList, SharedVector, writeEdn, type Edn } from "../../../src/tester/history/edn.ts";
-import { valueIds, ReadBook, readToEdn } from "../../../src/tester/history/reads.ts";
+import { valueIds, ReadStore, readToEdn } from "../../../src/tester/history/reads.ts";
 
 import fc from "../../support/properties.ts";
 
 /** Records each value as a read of one node, and formats the stored deltas. */
-function formatDeltas(values: readonly Edn[], store: ReadBook = new ReadBook()): string[] {
+function formatDeltas(values: readonly Edn[], store: ReadStore = new ReadStore()): string[] {
   return values.map((value) => {
-    const read = store.keep("n1", value);
+    const read = store.recordRead("n1", value);
     if (read === undefined) return "not a list";
     const formatIds = (ids: Int32Array): string =>
       writeEdn(Array.from(ids, (id) => store.valueOf(id)));
@@ -40,13 +40,13 @@ test("flags reordering and duplicates without storing the list again", () => {
 });
 
 test("keeps a reordered read verbatim if it is the first to confirm a value", () => {
-  const store = new ReadBook();
-  store.noteAdd("invoke", 1);
-  store.noteAdd("invoke", 2);
-  const first = store.keep("n1", [1, 2]);
-  const again = store.keep("n1", [2, 1]);
-  store.noteAdd("invoke", 3);
-  const confirming = store.keep("n1", [3, 2, 1]);
+  const store = new ReadStore();
+  store.recordAdd("invoke", 1);
+  store.recordAdd("invoke", 2);
+  const first = store.recordRead("n1", [1, 2]);
+  const again = store.recordRead("n1", [2, 1]);
+  store.recordAdd("invoke", 3);
+  const confirming = store.recordRead("n1", [3, 2, 1]);
   expect([first, again, confirming].map((read) => writeEdn(read ? readToEdn(read) : null))).toEqual(
     ["[1 2]", "[1 2]", "[3 2 1]"],
   );
@@ -56,15 +56,15 @@ test("reconstructs any read, and stores shared vectors exactly like plain ones",
   const nodeRead = fc.record({ node: fc.nat(2), values: fc.array(fc.nat(9)), grows: fc.boolean() });
   fc.assert(
     fc.property(fc.array(nodeRead), (reads) => {
-      const store = new ReadBook();
-      const plain = new ReadBook();
+      const store = new ReadStore();
+      const plain = new ReadStore();
       const lists = new Map<number, GrowingList>();
       for (const { node, values, grows } of reads) {
         const list = (grows ? lists.get(node) : undefined) ?? new GrowingList([]);
         lists.set(node, list);
         list.items.push(...values);
-        const read = store.keep(node, new SharedVector(list, list.items.length));
-        const same = plain.keep(node, [...list.items]);
+        const read = store.recordRead(node, new SharedVector(list, list.items.length));
+        const same = plain.recordRead(node, [...list.items]);
         const valuesOf = (ids: Iterable<number> = []): Edn[] =>
           [...ids].map((id) => store.valueOf(id));
         expect(valuesOf(read && valueIds(read)).toSorted()).toEqual(

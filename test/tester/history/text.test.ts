@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { excerpt, printable, quoted, valueText } from "../../../src/tester/history/text.ts";
+import { excerpt, printable, shellQuote, formatValue } from "../../../src/tester/history/text.ts";
 
 describe("displaying untrusted text", () => {
   test("escapes control characters and bidi overrides", () => {
@@ -22,10 +22,14 @@ describe("displaying untrusted text", () => {
 });
 
 test("a value is formatted as one truncated line of EDN", () => {
-  expect(valueText("two\nlines \u202E")).toBe('"two\\nlines \\u202e"');
-  expect(valueText("long".repeat(1000))).toHaveLength(201);
+  expect(formatValue("two\nlines \u202E")).toBe('"two\\nlines \\u202e"');
+  expect(formatValue("long".repeat(1000))).toHaveLength(201);
 });
 
 test("a shell argument is quoted only if necessary", () => {
-  expect(["./node.ts", "a b", "it's"].map(quoted)).toEqual(["./node.ts", "'a b'", `'it'\\''s'`]);
+  expect(["./node.ts", "a b", "it's"].map(shellQuote)).toEqual([
+    "./node.ts",
+    "'a b'",
+    `'it'\\''s'`,
+  ]);
 });

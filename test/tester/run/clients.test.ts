@@ -1,16 +1,16 @@
 import { describe, expect, test } from "bun:test";
-import { LIST, resultOf, Unanswered } from "../../../src/tester/run/clients.ts";
+import { LIST, validateReply, RequestError } from "../../../src/tester/run/clients.ts";
 import { writeEdn } from "../../../src/tester/history/edn.ts";
 import { type PacketContent } from "../../../src/tester/run/network.ts";
 import { withExactNumbers } from "../../../src/tester/run/wire.ts";
 
-function read(reply?: PacketContent): PacketContent | Unanswered {
-  return resultOf(reply, "read_ok", { payload: "messages", kind: LIST });
+function read(reply?: PacketContent): PacketContent | RequestError {
+  return validateReply(reply, "read_ok", { payload: "messages", kind: LIST });
 }
 
-function errorFor(reply: PacketContent): Unanswered {
+function errorFor(reply: PacketContent): RequestError {
   const result = read(reply);
-  if (result instanceof Unanswered) return result;
+  if (result instanceof RequestError) return result;
   throw new Error("Expected an invalid reply");
 }
 

@@ -3,7 +3,7 @@ import { isClient } from "../../../src/node/message.ts";
 import { makeJitter } from "../../../src/tester/run/jitter.ts";
 import { simulate } from "../../../src/tester/virtual.ts";
 import { nodeNames } from "../../../src/tester/workloads/test-options.ts";
-import { guestOf } from "../guests.ts";
+import { strategyNode } from "../node-programs.ts";
 
 function sample(seed: number, usesOtherStream: boolean): readonly number[] {
   const jitter = makeJitter(seed);
@@ -21,7 +21,7 @@ const LARGE = { nodes: nodeNames(25), latencyMs: 100, rate: 40, timeLimitSeconds
 test("messages are delivered at most 1 ms early, and typically within 1 ms of their due time", async () => {
   const sentMs = new Map<number, number>();
   const lateMs: number[] = [];
-  await simulate(LARGE, guestOf("direct"), {
+  await simulate(LARGE, strategyNode("direct"), {
     observer: {
       network(type, { id, src, dest }, timeMs) {
         if (type === "send") sentMs.set(id, timeMs);
@@ -38,8 +38,8 @@ test("messages are delivered at most 1 ms early, and typically within 1 ms of th
 });
 
 test("jitter changes the history but not the number of broadcasts", async () => {
-  const jittered = await simulate({ ...LARGE, hasJitter: true }, guestOf("tree"));
-  const ideal = await simulate({ ...LARGE, hasJitter: false }, guestOf("tree"));
+  const jittered = await simulate({ ...LARGE, hasJitter: true }, strategyNode("tree"));
+  const ideal = await simulate({ ...LARGE, hasJitter: false }, strategyNode("tree"));
   expect(ideal.outcome.history).not.toEqual(jittered.outcome.history);
   expect(ideal.broadcasts).toBe(jittered.broadcasts);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
-import { isByClient, type Operation } from "../../../src/tester/history/history.ts";
+import { isClientOperation, type Operation } from "../../../src/tester/history/history.ts";
 import { readHistory } from "../verdict/histories.ts";
 import { Workers } from "../../../src/tester/run/load.ts";
 import {
@@ -10,12 +10,12 @@ import {
 } from "../../../src/tester/workloads/test-options.ts";
 import { type Outcome } from "../../../src/tester/run/run-test.ts";
 import { runVirtual } from "../../../src/tester/virtual.ts";
-import { guestOf } from "../guests.ts";
+import { strategyNode } from "../node-programs.ts";
 
 /** Overloads two nodes that share a core and take 100 ms per message. */
 function runSlow(options: Partial<TestOptions> = {}): Promise<Outcome> {
   const defaults = { nodes: ["n1", "n2"], rate: 50, timeLimitSeconds: 8, seed: 1 } as const;
-  return runVirtual(completeOptions({ ...defaults, ...options }), guestOf("local"), {
+  return runVirtual(completeOptions({ ...defaults, ...options }), strategyNode("local"), {
     lineMs: 100,
   });
 }
@@ -60,7 +60,7 @@ describe("the achieved rate", () => {
   test("causes no warning when the nodes keep up, even if it is low by chance", async () => {
     for (let seed = 0; seed < 20; seed++) {
       const options = completeOptions({ rate: 2, timeLimitSeconds: 2, seed });
-      expect((await runVirtual(options, guestOf("local"))).warnings).toEqual([]);
+      expect((await runVirtual(options, strategyNode("local"))).warnings).toEqual([]);
     }
   });
 
@@ -113,7 +113,8 @@ describe("assigns operations to the same workers as Maelstrom", () => {
     test(name, () => {
       const history = recorded(name);
       const load = history.filter(
-        (operation) => isByClient(operation) && operation.type === "invoke" && !operation.isFinal,
+        (operation) =>
+          isClientOperation(operation) && operation.type === "invoke" && !operation.isFinal,
       );
       const pairs = dispatches(history, concurrency);
       expect(pairs.length).toBe(load.length);

@@ -1,7 +1,7 @@
 import fc from "../../support/properties.ts";
 import { describe, expect, test } from "bun:test";
 import {
-  type Disturbance,
+  type FaultEffect,
   sampleLatencyMs,
   LATENCY_DISTRIBUTIONS,
   type LatencyDistribution,
@@ -9,7 +9,7 @@ import {
 import { Random } from "../../../src/tester/run/random.ts";
 import { testNetwork } from "./test-network.ts";
 
-function cuts(receiver: string, ...sources: string[]): Disturbance {
+function cuts(receiver: string, ...sources: string[]): FaultEffect {
   return { cuts: new Map([[receiver, new Set(sources)]]) };
 }
 
@@ -69,7 +69,7 @@ describe("an inbox", () => {
 
   test("applies a partition when it dequeues a message, not when the message is due", () => {
     const network = testNetwork();
-    network.at(0, () => network.disturb("partition", cuts("n2", "n1")));
+    network.at(0, () => network.injectFault("partition", cuts("n2", "n1")));
     network.sendAt(10, "n1", "n2", "dropped");
     network.at(50, () => network.heal("partition"));
     expect(network.run()).toEqual(["10 drop n1>n2 dropped"]);
@@ -78,14 +78,14 @@ describe("an inbox", () => {
   test("delivers a dequeued message even if a partition starts before it is due", () => {
     const network = testNetwork();
     network.sendAt(0, "n1", "n2", "delivered");
-    network.at(50, () => network.disturb("partition", cuts("n2", "n1")));
+    network.at(50, () => network.injectFault("partition", cuts("n2", "n1")));
     expect(network.run()).toEqual(["100 recv n1>n2 delivered"]);
   });
 
   test("delivers a message sent during a partition if it is dequeued after the heal", () => {
     const network = testNetwork();
     network.sendAt(0, "n3", "n2", "head");
-    network.at(0, () => network.disturb("partition", cuts("n2", "n1")));
+    network.at(0, () => network.injectFault("partition", cuts("n2", "n1")));
     network.sendAt(10, "n1", "n2", "spared");
     network.at(50, () => network.heal("partition"));
     expect(network.run()).toEqual(["100 recv n3>n2 head", "110 recv n1>n2 spared"]);
@@ -95,7 +95,7 @@ describe("an inbox", () => {
 describe("faults", () => {
   test("can cut a link in one direction only", () => {
     const network = testNetwork();
-    network.at(0, () => network.disturb("one-way", cuts("n2", "n1")));
+    network.at(0, () => network.injectFault("one-way", cuts("n2", "n1")));
     network.sendAt(1, "n1", "n2", "a");
     network.sendAt(1, "n2", "n1", "b");
     expect(network.run()).toEqual(["1 drop n1>n2 a", "101 recv n2>n1 b"]);
@@ -103,8 +103,8 @@ describe("faults", () => {
 
   test("can overlap, and heal independently", () => {
     const network = testNetwork();
-    network.disturb("partition", cuts("n1", "n2", "n3"));
-    network.disturb("one-way", cuts("n1", "n2"));
+    network.injectFault("partition", cuts("n1", "n2", "n3"));
+    network.injectFault("one-way", cuts("n1", "n2"));
     network.heal("partition");
     for (const name of ["n2", "n3"]) network.sendAt(0, name, "n1", "a");
     expect(network.run()).toEqual(["0 drop n2>n1 a", "100 recv n3>n1 a"]);
@@ -112,11 +112,11 @@ describe("faults", () => {
 
   test("lose and duplicate only messages between servers", () => {
     const network = testNetwork();
-    network.at(0, () => network.disturb("loss", { lossProbability: 1 }));
+    network.at(0, () => network.injectFault("loss", { lossProbability: 1 }));
     network.sendAt(1, "n1", "n2", "lost");
     network.sendAt(1, "c1", "n2", "kept");
     network.at(2, () => network.heal("loss"));
-    network.at(2, () => network.disturb("duplicate", { duplicateProbability: 1 }));
+    network.at(2, () => network.injectFault("duplicate", { duplicateProbability: 1 }));
     network.sendAt(3, "n1", "n2", "duplicated");
     network.sendAt(3, "n2", "c1", "single");
     expect(network.run()).toEqual([
@@ -130,7 +130,7 @@ describe("faults", () => {
 
   test("lose messages at about the given probability", () => {
     const network = testNetwork();
-    network.disturb("loss", { lossProbability: 0.2 });
+    network.injectFault("loss", { lossProbability: 0.2 });
     for (let message = 0; message < 2000; message++) network.sendAt(0, "n1", "n2", "a");
     const lost = network.run().filter((event) => event.includes("drop")).length;
     expect(Math.abs(lost - 400)).toBeLessThan(60);
@@ -163,7 +163,7 @@ describe("faults", () => {
 
 test("loss and latency are uncorrelated", () => {
   const network = testNetwork({ latencyDistribution: "uniform" });
-  network.disturb("loss", { lossProbability: 0.5 });
+  network.injectFault("loss", { lossProbability: 0.5 });
   const names = Array.from({ length: 40 }, (_, index) => `n${index + 10}`);
   for (const name of names) {
     network.add(name, () => {});
@@ -190,13 +190,13 @@ describe("removing an endpoint", () => {
 
 test("counts the server messages that faults drop or duplicate", () => {
   const network = testNetwork();
-  network.at(0, () => network.disturb("partition", cuts("n2", "n1")));
+  network.at(0, () => network.injectFault("partition", cuts("n2", "n1")));
   network.sendAt(1, "n1", "n2", "cut off");
   network.at(2, () => network.heal("partition"));
-  network.at(3, () => network.disturb("loss", { lossProbability: 1 }));
+  network.at(3, () => network.injectFault("loss", { lossProbability: 1 }));
   network.sendAt(4, "n1", "n2", "lost");
   network.at(5, () => network.heal("loss"));
-  network.at(5, () => network.disturb("duplicate", { duplicateProbability: 1 }));
+  network.at(5, () => network.injectFault("duplicate", { duplicateProbability: 1 }));
   network.sendAt(6, "n2", "n1", "duplicated");
   network.sendAt(7, "c1", "n3", "before the kill");
   network.at(8, () => network.kill("n3"));
@@ -208,11 +208,11 @@ test("counts the server messages that faults drop or duplicate", () => {
 
 test("counts client and server messages separately, and a dropped or duplicated one as sent once", () => {
   const network = testNetwork();
-  network.at(0, () => network.disturb("partition", cuts("n2", "n1")));
+  network.at(0, () => network.injectFault("partition", cuts("n2", "n1")));
   network.sendAt(1, "n1", "n2", "dropped");
   network.sendAt(1, "c1", "n2", "request");
   network.sendAt(1, "n2", "c1", "reply");
-  network.at(2, () => network.disturb("duplicate", { duplicateProbability: 1 }));
+  network.at(2, () => network.injectFault("duplicate", { duplicateProbability: 1 }));
   network.sendAt(3, "n1", "n3", "duplicated");
   network.run();
   expect(network.counts).toEqual({
@@ -225,8 +225,8 @@ test("counts client and server messages separately, and a dropped or duplicated 
 /** The events on the faulty link n1>n2, while `others` messages use the reverse link. */
 function deliveries(others: number): readonly string[] {
   const network = testNetwork({ latencyDistribution: "exponential" });
-  network.disturb("loss", { lossProbability: 0.3 });
-  network.disturb("duplicate", { duplicateProbability: 0.3 });
+  network.injectFault("loss", { lossProbability: 0.3 });
+  network.injectFault("duplicate", { duplicateProbability: 0.3 });
   for (let message = 0; message < others; message++) network.sendAt(0, "n2", "n1", "other");
   for (let message = 0; message < 50; message++) network.sendAt(1000 * message, "n1", "n2", "a");
   return network.run().filter((event) => event.includes("n1>n2"));

@@ -3,7 +3,7 @@ import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
 import { completeOptions, type TestOptions } from "../../../src/tester/workloads/test-options.ts";
 import { type Outcome } from "../../../src/tester/run/run-test.ts";
 import { runVirtual } from "../../../src/tester/virtual.ts";
-import { guestThatAnswers, nodeThatWrites } from "../guests.ts";
+import { interceptRequests, nodeThatWrites } from "../node-programs.ts";
 
 function run(makeProgram: NodeFactory, options: Partial<TestOptions> = {}): Promise<Outcome> {
   const short = { timeLimitSeconds: 2, rate: 20, seed: 3, nodes: ["n1", "n2", "n3"] };
@@ -23,7 +23,7 @@ describe("in faithful mode", () => {
   });
 
   test("a node that replies to a disconnected client is muted", async () => {
-    const late = guestThatAnswers("broadcast", ({ message, node, pass }) => {
+    const late = interceptRequests("broadcast", ({ message, node, pass }) => {
       if (message.dest === "n1") node.after(6000, pass);
       else pass();
     });

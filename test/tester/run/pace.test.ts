@@ -1,6 +1,11 @@
 import { describe, expect, test } from "bun:test";
 import { writeEdn } from "../../../src/tester/history/edn.ts";
-import { describeLag, paceIn, paceToEdn, LoadSchedule } from "../../../src/tester/run/pace.ts";
+import {
+  describeLag,
+  estimatePace,
+  paceToEdn,
+  LoadSchedule,
+} from "../../../src/tester/run/pace.ts";
 import { Random } from "../../../src/tester/run/random.ts";
 
 /** 10 operations per second for 10 s. */
@@ -124,7 +129,7 @@ function estimateFor(
     .toSorted((a, b) => a.timeNs - b.timeNs)
     .map((entry, index) => ({ ...entry, index, f: "read", value: null }));
   const target = { rate: 10, timeLimitSeconds: 1, concurrency: 2 };
-  return paceIn(operations, target);
+  return estimatePace(operations, target);
 }
 
 describe("estimating the pace from a history", () => {

@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { Node } from "../../../src/node/node.ts";
 import { writeEdn } from "../../../src/tester/history/edn.ts";
 import { FAULTS } from "../../../src/tester/run/faults/kinds.ts";
-import { toEdnLine, valueOf, type Operation } from "../../../src/tester/history/history.ts";
+import { toEdnLine, operationValue, type Operation } from "../../../src/tester/history/history.ts";
 import {
   completeOptions,
   nodeNames,
@@ -12,13 +12,19 @@ import { type Outcome, type RunObserver, type Phase } from "../../../src/tester/
 import { STORM_MESSAGES } from "../../../src/tester/run/storm.ts";
 import { runVirtual } from "../../../src/tester/virtual.ts";
 import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
-import { reply, echoNode, guestOf, guestThat, guestThatAnswers } from "../guests.ts";
+import {
+  reply,
+  echoNode,
+  strategyNode,
+  interceptAll,
+  interceptRequests,
+} from "../node-programs.ts";
 
 const SHORT: Partial<TestOptions> = { timeLimitSeconds: 5, rate: 20, seed: 7 };
 
 function run(
   options: Partial<TestOptions> = {},
-  makeProgram: NodeFactory = guestOf("relay"),
+  makeProgram: NodeFactory = strategyNode("relay"),
   observer: RunObserver = {},
 ): Promise<Outcome> {
   return runVirtual(completeOptions({ ...SHORT, ...options }), makeProgram, { observer });
@@ -47,7 +53,7 @@ async function invocationsWith(strategy: "relay" | "local"): Promise<readonly st
   const { history } = await run(
     // The final heal follows the last completion, whose time would vary with jitter.
     { faults: ["partition"], nemesisIntervalSeconds: 1, hasJitter: false },
-    guestOf(strategy),
+    strategyNode(strategy),
   );
   return history
     .filter(
@@ -68,7 +74,7 @@ describe("a run", () => {
     };
     const record = async (seed: number): Promise<string> => {
       const events: string[] = [];
-      const outcome = await run({ ...options, seed }, guestOf("retry"), {
+      const outcome = await run({ ...options, seed }, strategyNode("retry"), {
         network: (event, { id, src, dest, body }, timeMs) =>
           events.push(`${timeMs} ${event} ${id} ${src}>${dest} ${body}`),
       });
@@ -127,7 +133,7 @@ describe("a run", () => {
 
   test("stops when aborted", async () => {
     const stop = new AbortController();
-    const makeProgram = guestOf("relay");
+    const makeProgram = strategyNode("relay");
     const outcome = await runVirtual(completeOptions(SHORT), makeProgram, {
       signal: stop.signal,
       observer: { phase: (phase) => phase === "load" && stop.abort() },
@@ -144,7 +150,7 @@ describe("a run", () => {
 
 describe("without latency", () => {
   test("an exception thrown just after a reply still fails the run", async () => {
-    const failing = guestThatAnswers("read", ({ pass }) => {
+    const failing = interceptRequests("read", ({ pass }) => {
       pass();
       throw new Error("node bug");
     });
@@ -180,7 +186,7 @@ describe("workers", () => {
 test("the load phase waits for a restart in progress", async () => {
   let initsReceived = 0;
   let initsHandled = 0;
-  const slow = guestThatAnswers("init", ({ node, pass }) => {
+  const slow = interceptRequests("init", ({ node, pass }) => {
     initsReceived++;
     node.after(3000, () => {
       initsHandled++;
@@ -212,7 +218,7 @@ describe("clients", () => {
   });
 
   test("fail a read after 5 s, and keep the same process", async () => {
-    const silent = guestThatAnswers("read", () => {});
+    const silent = interceptRequests("read", () => {});
     const operations = clientOperations(await run({ nodes: ["n1"], concurrency: 1 }, silent));
     const [invoked, failed] = operations.filter(({ f }) => f === "read");
     expect([failed?.type, failed?.process, failed?.error]).toMatchObject([
@@ -225,7 +231,7 @@ describe("clients", () => {
   });
 
   test("mark a broadcast indeterminate after 5 s, and continue with a new process and client", async () => {
-    const silent = guestThatAnswers("broadcast", () => {});
+    const silent = interceptRequests("broadcast", () => {});
     const options = {
       nodes: ["n1", "n2"],
       concurrency: 2,
@@ -246,7 +252,7 @@ describe("clients", () => {
   });
 
   test("classify errors as definite or indefinite, as Maelstrom does", async () => {
-    const failing = guestThat((call) => {
+    const failing = interceptAll((call) => {
       const { type, msg_id: msgId } = call.message.body;
       if (type !== "read" && type !== "broadcast") return call.pass();
       const code = type === "broadcast" && Number(msgId) % 2 === 0 ? 11 : 13;
@@ -266,7 +272,7 @@ describe("clients", () => {
   });
 
   test("treat null messages as an empty read", async () => {
-    const empty = guestThatAnswers("read", (call) => {
+    const empty = interceptRequests("read", (call) => {
       reply(call, { type: "read_ok", messages: null });
     });
     const { history, warnings } = await run({ timeLimitSeconds: 2 }, empty);
@@ -278,18 +284,18 @@ describe("clients", () => {
   });
 
   test("distinguish 1.0 from 1", async () => {
-    const floatReader = guestThatAnswers("read", ({ message, host }) => {
+    const floatReader = interceptRequests("read", ({ message, host }) => {
       const { src, dest, body } = message;
       const replyBody = `{"type":"read_ok","in_reply_to":${body.msg_id},"messages":[0.0,1,2e0]}`;
       host.write(`{"src":"${dest}","dest":"${src}","body":${replyBody}}`);
     });
     const { history } = await run({ timeLimitSeconds: 2 }, floatReader);
     const read = history.find(({ f, type }) => f === "read" && type === "ok");
-    expect(writeEdn(read === undefined ? null : valueOf(read))).toBe("[0.0 1 2.0]");
+    expect(writeEdn(read === undefined ? null : operationValue(read))).toBe("[0.0 1 2.0]");
   });
 
   test("silently ignore a duplicate reply", async () => {
-    const eager = guestThatAnswers("read", (call) => {
+    const eager = interceptRequests("read", (call) => {
       call.pass();
       call.pass();
     });
@@ -297,7 +303,7 @@ describe("clients", () => {
   });
 
   test("record a malformed reply as an exception, even for a read", async () => {
-    const malformed = guestThatAnswers("read", (call) =>
+    const malformed = interceptRequests("read", (call) =>
       reply(call, { type: "read_ok", messages: [], value: 1 }),
     );
     const outcome = await run({ isFaithful: true }, malformed);
@@ -315,10 +321,10 @@ describe("clients", () => {
 
 describe("a request that times out", () => {
   test("does not stop the test if another node replies, or if faults could be the cause", async () => {
-    const silent = guestThatAnswers("read", () => {});
+    const silent = interceptRequests("read", () => {});
     const faulty = { faults: ["partition"], timeLimitSeconds: 20 } as const;
     expect((await run(faulty, silent)).end).toBe("complete");
-    const mostly = guestThatAnswers("read", ({ node, pass }) => {
+    const mostly = interceptRequests("read", ({ node, pass }) => {
       if (node.id === "n1") pass();
     });
     expect((await run({ timeLimitSeconds: 20 }, mostly)).end).toBe("complete");
@@ -333,7 +339,7 @@ const ONE_VALUE: Partial<TestOptions> = {
 
 function runStorm(stormMessages: number): Promise<Outcome> {
   const options = completeOptions({ ...SHORT, ...ONE_VALUE, timeLimitSeconds: 1 });
-  return runVirtual(options, guestOf("storm"), { stormMessages, lineMs: 1 });
+  return runVirtual(options, strategyNode("storm"), { stormMessages, lineMs: 1 });
 }
 
 /** Sends all its values to every other node every 50 ms. */
@@ -362,7 +368,7 @@ describe("storm detection", () => {
     async (workload) => {
       for (const hasJitter of [true, false]) {
         const options = { workload, hasJitter, nodes: nodeNames(3), rate: 5 };
-        const { end, violations, net } = await run(options, guestOf("storm", workload));
+        const { end, violations, net } = await run(options, strategyNode("storm", workload));
         expect([end, violations[0]?.kind]).toEqual(["violation", "overload"]);
         expect(violations[0]?.message).toMatch(
           /^Message storm: 1\d{4} messages and still growing\. Forward [^]*\n    \{"src":"n\d","dest":"n\d"/,

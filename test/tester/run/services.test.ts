@@ -10,7 +10,7 @@ import {
   SERVICES,
 } from "../../../src/tester/run/services.ts";
 import { runVirtual } from "../../../src/tester/virtual.ts";
-import { guestThat } from "../guests.ts";
+import { interceptAll } from "../node-programs.ts";
 import { testNetwork } from "./test-network.ts";
 import {
   summarizeReply,
@@ -254,7 +254,7 @@ describe("a service on the network", () => {
 
   test("executes a duplicated request twice", () => {
     const { network, send } = withServices();
-    network.disturb("duplicate", { duplicateProbability: 1, way: "n1>lin-tso" });
+    network.injectFault("duplicate", { duplicateProbability: 1, link: "n1>lin-tso" });
     send(0, "n1", "lin-tso", '{"type":"ts","msg_id":1}');
     expect(network.run().filter((event) => event.includes("lin-tso>n1"))).toEqual([
       '0 recv lin-tso>n1 {"type":"ts_ok","ts":0,"in_reply_to":1}',
@@ -291,7 +291,7 @@ describe("a service on the network", () => {
 });
 
 test("partitions never affect services", async () => {
-  const poller = guestThat(({ message, host, pass }) => {
+  const poller = interceptAll(({ message, host, pass }) => {
     if (message.body.type === "topology") {
       const body = { type: "ts", msg_id: 1 };
       host.write(JSON.stringify({ src: message.dest, dest: "lin-tso", body }));

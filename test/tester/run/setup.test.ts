@@ -11,7 +11,7 @@ import { type Outcome } from "../../../src/tester/run/run-test.ts";
 import { runVirtual } from "../../../src/tester/virtual.ts";
 import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
 import { parseMessageLine } from "../../../src/tester/run/wire.ts";
-import { reply, guestOf, guestThat, guestThatAnswers } from "../guests.ts";
+import { reply, strategyNode, interceptAll, interceptRequests } from "../node-programs.ts";
 
 /** The lines that a node received in the recorded Maelstrom run grid-5. */
 function recorded(name: string): readonly string[] {
@@ -21,7 +21,7 @@ function recorded(name: string): readonly string[] {
 
 async function run(
   options: Partial<TestOptions>,
-  makeProgram: NodeFactory = guestOf("relay"),
+  makeProgram: NodeFactory = strategyNode("relay"),
 ): Promise<{ outcome: Outcome; requests: string[]; sources: string[] }> {
   const requests: string[] = [];
   const sources: string[] = [];
@@ -42,7 +42,7 @@ async function run(
 }
 
 function slowToInit(delayMs: number): NodeFactory {
-  return guestThatAnswers("init", ({ node, pass }) => node.after(delayMs, pass));
+  return interceptRequests("init", ({ node, pass }) => node.after(delayMs, pass));
 }
 
 describe("setup", () => {
@@ -110,7 +110,7 @@ describe("setup", () => {
   });
 
   test("checks only the type of init_ok", async () => {
-    const chatty = guestThatAnswers("init", (call) => {
+    const chatty = interceptRequests("init", (call) => {
       reply(call, { type: "init_ok", version: 7 });
       call.pass();
     });
@@ -119,7 +119,7 @@ describe("setup", () => {
 
   test("unmutes a restarted node in faithful mode", async () => {
     let isBroken = false;
-    const breaking = guestThatAnswers("read", ({ host, pass }) => {
+    const breaking = interceptRequests("read", ({ host, pass }) => {
       if (!isBroken) host.write("not JSON");
       isBroken = true;
       pass();
@@ -140,13 +140,13 @@ describe("setup", () => {
   });
 
   test("stops the test when a node never replies to init, even in faithful mode", async () => {
-    const silent = guestThatAnswers("init", () => {});
+    const silent = interceptRequests("init", () => {});
     expect((await run({ isFaithful: true }, silent)).outcome.end).toBe("violation");
   });
 
   test("sends a restarted node init but no topology", async () => {
     const starts = new Map<string, string[]>();
-    const recording = guestThat(({ message, pass }) => {
+    const recording = interceptAll(({ message, pass }) => {
       const types = starts.get(message.dest) ?? [];
       if (message.src.startsWith("c")) starts.set(message.dest, [...types, message.body.type]);
       pass();

@@ -4,7 +4,7 @@ import { parseScenario } from "../../../src/tester/run/faults/scenario.ts";
 import { completeOptions, nodeNames } from "../../../src/tester/workloads/test-options.ts";
 import { failuresIn } from "../../../src/tester/shrink/failure.ts";
 import { guessesFor } from "../../../src/tester/shrink/plans.ts";
-import { judge } from "../../../src/tester/verdict/verdict.ts";
+import { checkHistory } from "../../../src/tester/verdict/verdict.ts";
 import { runVirtual } from "../../../src/tester/virtual.ts";
 
 test("what died with its node counts only for nodes that promise to keep it, and one node can show it", async () => {
@@ -17,7 +17,7 @@ test("what died with its node counts only for nodes that promise to keep it, and
     return failuresIn({
       run: { end: "complete", judgedWith },
       history,
-      verdict: judge(history, judgedWith),
+      verdict: checkHistory(history, judgedWith),
     });
   };
   expect(failuresOf(false)).toEqual([]);

@@ -1,9 +1,9 @@
-import { resultsOf } from "../../../src/tester/store/results.ts";
+import { verdictToEdn } from "../../../src/tester/store/results.ts";
 import { describe, expect, test } from "bun:test";
 import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { BrokenInput, checkFile, type Check } from "../../../src/tester/store/check.ts";
-import { type StoredRun } from "../../../src/tester/verdict/judged-run.ts";
+import { BrokenInput, checkFile, type CheckedFile } from "../../../src/tester/store/check.ts";
+import { type StoredRun } from "../../../src/tester/verdict/checked-run.ts";
 import { formatRun } from "../../../src/tester/store/run-json.ts";
 import { type Validity } from "../../../src/tester/checkers/validity.ts";
 import { directoryFactory, RUN } from "./runs.ts";
@@ -16,8 +16,8 @@ function recordedPath(run: string): string {
 }
 
 /** Returns the value at a key path in the results, as EDN text. */
-function resultAt(check: Check, ...keys: readonly string[]): string {
-  let value = resultsOf(check.verdict).get(keys[0] ?? "");
+function resultAt(check: CheckedFile, ...keys: readonly string[]): string {
+  let value = verdictToEdn(check.verdict).get(keys[0] ?? "");
   for (const key of keys.slice(1)) value = value instanceof EdnMap ? value.get(key) : undefined;
   return value === undefined ? "nothing" : writeEdn(value);
 }
@@ -129,7 +129,7 @@ describe("checking a run directory", () => {
     const directory = recordedPath(run);
     const check = await checkFile(directory);
     const expected = readEdn(await Bun.file(join(directory, "results.edn")).text());
-    const ours = resultsOf(check.verdict).entries.filter(([key]) => writeEdn(key) !== ":eddy");
+    const ours = verdictToEdn(check.verdict).entries.filter(([key]) => writeEdn(key) !== ":eddy");
     expect(writeEdn(new EdnMap(ours))).toBe(writeEdn(expected));
     expect(resultAt(check, "eddy", "valid?")).toBe("true");
     expect(check.summary.validity).toBe(validity);

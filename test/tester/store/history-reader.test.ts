@@ -1,32 +1,32 @@
 import { beforeAll, describe, expect, test } from "bun:test";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { readEdn, writeEdn, type Edn } from "../../../src/tester/history/edn.ts";
-import { toEdnLine, valueOf, type Operation } from "../../../src/tester/history/history.ts";
+import { toEdnLine, operationValue, type Operation } from "../../../src/tester/history/history.ts";
 import { completeOptions, nodeNames } from "../../../src/tester/workloads/test-options.ts";
-import { ReadBook } from "../../../src/tester/history/reads.ts";
-import { openHistory, noteOnSize } from "../../../src/tester/store/run-writer.ts";
+import { ReadStore } from "../../../src/tester/history/reads.ts";
+import { openHistory, historySizeWarnings } from "../../../src/tester/store/run-writer.ts";
 import { readHistoryFile } from "../../../src/tester/store/history-reader.ts";
-import { resultsOf } from "../../../src/tester/store/results.ts";
+import { verdictToEdn } from "../../../src/tester/store/results.ts";
 import { checkFile } from "../../../src/tester/store/check.ts";
-import { judge } from "../../../src/tester/verdict/verdict.ts";
+import { checkHistory } from "../../../src/tester/verdict/verdict.ts";
 import { runVirtual } from "../../../src/tester/virtual.ts";
-import { guestOf } from "../guests.ts";
-import { emptyFolder, sharedFolder } from "../../support/folder.ts";
+import { strategyNode } from "../node-programs.ts";
+import { emptyDirectory, sharedDirectory } from "../../support/directory.ts";
 
-const directory = emptyFolder();
+const directory = emptyDirectory();
 
 const READS: readonly string[] = ["[1 2]", "[1 2 3]", "[3 1]", "nil", "[3 1 3]"];
 
 /** Writes these reads of one node in the compact format and returns the lines of history.edn. */
 function compactLines(values: readonly string[]): readonly string[] {
-  const book = new ReadBook();
-  book.noteAdd("invoke", 9);
+  const book = new ReadStore();
+  book.recordAdd("invoke", 9);
   const files = openHistory(directory, "compact");
   for (const [index, text] of values.entries()) {
     const value: Edn = readEdn(text);
     const operation = { index, timeNs: 0, type: "ok", process: 0, f: "read", value } as const;
-    const read = book.keep("n1", value);
-    files.note(operation, read === undefined ? operation : { ...operation, value: null, read });
+    const read = book.recordRead("n1", value);
+    files.append(operation, read === undefined ? operation : { ...operation, value: null, read });
   }
   files.close();
   return readFileSync(`${directory}/history.edn`, "utf8").trimEnd().split("\n");
@@ -62,25 +62,25 @@ async function run(path: string): Promise<readonly Operation[]> {
   const full = openHistory(`${path}/full`, "full");
   const compact = openHistory(`${path}/compact`, "compact");
   const operation = (original: Operation, inMemory: Operation): void => {
-    full.note(original, inMemory);
-    compact.note(original, inMemory);
+    full.append(original, inMemory);
+    compact.append(original, inMemory);
   };
-  const { history } = await runVirtual(options, guestOf("retry"), { observer: { operation } });
+  const { history } = await runVirtual(options, strategyNode("retry"), { observer: { operation } });
   full.close();
   compact.close();
   return history;
 }
 
 describe("a history with hundreds of values", () => {
-  const shared = sharedFolder();
+  const shared = sharedDirectory();
   let history: readonly Operation[];
   beforeAll(async () => {
     history = await run(shared);
   });
 
   test("gives the same results in memory, in either format, and with reads reversed", async () => {
-    const verdict = judge(history, { workload: "broadcast", concurrency: 4 });
-    const expected = writeEdn(resultsOf(verdict).get("workload") ?? null);
+    const verdict = checkHistory(history, { workload: "broadcast", concurrency: 4 });
+    const expected = writeEdn(verdictToEdn(verdict).get("workload") ?? null);
     const text = readFileSync(`${shared}/full/history.edn`, "utf8");
     const reversed = text.replaceAll(/(?<=:f :read, :value \[)[^\]]*/gu, (items) =>
       items.split(" ").toReversed().join(" "),
@@ -89,7 +89,7 @@ describe("a history with hundreds of values", () => {
     expect(text.split("\n").some((line) => line.length > 2000)).toBeTrue();
     for (const path of ["full/history.edn", "compact/history.edn", "reversed.edn"]) {
       const check = await checkFile(`${shared}/${path}`, { concurrency: 4 });
-      const actual = writeEdn(resultsOf(check.verdict).get("workload") ?? null);
+      const actual = writeEdn(verdictToEdn(check.verdict).get("workload") ?? null);
       if (path !== "reversed.edn") expect(actual).toBe(expected);
       expect(check.verdict.values?.lost).toEqual(verdict.values?.lost ?? []);
     }
@@ -120,7 +120,7 @@ test("set reads become deltas even before the first add, but register reads do n
   expect(await kinds("set")).toBe("plain delta plain");
   expect(await kinds("register")).toBe("plain plain plain");
   const [, read] = await readHistoryFile(`${directory}/set`);
-  expect(read && writeEdn(valueOf(read))).toBe("[1 2]");
+  expect(read && writeEdn(operationValue(read))).toBe("[1 2]");
 });
 
 /** Reads a history through a named pipe, which can be read only once. */
@@ -157,11 +157,13 @@ describe("a history with multi-line operations", () => {
 
 test("warns before writing more than 1 GB of history", () => {
   const long = completeOptions({ rate: 100, timeLimitSeconds: 600 });
-  expect(noteOnSize("full", long)).toEqual([
+  expect(historySizeWarnings("full", long)).toEqual([
     "This test will write about 5.4 GB of history, because every read is stored in full. " +
       "Use --history compact to store only the changes between reads.",
   ]);
-  expect(noteOnSize("compact", long)).toEqual([]);
-  expect(noteOnSize("full", { ...long, workload: "echo" })).toEqual([]);
-  expect(noteOnSize("full", completeOptions({ rate: 100, timeLimitSeconds: 60 }))).toEqual([]);
+  expect(historySizeWarnings("compact", long)).toEqual([]);
+  expect(historySizeWarnings("full", { ...long, workload: "echo" })).toEqual([]);
+  expect(historySizeWarnings("full", completeOptions({ rate: 100, timeLimitSeconds: 60 }))).toEqual(
+    [],
+  );
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { type StoredRun } from "../../../src/tester/verdict/judged-run.ts";
+import { type StoredRun } from "../../../src/tester/verdict/checked-run.ts";
 import { formatRun, parseRun } from "../../../src/tester/store/run-json.ts";
 
 const RUN: StoredRun = {

@@ -10,12 +10,12 @@ import {
 import { type Operation } from "../../../src/tester/history/history.ts";
 import { Store } from "../../../src/tester/store/run-writer.ts";
 import { TextFile } from "../../../src/tester/store/text-file.ts";
-import { emptyFolder } from "../../support/folder.ts";
+import { emptyDirectory } from "../../support/directory.ts";
 import { RUN } from "./runs.ts";
 
 const STARTED = new Date("2026-11-21T10:37:55.768Z");
 
-const root = emptyFolder();
+const root = emptyDirectory();
 
 function read(file: string): string {
   return readFileSync(`${root}/${file}`, "utf8");
@@ -36,7 +36,7 @@ test("a directory in place of the `latest` link is kept and causes a warning", (
   mkdirSync(`${root}/store/latest/node-logs`, { recursive: true });
   const store = new Store(`${root}/store`, "broadcast", STARTED);
   store.journal.close();
-  expect(store.notes).toEqual([
+  expect(store.warnings).toEqual([
     expect.stringMatching(/\/store\/latest to this run: it is a directory, perhaps a copy/u),
   ]);
   expect(readdirSync(`${root}/store`).toSorted()).toEqual(["broadcast", "latest"]);
@@ -51,7 +51,7 @@ test("the history is written as EDN and as text", () => {
     { index: 0, timeNs: 7, type: "invoke", process: 0, f: "read", value: null },
     { index: 1, timeNs: 9, type: "ok", process: 0, f: "read", value: [1, 2] },
   ];
-  for (const operation of operations) store.history.note(operation, operation);
+  for (const operation of operations) store.history.append(operation, operation);
   store.history.close();
   expect(read("latest/history.edn")).toBe(
     "{:index 0, :time 7, :type :invoke, :process 0, :f :read, :value nil}\n" +

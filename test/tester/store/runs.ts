@@ -2,14 +2,14 @@
 
 import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type StoredRun } from "../../../src/tester/verdict/judged-run.ts";
-import { sharedFolder } from "../../support/folder.ts";
+import { type StoredRun } from "../../../src/tester/verdict/checked-run.ts";
+import { sharedDirectory } from "../../support/directory.ts";
 
 /** Returns a function that creates a temporary directory with the given files and returns its path. */
 export function directoryFactory(): (
   files: Readonly<Record<string, string | Uint8Array>>,
 ) => string {
-  const root = sharedFolder();
+  const root = sharedDirectory();
   return (files) => {
     const directory = mkdtempSync(join(root, "run-"));
     for (const [name, content] of Object.entries(files)) {

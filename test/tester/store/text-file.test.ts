@@ -8,9 +8,9 @@ import {
   readUtf8,
   replaceText,
 } from "../../../src/tester/store/text-file.ts";
-import { sharedFolder } from "../../support/folder.ts";
+import { sharedDirectory } from "../../support/directory.ts";
 
-const directory = sharedFolder();
+const directory = sharedDirectory();
 
 const TEXT = "one é\ntwo\n";
 const utf8 = Buffer.from(TEXT);

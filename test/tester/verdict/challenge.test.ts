@@ -1,11 +1,11 @@
 import { expect, test } from "bun:test";
-import { resultsOf } from "../../../src/tester/store/results.ts";
+import { verdictToEdn } from "../../../src/tester/store/results.ts";
 import {
   CHALLENGES,
   checkChallenge,
   type ChallengeVerdict,
 } from "../../../src/tester/verdict/challenge.ts";
-import { judgeBroadcast } from "./histories.ts";
+import { checkBroadcast } from "./histories.ts";
 import { Keyword, writeEdn } from "../../../src/tester/history/edn.ts";
 
 test("lists every Gossip Glomers challenge in order", () => {
@@ -22,7 +22,7 @@ test("results.edn reports each limit with its measured value", () => {
     ],
     validity: false,
   };
-  const results = resultsOf({ ...judgeBroadcast(""), challenge, validity: false });
+  const results = verdictToEdn({ ...checkBroadcast(""), challenge, validity: false });
   expect(results.get("valid?")).toBe(false);
   expect(writeEdn(results)).toContain(
     ":server-msgs-per-op {:valid? false, :actual 30.5, :below 30}",

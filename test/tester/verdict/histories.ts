@@ -1,7 +1,11 @@
 /** Helpers for checker tests: a shorthand for histories, and accessors for verdicts. */
 
-import { resultsOf } from "../../../src/tester/store/results.ts";
-import { judge, type JudgeOptions, type Verdict } from "../../../src/tester/verdict/verdict.ts";
+import { verdictToEdn } from "../../../src/tester/store/results.ts";
+import {
+  checkHistory,
+  type CheckOptions,
+  type Verdict,
+} from "../../../src/tester/verdict/verdict.ts";
 import { EdnMap, itemsOf, Keyword, readAllEdn, writeEdn } from "../../../src/tester/history/edn.ts";
 import { type WorkloadVerdict } from "../../../src/tester/checkers/checker.ts";
 import { type WorkloadName } from "../../../src/tester/workloads/index.ts";
@@ -15,7 +19,7 @@ import { toOperation, type Operation } from "../../../src/tester/history/history
  * - Anything after a `|` is added to the entry's map, as in `0 ok read [] |:final? true`.
  * - `0 does broadcast 1` and `0 does read [1]` expand to an invocation and an :ok completion.
  */
-export function historyOf(lines: string): readonly Operation[] {
+export function parseShorthand(lines: string): readonly Operation[] {
   const operations = lines
     .replaceAll(/^\s*(\d+) does (read|generate) (.*)$/gmu, "$1 invoke $2 nil\n$1 ok $2 $3")
     .replaceAll(/^\s*(\d+) does (.*)$/gmu, "$1 invoke $2\n$1 ok $2")
@@ -32,20 +36,21 @@ export function historyOf(lines: string): readonly Operation[] {
   return readHistory(maps.join("\n"));
 }
 
-export function judgeBroadcast(lines: string, options: Partial<JudgeOptions> = {}): Verdict {
-  return judge(historyOf(lines), { workload: "broadcast", ...options });
+export function checkBroadcast(lines: string, options: Partial<CheckOptions> = {}): Verdict {
+  return checkHistory(parseShorthand(lines), { workload: "broadcast", ...options });
 }
 
 /** Runs a workload's checker on a history, by default with three nodes and six workers. */
-export function checked(
+export function checkWorkload(
   workload: WorkloadName,
   history: readonly Operation[],
-  options: Partial<JudgeOptions> = {},
+  options: Partial<CheckOptions> = {},
 ): WorkloadVerdict {
-  return judge(history, { workload, nodes: ["n0", "n1", "n2"], concurrency: 6, ...options }).work;
+  return checkHistory(history, { workload, nodes: ["n0", "n1", "n2"], concurrency: 6, ...options })
+    .work;
 }
 
-export function reasonsOf({ reasons }: Pick<WorkloadVerdict, "reasons">): string[] {
+export function reasonTexts({ reasons }: Pick<WorkloadVerdict, "reasons">): string[] {
   return reasons.map(({ text }) => text);
 }
 
@@ -58,19 +63,19 @@ export function readHistory(source: string | Uint8Array): readonly Operation[] {
 }
 
 /** The `:workload` section of results.edn. */
-export function resultOf(verdict: WorkloadVerdict): EdnMap {
+export function workloadResults(verdict: WorkloadVerdict): EdnMap {
   return verdict.toEdn();
 }
 
 /** The anomaly types that a verdict reports. */
-export function typesOf(verdict: WorkloadVerdict): string[] {
-  const result = resultOf(verdict);
+export function anomalyTypes(verdict: WorkloadVerdict): string[] {
+  const result = workloadResults(verdict);
   const types = itemsOf(result.get("anomaly-types") ?? result.get("error-types") ?? null) ?? [];
   return types.map((type) => (type instanceof Keyword ? type.name : writeEdn(type)));
 }
 
 /** Returns one field of a section of results.edn, as EDN text. */
-export function at(verdict: Verdict, section: string, key: string): string {
-  const map = resultsOf(verdict).get(section);
+export function resultField(verdict: Verdict, section: string, key: string): string {
+  const map = verdictToEdn(verdict).get(section);
   return map instanceof EdnMap ? writeEdn(map.get(key) ?? null) : "no such section";
 }

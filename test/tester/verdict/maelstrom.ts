@@ -10,7 +10,7 @@
 import { readFileSync } from "node:fs";
 import { HistoryError } from "../../../src/tester/history/history.ts";
 import { WORKLOAD_NAMES } from "../../../src/tester/workloads/index.ts";
-import { checked, historyOf } from "./histories.ts";
+import { checkWorkload, parseShorthand } from "./histories.ts";
 
 const PATH = `${import.meta.dir}/../../recorded/maelstrom/drawn.txt.zst`;
 
@@ -57,8 +57,10 @@ function predictValidity(
   const workload = WORKLOAD_NAMES.find((known) => known === name);
   if (workload === undefined) throw new Error(`Unknown workload: ${name}`);
   try {
-    const work = checked(workload, historyOf(lines), { consistencyModels });
-    return work.breaks === undefined ? `${work.maelstromValidity ?? work.validity}` : "unknown";
+    const work = checkWorkload(workload, parseShorthand(lines), { consistencyModels });
+    return work.maelstromCrash === undefined
+      ? `${work.maelstromValidity ?? work.validity}`
+      : "unknown";
   } catch (error) {
     if (error instanceof HistoryError) return "unknown";
     throw error;

@@ -1,11 +1,11 @@
 import { describe, expect, test } from "bun:test";
 import { writeEdn } from "../../../src/tester/history/edn.ts";
-import { resultsOf } from "../../../src/tester/store/results.ts";
+import { verdictToEdn } from "../../../src/tester/store/results.ts";
 import { type AvailabilityGoal } from "../../../src/tester/verdict/stats.ts";
-import { judgeBroadcast } from "./histories.ts";
+import { checkBroadcast } from "./histories.ts";
 
 function statsEdn(lines: string): string {
-  return writeEdn(resultsOf(judgeBroadcast(lines)).get("stats") ?? null);
+  return writeEdn(verdictToEdn(checkBroadcast(lines)).get("stats") ?? null);
 }
 
 describe("stats", () => {
@@ -41,7 +41,7 @@ describe("stats", () => {
 });
 
 function availabilityEdn(lines: string, availability: AvailabilityGoal | undefined): string {
-  const results = resultsOf(judgeBroadcast(lines, { availability }));
+  const results = verdictToEdn(checkBroadcast(lines, { availability }));
   return writeEdn(results.get("availability") ?? null);
 }
 
@@ -75,7 +75,7 @@ describe("availability", () => {
   });
 
   test("a missed goal makes the whole run invalid", () => {
-    expect(judgeBroadcast(lines, { availability: "total" }).validity).toBe(false);
+    expect(checkBroadcast(lines, { availability: "total" }).validity).toBe(false);
   });
 });
 
@@ -95,7 +95,7 @@ test("errors are grouped by operation and text, ignoring numbers, most frequent 
     1000000000 info broadcast 4 |:error :net-timeout
     0 does read []`;
   const errors = (nodes?: readonly string[]): unknown[] =>
-    judgeBroadcast(lines, { nodes, concurrency: 3 }).errors.map(
+    checkBroadcast(lines, { nodes, concurrency: 3 }).errors.map(
       ({ f, text, isTimeout, count, nodes }) => [f, text, isTimeout, count, nodes],
     );
   expect(errors(["n1", "n2", "n3"])).toEqual([
@@ -111,7 +111,7 @@ test("errors are grouped by operation and text, ignoring numbers, most frequent 
 test("Maelstrom's malformed-response error is reduced to its cause", () => {
   const error =
     "indeterminate: Malformed RPC response. Maelstrom sent node n0 the following request:\\n\\n{:msg_id 3}\\n\\nThis is malformed because:\\n\\n{:txn (not (sequential? 7))}\\n\\nSee doc/protocol.md";
-  const [malformed] = judgeBroadcast(
+  const [malformed] = checkBroadcast(
     `0 invoke broadcast 1\n0 info broadcast 1 |:error "${error}"`,
   ).errors;
   expect(malformed?.text).toBe("malformed reply: {:txn (not (sequential? 7))}");

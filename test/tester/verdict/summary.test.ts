@@ -1,12 +1,16 @@
 import { describe, expect, test } from "bun:test";
-import { summaryText } from "../../../src/cli/text.ts";
+import { formatSummary } from "../../../src/cli/text.ts";
 import { EdnMap, Keyword, type Edn } from "../../../src/tester/history/edn.ts";
 import { type Operation } from "../../../src/tester/history/history.ts";
-import { ranges } from "../../../src/tester/history/text.ts";
+import { formatRanges } from "../../../src/tester/history/text.ts";
 import { type MessageCounts, type NetCounts } from "../../../src/tester/run/network.ts";
-import { summaryOf } from "../../../src/tester/verdict/summary.ts";
-import { judge, type JudgeOptions, type Verdict } from "../../../src/tester/verdict/verdict.ts";
-import { historyOf, judgeBroadcast, reasonsOf } from "./histories.ts";
+import { summarizeVerdict } from "../../../src/tester/verdict/summary.ts";
+import {
+  checkHistory,
+  type CheckOptions,
+  type Verdict,
+} from "../../../src/tester/verdict/verdict.ts";
+import { parseShorthand, checkBroadcast, reasonTexts } from "./histories.ts";
 
 /** Builds the history of a single client whose entries are 50 ms apart. */
 class HistoryBuilder {
@@ -45,8 +49,12 @@ class HistoryBuilder {
   }
 
   /** Checks the history as a broadcast run with 20 server messages. */
-  check(options: Partial<JudgeOptions> = {}): Verdict {
-    return judge(this.#operations, { workload: "broadcast", net: netCounts(20), ...options });
+  check(options: Partial<CheckOptions> = {}): Verdict {
+    return checkHistory(this.#operations, {
+      workload: "broadcast",
+      net: netCounts(20),
+      ...options,
+    });
   }
 
   #append(
@@ -80,17 +88,17 @@ function netCounts(serverMessages: number): NetCounts {
 }
 
 function headline(verdict: Verdict): string {
-  return summaryOf(verdict).headline;
+  return summarizeVerdict(verdict).headline;
 }
 
 /** The headline, followed by the reasons and the caveats. */
 function findings(verdict: Verdict): string[] {
-  const summary = summaryOf(verdict);
-  return [summary.headline, ...reasonsOf(summary), ...summary.doubts];
+  const summary = summarizeVerdict(verdict);
+  return [summary.headline, ...reasonTexts(summary), ...summary.caveats];
 }
 
 function row(verdict: Verdict, label: string): string | undefined {
-  return new Map(summaryOf(verdict).rows).get(label);
+  return new Map(summarizeVerdict(verdict).rows).get(label);
 }
 
 const ONE_VALUE_VALID = "Valid: no values lost (1 broadcast).";
@@ -108,7 +116,7 @@ describe("terminal output", () => {
   test("aligns the rows below the headline", () => {
     const pace = { askedRate: 100, reachedRate: 101.2, busyFraction: 0, lateFraction: 0 };
     const verdict = history().broadcast(0).read().broadcast(1).read(0, 1).check({ pace });
-    expect(summaryText(summaryOf(verdict)).split("\n")).toEqual([
+    expect(formatSummary(summarizeVerdict(verdict)).split("\n")).toEqual([
       "Valid: no values lost (2 broadcast).",
       "",
       "  operations       4 ok, 0 failed, 0 indeterminate (101/s, target 100/s)",
@@ -120,7 +128,7 @@ describe("terminal output", () => {
   test("lists the reasons as bullets and wraps at 80 columns", () => {
     const builder = history();
     for (let value = 0; value < 6; value++) builder.broadcast(value);
-    const lines = summaryText(summaryOf(builder.read(0).read(0, 4).check())).split("\n");
+    const lines = formatSummary(summarizeVerdict(builder.read(0).read(0, 4).check())).split("\n");
     expect(lines.slice(0, 4)).toEqual([
       "Invalid:",
       "  - 4 of 6 values lost (acknowledged or read, but missing from the final reads):",
@@ -135,7 +143,10 @@ describe("terminal output", () => {
     ["warning", history()],
   ])("colours the headline by validity: %s", (tone, builder) => {
     const verdict = builder.check();
-    const text = summaryText(summaryOf(verdict), (name, line) => `<${name}>${line}</${name}>`);
+    const text = formatSummary(
+      summarizeVerdict(verdict),
+      (name, line) => `<${name}>${line}</${name}>`,
+    );
     expect(text).toStartWith(`<${tone}>${headline(verdict)}</${tone}>\n`);
   });
 });
@@ -180,7 +191,7 @@ describe("headline", () => {
       "Use only numbers or only strings as IDs.";
     const [valid, invalid] = ["2", "1"].map((lastId) => {
       const lines = [1, '"a"', lastId].map((id) => `0 does generate ${id}`);
-      return headline(judge(historyOf(lines.join("\n")), { workload: "unique-ids" }));
+      return headline(checkHistory(parseShorthand(lines.join("\n")), { workload: "unique-ids" }));
     });
     expect(valid).toBe(
       `Valid: no duplicates among 3 IDs. Maelstrom would report unknown: ${crash}`,
@@ -199,7 +210,7 @@ describe("headline", () => {
     const broadcasts = "3 does broadcast 1\n 0 invoke broadcast 7\n 0 info broadcast 7";
     const withFirstRead = (values: string): string => {
       const reads = `1 invoke read nil\n 2 invoke read nil\n 1 ok read [${values}]\n 2 ok read [1]`;
-      return headline(judgeBroadcast(`${broadcasts}\n${reads}`));
+      return headline(checkBroadcast(`${broadcasts}\n${reads}`));
     };
     expect(withFirstRead("1")).toBe("Valid: no values lost (2 broadcast, 1 never read).");
     expect(withFirstRead("1 7")).toBe("Valid: no values lost (2 broadcast).");
@@ -210,8 +221,8 @@ describe("headline", () => {
     const work: Verdict["work"] = {
       ...verdict.work,
       validity: "unknown",
-      unknown: "gave up",
-      doubts: ["gave up"],
+      unknownText: "gave up",
+      caveats: ["gave up"],
     };
     expect(findings({ ...verdict, validity: "unknown", work })).toEqual(["Unknown: gave up."]);
   });
@@ -219,7 +230,7 @@ describe("headline", () => {
 
 /** Kills n0, then completes one more operation on it as given, and returns the caveats. */
 function caveatsAfterKill(completion: string): readonly string[] {
-  const operations = historyOf(`
+  const operations = parseShorthand(`
     0 does generate 1
     n info kill ["n0"]
     n info kill {"n0" :killed}
@@ -227,7 +238,7 @@ function caveatsAfterKill(completion: string): readonly string[] {
     0 invoke generate nil
     0 ${completion}`);
   const options = { workload: "unique-ids", nodes: ["n0", "n1"], concurrency: 2 } as const;
-  return summaryOf(judge(operations, options)).doubts;
+  return summarizeVerdict(checkHistory(operations, options)).caveats;
 }
 
 describe("reasons and caveats", () => {
@@ -247,7 +258,7 @@ describe("reasons and caveats", () => {
 
   test("reports a Kafka message that was never polled", () => {
     const lines = KAFKA_HISTORY.replace('{"k" [[0 1]]}', "{}");
-    const verdict = judge(historyOf(lines), { workload: "kafka", nodes: ["n0", "n1"] });
+    const verdict = checkHistory(parseShorthand(lines), { workload: "kafka", nodes: ["n0", "n1"] });
     expect(findings(verdict)).toEqual([
       "Invalid:",
       'Acknowledged but never polled: message 1 of key "k".',
@@ -262,13 +273,13 @@ describe("reasons and caveats", () => {
       { index: 0, timeNs: 0, type: "invoke", process: 0, f: "echo", value: "one" },
       { index: 1, timeNs: 1, process: 0, f: "echo", ...completion },
     ];
-    expect(findings(judge(operations, { workload: "echo" }))).toContain(
+    expect(findings(checkHistory(operations, { workload: "echo" }))).toContain(
       `1 request not echoed correctly. First mismatch: sent "one", received ${received}`,
     );
   });
 
   test("escapes terminal control characters in values", () => {
-    const verdict = judgeBroadcast('0 does broadcast 0\n0 does read [0 "\u001b[2J"]');
+    const verdict = checkBroadcast('0 does broadcast 0\n0 does read [0 "\u001b[2J"]');
     expect(findings(verdict)[1]).toBe('1 value read but never broadcast: "\\u001b[2J"');
   });
 
@@ -303,24 +314,28 @@ describe("reasons and caveats", () => {
   });
 
   test("gives the lack of server messages as the first reason, unless there is only one node", () => {
-    const operations = historyOf(`
+    const operations = parseShorthand(`
       0 does add 1
       1 invoke read nil |:final? true
       1 ok read 0 |:final? true`);
     const reasons = (nodes: readonly string[]): readonly string[] =>
-      reasonsOf(summaryOf(judge(operations, { workload: "g-counter", net: netCounts(0), nodes })));
+      reasonTexts(
+        summarizeVerdict(
+          checkHistory(operations, { workload: "g-counter", net: netCounts(0), nodes }),
+        ),
+      );
     expect(reasons(["n0", "n1"])[0]).toBe(NO_SERVER_MESSAGES);
     expect(reasons(["n0"])).not.toContain(NO_SERVER_MESSAGES);
   });
 
   test("warns about the lack of server messages in a valid run", () => {
-    const verdict = judge(historyOf("0 does txn [[:w 1 1]]\n 0 does txn [[:r 1 1]]"), {
+    const verdict = checkHistory(parseShorthand("0 does txn [[:w 1 1]]\n 0 does txn [[:r 1 1]]"), {
       workload: "txn-rw-register",
       net: netCounts(0),
       nodes: ["n0", "n1"],
     });
     expect(verdict.validity).toBe(true);
-    expect(summaryOf(verdict).doubts).toEqual([NO_SERVER_MESSAGES]);
+    expect(summarizeVerdict(verdict).caveats).toEqual([NO_SERVER_MESSAGES]);
   });
 
   test("warns if no operation succeeded on a node after it was killed", () => {
@@ -337,7 +352,7 @@ describe("reasons and caveats", () => {
       1 invoke read nil |:final? true
       0 ok read [0] |:final? true
       1 info read nil |:final? true`;
-    expect(findings(judgeBroadcast(lines, { nodes: ["n0", "n1", "n2"], concurrency: 2 }))).toEqual([
+    expect(findings(checkBroadcast(lines, { nodes: ["n0", "n1", "n2"], concurrency: 2 }))).toEqual([
       ONE_VALUE_VALID,
       "no final read completed on n1, n2, so the final state there is unknown",
     ]);
@@ -369,11 +384,11 @@ describe("reasons and caveats", () => {
 
 describe("rows", () => {
   test("include the workload's own, and count deliberate client crashes separately", () => {
-    const verdict = judge(historyOf(KAFKA_HISTORY), { workload: "kafka" });
+    const verdict = checkHistory(parseShorthand(KAFKA_HISTORY), { workload: "kafka" });
     expect(headline(verdict)).toBe(
       "Valid: every acknowledged message was polled, in order (1 sent).",
     );
-    expect(summaryOf(verdict).rows).toEqual([
+    expect(summarizeVerdict(verdict).rows).toEqual([
       ["operations", "2 ok, 0 failed, 0 indeterminate; 1 client crashed on purpose"],
       ["server messages", "not counted"],
       ["request latency", "p50 1 ms, p95 1 ms, p99 1 ms, max 1 ms"],
@@ -382,15 +397,17 @@ describe("rows", () => {
   });
 
   test("omit metrics that were not measured", () => {
-    expect(summaryOf(history().broadcast(0).read(0).check({ net: undefined })).rows).toEqual([
-      ["operations", "2 ok, 0 failed, 0 indeterminate"],
-      ["server messages", "not counted"],
-      ["stable latency", "p50 0 ms, p95 0 ms, p99 0 ms, max 0 ms"],
-    ]);
+    expect(summarizeVerdict(history().broadcast(0).read(0).check({ net: undefined })).rows).toEqual(
+      [
+        ["operations", "2 ok, 0 failed, 0 indeterminate"],
+        ["server messages", "not counted"],
+        ["stable latency", "p50 0 ms, p95 0 ms, p99 0 ms, max 0 ms"],
+      ],
+    );
   });
 
   test("show the message total for a run without operations", () => {
-    expect(summaryOf(history().check({ workload: "echo" })).rows).toEqual([
+    expect(summarizeVerdict(history().check({ workload: "echo" })).rows).toEqual([
       ["operations", "none"],
       ["server messages", "20 in total"],
     ]);
@@ -430,7 +447,7 @@ describe("rows", () => {
       .nemesis("start-cut", [Keyword.of("isolated"), new EdnMap([["n1", ["n2", "n3"]]])])
       .kill(...nodes)
       .read(0);
-    const faults = (options: Partial<JudgeOptions>): string | undefined =>
+    const faults = (options: Partial<CheckOptions>): string | undefined =>
       row(builder.check(options), "faults");
     expect(faults({})).toBe("1 partition (0.2 s on n1), 1 kill (0.1 s on 6 nodes)");
     expect(faults({ nodes, faultCounts: { dropped: 116, doubled: 0 } })).toBe(
@@ -454,7 +471,10 @@ describe("rows", () => {
 
   test("show the CAS failure rate of each service", () => {
     const casCounts = [{ service: "lin-kv", count: 200, failedCount: 75 }];
-    const verdict = judge(historyOf("0 does add 1"), { workload: "g-counter", casCounts });
+    const verdict = checkHistory(parseShorthand("0 does add 1"), {
+      workload: "g-counter",
+      casCounts,
+    });
     expect(row(verdict, "cas")).toBe("200 requests to lin-kv, 38% failed");
   });
 });
@@ -520,7 +540,7 @@ describe("challenge limits", () => {
       "p50 latency: 750 ms (must be below 400 ms)",
       "max latency: 750 ms (must be below 600 ms)",
     ]);
-    expect(summaryOf(verdict)).toMatchObject({ validity: "unknown", reasons: [] });
+    expect(summarizeVerdict(verdict)).toMatchObject({ validity: "unknown", reasons: [] });
   });
 
   test("give an unknown verdict if a metric was not measured", () => {
@@ -532,10 +552,10 @@ describe("challenge limits", () => {
 });
 
 test("value lists collapse consecutive integers and are truncated when long", () => {
-  expect(ranges([])).toBe("");
-  expect(ranges([1])).toBe("1");
-  expect(ranges([1, 2, 3, 5, 7, 8])).toBe("1–3, 5, 7–8");
-  expect(ranges(["a", "b"])).toBe('"a", "b"');
+  expect(formatRanges([])).toBe("");
+  expect(formatRanges([1])).toBe("1");
+  expect(formatRanges([1, 2, 3, 5, 7, 8])).toBe("1–3, 5, 7–8");
+  expect(formatRanges(["a", "b"])).toBe('"a", "b"');
   const evens = Array.from({ length: 100 }, (_, index) => 2 * index);
-  expect(ranges(evens)).toBe("0, 2, 4, 6, 8, 10, 12, 14, 16, 18, 20, 22, …");
+  expect(formatRanges(evens)).toBe("0, 2, 4, 6, 8, 10, 12, 14, 16, 18, 20, 22, …");
 });

@@ -1,9 +1,9 @@
-import { resultsOf } from "../../../src/tester/store/results.ts";
+import { verdictToEdn } from "../../../src/tester/store/results.ts";
 import { describe, expect, test } from "bun:test";
 import { type NetCounts } from "../../../src/tester/run/network.ts";
 import { mergeValidity } from "../../../src/tester/checkers/validity.ts";
 import { readEdn, writeEdn } from "../../../src/tester/history/edn.ts";
-import { at, judgeBroadcast } from "./histories.ts";
+import { resultField, checkBroadcast } from "./histories.ts";
 
 function exception(name: string): string {
   return `:exception {:via [{:type ${name}}]}`;
@@ -14,13 +14,13 @@ describe("the overall verdict", () => {
     expect(mergeValidity([])).toBe(true);
     expect(mergeValidity([true, "unknown"])).toBe("unknown");
     expect(mergeValidity([true, "unknown", false])).toBe(false);
-    expect(resultsOf(judgeBroadcast("0 invoke read nil\n 0 ok read []")).get("valid?")).toEqual(
+    expect(verdictToEdn(checkBroadcast("0 invoke read nil\n 0 ok read []")).get("valid?")).toEqual(
       readEdn(":unknown"),
     );
   });
 
   test("lists exceptions by class, most frequent first, with an example", () => {
-    const verdict = judgeBroadcast(`
+    const verdict = checkBroadcast(`
       0 invoke read nil
       0 info read nil | ${exception("Rare")}
       1 invoke read nil
@@ -29,8 +29,8 @@ describe("the overall verdict", () => {
       2 info read nil | ${exception("Frequent")}`);
     const example =
       "#jepsen.history.Op{:index 3, :time 3000000, :type :info, :process 1, :f :read, ";
-    expect(at(verdict, "exceptions", "valid?")).toBe("true");
-    expect(at(verdict, "exceptions", "exceptions")).toStartWith(
+    expect(resultField(verdict, "exceptions", "valid?")).toBe("true");
+    expect(resultField(verdict, "exceptions", "exceptions")).toStartWith(
       `({:count 2, :class Frequent, :example ${example}:value nil, ${exception("Frequent")}}} {:count 1, `,
     );
   });
@@ -42,7 +42,7 @@ describe("the overall verdict", () => {
   };
 
   test("counts messages per operation and per broadcast", () => {
-    const verdict = judgeBroadcast(
+    const verdict = checkBroadcast(
       `
       0 does broadcast 1
       0 invoke broadcast 2
@@ -52,12 +52,12 @@ describe("the overall verdict", () => {
       1 ok read [1 2]`,
       { net },
     );
-    expect(writeEdn(resultsOf(verdict).get("net") ?? null)).toBe(
+    expect(writeEdn(verdictToEdn(verdict).get("net") ?? null)).toBe(
       "{:all {:send-count 30, :recv-count 28, :msg-count 29, :msgs-per-op 9.666667}, " +
         ":clients {:send-count 8, :recv-count 8, :msg-count 8}, " +
         ":servers {:send-count 22, :recv-count 20, :msg-count 21, :msgs-per-op 7.0}, :valid? true}",
     );
-    expect(at(verdict, "eddy", "server-msgs-per-broadcast")).toBe("10.5");
+    expect(resultField(verdict, "eddy", "server-msgs-per-broadcast")).toBe("10.5");
     expect(verdict).toMatchObject({
       operationCount: 3,
       serverMessagesPerOperation: 7,
@@ -66,8 +66,10 @@ describe("the overall verdict", () => {
   });
 
   test("omits messages per operation if no operations ran", () => {
-    const verdict = judgeBroadcast("", { net });
-    expect(at(verdict, "net", "servers")).toBe("{:send-count 22, :recv-count 20, :msg-count 21}");
-    expect(at(verdict, "eddy", "server-msgs-per-broadcast")).toBe("nil");
+    const verdict = checkBroadcast("", { net });
+    expect(resultField(verdict, "net", "servers")).toBe(
+      "{:send-count 22, :recv-count 20, :msg-count 21}",
+    );
+    expect(resultField(verdict, "eddy", "server-msgs-per-broadcast")).toBe("nil");
   });
 });

@@ -1,7 +1,12 @@
 import { describe, expect, test } from "bun:test";
 import fc from "../../support/properties.ts";
 import { itemsOf, keyOf, readEdn, writeEdn } from "../../../src/tester/history/edn.ts";
-import { checked, historyOf, reasonsOf, resultOf } from "../verdict/histories.ts";
+import {
+  checkWorkload,
+  parseShorthand,
+  reasonTexts,
+  workloadResults,
+} from "../verdict/histories.ts";
 import { readRecorded } from "../verdict/recorded.ts";
 
 describe("recorded counter histories", () => {
@@ -9,14 +14,14 @@ describe("recorded counter histories", () => {
     readRecorded("counter").map(({ name, history, result }) => [name, history, result] as const),
   )("%s matches the recorded verdict", (_name, history, result) => {
     // Operations in the hand-written histories have no EDN tag.
-    const text = writeEdn(resultOf(checked("pn-counter", history)));
+    const text = writeEdn(workloadResults(checkWorkload("pn-counter", history)));
     expect(keyOf(readEdn(untagged(text)))).toBe(keyOf(readEdn(untagged(writeEdn(result)))));
   });
 
   test("invalid ones report the expected and actual totals", () => {
     const reasons = readRecorded("counter")
       .filter(({ name }) => ["gc-stale", "pn-double"].includes(name))
-      .map(({ history }) => reasonsOf(checked("pn-counter", history)));
+      .map(({ history }) => reasonTexts(checkWorkload("pn-counter", history)));
     expect(reasons).toEqual([
       ["expected a final value of 141", "n1 read 137 (4 too low)"],
       ["expected a final value of -72", "n2, n0, n1 read -87 (15 too low)"],
@@ -47,7 +52,9 @@ describe("the counter checker", () => {
         for (const value of indeterminate) {
           sums = new Set([...sums, ...[...sums].map((sum) => sum + value)]);
         }
-        const result = resultOf(checked("pn-counter", historyOf(lines.join("\n"))));
+        const result = workloadResults(
+          checkWorkload("pn-counter", parseShorthand(lines.join("\n"))),
+        );
         const acceptable = (itemsOf(result.get("acceptable") ?? null) ?? []).map(
           (range) => itemsOf(range)?.map(Number) ?? [],
         );
@@ -63,20 +70,20 @@ describe("the counter checker", () => {
   });
 
   test("points out when a node counts only its own adds", () => {
-    const history = historyOf(`
+    const history = parseShorthand(`
       0 does add 2
       1 does add 1
       1 does add 1
       0 invoke read nil | :final? true
       0 ok read 2 | :final? true`);
-    expect(reasonsOf(checked("pn-counter", history))).toEqual([
+    expect(reasonTexts(checkWorkload("pn-counter", history))).toEqual([
       "expected a final value of 4",
       "n0 read 2 (2 too low), as if the adds at other nodes were missing",
     ]);
   });
 
   test("reports stale service reads and non-integer values", () => {
-    const history = historyOf(`
+    const history = parseShorthand(`
       0 does add 3
       1 does add 4
       0 invoke read nil | :final? true
@@ -86,7 +93,7 @@ describe("the counter checker", () => {
       1 ok read 11 | :final? true
       2 ok read 2.5 | :final? true`);
     const stale = [{ service: "seq-kv", node: "n0", key: '"value"', writesBehind: 3 }];
-    expect(reasonsOf(checked("pn-counter", history, { staleReads: stale }))).toEqual([
+    expect(reasonTexts(checkWorkload("pn-counter", history, { staleReads: stale }))).toEqual([
       "expected a final value of 7",
       "n0 read 3 (4 too low), as if the adds at other nodes were missing",
       `n0's last read of key "value" was stale by 3 writes, which seq-kv allows`,

@@ -1,13 +1,13 @@
 import { describe, expect, test } from "bun:test";
-import { resultsOf } from "../../../src/tester/store/results.ts";
-import { judge } from "../../../src/tester/verdict/verdict.ts";
+import { verdictToEdn } from "../../../src/tester/store/results.ts";
+import { checkHistory } from "../../../src/tester/verdict/verdict.ts";
 import { writeEdn } from "../../../src/tester/history/edn.ts";
-import { historyOf } from "../verdict/histories.ts";
+import { parseShorthand } from "../verdict/histories.ts";
 
 /** Returns the workload's EDN result, followed by the overall validity. */
 function checkLines(lines: string): string {
-  const verdict = judge(historyOf(lines), { workload: "echo" });
-  return `${writeEdn(resultsOf(verdict).get("workload") ?? null)} ${verdict.validity}`;
+  const verdict = checkHistory(parseShorthand(lines), { workload: "echo" });
+  return `${writeEdn(verdictToEdn(verdict).get("workload") ?? null)} ${verdict.validity}`;
 }
 
 describe("echo", () => {

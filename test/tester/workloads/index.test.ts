@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { readHistory } from "../verdict/histories.ts";
-import { recognize } from "../../../src/tester/workloads/index.ts";
+import { inferWorkload } from "../../../src/tester/workloads/index.ts";
 
 /** Infers the workload from `type f value` lines. Returns its name, or the error message. */
 function infer(lines: string, directory = ""): string {
@@ -13,7 +13,7 @@ function infer(lines: string, directory = ""): string {
       return `{:process 0 :type :${type} :f :${f} :value ${value}}`;
     });
   try {
-    return recognize(readHistory(maps.join("\n")), directory);
+    return inferWorkload(readHistory(maps.join("\n")), directory);
   } catch (error) {
     return error instanceof Error ? error.message : String(error);
   }
@@ -81,8 +81,8 @@ describe("workload inference", () => {
 
   test("accepts an explicit workload only if the operations match", () => {
     const counter = readHistory("{:process 0 :type :invoke :f :add :value 0}");
-    expect(recognize(counter, "", "pn-counter")).toBe("pn-counter");
-    expect(() => recognize(counter, "", "echo")).toThrow(
+    expect(inferWorkload(counter, "", "pn-counter")).toBe("pn-counter");
+    expect(() => inferWorkload(counter, "", "echo")).toThrow(
       "its operations (:add) do not match echo (:echo)",
     );
   });

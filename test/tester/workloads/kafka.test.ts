@@ -1,14 +1,14 @@
 import { describe, expect, test } from "bun:test";
 import { isObject } from "../../../src/node/json.ts";
-import { resultOf, Unanswered } from "../../../src/tester/run/clients.ts";
+import { validateReply, RequestError } from "../../../src/tester/run/clients.ts";
 import { writeEdn, type Edn } from "../../../src/tester/history/edn.ts";
 import { type Operation } from "../../../src/tester/history/history.ts";
 import { Random } from "../../../src/tester/run/random.ts";
 import { withExactNumbers } from "../../../src/tester/run/wire.ts";
 import { KafkaClient, makeKafkaGenerator } from "../../../src/tester/workloads/kafka.ts";
-import { checked, typesOf } from "../verdict/histories.ts";
+import { checkWorkload, anomalyTypes } from "../verdict/histories.ts";
 import {
-  type Ask,
+  type SendRequest,
   type Caller,
   type Invocation,
 } from "../../../src/tester/run/runnable-workload.ts";
@@ -20,7 +20,7 @@ function entriesOf(value: unknown): [string, unknown][] {
 }
 
 /** An in-memory log server. With `isLossy`, it acknowledges every fifth message without storing it. */
-function logNode(isLossy: boolean): Ask {
+function logNode(isLossy: boolean): SendRequest {
   const logs = new Map<string, unknown[]>();
   const committed = new Map<string, unknown>();
   return ({ type, key, msg, keys, offsets }) => {
@@ -59,7 +59,7 @@ interface Run {
 }
 
 /** Runs the generator with four clients in round-robin order, one operation every 10 ms. */
-async function run(seed: number, ask: Ask, operationCount = 1500): Promise<Run> {
+async function run(seed: number, ask: SendRequest, operationCount = 1500): Promise<Run> {
   const callers = [0, 1, 2, 3].map((index) => ({ index, node: "n0", process: index }));
   const generator = makeKafkaGenerator(new Random(seed, "operations"), {
     ...DEFAULT_OPTIONS,
@@ -81,9 +81,9 @@ async function run(seed: number, ask: Ask, operationCount = 1500): Promise<Run> 
     try {
       record("ok", await invocation.perform(ask));
     } catch (error) {
-      if (!(error instanceof Unanswered)) throw error;
+      if (!(error instanceof RequestError)) throw error;
       record("info", value);
-      generator.inDoubt(caller);
+      generator.onIndeterminate(caller);
       caller.process += callers.length;
     }
     nowMs += 5;
@@ -114,7 +114,7 @@ describe("the kafka workload", () => {
   test("finds no anomalies in a correct log", async () => {
     for (let seed = 0; seed < 20; seed++) {
       const { operations } = await run(seed, logNode(false), 400);
-      expect([seed, ...typesOf(checked("kafka", operations))]).toEqual([seed]);
+      expect([seed, ...anomalyTypes(checkWorkload("kafka", operations))]).toEqual([seed]);
     }
   });
 
@@ -143,7 +143,7 @@ describe("the kafka workload", () => {
   test("stops polling after 10 s if messages were lost, and reports the lost writes", async () => {
     const { operations, finalMs } = await run(1, logNode(true));
     expect(finalMs[1] - finalMs[0]).toBeWithin(9000, 10_100);
-    expect(typesOf(checked("kafka", operations))).toContain("lost-write");
+    expect(anomalyTypes(checkWorkload("kafka", operations))).toContain("lost-write");
   });
 });
 
@@ -160,14 +160,14 @@ test("a send records its offset exactly, even beyond 2^53", async () => {
 });
 
 /** A scripted node that returns these JSON replies in order and records the requests it receives. */
-function scriptedNode(...replies: string[]): { ask: Ask; requests: string[] } {
+function scriptedNode(...replies: string[]): { ask: SendRequest; requests: string[] } {
   const requests: string[] = [];
-  const ask: Ask = (body, form = {}) => {
+  const ask: SendRequest = (body, form = {}) => {
     requests.push(JSON.stringify(body));
     const text = replies.shift() ?? "{}";
     const reply = withExactNumbers(JSON.parse(text), text);
-    const result = resultOf(reply, `${body["type"]}_ok`, form);
-    return result instanceof Unanswered ? Promise.reject(result) : Promise.resolve(result);
+    const result = validateReply(reply, `${body["type"]}_ok`, form);
+    return result instanceof RequestError ? Promise.reject(result) : Promise.resolve(result);
   };
   return { ask, requests };
 }

@@ -1,14 +1,19 @@
 import { describe, expect, test } from "bun:test";
 import { writeEdn } from "../../../src/tester/history/edn.ts";
 import { Random } from "../../../src/tester/run/random.ts";
-import { checked, historyOf, reasonsOf, resultOf } from "../verdict/histories.ts";
+import {
+  checkWorkload,
+  parseShorthand,
+  reasonTexts,
+  workloadResults,
+} from "../verdict/histories.ts";
 import { readRecorded } from "../verdict/recorded.ts";
 
 describe("recorded lin-kv histories", () => {
   test.each(
     readRecorded("lin-kv").map(({ name, history, result }) => [name, history, result] as const),
   )("%s matches the recorded verdict", (_name, history, result) => {
-    const edn = resultOf(checked("lin-kv", history));
+    const edn = workloadResults(checkWorkload("lin-kv", history));
     expect([edn.get("valid?"), edn.get("failures")]).toEqual([
       result.get("valid?"),
       result.get("failures"),
@@ -18,7 +23,7 @@ describe("recorded lin-kv histories", () => {
   test("invalid ones report the impossible reply and the preceding write", () => {
     const reasons = readRecorded("lin-kv")
       .filter(({ name }) => ["bad-cas", "goes-back", "lin-liar2", "lin-local"].includes(name))
-      .map(({ history }) => reasonsOf(checked("lin-kv", history)));
+      .map(({ history }) => reasonTexts(checkWorkload("lin-kv", history)));
     expect(reasons).toEqual([
       [
         "key 0 is not linearizable: n0 acknowledged a cas from 3 to 2 (process 0, 0.002 to 0.003 s). " +
@@ -46,14 +51,14 @@ describe("recorded lin-kv histories", () => {
 
 describe("the lin-kv checker", () => {
   test("includes the failing key, operation and possible values in its EDN result", () => {
-    const history = historyOf(`
+    const history = parseShorthand(`
       0 invoke write ["k" 1]
       0 ok write ["k" 1]
       1 invoke cas ["k" [2 3]]
       1 ok cas ["k" [2 3]]
       2 invoke read [0 nil]
       2 ok read [0 nil]`);
-    expect(writeEdn(resultOf(checked("lin-kv", history)))).toBe(
+    expect(writeEdn(workloadResults(checkWorkload("lin-kv", history)))).toBe(
       "{:valid? false, :results {0 {:linearizable {:valid? true}, :valid? true}, " +
         '"k" {:linearizable {:valid? false, :op #jepsen.history.Op{:index 3, :time 3000000, ' +
         ':type :ok, :process 1, :f :cas, :value ["k" [2 3]]}, :possible (1)}, :valid? false}}, ' +
@@ -62,14 +67,14 @@ describe("the lin-kv checker", () => {
   });
 
   test("explains a cas that is inconsistent with the other replies", () => {
-    const history = historyOf(`
+    const history = parseShorthand(`
       0 does write [0 1]
       1 invoke cas [0 [1 2]]
       2 invoke cas [0 [1 3]]
       3 invoke write [0 4]
       1 ok cas [0 [1 2]]
       2 ok cas [0 [1 3]]`);
-    expect(reasonsOf(checked("lin-kv", history))).toEqual([
+    expect(reasonTexts(checkWorkload("lin-kv", history))).toEqual([
       "key 0 is not linearizable: n2 acknowledged a cas from 1 to 3 (process 2, 0.003 to 0.006 s). " +
         "The value could have been 1, 2 or 4 at that point, but no ordering is consistent with both " +
         "this cas and the other replies. It was set by write 1 at n0 (process 0, 0.000 to 0.001 s), " +
@@ -79,7 +84,7 @@ describe("the lin-kv checker", () => {
   });
 
   test("cites the operation that set the value, not the one that completed last", () => {
-    const history = historyOf(`
+    const history = parseShorthand(`
       0 does write [0 2]
       1 invoke cas [0 [2 1]]
       2 invoke cas [0 [2 2]]
@@ -87,7 +92,7 @@ describe("the lin-kv checker", () => {
       2 ok cas [0 [2 2]]
       0 invoke read [0 nil]
       0 ok read [0 2]`);
-    expect(reasonsOf(checked("lin-kv", history))).toEqual([
+    expect(reasonTexts(checkWorkload("lin-kv", history))).toEqual([
       "key 0 is not linearizable: n0 read 2 (process 0, 0.006 to 0.007 s). " +
         "At that point the value could only have been 1. " +
         "It was set by cas from 2 to 1 at n1 (process 1, 0.002 to 0.004 s).",
@@ -95,12 +100,12 @@ describe("the lin-kv checker", () => {
   });
 
   test("cites a failed write if nothing else explains a read", () => {
-    const history = historyOf(`
+    const history = parseShorthand(`
       1 invoke write [2 3]
       1 fail write [2 3] | :error [:temporarily-unavailable "not a leader"]
       0 invoke read [2 nil]
       0 ok read [2 3]`);
-    expect(reasonsOf(checked("lin-kv", history))).toEqual([
+    expect(reasonTexts(checkWorkload("lin-kv", history))).toEqual([
       "key 2 is not linearizable: n0 read 3 (process 0, 0.002 to 0.003 s). " +
         "At that point the value could only have been nil. " +
         "Only the write 3 at n1 (process 1, 0.000 to 0.001 s) could explain it, but that failed with " +
@@ -118,8 +123,8 @@ describe("the lin-kv checker", () => {
     const reads = Array.from({ length: 150 }, () => {
       return `99 invoke read [7 nil]\n99 ok read [7 ${random.below(5)}]`;
     });
-    const history = historyOf([...indeterminate, ...reads].join("\n"));
-    const { validity, unknown } = checked("lin-kv", history);
+    const history = parseShorthand([...indeterminate, ...reads].join("\n"));
+    const { validity, unknownText: unknown } = checkWorkload("lin-kv", history);
     expect([validity, unknown]).toEqual([
       "unknown",
       expect.stringMatching(/^gave up on key 7: 81 operations were pending or indeterminate /u),
@@ -128,11 +133,11 @@ describe("the lin-kv checker", () => {
 
   test("adds a note if the history is linearizable but no cas matched", () => {
     const [unmatched, refused] = [":precondition-failed", ":not-supported"].map((error) => {
-      const history = historyOf(`
+      const history = parseShorthand(`
         0 does write [0 1]
         1 invoke cas [0 [2 3]]
         1 fail cas [0 [2 3]] |:error [${error} "no"]`);
-      return checked("lin-kv", history).doubts;
+      return checkWorkload("lin-kv", history).caveats;
     });
     expect(unmatched).toEqual([
       "the history is linearizable, but no cas found the value it expected, which can happen by " +
@@ -142,8 +147,8 @@ describe("the lin-kv checker", () => {
   });
 
   test("rejects a history with malformed values", () => {
-    const history = historyOf("0 invoke cas [1 2]");
-    expect(() => checked("lin-kv", history)).toThrow(
+    const history = parseShorthand("0 invoke cas [1 2]");
+    expect(() => checkWorkload("lin-kv", history)).toThrow(
       "Expected [key value] for a read or write, or [key [from to]] for a cas: " +
         "{:index 0, :time 0, :type :invoke, :process 0, :f :cas, :value [1 2]}",
     );

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "bun:test";
-import { judge } from "../../../src/tester/verdict/verdict.ts";
+import { checkHistory } from "../../../src/tester/verdict/verdict.ts";
 import { completeOptions, type TestOptions } from "../../../src/tester/workloads/test-options.ts";
 import { type Outcome } from "../../../src/tester/run/run-test.ts";
 import { runVirtual } from "../../../src/tester/virtual.ts";
 import { makeNode } from "../../../src/broadcast/make-node.ts";
 import { type Host } from "../../../src/node/host.ts";
 import { type Node } from "../../../src/node/node.ts";
-import { guestOf } from "../guests.ts";
+import { strategyNode } from "../node-programs.ts";
 
 const OPTIONS: Partial<TestOptions> = {
   workload: "g-set",
@@ -25,7 +25,7 @@ function run(options: Partial<TestOptions> = {}): Promise<Outcome> {
 }
 
 function validityOf({ history }: Outcome): unknown {
-  return judge(history, { workload: "g-set" }).validity;
+  return checkHistory(history, { workload: "g-set" }).validity;
 }
 
 describe("the g-set workload", () => {
@@ -55,7 +55,7 @@ describe("the g-set workload", () => {
 
   test("reports a node that replies to reads in the broadcast format", async () => {
     const options = completeOptions(OPTIONS);
-    const { violations } = await runVirtual(options, guestOf("relay"));
+    const { violations } = await runVirtual(options, strategyNode("relay"));
     expect(violations[0]?.message).toContain('found key "messages" instead of "value"');
   });
 });

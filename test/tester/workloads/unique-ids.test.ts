@@ -6,7 +6,12 @@ import {
   readEdn,
   writeEdn,
 } from "../../../src/tester/history/edn.ts";
-import { checked, historyOf, reasonsOf, resultOf } from "../verdict/histories.ts";
+import {
+  checkWorkload,
+  parseShorthand,
+  reasonTexts,
+  workloadResults,
+} from "../verdict/histories.ts";
 import { readRecorded } from "../verdict/recorded.ts";
 
 describe("recorded unique-ids histories", () => {
@@ -16,22 +21,22 @@ describe("recorded unique-ids histories", () => {
   test.each(withVerdict.map(({ name, history, result }) => [name, history, result] as const))(
     "%s matches the recorded verdict",
     (_name, history, result) => {
-      const verdict = checked("unique-ids", history);
-      const edn = resultOf(verdict);
+      const verdict = checkWorkload("unique-ids", history);
+      const edn = workloadResults(verdict);
       expect(keyOf(edn)).toBe(keyOf(result));
       // This is a sorted map, so the order of its entries must match too.
       expect(writeEdn(edn.get("duplicated") ?? null)).toBe(
         writeEdn(result.get("duplicated") ?? null),
       );
-      expect(verdict.breaks).toBeUndefined();
+      expect(verdict.maelstromCrash).toBeUndefined();
     },
   );
 
   test("those that crash Maelstrom's checker still get a verdict, with a note", () => {
     const crashing = recorded.filter((run) => !withVerdict.includes(run));
     const results = crashing.map(({ name, history }) => {
-      const verdict = checked("unique-ids", history);
-      return [name, verdict.validity, verdict.breaks];
+      const verdict = checkWorkload("unique-ids", history);
+      return [name, verdict.validity, verdict.maelstromCrash];
     });
     expect(results).toEqual([
       ["maps-dup", false, crashNote('{"a" 1}', '{"a" 1}')],
@@ -43,7 +48,7 @@ describe("recorded unique-ids histories", () => {
 
 describe("the unique-ids checker", () => {
   test("reports each duplicate with the nodes and requests involved", () => {
-    const history = historyOf(`
+    const history = parseShorthand(`
       0 invoke generate nil
       1 invoke generate nil
       @500 0 ok generate "a"
@@ -52,7 +57,7 @@ describe("the unique-ids checker", () => {
       2 does generate 1
       2 does generate 1
       2 does generate 1`);
-    expect(reasonsOf(checked("unique-ids", history))).toEqual([
+    expect(reasonTexts(checkWorkload("unique-ids", history))).toEqual([
       'ID "a" was returned twice: by n0 (process 0, 0.000 to 0.500 s) and ' +
         "by n1 (process 1, 0.001 to 0.501 s)",
       "ID 1 was returned 4 times: by n2 (process 2, 0.004 to 0.005 s), by n2 (process 2, 0.006 to " +
@@ -61,14 +66,14 @@ describe("the unique-ids checker", () => {
   });
 
   test("distinguishes 1 from 1.0, and counts nil as an ID but excludes it from the range", () => {
-    const history = historyOf(`
+    const history = parseShorthand(`
       0 does generate nil
       0 does generate 1
       0 does generate 1.0
       0 invoke generate nil
       0 info generate nil`);
-    const verdict = checked("unique-ids", history);
-    expect(writeEdn(resultOf(verdict))).toBe(
+    const verdict = checkWorkload("unique-ids", history);
+    expect(writeEdn(workloadResults(verdict))).toBe(
       writeEdn(
         ednMap({
           "valid?": true,

@@ -1,7 +1,7 @@
 /** Runs each workload end to end in virtual time, against both correct and buggy nodes. */
 
 import { describe, expect, test } from "bun:test";
-import { judge, type Verdict } from "../../../src/tester/verdict/verdict.ts";
+import { checkHistory, type Verdict } from "../../../src/tester/verdict/verdict.ts";
 import {
   completeOptions,
   nodeNames,
@@ -9,7 +9,7 @@ import {
 } from "../../../src/tester/workloads/test-options.ts";
 import { runVirtual } from "../../../src/tester/virtual.ts";
 import { RpcError } from "../../../src/node/errors.ts";
-import { type Guest, type Host } from "../../../src/node/host.ts";
+import { type NodeProgram, type Host } from "../../../src/node/host.ts";
 import { type Message } from "../../../src/node/message.ts";
 import { Node } from "../../../src/node/node.ts";
 
@@ -18,7 +18,7 @@ type Handler = (request: Message, node: Node) => { readonly type: string; [key: 
 /** Builds nodes that never talk to each other. `makeHandlers` is called once per node. */
 function standaloneNodes(
   makeHandlers: () => Readonly<Record<string, Handler>>,
-): (host: Host) => Guest {
+): (host: Host) => NodeProgram {
   return (host) => {
     const node = new Node(host);
     for (const [type, handler] of Object.entries(makeHandlers())) {
@@ -36,11 +36,11 @@ async function runAndCheck(
   const test = completeOptions({ ...small, ...options });
   const outcome = await runVirtual(test, standaloneNodes(makeHandlers));
   expect(outcome.warnings).toEqual([]);
-  return judge(outcome.history, { ...test, ...outcome });
+  return checkHistory(outcome.history, { ...test, ...outcome });
 }
 
 function headlineOf({ validity, work }: Verdict): unknown {
-  return [validity, validity === true ? work.proof : work.reasons[0]?.text];
+  return [validity, validity === true ? work.validText : work.reasons[0]?.text];
 }
 
 /** Generates IDs from a local counter, optionally prefixed with the node's name. */
@@ -128,7 +128,7 @@ function store(isBuggy: boolean): Record<string, Handler> {
 }
 
 /** A store that replies to every seventh update only after the client has timed out. */
-function lateStore(host: Host): Guest {
+function lateStore(host: Host): NodeProgram {
   const node = new Node(host);
   let count = 0;
   node.on("read", (request) => node.reply(request, { type: "read_ok", value: null }));

@@ -4,9 +4,9 @@
  */
 
 import { EdnList, EdnMap, EdnSet, compare, ednMap } from "../../history/edn.ts";
-import { count, listed, valueText } from "../../history/text.ts";
+import { pluralize, formatList, formatValue } from "../../history/text.ts";
 import { type Anomaly } from "../checker.ts";
-import { operationOf } from "../../history/calls.ts";
+import { completionToEdn } from "../../history/calls.ts";
 import {
   formatCaller,
   type Message,
@@ -25,12 +25,12 @@ export interface LogAnomaly extends Anomaly {
 }
 
 export function formatMessage({ key, value }: Message): string {
-  return `message ${valueText(value)} of key ${valueText(key)}`;
+  return `message ${formatValue(value)} of key ${formatValue(key)}`;
 }
 
 /** `message 1`, `messages 1 and 2` */
 export function formatValues(messages: readonly Message[]): string {
-  const values = listed(messages.map(({ value }) => valueText(value)));
+  const values = formatList(messages.map(({ value }) => formatValue(value)));
   return messages.length === 1 ? `message ${values}` : `messages ${values}`;
 }
 
@@ -40,7 +40,7 @@ export function valuesToEdn(messages: readonly Message[]): EdnList {
 
 /** `at offset 1`, `at offsets 1 and 4` */
 export function formatOffsets({ slots }: Message): string {
-  const offsets = listed(slots.map(({ offset }) => `${offset}`));
+  const offsets = formatList(slots.map(({ offset }) => `${offset}`));
   return `at offset${slots.length > 1 ? "s" : ""} ${offsets}`;
 }
 
@@ -51,7 +51,7 @@ export function* findContentAnomalies(key: string, log: Log): Generator<LogAnoma
     const messages = [...observers.keys()];
     const values = new EdnSet(messages.map(({ value }) => value).toSorted(compare));
     const parts = [...observers].map(([{ value }, first]) =>
-      formatObserver(valueText(value), first),
+      formatObserver(formatValue(value), first),
     );
     yield {
       type: "inconsistent-offsets",
@@ -59,7 +59,7 @@ export function* findContentAnomalies(key: string, log: Log): Generator<LogAnoma
       messages,
       toEdn: () => ednMap({ key, offset, index, values }),
       describe: () =>
-        `offset ${offset} of key ${valueText(key)} holds conflicting messages: ${listed(parts)}.`,
+        `offset ${offset} of key ${formatValue(key)} holds conflicting messages: ${formatList(parts)}.`,
     };
   }
   const messages = [...new Set(log.flatMap(({ observers }) => [...observers.keys()]))];
@@ -76,7 +76,7 @@ export function* findContentAnomalies(key: string, log: Log): Generator<LogAnoma
       size: slots.length,
       messages: [message],
       toEdn: () => ednMap({ key, value, count: slots.length, offsets }),
-      describe: () => `${formatMessage(message)} is duplicated: ${listed(parts)}.`,
+      describe: () => `${formatMessage(message)} is duplicated: ${formatList(parts)}.`,
     };
   }
   yield* findLostWrites(messages, log);
@@ -107,8 +107,8 @@ function* findLostWrites(messages: readonly Message[], log: Log): Generator<LogA
           value,
           index: slots[0]?.index,
           "max-read-index": highest,
-          writer: operationOf(send),
-          "max-read": reader === undefined ? null : operationOf(reader),
+          writer: completionToEdn(send),
+          "max-read": reader === undefined ? null : completionToEdn(reader),
         }),
       describe: () =>
         `${formatMessage(message)} was lost: ${formatCaller(send)} sent it and got offset ${observationsOf(send)[0]?.offset}, and ` +
@@ -134,12 +134,17 @@ export function* findInvalidReads(operations: readonly KafkaOperation[]): Genera
         type: send === undefined ? "phantom" : "G1a",
         messages: [message],
         toEdn: () =>
-          ednMap({ key, value, writer: send && operationOf(send), reader: operationOf(poll) }),
+          ednMap({
+            key,
+            value,
+            writer: send && completionToEdn(send),
+            reader: completionToEdn(poll),
+          }),
         describe: () => {
           const prefix = `${formatCaller(poll)} polled ${formatMessage(message)}`;
           if (send === undefined) return `${prefix}, which was never sent.`;
           const { error } = send.completion;
-          const reason = error === undefined ? "" : ` with ${valueText(error)}`;
+          const reason = error === undefined ? "" : ` with ${formatValue(error)}`;
           return `${prefix} ${formatOffsets(message)}, although its send by ${formatCaller(send)} had failed${reason}.`;
         },
       };
@@ -194,16 +199,16 @@ export function* findUnseen(
         const note = keyMessages.some(({ isPolled }) => isPolled)
           ? " (returned only by the very last poll, with no acknowledged send; Jepsen counts that as unseen)"
           : "";
-        return `${formatValues(keyMessages)} of key ${valueText(key)}${note}`;
+        return `${formatValues(keyMessages)} of key ${formatValue(key)}${note}`;
       });
       const failedFinalPolls = operations.filter(
         ({ kind, type, invocation }) => kind === "poll" && type !== "ok" && invocation.isFinal,
       );
       const [first] = failedFinalPolls;
-      if (first === undefined) return `acknowledged but never polled: ${listed(keys)}.`;
+      if (first === undefined) return `acknowledged but never polled: ${formatList(keys)}.`;
       return (
-        `${count(failedFinalPolls.length, "final poll")} did not succeed (the first by ${formatCaller(first)}), ` +
-        `so late messages went unseen: ${listed(keys)}.`
+        `${pluralize(failedFinalPolls.length, "final poll")} did not succeed (the first by ${formatCaller(first)}), ` +
+        `so late messages went unseen: ${formatList(keys)}.`
       );
     },
   };

@@ -14,7 +14,7 @@ import {
   ednMap,
   type EdnEntry,
 } from "../../history/edn.ts";
-import { valueText, few } from "../../history/text.ts";
+import { formatValue, describeFirstFew } from "../../history/text.ts";
 import { type Reason, type WorkloadInput, type WorkloadVerdict } from "../checker.ts";
 import {
   formatMessage,
@@ -32,7 +32,7 @@ import {
   observationsOf,
   type KafkaOperation,
   type Message,
-  higher,
+  maxOffset,
   type Offset,
 } from "./log.ts";
 import { findCycles, findOrderAnomalies } from "./order.ts";
@@ -42,7 +42,7 @@ import { findCycles, findOrderAnomalies } from "./order.ts";
  * require multi-send transactions or consumer rebalancing, which this workload does not have.
  * Throws HistoryError if an operation is malformed.
  */
-export function judgeKafka({ calls }: WorkloadInput): WorkloadVerdict {
+export function checkKafka({ calls }: WorkloadInput): WorkloadVerdict {
   const operations = parseKafkaOperations(calls);
   const logs = buildLogs(operations);
   const crashReason = predictMaelstromCrash(operations);
@@ -61,8 +61,8 @@ export function judgeKafka({ calls }: WorkloadInput): WorkloadVerdict {
   const sentCount = operations.filter(({ kind, type }) => kind === "send" && type === "ok").length;
   return {
     validity: anomalies.length === 0,
-    proof: `every acknowledged message was polled, in order (${sentCount} sent)`,
-    breaks: crashReason,
+    validText: `every acknowledged message was polled, in order (${sentCount} sent)`,
+    maelstromCrash: crashReason,
     reasons: describeAnomalies(operations, groups),
     rows: [["poll lag", `max ${Math.ceil(worstLag.lagNs / 1e6)} ms`]],
     toEdn: () => toEdn(operations, groups, worstLag),
@@ -87,7 +87,7 @@ function describeAnomalies(
       for (const message of messages) reported.add(message);
       return isNew;
     });
-    return few<LogAnomaly, Reason>(
+    return describeFirstFew<LogAnomaly, Reason>(
       unreported,
       ({ describe, messages }) => {
         const text = describe().replace(/^./u, (letter) => letter.toUpperCase());
@@ -149,7 +149,7 @@ function predictMaelstromCrash(operations: readonly KafkaOperation[]): string | 
   );
   const empty = reads.find(({ key }) => !nonEmptyKeys.has(key));
   if (empty === undefined) return undefined;
-  const key = valueText(empty.key);
+  const key = formatValue(empty.key);
   return `its checker crashes when a key is polled but has no message at offset 0 or above (key ${key})`;
 }
 
@@ -264,10 +264,10 @@ function findWorstLag(operations: readonly KafkaOperation[]): Lag {
     lastPollNs.set(process, invocation.timeNs);
     for (const { key, observations } of entries) {
       const highest = observations.reduce(
-        (max, { offset = max }) => higher(max, offset),
+        (max, { offset = max }) => maxOffset(max, offset),
         NO_OFFSET,
       );
-      positions.set(key, higher(positions.get(key) ?? NO_OFFSET, highest));
+      positions.set(key, maxOffset(positions.get(key) ?? NO_OFFSET, highest));
     }
     const [key] = positions.keys();
     if (key !== undefined) {

@@ -2,7 +2,7 @@
 
 import { EdnMap, Keyword, isVector, keyOf, type Edn } from "../../history/edn.ts";
 import { HistoryError, toEdnLine } from "../../history/history.ts";
-import { type Call, processText, formatSeconds } from "../../history/calls.ts";
+import { type Call, formatProcess, formatSeconds } from "../../history/calls.ts";
 
 /** An integer. Offsets beyond 2^53, such as nanosecond timestamps, are bigints. */
 export type Offset = number | bigint;
@@ -69,7 +69,7 @@ export function messagesOf(operation: KafkaOperation): Message[] {
 /** `process 3 on n1 at 0.004 s`. The report turns the invocation time into a link. */
 export function formatCaller({ process, node, invocation }: KafkaOperation): string {
   const where = typeof node === "string" ? ` on ${node}` : "";
-  return `${processText(process)}${where} at ${formatSeconds(invocation.timeNs)} s`;
+  return `${formatProcess(process)}${where} at ${formatSeconds(invocation.timeNs)} s`;
 }
 
 /** Returns the operations in completion order. Throws HistoryError if one is malformed. */
@@ -139,7 +139,7 @@ function internObservation(message: Message, offset: Offset | undefined): Observ
   return message.lastObservation;
 }
 
-export function higher(left: Offset, right: Offset): Offset {
+export function maxOffset(left: Offset, right: Offset): Offset {
   return left < right ? right : left;
 }
 

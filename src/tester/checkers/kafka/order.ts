@@ -1,9 +1,9 @@
 /** Ordering anomalies in a log: non-monotonic sends and polls, skips, and dependency cycles. */
 
 import { ednMap, EdnList, EdnSet, Keyword } from "../../history/edn.ts";
-import { listed, valueText } from "../../history/text.ts";
+import { formatList, formatValue } from "../../history/text.ts";
 import { EMPTY_GRAPH } from "../checker.ts";
-import { operationOf, toTaggedOperation, formatSeconds } from "../../history/calls.ts";
+import { completionToEdn, toTaggedOperation, formatSeconds } from "../../history/calls.ts";
 import { Graph, EDGE_TYPES, addRealtimeOrder, cyclicComponents } from "../txn/graph.ts";
 import {
   formatMessage,
@@ -97,14 +97,14 @@ function checkStep(logs: Logs, before: Position | undefined, after: Position): L
           values: type === "poll-skip" ? undefined : [from.value, to.value],
           delta,
           skipped: delta > 1 ? valuesToEdn(skipped) : undefined,
-          op: first === second ? operationOf(first) : undefined,
-          ops: first === second ? undefined : [first, second].map(operationOf),
+          op: first === second ? completionToEdn(first) : undefined,
+          ops: first === second ? undefined : [first, second].map(completionToEdn),
         }),
       describe: () => {
         const prefix = `${formatCaller(first)} ${first.kind === "send" ? "sent" : "polled"} ${formatMessage(from)}`;
         const at = `at ${formatSeconds(second.invocation.timeNs)} s`;
         const where = first === second ? "in the same poll" : at;
-        const next = `message ${valueText(to.value)} ${formatOffsets(to)}`;
+        const next = `message ${formatValue(to.value)} ${formatOffsets(to)}`;
         const problem = delta > 1 ? `it skipped ${formatValues(skipped)}` : "offsets must increase";
         return `${prefix} ${formatOffsets(from)} and then, ${where}, ${next}: ${problem}.`;
       },
@@ -159,7 +159,7 @@ function findEarlyPolls(poll: KafkaOperation): LogAnomaly[] {
       ednMap({ type: Keyword.of("wr"), key, value, "a-mop-index": 0, "b-mop-index": 0 }),
       ednMap({
         type: Keyword.of("realtime"),
-        "a'": operationOf(poll),
+        "a'": completionToEdn(poll),
         b: toTaggedOperation(send.invocation),
       }),
     ];
@@ -170,7 +170,7 @@ function findEarlyPolls(poll: KafkaOperation): LogAnomaly[] {
         messages: [message],
         toEdn: () =>
           ednMap({
-            cycle: [send, poll, send].map(operationOf),
+            cycle: [send, poll, send].map(completionToEdn),
             steps: new EdnList(steps),
             type: Keyword.of(type),
           }),
@@ -198,6 +198,6 @@ function cycleExistsAnomaly(component: readonly KafkaOperation[]): LogAnomaly {
       }),
     describe: () =>
       "messages were polled before they were sent, which creates a dependency cycle between " +
-      `operations ${listed(indexes.map(String))}.`,
+      `operations ${formatList(indexes.map(String))}.`,
   };
 }

@@ -6,10 +6,10 @@
 
 import { EdnList, EdnMap, compare, ednMap, singleFloat, type Edn } from "../../history/edn.ts";
 import { type Operation } from "../../history/history.ts";
-import { valueIds, type ReadBook } from "../../history/reads.ts";
+import { valueIds, type ReadStore } from "../../history/reads.ts";
 import { compareNodes, type NodeName } from "../../history/calls.ts";
 import { type Heal } from "./heals.ts";
-import { type Incarnation, type Read, type ReadDelta } from "./lives.ts";
+import { type Incarnation, type Read, type ReadDelta } from "./incarnations.ts";
 import { type Timeline, type Timelines } from "./set-full.ts";
 
 export interface ExtraResults {
@@ -98,10 +98,10 @@ export function extrasToEdn(extras: ExtraResults, isDurable = false): EdnMap {
 export function findPhantoms(
   nodes: readonly Incarnation[],
   timelines: Timelines,
-  store: ReadBook,
+  store: ReadStore,
 ): Edn[] {
   const phantoms = new Set<number>();
-  for (const { added, completion } of nodes.flatMap(({ readings: deltas }) => deltas)) {
+  for (const { added, completion } of nodes.flatMap(({ deltas }) => deltas)) {
     for (const id of added) {
       const attempted = timelines[id]?.firstAttempt;
       if (attempted === undefined || attempted.index > completion.index) phantoms.add(id);
@@ -112,7 +112,7 @@ export function findPhantoms(
 
 export function findDuplicates(
   reads: readonly Read[],
-  store: ReadBook,
+  store: ReadStore,
 ): ExtraResults["duplicates"] {
   const counts = new Map<number, number>();
   for (const [id, count] of reads.flatMap(({ read }) => [...read.repeats])) {
@@ -126,9 +126,9 @@ export function findDuplicates(
 /** A value that reappears and vanishes again is reported twice. */
 export function findVanished(
   incarnations: readonly Incarnation[],
-  store: ReadBook,
+  store: ReadStore,
 ): VanishedValue[] {
-  const vanished = incarnations.flatMap(({ node, readings: deltas }) => {
+  const vanished = incarnations.flatMap(({ node, deltas }) => {
     const found: VanishedValue[] = [];
     /** The first read that returned each value, by value ID. */
     const firstSeen = new Map<number, ReadDelta>();
@@ -168,7 +168,7 @@ export function findMissingAtEnd(
   expected: readonly Timeline[],
 ): MissingValues[] {
   return nodes
-    .flatMap(({ node, readings: deltas }) => {
+    .flatMap(({ node, deltas }) => {
       const last = deltas.findLast(({ completion }) => completion.isFinal);
       const present = last && valueIds(last.read);
       const missing = expected.filter(({ id }) => present?.has(id) === false);

@@ -7,9 +7,9 @@
 
 import { EdnMap, isVector, itemsOf, type Edn } from "../../history/edn.ts";
 import { HEALED } from "../../run/faults/kinds.ts";
-import { isByClient, type Operation } from "../../history/history.ts";
+import { isClientOperation, type Operation } from "../../history/history.ts";
 import { type NodeName } from "../../history/calls.ts";
-import { type Incarnation } from "./lives.ts";
+import { type Incarnation } from "./incarnations.ts";
 import { type Timeline } from "./set-full.ts";
 
 export interface Heal {
@@ -37,7 +37,7 @@ export function measureConvergence(
     if (knownCount === 0) return { index, timeNs, knownCount, atLeastMs: 0, atMostMs: 0 };
     const lastStaleNs = new Map<NodeName, number>();
     const completeNs = new Map<NodeName, number>();
-    for (const { node, end, readings: deltas } of incarnations) {
+    for (const { node, end, deltas } of incarnations) {
       if (end < index) continue;
       let presentCount = 0;
       for (const { added, removed, invocation, completion } of deltas) {
@@ -64,7 +64,7 @@ function findHeals(history: readonly Operation[]): Operation[] {
   const started = new Set<string>();
   return history.filter((operation) => {
     const { f, value } = operation;
-    if (isByClient(operation)) return false;
+    if (isClientOperation(operation)) return false;
     if (isEmptyPartition(value)) started.delete(f);
     else started.add(f);
     return value === HEALED && started.delete(f.replace(/^stop/u, "start"));

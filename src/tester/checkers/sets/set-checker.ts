@@ -12,8 +12,8 @@
  */
 
 import { type Edn } from "../../history/edn.ts";
-import { valueText, count, ranges } from "../../history/text.ts";
-import { nodeText, nodesText } from "../../history/calls.ts";
+import { formatValue, pluralize, formatRanges } from "../../history/text.ts";
+import { formatNode, formatNodes } from "../../history/calls.ts";
 import { type ValuesVerdict, type WorkloadInput, type WorkloadVerdict } from "../checker.ts";
 import { mergeValidity } from "../validity.ts";
 import {
@@ -24,7 +24,13 @@ import {
   findVanished,
 } from "./extras.ts";
 import { measureConvergence } from "./heals.ts";
-import { survivingValues, killsIn, livesOf, readsIn, type Read } from "./lives.ts";
+import {
+  survivingValues,
+  makeKillLookup,
+  groupByIncarnation,
+  collectReads,
+  type Read,
+} from "./incarnations.ts";
 import {
   elementsOf,
   checkSetFull,
@@ -33,14 +39,14 @@ import {
   type Timeline,
 } from "./set-full.ts";
 
-export function judgeSet(input: WorkloadInput): WorkloadVerdict {
+export function checkSet(input: WorkloadInput): WorkloadVerdict {
   const { calls, history, nodes, concurrency, net, isDurable } = input;
-  const { book: store, reads } = readsIn(calls);
+  const { store, reads } = collectReads(calls);
   const adds = calls.filter(({ invocation }) => invocation.f !== "read");
-  const killsOf = killsIn(history);
-  const incarnations = livesOf(reads, killsOf);
+  const killsOf = makeKillLookup(history);
+  const incarnations = groupByIncarnation(reads, killsOf);
   /** One incarnation per node, ignoring kills. */
-  const mergedNodes = livesOf(reads);
+  const mergedNodes = groupByIncarnation(reads);
   const timelines = buildTimelines(adds, mergedNodes, store);
   const surviving = survivingValues(adds, incarnations, killsOf, store);
   const diedWithNode = ({ id }: Timeline): boolean => isDurable !== undefined && !surviving.has(id);
@@ -74,11 +80,11 @@ export function judgeSet(input: WorkloadInput): WorkloadVerdict {
     validity: mergeValidity([setFull.validity, areExtrasValid(values)]),
     // Maelstrom excuses no loss, not even of a value that only killed nodes had.
     maelstromValidity: lostWithNode.length > 0 ? false : setFull.validity,
-    proof: `no values lost${excused} (${counts.join(", ")})`,
+    validText: `no values lost${excused} (${counts.join(", ")})`,
     reasons: describeAnomalies(values, verb).map((text) => ({ text })),
-    doubts: warnOfMissingFinalReads(reads, nodes),
-    unknown: "no value became stable, so there is nothing to check",
-    stricter: explainStricterVerdict(values, verb),
+    caveats: warnOfMissingFinalReads(reads, nodes),
+    unknownText: "no value became stable, so there is nothing to check",
+    stricterText: explainStricterVerdict(values, verb),
     values,
     toEdn: () => setFullToEdn(values),
   };
@@ -89,7 +95,7 @@ function warnOfMissingFinalReads(reads: readonly Read[], nodes: readonly string[
   const finalReads = reads.filter(({ completion }) => completion.isFinal);
   const unread = nodes.filter((name) => !finalReads.some(({ node }) => node === name));
   if (finalReads.length === 0 || unread.length === 0) return [];
-  return [`no final read completed on ${nodesText(unread)}, so the final state there is unknown`];
+  return [`no final read completed on ${formatNodes(unread)}, so the final state there is unknown`];
 }
 
 /** Explains why eddy rejects a run that Maelstrom accepts, naming only the most serious anomaly. */
@@ -108,9 +114,9 @@ function describeAnomalies(values: ValuesVerdict, verb: string): string[] {
   const reasons = [...stringified].slice(0, 1).map((text) => {
     const more =
       stringified.size > 1
-        ? ` (and likewise for ${count(stringified.size - 1, "more value")})`
+        ? ` (and likewise for ${pluralize(stringified.size - 1, "more value")})`
         : "";
-    return `reads returned the string ${valueText(text)}, but the client sent the number ${Number(text)}${more}`;
+    return `reads returned the string ${formatValue(text)}, but the client sent the number ${Number(text)}${more}`;
   });
   // A number that came back as a string was reported above, so it is neither lost nor a phantom.
   const lostValues = elementsOf(lost).filter((value) => !stringified.has(`${value}`));
@@ -120,19 +126,19 @@ function describeAnomalies(values: ValuesVerdict, verb: string): string[] {
     outcomes.length === 1 ? "1 value" : `${lostValues.length} of ${outcomes.length} values`;
   const findings: readonly (readonly [values: readonly Edn[], description: string])[] = [
     [lostValues, `${lostCount} lost (acknowledged or read, but missing from the final reads)`],
-    [phantomValues, `${count(phantomValues.length, "value")} read but never ${verb}`],
+    [phantomValues, `${pluralize(phantomValues.length, "value")} read but never ${verb}`],
     [
       duplicatedValues,
-      `${count(duplicatedValues.length, "value")} duplicated within a single read`,
+      `${pluralize(duplicatedValues.length, "value")} duplicated within a single read`,
     ],
   ];
   for (const [values, description] of findings) {
-    if (values.length > 0) reasons.push(`${description}: ${ranges(values)}`);
+    if (values.length > 0) reasons.push(`${description}: ${formatRanges(values)}`);
   }
   for (const { element, node } of vanished.slice(0, 1)) {
     const more = vanished.length > 1 ? ` (the first of ${vanished.length} such cases)` : "";
     reasons.push(
-      `value ${valueText(element)} vanished from ${nodeText(node)} after a read had returned it${more}`,
+      `value ${formatValue(element)} vanished from ${formatNode(node)} after a read had returned it${more}`,
     );
   }
   return reasons;

@@ -15,10 +15,10 @@ import {
   type EdnEntry,
 } from "../../history/edn.ts";
 import { type Operation } from "../../history/history.ts";
-import { type ReadBook } from "../../history/reads.ts";
+import { type ReadStore } from "../../history/reads.ts";
 import { toTaggedOperation, type Call } from "../../history/calls.ts";
 import { validityToEdn, type Validity } from "../validity.ts";
-import { type Incarnation } from "./lives.ts";
+import { type Incarnation } from "./incarnations.ts";
 
 /** All lists of outcomes are sorted by value. */
 export interface SetFullVerdict {
@@ -171,7 +171,7 @@ export type Timelines = readonly (Timeline | undefined)[];
 export function buildTimelines(
   adds: readonly Call[],
   nodes: readonly Incarnation[],
-  store: ReadBook,
+  store: ReadStore,
 ): Timelines {
   const timelines: (Timeline | undefined)[] = store.values.map(() => undefined);
   const invocations = adds.map(({ invocation }) => invocation);
@@ -183,7 +183,7 @@ export function buildTimelines(
   for (const { type, completion } of adds) {
     if (type === "ok") markKnown(timelines[store.idOf(completion.value)], completion);
   }
-  for (const { readings: deltas } of nodes) {
+  for (const { deltas } of nodes) {
     const invokedAt = Int32Array.from(deltas, ({ invocation }) => invocation.index);
     const completedAt = Int32Array.from(deltas, ({ completion }) => completion.index);
     /** Per value ID: whether the current run of reads contains it, and where that run starts. */

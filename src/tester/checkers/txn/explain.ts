@@ -1,9 +1,9 @@
 /** Renders transaction anomalies as Elle-compatible EDN and as human-readable explanations. */
 
 import { EdnList, Keyword, ednMap, type Edn, type EdnMap } from "../../history/edn.ts";
-import { valueText } from "../../history/text.ts";
+import { formatValue } from "../../history/text.ts";
 import { type Anomaly, type Cycle } from "../checker.ts";
-import { operationOf, toTaggedOperation, timesOf } from "../../history/calls.ts";
+import { completionToEdn, toTaggedOperation, formatCallTimes } from "../../history/calls.ts";
 import { isOrderEdge, type Witness } from "./cycles.ts";
 import { type EdgeType } from "./graph.ts";
 import { type Access, type Dependency, type Transaction } from "./transactions.ts";
@@ -16,15 +16,15 @@ export function formatExplanation(summary: string, lines: readonly string[]): st
 /** `append 5 to key 3, read key 8 = [1 2] (process 0, 1.204 to 1.310 s)` */
 export function formatTransaction(transaction: Transaction): string {
   const mops = transaction.mops.map(([{ name }, key, value]) => {
-    if (name === "append") return `append ${valueText(value)} to ${formatKey(key)}`;
-    return `${name === "r" ? "read" : "write"} ${formatKey(key)} = ${valueText(value)}`;
+    if (name === "append") return `append ${formatValue(value)} to ${formatKey(key)}`;
+    return `${name === "r" ? "read" : "write"} ${formatKey(key)} = ${formatValue(value)}`;
   });
   const outcome = { ok: "", fail: ", failed", info: ", indeterminate" }[transaction.type];
-  return `${mops.join(", ")} (${timesOf(transaction)}${outcome})`;
+  return `${mops.join(", ")} (${formatCallTimes(transaction)}${outcome})`;
 }
 
 export function formatKey(key: Edn): string {
-  return `key ${valueText(key)}`;
+  return `key ${formatValue(key)}`;
 }
 
 /** `what` completes "a transaction …", for example "read 3 in key 2, which was never written". */
@@ -39,9 +39,9 @@ export function readAnomaly(
     type,
     calls: writer === undefined ? [reader] : [writer, reader],
     toEdn: () => {
-      const op = operationOf(reader);
+      const op = completionToEdn(reader);
       const mop = reader.mops[index] ?? null;
-      return ednMap({ op, mop, writer: writer && operationOf(writer), ...extraFields });
+      return ednMap({ op, mop, writer: writer && completionToEdn(writer), ...extraFields });
     },
     describe: () =>
       formatExplanation(
@@ -102,7 +102,7 @@ export function cycleToAnomaly(
     layout: () => layOutCycle(explainSteps()),
     toEdn: () => {
       const all = explainSteps();
-      const operations = all.map(({ source }) => operationOf(source));
+      const operations = all.map(({ source }) => completionToEdn(source));
       return ednMap({
         cycle: [...operations, ...operations.slice(0, 1)],
         steps: new EdnList(all.map(stepToEdn)),
@@ -127,7 +127,7 @@ function stepToEdn({ edgeType, source, target, dependency }: ExplainedStep): Edn
     });
   }
   if (edgeType === "process") return ednMap({ type, process: source.process });
-  return ednMap({ type, "a'": operationOf(source), b: toTaggedOperation(target.invocation) });
+  return ednMap({ type, "a'": completionToEdn(source), b: toTaggedOperation(target.invocation) });
 }
 
 function layOutCycle(steps: readonly ExplainedStep[]): Cycle {
@@ -137,7 +137,7 @@ function layOutCycle(steps: readonly ExplainedStep[]): Cycle {
   const indexes = spans.flatMap(({ from, to }) => [from, to]).toSorted((a, b) => a - b);
   return steps.map(({ edgeType, source, dependency }, index) => {
     const { from = 0, to = 0 } = spans[index] ?? {};
-    const suffix = dependency && `: ${valueText(dependency.to.value)}`;
+    const suffix = dependency && `: ${formatValue(dependency.to.value)}`;
     return {
       process: source.process,
       from: indexes.indexOf(from),
@@ -151,7 +151,7 @@ function describeCycle(steps: readonly ExplainedStep[]): string {
   const [first] = steps;
   if (first?.dependency !== undefined && steps.length === 1) {
     const { key, from } = first.dependency;
-    const what = `read ${valueText(from.value)} in ${formatKey(key)} before its own write of that value`;
+    const what = `read ${formatValue(from.value)} in ${formatKey(key)} before its own write of that value`;
     return formatExplanation(`a transaction ${what}`, [formatTransaction(first.source)]);
   }
   const definitions = steps.map(
@@ -180,10 +180,10 @@ function describeEdge(
       return mops[index]?.[0].name === "append";
     });
     const key = formatKey(dependency.key);
-    const value = valueText(before.value);
+    const value = formatValue(before.value);
     const wrote = isList ? `appended ${value} to ${key}` : `wrote ${key} = ${value}`;
     const action = before.isRead ? `read ${key} = ${value}` : wrote;
-    const later = valueText(after.value);
+    const later = formatValue(after.value);
     // "Later" refers to the version order, not to real time.
     const wroteLater = isList ? `appended ${later} after that` : `wrote the later version ${later}`;
     return `${first} ${action}, and ${second} ${after.isRead ? "read it" : wroteLater}`;

@@ -3,7 +3,7 @@
  * and the process and real-time orders (as in elle.core).
  */
 
-import { isEnded, type Call } from "../../history/calls.ts";
+import { isCompleted, type Call } from "../../history/calls.ts";
 
 /** Edge types as bit flags. Two nodes may be joined by edges of several types. */
 export const EDGE_TYPES = { ww: 1, wr: 2, rw: 4, process: 8, realtime: 16 } as const;
@@ -122,7 +122,7 @@ export function addProcessOrder(calls: readonly Call[], graph: Graph): void {
  */
 export function addRealtimeOrder(calls: readonly Call[], graph: Graph): void {
   const invokedAt = (node: number): number => calls[node]?.invocation.index ?? 0;
-  const completed = calls.flatMap((call, node) => (isEnded(call) ? [node] : []));
+  const completed = calls.flatMap((call, node) => (isCompleted(call) ? [node] : []));
   const byInvocation = completed.toSorted((a, b) => invokedAt(a) - invokedAt(b));
   let next = 0;
   /** The most recently completed successful calls, which are all mutually concurrent. */

@@ -5,9 +5,9 @@
  */
 
 import { EdnMap, EdnSymbol, ednMap, isEqual, isVector, type Edn } from "../../history/edn.ts";
-import { valueText } from "../../history/text.ts";
+import { formatValue } from "../../history/text.ts";
 import { type Anomaly } from "../checker.ts";
-import { operationOf } from "../../history/calls.ts";
+import { completionToEdn } from "../../history/calls.ts";
 import { type Graph } from "./graph.ts";
 import { internalRead, lostUpdates, invalidReads, type Analysis } from "./reads.ts";
 import { formatTransaction, formatKey, formatExplanation, readAnomaly } from "./explain.ts";
@@ -48,7 +48,7 @@ export function analyzeLists(
       .values()
       .find((version) => version.attemptCount > 0 && !isAppended(version));
     if (omitted !== undefined) {
-      const append = `the append of ${valueText(omitted.value)} to ${formatKey(use.key)}`;
+      const append = `the append of ${formatValue(omitted.value)} to ${formatKey(use.key)}`;
       const message = `the reply omits ${append}, so the outcome of that append is unknown`;
       throw new AmbiguousHistoryError(message);
     }
@@ -123,7 +123,7 @@ function* incompatibleOrder(key: Edn, lists: readonly List[]): Generator<Anomaly
     type: "incompatible-order",
     toEdn: () => ednMap({ key, values }),
     describe: () =>
-      `${formatKey(key)} was read as ${values.map(valueText).join(" and as ")}: neither is a prefix of the other`,
+      `${formatKey(key)} was read as ${values.map(formatValue).join(" and as ")}: neither is a prefix of the other`,
   };
 }
 
@@ -144,10 +144,10 @@ function* dirtyUpdates(key: Edn, order: Order): Generator<Anomaly> {
 }
 
 function dirtyUpdate(key: Edn, values: List, failed: Transaction, writer: Transaction): Anomaly {
-  const first = valueText(values[0] ?? null);
-  const last = valueText(values.at(-1) ?? null);
+  const first = formatValue(values[0] ?? null);
+  const last = formatValue(values.at(-1) ?? null);
   const text = `in ${formatKey(key)}, ${last} was committed on top of ${first}, which a failed transaction appended`;
-  const txns = [operationOf(failed), new EdnSymbol("..."), operationOf(writer)];
+  const txns = [completionToEdn(failed), new EdnSymbol("..."), completionToEdn(writer)];
   return {
     type: "dirty-update",
     toEdn: () => ednMap({ key, values, txns }),
@@ -164,7 +164,7 @@ function* duplicateElements(transaction: Transaction): Generator<Anomaly> {
     const counts = [...Map.groupBy(list, (element) => element)]
       .map(([element, { length }]) => [element, length] as const)
       .filter(([, count]) => count > 1);
-    const texts = counts.map(([element, count]) => `${valueText(element)} (${count} times)`);
+    const texts = counts.map(([element, count]) => `${formatValue(element)} (${count} times)`);
     const what = `read duplicate elements in ${formatKey(key)}: ${texts.join(", ")}`;
     const duplicates = new EdnMap(counts);
     yield readAnomaly("duplicate-elements", { transaction, index }, what, { duplicates });
@@ -182,7 +182,7 @@ function* futureRead(transaction: Transaction): Generator<Anomaly> {
       return isRead(read) && hasKey(read, key) && isVector(list) && list.includes(element);
     });
     if (index < 0) continue;
-    const what = `read ${valueText(element)} in ${formatKey(key)} before its own write of that value`;
+    const what = `read ${formatValue(element)} in ${formatKey(key)} before its own write of that value`;
     yield readAnomaly("future-read", { transaction, index }, what, { element });
     return;
   }

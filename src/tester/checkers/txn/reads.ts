@@ -1,9 +1,9 @@
 /** Non-cycle anomalies common to lists and registers: internal, G1a, G1b and lost update. */
 
 import { EdnSymbol, ednMap, isEqual, isVector, keyOf, type Edn } from "../../history/edn.ts";
-import { valueText } from "../../history/text.ts";
+import { formatValue } from "../../history/text.ts";
 import { type Anomaly } from "../checker.ts";
-import { operationOf } from "../../history/calls.ts";
+import { completionToEdn } from "../../history/calls.ts";
 import { formatTransaction, formatKey, formatExplanation, readAnomaly } from "./explain.ts";
 import {
   isRead,
@@ -37,8 +37,8 @@ export function* internalRead(transaction: Transaction): Generator<Anomaly> {
       continue;
     }
     if (isRead(mop) && isClojureTruthy(expected) && !matches(value, expected)) {
-      const read = `read ${valueText(value)} in ${formatKey(key)}`;
-      const what = `${read}, but its own earlier operations imply ${valueText(expected)}`;
+      const read = `read ${formatValue(value)} in ${formatKey(key)}`;
+      const what = `${read}, but its own earlier operations imply ${formatValue(expected)}`;
       yield readAnomaly("internal", { transaction, index }, what, { expected });
       return;
     }
@@ -68,7 +68,7 @@ export function* invalidReads(
     why: string,
     writer?: Transaction,
   ): Anomaly => {
-    const what = `read ${valueText(value)} in ${formatKey(key)}, ${why}`;
+    const what = `read ${formatValue(value)} in ${formatKey(key)}, ${why}`;
     const element = isVector(access.value) ? value : undefined;
     return readAnomaly(type, access, what, { element }, writer);
   };
@@ -100,10 +100,10 @@ export function* lostUpdates({ key, committed }: Versions): Generator<Anomaly> {
     if (reads.length === 1) continue;
     const value = reads[0]?.value ?? null;
     const writers = reads.map(({ transaction }) => transaction);
-    const read = `${writers.length} transactions read ${formatKey(key)} = ${valueText(value)}`;
+    const read = `${writers.length} transactions read ${formatKey(key)} = ${formatValue(value)}`;
     yield {
       type: "lost-update",
-      toEdn: () => ednMap({ key, value, txns: writers.map(operationOf) }),
+      toEdn: () => ednMap({ key, value, txns: writers.map(completionToEdn) }),
       calls: writers,
       describe: () =>
         formatExplanation(`${read}, and each then updated it`, writers.map(formatTransaction)),

@@ -6,7 +6,7 @@
  */
 
 import { EdnSet, Keyword, ednMap } from "../../history/edn.ts";
-import { valueText } from "../../history/text.ts";
+import { formatValue } from "../../history/text.ts";
 import { type Anomaly } from "../checker.ts";
 import { Graph, EDGE_TYPES, cyclicComponents } from "./graph.ts";
 import { internalRead, lostUpdates, invalidReads, type Analysis } from "./reads.ts";
@@ -90,7 +90,7 @@ function cyclicVersions({ key, all }: Versions): Anomaly[] {
       type: "cyclic-versions",
       toEdn: () => ednMap({ key, scc: new EdnSet(values), sources }),
       describe: () =>
-        `the version order of ${formatKey(key)} has a cycle through ${values.map(valueText).join(", ")}, ` +
+        `the version order of ${formatKey(key)} has a cycle through ${values.map(formatValue).join(", ")}, ` +
         "so writes are not assumed to follow reads",
     };
   });

@@ -4,7 +4,7 @@
  */
 
 import { Keyword, isVector, keyOf, type Edn } from "../../history/edn.ts";
-import { valueText } from "../../history/text.ts";
+import { formatValue } from "../../history/text.ts";
 import { HistoryError, type Operation } from "../../history/history.ts";
 import { type Call } from "../../history/calls.ts";
 import { EDGE_TYPES, type Graph } from "./graph.ts";
@@ -36,7 +36,7 @@ export function parseTransactions(calls: readonly Call[], write: "append" | "w")
   };
   const parseMicroOps = ({ index, value }: Operation): readonly MicroOp[] => {
     if (isVector(value) && value.every(isMicroOp)) return value;
-    throw new HistoryError(`Operation ${index} is not a transaction: ${valueText(value)}`);
+    throw new HistoryError(`Operation ${index} is not a transaction: ${formatValue(value)}`);
   };
   return calls.map((call, number) => ({
     ...call,
@@ -203,6 +203,6 @@ export class AmbiguousHistoryError extends Error {
 }
 
 export function duplicateWriteError(key: Edn, { value }: Version): AmbiguousHistoryError {
-  const what = `${valueText(value)} was written to key ${valueText(key)} more than once`;
+  const what = `${formatValue(value)} was written to key ${formatValue(key)} more than once`;
   return new AmbiguousHistoryError(`${what}, so a read of it cannot be traced to one writer`);
 }

@@ -12,12 +12,12 @@ import {
   isEqual,
   isVector,
   keyOf,
-  jsonText,
+  toJsonString,
   type Edn,
   type EdnMap,
 } from "../../history/edn.ts";
 import { excerpt } from "../../history/text.ts";
-import { nodeText, timesOf } from "../../history/calls.ts";
+import { formatNode, formatCallTimes } from "../../history/calls.ts";
 import { EMPTY_GRAPH, type Reason, type WorkloadInput, type WorkloadVerdict } from "../checker.ts";
 import { validityToEdn, type Validity } from "../validity.ts";
 import { findWitnesses } from "./cycles.ts";
@@ -100,7 +100,7 @@ function analyzeHistory(
 const MAX_REPORTED_PER_TYPE = 2;
 
 /** `write` selects the data type: "append" for lists, "w" for registers. */
-export function judgeTransactions(
+export function checkTransactions(
   write: "append" | "w",
   { calls, consistencyModels }: WorkloadInput,
 ): WorkloadVerdict {
@@ -128,11 +128,11 @@ export function judgeTransactions(
   const all = [...mismatched, ...reasons, ...(isForbidden ? [{ text: hint }] : [])];
   return {
     validity,
-    assumed: consistencyModels === undefined ? models : undefined,
-    proof: `no anomalies found under ${models}`,
-    unknown: error ?? reasons[0]?.text,
-    breaks: predictMaelstromCrash(write, transactions, anomalies),
-    doubts: validity === false ? [] : mismatched.map(({ text }) => text),
+    assumedModels: consistencyModels === undefined ? models : undefined,
+    validText: `no anomalies found under ${models}`,
+    unknownText: error ?? reasons[0]?.text,
+    maelstromCrash: predictMaelstromCrash(write, transactions, anomalies),
+    caveats: validity === false ? [] : mismatched.map(({ text }) => text),
     reasons: validity === false ? all : [],
     toEdn: () => {
       if (validity !== true) return findingsToEdn(findings);
@@ -172,11 +172,11 @@ function findMismatchedReply(transactions: readonly Transaction[]): Reason[] {
   });
   const more = mismatched.length > 1 ? ` (the first of ${mismatched.length} such replies)` : "";
   return mismatched.slice(0, 1).map((first) => {
-    const requested = excerpt(jsonText(first.requested));
-    const replied = excerpt(jsonText(first.mops));
+    const requested = excerpt(toJsonString(first.requested));
+    const replied = excerpt(toJsonString(first.mops));
     const text =
-      `${nodeText(first.node)} sent a mismatched txn reply${more}: it must echo the requested operations. ` +
-      `Request: ${requested}. Reply: ${replied} (${timesOf(first)})`;
+      `${formatNode(first.node)} sent a mismatched txn reply${more}: it must echo the requested operations. ` +
+      `Request: ${requested}. Reply: ${replied} (${formatCallTimes(first)})`;
     return { text, calls: [first] };
   });
 }

@@ -73,7 +73,7 @@ export function toJson(value: Edn): Json {
 }
 
 /** Serializes a value as JSON, the way it appears in a message. */
-export function jsonText(value: Edn): string {
+export function toJsonString(value: Edn): string {
   return JSON.stringify(toJson(value));
 }
 

@@ -100,7 +100,7 @@ export function makeListReader<Source>(
     const isExtension = hasCachedPrefix && (rest === "" || separator.test(rest));
     const more = isExtension ? rest.replace(separator, "") : text.slice(1);
     const items = end >= 0 && INTEGERS.test(more) ? parse(more) : undefined;
-    if (!isIntegers(items)) return undefined;
+    if (!isIntegerArray(items)) return undefined;
     const list = isExtension ? cached.list : new GrowingList([]);
     for (const item of items) list.items.push(item);
     if (list.items.length > 0) cache.set(source, { text, list });
@@ -109,7 +109,7 @@ export function makeListReader<Source>(
   };
 }
 
-export function isIntegers(value: unknown): value is readonly number[] {
+export function isIntegerArray(value: unknown): value is readonly number[] {
   return (
     Array.isArray(value) &&
     value.every((item) => Number.isSafeInteger(item) && !Object.is(item, -0))

@@ -7,7 +7,7 @@
  */
 
 import { EdnMap, EdnSet, Float, Keyword, type Edn } from "../../history/edn.ts";
-import { type Cuts, type Disturbance, type Network, type PacketContent } from "../network.ts";
+import { type Cuts, type FaultEffect, type Network, type PacketContent } from "../network.ts";
 import { type Random } from "../random.ts";
 import { type Clock } from "../time.ts";
 import {
@@ -46,7 +46,7 @@ export interface FaultKind extends FaultDisplay {
   /** The scenario actions that start and stop the fault, if there are any. */
   readonly actions?: readonly [start: string, end: string];
   /** Minimal scenarios that `eddy shrink` tries first, each combined with a broadcast at n0. */
-  readonly guesses?: readonly string[];
+  readonly minimalScenarios?: readonly string[];
   make(context: FaultContext, random: Random): Fault;
 }
 
@@ -130,7 +130,7 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     startName: "start-partition",
     stopName: "stop-partition",
     actions: ["cut", "heal"],
-    guesses: ["0s cut n0 from rest"],
+    minimalScenarios: ["0s cut n0 from rest"],
     make: networkFault("partition", HEALED, (options, random) => {
       const { nodes, partitionKinds, isolatedNode } = options;
       const kind = random.pick(partitionKinds);
@@ -152,7 +152,7 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     startName: "kill",
     stopName: "start",
     actions: ["kill", "restart"],
-    guesses: ["500ms kill n0", "0s kill n1"],
+    minimalScenarios: ["500ms kill n0", "0s kill n1"],
     make({ options: { nodes, killGroups }, control }, random) {
       let killed: readonly string[] = [];
       return {
@@ -177,7 +177,7 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     startName: "pause",
     stopName: "resume",
     actions: ["pause", "resume"],
-    guesses: ["0s pause n1"],
+    minimalScenarios: ["0s pause n1"],
     make: ({ options: { nodes, pauseGroups }, control }, random) => ({
       start() {
         const kind = random.pick(pauseGroups);
@@ -204,7 +204,7 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     startName: "start-one-way",
     stopName: "stop-one-way",
     actions: ["cut", "heal"],
-    guesses: ["0s cut n0 to rest", "0s cut n1 to n0"],
+    minimalScenarios: ["0s cut n0 to rest", "0s cut n1 to n0"],
     make: networkFault("one-way", HEALED, ({ nodes, oneWayGroups }, random) => {
       const kind = random.pick(oneWayGroups);
       const direction = random.pick(["deaf", "mute"] as const);
@@ -223,7 +223,7 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     startName: "start-loss",
     stopName: "stop-loss",
     actions: ["lose", "heal"],
-    guesses: ["0s drop n0 to n1", "0s lose 50%"],
+    minimalScenarios: ["0s drop n0 to n1", "0s lose 50%"],
     make: networkFault("loss", HEALED, ({ lossProbability }) => {
       return [new Float(lossProbability), { lossProbability }, LOSS_STARTED];
     }),
@@ -239,7 +239,7 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     startName: "start-duplicate",
     stopName: "stop-duplicate",
     actions: ["duplicate", "heal"],
-    guesses: ["0s duplicate 100%"],
+    minimalScenarios: ["0s duplicate 100%"],
     make: networkFault("duplicate", DUPLICATION_STOPPED, ({ duplicateProbability }) => {
       return [new Float(duplicateProbability), { duplicateProbability }, DUPLICATION_STARTED];
     }),
@@ -253,12 +253,12 @@ function networkFault(
   generate: (
     options: FaultOptions,
     random: Random,
-  ) => readonly [request: Edn, Disturbance, result: Edn],
+  ) => readonly [request: Edn, FaultEffect, result: Edn],
 ): FaultKind["make"] {
   return ({ network, options }, random) => ({
     start() {
       const [request, disturbance, result] = generate(options, random);
-      network.disturb(name, disturbance);
+      network.injectFault(name, disturbance);
       return [request, result];
     },
     stop() {

@@ -9,8 +9,8 @@
  */
 
 import { Float, Keyword, type Edn } from "../../history/edn.ts";
-import { type Cuts, type Disturbance, type Packet } from "../network.ts";
-import { reached } from "../time.ts";
+import { type Cuts, type FaultEffect, type Packet } from "../network.ts";
+import { sleepUntil } from "../time.ts";
 import { type RunnableWorkload } from "../runnable-workload.ts";
 import {
   DUPLICATION_STARTED,
@@ -58,7 +58,7 @@ export const SCENARIO_FAULTS: Readonly<Record<NetworkAction, NetworkFault>> = {
 export const DROP = "drop";
 
 /** `adds` describes the workload's request for adding a value, which `broadcast` steps send. */
-export function playScenario(
+export function makeScenarioPlayer(
   context: FaultContext,
   adds: RunnableWorkload["adds"],
 ): ScenarioPlayer {
@@ -84,7 +84,7 @@ export class ScenarioPlayer {
     const startMs = clock.now();
     await Promise.all(
       options.scenario.map(async (step, index) => {
-        await reached(clock, startMs + step.atMs);
+        await sleepUntil(clock, startMs + step.atMs);
         await this.#runStep(step, `scenario ${index}`).catch(failed);
       }),
     );
@@ -153,9 +153,9 @@ export class ScenarioPlayer {
     this.#record(SCENARIO_FAULTS.cut.startName, formatAction(step), cutsToEdn(cuts));
   }
 
-  #disturb(action: NetworkAction, id: string, disturbance: Disturbance): void {
+  #disturb(action: NetworkAction, id: string, disturbance: FaultEffect): void {
     this.#networkFaults.set(id, action);
-    this.#context.network.disturb(id, disturbance);
+    this.#context.network.injectFault(id, disturbance);
   }
 
   #heal(): void {
@@ -173,12 +173,12 @@ export class ScenarioPlayer {
     const { src, dest, picked } = drop;
     let seen = 0;
     this.#pendingDrops.set(id, drop);
-    this.#context.network.disturb(id, {
+    this.#context.network.injectFault(id, {
       lossProbability: 1,
-      way: `${src}>${dest}`,
-      isPicked: ({ content }: Packet) =>
+      link: `${src}>${dest}`,
+      filter: ({ content }: Packet) =>
         picked === undefined || (content["type"] === picked.type && ++seen === picked.count),
-      lost: () => this.#finishDrop(id, drop, "dropped"),
+      onHit: () => this.#finishDrop(id, drop, "dropped"),
     });
   }
 

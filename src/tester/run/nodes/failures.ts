@@ -13,8 +13,8 @@ import {
   statSync,
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { codeOf, messageOf } from "../../../node/errors.ts";
-import { quoted, shown } from "../../history/text.ts";
+import { getErrorCode, getErrorMessage } from "../../../node/errors.ts";
+import { shellQuote, formatSection } from "../../history/text.ts";
 
 /** Enough for any #! line: kernels read 127 to 255 bytes of it. */
 const HEAD_BYTES = 256;
@@ -22,7 +22,7 @@ const HEAD_BYTES = 256;
 const PAGE_BYTES = 4096;
 
 /** Returns an error message if this platform cannot run nodes as processes. */
-export function whyNoProcesses(platform: NodeJS.Platform): string | undefined {
+export function checkPlatform(platform: NodeJS.Platform): string | undefined {
   if (platform !== "win32") return undefined;
   return (
     "cannot run nodes as processes on Windows (eddy needs process groups, SIGSTOP and a shell); " +
@@ -31,7 +31,7 @@ export function whyNoProcesses(platform: NodeJS.Platform): string | undefined {
 }
 
 /** Returns an error message if `path` cannot be run as a node. */
-export function whyNotExecutable(path: string): string | undefined {
+export function checkExecutable(path: string): string | undefined {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) return `${path} does not exist${pathHint(path)}`;
   if (stats.isDirectory()) return `${path} is a directory, not an executable file`;
@@ -39,7 +39,7 @@ export function whyNotExecutable(path: string): string | undefined {
   if (interpreter !== undefined && lacksShebang(path)) {
     return (
       `${path} has no #! line, so neither eddy nor Maelstrom can run it directly. Save this wrapper ` +
-      `script, make it executable with chmod +x, and pass it to --bin:\n${wrapperScript(`${interpreter} ${quoted(path)}`)}`
+      `script, make it executable with chmod +x, and pass it to --bin:\n${wrapperScript(`${interpreter} ${shellQuote(path)}`)}`
     );
   }
   try {
@@ -71,7 +71,7 @@ function wrapperScript(command: string): string {
  * resolves symlinks, which bypasses a Python virtual environment and changes the name that a multi-call
  * binary sees.
  */
-export function whatLinkHides(path: string): string | undefined {
+export function checkSymlink(path: string): string | undefined {
   if (!lstatSync(path).isSymbolicLink()) return undefined;
   const target = realpathSync(path);
   const isInVirtualEnv = existsSync(join(dirname(path), "../pyvenv.cfg"));
@@ -79,7 +79,7 @@ export function whatLinkHides(path: string): string | undefined {
   return (
     `${path} is a symlink, and Maelstrom would run its target ${target} instead` +
     `${isInVirtualEnv ? ", without the virtual environment's packages" : ""}. With Maelstrom, pass ` +
-    `this wrapper script to --bin:\n${wrapperScript(quoted(path))}`
+    `this wrapper script to --bin:\n${wrapperScript(shellQuote(path))}`
   );
 }
 
@@ -95,17 +95,17 @@ function lacksShebang(path: string): boolean {
 
 /** Explains an error thrown while spawning `path`. */
 export function explainStartError(path: string, error: unknown): string {
-  const code = codeOf(error);
+  const code = getErrorCode(error);
   if (code === "ENOEXEC") {
     return `${path} is not a valid executable for this platform (${process.platform} ${process.arch})`;
   }
   if (code === "ENOENT") return explainMissingFile(path);
-  return explainLimit(error) ?? `${path} cannot be executed: ${messageOf(error)}`;
+  return explainLimit(error) ?? `${path} cannot be executed: ${getErrorMessage(error)}`;
 }
 
 /** Suggests a fix if `error` comes from the limit on open files or processes. */
 export function explainLimit(error: unknown): string | undefined {
-  const problem = LIMITS[`${codeOf(error)}`];
+  const problem = LIMITS[`${getErrorCode(error)}`];
   return problem && `too many ${problem} 65536, or a lower --node-count`;
 }
 
@@ -198,5 +198,5 @@ export function describeLog(path: string): string {
   closeSync(file);
   const lines = bytes.toString().split("\n");
   const tail = lines.filter((line) => line !== "").slice(-TAIL_LINES);
-  return tail.length === 0 ? "" : shown(`Last lines of stderr (${path}):`, tail);
+  return tail.length === 0 ? "" : formatSection(`Last lines of stderr (${path}):`, tail);
 }

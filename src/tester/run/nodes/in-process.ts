@@ -7,7 +7,7 @@
  */
 
 import { Backlog } from "../../../node/backlog.ts";
-import { type Guest, type Host, isLogged, type LogLevel } from "../../../node/host.ts";
+import { type NodeProgram, type Host, isLogged, type LogLevel } from "../../../node/host.ts";
 import { type Cluster, type NodeExit, type NodeObserver } from "./cluster.ts";
 import { Core, type Task, VirtualDisk } from "./machine.ts";
 import { Random } from "../random.ts";
@@ -21,7 +21,7 @@ interface SimulatedHost extends Host {
 }
 
 /** Creates a node program. Called each time a node starts or restarts. */
-export type NodeFactory = (host: SimulatedHost) => Guest;
+export type NodeFactory = (host: SimulatedHost) => NodeProgram;
 
 /** The name under which `eddy/testing` exports `NodeFactory`. */
 export type MakeGuest = NodeFactory;
@@ -120,7 +120,7 @@ class InProcessNode implements Task {
   readonly name: string;
   readonly #context: NodeContext;
   readonly #host: SimulatedHost;
-  readonly #program: Guest;
+  readonly #program: NodeProgram;
   readonly #backlog = new Backlog();
   /** Lines that have arrived but have not been processed. */
   #input: string[] = [];
@@ -152,7 +152,7 @@ class InProcessNode implements Task {
     this.#isScheduled = false;
     if (this.#pausedAtMs !== undefined) return 0;
     const lines = this.#input.splice(0, MAX_LINES_PER_SLICE);
-    if (this.#input.length > 0) this.#backlog.goesOn(clock.now());
+    if (this.#input.length > 0) this.#backlog.noteFullRead(clock.now());
     running.name = this.name;
     for (const line of lines) {
       running.line = line;
@@ -180,7 +180,7 @@ class InProcessNode implements Task {
 
   resume(): void {
     if (this.#pausedAtMs !== undefined) {
-      this.#backlog.stoodStill(this.#pausedAtMs, this.#context.clock.now());
+      this.#backlog.noteGap(this.#pausedAtMs, this.#context.clock.now());
     }
     this.#pausedAtMs = undefined;
     this.#scheduleIfRunnable();

@@ -8,7 +8,7 @@ import { type ProcessOptions } from "./process-options.ts";
 const DEFAULT_MAX_LOG_BYTES = 512 * 1024 * 1024;
 
 export function logPath(name: string, options: ProcessOptions): string {
-  return `${options.logFolder}/${name}.log`;
+  return `${options.logDir}/${name}.log`;
 }
 
 /** Appends one process's stderr to its node's log, so that the log survives restarts. */

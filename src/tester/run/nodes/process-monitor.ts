@@ -4,7 +4,7 @@
  */
 
 import { appendFileSync } from "node:fs";
-import { describeOutput, excerpt, shown } from "../../history/text.ts";
+import { describeOutput, excerpt, formatSection } from "../../history/text.ts";
 import { type NodeObserver } from "./cluster.ts";
 import { describeLog, explainExitCode, TAIL_LINES } from "./failures.ts";
 import { LineSplitter, MAX_LINE_BYTES } from "./line-splitter.ts";
@@ -25,7 +25,7 @@ export class ProcessMonitor {
     this.#name = name;
     this.#options = options;
     this.#observer = observer;
-    this.#ignored = new IgnoredOutput(`${options.logFolder}/${name}.stdout`);
+    this.#ignored = new IgnoredOutput(`${options.logDir}/${name}.stdout`);
     this.#stdout = new LineSplitter(
       (line) => this.#onLine(line),
       (prefix) =>
@@ -134,7 +134,9 @@ class IgnoredOutput {
 
   describe(): string {
     const lines = this.#firstLines.slice(1).filter((line) => line !== "");
-    return lines.length === 0 ? "" : shown(`Output after that line (${this.#path}):`, lines);
+    return lines.length === 0
+      ? ""
+      : formatSection(`Output after that line (${this.#path}):`, lines);
   }
 }
 

@@ -8,13 +8,13 @@ export interface ProcessOptions {
   /** The most that a process may write to stderr. Defaults to 512 MiB. */
   readonly maxLogBytes?: number;
   /** The nodes' working directory. Defaults to the system's temporary directory. */
-  readonly workFolder?: string | undefined;
+  readonly workDir?: string | undefined;
   /** The directory in which each node's stderr is saved as NODE.log. */
-  readonly logFolder: string;
+  readonly logDir: string;
   /** Called for each line that a node writes to stderr. */
   readonly onLogLine?: (name: string, line: string) => void;
 }
 
 export function workingDirectory(options: ProcessOptions): string {
-  return options.workFolder ?? tmpdir();
+  return options.workDir ?? tmpdir();
 }

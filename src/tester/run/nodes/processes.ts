@@ -15,7 +15,7 @@ import { startWatchdog } from "./watchdog.ts";
 export type ProcessCluster = Required<Cluster>;
 
 /** The OS could not run the executable. The message explains why. */
-export class CannotStart extends Error {
+export class SpawnError extends Error {
   override readonly name = "SpawnError";
 }
 
@@ -216,7 +216,7 @@ function spawn(options: ProcessOptions, pipes: Pipes): Bun.Subprocess {
   } catch (error) {
     pipes.close();
     closeSync(pipes.stderrFd);
-    throw new CannotStart(explainStartError(command[0], error), { cause: error });
+    throw new SpawnError(explainStartError(command[0], error), { cause: error });
   } finally {
     pipes.closeChildEnds();
   }

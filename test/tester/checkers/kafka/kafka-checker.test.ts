@@ -1,6 +1,12 @@
 import { describe, expect, test } from "bun:test";
 import { BUGS, generateHistory } from "./random-logs.ts";
-import { checked, historyOf, reasonsOf, resultOf, typesOf } from "../../verdict/histories.ts";
+import {
+  checkWorkload,
+  parseShorthand,
+  reasonTexts,
+  workloadResults,
+  anomalyTypes,
+} from "../../verdict/histories.ts";
 import { type WorkloadVerdict } from "../../../../src/tester/checkers/checker.ts";
 import {
   EdnMap,
@@ -34,7 +40,7 @@ function parseCases(source: Uint8Array): Map<string, Case> {
     const operations = (itemsOf(form.get("history") ?? null) ?? []).map(toOperation);
     const result = form.mapAt("result");
     if (result === undefined) throw new Error(`Case ${name} has no :result`);
-    return [name, { name, verdict: checked("kafka", operations, NODES), result }];
+    return [name, { name, verdict: checkWorkload("kafka", operations, NODES), result }];
   });
   return new Map(cases);
 }
@@ -66,7 +72,7 @@ function verdictOf(name: string): WorkloadVerdict {
 }
 
 function reasonsFor(name: string): string[] {
-  return reasonsOf(verdictOf(name));
+  return reasonTexts(verdictOf(name));
 }
 
 describe("agreement with Maelstrom's kafka checker", () => {
@@ -74,7 +80,7 @@ describe("agreement with Maelstrom's kafka checker", () => {
 
   test.each(comparable)("$name: same validity, lag and :info causes", ({ verdict, result }) => {
     for (const key of ["valid?", "info-txn-causes", "worst-realtime-lag"]) {
-      const ours = resultOf(verdict).get(key);
+      const ours = workloadResults(verdict).get(key);
       const theirs = result.get(key);
       expect([key, keyOf(ours ?? null)]).toEqual([key, keyOf(theirs ?? null)]);
     }
@@ -84,8 +90,8 @@ describe("agreement with Maelstrom's kafka checker", () => {
 
   const small = [...HANDMADE.values()].filter((testCase) => !jepsenCrashed(testCase));
   test.each(small)("$name", ({ verdict, result }) => {
-    expect(isEqual(normalize(resultOf(verdict)), normalize(result))).toBe(true);
-    expect(worstLag(resultOf(verdict), 1e9)).toEqual(worstLag(result, 1));
+    expect(isEqual(normalize(workloadResults(verdict)), normalize(result))).toBe(true);
+    expect(worstLag(workloadResults(verdict), 1e9)).toEqual(worstLag(result, 1));
   });
 
   test("covers 21 small histories", () => expect(small.length).toBe(21));
@@ -96,12 +102,12 @@ describe("histories that crash Maelstrom's checker", () => {
     expect(reasonsFor("unknown-message")).toEqual([
       'Process 0 on n0 at 0.004 s polled message 7 of key "1", which was never sent.',
     ]);
-    const { validity, breaks } = verdictOf("unknown-message");
+    const { validity, maelstromCrash: breaks } = verdictOf("unknown-message");
     expect([validity, breaks]).toEqual([
       false,
       "its checker crashes when a poll returns a message that was never sent",
     ]);
-    expect(typesOf(verdictOf("ka-clair"))).toEqual([
+    expect(anomalyTypes(verdictOf("ka-clair"))).toEqual([
       "G1c-realtime",
       "nonmonotonic-poll",
       "phantom",
@@ -110,9 +116,13 @@ describe("histories that crash Maelstrom's checker", () => {
   });
 
   test("a key whose polls were all empty is valid", () => {
-    const { validity, proof, breaks } = checked(
+    const {
+      validity,
+      validText: proof,
+      maelstromCrash: breaks,
+    } = checkWorkload(
       "kafka",
-      historyOf(`
+      parseShorthand(`
         0 invoke assign ["1" "2"]
         0 ok assign ["1" "2"]
         0 invoke send [[:send "1" 1]]
@@ -126,16 +136,16 @@ describe("histories that crash Maelstrom's checker", () => {
       "every acknowledged message was polled, in order (1 sent)",
       'its checker crashes when a key is polled but has no message at offset 0 or above (key "2")',
     ]);
-    expect(typesOf(verdictOf("ka-shift"))).toEqual(["int-poll-skip", "nonmonotonic-send"]);
+    expect(anomalyTypes(verdictOf("ka-shift"))).toEqual(["int-poll-skip", "nonmonotonic-send"]);
   });
 
   test("a message polled at a negative offset counts as seen", () => {
-    const history = historyOf(`
+    const history = parseShorthand(`
       0 invoke send [[:send "0" 1]]
       0 info send [[:send "0" 1]]
       1 invoke poll [[:poll]]
       1 ok poll [[:poll {"0" [[-1 1]]}]]`);
-    const { validity, breaks } = checked("kafka", history);
+    const { validity, maelstromCrash: breaks } = checkWorkload("kafka", history);
     expect([validity, breaks]).toEqual([
       true,
       'its checker crashes when a key is polled but has no message at offset 0 or above (key "0")',
@@ -144,13 +154,13 @@ describe("histories that crash Maelstrom's checker", () => {
 });
 
 test("accepts the numeric keys of Maelstrom 0.2.3's final assign", () => {
-  const history = historyOf(`
+  const history = parseShorthand(`
     0 does assign ["0"]
     0 does send [[:send "0" [0 1]]]
     0 does assign [0]
     0 invoke poll [[:poll]]
     0 ok poll [[:poll {"0" [[0 1]]}]]`);
-  expect(checked("kafka", history).validity).toBe(true);
+  expect(checkWorkload("kafka", history).validity).toBe(true);
 });
 
 describe("anomaly descriptions", () => {
@@ -210,16 +220,16 @@ describe("anomaly descriptions", () => {
     const sends = [1, 2, 3].map(
       (at) => `0 invoke send [[:send "k" ${at}]]\n0 ok send [[:send "k" [${at} ${at}]]]`,
     );
-    const { reasons } = checked(
+    const { reasons } = checkWorkload(
       "kafka",
-      historyOf(`
+      parseShorthand(`
         ${sends.join("\n")}
         1 does assign ["k"]
         1 invoke poll [[:poll]]
         1 ok poll [[:poll {"k" [[0 1] [1 2] [2 3]]}]]
       `),
     );
-    expect(reasonsOf({ reasons })).toEqual([
+    expect(reasonTexts({ reasons })).toEqual([
       "Polls return every message at an offset 1 lower than its send returned. The first is message 1 of " +
         'key "k": process 0 on n0 at 0.000 s sent it and got offset 1, and process 1 on n1 at ' +
         "0.008 s polled it at offset 0.",
@@ -227,9 +237,9 @@ describe("anomaly descriptions", () => {
   });
 
   test("attributes unseen messages to a final poll that timed out", () => {
-    const { reasons } = checked(
+    const { reasons } = checkWorkload(
       "kafka",
-      historyOf(`
+      parseShorthand(`
         0 invoke send [[:send "k" 1]]
         0 ok send [[:send "k" [0 1]]]
         0 does assign ["k"]
@@ -239,16 +249,16 @@ describe("anomaly descriptions", () => {
         1 ok poll [[:poll {}]] | :final? true
       `),
     );
-    expect(reasonsOf({ reasons })).toEqual([
+    expect(reasonTexts({ reasons })).toEqual([
       "1 final poll did not succeed (the first by process 0 on n0 at 0.004 s), so late messages " +
         'went unseen: message 1 of key "k".',
     ]);
   });
 
   test("names the messages skipped between two polls", () => {
-    const { reasons } = checked(
+    const { reasons } = checkWorkload(
       "kafka",
-      historyOf(`
+      parseShorthand(`
         0 invoke send [[:send "1" 1]]
         0 ok send [[:send "1" [0 1]]]
         0 invoke send [[:send "1" 2]]
@@ -265,19 +275,19 @@ describe("anomaly descriptions", () => {
         0 ok poll [[:poll {"1" [[0 1] [4 2] [5 3]]}]]
       `),
     );
-    expect(reasonsOf({ reasons })).toEqual([
+    expect(reasonTexts({ reasons })).toEqual([
       'Process 1 on n1 at 0.006 s polled message 1 of key "1" at offset 0 and then, at 0.010 s, ' +
         "message 3 at offset 5: it skipped message 2.",
     ]);
   });
 
   test("reports an empty dependency graph", () => {
-    const { validity, reasons } = checked(
+    const { validity, reasons } = checkWorkload(
       "kafka",
-      historyOf("0 invoke crash nil\n0 info crash nil"),
+      parseShorthand("0 invoke crash nil\n0 info crash nil"),
     );
     expect(validity).toBe(false);
-    expect(reasonsOf({ reasons })).toEqual([
+    expect(reasonTexts({ reasons })).toEqual([
       "No operation depends on another, so there is nothing to check",
     ]);
   });
@@ -291,23 +301,28 @@ describe("offsets", () => {
       const sent = `0 invoke send [[:send "1" ${index}]]\n0 ok send [[:send "1" [${offset} ${index}]]]`;
       return `${sent}\n1 invoke poll [[:poll]]\n1 ok poll [[:poll {"1" [[${offset} ${index}]]}]]`;
     });
-    const history = historyOf(`1 invoke assign ["1"]\n1 ok assign ["1"]\n${lines.join("\n")}`);
-    const verdict = checked("kafka", history);
-    expect([verdict.validity, worstLag(resultOf(verdict), 1e9)]).toEqual([true, [4e6, 0, 1, "1"]]);
+    const history = parseShorthand(`1 invoke assign ["1"]\n1 ok assign ["1"]\n${lines.join("\n")}`);
+    const verdict = checkWorkload("kafka", history);
+    expect([verdict.validity, worstLag(workloadResults(verdict), 1e9)]).toEqual([
+      true,
+      [4e6, 0, 1, "1"],
+    ]);
   });
 
   test("are ignored if negative, as in Jepsen", () => {
-    const history = historyOf(`
+    const history = parseShorthand(`
       0 invoke send [[:send "1" 1]]
       0 ok send [[:send "1" [0 1]]]
       0 does assign ["1"]
       0 invoke poll [[:poll]]
       0 ok poll [[:poll {"1" [[-1 1]]}]]`);
-    expect(typesOf(checked("kafka", history))).toEqual([]);
+    expect(anomalyTypes(checkWorkload("kafka", history))).toEqual([]);
   });
 
   test("must be integers", () => {
-    expect(() => checked("kafka", historyOf('0 invoke send [[:send "1" [1.0 1]]]'))).toThrow(
+    expect(() =>
+      checkWorkload("kafka", parseShorthand('0 invoke send [[:send "1" [1.0 1]]]')),
+    ).toThrow(
       "Not a valid kafka operation: {:index 0, :time 0, :type :invoke, :process 0, :f :send, " +
         ':value [[:send "1" [1.0 1]]]}',
     );
@@ -328,7 +343,7 @@ describe("random histories", () => {
 
   test("a correct log has no anomalies", () => {
     for (let seed = 0; seed < SEEDS; seed++) {
-      const types = typesOf(checked("kafka", generateHistory(seed).history));
+      const types = anomalyTypes(checkWorkload("kafka", generateHistory(seed).history));
       expect([seed, ...types]).toEqual([seed]);
     }
   });
@@ -337,7 +352,7 @@ describe("random histories", () => {
     let injectedCount = 0;
     for (let seed = 0; seed < SEEDS; seed++) {
       const { history, isInjected } = generateHistory(seed, bug);
-      const types = typesOf(checked("kafka", history));
+      const types = anomalyTypes(checkWorkload("kafka", history));
       expect([seed, types.includes(bug)]).toEqual([seed, isInjected]);
       if (isInjected) injectedCount++;
     }

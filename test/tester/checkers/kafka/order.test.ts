@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { EdnMap, EdnSet, Keyword, type Edn } from "../../../../src/tester/history/edn.ts";
 import { type Operation } from "../../../../src/tester/history/history.ts";
 import { Random } from "../../../../src/tester/run/random.ts";
-import { callsIn, isEnded } from "../../../../src/tester/history/calls.ts";
+import { pairCalls, isCompleted } from "../../../../src/tester/history/calls.ts";
 import { findCycles } from "../../../../src/tester/checkers/kafka/order.ts";
 import {
   isSendOrPoll,
@@ -33,7 +33,7 @@ function randomOperations(random: Random): KafkaOperation[] {
         : [new EdnMap([["k", polled]])];
     return { index, timeNs: index, type, process, f, value: [[Keyword.of(f), ...details]] };
   });
-  return parseKafkaOperations(callsIn(history));
+  return parseKafkaOperations(pairCalls(history));
 }
 
 /** The reference: non-trivial strongly connected components, from the full transitive closure. */
@@ -42,7 +42,7 @@ function bruteForceComponents(operations: readonly KafkaOperation[]): string[] {
   const reaches = nodes.map((left) =>
     nodes.map((right) => {
       const isRead = messagesOf(right).some(({ send }) => send === left && right.kind === "poll");
-      const isEarlier = left.completion.index < right.invocation.index && isEnded(right);
+      const isEarlier = left.completion.index < right.invocation.index && isCompleted(right);
       return isRead || (left.type === "ok" && isEarlier);
     }),
   );

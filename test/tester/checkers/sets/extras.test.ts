@@ -1,7 +1,7 @@
-import { type JudgeOptions, type Verdict } from "../../../../src/tester/verdict/verdict.ts";
+import { type CheckOptions, type Verdict } from "../../../../src/tester/verdict/verdict.ts";
 import { describe, expect, test } from "bun:test";
-import { at, judgeBroadcast, reasonsOf } from "../../verdict/histories.ts";
-import { summaryOf } from "../../../../src/tester/verdict/summary.ts";
+import { resultField, checkBroadcast, reasonTexts } from "../../verdict/histories.ts";
+import { summarizeVerdict } from "../../../../src/tester/verdict/summary.ts";
 
 function afterKill(victims: string): string {
   return `
@@ -16,7 +16,7 @@ function afterKill(victims: string): string {
 }
 
 function checkWithKills(names: string, isDurable = false): Verdict {
-  return judgeBroadcast(
+  return checkBroadcast(
     `
         0 does broadcast 1
         1 does broadcast 2
@@ -30,35 +30,35 @@ function checkWithKills(names: string, isDurable = false): Verdict {
 
 describe("checks that Maelstrom lacks", () => {
   test("a value read before it was broadcast is a phantom", () => {
-    const verdict = judgeBroadcast(`
+    const verdict = checkBroadcast(`
       0 does read [1 7]
       0 does broadcast 1
       0 does read [1 7]`);
-    expect(at(verdict, "eddy", "phantoms")).toBe("(1 7)");
+    expect(resultField(verdict, "eddy", "phantoms")).toBe("(1 7)");
     expect(verdict.validity).toBe(false);
-    expect(at(verdict, "workload", "valid?")).toBe("true");
+    expect(resultField(verdict, "workload", "valid?")).toBe("true");
   });
 
   test("all phantoms and duplicates are counted, but only 1,000 are listed", () => {
     const phantoms = Array.from({ length: 1200 }, (_, value) => value).join(" ");
-    const verdict = judgeBroadcast(`
+    const verdict = checkBroadcast(`
       0 does broadcast 1
       0 does read [${phantoms} ${phantoms}]`);
-    expect(at(verdict, "eddy", "phantom-count")).toBe("1199");
-    expect(at(verdict, "eddy", "phantoms")).toEndWith(" 999 1000)");
-    expect(at(verdict, "eddy", "duplicate-count")).toBe("1200");
-    expect(at(verdict, "eddy", "duplicates")).toEndWith(" 999 2}");
+    expect(resultField(verdict, "eddy", "phantom-count")).toBe("1199");
+    expect(resultField(verdict, "eddy", "phantoms")).toEndWith(" 999 1000)");
+    expect(resultField(verdict, "eddy", "duplicate-count")).toBe("1200");
+    expect(resultField(verdict, "eddy", "duplicates")).toEndWith(" 999 2}");
   });
 
   test("a value that occurs twice in one read is a duplicate", () => {
-    const verdict = judgeBroadcast(`
+    const verdict = checkBroadcast(`
       0 does broadcast 1
       0 does read [1 1]
       0 does read [1 1 1]
       0 does read [1 1]
       0 does read [1]`);
-    expect(at(verdict, "eddy", "duplicates")).toBe("{1 3}");
-    expect(at(verdict, "workload", "duplicated")).toBe("{}");
+    expect(resultField(verdict, "eddy", "duplicates")).toBe("{1 3}");
+    expect(resultField(verdict, "workload", "duplicated")).toBe("{}");
     expect([verdict.validity, verdict.values?.validity]).toEqual([false, true]);
   });
 
@@ -70,16 +70,18 @@ describe("checks that Maelstrom lacks", () => {
     1 does read [1]`;
 
   test("a value vanishes if a later read of the same node omits it, even via another worker", () => {
-    const verdict = judgeBroadcast(vanishing, { nodes, concurrency: 4 });
-    expect(at(verdict, "eddy", "vanished")).toBe(
+    const verdict = checkBroadcast(vanishing, { nodes, concurrency: 4 });
+    expect(resultField(verdict, "eddy", "vanished")).toBe(
       '({:element 1, :node "n0", :shown-at 3, :missing-at 5})',
     );
     expect([verdict.validity, verdict.values?.validity]).toEqual([false, true]);
   });
 
   test("without node names, each worker counts as a separate node", () => {
-    expect(at(judgeBroadcast(vanishing, { concurrency: 4 }), "eddy", "vanished")).toBe("()");
-    expect(at(judgeBroadcast(vanishing, { concurrency: 2 }), "eddy", "vanished")).toBe(
+    expect(resultField(checkBroadcast(vanishing, { concurrency: 4 }), "eddy", "vanished")).toBe(
+      "()",
+    );
+    expect(resultField(checkBroadcast(vanishing, { concurrency: 2 }), "eddy", "vanished")).toBe(
       "({:element 1, :worker 0, :shown-at 3, :missing-at 5})",
     );
   });
@@ -90,9 +92,9 @@ describe("checks that Maelstrom lacks", () => {
       2 invoke read nil
       0 does read [1]
       2 ok read []`;
-    expect(at(judgeBroadcast(lines, { nodes, concurrency: 4 }), "eddy", "vanished-count")).toBe(
-      "0",
-    );
+    expect(
+      resultField(checkBroadcast(lines, { nodes, concurrency: 4 }), "eddy", "vanished-count"),
+    ).toBe("0");
   });
 
   test.each([
@@ -101,12 +103,14 @@ describe("checks that Maelstrom lacks", () => {
     ['#{"n0" "n1"}', "()"],
     [":one", "()"],
   ])("values do not count as vanished from killed nodes: %s", (victims, vanished) => {
-    expect(at(judgeBroadcast(afterKill(victims), { nodes }), "eddy", "vanished")).toBe(vanished);
+    expect(resultField(checkBroadcast(afterKill(victims), { nodes }), "eddy", "vanished")).toBe(
+      vanished,
+    );
   });
 
   test("a durable node must keep its values across a kill", () => {
-    const verdict = judgeBroadcast(afterKill('["n0" "n1"]'), { nodes, isDurable: true });
-    expect(at(verdict, "eddy", "vanished")).toBe(
+    const verdict = checkBroadcast(afterKill('["n0" "n1"]'), { nodes, isDurable: true });
+    expect(resultField(verdict, "eddy", "vanished")).toBe(
       '({:element 1, :node "n0", :shown-at 3, :missing-at 9} {:element 1, :node "n1", :shown-at 5, :missing-at 13})',
     );
     expect(verdict.validity).toBe(false);
@@ -115,7 +119,7 @@ describe("checks that Maelstrom lacks", () => {
   test("a restarted node must keep the values it returns after the restart", () => {
     const lines = `${afterKill('["n0" "n1"]')}
     0 does read []`;
-    expect(at(judgeBroadcast(lines, { nodes }), "eddy", "vanished")).toBe(
+    expect(resultField(checkBroadcast(lines, { nodes }), "eddy", "vanished")).toBe(
       '({:element 1, :node "n0", :shown-at 11, :missing-at 15})',
     );
   });
@@ -130,21 +134,21 @@ describe("checks that Maelstrom lacks", () => {
       0 does read []
       0 does read [1]
       1 does read [1]`;
-    expect(at(judgeBroadcast(lines, { nodes }), "eddy", "vanished")).toBe("()");
+    expect(resultField(checkBroadcast(lines, { nodes }), "eddy", "vanished")).toBe("()");
   });
 
   test("values lost with a killed node are listed separately, and excused unless nodes are durable", () => {
     const verdict = checkWithKills('"n1" :killed');
-    expect(at(verdict, "workload", "lost")).toBe("(2)");
-    expect(at(verdict, "eddy", "lost-with-node")).toBe("(1)");
+    expect(resultField(verdict, "workload", "lost")).toBe("(2)");
+    expect(resultField(verdict, "eddy", "lost-with-node")).toBe("(1)");
     const both = '"n1" :killed, "n2" :killed';
     const excused = checkWithKills(both);
     expect(excused.validity).toBe(true);
-    expect(at(excused, "workload", "lost-latencies")).toBe("nil");
+    expect(resultField(excused, "workload", "lost-latencies")).toBe("nil");
     const durable = checkWithKills(both, true);
     expect(durable.validity).toBe(false);
-    expect(at(durable, "workload", "lost")).toBe("(1 2)");
-    expect(at(durable, "eddy", "lost-with-node")).toBe("(1 2)");
+    expect(resultField(durable, "workload", "lost")).toBe("(1 2)");
+    expect(resultField(durable, "eddy", "lost-with-node")).toBe("(1 2)");
   });
 });
 
@@ -163,37 +167,37 @@ const NODES = { nodes: ["n1", "n2"], concurrency: 2 };
 /** Broadcasts 7 and 8, makes one final read per node, and returns the summary's caveats. */
 function caveatsFor(
   reads: readonly string[],
-  options: Partial<JudgeOptions> = {},
+  options: Partial<CheckOptions> = {},
 ): readonly string[] {
-  const verdict = judgeBroadcast(
+  const verdict = checkBroadcast(
     ["0 does broadcast 7", "0 does broadcast 8"]
       .concat(reads.map((_, node) => `${node} invoke read nil | :final? true`))
       .concat(reads.map((read, node) => `${node} ok read ${read} | :final? true`))
       .join("\n"),
     { nodes: reads.map((_, node) => `n${node}`), concurrency: reads.length, ...options },
   );
-  return summaryOf(verdict).doubts;
+  return summarizeVerdict(verdict).caveats;
 }
 
 const NO_MESSAGES = { sent: 0, received: 0, messages: 0 };
 
 test("numbers that come back as strings are reported as such, not as lost and phantom", () => {
-  const verdict = judgeBroadcast(`
+  const verdict = checkBroadcast(`
     0 does broadcast 7
     0 does broadcast 8
     0 invoke read nil | :final? true
     0 ok read ["7" "8"] | :final? true`);
-  expect(reasonsOf(summaryOf(verdict))).toEqual([
+  expect(reasonTexts(summarizeVerdict(verdict))).toEqual([
     'reads returned the string "7", but the client sent the number 7 (and likewise for 1 more value)',
   ]);
 });
 
 describe("a value missing from a final read", () => {
   test("is reported even if Maelstrom counts it as stable", () => {
-    const verdict = judgeBroadcast(endingWith("[]", "[7]"), NODES);
+    const verdict = checkBroadcast(endingWith("[]", "[7]"), NODES);
     expect(verdict.validity).toBe(true);
-    expect(at(verdict, "eddy", "missing-at-end")).toBe('{"n1" 1}');
-    const { headline, reasons, doubts } = summaryOf(verdict);
+    expect(resultField(verdict, "eddy", "missing-at-end")).toBe('{"n1" 1}');
+    const { headline, reasons, caveats: doubts } = summarizeVerdict(verdict);
     expect(headline).toBe("Valid by Maelstrom's rules: no values lost (1 broadcast).");
     expect(reasons).toEqual([]);
     expect(doubts).toEqual([
@@ -202,9 +206,9 @@ describe("a value missing from a final read", () => {
   });
 
   test("is attributed to a node when it is also lost", () => {
-    const verdict = judgeBroadcast(endingWith("[7]", "[]"), NODES);
+    const verdict = checkBroadcast(endingWith("[7]", "[]"), NODES);
     expect(verdict.validity).toBe(false);
-    expect(summaryOf(verdict).doubts).toEqual(["missing from the final reads: 7 on n2"]);
+    expect(summarizeVerdict(verdict).caveats).toEqual(["missing from the final reads: 7 on n2"]);
   });
 
   test("is reported once for all nodes that miss the same values", () => {
@@ -224,13 +228,13 @@ describe("a value missing from a final read", () => {
   });
 
   test("is not reported if the history does not mark its final reads", () => {
-    const verdict = judgeBroadcast(endingWith("[]", "[7]").replaceAll("| :final? true", ""), NODES);
-    expect(at(verdict, "eddy", "missing-at-end")).toBe("nil");
+    const verdict = checkBroadcast(endingWith("[]", "[7]").replaceAll("| :final? true", ""), NODES);
+    expect(resultField(verdict, "eddy", "missing-at-end")).toBe("nil");
   });
 });
 
 test("a read concurrent with a kill is not evidence that a value vanished", () => {
-  const verdict = judgeBroadcast(
+  const verdict = checkBroadcast(
     `
       0 does broadcast 1
       0 does read [1]
@@ -240,5 +244,5 @@ test("a read concurrent with a kill is not evidence that a value vanished", () =
       0 ok read []`,
     { nodes: ["n1"], isDurable: false },
   );
-  expect(at(verdict, "eddy", "vanished")).toBe("()");
+  expect(resultField(verdict, "eddy", "vanished")).toBe("()");
 });

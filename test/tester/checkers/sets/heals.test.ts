@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import { type JudgeOptions } from "../../../../src/tester/verdict/verdict.ts";
-import { at, judgeBroadcast } from "../../verdict/histories.ts";
+import { type CheckOptions } from "../../../../src/tester/verdict/verdict.ts";
+import { resultField, checkBroadcast } from "../../verdict/histories.ts";
 
 describe("convergence time after a heal", () => {
   const nodes = ["n0", "n1"];
@@ -13,8 +13,8 @@ describe("convergence time after a heal", () => {
     @11 n info stop-partition :network-healed
     @12 0 invoke broadcast 2
     @13 0 ok broadcast 2`;
-  const heals = (lines: string, options: Partial<JudgeOptions> = { nodes }): string =>
-    at(judgeBroadcast(partition + lines, options), "eddy", "heals");
+  const heals = (lines: string, options: Partial<CheckOptions> = { nodes }): string =>
+    resultField(checkBroadcast(partition + lines, options), "eddy", "heals");
 
   test("is bounded by the last stale read and the slowest node's first complete read", () => {
     const lines = `
@@ -53,7 +53,7 @@ describe("convergence time after a heal", () => {
       @11 n info stop-partition :network-healed
       @20 1 invoke read nil
       @25 1 ok read [1]`;
-    expect(at(judgeBroadcast(killed, { nodes }), "eddy", "heals")).toBe(
+    expect(resultField(checkBroadcast(killed, { nodes }), "eddy", "heals")).toBe(
       "({:index 11, :time 11000000, :known-count 1, :at-least-ms 0, :at-most-ms 14})",
     );
   });

@@ -6,16 +6,16 @@ import {
   type TestOptions,
 } from "../../../../src/tester/workloads/test-options.ts";
 import { elementsOf } from "../../../../src/tester/checkers/sets/set-full.ts";
-import { judge } from "../../../../src/tester/verdict/verdict.ts";
+import { checkHistory } from "../../../../src/tester/verdict/verdict.ts";
 import { runVirtual } from "../../../../src/tester/virtual.ts";
-import { guestOf } from "../../guests.ts";
-import { at, judgeBroadcast } from "../../verdict/histories.ts";
+import { strategyNode } from "../../node-programs.ts";
+import { resultField, checkBroadcast } from "../../verdict/histories.ts";
 
 /** Returns `:lost-with-node`. Process 0 uses n1; process 1 uses n2, whose last read is empty. */
 function lostWithNode(...lines: readonly string[]): string {
   const options = { nodes: ["n1", "n2"], concurrency: 2, isDurable: false };
-  const verdict = judgeBroadcast([...lines, read(1, "")].join("\n"), options);
-  return at(verdict, "eddy", "lost-with-node");
+  const verdict = checkBroadcast([...lines, read(1, "")].join("\n"), options);
+  return resultField(verdict, "eddy", "lost-with-node");
 }
 
 const ACKNOWLEDGED = "0 invoke broadcast 7\n 0 ok broadcast 7";
@@ -76,8 +76,8 @@ async function simulateLosses(
   strategy: "local" | "retry",
 ): Promise<{ excused: readonly Edn[]; lost: readonly Edn[] }> {
   const test = completeOptions({ faults: ["kill"], ...options });
-  const { history } = await runVirtual(test, guestOf(strategy));
-  const { values } = judge(history, { ...test, isDurable: false });
+  const { history } = await runVirtual(test, strategyNode(strategy));
+  const { values } = checkHistory(history, { ...test, isDurable: false });
   return { excused: values?.lostWithNode ?? [], lost: elementsOf(values?.lost ?? []) };
 }
 

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
-import { judge } from "../../../../src/tester/verdict/verdict.ts";
+import { checkHistory } from "../../../../src/tester/verdict/verdict.ts";
 import { type Operation } from "../../../../src/tester/history/history.ts";
-import { at, readHistory } from "../../verdict/histories.ts";
+import { resultField, readHistory } from "../../verdict/histories.ts";
 
 import fc from "../../../support/properties.ts";
 
@@ -141,9 +141,12 @@ test("set-full agrees with a naive reference implementation", () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const history = buildHistory(steps);
-      const verdict = judge(history, { workload: "broadcast" });
+      const verdict = checkHistory(history, { workload: "broadcast" });
       const expected = referenceWorkload(history);
-      const actual = Object.keys(expected).map((key) => [key, at(verdict, "workload", key)]);
+      const actual = Object.keys(expected).map((key) => [
+        key,
+        resultField(verdict, "workload", key),
+      ]);
       expect(Object.fromEntries(actual)).toEqual(expected);
       verdicts.add(expected["valid?"] ?? "");
     }),

@@ -1,12 +1,12 @@
-import { resultsOf } from "../../../../src/tester/store/results.ts";
+import { verdictToEdn } from "../../../../src/tester/store/results.ts";
 import { describe, expect, test } from "bun:test";
 import { writeEdn } from "../../../../src/tester/history/edn.ts";
-import { at, judgeBroadcast } from "../../verdict/histories.ts";
+import { resultField, checkBroadcast } from "../../verdict/histories.ts";
 
 function outcomesOf(lines: string): Record<string, string> {
-  const verdict = judgeBroadcast(lines);
+  const verdict = checkBroadcast(lines);
   const keys = ["valid?", "stable-count", "lost", "never-read", "stale"];
-  return Object.fromEntries(keys.map((key) => [key, at(verdict, "workload", key)]));
+  return Object.fromEntries(keys.map((key) => [key, resultField(verdict, "workload", key)]));
 }
 
 /** Returns `:stale` for a value known at 10 ms and omitted by a read invoked at `missedMs`. */
@@ -22,7 +22,7 @@ function staleAfter(missedMs: number): string | undefined {
 
 describe("set-full", () => {
   test("an empty history is unknown and has no latencies", () => {
-    expect(writeEdn(resultsOf(judgeBroadcast("")).get("workload") ?? null)).toBe(
+    expect(writeEdn(verdictToEdn(checkBroadcast("")).get("workload") ?? null)).toBe(
       "{:worst-stale (), :duplicated-count 0, :valid? :unknown, :lost-count 0, :lost (), " +
         ":stable-count 0, :stale-count 0, :stale (), :never-read-count 0, :attempt-count 0, " +
         ":never-read (), :duplicated {}}",
@@ -30,14 +30,14 @@ describe("set-full", () => {
   });
 
   test("a value is stable if a read returns it after the last read that omits it", () => {
-    const verdict = judgeBroadcast(`
+    const verdict = checkBroadcast(`
       @0 0 invoke broadcast 5
       @10 0 ok broadcast 5
       @21 0 invoke read nil
       @22 0 ok read []
       @30 0 invoke read nil
       @31 0 ok read [5]`);
-    expect(writeEdn(resultsOf(verdict).get("workload") ?? null)).toBe(
+    expect(writeEdn(verdictToEdn(verdict).get("workload") ?? null)).toBe(
       "{:worst-stale ({:element 5, :outcome :stable, :stable-latency 11, :lost-latency nil, " +
         ":known #jepsen.history.Op{:index 1, :time 10000000, :type :ok, :process 0, :f :add, :value 5}, " +
         ":last-absent #jepsen.history.Op{:index 2, :time 21000000, :type :invoke, :process 0, :f :read, " +
@@ -59,7 +59,7 @@ describe("set-full", () => {
   });
 
   test("a known value absent from the last read is lost, with its latency up to the last sighting", () => {
-    const verdict = judgeBroadcast(`
+    const verdict = checkBroadcast(`
       @0 0 invoke broadcast 5
       @10 0 ok broadcast 5
       @20 0 invoke read nil
@@ -67,11 +67,11 @@ describe("set-full", () => {
       @40 0 invoke read nil
       @41 0 ok read []`);
     expect(verdict.validity).toBe(false);
-    expect(at(verdict, "workload", "lost")).toBe("(5)");
-    expect(at(verdict, "workload", "lost-latencies")).toBe(
+    expect(resultField(verdict, "workload", "lost")).toBe("(5)");
+    expect(resultField(verdict, "workload", "lost-latencies")).toBe(
       "{0 10, 0.5 10, 0.95 10, 0.99 10, 1 10}",
     );
-    expect(at(verdict, "workload", "stable-latencies")).toBe("nil");
+    expect(resultField(verdict, "workload", "stable-latencies")).toBe("nil");
   });
 
   test("a read invoked before the value was known may omit it", () => {
@@ -104,11 +104,11 @@ describe("set-full", () => {
   });
 
   test("a broadcast that never completes counts as attempted", () => {
-    const verdict = judgeBroadcast("0 invoke broadcast 5");
-    expect(at(verdict, "workload", "attempt-count")).toBe("1");
-    expect(at(verdict, "workload", "never-read")).toBe("(5)");
-    expect(at(verdict, "stats", "count")).toBe("0");
-    expect(at(verdict, "availability", "ok-fraction")).toBe("1");
+    const verdict = checkBroadcast("0 invoke broadcast 5");
+    expect(resultField(verdict, "workload", "attempt-count")).toBe("1");
+    expect(resultField(verdict, "workload", "never-read")).toBe("(5)");
+    expect(resultField(verdict, "stats", "count")).toBe("0");
+    expect(resultField(verdict, "availability", "ok-fraction")).toBe("1");
   });
 
   test("values of different types are distinct and sorted", () => {
@@ -143,10 +143,10 @@ describe("set-full", () => {
       "@102 0 invoke read nil",
       "@103 0 ok read [0 1 2 3 4 5 6 7 8 9 10 11]",
     ];
-    const worst = at(judgeBroadcast(lines.join("\n")), "workload", "worst-stale");
+    const worst = resultField(checkBroadcast(lines.join("\n")), "workload", "worst-stale");
     const elements = [...worst.matchAll(/:element (\d+)/gu)].map(([, element]) => Number(element));
     expect(elements).toEqual([9, 6, 3, 0, 10, 7, 4, 1]);
-    const quantiles = at(judgeBroadcast(lines.join("\n")), "workload", "stable-latencies");
+    const quantiles = resultField(checkBroadcast(lines.join("\n")), "workload", "stable-latencies");
     expect(quantiles).toBe("{0 88, 0.5 89, 0.95 90, 0.99 90, 1 90}");
   });
 
@@ -160,7 +160,7 @@ describe("set-full", () => {
   });
 
   test("an :ok read whose value is not a list is rejected", () => {
-    expect(() => judgeBroadcast("0 invoke read nil\n 0 ok read 5")).toThrow(
+    expect(() => checkBroadcast("0 invoke read nil\n 0 ok read 5")).toThrow(
       "its value is not a list: 5",
     );
   });

@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, test } from "bun:test";
-import { checked, historyOf, typesOf } from "../../verdict/histories.ts";
+import { checkWorkload, parseShorthand, anomalyTypes } from "../../verdict/histories.ts";
 import { elleCrashed, compareWithElle, WORKLOADS } from "./elle.ts";
 import { recordedRuns, smallHistories } from "./recorded.ts";
 
@@ -39,8 +39,10 @@ test("reports a garbage read where Elle crashes", async () => {
     verdicts.some(([, verdict]) => elleCrashed(verdict)),
   );
   const types = crashed.map(({ name, history }) => {
-    const verdict = checked("txn-list-append", history, { consistencyModels: ["read-committed"] });
-    return [name, typesOf(verdict)];
+    const verdict = checkWorkload("txn-list-append", history, {
+      consistencyModels: ["read-committed"],
+    });
+    return [name, anomalyTypes(verdict)];
   });
   expect(types).toEqual([
     ["la-garbage", ["garbage-read", "incompatible-order"]],
@@ -52,14 +54,14 @@ test("reports a garbage read where Elle crashes", async () => {
 
 describe("a reply that does not echo the requested operations", () => {
   test("is only a caveat if it turns a read into an append that is never observed", () => {
-    const history = historyOf(`
+    const history = parseShorthand(`
       0 invoke txn [[:r 8 nil]]
       0 ok txn [[:append 8 nil]]
       0 invoke txn [[:r 8 nil] [:append 9 1]]
       0 ok txn [[:append 8 nil] [:append 9 1]]
       0 invoke txn [[:r 9 nil]]
       0 ok txn [[:r 9 [1]]]`);
-    const { validity, doubts } = checked("txn-list-append", history);
+    const { validity, caveats: doubts } = checkWorkload("txn-list-append", history);
     expect([validity, doubts]).toEqual([
       true,
       [
@@ -70,44 +72,52 @@ describe("a reply that does not echo the requested operations", () => {
   });
 
   test("cannot hide an intermediate write by omitting the final one", () => {
-    const history = historyOf(`
+    const history = parseShorthand(`
       0 invoke txn [[:w 1 1] [:w 1 2]]
       0 ok txn [[:w 1 1]]
       1 invoke txn [[:r 1 nil]]
       1 ok txn [[:r 1 1]]`);
-    const verdict = checked("txn-rw-register", history, { consistencyModels: ["read-committed"] });
-    expect([verdict.validity, typesOf(verdict)]).toEqual([false, ["G1b"]]);
+    const verdict = checkWorkload("txn-rw-register", history, {
+      consistencyModels: ["read-committed"],
+    });
+    expect([verdict.validity, anomalyTypes(verdict)]).toEqual([false, ["G1b"]]);
     const [first, second] = verdict.reasons;
     expect(first?.text).toStartWith("n0 sent a mismatched txn reply: it must echo");
     expect([first?.calls?.length, second?.calls?.length]).toEqual([1, 2]);
   });
 
   test("is taken at face value if it turns numbers into strings", () => {
-    const history = historyOf(`
+    const history = parseShorthand(`
       0 invoke txn [[:append 3 1]]
       0 ok txn [[:append 3 "1"]]
       0 invoke txn [[:r 3 nil]]
       0 ok txn [[:r 3 ["1"]]]`);
-    const { validity, doubts } = checked("txn-list-append", history);
+    const { validity, caveats: doubts } = checkWorkload("txn-list-append", history);
     expect([validity, doubts?.length]).toEqual([true, 1]);
   });
 
   test("may claim another transaction's append, in which case both count as writers", () => {
-    const history = historyOf(`
+    const history = parseShorthand(`
       0 does txn [[:append 2 1]]
       0 does txn [[:r 2 nil]]
       0 invoke txn [[:append 2 4]]
       0 ok txn [[:append 2 1]]`);
-    expect(typesOf(checked("txn-list-append", history))).toEqual(["G-single-item-realtime"]);
+    expect(anomalyTypes(checkWorkload("txn-list-append", history))).toEqual([
+      "G-single-item-realtime",
+    ]);
   });
 
   test("makes the verdict unknown, as in Elle, if it omits an append that is read later", () => {
-    const history = historyOf(`
+    const history = parseShorthand(`
       0 invoke txn [[:append 1 1]]
       0 ok txn []
       0 invoke txn [[:r 1 nil]]
       0 ok txn [[:r 1 [1]]]`);
-    const { validity, unknown, doubts = [] } = checked("txn-list-append", history);
+    const {
+      validity,
+      unknownText: unknown,
+      caveats: doubts = [],
+    } = checkWorkload("txn-list-append", history);
     expect([validity, unknown]).toEqual([
       "unknown",
       "the reply omits the append of 1 to key 1, so the outcome of that append is unknown",
@@ -125,19 +135,19 @@ describe("conflicting reads of equal length", () => {
     0 invoke txn [[:r 1 nil] [:r 1 nil]]`;
 
   test("yield one version order rather than a cycle", () => {
-    const history = historyOf(`${HISTORY}\n0 ok txn [[:r 1 [1 2]] [:r 1 [2 1]]]`);
+    const history = parseShorthand(`${HISTORY}\n0 ok txn [[:r 1 [1 2]] [:r 1 [2 1]]]`);
     const [weak, strong] = ["read-uncommitted", "read-committed"].map((model) =>
-      typesOf(checked("txn-list-append", history, { consistencyModels: [model] })),
+      anomalyTypes(checkWorkload("txn-list-append", history, { consistencyModels: [model] })),
     );
     expect([weak, strong]).toEqual([[], ["incompatible-order"]]);
   });
 
   test("are all checked for garbage", () => {
-    const history = historyOf(`${HISTORY}\n0 ok txn [[:r 1 [3]] [:r 1 [1]]]`);
-    const verdict = checked("txn-list-append", history, {
+    const history = parseShorthand(`${HISTORY}\n0 ok txn [[:r 1 [3]] [:r 1 [1]]]`);
+    const verdict = checkWorkload("txn-list-append", history, {
       consistencyModels: ["read-uncommitted"],
     });
-    expect(typesOf(verdict)).toEqual(["garbage-read"]);
+    expect(anomalyTypes(verdict)).toEqual(["garbage-read"]);
   });
 });
 
@@ -145,15 +155,19 @@ test("a read of a transaction's own later write is a cycle only if another trans
   const own = "0 invoke txn [[:r 8 nil] [:w 8 13]]\n0 ok txn [[:r 8 13] [:w 8 13]]";
   const other = "1 invoke txn [[:r 8 nil]]\n1 ok txn [[:r 8 13]]";
   const types = [own, `${own}\n${other}`].map((lines) =>
-    typesOf(checked("txn-rw-register", historyOf(lines), { consistencyModels: ["serializable"] })),
+    anomalyTypes(
+      checkWorkload("txn-rw-register", parseShorthand(lines), {
+        consistencyModels: ["serializable"],
+      }),
+    ),
   );
   expect(types).toEqual([[], ["G1c"]]);
 });
 
 test("false is treated like nil, following Clojure truthiness", () => {
-  const history = historyOf(`
+  const history = parseShorthand(`
     0 invoke txn [[:r 1 nil] [:r 1 nil]]
     0 ok txn [[:r 1 false] [:r 1 1]]
     0 does txn [[:w 1 1]]`);
-  expect(checked("txn-rw-register", history).validity).toBe(true);
+  expect(checkWorkload("txn-rw-register", history).validity).toBe(true);
 });

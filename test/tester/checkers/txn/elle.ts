@@ -9,7 +9,7 @@
 
 import { type EdnMap, writeEdn } from "../../../../src/tester/history/edn.ts";
 import { parseModels } from "../../../../src/tester/checkers/txn/models.ts";
-import { checked, resultOf } from "../../verdict/histories.ts";
+import { checkWorkload, workloadResults } from "../../verdict/histories.ts";
 import { recordedRuns, type RecordedCase, type TransactionWorkload } from "./recorded.ts";
 
 export const WORKLOADS = ["txn-list-append", "txn-rw-register"] as const;
@@ -45,8 +45,8 @@ export function compareWithElle(
   );
   return {
     ours: cases.map(({ name, history, model }) => {
-      const ours = checked(workload, history, { consistencyModels: parseModels(model) });
-      return formatValidity(name, model, resultOf(ours));
+      const ours = checkWorkload(workload, history, { consistencyModels: parseModels(model) });
+      return formatValidity(name, model, workloadResults(ours));
     }),
     theirs: cases.map(({ name, model, verdict }) => formatValidity(name, model, verdict)),
   };

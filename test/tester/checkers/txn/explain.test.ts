@@ -1,9 +1,9 @@
 import { describe, expect, test } from "bun:test";
-import { checked, historyOf, reasonsOf } from "../../verdict/histories.ts";
+import { checkWorkload, parseShorthand, reasonTexts } from "../../verdict/histories.ts";
 import { type TransactionWorkload } from "./recorded.ts";
 
 function explain(workload: TransactionWorkload, lines: string): string {
-  const reasons = reasonsOf(checked(workload, historyOf(lines)));
+  const reasons = reasonTexts(checkWorkload(workload, parseShorthand(lines)));
   return reasons.filter((reason) => !reason.includes("--consistency-models")).join("\n");
 }
 

@@ -14,7 +14,7 @@ import {
 import { type Operation } from "../../../../src/tester/history/history.ts";
 import { Random } from "../../../../src/tester/run/random.ts";
 import { type WorkloadVerdict } from "../../../../src/tester/checkers/checker.ts";
-import { checked, typesOf } from "../../verdict/histories.ts";
+import { checkWorkload, anomalyTypes } from "../../verdict/histories.ts";
 import { parseModels } from "../../../../src/tester/checkers/txn/models.ts";
 import { LEVELS, generateHistory, type Level } from "./database.ts";
 import { ANOMALY_FIXTURES, type AnomalyFixture } from "./anomaly-fixtures.ts";
@@ -32,12 +32,12 @@ function check(
   model: string,
 ): WorkloadVerdict {
   const workload = write === "append" ? "txn-list-append" : "txn-rw-register";
-  return checked(workload, operations, { consistencyModels: parseModels(model) });
+  return checkWorkload(workload, operations, { consistencyModels: parseModels(model) });
 }
 
 /** Returns true if the verdict reports an anomaly other than an empty graph. */
 function hasAnomaly(verdict: WorkloadVerdict): boolean {
-  return typesOf(verdict).some((type) => type !== "empty-transaction-graph");
+  return anomalyTypes(verdict).some((type) => type !== "empty-transaction-graph");
 }
 
 /** Checks all three properties for one seed, and describes each failure. */
@@ -60,7 +60,7 @@ export function checkIsolationLevels(seed: number): string[] {
   const allowed = LEVELS.slice(0, LEVELS.indexOf(level) + 1);
   return allowed.flatMap((weaker) => {
     const verdict = check(operations, write, MODELS[weaker]);
-    const types = typesOf(verdict).join(", ");
+    const types = anomalyTypes(verdict).join(", ");
     return hasAnomaly(verdict)
       ? [`${write} at ${level} was reported to violate ${weaker}: ${types}`]
       : [];
@@ -83,7 +83,7 @@ export function checkAgainstBruteForce(seed: number): string[] {
     const verdict = check(operations, write, model);
     const isSerializable = hasSerialOrder(operations, model === "strong-serializable");
     const isCorrect = isSerializable ? !hasAnomaly(verdict) : write === "w" || hasAnomaly(verdict);
-    const types = typesOf(verdict).join(", ");
+    const types = anomalyTypes(verdict).join(", ");
     const text = isSerializable ? `is ${model}` : `is not ${model}`;
     return isCorrect ? [] : [`${write} at ${level} ${text}, but the checker reported [${types}]`];
   });
@@ -164,7 +164,7 @@ export function checkInjectedAnomaly(seed: number): string[] {
   ];
   const operations = injected.map((operation, index) => ({ ...operation, index }));
   const verdict = check(operations, fixture.write, fixture.model);
-  const types = typesOf(verdict);
+  const types = anomalyTypes(verdict);
   // Real-time edges pull other transactions into the component, which can change the anomaly's type.
   const hasExpectedType =
     fixture.type.endsWith("-realtime") || types.some((type) => type === fixture.type);

@@ -2,12 +2,14 @@ import { describe, expect, test } from "bun:test";
 import { writeEdn } from "../../../../src/tester/history/edn.ts";
 import { HistoryError } from "../../../../src/tester/history/history.ts";
 import { parseModels } from "../../../../src/tester/checkers/txn/models.ts";
-import { checked, historyOf, resultOf } from "../../verdict/histories.ts";
+import { checkWorkload, parseShorthand, workloadResults } from "../../verdict/histories.ts";
 import { type TransactionWorkload } from "./recorded.ts";
 
 function resultEdn(workload: TransactionWorkload, models: string, lines: string): string {
-  const verdict = checked(workload, historyOf(lines), { consistencyModels: parseModels(models) });
-  return writeEdn(resultOf(verdict));
+  const verdict = checkWorkload(workload, parseShorthand(lines), {
+    consistencyModels: parseModels(models),
+  });
+  return writeEdn(workloadResults(verdict));
 }
 
 /** Returns the predicted Maelstrom crash for one transaction followed by a reply of `second`. */
@@ -17,7 +19,8 @@ function predictedCrash(
   second: string,
 ): string | undefined {
   const lines = `0 invoke txn ${first}\n0 ok txn ${first}\n0 invoke txn []\n0 ok txn ${second}`;
-  return checked(workload, historyOf(lines), { consistencyModels: ["serializable"] }).breaks;
+  return checkWorkload(workload, parseShorthand(lines), { consistencyModels: ["serializable"] })
+    .maelstromCrash;
 }
 
 const STALE_READ = `

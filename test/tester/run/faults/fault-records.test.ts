@@ -1,16 +1,16 @@
 import { describe, expect, test } from "bun:test";
-import { historyOf } from "../../verdict/histories.ts";
+import { parseShorthand } from "../../verdict/histories.ts";
 import { writeEdn } from "../../../../src/tester/history/edn.ts";
 import {
-  faultsIn,
+  extractFaults,
   computeFaultTotals,
   faultTotalsToEdn,
   type FaultTotal,
-} from "../../../../src/tester/run/faults/fault-book.ts";
+} from "../../../../src/tester/run/faults/fault-records.ts";
 
 /** Formats each fault of a shorthand history: `kill n1 1-3` means that n1 was down from 1 to 3 ms. */
 function faults(lines: string): readonly string[] {
-  return faultsIn(historyOf(lines)).map(({ kind, nodes, cuts, startMs, endMs }) => {
+  return extractFaults(parseShorthand(lines)).map(({ kind, nodes, cuts, startMs, endMs }) => {
     const receivers = cuts.map(([receiver, sources]) => `${receiver}<${sources.join("+")}`);
     return `${kind} ${[...nodes, ...receivers].join(" ")} ${startMs}-${endMs ?? ""}`;
   });
@@ -88,8 +88,8 @@ test("a scenario's heal ends all of its cuts, but not the nemesis's partitions",
 });
 
 function faultTotals(lines: string): readonly FaultTotal[] | undefined {
-  const history = historyOf(lines);
-  return computeFaultTotals(history, faultsIn(history));
+  const history = parseShorthand(lines);
+  return computeFaultTotals(history, extractFaults(history));
 }
 
 /** Formats each total as `["count kind durationMs", ...nodes]`. */

@@ -8,7 +8,7 @@ import {
   type TestOptions,
 } from "../../../../src/tester/workloads/test-options.ts";
 import { runVirtual } from "../../../../src/tester/virtual.ts";
-import { guestOf, guestThat, guestThatAnswers } from "../../guests.ts";
+import { strategyNode, interceptAll, interceptRequests } from "../../node-programs.ts";
 
 /** Runs a virtual test and returns the nemesis entries of its history. */
 async function entries(options: Partial<TestOptions>): Promise<readonly Operation[]> {
@@ -20,7 +20,7 @@ async function entries(options: Partial<TestOptions>): Promise<readonly Operatio
       nemesisIntervalSeconds: 4,
       ...options,
     }),
-    guestOf("local"),
+    strategyNode("local"),
   );
   return history.filter(({ process }) => process === "nemesis");
 }
@@ -156,7 +156,7 @@ describe("the nemesis", () => {
 
   test("restarts a killed node with a fresh random stream", async () => {
     const samples: string[] = [];
-    const recorder = guestThat(({ message, node, pass }) => {
+    const recorder = interceptAll(({ message, node, pass }) => {
       if (message.body.type === "init") samples.push(`${message.dest} ${node.random()}`);
       pass();
     });
@@ -171,7 +171,7 @@ describe("the nemesis", () => {
   test("suspends a paused node's timers and requests until it resumes", async () => {
     const gaps: number[] = [];
     let lastMs = 0;
-    const ticking = guestThat(({ message, node, pass }) => {
+    const ticking = interceptAll(({ message, node, pass }) => {
       if (message.body.type === "init") {
         node.every(100, () => {
           gaps.push(Math.round(node.now() - lastMs));
@@ -194,7 +194,7 @@ describe("the nemesis", () => {
     const nodes = { nodes: nodeNames(3), rate: 20, isFaithful: true } as const;
     const { violations, warnings, history } = await runVirtual(
       completeOptions({ ...nodes, faults: ["pause"], nemesisIntervalSeconds: 8, seed: 1 }),
-      guestOf("tree"),
+      strategyNode("tree"),
     );
     expect(history.some(({ error }) => error !== undefined)).toBeTrue();
     expect([violations, warnings]).toEqual([[], []]);
@@ -218,7 +218,7 @@ describe("the nemesis", () => {
         rate: 1,
         timeLimitSeconds: 200,
       }),
-      guestThatAnswers("init", ({ node, pass }) => node.after(9000, pass)),
+      interceptRequests("init", ({ node, pass }) => node.after(9000, pass)),
     );
     expect(end).toBe("complete");
     const all = history.filter(({ process }) => process === "nemesis");

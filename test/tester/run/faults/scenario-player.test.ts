@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { writeEdn } from "../../../../src/tester/history/edn.ts";
-import { faultsIn } from "../../../../src/tester/run/faults/fault-book.ts";
+import { extractFaults } from "../../../../src/tester/run/faults/fault-records.ts";
 import { parseScenario } from "../../../../src/tester/run/faults/scenario.ts";
 import { toEdnLine } from "../../../../src/tester/history/history.ts";
 import {
@@ -9,12 +9,12 @@ import {
   type TestOptions,
 } from "../../../../src/tester/workloads/test-options.ts";
 import { type Outcome } from "../../../../src/tester/run/run-test.ts";
-import { summaryOf } from "../../../../src/tester/verdict/summary.ts";
-import { judge } from "../../../../src/tester/verdict/verdict.ts";
+import { summarizeVerdict } from "../../../../src/tester/verdict/summary.ts";
+import { checkHistory } from "../../../../src/tester/verdict/verdict.ts";
 import { inferConcurrency } from "../../../../src/tester/history/calls.ts";
 import { runVirtual } from "../../../../src/tester/virtual.ts";
 import { type StrategyName } from "../../../../src/broadcast/strategies/index.ts";
-import { guestOf, guestThatAnswers } from "../../guests.ts";
+import { strategyNode, interceptRequests } from "../../node-programs.ts";
 
 const NODES = ["n1", "n2", "n3", "n4", "n5"];
 const BASE: Partial<TestOptions> = { timeLimitSeconds: 10, rate: 20, seed: 3, latencyMs: 20 };
@@ -36,7 +36,7 @@ interface ScenarioRun extends Outcome {
 async function play(
   text: string,
   overrides: Partial<TestOptions> = {},
-  makeNode = guestOf("tree"),
+  makeNode = strategyNode("tree"),
 ): Promise<ScenarioRun> {
   const nodes = overrides.nodes ?? NODES;
   const options = { ...BASE, nodes, scenario: parseScenario(text, nodes), ...overrides };
@@ -73,7 +73,7 @@ function between(a: string, b: string, links: readonly string[]): readonly strin
 
 describe("scenario steps", () => {
   test("cut blocks both directions until the heal", async () => {
-    const run = await play("2s cut n1,n2 from rest; 6s heal", {}, guestOf("direct"));
+    const run = await play("2s cut n1,n2 from rest; 6s heal", {}, strategyNode("direct"));
     expect(run.entries).toEqual([
       '2000 start-cut "cut n1,n2 from rest"',
       '2000 start-cut [:isolated {"n1" #{"n3" "n4" "n5"}, "n2" #{"n3" "n4" "n5"}, ' +
@@ -91,29 +91,33 @@ describe("scenario steps", () => {
   });
 
   test("a one-way cut blocks only one direction", async () => {
-    const run = await play("2s cut n1 to n2", {}, guestOf("direct"));
+    const run = await play("2s cut n1 to n2", {}, strategyNode("direct"));
     expect(between("n1", "n2", activeLinks(run, 2025, 10_000))).toEqual(["n2>n1"]);
     expect(between("n1", "n3", activeLinks(run, 2025, 10_000))).toEqual(["n1>n3", "n3>n1"]);
   });
 
   test("isolate cuts each listed node off from every other node", async () => {
-    const run = await play("2s isolate n4,n5", {}, guestOf("direct"));
+    const run = await play("2s isolate n4,n5", {}, strategyNode("direct"));
     const during = activeLinks(run, 2025, 9900);
     expect(during.filter((link) => /[45]/u.test(link))).toEqual([]);
     expect(during).toContain("n1>n2");
   });
 
   test("cuts accumulate, and one heal ends them all", async () => {
-    const run = await play("1s cut n1 from n2; 2s cut n3 from n4; 5s heal", {}, guestOf("direct"));
+    const run = await play(
+      "1s cut n1 from n2; 2s cut n3 from n4; 5s heal",
+      {},
+      strategyNode("direct"),
+    );
     const during = activeLinks(run, 2025, 5000);
     expect([...between("n1", "n2", during), ...between("n3", "n4", during)]).toEqual([]);
     expect(between("n1", "n2", activeLinks(run, 5000, 9000)).length).toBe(2);
-    const { values } = judge(run.history, { workload: "broadcast", nodes: NODES });
+    const { values } = checkHistory(run.history, { workload: "broadcast", nodes: NODES });
     expect(values?.heals.map(({ timeNs }) => timeNs)).toEqual([5e9]);
   });
 
   test("drop loses exactly the next message on the link", async () => {
-    const run = await play("2s drop n1 to n2", {}, guestOf("direct"));
+    const run = await play("2s drop n1 to n2", {}, strategyNode("direct"));
     const lost = run.events.filter(({ event }) => event === "drop");
     expect(lost.map(({ src, dest }) => `${src}>${dest}`)).toEqual(["n1>n2"]);
     const next = run.events.find(
@@ -125,7 +129,7 @@ describe("scenario steps", () => {
       'drop "drop n1 to n2"',
       "drop :dropped",
     ]);
-    const [fault, ...others] = faultsIn(run.history);
+    const [fault, ...others] = extractFaults(run.history);
     expect(fault).toMatchObject({ kind: "loss", detail: "drop n1 to n2", endMs: fault?.startMs });
     expect(others).toEqual([]);
   });
@@ -133,7 +137,7 @@ describe("scenario steps", () => {
   test("drop selects a message by type and ordinal, counting dropped messages too", async () => {
     const steps =
       "0s drop n1 to n2 broadcast 2; 0s drop n1 to n2 broadcast 3; 0s drop n1 to n2 x 1";
-    const run = await play(steps, {}, guestOf("flood"));
+    const run = await play(steps, {}, strategyNode("flood"));
     const sent = run.events.filter(
       ({ event, src, dest }) => event !== "recv" && src === "n1" && dest === "n2",
     );
@@ -164,21 +168,21 @@ describe("scenario steps", () => {
     "ask is checked as an operation only if the workload defines the request: %s",
     async (body, operations, headline) => {
       const text = `0s broadcast 7 at n1; 1s ask n2 ${body}`;
-      const { history } = await play(text, { rate: 0, timeLimitSeconds: 2 }, guestOf("flood"));
+      const { history } = await play(text, { rate: 0, timeLimitSeconds: 2 }, strategyNode("flood"));
       const during = history.filter(({ timeNs, isFinal }) => timeNs >= 1e9 && !isFinal);
       expect(during.map(({ type, f }) => `${type} ${f}`)).toEqual(operations);
-      const verdict = judge(history, { workload: "broadcast", nodes: NODES });
-      expect(summaryOf(verdict).headline).toBe(headline);
+      const verdict = checkHistory(history, { workload: "broadcast", nodes: NODES });
+      expect(summarizeVerdict(verdict).headline).toBe(headline);
     },
   );
 
   test("drop records no fault if no message is ever sent", async () => {
-    const run = await play("2s drop n1 to n2", {}, guestOf("local"));
+    const run = await play("2s drop n1 to n2", {}, strategyNode("local"));
     expect(run.entries.map((entry) => entry.replace(/^\d+ /u, ""))).toEqual([
       'drop "drop n1 to n2"',
       "drop :no-message",
     ]);
-    expect(faultsIn(run.history)).toEqual([]);
+    expect(extractFaults(run.history)).toEqual([]);
   });
 
   test("lose and duplicate last until the heal", async () => {
@@ -201,7 +205,7 @@ describe("scenario steps", () => {
       );
     expect(received(4025, 6000).length).toBeGreaterThan(10);
     expect(run.faultCounts.doubled).toBeGreaterThan(10);
-    expect(faultsIn(run.history)).toMatchObject([
+    expect(extractFaults(run.history)).toMatchObject([
       { kind: "loss", detail: "100%", startMs: 2000, endMs: 4000 },
       { kind: "duplicate", detail: "100%", startMs: 6000, endMs: 8000 },
     ]);
@@ -247,7 +251,7 @@ describe("scenario steps", () => {
       ({ timeMs, dest, src }) => timeMs === 4000 && dest === "n3" && src.startsWith("c"),
     );
     expect(request?.event).toBe("send");
-    const { values, validity } = judge(run.history, { workload: "broadcast" });
+    const { values, validity } = checkHistory(run.history, { workload: "broadcast" });
     expect(validity).toBeTrue();
     const { outcomes = [] } = values ?? {};
     for (const value of [1_000_000, "</script>"]) {
@@ -268,7 +272,7 @@ describe("scenario steps", () => {
     const run = await play(
       "1s kill n3; 2s broadcast 5000 at n3; 3s broadcast 6000 at n1; 4s kill n1; 5s restart n1",
       {},
-      guestOf("local"),
+      strategyNode("local"),
     );
     const [invoked, timedOut] = run.history.filter(({ process }) => process === 1e9 + 2);
     expect([invoked?.type, timedOut?.type, writeEdn(timedOut?.error ?? null)]).toEqual([
@@ -277,7 +281,7 @@ describe("scenario steps", () => {
       ":net-timeout",
     ]);
     const options = { workload: "broadcast", nodes: NODES, isDurable: false } as const;
-    const { values } = judge(run.history, options);
+    const { values } = checkHistory(run.history, options);
     expect(values?.lostWithNode).toContain(6000);
     expect(values?.lostWithNode).not.toContain(5000);
   });
@@ -326,7 +330,7 @@ test("when the workload ends, the network is healed and all nodes are resumed or
     'start ["n3" "n4"]',
     'start {"n3" :started, "n4" :started}',
   ]);
-  const { validity } = judge(run.history, {
+  const { validity } = checkHistory(run.history, {
     workload: "broadcast",
     nodes: NODES,
     isDurable: false,
@@ -342,7 +346,7 @@ test("a step exactly at the time limit still runs, and its broadcast is awaited"
 });
 
 test("killing a node before it replies to init is not a violation", async () => {
-  const slow = guestThatAnswers("init", ({ node, pass }) => node.after(500, pass));
+  const slow = interceptRequests("init", ({ node, pass }) => node.after(500, pass));
   const { violations, entries, end } = await play(
     "2s kill n3; 3s restart n3; 3.2s kill n3; 4s restart n3",
     {},
@@ -369,7 +373,7 @@ async function traceUntil(
 ): Promise<readonly string[]> {
   const lines: string[] = [];
   let originMs = Infinity;
-  const { history } = await runVirtual(completeOptions(options), guestOf(strategy), {
+  const { history } = await runVirtual(completeOptions(options), strategyNode(strategy), {
     observer: {
       phase(phase, timeMs) {
         if (phase === "load") originMs = timeMs;
@@ -422,7 +426,7 @@ describe("a scenario combined with the nemesis", () => {
       const warnings = run.warnings.filter(({ kind }) => kind !== "low-rate");
       expect([seed, run.violations, warnings]).toEqual([seed, [], []]);
       const { history } = run;
-      const { validity } = judge(history, {
+      const { validity } = checkHistory(history, {
         workload: "broadcast",
         nodes,
         concurrency: 20,

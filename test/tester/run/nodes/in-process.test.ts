@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { type Guest, type Host, type LogLevel } from "../../../../src/node/host.ts";
+import { type NodeProgram, type Host, type LogLevel } from "../../../../src/node/host.ts";
 import {
   makeInProcessCluster,
   type NodeFactory,
@@ -16,7 +16,7 @@ class TestCluster {
   readonly cluster: Cluster;
 
   constructor(script: (host: Host, line: string) => void = () => {}, delays: Partial<Delays> = {}) {
-    const makeProgram: NodeFactory = (host): Guest => {
+    const makeProgram: NodeFactory = (host): NodeProgram => {
       this.hosts.push(host);
       return {
         receive: (line) => {

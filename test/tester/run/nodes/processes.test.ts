@@ -14,9 +14,9 @@ import {
 import { tmpdir } from "node:os";
 import { type NodeExit } from "../../../../src/tester/run/nodes/cluster.ts";
 import {
-  whatLinkHides,
-  whyNoProcesses,
-  whyNotExecutable,
+  checkSymlink,
+  checkPlatform,
+  checkExecutable,
 } from "../../../../src/tester/run/nodes/failures.ts";
 import {
   makeProcessCluster,
@@ -75,7 +75,7 @@ function startCommand(
   cluster = makeProcessCluster(
     {
       command,
-      logFolder: directory,
+      logDir: directory,
       maxLogBytes: MAX_LOG_BYTES,
       ...(capturesLog && { onLogLine: (name, line) => logLines.push(`${name}: ${line}`) }),
     },
@@ -424,30 +424,30 @@ describe("a node", () => {
 
 describe("an executable is rejected with advice", () => {
   test("when it is missing", () => {
-    expect(whyNotExecutable(`${directory}/missing`)).toBe(`${directory}/missing does not exist`);
+    expect(checkExecutable(`${directory}/missing`)).toBe(`${directory}/missing does not exist`);
     const sh = Bun.which("sh");
-    expect(whyNotExecutable(`${directory}/sh`)).toBe(
+    expect(checkExecutable(`${directory}/sh`)).toBe(
       `${directory}/sh does not exist; did you mean ${sh}?`,
     );
   });
 
   test("when it is a directory", () => {
     mkdirSync(`${directory}/inner`);
-    expect(whyNotExecutable(`${directory}/inner`)).toBe(
+    expect(checkExecutable(`${directory}/inner`)).toBe(
       `${directory}/inner is a directory, not an executable file`,
     );
   });
 
   test("when it lacks execute permission", () => {
     writeFileSync(`${directory}/plain`, "#!/bin/sh\n");
-    expect(whyNotExecutable(`${directory}/plain`)).toBe(
+    expect(checkExecutable(`${directory}/plain`)).toBe(
       `${directory}/plain is not executable; try: chmod +x '${directory}/plain'`,
     );
   });
 
   test("when it has Windows line endings", () => {
     const path = script("#!/bin/sh\r\necho\r\n");
-    expect(whyNotExecutable(path)).toContain(`${path} has Windows line endings`);
+    expect(checkExecutable(path)).toContain(`${path} has Windows line endings`);
   });
 
   test.each([
@@ -457,21 +457,21 @@ describe("an executable is rejected with advice", () => {
   ])("when it begins with %s", (_, text) => {
     const path = `${directory}/node`;
     writeFileSync(path, text, { encoding: "latin1", mode: 0o755 });
-    expect(whyNotExecutable(path)).toBe(
+    expect(checkExecutable(path)).toBe(
       `${path} starts with a byte order mark, which hides its #! line; save it as UTF-8 without a BOM`,
     );
   });
 
   test("when it has whitespace before #!", () => {
     const path = script("\n #!/bin/sh\n");
-    expect(whyNotExecutable(path)).toBe(
+    expect(checkExecutable(path)).toBe(
       `${path} has whitespace before its #! line; remove it so that the file starts with #!`,
     );
   });
 
   test("when it is a binary for another platform", () => {
     const path = script("\0\0");
-    expect(whyNotExecutable(path)).toBeUndefined();
+    expect(checkExecutable(path)).toBeUndefined();
     expect(() => startCommand([path])).toThrow(
       `${path} is not a valid executable for this platform (${process.platform} ${process.arch})`,
     );
@@ -482,12 +482,12 @@ describe("an executable is rejected with advice", () => {
     for (const mode of [0o644, 0o755]) {
       writeFileSync(path, 'import { Node } from "eddy";\n');
       chmodSync(path, mode);
-      expect(whyNotExecutable(path)).toEndWith(
+      expect(checkExecutable(path)).toEndWith(
         `pass it to --bin:\n    #!/bin/sh\n    exec bun '${path}' "$@"`,
       );
     }
     writeFileSync(path, "#!/usr/bin/env bun\n");
-    expect(whyNotExecutable(path)).toBeUndefined();
+    expect(checkExecutable(path)).toBeUndefined();
   });
 
   test("when its interpreter is missing", () => {
@@ -500,14 +500,14 @@ describe("an executable is rejected with advice", () => {
   test.skipIf(process.platform !== "linux")("when its dynamic loader is missing", () => {
     const path = script("");
     writeFileSync(path, elfFile(64, "/lib/ld-not-here.so.1"));
-    expect(whyNotExecutable(path)).toBeUndefined();
+    expect(checkExecutable(path)).toBeUndefined();
     expect(() => startCommand([path])).toThrow(
       `${path} needs a dynamic loader that does not exist: /lib/ld-not-here.so.1. It was built for another system`,
     );
   });
 
   test("but not when it is valid", () => {
-    expect(whyNotExecutable(script("#!/bin/sh\n"))).toBeUndefined();
+    expect(checkExecutable(script("#!/bin/sh\n"))).toBeUndefined();
   });
 });
 
@@ -534,18 +534,18 @@ test("warns about a symlink that would behave differently once Maelstrom resolve
   const python = `${directory}/venv/bin/node`;
   for (const link of [same, other, python]) symlinkSync(target, link);
   writeFileSync(`${directory}/venv/pyvenv.cfg`, "");
-  expect(whatLinkHides(target)).toBeUndefined();
-  expect(whatLinkHides(same)).toBeUndefined();
-  expect(whatLinkHides(other)).toStartWith(
+  expect(checkSymlink(target)).toBeUndefined();
+  expect(checkSymlink(same)).toBeUndefined();
+  expect(checkSymlink(other)).toStartWith(
     `${other} is a symlink, and Maelstrom would run its target ${target} instead. With Maelstrom, pass`,
   );
-  expect(whatLinkHides(python)).toContain("without the virtual environment's packages");
+  expect(checkSymlink(python)).toContain("without the virtual environment's packages");
 });
 
 test("suggests alternatives on Windows", () => {
-  expect(whyNoProcesses("win32")).toEndWith("; use WSL or --virtual");
+  expect(checkPlatform("win32")).toEndWith("; use WSL or --virtual");
   for (const platform of ["linux", "darwin"] as const) {
-    expect(whyNoProcesses(platform)).toBeUndefined();
+    expect(checkPlatform(platform)).toBeUndefined();
   }
 });
 

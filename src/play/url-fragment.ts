@@ -35,13 +35,13 @@ const AT = number(0, 360_000);
 export function formatPageFragment(experiment: Experiment, { lesson, atMs }: ViewState): string {
   return [
     ...(lesson === undefined ? [] : [`lesson=${lesson.name}`]),
-    addressOf(experiment),
+    formatFragment(experiment),
     ...(atMs === undefined ? [] : [`at=${Math.round(atMs)}`]),
   ].join("&");
 }
 
 /** Formats a fragment without the leading `#`. The result is canonical, so it can be used to test equality. */
-export function addressOf(experiment: Experiment): string {
+export function formatFragment(experiment: Experiment): string {
   const { steps } = experiment;
   const pairs = formatSettings(experiment).map(([{ key }, text]) => [key, text] as const);
   return [...pairs, ...(steps.length === 0 ? [] : [["steps", formatScenario(steps)] as const])]
@@ -67,7 +67,7 @@ interface ParsedFragment extends ViewState {
  * Parses a fragment. Missing or invalid settings take their default values, except that a fragment with
  * only a lesson selects that lesson's experiment.
  */
-export function readAddress(fragment: string): ParsedFragment {
+export function parseFragment(fragment: string): ParsedFragment {
   // URLSearchParams decodes plus signs as spaces.
   const params = new Map(new URLSearchParams(fragment.replace(/^#/u, "")));
   const problems: string[] = [];

@@ -1,14 +1,14 @@
 /** Plain-text descriptions of the cluster, nodes, messages and values, and notices about missing data. */
 
-import { fromJson, listed, ranges } from "../../tester/tester.ts";
+import { fromJson, formatList, formatRanges } from "../../tester/tester.ts";
 import { cutsOf, faultsAt, connectedComponents, type ValueCounts } from "./cluster.ts";
 import { formatLabel } from "./labels.ts";
-import { itemAt } from "./lists.ts";
+import { itemAt } from "./arrays.ts";
 import { SETUP_KIND_IDS, type Message } from "./messages.ts";
 import { type Fault, type Run } from "./run.ts";
 import { findValue, type Value } from "./carried-values.ts";
-import { heldBy, holdersOf, spreadMs, propagationOf } from "./way.ts";
-import { plural, capitalise, truncate, timeText } from "./words.ts";
+import { valuesHeldBy, holdersOf, propagationMs, propagationOf } from "./trace.ts";
+import { plural, capitalise, truncate, formatTime } from "./format.ts";
 
 /** Describes the cluster at `atMs`: how far the traced value (or all values) has spread, and the active faults. */
 export function describeCluster(
@@ -28,7 +28,7 @@ function describeValues(
   tracedValue?: Value,
 ): string {
   const { texts } = run.record.values;
-  const time = timeText(atMs);
+  const time = formatTime(atMs);
   const value = tracedValue ?? (broadcast === 1 ? findValue(run, texts[0] ?? "") : undefined);
   if (value !== undefined) {
     const coverage = formatNodeCount(holdersOf(run, value, atMs).size, onNode.size);
@@ -54,7 +54,7 @@ function formatNodeCount(count: number, total: number): string {
 function describeFault(fault: Fault, nodes: readonly string[]): string {
   const { hits, effect, detail } = fault;
   if (hits === "messages") return effect;
-  if (hits === "nodes") return `${listed(fault.nodes)} ${isOrAre(fault.nodes)} ${effect}`;
+  if (hits === "nodes") return `${formatList(fault.nodes)} ${isOrAre(fault.nodes)} ${effect}`;
   const cuts = cutsOf([fault]);
   const receivers = [...cuts]
     .filter(([, sources]) => sources.size > 0)
@@ -68,9 +68,9 @@ function describeFault(fault: Fault, nodes: readonly string[]): string {
   }
   if (others.length === 0 && receivers.length === nodes.length) {
     const rest = largest.length === 1 ? largest[0] : `the other ${largest.length}`;
-    return `${listed(smallest)} ${isOrAre(smallest)} partitioned from ${rest}`;
+    return `${formatList(smallest)} ${isOrAre(smallest)} partitioned from ${rest}`;
   }
-  return `${listed(receivers)} cannot receive from some of the other nodes (${detail})`;
+  return `${formatList(receivers)} cannot receive from some of the other nodes (${detail})`;
 }
 
 function isOrAre(nodes: readonly string[]): string {
@@ -83,7 +83,7 @@ const RECENT_MESSAGE_COUNT = 6;
 /** Describes a node at `atMs`. Returns a title, then lines for its values, missing values and recent messages. */
 export function describeNode(run: Run, node: string, atMs: number): readonly string[] {
   const { record, messages } = run;
-  const held = new Set(heldBy(run, node, atMs));
+  const held = new Set(valuesHeldBy(run, node, atMs));
   const sent = record.values.texts.filter(
     (_, index) => itemAt(record.values.broadcastMs, index) <= atMs,
   );
@@ -97,7 +97,7 @@ export function describeNode(run: Run, node: string, atMs: number): readonly str
     .toSorted((a, b) => a.timeMs - b.timeMs)
     .slice(-RECENT_MESSAGE_COUNT);
   return [
-    `${node} at ${timeText(atMs)}`,
+    `${node} at ${formatTime(atMs)}`,
     ...(record.values.texts.length > 0
       ? [`has ${formatValues([...held])}`, `missing ${formatValues(missing)}`]
       : []),
@@ -105,14 +105,14 @@ export function describeNode(run: Run, node: string, atMs: number): readonly str
       const { src, dest, end, endMs } = message;
       const direction = src === node ? `→ ${dest}` : `← ${src}`;
       const isDropped = end === "drop" && endMs <= atMs;
-      return `${timeText(timeMs)}  ${direction}  ${formatLabel(message)}${isDropped ? " ✕ dropped" : ""}`;
+      return `${formatTime(timeMs)}  ${direction}  ${formatLabel(message)}${isDropped ? " ✕ dropped" : ""}`;
     }),
   ];
 }
 
 /** Formats values as ranges: "0–4, 7". */
 function formatValues(texts: readonly string[]): string {
-  return ranges(texts.map((json) => fromJson(JSON.parse(json)))) || "nothing";
+  return formatRanges(texts.map((json) => fromJson(JSON.parse(json)))) || "nothing";
 }
 
 /** Returns a title, such as "n1 → n2: push, sent at 100 ms, received at 200 ms", followed by the body. */
@@ -126,16 +126,16 @@ export function describeMessage(message: Message): readonly string[] {
 
 /** "sent at 100 ms, received at 200 ms" */
 export function describeTiming({ sendMs, end, endMs }: Message): string {
-  const sent = `sent at ${timeText(sendMs)}`;
+  const sent = `sent at ${formatTime(sendMs)}`;
   if (end === undefined) return `${sent}, never received`;
-  return `${sent}, ${end === "drop" ? "dropped" : "received"} at ${timeText(endMs)}`;
+  return `${sent}, ${end === "drop" ? "dropped" : "received"} at ${formatTime(endMs)}`;
 }
 
 /** Larger groups of nodes are counted instead of listed. */
 const MAX_LISTED_NODES = 8;
 
 /** Describes how far a value got: all nodes, or else which ones missed it and, if the journal shows it, why. */
-export function describeWay(run: Run, value: Value): string {
+export function describeTrace(run: Run, value: Value): string {
   const { nodes } = run;
   const name = `value ${truncate(`${value}`)}`;
   const { broadcastMs, changes } = propagationOf(run, value);
@@ -143,13 +143,15 @@ export function describeWay(run: Run, value: Value): string {
   if (changes.length === 0) return `No node received ${name}.`;
   const holders = holdersOf(run, value);
   if (holders.size === nodes.length) {
-    const elapsed = timeText(spreadMs(run, value) ?? 0);
+    const elapsed = formatTime(propagationMs(run, value) ?? 0);
     return capitalise(
       `${name} reached ${formatNodeCount(nodes.length, nodes.length)} in ${elapsed}.`,
     );
   }
   const formatNodes = (group: readonly string[]): string =>
-    group.length > MAX_LISTED_NODES ? `${group.length} of ${nodes.length} nodes` : listed(group);
+    group.length > MAX_LISTED_NODES
+      ? `${group.length} of ${nodes.length} nodes`
+      : formatList(group);
   const reached = nodes.filter((node) => changes.some((change) => change.node === node));
   const killed = reached.filter((node) => !holders.has(node));
   const unreached = nodes.filter((node) => !reached.includes(node));
@@ -175,7 +177,7 @@ function explainMissedValue(run: Run, value: Value, nodes: readonly string[]): s
   const subject = dropped.length === 1 ? "the message" : `the ${dropped.length} messages`;
   const verb = dropped.length === 1 ? "was" : "were";
   const retries = isKnown ? ", and the value was not sent again" : "";
-  return `: ${subject} to ${listed(missed)} ${verb} dropped${retries}`;
+  return `: ${subject} to ${formatList(missed)} ${verb} dropped${retries}`;
 }
 
 /**
@@ -216,7 +218,7 @@ export function missingDataNotices(run: Run): readonly string[] {
     const caveat = "The values in them are unknown, except for those returned by reads.";
     notices.push(hasValues ? `${notice} ${caveat}` : notice);
   }
-  if (record.shown.isCutOff) {
+  if (record.shown.isTruncated) {
     const observations = plural(record.shown.value.length, "observation");
     notices.push(
       `The time at which a node's reads first returned a value is recorded for only the first ${observations}.`,

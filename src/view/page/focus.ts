@@ -1,15 +1,15 @@
 /** Chooses what the viewer focuses on when it opens: the failure, if there was one. */
 
 import { type RunRecord } from "../../tester/tester.ts";
-import { exceedsMessageLimit } from "../run/figures.ts";
+import { exceedsMessageLimit } from "../run/metrics.ts";
 import { type Message } from "../run/messages.ts";
 import { type Run } from "../run/run.ts";
 import { messagesForOperations } from "../run/selection.ts";
-import { describeWay } from "../run/sentences.ts";
+import { describeTrace } from "../run/descriptions.ts";
 import { findValue } from "../run/carried-values.ts";
-import { capitalise } from "../run/words.ts";
+import { capitalise } from "../run/format.ts";
 import { button, element } from "./dom.ts";
-import { type State } from "./state.ts";
+import { type ViewerState } from "./state.ts";
 
 /** Suspect categories that indicate a real problem, even if Maelstrom would call the run valid. */
 const ANOMALIES: ReadonlySet<string> = new Set([
@@ -55,7 +55,7 @@ export function failureMessages(run: Run): FailureMessages | undefined {
 }
 
 /** A caption for the traced value or pinned messages. While all messages are shown, it links to the failure instead. */
-export function focusCaption(state: State): HTMLElement {
+export function focusCaption(state: ViewerState): HTMLElement {
   const { run } = state;
   const anomalous = findValue(run, firstAnomalousValue(run.record) ?? "");
   const failure = failureMessages(run);
@@ -68,10 +68,10 @@ export function focusCaption(state: State): HTMLElement {
       before.pinnedMessages === view.pinnedMessages;
     if (isUnchanged) return;
     const value = view.tracedValue ?? anomalous;
-    const text = value === undefined ? (failure?.text ?? "") : describeWay(run, value);
+    const text = value === undefined ? (failure?.text ?? "") : describeTrace(run, value);
     const isFocused = view.tracedValue !== undefined || view.pinnedMessages !== undefined;
     const show = (): void =>
-      value === undefined ? state.pinMessages(failure?.messages ?? []) : state.follow(value);
+      value === undefined ? state.pinMessages(failure?.messages ?? []) : state.trace(value);
     const canShow = !isFocused && (value !== undefined || failure !== undefined);
     paragraph.replaceChildren(canShow ? button(text || "Show these operations", link, show) : text);
   });
@@ -82,7 +82,7 @@ export function focusCaption(state: State): HTMLElement {
  * Sets the initial view. An aborted run shows its last messages. Any other run traces an anomalous value, the slowest
  * value or a typical one, and falls back to the failing operations if it has no values.
  */
-export function showStory(state: State): void {
+export function showInitialFocus(state: ViewerState): void {
   const { run } = state;
   const { stopped, verdict, values } = run.record;
   const [slowest] =
@@ -90,6 +90,6 @@ export function showStory(state: State): void {
   const { texts } = values;
   const value = firstAnomalousValue(run.record) ?? slowest?.values[0] ?? texts[texts.length >> 1];
   const failure = failureMessages(run);
-  if (stopped === undefined && value !== undefined) state.follow(findValue(run, value));
+  if (stopped === undefined && value !== undefined) state.trace(findValue(run, value));
   else if (failure !== undefined) state.pinMessages(failure.messages);
 }

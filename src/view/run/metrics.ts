@@ -1,11 +1,11 @@
 /** Metrics derived from a run: message counts, stable latencies and request latencies. */
 
 import { type RunRecord } from "../../tester/tester.ts";
-import { itemAt } from "./lists.ts";
+import { itemAt } from "./arrays.ts";
 import { isRequest, type Kind, type Message } from "./messages.ts";
 import { type Run } from "./run.ts";
 
-export interface RunFigures {
+export interface RunMetrics {
   /** Number of values broadcast. */
   readonly values: number;
   /** Number of values lost; undefined if the run has no verdict. */
@@ -15,10 +15,10 @@ export interface RunFigures {
   readonly perOperation: number | undefined;
   /** Stable latencies, excluding lost values; undefined if no value became stable. */
   readonly medianLatencyMs: number | undefined;
-  readonly longestLatencyMs: number | undefined;
+  readonly maxLatencyMs: number | undefined;
 }
 
-export function figuresOf(run: Run): RunFigures {
+export function computeMetrics(run: Run): RunMetrics {
   const { verdict, values } = run.record;
   const { fates, latencyMs, texts } = values;
   const serverMessages = run.kinds.reduce((sum, kind) => sum + (kind.isClient ? 0 : kind.count), 0);
@@ -31,7 +31,7 @@ export function figuresOf(run: Run): RunFigures {
     perOperation: operations === 0 ? undefined : serverMessages / operations,
     // Like Maelstrom, use the upper median when the count is even.
     medianLatencyMs: sorted[sorted.length >> 1],
-    longestLatencyMs: sorted.at(-1),
+    maxLatencyMs: sorted.at(-1),
   };
 }
 
@@ -98,6 +98,6 @@ export function computeMessageUsage({ messages, kinds, values }: Run): readonly 
 /** True if the run breaks its challenge's limit on messages per operation. */
 export function exceedsMessageLimit(run: Run): boolean {
   const { challenge } = run.record;
-  const { perOperation = 0 } = figuresOf(run);
+  const { perOperation = 0 } = computeMetrics(run);
   return challenge !== undefined && perOperation >= challenge.serverMessagesPerOperation;
 }

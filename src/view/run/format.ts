@@ -11,7 +11,7 @@ const TIME_FORMAT = new Intl.NumberFormat("en", {
 });
 
 /** Formats a time as "123.5 ms" or, from one second up, "1.235 s". */
-export function timeText(timeMs: number): string {
+export function formatTime(timeMs: number): string {
   const isShort = Math.abs(timeMs) < 1000;
   return `${TIME_FORMAT.format(isShort ? timeMs : timeMs / 1000)} ${isShort ? "ms" : "s"}`;
 }

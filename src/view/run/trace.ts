@@ -27,7 +27,7 @@ export function holdersOf(
 }
 
 /** Time from a value's broadcast until every node holds it; undefined if that never happens. */
-export function spreadMs(run: Run, value: Value | undefined): number | undefined {
+export function propagationMs(run: Run, value: Value | undefined): number | undefined {
   const { broadcastMs = NaN, changes } = propagationOf(run, value);
   let holders = 0;
   const last = changes.find(({ isGain }) => {
@@ -58,7 +58,7 @@ export function trimTrace(
   value: Value,
   messages: readonly Message[],
 ): readonly Message[] {
-  const durationMs = spreadMs(run, value);
+  const durationMs = propagationMs(run, value);
   if (durationMs === undefined) return messages;
   let lastMs = (propagationOf(run, value).broadcastMs ?? NaN) + durationMs;
   const end = messages.findIndex(({ sendMs, endMs }) => {
@@ -70,7 +70,7 @@ export function trimTrace(
 }
 
 /** The JSON text of each value that a node holds at `atMs`. */
-export function heldBy({ values }: Run, node: string, atMs: number): readonly string[] {
+export function valuesHeldBy({ values }: Run, node: string, atMs: number): readonly string[] {
   const held = [...values].filter(([, { changes }]) => {
     const last = changes.findLast((change) => change.node === node && change.timeMs <= atMs);
     return last?.isGain === true;

@@ -3,24 +3,24 @@
 export const VALID = "Valid: no values lost (";
 
 /** The headline of a valid broadcast run. `more` follows the count, as in `, 1 never read`. */
-export function noneLost(count: number, more = ""): string {
+export function validHeadline(count: number, more = ""): string {
   return `${VALID}${count} broadcast${more}).`;
 }
 
 export const INVALID = "Invalid:";
-export const INVALID_HERE = "Invalid: Maelstrom would report valid, but ";
+export const INVALID_UNLIKE_MAELSTROM = "Invalid: Maelstrom would report valid, but ";
 export const STOPPED = "The test was stopped, so there is no verdict.";
 export const FAILED = "The test failed, so there is no verdict.";
 
 /** Follows the name of a node. */
-export const WROTE_NO_MESSAGE = "wrote a line to stdout that is not a valid message: ";
+export const INVALID_MESSAGE = "wrote a line to stdout that is not a valid message: ";
 
 /** Follows the path of a program. */
-export const IS_FOLDER = "is a directory, not an executable file";
+export const IS_DIRECTORY = "is a directory, not an executable file";
 
 export const STEP_WITHOUT_TIME = "a step must start with a time, such as 2s or 1500ms";
 
-export function outsideLoad(step: string, timeLimitSeconds: number): string {
+export function outsideTimeLimit(step: string, timeLimitSeconds: number): string {
   return `Step 1 (${step}) is outside the time limit of ${timeLimitSeconds} s`;
 }
 

@@ -6,9 +6,9 @@
 
 import { EdnMap, itemsOf, type Edn } from "../../history/edn.ts";
 import { FAULT_KINDS } from "../../run/faults/kinds.ts";
-import { HistoryError, isByClient, type Operation } from "../../history/history.ts";
-import { valueIds, ReadBook, type SetRead } from "../../history/reads.ts";
-import { valueText } from "../../history/text.ts";
+import { HistoryError, isClientOperation, type Operation } from "../../history/history.ts";
+import { valueIds, ReadStore, type SetRead } from "../../history/reads.ts";
+import { formatValue } from "../../history/text.ts";
 import { type Call, type NodeName } from "../../history/calls.ts";
 
 /** A successful read. */
@@ -29,7 +29,7 @@ export interface Incarnation {
   /** The history index of the kill that ended this incarnation, or Infinity if it survived. */
   readonly end: number;
   /** In completion order. */
-  readonly readings: ReadDelta[];
+  readonly deltas: ReadDelta[];
 }
 
 /** A kill took effect between two history indexes, those of the nemesis's two entries for it. */
@@ -44,31 +44,35 @@ interface Kill {
 type KillLookup = (node: NodeName) => readonly Kill[];
 
 /** Collects the successful reads in one store. Throws HistoryError if a read is not a list. */
-export function readsIn(calls: readonly Call[]): { book: ReadBook; reads: readonly Read[] } {
+export function collectReads(calls: readonly Call[]): { store: ReadStore; reads: readonly Read[] } {
   const ok = calls.filter(({ type, completion }) => type === "ok" && completion.f === "read");
-  const store = ok[0]?.completion.read?.store ?? new ReadBook();
+  const store = ok[0]?.completion.read?.store ?? new ReadStore();
   const reads = ok.map(({ node, invocation, completion }) => {
-    const { index, value, read = store.keep(node, value) } = completion;
+    const { index, value, read = store.recordRead(node, value) } = completion;
     if (read !== undefined) return { node, invocation, completion, read };
     throw new HistoryError(
-      `Read ${index} is :ok, but its value is not a list: ${valueText(value)}`,
+      `Read ${index} is :ok, but its value is not a list: ${formatValue(value)}`,
     );
   });
-  return { book: store, reads };
+  return { store, reads };
 }
 
 /** Without kills, each node has one incarnation. A read concurrent with a kill is dropped. */
-export function livesOf(reads: readonly Read[], killsOf: KillLookup = () => []): Incarnation[] {
+export function groupByIncarnation(
+  reads: readonly Read[],
+  killsOf: KillLookup = () => [],
+): Incarnation[] {
   const incarnations = new Map<string, Incarnation>();
   for (const read of reads) {
     const { node, invocation, completion } = read;
     const kill = killsOf(node).find(({ to }) => to > invocation.index);
     if (kill !== undefined && kill.from < completion.index) continue;
     const end = kill?.to ?? Infinity;
-    const { readings: deltas } = incarnations.getOrInsertComputed(
-      `${node} ${end}`,
-      (): Incarnation => ({ node, end, readings: [] }),
-    );
+    const { deltas } = incarnations.getOrInsertComputed(`${node} ${end}`, (): Incarnation => ({
+      node,
+      end,
+      deltas: [],
+    }));
     const { added, removed } = diffReads(deltas.at(-1)?.read, read.read);
     deltas.push({ ...read, added, removed });
   }
@@ -94,7 +98,7 @@ export function survivingValues(
   adds: readonly Call[],
   incarnations: readonly Incarnation[],
   killsOf: KillLookup,
-  store: ReadBook,
+  store: ReadStore,
 ): ReadonlySet<number> {
   const surviving = new Set<number>();
   for (const { node, type, invocation, completion } of adds) {
@@ -103,7 +107,7 @@ export function survivingValues(
     if (isAlive) surviving.add(store.idOf(completion.value));
   }
   const survivors = incarnations.filter(({ end }) => end === Infinity);
-  for (const { added } of survivors.flatMap(({ readings: deltas }) => deltas)) {
+  for (const { added } of survivors.flatMap(({ deltas }) => deltas)) {
     for (const id of added) surviving.add(id);
   }
   return surviving;
@@ -113,9 +117,9 @@ export function survivingValues(
  * Returns a lookup of the kills that may have hit a node. Ambiguous kills are attributed to every
  * node: overlooking a loss is better than blaming a node that was killed.
  */
-export function killsIn(history: readonly Operation[]): KillLookup {
+export function makeKillLookup(history: readonly Operation[]): KillLookup {
   const entries = history.filter(
-    (operation) => !isByClient(operation) && operation.f === FAULT_KINDS.kill.startName,
+    (operation) => !isClientOperation(operation) && operation.f === FAULT_KINDS.kill.startName,
   );
   const kills = entries.flatMap((started, index): Kill[] => {
     if (index % 2 === 1) return [];

@@ -2,14 +2,14 @@
 
 import { type Validity } from "../checkers/validity.ts";
 import { type Operation } from "../history/history.ts";
-import { type AskedLoad } from "../run/pace.ts";
+import { type LoadTarget } from "../run/pace.ts";
 import {
   type NO_VERDICT_HEADLINES,
   type Summary,
-  summaryOf,
+  summarizeVerdict,
   summaryWithoutVerdict,
 } from "./summary.ts";
-import { judge, type JudgeOptions, type Verdict } from "./verdict.ts";
+import { checkHistory, type CheckOptions, type Verdict } from "./verdict.ts";
 
 /** The contents of run.json. Member names are part of the stored format. */
 export interface StoredRun {
@@ -22,7 +22,7 @@ export interface StoredRun {
   /** The first protocol violation or the harness's own error, if there was one. */
   readonly reason?: string | undefined;
   /** The options that the checkers ran with. */
-  readonly judgedWith: Partial<JudgeOptions>;
+  readonly judgedWith: Partial<CheckOptions>;
   /** Name of the challenge whose limits applied. */
   readonly challenge?: string | undefined;
   /** The test's options, formatted for display. */
@@ -42,7 +42,7 @@ export interface RunMetadata extends Partial<StoredRun> {
   readonly end: StoredRun["end"];
   readonly judgedWith: StoredRun["judgedWith"];
   /** The load options of a run recorded by Maelstrom itself. */
-  readonly load?: AskedLoad | undefined;
+  readonly load?: LoadTarget | undefined;
   /** The validity in the run's results.edn, if it has one. */
   readonly recorded?: Validity | undefined;
   /** The number of completed client operations according to results.edn. */
@@ -50,7 +50,7 @@ export interface RunMetadata extends Partial<StoredRun> {
 }
 
 /** A run, fresh or loaded from the store, with its verdict and summary. */
-export interface JudgedRun {
+export interface CheckedRun {
   readonly run: RunMetadata;
   readonly history: readonly Operation[];
   /** Meaningless, and possibly absent, unless the test ran to completion. */
@@ -59,12 +59,13 @@ export interface JudgedRun {
 }
 
 /** Throws a HistoryError if the history contains a malformed operation. */
-export function judgeRun(
+export function checkRun(
   history: readonly Operation[],
-  run: RunMetadata & { readonly judgedWith: JudgeOptions },
-): Required<JudgedRun> {
+  run: RunMetadata & { readonly judgedWith: CheckOptions },
+): Required<CheckedRun> {
   const { end, judgedWith, challenge, recorded } = run;
-  const verdict = judge(history, { ...judgedWith, challenge });
-  const summary = end === "complete" ? summaryOf(verdict, recorded) : summaryWithoutVerdict(end);
+  const verdict = checkHistory(history, { ...judgedWith, challenge });
+  const summary =
+    end === "complete" ? summarizeVerdict(verdict, recorded) : summaryWithoutVerdict(end);
   return { run, history, verdict, summary };
 }

@@ -6,12 +6,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 /** Returns a directory that is created before each test of this scope and removed after it. */
-export function emptyFolder(): string {
+export function emptyDirectory(): string {
   return temporaryDirectory(beforeEach, afterEach);
 }
 
 /** Returns a directory that all tests of this scope share. */
-export function sharedFolder(): string {
+export function sharedDirectory(): string {
   return temporaryDirectory(beforeAll, afterAll);
 }
 

@@ -8,7 +8,7 @@ import { type Message, parseMessage } from "../../src/node/message.ts";
 import { Node } from "../../src/node/node.ts";
 
 /** One of eddy's own strategies, for the broadcast or g-set workload. */
-export function guestOf(strategy: StrategyName, workload?: ServedWorkload): NodeFactory {
+export function strategyNode(strategy: StrategyName, workload?: ServedWorkload): NodeFactory {
   return (host) => {
     const node = new Node(host);
     new BroadcastServer(node, STRATEGIES[strategy].make, workload);
@@ -26,7 +26,7 @@ export interface Intercepted {
 }
 
 /** A relay node whose messages all go to `intercept`, which can pass them on or misbehave. */
-export function guestThat(intercept: (call: Intercepted) => void): NodeFactory {
+export function interceptAll(intercept: (call: Intercepted) => void): NodeFactory {
   return (host) => {
     const node = new Node(host);
     new BroadcastServer(node, STRATEGIES.relay.make);
@@ -40,11 +40,11 @@ export function guestThat(intercept: (call: Intercepted) => void): NodeFactory {
 }
 
 /** A relay node that intercepts only client requests of the given type. */
-export function guestThatAnswers(
+export function interceptRequests(
   type: string,
   intercept: (call: Intercepted) => void,
 ): NodeFactory {
-  return guestThat((call) => {
+  return interceptAll((call) => {
     const { src, body } = call.message;
     if (src.startsWith("c") && body.type === type) intercept(call);
     else call.pass();
@@ -53,7 +53,7 @@ export function guestThatAnswers(
 
 /** A relay node on which n1 writes these raw lines before handling each broadcast. */
 export function nodeThatWrites(...lines: readonly string[]): NodeFactory {
-  return guestThat(({ message, host, pass }) => {
+  return interceptAll(({ message, host, pass }) => {
     if (message.dest === "n1" && message.body.type === "broadcast") {
       for (const line of lines) host.write(line);
     }

@@ -7,7 +7,7 @@ import {
   type Scenario,
   type WorkloadName,
 } from "../tester/tester.ts";
-import { addressOf } from "./address.ts";
+import { formatFragment } from "./url-fragment.ts";
 import { DEFAULT_EXPERIMENT, OWN, type Experiment } from "./experiment.ts";
 
 /** The description of the user's node that the server embeds in the page. */
@@ -24,7 +24,7 @@ export interface OwnNode {
 }
 
 /** The initial experiment for a user's node. It lasts long enough for nodes that sync once per second. */
-export const FIRST_OF_OWN: Experiment = {
+export const DEFAULT_OWN_EXPERIMENT: Experiment = {
   ...DEFAULT_EXPERIMENT,
   strategy: OWN,
   nodeCount: 3,
@@ -40,7 +40,7 @@ export function firstSteps(workload: WorkloadName, nodes: readonly string[]): Sc
 }
 
 /** A progress update or result, which the server sends as one line of JSON. */
-export interface OwnNews {
+export interface ServerUpdate {
   /** Progress of the run, measured from the start of the workload. */
   readonly reachedMs?: number;
   /** A status message, if the server is waiting on something slow. */
@@ -65,10 +65,10 @@ export async function* streamUpdates(
   experiment: Experiment,
   signal: AbortSignal | null = null,
   onJournalLine: (line: string) => void = () => {},
-): AsyncGenerator<OwnNews> {
+): AsyncGenerator<ServerUpdate> {
   let rest = "";
   try {
-    const { body } = await fetch(url, { method: "POST", body: addressOf(experiment), signal });
+    const { body } = await fetch(url, { method: "POST", body: formatFragment(experiment), signal });
     for await (const text of body?.pipeThrough(new TextDecoderStream()) ?? []) {
       const lines = (rest + text).split("\n");
       rest = lines.pop() ?? "";

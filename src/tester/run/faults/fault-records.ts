@@ -14,7 +14,7 @@ import {
   writeEdn,
   type Edn,
 } from "../../history/edn.ts";
-import { isByClient, type Operation } from "../../history/history.ts";
+import { isClientOperation, type Operation } from "../../history/history.ts";
 import { type FaultCounts } from "../network.ts";
 import { FAULT_KINDS, FAULTS, type FaultKind, type FaultDisplay, type FaultName } from "./kinds.ts";
 import { ASK } from "./scenario.ts";
@@ -73,7 +73,7 @@ const NO_OP_RESULTS: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns the faults ordered by start time, omitting those with no effect, such as a kill of no nodes. */
-export function faultsIn(history: readonly Operation[]): readonly FaultRecord[] {
+export function extractFaults(history: readonly Operation[]): readonly FaultRecord[] {
   const tracker = new FaultTracker();
   for (const { process, f, value, timeNs } of history) {
     if (process === "nemesis") tracker.add(f, value, timeNs / 1e6);
@@ -205,7 +205,7 @@ export function computeFaultTotals(
   history: readonly Operation[],
   faults: readonly FaultRecord[],
 ): readonly FaultTotal[] | undefined {
-  if (history.every((entry) => isByClient(entry) || entry.f === ASK)) return undefined;
+  if (history.every((entry) => isClientOperation(entry) || entry.f === ASK)) return undefined;
   const historyEndMs = (history.at(-1)?.timeNs ?? 0) / 1e6;
   const byKind = Map.groupBy(faults, ({ kind }) => kind);
   return FAULTS.flatMap((name) => {
