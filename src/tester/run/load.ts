@@ -175,8 +175,8 @@ export class Load {
   async #invoke(worker: Worker, invocation: Invocation, isFinal: boolean): Promise<void> {
     const { clients, options, workload, record } = this.#context;
     const { process, node } = worker;
-    const { f, value, others } = invocation;
-    const entry = { process, f, isFinal, ...(others && { others }) };
+    const { f, value, extraEntries } = invocation;
+    const entry = { process, f, isFinal, ...(extraEntries && { extraEntries }) };
     worker.isFree = false;
     record({ ...entry, type: "invoke", value }, node);
     if (worker.client === undefined || worker.needsNewClient) {

@@ -14,7 +14,7 @@ export interface Invocation {
   readonly f: string;
   readonly value: Edn;
   /** Additional fields for its history entries. */
-  readonly others?: readonly EdnEntry[];
+  readonly extraEntries?: readonly EdnEntry[];
   /**
    * The errors that complete the operation as `:fail`; any other leaves it indeterminate. A read has
    * no side effects, so it can fail even on a timeout.

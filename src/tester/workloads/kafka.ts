@@ -87,8 +87,10 @@ export function makeKafkaGenerator(
       await clientOf(caller).assign(ask, keys, seekToBeginning);
       return keys;
     };
-    const others: EdnEntry[] = seekToBeginning ? [[Keyword.of("seek-to-beginning?"), true]] : [];
-    return { f: "assign", value: keys, failsOn: "errors and timeouts", others, perform };
+    const extraEntries: EdnEntry[] = seekToBeginning
+      ? [[Keyword.of("seek-to-beginning?"), true]]
+      : [];
+    return { f: "assign", value: keys, failsOn: "errors and timeouts", extraEntries, perform };
   }
 
   function pollNext(caller: Caller): Invocation {
@@ -145,7 +147,7 @@ export function makeKafkaGenerator(
       if (first !== undefined) return first;
       if (nowMs < final.nextPollMs) return final.nextPollMs;
       final.nextPollMs = nowMs + random.float() * 2 * FINAL_POLL_MS;
-      return { ...pollNext(caller), others: [[Keyword.of("poll-ms"), 1000]] };
+      return { ...pollNext(caller), extraEntries: [[Keyword.of("poll-ms"), 1000]] };
     },
   };
 }
