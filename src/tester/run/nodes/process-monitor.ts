@@ -9,7 +9,14 @@ import { type NodeObserver } from "./cluster.ts";
 import { describeLog, explainExitCode, TAIL_LINES } from "./failures.ts";
 import { LineSplitter, MAX_LINE_BYTES } from "./line-splitter.ts";
 import { logPath } from "./node-log.ts";
+import { MAX_QUEUED_BYTES } from "./pipes.ts";
 import { type ProcessOptions } from "./process-options.ts";
+
+/** A node that closes stdin or stdout is normally exiting. It is reported only if it outlasts this. */
+export const EXIT_GRACE_MS = 1000;
+
+/** A complete message followed by this much silence is reported as missing its newline. */
+export const NEWLINE_TIMEOUT_MS = 1000;
 
 /** Monitors one incarnation of a node. */
 export class ProcessMonitor {
@@ -57,6 +64,20 @@ export class ProcessMonitor {
   /** `problem` completes a sentence that starts with "Node n1". */
   reportViolation(problem: string): void {
     if (!this.#isStopped) this.#observer.onViolation(this.#name, `Node ${this.#name} ${problem}`);
+  }
+
+  reportClosedPipe(pipe: "stdin" | "stdout"): void {
+    this.reportViolation(
+      pipe === "stdin"
+        ? "closed stdin but is still running, so it cannot receive messages. Read stdin until EOF, then exit."
+        : "closed stdout but is still running, so it cannot reply. Keep stdout open until the node exits.",
+    );
+  }
+
+  reportStdinOverflow(): void {
+    this.reportViolation(
+      `is reading stdin too slowly or not at all: ${MAX_QUEUED_BYTES >> 20} MiB of messages are queued.`,
+    );
   }
 
   /** Call when stdout has gone idle. Reports a complete message that lacks only its newline. */

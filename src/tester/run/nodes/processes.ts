@@ -7,8 +7,8 @@ import { closeSync } from "node:fs";
 import { type Cluster, type NodeObserver } from "./cluster.ts";
 import { explainStartError, withShell } from "./failures.ts";
 import { NodeLog } from "./node-log.ts";
-import { MAX_QUEUED_BYTES, Pipes, StdinWriter } from "./pipes.ts";
-import { ProcessMonitor } from "./process-monitor.ts";
+import { Pipes, StdinWriter } from "./pipes.ts";
+import { EXIT_GRACE_MS, NEWLINE_TIMEOUT_MS, ProcessMonitor } from "./process-monitor.ts";
 import { type ProcessOptions, workingDirectory } from "./process-options.ts";
 import { startWatchdog } from "./watchdog.ts";
 
@@ -69,12 +69,6 @@ export function makeProcessCluster(
  */
 const DRAIN_TIMEOUT_MS = 250;
 
-/** A node that closes stdin or stdout is normally exiting. It is reported only if it outlasts this. */
-const EXIT_GRACE_MS = 1000;
-
-/** A complete message followed by this much silence is reported as missing its newline. */
-const NEWLINE_TIMEOUT_MS = 1000;
-
 /** Extra time for an overloaded harness to read a newline that is already in the pipe. */
 const NEWLINE_RECHECK_MS = 100;
 
@@ -97,15 +91,8 @@ class NodeProcess {
     this.#pipes = new Pipes();
     this.#child = spawn(options, this.#pipes);
     this.#stdin = new StdinWriter(this.#pipes.stdin, {
-      onClosed: () =>
-        this.#expectExit(
-          "closed stdin but is still running, so it cannot receive messages. Read stdin until EOF, " +
-            "then exit.",
-        ),
-      onOverflow: () =>
-        this.#monitor.reportViolation(
-          `is reading stdin too slowly or not at all: ${MAX_QUEUED_BYTES >> 20} MiB of messages are queued.`,
-        ),
+      onClosed: () => this.#expectExit("stdin"),
+      onOverflow: () => this.#monitor.reportStdinOverflow(),
     });
     const readers = [this.#readStdout(), this.#readStderr(name, options)];
     this.exited = this.#child.exited
@@ -158,9 +145,7 @@ class NodeProcess {
       this.#monitor.pushStdout(chunk);
       this.#resetNewlineTimer();
     }
-    this.#expectExit(
-      "closed stdout but is still running, so it cannot reply. Keep stdout open until the node exits.",
-    );
+    this.#expectExit("stdout");
   }
 
   async #readStderr(name: string, options: ProcessOptions): Promise<void> {
@@ -191,9 +176,9 @@ class NodeProcess {
     });
   }
 
-  /** Reports `problem` unless the process exits within the grace period. */
-  #expectExit(problem: string): void {
-    this.#after(EXIT_GRACE_MS, () => this.#monitor.reportViolation(problem));
+  /** Reports the closed pipe unless the process exits within the grace period. */
+  #expectExit(pipe: "stdin" | "stdout"): void {
+    this.#after(EXIT_GRACE_MS, () => this.#monitor.reportClosedPipe(pipe));
   }
 
   /** Sets a timer that does nothing if the node has been killed or has exited by then. */
