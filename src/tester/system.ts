@@ -10,3 +10,4 @@ export { formatResults, type Results } from "./store/results.ts";
 export * from "./store/text-file.ts";
 export { BrokenInput, checkFile, type CheckedFile } from "./store/check.ts";
 export { runReal, type LogListener } from "./real.ts";
+export { runTraced, TracerLimit, checkTracing } from "./tracing.ts";

@@ -1,0 +1,133 @@
+/** Everything the tracer needs to know about a CPU architecture. */
+
+/** System calls that every supported architecture has. */
+type CommonSyscall =
+  | "accept"
+  | "accept4"
+  | "clock_gettime"
+  | "clock_nanosleep"
+  | "close"
+  | "close_range"
+  | "epoll_pwait"
+  | "epoll_pwait2"
+  | "eventfd2"
+  | "exit"
+  | "exit_group"
+  | "fcntl"
+  | "flock"
+  | "futex"
+  | "getitimer"
+  | "getrandom"
+  | "gettid"
+  | "gettimeofday"
+  | "io_uring_setup"
+  | "kill"
+  | "msgrcv"
+  | "nanosleep"
+  | "openat"
+  | "personality"
+  | "pidfd_getfd"
+  | "pidfd_open"
+  | "pidfd_send_signal"
+  | "pipe2"
+  | "ppoll"
+  | "prctl"
+  | "pread64"
+  | "pselect6"
+  | "ptrace"
+  | "pwrite64"
+  | "read"
+  | "readv"
+  | "recvfrom"
+  | "recvmsg"
+  | "rt_sigqueueinfo"
+  | "rt_sigsuspend"
+  | "rt_sigtimedwait"
+  | "rt_tgsigqueueinfo"
+  | "sched_getaffinity"
+  | "sched_setaffinity"
+  | "sched_yield"
+  | "seccomp"
+  | "semtimedop"
+  | "sendfile"
+  | "setitimer"
+  | "signalfd4"
+  | "splice"
+  | "tgkill"
+  | "timer_create"
+  | "timer_delete"
+  | "timer_gettime"
+  | "timer_settime"
+  | "timerfd_create"
+  | "timerfd_gettime"
+  | "timerfd_settime"
+  | "tkill"
+  | "wait4"
+  | "waitid"
+  | "write"
+  | "writev";
+
+/** Older system calls that newer architectures omit. */
+type LegacySyscall = "alarm" | "epoll_wait" | "pause" | "poll" | "select" | "time";
+
+export type SyscallName = CommonSyscall | LegacySyscall;
+
+export type SyscallTable = Readonly<
+  Record<CommonSyscall, number> & Partial<Record<LegacySyscall, number>>
+>;
+
+/** A copy of a stopped thread's general-purpose registers, in the layout of NT_PRSTATUS. */
+export interface Registers {
+  readonly bytes: Uint8Array;
+  readonly stackPointer: number;
+  readonly instructionPointer: number;
+  /** Valid at a system call's entry. */
+  readonly syscallNumber: number;
+  /** Valid at a system call's exit. */
+  readonly result: number;
+
+  /** A 64-bit argument. Pointers and sizes fit in a double. */
+  argument(index: number): number;
+  /** A C `int` argument, whose upper 32 bits may hold garbage. */
+  intArgument(index: number): number;
+  setArgument(index: number, value: number): void;
+
+  /** At a system call's entry: makes the kernel run another call instead. */
+  replaceSyscall(number: number): void;
+  /** At a system call's entry: makes the kernel skip the call and return `result`. */
+  skipSyscall(result: number): void;
+  /** Just after a system call instruction: rewinds to it, so that it runs again as this call. */
+  repeatSyscall(number: number): void;
+}
+
+/** Emulation of an instruction that reads the CPU's cycle counter. */
+export interface CycleCounter {
+  /** The `prctl` arguments that make the instruction raise SIGSEGV. */
+  readonly trapArguments: readonly number[];
+  /** The longest encoding of the instruction. */
+  readonly instructionBytes: number;
+  /** Emulates the instruction at the start of `code`. Returns false if it is another instruction. */
+  emulate(registers: Registers, code: Buffer, cycles: number): boolean;
+}
+
+/** Parameters of the `clock_gettime` that replaces the vDSO's. See vdso.ts. */
+export interface ClockStub {
+  readonly cellAddress: number;
+  readonly nsPerRead: number;
+  /** The stub makes a real system call whenever these bits of the cell are all zero. */
+  readonly trapMask: number;
+  readonly realtimeOriginSeconds: number;
+  readonly monotonicOriginSeconds: number;
+}
+
+export interface Architecture {
+  /** The AUDIT_ARCH value that seccomp reports for native system calls. */
+  readonly auditArch: number;
+  readonly syscalls: SyscallTable;
+  readonly cycleCounter?: CycleCounter;
+  /** Environment variables that keep libraries from using a hardware random number generator. */
+  readonly environment: Readonly<Record<string, string>>;
+  createRegisters(): Registers;
+  /** Machine code for the stub. Without it, every clock read is a system call. */
+  assembleClockStub?(stub: ClockStub): Buffer;
+}

@@ -1,0 +1,12 @@
+/** The architecture of this machine. availability.ts refuses the others before this module loads. */
+
+import { type Architecture, type SyscallTable } from "./architecture.ts";
+import { X86_64 } from "./x86-64.ts";
+
+export const ARCH: Architecture = X86_64;
+
+export const SYS: SyscallTable = ARCH.syscalls;
+
+export function syscallName(number: number): string {
+  return Object.entries(SYS).find(([, each]) => each === number)?.[0] ?? `number ${number}`;
+}

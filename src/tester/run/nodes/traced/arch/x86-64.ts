@@ -1,0 +1,227 @@
+/** Linux on x86-64: system call numbers, register layout and machine code. */
+
+import {
+  type Architecture,
+  type ClockStub,
+  type CycleCounter,
+  type Registers,
+  type SyscallTable,
+} from "./architecture.ts";
+
+const AUDIT_ARCH_X86_64 = 0xc000003e;
+
+const SYSCALLS: SyscallTable = {
+  read: 0,
+  write: 1,
+  close: 3,
+  poll: 7,
+  pread64: 17,
+  pwrite64: 18,
+  readv: 19,
+  writev: 20,
+  select: 23,
+  sched_yield: 24,
+  pause: 34,
+  nanosleep: 35,
+  getitimer: 36,
+  alarm: 37,
+  setitimer: 38,
+  sendfile: 40,
+  accept: 43,
+  recvfrom: 45,
+  recvmsg: 47,
+  exit: 60,
+  wait4: 61,
+  kill: 62,
+  msgrcv: 70,
+  fcntl: 72,
+  flock: 73,
+  gettimeofday: 96,
+  ptrace: 101,
+  rt_sigtimedwait: 128,
+  rt_sigqueueinfo: 129,
+  rt_sigsuspend: 130,
+  personality: 135,
+  prctl: 157,
+  gettid: 186,
+  tkill: 200,
+  time: 201,
+  futex: 202,
+  sched_setaffinity: 203,
+  sched_getaffinity: 204,
+  semtimedop: 220,
+  timer_create: 222,
+  timer_settime: 223,
+  timer_gettime: 224,
+  timer_delete: 226,
+  clock_gettime: 228,
+  clock_nanosleep: 230,
+  exit_group: 231,
+  epoll_wait: 232,
+  tgkill: 234,
+  waitid: 247,
+  openat: 257,
+  pselect6: 270,
+  ppoll: 271,
+  splice: 275,
+  epoll_pwait: 281,
+  timerfd_create: 283,
+  timerfd_settime: 286,
+  timerfd_gettime: 287,
+  accept4: 288,
+  signalfd4: 289,
+  eventfd2: 290,
+  pipe2: 293,
+  rt_tgsigqueueinfo: 297,
+  seccomp: 317,
+  getrandom: 318,
+  pidfd_send_signal: 424,
+  io_uring_setup: 425,
+  pidfd_open: 434,
+  close_range: 436,
+  pidfd_getfd: 438,
+  epoll_pwait2: 441,
+};
+
+// Indexes into struct user_regs_struct, in 64-bit words.
+const R10 = 7;
+const R9 = 8;
+const R8 = 9;
+const RAX = 10;
+const RCX = 11;
+const RDX = 12;
+const RSI = 13;
+const RDI = 14;
+const ORIG_RAX = 15;
+const RIP = 16;
+const RSP = 19;
+const REGISTER_COUNT = 27;
+
+const ARGUMENT_REGISTERS = [RDI, RSI, RDX, R10, R8, R9];
+const NO_SYSCALL = -1;
+const SYSCALL_INSTRUCTION_BYTES = 2;
+
+/** Stores each register as two 32-bit halves, which avoids allocating a BigInt per access. */
+class X86Registers implements Registers {
+  readonly bytes = new Uint8Array(new ArrayBuffer(8 * REGISTER_COUNT));
+  readonly #halves = new Int32Array(this.bytes.buffer);
+
+  get stackPointer(): number {
+    return this.get(RSP);
+  }
+
+  get instructionPointer(): number {
+    return this.get(RIP);
+  }
+
+  get syscallNumber(): number {
+    return this.get(ORIG_RAX);
+  }
+
+  get result(): number {
+    return this.get(RAX);
+  }
+
+  argument(index: number): number {
+    return this.get(ARGUMENT_REGISTERS[index]!);
+  }
+
+  intArgument(index: number): number {
+    return this.#halves[2 * ARGUMENT_REGISTERS[index]!]!;
+  }
+
+  setArgument(index: number, value: number): void {
+    this.set(ARGUMENT_REGISTERS[index]!, value);
+  }
+
+  replaceSyscall(number: number): void {
+    this.set(ORIG_RAX, number);
+  }
+
+  skipSyscall(result: number): void {
+    this.set(ORIG_RAX, NO_SYSCALL);
+    this.set(RAX, result);
+  }
+
+  repeatSyscall(number: number): void {
+    this.set(ORIG_RAX, NO_SYSCALL);
+    this.set(RAX, number);
+    this.set(RIP, this.get(RIP) - SYSCALL_INSTRUCTION_BYTES);
+  }
+
+  get(register: number): number {
+    return (this.#halves[2 * register]! >>> 0) + this.#halves[2 * register + 1]! * 2 ** 32;
+  }
+
+  set(register: number, value: number): void {
+    this.#halves[2 * register] = value;
+    this.#halves[2 * register + 1] = Math.floor(value / 2 ** 32);
+  }
+}
+
+const PR_SET_TSC = 26;
+const PR_TSC_SIGSEGV = 2;
+const RDTSC = Buffer.from([0x0f, 0x31]);
+const RDTSCP = Buffer.from([0x0f, 0x01, 0xf9]);
+
+const CYCLE_COUNTER: CycleCounter = {
+  trapArguments: [PR_SET_TSC, PR_TSC_SIGSEGV],
+  instructionBytes: RDTSCP.length,
+  emulate(registers, code, cycles) {
+    const instruction = [RDTSC, RDTSCP].find((bytes) => bytes.compare(code, 0, bytes.length) === 0);
+    if (instruction === undefined || !(registers instanceof X86Registers)) return false;
+    registers.set(RAX, cycles % 2 ** 32);
+    registers.set(RDX, Math.floor(cycles / 2 ** 32));
+    // RDTSCP also returns the CPU number.
+    if (instruction === RDTSCP) registers.set(RCX, 0);
+    registers.set(RIP, registers.instructionPointer + instruction.length);
+    return true;
+  },
+};
+
+/** `int clock_gettime(clockid_t edi, struct timespec *rsi)` */
+function assembleClockStub(stub: ClockStub): Buffer {
+  // prettier-ignore
+  const instructions = [
+    `48b9 ${immediate(stub.cellAddress, 8)}`,           //         mov rcx, cellAddress
+    `488301 ${immediate(stub.nsPerRead, 1)}`,           //         add qword [rcx], nsPerRead
+    "488b01",                                           //         mov rax, [rcx]
+    `a9 ${immediate(stub.trapMask, 4)}`,                //         test eax, trapMask
+    "7508",                                             //         jnz split
+    `b8 ${immediate(SYSCALLS.clock_gettime, 4)}`,       //         mov eax, SYS_clock_gettime
+    "0f05",                                             //         syscall
+    "c3",                                               //         ret
+    "31d2",                                             // split:  xor edx, edx
+    `b9 ${immediate(1e9, 4)}`,                          //         mov ecx, 1000000000
+    "48f7f1",                                           //         div rcx
+    `b9 ${immediate(stub.realtimeOriginSeconds, 4)}`,   //         mov ecx, realtimeOriginSeconds
+    "85ff",                                             //         test edi, edi  ; CLOCK_REALTIME
+    "740a",                                             //         jz store
+    "83ff05",                                           //         cmp edi, CLOCK_REALTIME_COARSE
+    "7405",                                             //         je store
+    `b9 ${immediate(stub.monotonicOriginSeconds, 4)}`,  //         mov ecx, monotonicOriginSeconds
+    "4801c8",                                           // store:  add rax, rcx
+    "488906",                                           //         mov [rsi], rax
+    "48895608",                                         //         mov [rsi+8], rdx
+    "31c0",                                             //         xor eax, eax
+    "c3",                                               //         ret
+  ];
+  return Buffer.from(instructions.join("").replaceAll(" ", ""), "hex");
+}
+
+/** A little-endian integer as hex digits. */
+function immediate(value: number, byteCount: number): string {
+  const bytes = Buffer.alloc(8);
+  bytes.writeBigUInt64LE(BigInt(value));
+  return bytes.toString("hex", 0, byteCount);
+}
+
+export const X86_64: Architecture = {
+  auditArch: AUDIT_ARCH_X86_64,
+  syscalls: SYSCALLS,
+  cycleCounter: CYCLE_COUNTER,
+  // Hides RDRAND, which cannot be trapped, from OpenSSL and BoringSSL (and so from Bun).
+  environment: { OPENSSL_ia32cap: "~0x4000000000000000:~0x0" },
+  createRegisters: () => new X86Registers(),
+  assembleClockStub,
+};

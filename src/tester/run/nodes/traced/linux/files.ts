@@ -1,0 +1,69 @@
+/** File descriptor operations that `node:fs` lacks, or makes too slowly for the tracer's hot path. */
+
+import { constants } from "node:fs";
+import { SYS } from "../arch/index.ts";
+import { POLLFD, WORD_BYTES } from "./constants.ts";
+import { allocate, check, libc, syscall } from "./libc.ts";
+
+const O_CLOEXEC = 0x80000;
+const F_GETFL = 3;
+const F_SETFL = 4;
+const F_SETPIPE_SZ = 1031;
+
+/** The largest pipe that an unprivileged user may have by default. */
+export const MAX_PIPE_BYTES: number = 1024 * 1024;
+
+export interface Pipe {
+  readonly readEnd: number;
+  readonly writeEnd: number;
+}
+
+export function openPipe(): Pipe {
+  const { bytes, address } = allocate(WORD_BYTES);
+  check("pipe2", syscall(SYS.pipe2, address, O_CLOEXEC));
+  return { readEnd: bytes.readInt32LE(0), writeEnd: bytes.readInt32LE(4) };
+}
+
+/** Enlarges a pipe if the user's quota allows it. */
+export function growPipe(fd: number): void {
+  syscall(SYS.fcntl, fd, F_SETPIPE_SZ, MAX_PIPE_BYTES);
+}
+
+export function close(fd: number): void {
+  syscall(SYS.close, fd);
+}
+
+export function setNonBlocking(fd: number): void {
+  syscall(SYS.fcntl, fd, F_SETFL, constants.O_NONBLOCK);
+}
+
+export function isNonBlocking(fd: number): boolean {
+  return (syscall(SYS.fcntl, fd, F_GETFL) & constants.O_NONBLOCK) !== 0;
+}
+
+/** One of the tracer's descriptors, and the poll(2) events of interest. */
+export interface WatchedFile {
+  readonly fd: number;
+  readonly events: number;
+}
+
+let pollFds = Buffer.alloc(64 * POLLFD.bytes);
+
+/** True if any of the files is ready, has hung up or is in error. Never blocks. */
+export function isAnyReady(files: readonly WatchedFile[]): boolean {
+  if (files.length === 0) return false;
+  if (files.length * POLLFD.bytes > pollFds.length) {
+    pollFds = Buffer.alloc(2 * files.length * POLLFD.bytes);
+  }
+  let offset = 0;
+  for (const { fd, events } of files) {
+    pollFds.writeInt32LE(fd, offset + POLLFD.fd);
+    pollFds.writeUInt16LE(events, offset + POLLFD.events);
+    offset += POLLFD.bytes;
+  }
+  for (;;) {
+    // The watchdog's signal can interrupt even a poll with a zero timeout.
+    const readyCount = libc.poll(pollFds, files.length, 0);
+    if (readyCount >= 0) return readyCount > 0;
+  }
+}

@@ -1,0 +1,64 @@
+/**
+ * A periodic signal that interrupts the tracer's `wait4`, which has no timeout of its own. Unlike a
+ * timeout per wait, it costs nothing on the hot path.
+ */
+
+import { SYS } from "../arch/index.ts";
+import { SIGEV_THREAD_ID, SIGEVENT, TIME_BYTES, WORD_BYTES } from "./constants.ts";
+import { allocate, check, libc, syscall, writeInt64 } from "./libc.ts";
+
+/** Also bounds how long a node waits for the tracer to drain a full output pipe. */
+export const HEARTBEAT_MS = 10;
+
+/** A real-time signal that neither glibc nor Bun uses. */
+const HEARTBEAT_SIGNAL = 47;
+
+const CLOCK_MONOTONIC = 1;
+const SIGACTION_BYTES = 152;
+
+export class Heartbeat {
+  readonly #timerId: number;
+  readonly #schedule = allocate(2 * TIME_BYTES);
+
+  constructor() {
+    installHandler();
+    const event = allocate(SIGEVENT.bytes);
+    event.bytes.writeInt32LE(HEARTBEAT_SIGNAL, SIGEVENT.signal);
+    event.bytes.writeInt32LE(SIGEV_THREAD_ID, SIGEVENT.notify);
+    event.bytes.writeInt32LE(syscall(SYS.gettid), SIGEVENT.tid);
+    const id = allocate(WORD_BYTES);
+    check("timer_create", syscall(SYS.timer_create, CLOCK_MONOTONIC, event.address, id.address));
+    this.#timerId = id.bytes.readInt32LE(0);
+  }
+
+  /** Runs `work` with the signal on. The rest of eddy is never interrupted. */
+  during<Result>(work: () => Result): Result {
+    this.#setPeriod(HEARTBEAT_MS);
+    try {
+      return work();
+    } finally {
+      this.#setPeriod(0);
+    }
+  }
+
+  close(): void {
+    syscall(SYS.timer_delete, this.#timerId);
+  }
+
+  #setPeriod(periodMs: number): void {
+    const { bytes, address } = this.#schedule;
+    writeInt64(bytes, WORD_BYTES, periodMs * 1e6);
+    writeInt64(bytes, TIME_BYTES + WORD_BYTES, periodMs * 1e6);
+    syscall(SYS.timer_settime, this.#timerId, 0, address);
+  }
+}
+
+/**
+ * The handler must be native code that does nothing, and libc's `getpid` is close enough. Without
+ * SA_RESTART, the signal makes a blocked call fail with EINTR.
+ */
+function installHandler(): void {
+  const action = Buffer.alloc(SIGACTION_BYTES);
+  writeInt64(action, 0, Number(libc.dlsym(null, Buffer.from("getpid\0"))));
+  libc.sigaction(HEARTBEAT_SIGNAL, action, null);
+}

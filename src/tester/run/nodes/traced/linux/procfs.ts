@@ -1,0 +1,74 @@
+/** Reads the state of a thread from /proc. */
+
+import { readdirSync, readFileSync } from "node:fs";
+
+/** USER_HZ is 100 on every supported architecture. */
+const MS_PER_CLOCK_TICK = 10;
+
+// Fields of /proc/PID/stat, counted from the one after the program name.
+const STATE_FIELD = 0;
+const USER_TIME_FIELD = 11;
+const SYSTEM_TIME_FIELD = 12;
+
+export interface ThreadState {
+  /** In an interruptible sleep, which may never end. Disk IO does not count. */
+  readonly isSleeping: boolean;
+  readonly isZombie: boolean;
+  readonly cpuMs: number;
+}
+
+export function readThreadState(tid: number): ThreadState {
+  const stat = readThreadFile(tid, "stat");
+  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  const ticks = Number(fields[USER_TIME_FIELD] ?? 0) + Number(fields[SYSTEM_TIME_FIELD] ?? 0);
+  return {
+    isSleeping: fields[STATE_FIELD] === "S",
+    isZombie: fields[STATE_FIELD] === "Z",
+    cpuMs: ticks * MS_PER_CLOCK_TICK,
+  };
+}
+
+/** The number of the system call in which a thread sleeps, or undefined if it is not in one. */
+export function readBlockingSyscall(tid: number): number | undefined {
+  const number = Number.parseInt(readThreadFile(tid, "syscall"), 10);
+  return number >= 0 ? number : undefined;
+}
+
+/** Signal sets, with signal N at bit N - 1. */
+export interface SignalState {
+  /** Pending for the thread or for its whole process. */
+  readonly pending: bigint;
+  readonly blocked: bigint;
+  readonly ignored: bigint;
+  readonly caught: bigint;
+}
+
+export function readSignalState(tid: number): SignalState {
+  const status = readThreadFile(tid, "status");
+  const field = (name: string): bigint =>
+    BigInt(`0x${new RegExp(`^${name}:\\t(\\w+)$`, "mu").exec(status)?.[1] ?? 0}`);
+  return {
+    pending: field("SigPnd") | field("ShdPnd"),
+    blocked: field("SigBlk"),
+    ignored: field("SigIgn"),
+    caught: field("SigCgt"),
+  };
+}
+
+/** Returns no threads if the process is gone. */
+export function listThreads(pid: number): readonly number[] {
+  try {
+    return readdirSync(`/proc/${pid}/task`).map(Number);
+  } catch {
+    return [];
+  }
+}
+
+/** Returns an empty string if the thread is gone. */
+function readThreadFile(tid: number, name: string): string {
+  try {
+    return readFileSync(`/proc/${tid}/task/${tid}/${name}`, "latin1");
+  } catch {
+    return "";
+  }
+}

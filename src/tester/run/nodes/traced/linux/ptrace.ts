@@ -1,0 +1,148 @@
+/** ptrace(2) requests, and the wait statuses that report a thread's stops. */
+
+import { ptr } from "bun:ffi";
+import { type Registers } from "../arch/architecture.ts";
+import { ARCH, SYS } from "../arch/index.ts";
+import { EINTR, SIGTRAP, WNOHANG, WORD_BYTES } from "./constants.ts";
+import { allocate, check, readInt64, syscall, writeInt64 } from "./libc.ts";
+
+const PTRACE_CONT = 7;
+const PTRACE_SYSCALL = 24;
+const PTRACE_GETEVENTMSG = 0x4201;
+const PTRACE_GETREGSET = 0x4204;
+const PTRACE_SETREGSET = 0x4205;
+const PTRACE_SEIZE = 0x4206;
+const NT_PRSTATUS = 1;
+
+const PTRACE_O_TRACESYSGOOD = 0x1;
+const PTRACE_O_TRACEFORK = 0x2;
+const PTRACE_O_TRACEVFORK = 0x4;
+const PTRACE_O_TRACECLONE = 0x8;
+const PTRACE_O_TRACEEXEC = 0x10;
+const PTRACE_O_TRACESECCOMP = 0x80;
+const PTRACE_O_EXITKILL = 0x100000;
+
+export const EVENT_NONE = 0;
+export const EVENT_FORK = 1;
+export const EVENT_VFORK = 2;
+export const EVENT_CLONE = 3;
+export const EVENT_EXEC = 4;
+export const EVENT_SECCOMP = 7;
+
+/** The stop signal at a system call's entry or exit, with PTRACE_O_TRACESYSGOOD. */
+export const SYSCALL_TRAP: number = SIGTRAP | 0x80;
+
+const WAIT_ALL_THREADS = 0x40000000;
+
+const output = allocate(WORD_BYTES);
+
+/** Attaches to a child and all its future descendants. The kernel kills them if the tracer dies. */
+export function seize(pid: number): void {
+  const options =
+    PTRACE_O_TRACESYSGOOD |
+    PTRACE_O_TRACEFORK |
+    PTRACE_O_TRACEVFORK |
+    PTRACE_O_TRACECLONE |
+    PTRACE_O_TRACEEXEC |
+    PTRACE_O_TRACESECCOMP |
+    PTRACE_O_EXITKILL;
+  check("ptrace", syscall(SYS.ptrace, PTRACE_SEIZE, pid, 0, options));
+}
+
+// Requests on a thread fail only if it has been killed. They are not checked, because the next wait
+// reports that.
+
+export function resume(tid: number, signal = 0): void {
+  syscall(SYS.ptrace, PTRACE_CONT, tid, 0, signal);
+}
+
+/** Resumes a thread until its next system call entry or exit. */
+export function resumeToSyscall(tid: number): void {
+  syscall(SYS.ptrace, PTRACE_SYSCALL, tid);
+}
+
+/** The ID of the thread or process that a fork, vfork or clone event created. */
+export function createdThreadId(tid: number): number {
+  syscall(SYS.ptrace, PTRACE_GETEVENTMSG, tid, 0, output.address);
+  return readInt64(output.bytes, 0);
+}
+
+/** Transfers one thread's registers to and from the kernel. */
+export class RegisterFile {
+  readonly values: Registers = ARCH.createRegisters();
+  readonly #iovec = allocate(2 * WORD_BYTES);
+
+  constructor() {
+    writeInt64(this.#iovec.bytes, 0, ptr(this.values.bytes));
+    writeInt64(this.#iovec.bytes, WORD_BYTES, this.values.bytes.length);
+  }
+
+  /** False once a 32-bit program's shorter register set has been loaded. */
+  get isNative(): boolean {
+    return readInt64(this.#iovec.bytes, WORD_BYTES) === this.values.bytes.length;
+  }
+
+  load(tid: number): void {
+    syscall(SYS.ptrace, PTRACE_GETREGSET, tid, NT_PRSTATUS, this.#iovec.address);
+  }
+
+  store(tid: number): void {
+    syscall(SYS.ptrace, PTRACE_SETREGSET, tid, NT_PRSTATUS, this.#iovec.address);
+  }
+}
+
+/** Returned by `waitForThread` in place of a status: the thread has nothing to report yet. */
+export const STILL_RUNNING = -1;
+/** Returned by `waitForThread` in place of a status: the thread ID no longer exists. */
+export const NO_SUCH_THREAD = -2;
+
+/** Waits until the thread stops or exits, or a signal interrupts the wait. Returns its wait status. */
+export function waitForThread(tid: number, flags = 0): number {
+  const result = syscall(SYS.wait4, tid, output.address, WAIT_ALL_THREADS | flags);
+  if (result > 0) return output.bytes.readInt32LE(0);
+  return result === 0 || result === -EINTR ? STILL_RUNNING : NO_SUCH_THREAD;
+}
+
+export function pollThread(tid: number): number {
+  return waitForThread(tid, WNOHANG);
+}
+
+/** Like `waitForThread`, for a stop or exit that is known to be imminent. */
+export function waitUninterrupted(tid: number): number {
+  for (;;) {
+    const status = waitForThread(tid);
+    if (status !== STILL_RUNNING) return status;
+  }
+}
+
+/** Waits for a thread that is dying, and returns its final status. */
+export function reap(tid: number): number {
+  for (;;) {
+    const status = waitUninterrupted(tid);
+    if (!isStopped(status)) return status;
+    resume(tid);
+  }
+}
+
+// The macros of <sys/wait.h>.
+
+export function isStopped(status: number): boolean {
+  return status >= 0 && (status & 0xff) === 0x7f;
+}
+
+export function stopSignal(status: number): number {
+  return (status >> 8) & 0xff;
+}
+
+export function stopEvent(status: number): number {
+  return status >> 16;
+}
+
+/** The signal that killed the thread, or 0 if it exited. */
+export function terminationSignal(status: number): number {
+  return status & 0x7f;
+}
+
+export function exitCode(status: number): number {
+  return (status >> 8) & 0xff;
+}

@@ -1,0 +1,167 @@
+/**
+ * Starts a program under ptrace, with a seccomp filter installed.
+ *
+ * Bun cannot run code between fork and exec, so a shell stands in for that step. It waits until the
+ * tracer has attached, then stops itself with a signal. The tracer makes it execute the set-up system
+ * calls, and lets it exec the program.
+ */
+
+import { ARCH, SYS } from "../arch/index.ts";
+import { EINTR, PAGE_BYTES, SIGKILL, SIGUSR1, WORD_BYTES } from "./constants.ts";
+import { allocate, check, libc, syscall, SyscallError, writeInt64 } from "./libc.ts";
+import { ProcessMemory } from "./memory.ts";
+import {
+  isStopped,
+  reap,
+  RegisterFile,
+  resume,
+  resumeToSyscall,
+  seize,
+  stopSignal,
+  waitUninterrupted,
+} from "./ptrace.ts";
+import { buildFilter, SECCOMP_RET_TRACE } from "./seccomp.ts";
+
+const SHELL = "/bin/sh";
+
+/** If eddy dies before it has attached, `read` sees the end of input and the shell exits. */
+const LAUNCHER = 'read -r attached && kill -s USR1 $$ && cd "$0" && exec "$@"';
+
+const POSIX_SPAWN_SETSIGDEF = 0x04;
+const POSIX_SPAWN_SETSIGMASK = 0x08;
+const POSIX_SPAWN_SETSID = 0x80;
+/** Enough for posix_spawnattr_t and for posix_spawn_file_actions_t. */
+const OPAQUE_STRUCT_BYTES = 512;
+const SIGSET_BYTES = 128;
+
+const ADDR_NO_RANDOMIZE = 0x40000;
+const PR_SET_NO_NEW_PRIVS = 38;
+const SECCOMP_SET_MODE_FILTER = 1;
+/** Keeps older kernels from enabling slow speculation mitigations for filtered threads. */
+const SECCOMP_FILTER_FLAG_SPEC_ALLOW = 4;
+const FIRST_NON_STDIO_FD = 3;
+const LAST_FD = 0xffffffff;
+
+export interface SpawnOptions {
+  readonly command: readonly string[];
+  readonly directory: string;
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  /** The program's stdin, stdout and stderr. */
+  readonly stdio: readonly number[];
+  /** The write end of its stdin, which must still be empty. */
+  readonly input: number;
+  /** The system calls at which it stops. */
+  readonly syscalls: readonly number[];
+}
+
+/** Returns the process ID. The process is stopped, shortly before it execs the program. */
+export function spawnTraced(options: SpawnOptions): number {
+  const pid = spawnLauncher(options);
+  try {
+    seize(pid);
+    releaseLauncher(pid, options.input);
+    configure(pid, options.syscalls);
+    return pid;
+  } catch (error) {
+    syscall(SYS.kill, pid, SIGKILL);
+    reap(pid);
+    throw error;
+  }
+}
+
+function spawnLauncher({ command, directory, environment, stdio }: SpawnOptions): number {
+  const actions = Buffer.alloc(OPAQUE_STRUCT_BYTES);
+  libc.posix_spawn_file_actions_init(actions);
+  for (const [target, fd] of stdio.entries()) {
+    libc.posix_spawn_file_actions_adddup2(actions, fd, target);
+  }
+
+  // A session of its own keeps Ctrl+C from reaching the node. Signals are reset, as Bun ignores some.
+  const attributes = Buffer.alloc(OPAQUE_STRUCT_BYTES);
+  libc.posix_spawnattr_init(attributes);
+  libc.posix_spawnattr_setsigdefault(attributes, Buffer.alloc(SIGSET_BYTES, 0xff));
+  libc.posix_spawnattr_setflags(
+    attributes,
+    POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK,
+  );
+
+  const argv = packStrings([SHELL, "-c", LAUNCHER, directory, ...command]);
+  const envp = packStrings(
+    Object.entries(environment).flatMap(([name, value]) =>
+      value === undefined ? [] : `${name}=${value}`,
+    ),
+  );
+  const pid = new Int32Array(1);
+  const errno = libc.posix_spawn(pid, Buffer.from(`${SHELL}\0`), actions, attributes, argv, envp);
+  libc.posix_spawn_file_actions_destroy(actions);
+  check("posix_spawn", -errno);
+  return pid[0]!;
+}
+
+/** Builds a null-terminated `char *[]`. The strings follow it in the same buffer. */
+function packStrings(strings: readonly string[]): Buffer {
+  let offset = WORD_BYTES * (strings.length + 1);
+  const textBytes = strings.reduce((sum, string) => sum + Buffer.byteLength(string) + 1, 0);
+  const { bytes, address } = allocate(offset + textBytes);
+  for (const [index, string] of strings.entries()) {
+    writeInt64(bytes, WORD_BYTES * index, address + offset);
+    offset += bytes.write(string, offset) + 1;
+  }
+  return bytes;
+}
+
+const NEWLINE = allocate(1);
+NEWLINE.bytes.write("\n");
+
+/** Lets the shell run up to its SIGUSR1, which is never delivered. */
+function releaseLauncher(pid: number, input: number): void {
+  check("write", syscall(SYS.write, input, NEWLINE.address, 1));
+  // The shell's own exec may still have been in progress when the tracer attached.
+  while (stopSignal(waitForStop(pid)) !== SIGUSR1) resume(pid);
+}
+
+function waitForStop(pid: number): number {
+  const status = waitUninterrupted(pid);
+  if (!isStopped(status)) throw new SyscallError(SHELL, -EINTR);
+  return status;
+}
+
+/** Makes the stopped shell execute the set-up calls, then restores its registers. */
+function configure(pid: number, syscalls: readonly number[]): void {
+  const original = new RegisterFile();
+  original.load(pid);
+  const scratch = new RegisterFile();
+
+  function inject(number: number, ...args: readonly number[]): number {
+    scratch.values.bytes.set(original.values.bytes);
+    scratch.values.repeatSyscall(number);
+    for (let index = 0; index < 6; index++) scratch.values.setArgument(index, args[index] ?? 0);
+    scratch.store(pid);
+    // One stop at the call's entry, and one at its exit.
+    for (let stop = 0; stop < 2; stop++) {
+      resumeToSyscall(pid);
+      waitForStop(pid);
+    }
+    scratch.load(pid);
+    return scratch.values.result;
+  }
+
+  // These only improve repeatability, so a kernel or container that refuses them is tolerated.
+  inject(SYS.close_range, FIRST_NON_STDIO_FD, LAST_FD);
+  inject(SYS.personality, ADDR_NO_RANDOMIZE);
+  if (ARCH.cycleCounter !== undefined) inject(SYS.prctl, ...ARCH.cycleCounter.trapArguments);
+
+  const filterAddress = original.values.stackPointer - PAGE_BYTES;
+  const memory = new ProcessMemory(pid);
+  try {
+    memory.writeBytes(filterAddress, buildFilter(syscalls, SECCOMP_RET_TRACE, filterAddress));
+  } finally {
+    memory.close();
+  }
+  check("prctl", inject(SYS.prctl, PR_SET_NO_NEW_PRIVS, 1));
+  check(
+    "seccomp",
+    inject(SYS.seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, filterAddress),
+  );
+  original.store(pid);
+}

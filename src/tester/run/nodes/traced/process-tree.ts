@@ -1,0 +1,122 @@
+/** Tracks the processes and threads of one node as they are created, exec and exit. */
+
+import { SYS } from "./arch/index.ts";
+import { SIGKILL } from "./linux/constants.ts";
+import { syscall } from "./linux/libc.ts";
+import { listThreads } from "./linux/procfs.ts";
+import {
+  createdThreadId,
+  isStopped,
+  NO_SUCH_THREAD,
+  pollThread,
+  reap,
+  STILL_RUNNING,
+  waitUninterrupted,
+} from "./linux/ptrace.ts";
+import { wakeChangedFutexes } from "./syscalls/futex.ts";
+import { type TimerTable } from "./timer-table.ts";
+import { Process, Thread } from "./tracee.ts";
+
+export class ProcessTree {
+  /** In order of creation, which keeps scheduling independent of thread IDs. */
+  threads: Thread[] = [];
+  readonly processes: Set<Process> = new Set();
+  /** The wait status of the first process, once it has exited. */
+  exitStatus: number | undefined;
+
+  readonly #timers: TimerTable;
+
+  /** Takes ownership of a stopped process. */
+  constructor(pid: number, timers: TimerTable) {
+    this.#timers = timers;
+    this.#addProcess(pid, undefined);
+  }
+
+  /** Adds the thread or process that a fork, vfork or clone event reports, and returns its process. */
+  addCreatedBy(creator: Thread): Process {
+    const tid = createdThreadId(creator.tid);
+    waitUninterrupted(tid);
+    const { process } = creator;
+    const isSibling = syscall(SYS.tgkill, process.pid, tid, 0) === 0;
+    if (!isSibling) return this.#addProcess(tid, process);
+    this.threads.push(new Thread(tid, process));
+    return process;
+  }
+
+  /** An exec leaves only one thread, under the process's ID. Returns that thread. */
+  replaceThreads(process: Process): Thread {
+    this.#removeThreads((thread) => thread.process === process);
+    const leader = new Thread(process.pid, process);
+    this.threads.push(leader);
+    return leader;
+  }
+
+  /** Handles a thread that has terminated, alone or with its whole process. */
+  threadEnded(thread: Thread, status: number): void {
+    const { process } = thread;
+    this.#removeThreads((each) => each === thread);
+    const hasSiblings = this.threads.some((each) => each.process === process);
+    if (thread.exiting === "thread" && hasSiblings) wakeChangedFutexes(this.threads);
+    else this.reapProcess(process, thread.isLeader ? status : undefined);
+  }
+
+  /**
+   * Reaps the other threads of a process that have died. The kernel holds back the leader's exit, and
+   * any exec, until the tracer has done so.
+   */
+  reapDeadSiblings(survivor: Thread): void {
+    this.#removeThreads((thread) => {
+      if (thread.process !== survivor.process || thread === survivor || thread.isLeader)
+        return false;
+      const status = pollThread(thread.tid);
+      return status !== STILL_RUNNING && !isStopped(status);
+    });
+  }
+
+  /** Reaps a process that is exiting or has received SIGKILL. */
+  reapProcess(process: Process, leaderStatus?: number): void {
+    const status = leaderStatus ?? reapThreadGroup(process.pid);
+    this.#removeThreads((thread) => thread.process === process);
+    this.processes.delete(process);
+    this.#timers.delete(process);
+    process.close();
+    if (process.parent !== undefined) process.parent.mayHaveSignals = true;
+    else this.exitStatus = status === NO_SUCH_THREAD ? SIGKILL : status;
+  }
+
+  killAll(): void {
+    for (const { pid } of this.processes) syscall(SYS.kill, pid, SIGKILL);
+    for (const process of this.processes) this.reapProcess(process);
+  }
+
+  #addProcess(pid: number, parent: Process | undefined): Process {
+    let process: Process;
+    try {
+      process = new Process(pid, parent);
+    } catch (error) {
+      syscall(SYS.kill, pid, SIGKILL);
+      reap(pid);
+      throw error;
+    }
+    this.processes.add(process);
+    this.threads.push(new Thread(pid, process));
+    return process;
+  }
+
+  #removeThreads(isRemoved: (thread: Thread) => boolean): void {
+    this.threads = this.threads.filter((thread) => {
+      if (!isRemoved(thread)) return true;
+      thread.unpark();
+      return false;
+    });
+  }
+}
+
+/**
+ * The kernel reports the leader last. The threads are listed from /proc, because the process may have
+ * died just after creating one.
+ */
+function reapThreadGroup(pid: number): number {
+  for (const tid of listThreads(pid)) if (tid !== pid) reap(tid);
+  return reap(pid);
+}

@@ -1,0 +1,136 @@
+/** The pipes to a traced node. The harness's ends never block, since the node is stopped meanwhile. */
+
+import { SYS } from "./arch/index.ts";
+import { EPIPE, POLLOUT } from "./linux/constants.ts";
+import {
+  close,
+  growPipe,
+  isAnyReady,
+  MAX_PIPE_BYTES,
+  openPipe,
+  setNonBlocking,
+} from "./linux/files.ts";
+import { allocate, syscall } from "./linux/libc.ts";
+
+const transfer = allocate(MAX_PIPE_BYTES);
+
+/** The capacity of a pipe that has not been enlarged. */
+const DEFAULT_PIPE_BYTES = 64 * 1024;
+
+/** The node's stdin, with a queue for the input that does not fit in the pipe. */
+export class InputPipe {
+  readonly fd: number;
+  /** The node's end. The caller closes it once the node has started. */
+  readonly childFd: number;
+  /** True once a write has found that the node closed its end. */
+  isBroken = false;
+  #queue: Buffer[] = [];
+  #queuedBytes = 0;
+
+  constructor() {
+    const { readEnd, writeEnd } = openPipe();
+    this.fd = writeEnd;
+    this.childFd = readEnd;
+    setNonBlocking(writeEnd);
+  }
+
+  get queuedBytes(): number {
+    return this.#queuedBytes;
+  }
+
+  /** True if `flush` would make progress. */
+  get canFlush(): boolean {
+    return this.#queuedBytes > 0 && isAnyReady([{ fd: this.fd, events: POLLOUT }]);
+  }
+
+  enqueue(line: string): void {
+    if (this.isBroken) return;
+    const bytes = Buffer.from(`${line}\n`);
+    this.#queue.push(bytes);
+    this.#queuedBytes += bytes.length;
+  }
+
+  /** Writes as much of the queue as the pipe accepts. */
+  flush(): void {
+    if (this.#queuedBytes === 0) return;
+    let byteCount = 0;
+    for (const bytes of this.#queue) {
+      if (byteCount === DEFAULT_PIPE_BYTES) break;
+      byteCount += bytes.copy(transfer.bytes, byteCount, 0, DEFAULT_PIPE_BYTES - byteCount);
+    }
+    const result = syscall(SYS.write, this.fd, transfer.address, byteCount);
+    this.isBroken = result === -EPIPE;
+    this.#dequeue(this.isBroken ? this.#queuedBytes : Math.max(0, result));
+  }
+
+  #dequeue(byteCount: number): void {
+    this.#queuedBytes -= byteCount;
+    let index = 0;
+    let remaining = byteCount;
+    while (remaining > 0 && remaining >= this.#queue[index]!.length) {
+      remaining -= this.#queue[index++]!.length;
+    }
+    this.#queue = this.#queue.slice(index);
+    if (remaining > 0) this.#queue[0] = this.#queue[0]!.subarray(remaining);
+  }
+
+  close(): void {
+    close(this.fd);
+  }
+}
+
+/** The node's stdout or stderr. */
+export class OutputPipe {
+  readonly fd: number;
+  /** The node's end. The caller closes it once the node has started. */
+  readonly childFd: number;
+  /** True once the node has closed its end. */
+  hasEnded = false;
+  #chunks: Buffer[] = [];
+  #bufferedBytes = 0;
+  #isEnlarged = false;
+
+  constructor() {
+    const { readEnd, writeEnd } = openPipe();
+    this.fd = readEnd;
+    this.childFd = writeEnd;
+    setNonBlocking(readEnd);
+  }
+
+  get bufferedBytes(): number {
+    return this.#bufferedBytes;
+  }
+
+  /** A pipe can be full at half its capacity, because short writes waste the ends of its pages. */
+  get mayHaveBeenFull(): boolean {
+    return this.#bufferedBytes >= DEFAULT_PIPE_BYTES / 4;
+  }
+
+  /** Moves the pipe's contents into a buffer. Returns false if it was empty. */
+  drain(): boolean {
+    const byteCount = syscall(SYS.read, this.fd, transfer.address, transfer.bytes.length);
+    if (byteCount === 0) this.hasEnded = true;
+    if (byteCount <= 0) return false;
+    this.#chunks.push(Buffer.from(transfer.bytes.subarray(0, byteCount)));
+    this.#bufferedBytes += byteCount;
+    return true;
+  }
+
+  /** Pipes count against a per-user quota, so only those that have filled up are enlarged. */
+  enlarge(): void {
+    if (!this.#isEnlarged) growPipe(this.fd);
+    this.#isEnlarged = true;
+  }
+
+  /** Removes and returns the buffered output. */
+  take(): readonly Buffer[] {
+    const chunks = this.#chunks;
+    if (chunks.length > 0) this.#chunks = [];
+    this.#bufferedBytes = 0;
+    return chunks;
+  }
+
+  close(): void {
+    close(this.fd);
+  }
+}

@@ -1,0 +1,69 @@
+/** System calls that wait for a child process. */
+
+import { SYS } from "../arch/index.ts";
+import { POLLIN, WNOHANG } from "../linux/constants.ts";
+import { syscall } from "../linux/libc.ts";
+import { type NodeClock } from "../node-clock.ts";
+import { type Completion, PASS_THROUGH, type Process, type Thread, type Wait } from "../tracee.ts";
+import { busyWaitDelayNs } from "./busy-wait.ts";
+import { type Handlers } from "./handler.ts";
+
+// The ID types of waitid.
+const P_PID = 1;
+const P_PIDFD = 3;
+
+export const CHILD_HANDLERS: Handlers = {
+  wait4(thread, { clock }) {
+    const { registers } = thread;
+    const pid = registers.intArgument(0);
+    return waitForChild(thread, clock, pid > 0 ? pid : undefined, registers.intArgument(2));
+  },
+
+  waitid(thread, { clock }) {
+    const { registers, process } = thread;
+    const idType = registers.intArgument(0);
+    const id = registers.intArgument(1);
+    const options = registers.intArgument(3);
+    if (idType !== P_PIDFD || (options & WNOHANG) !== 0) {
+      return waitForChild(thread, clock, idType === P_PID ? id : undefined, options);
+    }
+    // A pidfd becomes readable when its process exits.
+    const fd = process.copyFile(id);
+    if (fd === undefined) return PASS_THROUGH;
+    return { deadlineNs: Infinity, files: [{ fd, events: POLLIN }] };
+  },
+};
+
+/** Without a `pid`, any child will do. Process groups are not told apart. */
+function waitForChild(
+  thread: Thread,
+  clock: NodeClock,
+  pid: number | undefined,
+  options: number,
+): Completion | Wait {
+  const isReady = (): boolean => canReturn(thread.process, pid);
+  if (isReady()) return PASS_THROUGH;
+  if ((options & WNOHANG) === 0) return { deadlineNs: Infinity, isReady };
+  return {
+    deadlineNs: clock.nowNs + busyWaitDelayNs(thread),
+    isReady,
+    onTimeout: () => PASS_THROUGH,
+  };
+}
+
+/** True if a matching child has exited, or there is none left to wait for. */
+function canReturn(parent: Process, pid: number | undefined): boolean {
+  let hasRunningChild = false;
+  for (const child of parent.children) {
+    if (pid !== undefined && child.pid !== pid) continue;
+    if (!child.hasExited) hasRunningChild = true;
+    else if (isUnreaped(child)) return true;
+    else parent.children.delete(child);
+  }
+  return !hasRunningChild;
+}
+
+/** Signal 0 sends nothing, and succeeds for as long as the zombie exists. */
+function isUnreaped(child: Process): boolean {
+  return syscall(SYS.kill, child.pid, 0) === 0;
+}

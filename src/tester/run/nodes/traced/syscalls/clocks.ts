@@ -1,0 +1,89 @@
+/** System calls that read a clock or sleep. */
+
+import { EINTR } from "../linux/constants.ts";
+import { MIN_STEP_NS, type NodeClock, REALTIME_ORIGIN_SECONDS } from "../node-clock.ts";
+import { type Thread, type Wait } from "../tracee.ts";
+import { busyWaitDelayNs } from "./busy-wait.ts";
+import { type Handlers } from "./handler.ts";
+import {
+  clockOrigin,
+  readTime,
+  TIMER_ABSTIME,
+  TIMESPEC,
+  TIMEVAL,
+  writeTime,
+} from "./time-structs.ts";
+
+export const CLOCK_HANDLERS: Handlers = {
+  clock_gettime(thread, { clock }) {
+    const { registers, process } = thread;
+    const origin = clockOrigin(registers.intArgument(0));
+    writeTime(process.memory, registers.argument(1), TIMESPEC, readClock(thread, clock), origin);
+    return 0;
+  },
+
+  gettimeofday(thread, { clock }) {
+    const { registers, process } = thread;
+    const nowNs = readClock(thread, clock);
+    writeTime(process.memory, registers.argument(0), TIMEVAL, nowNs, REALTIME_ORIGIN_SECONDS);
+    return 0;
+  },
+
+  time(thread, { clock }) {
+    const seconds = REALTIME_ORIGIN_SECONDS + Math.floor(readClock(thread, clock) / 1e9);
+    const address = thread.registers.argument(0);
+    if (address !== 0) thread.process.memory.writeWord(address, seconds);
+    return seconds;
+  },
+
+  nanosleep(thread, { clock }) {
+    const { registers } = thread;
+    return sleepFor(thread, clock, registers.argument(0), registers.argument(1));
+  },
+
+  clock_nanosleep(thread, { clock }) {
+    const { registers, process } = thread;
+    if ((registers.intArgument(1) & TIMER_ABSTIME) === 0) {
+      return sleepFor(thread, clock, registers.argument(2), registers.argument(3));
+    }
+    const origin = clockOrigin(registers.intArgument(0));
+    const deadlineNs = readTime(process.memory, registers.argument(2), TIMESPEC, origin);
+    return { deadlineNs: atLeastOneStep(thread, clock, deadlineNs), onSignal: () => -EINTR };
+  },
+
+  sched_yield: (thread, { clock }) => ({
+    deadlineNs: atLeastOneStep(thread, clock, clock.nowNs),
+    onSignal: () => 0,
+  }),
+};
+
+/** Returns the time, after advancing it so that a loop that watches the clock makes progress. */
+export function readClock(thread: Thread, clock: NodeClock): number {
+  clock.advanceBy(Math.max(MIN_STEP_NS, busyWaitDelayNs(thread)));
+  return clock.nowNs;
+}
+
+function sleepFor(
+  thread: Thread,
+  clock: NodeClock,
+  durationAddress: number,
+  remainderAddress: number,
+): Wait {
+  const { memory } = thread.process;
+  const deadlineNs = clock.deadlineAfter(readTime(memory, durationAddress, TIMESPEC));
+  return {
+    deadlineNs: atLeastOneStep(thread, clock, deadlineNs),
+    onSignal() {
+      writeTime(memory, remainderAddress, TIMESPEC, clock.remainingTimeout(deadlineNs));
+      return -EINTR;
+    },
+  };
+}
+
+/** A sleep whose deadline has passed is a yield, which counts as busy-waiting. */
+function atLeastOneStep(thread: Thread, clock: NodeClock, deadlineNs: number): number {
+  if (deadlineNs <= clock.nowNs)
+    return clock.nowNs + Math.max(MIN_STEP_NS, busyWaitDelayNs(thread));
+  thread.idlePolls = 0;
+  return deadlineNs;
+}

@@ -1,0 +1,131 @@
+/** futex(2), on which every runtime builds its locks, condition variables and thread joins. */
+
+import { TracerLimit } from "../limit.ts";
+import { EAGAIN, EINTR, ETIMEDOUT } from "../linux/constants.ts";
+import { BadAddress } from "../linux/memory.ts";
+import { MIN_STEP_NS, type NodeClock } from "../node-clock.ts";
+import { type Completion, PASS_THROUGH, type Thread, type Wait } from "../tracee.ts";
+import { busyWaitDelayNs } from "./busy-wait.ts";
+import { type Handlers, type NodeContext } from "./handler.ts";
+import {
+  CLOCK_MONOTONIC,
+  CLOCK_REALTIME,
+  clockOrigin,
+  readTime,
+  TIMESPEC,
+} from "./time-structs.ts";
+
+const FUTEX_WAIT = 0;
+const FUTEX_WAKE = 1;
+const FUTEX_REQUEUE = 3;
+const FUTEX_CMP_REQUEUE = 4;
+const FUTEX_UNLOCK_PI = 7;
+const FUTEX_WAIT_BITSET = 9;
+const FUTEX_WAKE_BITSET = 10;
+const FUTEX_PRIVATE_FLAG = 128;
+const FUTEX_CLOCK_REALTIME = 256;
+const FUTEX_BITSET_MATCH_ANY = -1;
+
+// Argument indexes.
+const ADDRESS = 0;
+const OPERATION = 1;
+const VALUE = 2;
+const TIMEOUT = 3;
+const VALUE_3 = 5;
+
+export const FUTEX_HANDLERS: Handlers = { futex };
+
+function futex(thread: Thread, node: NodeContext): Completion | Wait {
+  const { registers, process } = thread;
+  const { clock } = node;
+  const flags = registers.intArgument(OPERATION);
+  const operation = flags & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME);
+  switch (operation) {
+    case FUTEX_WAIT: {
+      const timeoutNs = readTime(process.memory, registers.argument(TIMEOUT), TIMESPEC);
+      return wait(thread, clock, clock.deadlineAfter(timeoutNs), FUTEX_BITSET_MATCH_ANY);
+    }
+    case FUTEX_WAIT_BITSET: {
+      const origin = clockOrigin(flags & FUTEX_CLOCK_REALTIME ? CLOCK_REALTIME : CLOCK_MONOTONIC);
+      const deadlineNs = readTime(process.memory, registers.argument(TIMEOUT), TIMESPEC, origin);
+      return wait(thread, clock, deadlineNs, registers.intArgument(VALUE_3));
+    }
+    case FUTEX_WAKE:
+      return wake(thread, node, registers.intArgument(VALUE), FUTEX_BITSET_MATCH_ANY);
+    case FUTEX_WAKE_BITSET:
+      return wake(thread, node, registers.intArgument(VALUE), registers.intArgument(VALUE_3));
+    case FUTEX_REQUEUE:
+    case FUTEX_CMP_REQUEUE:
+      // Requeueing is an optimization. Waking every waiter is correct, as spurious wake-ups are allowed.
+      return wake(thread, node, Infinity, FUTEX_BITSET_MATCH_ANY);
+    case FUTEX_UNLOCK_PI:
+      // glibc calls this to probe for support. It never blocks.
+      return PASS_THROUGH;
+    default:
+      throw new TracerLimit(`uses futex operation ${operation}, which is not supported`);
+  }
+}
+
+function wait(thread: Thread, clock: NodeClock, deadlineNs: number, bitset: number): number | Wait {
+  const address = thread.registers.argument(ADDRESS);
+  const expected = thread.registers.intArgument(VALUE);
+  if (thread.process.memory.readInt32(address) !== expected) return -EAGAIN;
+
+  const hasExpired = deadlineNs <= clock.nowNs;
+  if (!hasExpired) thread.idlePolls = 0;
+  return {
+    deadlineNs: hasExpired
+      ? clock.nowNs + Math.max(MIN_STEP_NS, busyWaitDelayNs(thread))
+      : deadlineNs,
+    futex: { address, expected, bitset },
+    onTimeout: timedOut,
+    // The kernel must not see a virtual deadline. It never restarts a timed wait after a handler anyway.
+    onSignal: deadlineNs === Infinity ? passThrough : interrupted,
+  };
+}
+
+const timedOut = (): Completion => -ETIMEDOUT;
+const interrupted = (): Completion => -EINTR;
+const passThrough = (): Completion => PASS_THROUGH;
+
+function wake(waker: Thread, node: NodeContext, maxCount: number, bitset: number): number {
+  const address = waker.registers.argument(ADDRESS);
+  const waiters = node.threads.filter(
+    ({ process, wait }) =>
+      process === waker.process &&
+      wait?.futex?.address === address &&
+      (wait.futex.bitset & bitset) !== 0,
+  );
+  // The kernel promises no order, so the seed chooses who wakes.
+  const woken =
+    waiters.length > maxCount
+      ? node.random.shuffle(waiters).slice(0, Math.max(1, maxCount))
+      : waiters;
+  for (const thread of woken) thread.returnFromSyscall(0);
+
+  // A futex in shared memory may have another address in another process.
+  const isShared = (waker.registers.intArgument(OPERATION) & FUTEX_PRIVATE_FLAG) === 0;
+  if (!isShared) return woken.length;
+  const others = node.threads.filter(({ process }) => process !== waker.process);
+  return woken.length + wakeChangedFutexes(others);
+}
+
+/**
+ * Wakes the threads whose futex no longer has the value that they expected, and returns their number.
+ * This stands in for wake-ups whose address is unknown, such as the kernel's when a thread exits.
+ */
+export function wakeChangedFutexes(threads: readonly Thread[]): number {
+  const woken = threads.filter(hasFutexChanged);
+  for (const thread of woken) thread.returnFromSyscall(0);
+  return woken.length;
+}
+
+function hasFutexChanged({ process, wait }: Thread): boolean {
+  if (wait?.futex === undefined) return false;
+  try {
+    return process.memory.readInt32(wait.futex.address) !== wait.futex.expected;
+  } catch (error) {
+    if (error instanceof BadAddress) return false;
+    throw error;
+  }
+}

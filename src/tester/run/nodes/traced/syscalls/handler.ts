@@ -1,0 +1,29 @@
+/** The interface between the scheduler and the system call handlers. */
+
+import { type Random } from "../../../random.ts";
+import { type SyscallName } from "../arch/architecture.ts";
+import { type NodeClock } from "../node-clock.ts";
+import { type TimerTable } from "../timer-table.ts";
+import { type Completion, type Thread, type Wait } from "../tracee.ts";
+
+/** The state of one node, shared by all its processes. */
+export interface NodeContext {
+  readonly clock: NodeClock;
+  /** The source of the node's random bytes. */
+  readonly random: Random;
+  readonly timers: TimerTable;
+  readonly threads: readonly Thread[];
+}
+
+/**
+ * Handles a system call at its entry, with the arguments in `thread.registers`. It may throw BadAddress
+ * or InvalidArgument to fail the call, or TracerLimit to end the run.
+ */
+export type Handler = (thread: Thread, node: NodeContext) => Completion | Wait;
+
+export type Handlers = Readonly<Partial<Record<SyscallName, Handler>>>;
+
+/** Fails the current system call with EINVAL. */
+export class InvalidArgument extends Error {
+  override readonly name = "InvalidArgument";
+}

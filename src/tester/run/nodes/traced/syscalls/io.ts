@@ -1,0 +1,85 @@
+/** System calls that block on a single file. Writes are not intercepted: see the design doc. */
+
+import { SYS } from "../arch/index.ts";
+import { EAGAIN, ENOSYS, POLLIN } from "../linux/constants.ts";
+import { close, isAnyReady, isNonBlocking } from "../linux/files.ts";
+import { syscall } from "../linux/libc.ts";
+import { type NodeClock } from "../node-clock.ts";
+import { type Completion, PASS_THROUGH, type Thread, type Wait } from "../tracee.ts";
+import { busyWaitDelayNs } from "./busy-wait.ts";
+import { type Handler, type Handlers, type NodeContext } from "./handler.ts";
+import { isRandomDevice, writeRandomBytes } from "./random.ts";
+
+const STDERR_FD = 2;
+const MSG_DONTWAIT = 0x40;
+const LOCK_NB = 4;
+
+/** A lock's holder may be another node, so there is no event to wait for. */
+const LOCK_RETRY_NS = 1e6;
+
+export const IO_HANDLERS: Handlers = {
+  read,
+  readv: (thread, { clock }) => whenReadable(thread, clock, false),
+  accept: (thread, { clock }) => whenReadable(thread, clock, false),
+  accept4: (thread, { clock }) => whenReadable(thread, clock, false),
+  recvfrom: receive(3),
+  recvmsg: receive(2),
+  flock: lock,
+  // The kernel completes io_uring requests asynchronously. Runtimes fall back to epoll without it.
+  io_uring_setup: () => -ENOSYS,
+};
+
+function read(thread: Thread, { clock, random }: NodeContext): Completion | Wait {
+  const { registers, process } = thread;
+  const fd = registers.intArgument(0);
+  const copy = process.copyFile(fd);
+  if (copy === undefined) return PASS_THROUGH;
+  if (fd <= STDERR_FD || !isRandomDevice(copy)) return waitForInput(thread, clock, copy, false);
+  close(copy);
+  return writeRandomBytes(process.memory, registers.argument(1), registers.argument(2), random);
+}
+
+function receive(flagsIndex: number): Handler {
+  return (thread, { clock }) =>
+    whenReadable(thread, clock, (thread.registers.intArgument(flagsIndex) & MSG_DONTWAIT) !== 0);
+}
+
+function whenReadable(thread: Thread, clock: NodeClock, neverBlocks: boolean): Completion | Wait {
+  const copy = thread.process.copyFile(thread.registers.intArgument(0));
+  return copy === undefined ? PASS_THROUGH : waitForInput(thread, clock, copy, neverBlocks);
+}
+
+/** Takes ownership of `copy`. */
+function waitForInput(
+  thread: Thread,
+  clock: NodeClock,
+  copy: number,
+  neverBlocks: boolean,
+): Completion | Wait {
+  const files = [{ fd: copy, events: POLLIN }];
+  const isReady = isAnyReady(files);
+  if (!isReady && (neverBlocks || isNonBlocking(copy))) {
+    const delayNs = busyWaitDelayNs(thread);
+    if (delayNs > 0) {
+      return { deadlineNs: clock.nowNs + delayNs, files, onTimeout: () => PASS_THROUGH };
+    }
+  } else {
+    thread.idlePolls = 0;
+    if (!isReady) return { deadlineNs: Infinity, files };
+  }
+  close(copy);
+  return PASS_THROUGH;
+}
+
+/** A lock belongs to the open file description, so the tracer can take it on the node's behalf. */
+function lock(thread: Thread, node: NodeContext): Completion | Wait {
+  const { registers, process } = thread;
+  const operation = registers.intArgument(1);
+  if ((operation & LOCK_NB) !== 0) return PASS_THROUGH;
+  const copy = process.copyFile(registers.intArgument(0));
+  if (copy === undefined) return PASS_THROUGH;
+  const result = syscall(SYS.flock, copy, operation | LOCK_NB);
+  close(copy);
+  if (result !== -EAGAIN) return result;
+  return { deadlineNs: node.clock.nowNs + LOCK_RETRY_NS, onTimeout: () => lock(thread, node) };
+}

@@ -1,0 +1,57 @@
+/** Reads and writes struct timespec and struct timeval in a node's memory. */
+
+import { TIME_BYTES, WORD_BYTES } from "../linux/constants.ts";
+import { readInt64, writeInt64 } from "../linux/libc.ts";
+import { type ProcessMemory, transferBuffer } from "../linux/memory.ts";
+import { MONOTONIC_ORIGIN_SECONDS, REALTIME_ORIGIN_SECONDS } from "../node-clock.ts";
+import { InvalidArgument } from "./handler.ts";
+
+/** The structs differ only in the unit of their second field. These are its size in nanoseconds. */
+export const TIMESPEC = 1;
+export const TIMEVAL = 1000;
+export type TimeFormat = typeof TIMESPEC | typeof TIMEVAL;
+
+export const CLOCK_REALTIME = 0;
+export const CLOCK_MONOTONIC = 1;
+const CLOCK_REALTIME_COARSE = 5;
+
+/** The flag of `clock_nanosleep`, `timer_settime` and `timerfd_settime` for an absolute time. */
+export const TIMER_ABSTIME = 1;
+
+/** The value of a clock at the start of the test. */
+export function clockOrigin(clockId: number): number {
+  const isRealtime = clockId === CLOCK_REALTIME || clockId === CLOCK_REALTIME_COARSE;
+  return isRealtime ? REALTIME_ORIGIN_SECONDS : MONOTONIC_ORIGIN_SECONDS;
+}
+
+/** Returns nanoseconds since `originSeconds`. A null pointer means no timeout, and gives Infinity. */
+export function readTime(
+  memory: ProcessMemory,
+  address: number,
+  format: TimeFormat,
+  originSeconds = 0,
+): number {
+  if (address === 0) return Infinity;
+  const bytes = memory.read(address, TIME_BYTES);
+  const seconds = readInt64(bytes, 0);
+  const fractionNs = readInt64(bytes, WORD_BYTES) * format;
+  if (seconds < 0 || fractionNs < 0 || fractionNs >= 1e9) throw new InvalidArgument();
+  return (seconds - originSeconds) * 1e9 + fractionNs;
+}
+
+/** Writes a time given in nanoseconds since `originSeconds`. Ignores a null pointer. */
+export function writeTime(
+  memory: ProcessMemory,
+  address: number,
+  format: TimeFormat,
+  timeNs: number,
+  originSeconds = 0,
+): void {
+  if (address === 0) return;
+  // Programs pass the largest time_t to wait forever, and a double rounds that up.
+  const seconds = Math.min(originSeconds + Math.floor(timeNs / 1e9), Number.MAX_SAFE_INTEGER);
+  const bytes = transferBuffer(TIME_BYTES);
+  writeInt64(bytes, 0, seconds);
+  writeInt64(bytes, WORD_BYTES, Math.floor((timeNs % 1e9) / format));
+  memory.write(address, TIME_BYTES);
+}

@@ -1,0 +1,57 @@
+/** The kernel timers of a node (alarms, POSIX timers and timerfds), kept on its virtual clock. */
+
+import { type Process } from "./tracee.ts";
+
+export interface KernelTimer {
+  readonly process: Process;
+  /** Unique within the process. */
+  readonly key: string;
+  readonly clockId: number;
+  /** Infinity while disarmed. */
+  dueNs: number;
+  /** Zero for a one-shot timer. */
+  intervalNs: number;
+  fire(expirationCount: number): void;
+  /** Discards expirations that the node has not read yet. */
+  reset?(): void;
+  close?(): void;
+}
+
+export class TimerTable {
+  #timers: KernelTimer[] = [];
+
+  get nextDueNs(): number {
+    let dueNs = Infinity;
+    for (const timer of this.#timers) dueNs = Math.min(dueNs, timer.dueNs);
+    return dueNs;
+  }
+
+  add(timer: KernelTimer): KernelTimer {
+    this.delete(timer.process, timer.key);
+    this.#timers.push(timer);
+    return timer;
+  }
+
+  get(process: Process, key: string): KernelTimer | undefined {
+    return this.#timers.find((timer) => timer.process === process && timer.key === key);
+  }
+
+  /** Deletes one timer, or without a key all timers of the process. */
+  delete(process: Process, key?: string): void {
+    this.#timers = this.#timers.filter((timer) => {
+      const matches = timer.process === process && (key === undefined || timer.key === key);
+      if (matches) timer.close?.();
+      return !matches;
+    });
+  }
+
+  fireDue(nowNs: number): void {
+    for (const timer of this.#timers) {
+      if (timer.dueNs > nowNs) continue;
+      const isPeriodic = timer.intervalNs > 0;
+      const count = isPeriodic ? 1 + Math.floor((nowNs - timer.dueNs) / timer.intervalNs) : 1;
+      timer.dueNs = isPeriodic ? timer.dueNs + count * timer.intervalNs : Infinity;
+      timer.fire(count);
+    }
+  }
+}

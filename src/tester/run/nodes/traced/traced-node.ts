@@ -1,0 +1,203 @@
+/** One incarnation of a traced node: its turns on the test's clock, its pipes and its diagnostics. */
+
+import { constants } from "node:os";
+import { type Delays } from "../../jitter.ts";
+import { type Random } from "../../random.ts";
+import { type Clock, type ScheduledCall } from "../../time.ts";
+import { type NodeObserver } from "../cluster.ts";
+import { NodeLog } from "../node-log.ts";
+import { MAX_QUEUED_BYTES } from "../pipes.ts";
+import { EXIT_GRACE_MS, NEWLINE_TIMEOUT_MS, ProcessMonitor } from "../process-monitor.ts";
+import { type ProcessOptions, workingDirectory } from "../process-options.ts";
+import { ARCH } from "./arch/index.ts";
+import { close } from "./linux/files.ts";
+import { exitCode, terminationSignal } from "./linux/ptrace.ts";
+import { InputPipe, OutputPipe } from "./stdio.ts";
+import { Tracer } from "./tracer.ts";
+
+/** A node that started instantly would send to peers that have not joined the network yet. */
+const STARTUP_MS = 50;
+
+/** Output is normally held until the turn ends. This bounds it for a node that prints in a loop. */
+const MAX_BUFFERED_BYTES = 16 * 1024 * 1024;
+
+export interface TracedNodeContext {
+  readonly options: ProcessOptions;
+  readonly observer: NodeObserver;
+  readonly clock: Clock;
+  readonly delays: Delays;
+  /** Called when a turn starts. It must call `continueTurn` until that returns true. */
+  readonly runTurn: (node: TracedNode) => void;
+}
+
+export class TracedNode {
+  readonly name: string;
+  readonly monitor: ProcessMonitor;
+  readonly #context: TracedNodeContext;
+  readonly #stdin: InputPipe;
+  readonly #stdout: OutputPipe;
+  readonly #stderr: OutputPipe;
+  readonly #log: NodeLog;
+  readonly #tracer: Tracer;
+  /** Closes the pipes and the log, and kills the processes. */
+  readonly #resources: DisposableStack;
+  readonly #startedAtMs: number;
+  #nextTurn: ScheduledCall | undefined;
+  #nextTurnMs = Infinity;
+  #newlineTimer: ScheduledCall | undefined;
+  #hasClosedPipe = false;
+  #isPaused = false;
+
+  constructor(name: string, random: Random, context: TracedNodeContext) {
+    const { options, observer, clock } = context;
+    this.name = name;
+    this.#context = context;
+    this.monitor = new ProcessMonitor(name, options, observer);
+
+    using resources = new DisposableStack();
+    using childEnds = new DisposableStack();
+    function own<Pipe extends InputPipe | OutputPipe>(pipe: Pipe): Pipe {
+      childEnds.defer(() => close(pipe.childFd));
+      return resources.adopt(pipe, () => pipe.close());
+    }
+    this.#stdin = own(new InputPipe());
+    this.#stdout = own(new OutputPipe());
+    this.#stderr = own(new OutputPipe());
+    this.#log = new NodeLog(name, options, (problem) => this.monitor.reportViolation(problem));
+    resources.defer(() => this.#log.close());
+    this.#tracer = new Tracer({
+      command: options.command,
+      directory: workingDirectory(options),
+      environment: { ...ARCH.environment, ...process.env },
+      stdio: [this.#stdin.childFd, this.#stdout.childFd, this.#stderr.childFd],
+      input: this.#stdin.fd,
+      random,
+      drainOutput: () => this.#drainFullPipes(),
+    });
+    resources.defer(() => this.#tracer.kill());
+    this.#resources = resources.move();
+
+    this.#startedAtMs = clock.now() + STARTUP_MS;
+    this.#scheduleSoon();
+  }
+
+  get #isDead(): boolean {
+    return this.#resources.disposed;
+  }
+
+  write(line: string): void {
+    if (this.#isDead) return;
+    this.#stdin.enqueue(line);
+    this.#scheduleSoon();
+  }
+
+  pause(): void {
+    this.#isPaused = true;
+    this.#newlineTimer?.cancel();
+  }
+
+  resume(): void {
+    this.#isPaused = false;
+    this.#resetNewlineTimer();
+    this.#scheduleSoon();
+  }
+
+  kill(): void {
+    this.monitor.stop();
+    this.#nextTurn?.cancel();
+    this.#resources.dispose();
+  }
+
+  /** Returns true when the turn is over. Throws a TracerLimit if the node cannot continue. */
+  continueTurn(): boolean {
+    if (this.#isDead) return true;
+    if (!this.#tracer.run()) return false;
+
+    this.#stderr.drain();
+    this.#stdout.drain();
+    const hasOutput = this.#stdout.bufferedBytes > 0;
+    const mayHaveBeenFull = this.#stdout.mayHaveBeenFull || this.#stderr.mayHaveBeenFull;
+    this.#deliverOutput();
+    if (this.#isDead) return true;
+    const { exitStatus } = this.#tracer;
+    if (exitStatus !== undefined) {
+      this.#reportExit(exitStatus);
+      return true;
+    }
+    if (hasOutput) this.#resetNewlineTimer();
+    this.#checkPipes();
+    this.#scheduleAt(this.#tracer.nextTurnMs);
+    // A thread may be waiting for the rest of its input, or for room in a pipe that was just drained.
+    if (this.#stdin.canFlush || mayHaveBeenFull) this.#scheduleSoon();
+    return true;
+  }
+
+  #scheduleSoon(): void {
+    const { clock, delays } = this.#context;
+    this.#scheduleAt(Math.max(this.#startedAtMs, clock.now()) + delays.schedulingMs(this.name));
+  }
+
+  #scheduleAt(timeMs: number): void {
+    if (timeMs >= this.#nextTurnMs) return;
+    this.#nextTurn?.cancel();
+    this.#nextTurnMs = timeMs;
+    this.#nextTurn = this.#context.clock.at(timeMs, () => this.#startTurn());
+  }
+
+  #startTurn(): void {
+    this.#nextTurnMs = Infinity;
+    if (this.#isDead) return;
+    if (this.#stdin.queuedBytes > MAX_QUEUED_BYTES) this.monitor.reportStdinOverflow();
+    if (this.#isPaused) return;
+    this.#stdin.flush();
+    this.#tracer.startTurn(this.#context.clock.now());
+    this.#context.runTurn(this);
+  }
+
+  /** Called when a thread is blocked in a write. */
+  #drainFullPipes(): boolean {
+    const drained = [this.#stderr, this.#stdout].filter((pipe) => pipe.drain());
+    for (const pipe of drained) pipe.enlarge();
+    if (drained.some((pipe) => pipe.bufferedBytes > MAX_BUFFERED_BYTES)) this.#deliverOutput();
+    return drained.length > 0;
+  }
+
+  #deliverOutput(): void {
+    for (const chunk of this.#stderr.take()) if (!this.#isDead) this.#log.write(chunk);
+    for (const chunk of this.#stdout.take()) this.monitor.pushStdout(chunk);
+  }
+
+  #reportExit(status: number): void {
+    this.kill();
+    const signal = terminationSignal(status);
+    if (signal === 0) this.monitor.reportExit(exitCode(status), null);
+    else this.monitor.reportExit(null, signalName(signal));
+  }
+
+  #resetNewlineTimer(): void {
+    this.#newlineTimer?.cancel();
+    if (!this.monitor.hasPartialLine) return;
+    this.#newlineTimer = this.#after(NEWLINE_TIMEOUT_MS, () =>
+      this.monitor.checkForMissingNewline(),
+    );
+  }
+
+  /** A node that closes a pipe is usually about to exit, so it gets a grace period. */
+  #checkPipes(): void {
+    if (this.#hasClosedPipe || !(this.#stdin.isBroken || this.#stdout.hasEnded)) return;
+    this.#hasClosedPipe = true;
+    this.#after(EXIT_GRACE_MS, () =>
+      this.monitor.reportClosedPipe(this.#stdin.isBroken ? "stdin" : "stdout"),
+    );
+  }
+
+  #after(delayMs: number, callback: () => void): ScheduledCall {
+    const { clock } = this.#context;
+    return clock.at(clock.now() + delayMs, callback);
+  }
+}
+
+function signalName(signal: number): string {
+  const entry = Object.entries(constants.signals).find(([, number]) => number === signal);
+  return entry?.[0] ?? `signal ${signal}`;
+}

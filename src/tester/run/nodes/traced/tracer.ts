@@ -1,0 +1,245 @@
+/**
+ * Runs one node's threads, one at a time, from stop to stop. A system call that would block parks its
+ * thread instead, and the turn ends when every thread is parked.
+ */
+
+import { type Random } from "../../random.ts";
+import { ARCH, SYS } from "./arch/index.ts";
+import { prepareProgram } from "./exec.ts";
+import { EFAULT, EINVAL, SIGSEGV } from "./linux/constants.ts";
+import { BadAddress } from "./linux/memory.ts";
+import { readBlockingSyscall, readThreadState } from "./linux/procfs.ts";
+import * as ptrace from "./linux/ptrace.ts";
+import { type SpawnOptions, spawnTraced } from "./linux/spawn.ts";
+import { NodeClock } from "./node-clock.ts";
+import { ProcessTree } from "./process-tree.ts";
+import { type Choice, Scheduler } from "./scheduler.ts";
+import { readClock } from "./syscalls/clocks.ts";
+import { InvalidArgument, type NodeContext } from "./syscalls/handler.ts";
+import { HANDLERS } from "./syscalls/index.ts";
+import { TimerTable } from "./timer-table.ts";
+import { type Completion, PASS_THROUGH, type Thread, type Wait } from "./tracee.ts";
+import { Watchdog } from "./watchdog.ts";
+
+export interface TracerOptions extends Omit<SpawnOptions, "syscalls"> {
+  /** Chooses the thread order and the node's random bytes. */
+  readonly random: Random;
+  /** Empties the node's stdout and stderr pipes. Returns false if they were empty already. */
+  readonly drainOutput: () => boolean;
+}
+
+export class Tracer {
+  readonly #tree: ProcessTree;
+  readonly #scheduler: Scheduler;
+  readonly #context: NodeContext;
+  readonly #drainOutput: () => boolean;
+  /** The thread that has been resumed and has not stopped yet. */
+  #running: Thread | undefined;
+  /** Set once a heartbeat has interrupted the wait for the running thread. */
+  #watchdog: Watchdog | undefined;
+
+  constructor(options: TracerOptions) {
+    const { random } = options;
+    const clock = new NodeClock();
+    const timers = new TimerTable();
+    const tree = new ProcessTree(
+      spawnTraced({ ...options, syscalls: [...HANDLERS.keys()] }),
+      timers,
+    );
+    this.#tree = tree;
+    this.#scheduler = new Scheduler(tree, clock, timers, random);
+    this.#drainOutput = options.drainOutput;
+    this.#context = {
+      clock,
+      random,
+      timers,
+      get threads() {
+        return tree.threads;
+      },
+    };
+  }
+
+  /** The wait status of the node's first process, once it has exited. */
+  get exitStatus(): number | undefined {
+    return this.#tree.exitStatus;
+  }
+
+  /** When the node needs its next turn if no input arrives. */
+  get nextTurnMs(): number {
+    return this.#scheduler.nextTurnNs / 1e6;
+  }
+
+  startTurn(timeMs: number): void {
+    this.#scheduler.startTurn(timeMs * 1e6);
+  }
+
+  /**
+   * Runs the turn, and returns true when it is over. Returns false while a thread is taking long, so
+   * that the caller can handle Ctrl+C before it calls again. Needs a running Heartbeat.
+   */
+  run(): boolean {
+    while (this.exitStatus === undefined) {
+      const thread = this.#running;
+      if (thread === undefined) {
+        const choice = this.#scheduler.next();
+        if (choice === undefined) break;
+        this.#resume(choice);
+        continue;
+      }
+      const status = ptrace.waitForThread(thread.tid);
+      if (status !== ptrace.STILL_RUNNING) {
+        this.#running = undefined;
+        this.#watchdog = undefined;
+        this.#onStatus(thread, status);
+      } else if (this.#watchdog === undefined) {
+        // The first heartbeat may come at any moment, so it says nothing about the thread.
+        this.#watchdog = new Watchdog(thread.tid);
+      } else {
+        this.#inspect(thread, this.#watchdog);
+        return false;
+      }
+    }
+    return true;
+  }
+
+  kill(): void {
+    this.#running = undefined;
+    this.#tree.killAll();
+  }
+
+  #resume({ thread, reason }: Choice): void {
+    if (thread.hasNewSyscall || thread.wait !== undefined) {
+      const outcome = this.#handle(thread, reason);
+      thread.hasNewSyscall = false;
+      thread.unpark();
+      if (typeof outcome === "number") {
+        thread.returnFromSyscall(outcome);
+      } else if (outcome !== PASS_THROUGH) {
+        if ("deadlineNs" in outcome) {
+          thread.wait = outcome;
+          return;
+        }
+        thread.observer = outcome;
+      }
+    }
+
+    thread.process.publishTime(this.#context.clock.nowNs);
+    if (thread.observer !== undefined) ptrace.resumeToSyscall(thread.tid);
+    else ptrace.resume(thread.tid, thread.signal);
+    thread.signal = 0;
+    if (thread.exiting === "process") this.#tree.reapProcess(thread.process);
+    else this.#running = thread;
+  }
+
+  /** Calls the handler of a new system call, or the callback that ends a wait. */
+  #handle(thread: Thread, reason: Choice["reason"]): Completion | Wait {
+    const { wait } = thread;
+    try {
+      if (wait === undefined) {
+        const handler = HANDLERS.get(thread.registers.syscallNumber);
+        return handler?.(thread, this.#context) ?? PASS_THROUGH;
+      }
+      if (reason === "timeout") return wait.onTimeout?.() ?? 0;
+      return (reason === "signal" ? wait.onSignal : wait.onReady)?.() ?? PASS_THROUGH;
+    } catch (error) {
+      if (error instanceof BadAddress) return -EFAULT;
+      if (error instanceof InvalidArgument) return -EINVAL;
+      throw error;
+    }
+  }
+
+  #onStatus(thread: Thread, status: number): void {
+    if (ptrace.isStopped(status)) {
+      this.#onStop(thread, status);
+    } else if (status === ptrace.NO_SUCH_THREAD && !thread.isLeader) {
+      // A thread that execs takes over the leader's ID.
+      this.#running = this.#tree.replaceThreads(thread.process);
+    } else {
+      this.#tree.threadEnded(thread, status);
+    }
+  }
+
+  #onStop(thread: Thread, status: number): void {
+    switch (ptrace.stopEvent(status)) {
+      case ptrace.EVENT_SECCOMP:
+        thread.loadRegisters();
+        thread.hasNewSyscall = true;
+        break;
+      case ptrace.EVENT_FORK:
+      case ptrace.EVENT_CLONE:
+        this.#tree.addCreatedBy(thread);
+        break;
+      case ptrace.EVENT_VFORK: {
+        // The kernel blocks the parent until the child execs or exits, whatever signals arrive.
+        const child = this.#tree.addCreatedBy(thread);
+        const isReady = (): boolean => child.hasExeced || child.hasExited;
+        thread.wait = { deadlineNs: Infinity, isReady, signalMask: ALL_SIGNALS };
+        break;
+      }
+      case ptrace.EVENT_EXEC:
+        prepareProgram(this.#tree.replaceThreads(thread.process), this.#context.random);
+        break;
+      case ptrace.EVENT_NONE:
+        this.#onSignal(thread, ptrace.stopSignal(status));
+        break;
+    }
+  }
+
+  #onSignal(thread: Thread, signal: number): void {
+    if (signal === ptrace.SYSCALL_TRAP) {
+      const { observer } = thread;
+      thread.observer = undefined;
+      thread.loadRegisters();
+      observer?.onReturn(thread.registers.result);
+    } else if (signal !== SIGSEGV || !this.#emulateCycleCounter(thread)) {
+      thread.signal = signal;
+    }
+  }
+
+  /** Runtimes seed random generators from the cycle counter, so reading it is made to fault. */
+  #emulateCycleCounter(thread: Thread): boolean {
+    const { cycleCounter } = ARCH;
+    if (cycleCounter === undefined) return false;
+    const { registers, process } = thread;
+    thread.loadRegisters();
+    try {
+      const cycles = readClock(thread, this.#context.clock);
+      const code = process.memory.read(registers.instructionPointer, cycleCounter.instructionBytes);
+      if (!cycleCounter.emulate(registers, code, cycles)) return false;
+    } catch (error) {
+      if (error instanceof BadAddress) return false;
+      throw error;
+    }
+    thread.storeRegisters();
+    return true;
+  }
+
+  /** Finds out why the running thread has not stopped, and unblocks it if possible. */
+  #inspect(thread: Thread, watchdog: Watchdog): void {
+    this.#tree.reapDeadSiblings(thread);
+    const state = readThreadState(thread.tid);
+    if (state.isZombie && thread.exiting === "thread") {
+      // The kernel does not report a leader's exit while other threads live on.
+      const status = ptrace.pollThread(thread.tid);
+      this.#running = undefined;
+      this.#watchdog = undefined;
+      this.#tree.threadEnded(thread, status === ptrace.STILL_RUNNING ? 0 : status);
+      return;
+    }
+    // Draining at any other moment would let real time decide whether a non-blocking write fails.
+    const isDrained = state.isSleeping && isWriting(thread) && this.#drainOutput();
+    watchdog.check(state, state.isSleeping && !isDrained);
+  }
+}
+
+const ALL_SIGNALS = ~0n;
+
+function isWriting(thread: Thread): boolean {
+  const number = readBlockingSyscall(thread.tid);
+  return (
+    number === SYS.write ||
+    number === SYS.writev ||
+    number === SYS.sendfile ||
+    number === SYS.splice
+  );
+}

@@ -1,0 +1,103 @@
+/**
+ * Serves `clock_gettime` from the node's own memory. Most of a runtime's system calls would otherwise
+ * be clock reads, each of which costs two context switches.
+ *
+ * The vDSO's `clock_gettime` is replaced with a stub that reads a cell, which the tracer updates. Each
+ * read adds a few nanoseconds, so timestamps are distinct. Every 256th read makes a real system call, so
+ * the tracer regains control from a loop that watches the clock. All other vDSO functions are hidden,
+ * which makes programs use the system calls instead.
+ */
+
+import { ARCH } from "./arch/index.ts";
+import { readInt64, writeInt64 } from "./linux/libc.ts";
+import { BadAddress, type ProcessMemory } from "./linux/memory.ts";
+import { MONOTONIC_ORIGIN_SECONDS, REALTIME_ORIGIN_SECONDS } from "./node-clock.ts";
+
+const READS_PER_TRAP = 256;
+
+/** Odd, so the cell's low bits cycle through zero. A full cycle must stay below MIN_STEP_NS. */
+const NS_PER_READ = 3;
+
+// Layout of the ELF64 structures.
+const HEADER = { bytes: 64, sectionsOffset: 0x28, sectionCount: 0x3c };
+const SECTION = { bytes: 64, type: 4, offset: 24, size: 32, link: 40 };
+const SYMBOL = { bytes: 24, name: 0, info: 4, section: 6, value: 8 };
+const SHT_DYNSYM = 11;
+const STT_FUNC = 2;
+const SYMBOL_TYPE_MASK = 0xf;
+
+interface FunctionSymbol {
+  readonly name: string;
+  /** Offsets into the image. */
+  readonly entryOffset: number;
+  readonly codeOffset: number;
+}
+
+/** Returns false if the vDSO could not be patched. The caller must then hide it from the program. */
+export function patchVdso(
+  memory: ProcessMemory,
+  vdsoAddress: number,
+  cellAddress: number,
+): boolean {
+  const stub = ARCH.assembleClockStub?.({
+    cellAddress,
+    nsPerRead: NS_PER_READ,
+    trapMask: READS_PER_TRAP - 1,
+    realtimeOriginSeconds: REALTIME_ORIGIN_SECONDS,
+    monotonicOriginSeconds: MONOTONIC_ORIGIN_SECONDS,
+  });
+  if (stub === undefined) return false;
+  try {
+    const image = readImage(memory, vdsoAddress);
+    const functions = listFunctions(image);
+    if (functions.length === 0) return false;
+    // The stub may overwrite any function, since none of the originals stays visible.
+    const stubOffset = Math.min(...functions.map(({ codeOffset }) => codeOffset));
+    stub.copy(image, stubOffset);
+    for (const { name, entryOffset } of functions) {
+      const isClock = name.endsWith("clock_gettime");
+      writeInt64(image, entryOffset + SYMBOL.value, isClock ? stubOffset : 0);
+      if (!isClock) image.writeUInt16LE(0, entryOffset + SYMBOL.section);
+    }
+    memory.writeBytes(vdsoAddress, image);
+    return true;
+  } catch (error) {
+    // Hardened kernels refuse writes to read-only pages.
+    if (error instanceof BadAddress) return false;
+    throw error;
+  }
+}
+
+/** Copies the image, which ends with its section headers. */
+function readImage(memory: ProcessMemory, address: number): Buffer {
+  const header = memory.read(address, HEADER.bytes);
+  const byteCount =
+    readInt64(header, HEADER.sectionsOffset) +
+    SECTION.bytes * header.readUInt16LE(HEADER.sectionCount);
+  return Buffer.from(memory.read(address, byteCount).subarray(0, byteCount));
+}
+
+function listFunctions(image: Buffer): readonly FunctionSymbol[] {
+  const sections = Array.from(
+    { length: image.readUInt16LE(HEADER.sectionCount) },
+    (_, index) => readInt64(image, HEADER.sectionsOffset) + index * SECTION.bytes,
+  );
+  const table = sections.find((at) => image.readUInt32LE(at + SECTION.type) === SHT_DYNSYM);
+  if (table === undefined) return [];
+  const stringTable = sections[image.readUInt32LE(table + SECTION.link)]!;
+  const namesOffset = readInt64(image, stringTable + SECTION.offset);
+  const start = readInt64(image, table + SECTION.offset);
+  const end = start + readInt64(image, table + SECTION.size);
+
+  const functions: FunctionSymbol[] = [];
+  for (let entryOffset = start; entryOffset < end; entryOffset += SYMBOL.bytes) {
+    if ((image.readUInt8(entryOffset + SYMBOL.info) & SYMBOL_TYPE_MASK) !== STT_FUNC) continue;
+    const nameOffset = namesOffset + image.readUInt32LE(entryOffset + SYMBOL.name);
+    functions.push({
+      name: image.toString("latin1", nameOffset, image.indexOf(0, nameOffset)),
+      entryOffset,
+      codeOffset: readInt64(image, entryOffset + SYMBOL.value),
+    });
+  }
+  return functions;
+}

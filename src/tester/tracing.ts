@@ -1,0 +1,37 @@
+/** Loads the tracer on demand, so that other commands and other systems never pay for it. */
+
+import { type runTraced as RunTraced } from "./traced.ts";
+
+export { TracerLimit } from "./run/nodes/traced/limit.ts";
+
+const SUPPORTED_ARCHITECTURES: ReadonlySet<string> = new Set(["x64"]);
+
+const SYSTEM_NAMES: Partial<Record<NodeJS.Platform, string>> = {
+  darwin: "macOS",
+  win32: "Windows",
+};
+
+/** Returns a clause such as "it needs Linux, and this is macOS", or undefined if tracing works here. */
+export async function checkTracing(
+  platform: NodeJS.Platform = process.platform,
+  architecture: string = process.arch,
+): Promise<string | undefined> {
+  if (platform !== "linux") {
+    return `tracing needs Linux, and this is ${SYSTEM_NAMES[platform] ?? platform}`;
+  }
+  if (!SUPPORTED_ARCHITECTURES.has(architecture)) {
+    return `tracing needs an x86-64 processor, and this one is ${architecture}`;
+  }
+  try {
+    const { findObstacle } = await import("./traced.ts");
+    return findObstacle();
+  } catch (error) {
+    return `tracing needs glibc, which could not be loaded (${String(error)})`;
+  }
+}
+
+/** See traced.ts. Check `checkTracing` first. */
+export const runTraced: typeof RunTraced = async (...args) => {
+  const traced = await import("./traced.ts");
+  return traced.runTraced(...args);
+};

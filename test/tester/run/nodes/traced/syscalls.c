@@ -1,0 +1,541 @@
+// Exercises the system calls that the tracer handles. `syscalls CASE` prints what one case observes,
+// which must be the same on the real kernel and under the tracer. No output depends on speed: a case
+// only checks that at least a given time has passed.
+
+#define _GNU_SOURCE
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <linux/futex.h>
+#include <poll.h>
+#include <pthread.h>
+#include <sched.h>
+#include <semaphore.h>
+#include <signal.h>
+#include <spawn.h>
+#include <stdatomic.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/auxv.h>
+#include <sys/epoll.h>
+#include <sys/file.h>
+#include <sys/mman.h>
+#include <sys/random.h>
+#include <sys/select.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <sys/time.h>
+#include <sys/timerfd.h>
+#include <sys/uio.h>
+#include <sys/un.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+#define SHORT_MS 10
+#define HOUR_S 3600
+
+// Prints an expression's value, and errno if it failed.
+#define SHOW(expression) show(#expression, (long)(expression))
+
+static void show(const char *text, long value) {
+  printf("%s = %ld%s%s\n", text, value, value == -1 ? ", " : "", value == -1 ? strerror(errno) : "");
+  fflush(stdout);
+}
+
+static const struct timespec SHORT = {0, SHORT_MS * 1000000};
+static const struct timespec HOUR = {HOUR_S, 0};
+static char *program;
+static int ends[2];
+static char byte;
+
+static int64_t now_ns(clockid_t clock) {
+  struct timespec time;
+  clock_gettime(clock, &time);
+  return time.tv_sec * 1000000000LL + time.tv_nsec;
+}
+
+static struct timespec soon(clockid_t clock) {
+  int64_t ns = now_ns(clock) + SHORT.tv_nsec;
+  return (struct timespec){ns / 1000000000, ns % 1000000000};
+}
+
+static int64_t lap_start;
+
+// True if at least SHORT_MS have passed since the previous call, or since the case began.
+static int waited(void) {
+  int64_t previous = lap_start;
+  lap_start = now_ns(CLOCK_MONOTONIC);
+  return lap_start - previous >= SHORT.tv_nsec;
+}
+
+static void *delayed(void *action) {
+  nanosleep(&SHORT, NULL);
+  ((void (*)(void))action)();
+  return NULL;
+}
+
+// Runs the action in another thread after a short sleep.
+static pthread_t later(void (*action)(void)) {
+  pthread_t thread;
+  pthread_create(&thread, NULL, delayed, action);
+  return thread;
+}
+
+static void write_byte(void) { write(ends[1], "x", 1); }
+
+static atomic_int signal_count;
+static atomic_int stop_signalling;
+static pthread_t main_thread;
+
+static void count_signal(int signal) { signal_count++; }
+
+static void catch_signal(int signal, int flags) {
+  sigaction(signal, &(struct sigaction){.sa_handler = count_signal, .sa_flags = flags}, NULL);
+}
+
+static sigset_t block_signal(int signal) {
+  sigset_t set;
+  sigemptyset(&set);
+  sigaddset(&set, signal);
+  sigprocmask(SIG_BLOCK, &set, NULL);
+  return set;
+}
+
+static void signal_once(void) { pthread_kill(main_thread, SIGUSR1); }
+
+// A single signal could arrive before the main thread has begun to wait.
+static void keep_signalling(void) {
+  while (!stop_signalling) {
+    signal_once();
+    nanosleep(&SHORT, NULL);
+  }
+}
+
+static void clocks(void) {
+  struct timeval day;
+  int64_t before = now_ns(CLOCK_REALTIME);
+  SHOW(gettimeofday(&day, NULL));
+  SHOW(day.tv_sec * 1000000LL + day.tv_usec >= before / 1000);
+  SHOW(labs(time(NULL) - day.tv_sec) < 60);
+  SHOW(labs(now_ns(CLOCK_REALTIME_COARSE) - before) < 60e9);
+  SHOW(syscall(SYS_clock_gettime, CLOCK_MONOTONIC, 8));
+  int is_monotonic = 1;
+  for (int64_t previous = 0, i = 0; i < 5000; i++) {
+    int64_t now = now_ns(CLOCK_MONOTONIC);
+    is_monotonic &= now >= previous;
+    previous = now;
+    if (i % 700 == 0) sched_yield();
+  }
+  SHOW(is_monotonic);
+}
+
+static void sleeps(void) {
+  SHOW(syscall(SYS_nanosleep, &SHORT, NULL));
+  SHOW(waited());
+  SHOW(clock_nanosleep(CLOCK_MONOTONIC, 0, &SHORT, NULL));
+  SHOW(waited());
+  struct timespec deadline = soon(CLOCK_REALTIME);
+  SHOW(clock_nanosleep(CLOCK_REALTIME, TIMER_ABSTIME, &deadline, NULL));
+  SHOW(waited());
+  SHOW(nanosleep(&(struct timespec){0, 2000000000}, NULL));
+}
+
+static atomic_int flag;
+static void set_flag(void) { flag = 1; }
+
+static void busy_waits(void) {
+  int64_t deadline = now_ns(CLOCK_MONOTONIC) + SHORT.tv_nsec;
+  while (now_ns(CLOCK_MONOTONIC) < deadline) {}
+  SHOW(waited());
+  later(set_flag);
+  while (!flag) sched_yield();
+  SHOW(waited());
+  later(write_byte);
+  while (poll(&(struct pollfd){ends[0], POLLIN}, 1, 0) == 0) {}
+  SHOW(read(ends[0], &byte, 1));
+  fcntl(ends[0], F_SETFL, O_NONBLOCK);
+  later(write_byte);
+  while (read(ends[0], &byte, 1) < 0) {}
+  SHOW(waited());
+}
+
+static long futex(int operation, int value, const struct timespec *timeout, int bitset) {
+  return syscall(SYS_futex, &flag, operation, value, timeout, NULL, bitset);
+}
+
+static void wake_with_bitsets(void) {
+  while (futex(FUTEX_WAKE_BITSET_PRIVATE, 1, NULL, 2) == 0) {
+    if (futex(FUTEX_WAKE_BITSET_PRIVATE, 1, NULL, 1) != 0) puts("woke the wrong bitset");
+  }
+}
+
+static void futexes(void) {
+  SHOW(futex(FUTEX_WAIT_PRIVATE, 1, NULL, 0));
+  SHOW(futex(FUTEX_WAKE_PRIVATE, INT_MAX, NULL, 0));
+  SHOW(futex(FUTEX_WAIT_PRIVATE, 0, &SHORT, 0));
+  SHOW(waited());
+  struct timespec deadline = soon(CLOCK_REALTIME);
+  SHOW(futex(FUTEX_WAIT_BITSET_PRIVATE | FUTEX_CLOCK_REALTIME, 0, &deadline, -1));
+  SHOW(waited());
+  pthread_t waker = later(wake_with_bitsets);
+  SHOW(futex(FUTEX_WAIT_BITSET_PRIVATE, 0, NULL, 2));
+  SHOW(pthread_join(waker, NULL));
+}
+
+static void shared_futex(void) {
+  sem_t *semaphore = mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  sem_init(semaphore, 1, 0);
+  if (fork() == 0) {
+    nanosleep(&SHORT, NULL);
+    _exit(sem_post(semaphore));
+  }
+  SHOW(sem_wait(semaphore));
+}
+
+static void close_write_end(void) { close(ends[1]); }
+
+static void reads(void) {
+  later(write_byte);
+  SHOW(read(ends[0], &byte, 1));
+  SHOW(waited());
+  later(write_byte);
+  SHOW(readv(ends[0], &(struct iovec){&byte, 1}, 1));
+  fcntl(ends[0], F_SETFL, O_NONBLOCK);
+  SHOW(read(ends[0], &byte, 1));
+  fcntl(ends[0], F_SETFL, 0);
+  later(close_write_end);
+  SHOW(read(ends[0], &byte, 1));
+  SHOW(read(99, &byte, 1));
+}
+
+static struct sockaddr_un address;
+static socklen_t address_size = sizeof address;
+
+static void connect_to_listener(void) {
+  ends[1] = socket(AF_UNIX, SOCK_STREAM, 0);
+  connect(ends[1], (struct sockaddr *)&address, address_size);
+  later(write_byte);
+}
+
+static void sockets(void) {
+  // An empty address asks the kernel for an unused abstract name.
+  int listener = socket(AF_UNIX, SOCK_STREAM, 0);
+  bind(listener, &(struct sockaddr){AF_UNIX}, sizeof(sa_family_t));
+  getsockname(listener, (struct sockaddr *)&address, &address_size);
+  listen(listener, 1);
+  later(connect_to_listener);
+  int peer = accept(listener, NULL, NULL);
+  SHOW(recv(peer, &byte, 1, 0));
+  SHOW(recv(peer, &byte, 1, MSG_DONTWAIT));
+  later(write_byte);
+  SHOW(recvmsg(peer, &(struct msghdr){.msg_iov = &(struct iovec){&byte, 1}, .msg_iovlen = 1}, 0));
+  later(connect_to_listener);
+  SHOW(accept4(listener, NULL, NULL, 0) > 0);
+}
+
+static int holder;
+static void unlock(void) { flock(holder, LOCK_UN); }
+
+static void locks(void) {
+  holder = open(program, O_RDONLY);
+  int other = open(program, O_RDONLY);
+  SHOW(flock(holder, LOCK_EX));
+  SHOW(flock(other, LOCK_EX | LOCK_NB));
+  later(unlock);
+  SHOW(flock(other, LOCK_EX));
+  SHOW(waited());
+  SHOW(flock(holder, LOCK_SH | LOCK_NB));
+}
+
+static void polls(void) {
+  struct pollfd files[] = {{ends[0], POLLIN, POLLIN}, {-1, POLLIN, POLLIN}};
+  SHOW(poll(files, 2, SHORT_MS));
+  SHOW(waited());
+  SHOW(files[0].revents | files[1].revents);
+  later(write_byte);
+  struct timespec timeout = HOUR;
+  SHOW(syscall(SYS_ppoll, files, 2, &timeout, NULL, 8));
+  SHOW(files[0].revents);
+  SHOW(timeout.tv_sec < HOUR_S && timeout.tv_sec > HOUR_S - 60);
+  files[0].fd = 99;
+  SHOW(poll(files, 1, -1));
+  SHOW(files[0].revents);
+}
+
+static void selects(void) {
+  fd_set readable;
+  FD_ZERO(&readable);
+  FD_SET(ends[0], &readable);
+  struct timeval timeout = {0, SHORT_MS * 1000};
+  SHOW(select(ends[0] + 1, &readable, NULL, NULL, &timeout));
+  SHOW(waited());
+  SHOW(FD_ISSET(ends[0], &readable));
+  SHOW(timeout.tv_usec);
+  FD_SET(ends[0], &readable);
+  timeout.tv_sec = HOUR_S;
+  later(write_byte);
+#ifdef SYS_select
+  SHOW(syscall(SYS_select, ends[0] + 1, &readable, NULL, NULL, &timeout));
+#else
+  SHOW(select(ends[0] + 1, &readable, NULL, NULL, &timeout));
+#endif
+  SHOW(FD_ISSET(ends[0], &readable));
+  SHOW(timeout.tv_sec < HOUR_S && timeout.tv_sec > HOUR_S - 60);
+}
+
+static void epolls(void) {
+  int epoll = epoll_create1(0);
+  struct epoll_event event = {EPOLLIN | EPOLLET, {.u32 = 7}};
+  epoll_ctl(epoll, EPOLL_CTL_ADD, ends[0], &event);
+  SHOW(epoll_wait(epoll, &event, 1, 0));
+  SHOW(epoll_wait(epoll, &event, 1, SHORT_MS));
+  SHOW(waited());
+  later(write_byte);
+  SHOW(epoll_pwait(epoll, &event, 1, -1, NULL));
+  SHOW(event.data.u32);
+  SHOW(waited());
+  SHOW(syscall(SYS_epoll_pwait2, epoll, &event, 1, &SHORT, NULL, 8));
+  SHOW(waited());
+}
+
+static void interruptions(void) {
+  catch_signal(SIGUSR1, 0);
+  pthread_t sender = later(keep_signalling);
+  struct timespec remaining;
+  SHOW(nanosleep(&HOUR, &remaining));
+  SHOW(remaining.tv_sec > HOUR_S - 60 && remaining.tv_sec <= HOUR_S);
+  SHOW(read(ends[0], &byte, 1));
+  SHOW(poll(&(struct pollfd){ends[0], POLLIN}, 1, -1));
+  SHOW(futex(FUTEX_WAIT_PRIVATE, 0, &HOUR, 0));
+  SHOW(futex(FUTEX_WAIT_PRIVATE, 0, NULL, 0));
+  SHOW(pause());
+  stop_signalling = 1;
+  pthread_join(sender, NULL);
+}
+
+static void signal_then_write(void) {
+  signal_once();
+  later(write_byte);
+}
+
+static void restarts(void) {
+  catch_signal(SIGUSR1, SA_RESTART);
+  later(signal_then_write);
+  SHOW(read(ends[0], &byte, 1));
+  SHOW(signal_count);
+  signal(SIGUSR1, SIG_IGN);
+  later(signal_then_write);
+  SHOW(poll(&(struct pollfd){ends[0], POLLIN}, 1, -1));
+}
+
+static void signal_masks(void) {
+  sigset_t none;
+  sigemptyset(&none);
+  catch_signal(SIGUSR1, 0);
+  sigset_t set = block_signal(SIGUSR1);
+  SHOW(sigtimedwait(&set, NULL, &SHORT));
+  SHOW(waited());
+  later(signal_once);
+  SHOW(sigtimedwait(&set, NULL, &HOUR));
+  later(signal_once);
+  SHOW(sigsuspend(&none));
+  kill(getpid(), SIGUSR1);
+  SHOW(nanosleep(&SHORT, NULL));
+  SHOW(pselect(0, NULL, NULL, NULL, &HOUR, &none));
+  SHOW(signal_count);
+}
+
+static void alarms(void) {
+  sigset_t set = block_signal(SIGALRM);
+  SHOW(alarm(HOUR_S));
+  SHOW(alarm(0) > HOUR_S - 60);
+  struct itimerval setting = {{0, SHORT_MS * 1000}, {0, SHORT_MS * 1000}};
+  SHOW(setitimer(ITIMER_REAL, &setting, NULL));
+  SHOW(sigwaitinfo(&set, NULL));
+  SHOW(waited());
+  SHOW(sigwaitinfo(&set, NULL));
+  SHOW(getitimer(ITIMER_REAL, &setting));
+  SHOW(setting.it_interval.tv_usec);
+}
+
+static void notify_in_thread(union sigval value) { write_byte(); }
+
+static void posix_timers(void) {
+  sigset_t set = block_signal(SIGUSR1);
+  struct sigevent event = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGUSR1};
+  event.sigev_value.sival_int = 42;
+  timer_t timer;
+  SHOW(timer_create(CLOCK_MONOTONIC, &event, &timer));
+  struct itimerspec setting = {.it_value = SHORT};
+  SHOW(timer_settime(timer, 0, &setting, NULL));
+  siginfo_t info;
+  SHOW(sigwaitinfo(&set, &info));
+  SHOW(waited());
+  SHOW(info.si_code);
+  SHOW(info.si_value.sival_int);
+  SHOW(timer_gettime(timer, &setting));
+  SHOW(setting.it_value.tv_nsec);
+  SHOW(timer_delete(timer));
+  SHOW(timer_gettime(timer, &setting));
+
+  event = (struct sigevent){.sigev_notify = SIGEV_THREAD, .sigev_notify_function = notify_in_thread};
+  SHOW(timer_create(CLOCK_REALTIME, &event, &timer));
+  setting.it_value = soon(CLOCK_REALTIME);
+  SHOW(timer_settime(timer, TIMER_ABSTIME, &setting, NULL));
+  SHOW(read(ends[0], &byte, 1));
+}
+
+static void timerfds(void) {
+  int fd = timerfd_create(CLOCK_MONOTONIC, 0);
+  uint64_t count;
+  struct itimerspec setting = {.it_value = soon(CLOCK_MONOTONIC)};
+  SHOW(timerfd_settime(fd, TFD_TIMER_ABSTIME, &setting, NULL));
+  SHOW(read(fd, &count, sizeof count));
+  SHOW(count);
+  SHOW(waited());
+  setting = (struct itimerspec){{0, 1000000}, {0, 1000000}};
+  timerfd_settime(fd, 0, &setting, NULL);
+  nanosleep(&SHORT, NULL);
+  read(fd, &count, sizeof count);
+  SHOW(count >= SHORT_MS - 1);
+  nanosleep(&SHORT, NULL);
+  // Setting a timer discards the expirations that have not been read.
+  timerfd_settime(fd, 0, &(struct itimerspec){.it_value = HOUR}, NULL);
+  SHOW(poll(&(struct pollfd){fd, POLLIN}, 1, 0));
+  SHOW(timerfd_gettime(fd, &setting));
+  SHOW(setting.it_value.tv_sec > HOUR_S - 60);
+  SHOW(read(timerfd_create(CLOCK_REALTIME, TFD_NONBLOCK), &count, sizeof count));
+}
+
+static pid_t start_child(int exit_code) {
+  pid_t pid = fork();
+  if (pid != 0) return pid;
+  // Code 0 waits forever, with a second thread.
+  if (exit_code == 0) later((void (*)(void))pause);
+  nanosleep(exit_code == 0 ? &HOUR : &SHORT, NULL);
+  _exit(exit_code);
+}
+
+static void children(void) {
+  int status;
+  siginfo_t info;
+  SHOW(wait(NULL));
+  pid_t sleeper = start_child(0);
+  pid_t child = start_child(7);
+  SHOW(waitpid(sleeper, NULL, WNOHANG));
+  SHOW(waitid(P_PID, child, &info, WEXITED | WNOWAIT));
+  SHOW(wait(&status) == child);
+  SHOW(WEXITSTATUS(status));
+  child = start_child(8);
+  SHOW(waitid(3 /* P_PIDFD */, syscall(SYS_pidfd_open, child, 0), &info, WEXITED));
+  SHOW(info.si_status);
+  kill(sleeper, SIGKILL);
+  SHOW(wait(&status) == sleeper);
+  SHOW(WTERMSIG(status));
+  sleeper = start_child(0);
+  nanosleep(&SHORT, NULL);
+  kill(sleeper, SIGTERM);
+  SHOW(waitpid(sleeper, &status, 0) == sleeper);
+  SHOW(WTERMSIG(status));
+  SHOW(system("sleep 0.01 & wait; echo from a pipeline | cat; exit 3") >> 8);
+}
+
+static void exec_again(void) { execl(program, program, "sleeps", NULL); }
+
+static void exec_from_thread(void) { pthread_join(later(exec_again), NULL); }
+
+static void outlive_leader(void) { SHOW(pthread_join(main_thread, NULL)); }
+
+static void leader_exit(void) {
+  later(outlive_leader);
+  pthread_exit(NULL);
+}
+
+static void exit_with_code(void) { exit(5); }
+
+static void exit_from_thread(void) { pthread_join(later(exit_with_code), NULL); }
+
+static void crash(void) {
+  later((void (*)(void))pause);
+  raise(SIGTERM);
+}
+
+static void segfault(void) { *(volatile int *)8 = 0; }
+
+static void long_output(void) {
+  static char line[3000000];
+  memset(line, 'x', sizeof line - 1);
+  line[sizeof line - 1] = '\n';
+  SHOW(write(STDOUT_FILENO, line, sizeof line));
+}
+
+static void random_sources(void) {
+  char bytes[64];
+  SHOW(getrandom(bytes, sizeof bytes, 0));
+  SHOW(read(open("/dev/urandom", O_RDONLY), bytes, sizeof bytes));
+  SHOW(syscall(SYS_getrandom, 8, 8, 0));
+}
+
+// The cases below are only run under the tracer.
+
+static void *print_name(void *name) {
+  sched_yield();
+  fputs(name, stdout);
+  return NULL;
+}
+
+static void entropy(void) {
+  long values[2];
+  getrandom(values, sizeof(long), 0);
+  read(open("/dev/urandom", O_RDONLY), values + 1, sizeof(long));
+  printf("%ld\n%ld\n%ld\n", values[0], values[1], *(long *)getauxval(AT_RANDOM));
+#ifdef __x86_64__
+  fprintf(stdout, "%llu\n", __builtin_ia32_rdtsc());
+#endif
+  pthread_t threads[8];
+  char *names[] = {"a", "b", "c", "d", "e", "f", "g", "h"};
+  for (int i = 0; i < 8; i++) pthread_create(threads + i, NULL, print_name, names[i]);
+  for (int i = 0; i < 8; i++) pthread_join(threads[i], NULL);
+  puts("");
+}
+
+static void long_sleep(void) {
+  int64_t start = now_ns(CLOCK_REALTIME);
+  sleep(24 * HOUR_S);
+  printf("%ld\n", (long)((now_ns(CLOCK_REALTIME) - start) / 1000000000));
+}
+
+static void write_to_full_pipe(void) {
+  for (;;) write_byte();
+}
+
+#define CASE(name) {#name, name}
+
+static const struct {
+  const char *name;
+  void (*run)(void);
+} CASES[] = {
+    CASE(clocks),        CASE(sleeps),           CASE(busy_waits),  CASE(futexes),
+    CASE(shared_futex),  CASE(reads),            CASE(sockets),     CASE(locks),
+    CASE(polls),         CASE(selects),          CASE(epolls),      CASE(interruptions),
+    CASE(restarts),      CASE(signal_masks),     CASE(alarms),      CASE(posix_timers),
+    CASE(timerfds),      CASE(children),         CASE(leader_exit), CASE(exec_from_thread),
+    CASE(crash),         CASE(exit_from_thread), CASE(segfault),    CASE(long_output),
+    CASE(random_sources), CASE(entropy),         CASE(long_sleep),  CASE(write_to_full_pipe),
+};
+
+int main(int argc, char **argv) {
+  program = argv[0];
+  main_thread = pthread_self();
+  pipe(ends);
+  waited();
+  for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+    if (strcmp(CASES[i].name, argv[1]) != 0) continue;
+    CASES[i].run();
+    return 0;
+  }
+  return 64;
+}

@@ -1,0 +1,83 @@
+/** Compares the tracer's system call handlers with the real kernel, using the cases in syscalls.c. */
+
+import { beforeAll, describe, expect, test } from "bun:test";
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { sharedDirectory } from "../../../../support/directory.ts";
+import { canTrace, compileC, isInstalled } from "../../../../support/tracing.ts";
+import { type Trace, trace, type TraceOptions } from "./trace.ts";
+
+describe.if(canTrace && isInstalled("cc", "the system call tests"))("traced system calls", () => {
+  const directory = sharedDirectory();
+  const program = join(directory, "syscalls");
+  beforeAll(() => compileC(join(import.meta.dir, "syscalls.c"), program));
+
+  function run(name: string, options: Partial<TraceOptions> = {}): Promise<Trace> {
+    return trace([program, name], { logDirectory: directory, ...options });
+  }
+
+  test.each([
+    "clocks",
+    "sleeps",
+    "busy_waits",
+    "futexes",
+    "shared_futex",
+    "reads",
+    "sockets",
+    "locks",
+    "polls",
+    "selects",
+    "epolls",
+    "interruptions",
+    "restarts",
+    "signal_masks",
+    "alarms",
+    "posix_timers",
+    "timerfds",
+    "children",
+    "leader_exit",
+    "exec_from_thread",
+    "exit_from_thread",
+    "crash",
+    "segfault",
+    "long_output",
+    "random_sources",
+  ])("%s: behaves as on the real kernel", async (name) => {
+    const real = Bun.spawnSync([program, name], { cwd: directory });
+    const expected = {
+      stdout: real.stdout.toString(),
+      exitCode: real.exitCode,
+      signal: real.signalCode ?? null,
+    };
+    expect(real.exitCode).not.toBe(64);
+    for (const seed of [1, 2, 3]) expect<unknown>(await run(name, { seed })).toEqual(expected);
+  });
+
+  test("a day's sleep takes a day on the node's clock", async () => {
+    expect((await run("long_sleep")).stdout).toBe("86400\n");
+  });
+
+  test("the seed and the node's name determine random bytes and thread order", async () => {
+    const { stdout } = await run("entropy");
+    expect((await run("entropy")).stdout).toBe(stdout);
+    const lines = stdout.trimEnd().split("\n");
+    for (const other of [{ seed: 2 }, { name: "n1" }]) {
+      const otherLines = (await run("entropy", other)).stdout.trimEnd().split("\n");
+      for (const index of [0, 1, 2, -1]) expect(otherLines.at(index)).not.toBe(lines.at(index));
+    }
+  });
+
+  test("names the node and the call when a thread blocks in the kernel", async () => {
+    await expect(run("write_to_full_pipe", { name: "n3" })).rejects.toThrow(
+      "Node n3 is blocked in system call write",
+    );
+  });
+
+  test("leaves no descriptor open", async () => {
+    await run("children");
+    const before = readdirSync("/proc/self/fd").length;
+    for (const name of ["children", "timerfds", "polls", "crash", "exec_from_thread"])
+      await run(name);
+    expect(readdirSync("/proc/self/fd").length).toBeLessThanOrEqual(before);
+  });
+});

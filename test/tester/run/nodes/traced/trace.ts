@@ -1,0 +1,46 @@
+/** Runs one program under the tracer, outside any test. */
+
+import { NO_DELAYS } from "../../../../../src/tester/run/jitter.ts";
+import { type NodeExit } from "../../../../../src/tester/run/nodes/cluster.ts";
+import { VirtualClock } from "../../../../../src/tester/run/time.ts";
+
+export interface Trace extends Pick<NodeExit, "exitCode" | "signal"> {
+  readonly stdout: string;
+}
+
+export interface TraceOptions {
+  readonly logDirectory: string;
+  readonly seed?: number;
+  readonly name?: string;
+}
+
+export async function trace(
+  command: readonly [string, ...string[]],
+  { logDirectory, seed = 1, name = "n0" }: TraceOptions,
+): Promise<Trace> {
+  // Imported here because loading them fails on other systems, where these tests are skipped.
+  const { TracedCluster } = await import("../../../../../src/tester/run/nodes/traced/cluster.ts");
+  const { TurnRunner } = await import("../../../../../src/tester/run/nodes/traced/turn-runner.ts");
+  const turns = new TurnRunner();
+  const clock = new VirtualClock(turns);
+  const result = Promise.withResolvers<Trace>();
+  let stdout = "";
+  const cluster = new TracedCluster(
+    { options: { command, logDir: logDirectory }, seed, clock, delays: NO_DELAYS, turns },
+    {
+      onLine(_name, line) {
+        stdout += `${line}\n`;
+        return true;
+      },
+      onExit: (_name, { exitCode, signal }) => result.resolve({ stdout, exitCode, signal }),
+      onViolation: (_name, message) => result.reject(new Error(message)),
+    },
+  );
+  try {
+    cluster.start(name);
+    return await clock.run(result.promise);
+  } finally {
+    await cluster.close();
+    turns.close();
+  }
+}
