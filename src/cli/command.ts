@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { getErrorCode } from "../node/errors.ts";
-import { BrokenInput, SpawnError, explainLimit } from "../tester/system.ts";
+import { BrokenInput, SpawnError, explainLimit, TracerLimit } from "../tester/system.ts";
 import { ExitCode } from "./exit.ts";
 import { parseOptions, type Option } from "./options.ts";
 import { printErr, printOut } from "./terminal.ts";
@@ -59,7 +59,9 @@ export function describeFailure(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const missing = findMissingPath(error) ?? findMissingPath(error.cause);
   if (missing !== undefined) return `${missing} does not exist`;
-  const isKnown = error instanceof BrokenInput || error instanceof SpawnError || "syscall" in error;
+  const isKnown =
+    [BrokenInput, SpawnError, TracerLimit].some((type) => error instanceof type) ||
+    "syscall" in error;
   return isKnown ? (explainLimit(error) ?? error.message) : (error.stack ?? error.message);
 }
 

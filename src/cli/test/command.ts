@@ -160,18 +160,9 @@ function readNodesFile(path: string): readonly string[] {
 
 /** Throws a UsageError if options conflict. */
 function validate(draft: Draft): void {
-  const { isVirtual, isDurable, bin, shellCommand, testCount, seed } = draft;
+  const { isVirtual, bin, shellCommand, testCount, seed } = draft;
   if (shellCommand !== undefined && bin !== undefined) {
     throw new UsageError("--bin and --command both specify the node; use only one");
-  }
-  if (shellCommand !== undefined && isVirtual) {
-    throw new UsageError("--command starts real processes; omit --virtual");
-  }
-  if (isDurable && isVirtual && bin !== undefined) {
-    throw new UsageError(
-      "--durable with --virtual works only for eddy's built-in node: --bin programs have " +
-        "no disk in virtual time",
-    );
   }
   if (!draft.hasJitter && !isVirtual) {
     throw new UsageError("--no-jitter requires --virtual: real-time runs always have jitter");

@@ -278,8 +278,7 @@ const EXECUTION: readonly Option<Draft>[] = [
   defineOption(
     "--virtual",
     "simulate in virtual time, as fast as possible; deterministic for given options and seed. " +
-      "--bin must then be a TypeScript or JavaScript file that exports makeNode(host), which eddy " +
-      "calls for each node",
+      "Works for any executable on Linux, and for programs built on eddy's library everywhere",
     set("isVirtual", enable),
   ),
   defineOption(

@@ -23,7 +23,7 @@ import {
 
 const SCRIPT_EXTENSION = /\.[cm]?[jt]sx?$/u;
 
-const PROGRAM_TEMPLATE = `To run in virtual time, a program must export a makeNode function:
+const PROGRAM_TEMPLATE = `A program built on eddy's library must export a makeNode function:
     import { type Host, Node, StdioHost } from "eddy";
     export function makeNode(host: Host): Node {
       const node = new Node(host);
@@ -31,18 +31,14 @@ const PROGRAM_TEMPLATE = `To run in virtual time, a program must export a makeNo
       return node;
     }
     if (import.meta.main) await new StdioHost().run(makeNode);
-To test any other program as a process, omit --virtual`;
+To run any other script as a process, name its interpreter: --command 'node FILE'`;
 
-/** Returns the reason why `path` cannot run in virtual time, or undefined if it can. */
-export function findProgramProblem(path: string): string | undefined {
-  const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats === undefined) return `${path} does not exist`;
-  if (stats.isDirectory()) return `${path} is a directory, not a file`;
-  if (SCRIPT_EXTENSION.test(path)) return undefined;
-  return (
-    `--virtual runs only TypeScript and JavaScript, and ${path} has neither extension. Omit ` +
-    "--virtual to test it as a process"
-  );
+/** True for a script that appears to use eddy's library. Any other might block on stdin if imported. */
+export function isLibraryProgram(path: string): boolean {
+  if (!SCRIPT_EXTENSION.test(path) || !statSync(path, { throwIfNoEntry: false })?.isFile()) {
+    return false;
+  }
+  return /makeNode|StdioHost/u.test(readFileSync(path, "utf8"));
 }
 
 /**
@@ -50,10 +46,6 @@ export function findProgramProblem(path: string): string | undefined {
  * Rejects with a UsageError if the program creates no node.
  */
 export async function loadProgram(path: string): Promise<(host: Host) => ProgramProcess> {
-  // A program that mentions neither name might block on stdin if it were imported.
-  if (!/makeNode|StdioHost/u.test(readFileSync(path, "utf8"))) {
-    throw cannotStart(`${path} does not define makeNode`);
-  }
   replaceTimers();
   replaceImports();
   const start = (host: Host): ProgramProcess => startProgram(host, path, () => loadIsolated(path));

@@ -251,11 +251,6 @@ describe("options", () => {
       "--test-count 2 from seed 9007199254740991 would need seeds above 9007199254740991",
     ],
     [["--bin", "./node", "--command", "./node"], "--bin and --command both specify the node"],
-    [["--command", "./node", "--virtual"], "--command starts real processes; omit --virtual"],
-    [
-      ["--virtual", "--durable", "--bin", "./node.ts"],
-      "--durable with --virtual works only for eddy's built-in node",
-    ],
     [["--rate", "10,5"], '--rate must be a number >= 0, not "10,5"; write numbers without commas'],
     [["--time-limit", "1,000"], 'an integer >= 0, not "1,000"; write numbers without commas'],
     [["--time-limit", "500ms"], '--time-limit must be an integer >= 0, not "500ms"'],

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { loadProgram, findProgramProblem } from "../../../src/cli/test/program.ts";
+import { isLibraryProgram, loadProgram } from "../../../src/cli/test/program.ts";
 import { MemoryHost } from "../../../src/testing/memory-host.ts";
 import { INIT_OK, init, line, message } from "../../support/messages.ts";
 
@@ -92,18 +92,11 @@ test.each([
 
 describe("rejects, with a template to follow, a program", () => {
   const hint =
-    "\nTo run in virtual time, a program must export a makeNode function:\n    import { type Host";
+    "\nA program built on eddy's library must export a makeNode function:\n    import { type Host";
 
-  test.each([
-    [
-      "without makeNode",
-      "for await (const line of console) console.log(line);",
-      "does not define makeNode",
-    ],
-    ["that does not export makeNode", "const makeNode = 1; makeNode;", "does not export makeNode"],
-  ])("%s", async (_, text, expected) => {
-    const path = write("node.ts", text);
-    await expect(loadProgram(path)).rejects.toThrow(`${path} ${expected}.${hint}`);
+  test("that does not export makeNode", async () => {
+    const path = write("node.ts", "const makeNode = 1; makeNode;");
+    await expect(loadProgram(path)).rejects.toThrow(`${path} does not export makeNode.${hint}`);
   });
 
   test.each([
@@ -133,13 +126,12 @@ test.each([
   await expect(loadProgram(write("node.ts", text))).rejects.toThrow(expected);
 });
 
-test("rejects a missing file, a directory, and other languages", () => {
-  expect(findProgramProblem(`${directory}/gone.ts`)).toBe(`${directory}/gone.ts does not exist`);
-  expect(findProgramProblem(directory)).toBe(`${directory} is a directory, not a file`);
-  expect(findProgramProblem(write("node.py", ""))).toContain(
-    "Omit --virtual to test it as a process",
-  );
+test("only a script that mentions makeNode or StdioHost counts as a library program", () => {
+  expect(isLibraryProgram(`${directory}/gone.ts`)).toBe(false);
+  expect(isLibraryProgram(directory)).toBe(false);
+  expect(isLibraryProgram(write("node.py", "makeNode"))).toBe(false);
+  expect(isLibraryProgram(write("plain.js", "process.stdin.resume();"))).toBe(false);
   for (const name of ["a.ts", "a.mts", "a.js", "a.cjs", "a.tsx"]) {
-    expect(findProgramProblem(write(name, ""))).toBeUndefined();
+    expect(isLibraryProgram(write(name, "StdioHost"))).toBe(true);
   }
 });

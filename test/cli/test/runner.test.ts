@@ -84,17 +84,17 @@ describe("usage errors", () => {
       `eddy test: --bin: ${path} has no #! line, so neither eddy nor Maelstrom can run it directly. ` +
         "Save this wrapper script, make it executable with chmod +x, and pass it to --bin:\n" +
         `    #!/bin/sh\n    exec bun ${path} "$@"\n` +
-        "If it exports makeNode, use --virtual to run it as is\nTry: eddy test --help\n",
+        "To run it without making it executable, use --virtual\nTry: eddy test --help\n",
     ]);
   });
 
-  test("prints a template for a program without makeNode", async () => {
-    writeFileSync(`${directory}/node.ts`, "for await (const line of console) console.log(line);\n");
+  test("prints a template for a program that does not export makeNode", async () => {
+    writeFileSync(`${directory}/node.ts`, "function makeNode() {}\n");
     const { exitCode, errors } = await startIn(directory, [...ECHO, `${directory}/node.ts`]).ended;
     expect([exitCode, errors]).toEqual([
       64,
-      `eddy test: --bin: ${directory}/node.ts does not define makeNode.
-To run in virtual time, a program must export a makeNode function:
+      `eddy test: --bin: ${directory}/node.ts does not export makeNode.
+A program built on eddy's library must export a makeNode function:
     import { type Host, Node, StdioHost } from "eddy";
     export function makeNode(host: Host): Node {
       const node = new Node(host);
@@ -102,7 +102,7 @@ To run in virtual time, a program must export a makeNode function:
       return node;
     }
     if (import.meta.main) await new StdioHost().run(makeNode);
-To test any other program as a process, omit --virtual
+To run any other script as a process, name its interpreter: --command 'node FILE'
 Try: eddy test --help
 `,
     ]);

@@ -1,0 +1,27 @@
+/** The arguments of eddy's own node, which is tested when no `--bin` or `--command` is given. */
+
+import { parseNodeArgs, type NodeCommand } from "../node.ts";
+import { asUsageError, UsageError } from "../option-values.ts";
+import { type TestCommand } from "./settings.ts";
+
+export function usesBuiltInNode({ bin, shellCommand }: TestCommand): boolean {
+  return bin === undefined && shellCommand === undefined;
+}
+
+export function parseBuiltInNodeArgs(command: TestCommand): NodeCommand {
+  return asUsageError(
+    (message) => `node arguments: ${message}`,
+    () => {
+      const node = parseNodeArgs(builtInNodeArgs(command));
+      if (node === undefined) {
+        throw new UsageError("--help cannot be passed to the node; run eddy --help");
+      }
+      return node;
+    },
+  );
+}
+
+/** The built-in node needs `--workload` to serve g-set. */
+export function builtInNodeArgs({ workload, nodeArgs }: TestCommand): readonly string[] {
+  return workload === "g-set" ? ["--workload", workload, ...nodeArgs] : nodeArgs;
+}

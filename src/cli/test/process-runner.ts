@@ -1,0 +1,105 @@
+/** Runs nodes as OS processes, either in real time or traced in virtual time. */
+
+import { mkdirSync } from "node:fs";
+import { basename, resolve } from "node:path";
+import { shellQuote } from "../../tester/tester.ts";
+import {
+  runReal,
+  runTraced,
+  checkSymlink,
+  checkPlatform,
+  checkExecutable,
+  checkTracing,
+} from "../../tester/system.ts";
+import { UsageError } from "../option-values.ts";
+import { nodeCommand } from "../self.ts";
+import { printErr } from "../terminal.ts";
+import { builtInNodeArgs, parseBuiltInNodeArgs, usesBuiltInNode } from "./built-in-node.ts";
+import { isLibraryProgram } from "./program.ts";
+import { type Runner } from "./runner-types.ts";
+import { type TestCommand } from "./settings.ts";
+
+/** Thrown when `--virtual` would have to trace the node, and this system does not allow that. */
+export class TracingUnavailable extends UsageError {
+  /** A clause such as "tracing needs Linux, and this is macOS". */
+  readonly reason: string;
+
+  constructor(reason: string) {
+    super(
+      `--virtual cannot run this node here: ${reason}. Omit --virtual to test it in real time. ` +
+        "Only programs built on eddy's TypeScript library run in virtual time without tracing",
+    );
+    this.reason = reason;
+  }
+}
+
+export function realTimeRunner(command: TestCommand): Runner {
+  const problem = checkPlatform(process.platform);
+  if (problem !== undefined) throw new UsageError(problem);
+  return processRunner(command, runReal);
+}
+
+export async function tracedRunner(command: TestCommand): Promise<Runner> {
+  const reason = await checkTracing();
+  if (reason !== undefined) throw new TracingUnavailable(reason);
+  return processRunner(command, runTraced);
+}
+
+function processRunner(command: TestCommand, run: typeof runTraced): Runner {
+  const program = resolveNodeCommand(command);
+  const isBuiltIn = usesBuiltInNode(command);
+  const needsWorkDir = command.isDurable && !isBuiltIn;
+  const hasDataDir = command.nodeArgs.some((arg) => arg.startsWith("--data-dir"));
+  return {
+    run(test, { directory, logged, observer, signal, coreIndex }) {
+      const logDir = resolve(directory, "node-logs");
+      const dataDir = resolve(directory, "node-data");
+      mkdirSync(logDir);
+      // A fresh working directory keeps files written to relative paths from leaking into the next
+      // test.
+      if (needsWorkDir) mkdirSync(dataDir);
+      const dataArgs = ["--data-dir", dataDir, "--run-id", basename(resolve(directory))];
+      const needsDataArgs = command.isDurable && isBuiltIn && !hasDataDir;
+      return run(
+        test,
+        {
+          command: [...program, ...(needsDataArgs ? dataArgs : [])],
+          logDir,
+          workDir: needsWorkDir ? dataDir : undefined,
+          onLog: logged,
+          coreIndex,
+        },
+        { observer, signal, stormMessages: isBuiltIn ? Infinity : undefined },
+      );
+    },
+  };
+}
+
+/** Returns the node's argv, starting with an absolute path. */
+function resolveNodeCommand(command: TestCommand): readonly [string, ...string[]] {
+  const { bin, shellCommand, nodeArgs } = command;
+  if (shellCommand !== undefined) {
+    // Nodes start in a temporary directory, but a command such as `go run .` expects the current
+    // one.
+    return ["/bin/sh", "-c", `cd "$0" && ${shellCommand} "$@"`, process.cwd(), ...nodeArgs];
+  }
+  if (bin === undefined) {
+    // Validate the arguments now, rather than have every node exit with a usage error.
+    parseBuiltInNodeArgs(command);
+    return [...nodeCommand(), ...builtInNodeArgs(command)];
+  }
+  const path = resolve(bin);
+  const problem = checkExecutable(path);
+  if (problem !== undefined) {
+    const hints = [
+      /\s/u.test(bin) ? `To run a program with arguments, use --command ${shellQuote(bin)}` : [],
+      isLibraryProgram(path) && !command.isVirtual
+        ? "To run it without making it executable, use --virtual"
+        : [],
+    ];
+    throw new UsageError([`--bin: ${problem}`, ...hints.flat()].join("\n"));
+  }
+  const warning = checkSymlink(path);
+  if (warning !== undefined) printErr(`eddy test: ${warning}`);
+  return [path, ...nodeArgs];
+}
