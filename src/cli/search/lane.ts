@@ -1,0 +1,15 @@
+/** The interface between the pool and its two ways of running trials. */
+
+import { type TestCommand } from "../test/settings.ts";
+import { type Recording } from "./trial.ts";
+
+export interface Lane {
+  /** The number of runs that are worth submitting at once. */
+  readonly concurrency: number;
+  /** True if the command can start now without overloading the machine. */
+  hasRoomFor(command: TestCommand): boolean;
+  /** Takes up its room synchronously. If aborted, resolves with an outcome that says so. */
+  run(command: TestCommand, directory: string, signal: AbortSignal): Promise<Recording>;
+  /** Call only after every run has ended. */
+  close(): Promise<void>;
+}

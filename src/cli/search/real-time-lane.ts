@@ -1,0 +1,118 @@
+/**
+ * Runs many clusters at once in real time. Nodes mostly sleep, so the limit is not the number of
+ * cores but the load, which is measured as the runs go.
+ */
+
+import { availableParallelism, cpus, totalmem } from "node:os";
+import { type Runner } from "../test/runner.ts";
+import { type TestCommand } from "../test/settings.ts";
+import { type Lane } from "./lane.ts";
+import { record, type Recording } from "./trial.ts";
+
+const CORES = availableParallelism();
+
+/** Half of the memory at 50 MB per node, and few enough pipes for a low descriptor limit. */
+const MAX_NODES = Math.min(48 * CORES, 192, totalmem() / 2 / 50e6);
+
+/** Runs that are admitted however busy the machine is, so that a search always makes progress. */
+const MIN_RUNS = 2 * CORES;
+
+/** Runs that are admitted while the cores are saturated, as long as timers still fire on time. */
+const MAX_SATURATED_RUNS = 8 * CORES;
+
+const SAMPLE_INTERVAL_MS = 100;
+const MAX_TIMER_LAG_MS = 25;
+const MAX_CPU_UTILIZATION = 0.9;
+
+export class RealTimeLane implements Lane {
+  readonly concurrency: number;
+  readonly #runner: Runner;
+  readonly #onRoom: () => void;
+  readonly #gauge = new LoadGauge();
+  readonly #sampler: NodeJS.Timeout;
+  readonly #maxRuns: number;
+  #runCount = 0;
+  #nodeCount = 0;
+  /** Clusters whose processes are still starting, which is the CPU-heavy part of a run. */
+  #startingCount = 0;
+
+  /** `onRoom` is called whenever `hasRoomFor` may have become true. */
+  constructor(runner: Runner, jobs: number | undefined, onRoom: () => void) {
+    this.#runner = runner;
+    this.#onRoom = onRoom;
+    this.#maxRuns = jobs ?? Infinity;
+    this.concurrency = jobs ?? MAX_SATURATED_RUNS;
+    this.#sampler = setInterval(() => {
+      this.#gauge.sample();
+      onRoom();
+    }, SAMPLE_INTERVAL_MS).unref();
+  }
+
+  hasRoomFor({ nodes }: TestCommand): boolean {
+    if (this.#runCount === 0) return true;
+    if (this.#runCount >= this.#maxRuns || this.#startingCount >= CORES) return false;
+    if (this.#nodeCount + nodes.length > MAX_NODES) return false;
+    if (this.#runCount < MIN_RUNS) return true;
+    if (this.#gauge.timerLagMs > MAX_TIMER_LAG_MS) return false;
+    return this.#runCount < MAX_SATURATED_RUNS || this.#gauge.utilization < MAX_CPU_UTILIZATION;
+  }
+
+  async run(command: TestCommand, directory: string, signal: AbortSignal): Promise<Recording> {
+    this.#runCount++;
+    this.#nodeCount += command.nodes.length;
+    this.#startingCount++;
+    let isStarting = true;
+    const onLoad = (): void => {
+      if (isStarting) this.#startingCount--;
+      isStarting = false;
+      // Spawning blocks the event loop, so let this run send its first requests before the next starts.
+      setTimeout(this.#onRoom, 1);
+    };
+    try {
+      return await record(this.#runner, command, { directory, signal, onLoad });
+    } finally {
+      onLoad();
+      this.#runCount--;
+      this.#nodeCount -= command.nodes.length;
+    }
+  }
+
+  async close(): Promise<void> {
+    clearInterval(this.#sampler);
+  }
+}
+
+/** The weight of the latest sample in the moving averages. */
+const SMOOTHING = 0.3;
+
+/** Moving averages of the machine's CPU utilization and of this process's timer lag. */
+class LoadGauge {
+  utilization = 0;
+  timerLagMs = 0;
+  #sampledAtMs = performance.now();
+  #times = readCpuTimes();
+
+  sample(): void {
+    const nowMs = performance.now();
+    const lagMs = Math.max(0, nowMs - this.#sampledAtMs - SAMPLE_INTERVAL_MS);
+    this.timerLagMs += SMOOTHING * (lagMs - this.timerLagMs);
+    this.#sampledAtMs = nowMs;
+
+    const times = readCpuTimes();
+    const total = times.total - this.#times.total;
+    if (total <= 0) return;
+    const utilization = 1 - (times.idle - this.#times.idle) / total;
+    this.utilization += SMOOTHING * (utilization - this.utilization);
+    this.#times = times;
+  }
+}
+
+function readCpuTimes(): { readonly idle: number; readonly total: number } {
+  let idle = 0;
+  let total = 0;
+  for (const { times } of cpus()) {
+    idle += times.idle;
+    total += times.idle + times.user + times.nice + times.sys + times.irq;
+  }
+  return { idle, total };
+}

@@ -1,0 +1,96 @@
+/** One run of a search: recorded in memory and checked, but not stored. */
+
+import {
+  type CheckedRun,
+  type NetworkEvent,
+  type Outcome,
+  type StoredRun,
+} from "../../tester/tester.ts";
+import { checkOutcome, makeInstance } from "../test/instance.ts";
+import { type Runner } from "../test/runner.ts";
+import { type TestCommand } from "../test/settings.ts";
+
+export type ClockKind = "real" | "virtual";
+
+export interface LogLine {
+  readonly node: string;
+  readonly text: string;
+  readonly timeMs: number;
+}
+
+/** Everything that was observed during a run. */
+export interface Recording {
+  readonly outcome: Outcome;
+  readonly events: readonly NetworkEvent[];
+  readonly logs: readonly LogLine[];
+}
+
+export interface Trial extends Recording {
+  /** The command as it ran: `isVirtual` and `repeatArgs` match `clock`. */
+  readonly command: TestCommand;
+  readonly clock: ClockKind;
+  readonly checked: CheckedRun & { readonly run: StoredRun };
+}
+
+export interface RecordOptions {
+  /** An empty directory for the nodes' logs and data. */
+  readonly directory: string;
+  readonly signal: AbortSignal;
+  readonly coreIndex?: number;
+  /** Called when every node has started and the load begins. */
+  readonly onLoad?: () => void;
+}
+
+/** Many trials are in memory at once, so later events and log lines are dropped. */
+const MAX_EVENTS = 200_000;
+const MAX_LOG_CHARACTERS = 4_000_000;
+
+export async function record(
+  runner: Runner,
+  command: TestCommand,
+  { directory, signal, coreIndex, onLoad }: RecordOptions,
+): Promise<Recording> {
+  const events: NetworkEvent[] = [];
+  const logs: LogLine[] = [];
+  let logCharacters = 0;
+  const outcome = await runner.run(command, {
+    directory,
+    signal,
+    coreIndex,
+    logged(node, text, timeMs) {
+      logCharacters += text.length + 1;
+      if (logCharacters <= MAX_LOG_CHARACTERS) logs.push({ node, text, timeMs });
+    },
+    observer: {
+      phase(phase) {
+        if (phase === "load") onLoad?.();
+      },
+      network(type, packet, timeMs) {
+        if (events.length < MAX_EVENTS) events.push({ ...packet, type, timeMs });
+      },
+    },
+  });
+  // The directory is temporary. Relative log paths stay correct if the trial is stored later.
+  const violations = outcome.violations.map((violation) => ({
+    ...violation,
+    message: violation.message.replaceAll(`${directory}/`, ""),
+  }));
+  return { outcome: { ...outcome, violations }, events, logs };
+}
+
+export function toTrial(command: TestCommand, recording: Recording): Trial {
+  const checked = checkOutcome(makeInstance(command, 1), recording.outcome);
+  return { ...recording, command, clock: command.isVirtual ? "virtual" : "real", checked };
+}
+
+/** Flags that only make sense in virtual time. */
+const VIRTUAL_FLAGS: ReadonlySet<string> = new Set(["--virtual", "--no-jitter"]);
+
+/** Returns the same test on the given clock. */
+export function withClock(command: TestCommand, clock: ClockKind): TestCommand {
+  const isVirtual = clock === "virtual";
+  if (isVirtual === command.isVirtual) return command;
+  if (isVirtual) return { ...command, isVirtual, repeatArgs: [...command.repeatArgs, "--virtual"] };
+  const repeatArgs = command.repeatArgs.filter((arg) => !VIRTUAL_FLAGS.has(arg));
+  return { ...command, isVirtual, hasJitter: true, repeatArgs };
+}
