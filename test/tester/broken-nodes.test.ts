@@ -7,6 +7,7 @@ import { Node } from "../../src/node/node.ts";
 import { Clients } from "../../src/tester/run/clients.ts";
 import { OutputValidator } from "../../src/tester/run/output-validator.ts";
 import { Incidents } from "../../src/tester/run/incidents.ts";
+import { ExceptionCollector } from "../../src/tester/run/logged-exceptions.ts";
 import { Network } from "../../src/tester/run/network.ts";
 import { type NodeExit } from "../../src/tester/run/nodes/cluster.ts";
 import { type NodeFactory } from "../../src/tester/run/nodes/in-process.ts";
@@ -334,7 +335,14 @@ function makeValidator(isFaithful = false): { validator: OutputValidator; incide
   const incidents = new Incidents(clock, isFaithful, () => {});
   const clients = new Clients({ clock, network, incidents });
   const context = { network, clients, incidents, options, readKey: undefined };
-  return { validator: new OutputValidator({ ...context, detectStorm: () => false }), incidents };
+  return {
+    validator: new OutputValidator({
+      exceptions: new ExceptionCollector(clock),
+      ...context,
+      detectStorm: () => false,
+    }),
+    incidents,
+  };
 }
 
 function violationsIn({ violations }: Incidents): readonly string[] {

@@ -8,6 +8,7 @@ import { type Clients } from "./clients.ts";
 import { type Network } from "./network.ts";
 import { type NodeExit, type NodeObserver } from "./nodes/cluster.ts";
 import { type Incidents, type ViolationKind } from "./incidents.ts";
+import { type ExceptionCollector } from "./logged-exceptions.ts";
 import { type RunOptions } from "./options.ts";
 import {
   InvalidLineError,
@@ -20,6 +21,7 @@ interface ValidatorContext {
   readonly network: Network;
   readonly clients: Clients;
   readonly incidents: Incidents;
+  readonly exceptions: ExceptionCollector;
   readonly options: Pick<RunOptions, "nodes" | "isFaithful">;
   /** For set workloads: the key of a read reply that holds the values. */
   readonly readKey: string | undefined;
@@ -67,6 +69,10 @@ export class OutputValidator implements NodeObserver {
     const lines = text.includes("\r") ? text.replace(/\r$/u, "").split("\r") : [text];
     for (const line of lines) this.#validate(name, line, lines.length > 1);
     return !this.#context.incidents.isMuted(name);
+  }
+
+  onLog(name: string, line: string): void {
+    this.#context.exceptions.push(name, line);
   }
 
   onExit(name: string, { exitCode, signal, hasWritten, startError, details }: NodeExit): void {

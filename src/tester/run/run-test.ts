@@ -13,6 +13,7 @@ import { OutputValidator } from "./output-validator.ts";
 import { type Operation } from "../history/history.ts";
 import { Incidents, type Violation, type Warning } from "./incidents.ts";
 import { Load } from "./load.ts";
+import { ExceptionCollector, type LoggedException } from "./logged-exceptions.ts";
 import { type FaultContext } from "./faults/kinds.ts";
 import { makeNemesis } from "./faults/nemesis.ts";
 import { makeScenarioPlayer } from "./faults/scenario-player.ts";
@@ -58,6 +59,8 @@ export interface Outcome extends ServiceUse {
   readonly pace: Pace | undefined;
   readonly violations: readonly Violation[];
   readonly warnings: readonly Readonly<Warning>[];
+  /** Exceptions that nodes logged without exiting, the most likely root cause first. */
+  readonly exceptions: readonly LoggedException[];
   /** The duration of the whole test, in real or virtual time. */
   readonly durationMs: number;
 }
@@ -80,7 +83,9 @@ export async function runTest(
     // Count a few extra values, so that the budget is not zero before the first add.
     return network.linkCount * (history.addCount + 4);
   });
+  const exceptions = new ExceptionCollector(clock);
   const validator = new OutputValidator({
+    exceptions,
     network,
     clients,
     incidents,
@@ -143,6 +148,7 @@ export async function runTest(
     const end = await Promise.race([stop.promise, runPhases()]);
     observer.phase?.("end", clock.now());
     const { violations, warnings } = incidents;
+    const crashes = violations.filter(({ kind }) => kind === "early-exit" || kind === "no-start");
     return {
       end,
       history: history.operations,
@@ -154,6 +160,7 @@ export async function runTest(
       pace: load.pace,
       violations: end === "violation" ? await withIgnoredOutput(violations, cluster) : violations,
       warnings,
+      exceptions: exceptions.list(crashes.map(({ node }) => node)),
       durationMs: clock.now(),
     };
   } finally {

@@ -13,7 +13,7 @@ export interface NodeExit {
   readonly hasWritten: boolean;
   /** Set if the node program never started running, with the reason. */
   readonly startError: string | undefined;
-  /** Diagnostics for the user: the last lines of stderr and stdout, and the path of the log. */
+  /** Diagnostics for the user: excerpts of stderr and stdout, and the path of the log. */
   readonly details: string;
 }
 
@@ -24,6 +24,9 @@ export interface NodeObserver {
    * with the line that violated the protocol.
    */
   onLine(name: string, line: string): boolean;
+
+  /** Called for each line that a node logs. */
+  onLog?(name: string, line: string): void;
 
   /** Called when a node exits without being killed by the harness. */
   onExit(name: string, exit: NodeExit): void;

@@ -14,7 +14,8 @@ import {
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { getErrorCode, getErrorMessage } from "../../../node/errors.ts";
-import { shellQuote, formatSection } from "../../history/text.ts";
+import { shellQuote } from "../../history/text.ts";
+import { excerptLog } from "./log-excerpt.ts";
 
 /** Enough for any #! line: kernels read 127 to 255 bytes of it. */
 const HEAD_BYTES = 256;
@@ -184,19 +185,15 @@ function readHead(path: string, byteCount = HEAD_BYTES): string {
   }
 }
 
-/** Lines of stdout and stderr to show after a crash. Maelstrom shows the same number. */
-export const TAIL_LINES = 32;
+/** How much of the end of a log is searched. Go prints about 300 bytes per goroutine after a panic. */
+const SEARCHED_LOG_BYTES = 64 * 1024 * 1024;
 
-const TAIL_BYTES = 8192;
-
-/** Formats the tail of a node's log under a heading with its path. Returns "" for an empty log. */
+/** Formats the relevant part of a node's log under a heading with its path. "" for an empty log. */
 export function describeLog(path: string): string {
   const file = openSync(path, "r");
   const { size } = fstatSync(file);
-  const bytes = Buffer.alloc(Math.min(size, TAIL_BYTES));
+  const bytes = Buffer.alloc(Math.min(size, SEARCHED_LOG_BYTES));
   readSync(file, bytes, 0, bytes.length, size - bytes.length);
   closeSync(file);
-  const lines = bytes.toString().split("\n");
-  const tail = lines.filter((line) => line !== "").slice(-TAIL_LINES);
-  return tail.length === 0 ? "" : formatSection(`Last lines of stderr (${path}):`, tail);
+  return excerptLog(bytes.toString().split("\n"), path);
 }

@@ -220,7 +220,9 @@ class InProcessNode implements Task {
         this.#timer = needsTimer ? clock.at(timeMs, () => this.#scheduleIfRunnable()) : undefined;
       },
       log: (level, text) => {
-        if (isLogged(level, logLevel)) log?.(name, level, text, clock.now());
+        if (!isLogged(level, logLevel)) return;
+        log?.(name, level, text, clock.now());
+        for (const line of text.split("\n")) observer.onLog?.(name, line);
       },
       openDisk: (_name, _nodeIds, restore) => {
         if (disk === undefined) return undefined;

@@ -20,10 +20,18 @@ export class NodeLog {
   #byteCount = 0;
 
   /** `onViolation` is called once if the size limit is exceeded. Later output is discarded. */
-  constructor(name: string, options: ProcessOptions, onViolation: (problem: string) => void) {
+  constructor(
+    name: string,
+    options: ProcessOptions,
+    onViolation: (problem: string) => void,
+    onLine?: (line: string) => void,
+  ) {
     this.#fd = openSync(logPath(name, options), "a");
     this.#maxBytes = options.maxLogBytes ?? DEFAULT_MAX_LOG_BYTES;
-    this.#lines = new LineSplitter((line) => options.onLogLine?.(name, line));
+    this.#lines = new LineSplitter((line) => {
+      options.onLogLine?.(name, line);
+      onLine?.(line);
+    });
     this.#onViolation = onViolation;
   }
 

@@ -6,9 +6,10 @@
 import { appendFileSync } from "node:fs";
 import { describeOutput, excerpt, formatSection } from "../../history/text.ts";
 import { type NodeObserver } from "./cluster.ts";
-import { describeLog, explainExitCode, TAIL_LINES } from "./failures.ts";
+import { describeLog, explainExitCode } from "./failures.ts";
 import { LineSplitter, MAX_LINE_BYTES } from "./line-splitter.ts";
-import { logPath } from "./node-log.ts";
+import { TAIL_LINES } from "./log-excerpt.ts";
+import { logPath, NodeLog } from "./node-log.ts";
 import { MAX_QUEUED_BYTES } from "./pipes.ts";
 import { type ProcessOptions } from "./process-options.ts";
 
@@ -54,6 +55,16 @@ export class ProcessMonitor {
   /** Ignores further output and violations, including the rest of the chunk being processed. */
   stop(): void {
     this.#isStopped = true;
+  }
+
+  /** Opens the log for this incarnation's stderr. The caller closes it. */
+  openLog(): NodeLog {
+    return new NodeLog(
+      this.#name,
+      this.#options,
+      (problem) => this.reportViolation(problem),
+      (line) => this.#observer.onLog?.(this.#name, line),
+    );
   }
 
   /** The caller must not reuse `chunk`. */

@@ -1,0 +1,57 @@
+/** Chooses the part of a node's log to show after a crash or a protocol violation. */
+
+import { formatSection, pluralize } from "../../history/text.ts";
+import { findStackTraces } from "./stack-traces.ts";
+
+/** Lines of stdout and stderr to show after a crash. Maelstrom shows the same number. */
+export const TAIL_LINES = 32;
+
+/** Lines shown from the start of a stack trace. */
+const TRACE_LINES = 20;
+
+/** Lines shown on each side of a reason that is further down, as in a long Python traceback. */
+const CONTEXT_LINES = 3;
+
+/** A trace this close above the last one probably caused it, as when a panic poisons a mutex. */
+const CASCADE_LINES = 32;
+
+/**
+ * Formats a log from its last stack trace on, or its tail if it has none. Returns "" for an empty
+ * log. `path` is shown in the heading.
+ */
+export function excerptLog(log: readonly string[], path: string): string {
+  const lines = log.filter((line) => line !== "");
+  if (lines.length === 0) return "";
+  const traces = findStackTraces(lines);
+  const last = traces.at(-1);
+  if (last === undefined) {
+    return formatSection(`Last lines of stderr (${path}):`, lines.slice(-TAIL_LINES));
+  }
+  const first = traces.find(({ start }) => start >= last.start - CASCADE_LINES) ?? last;
+  const ranges: LineRange[] = [[first.start, first.start + TRACE_LINES]];
+  for (const { reasonIndex } of [first, last]) {
+    ranges.push([reasonIndex - CONTEXT_LINES, reasonIndex + CONTEXT_LINES + 1]);
+  }
+  // The node may have survived the exception, and given its real reason for exiting at the end.
+  if (!last.isGoPanic) ranges.push([lines.length - (TAIL_LINES - TRACE_LINES), lines.length]);
+  return formatSection(`Error in stderr (${path}):`, selectLines(lines, first.start, ranges));
+}
+
+type LineRange = readonly [start: number, end: number];
+
+/** Returns the lines in `ranges` from index `from` on, and marks the gaps. */
+function selectLines(
+  lines: readonly string[],
+  from: number,
+  ranges: readonly LineRange[],
+): string[] {
+  const selected: string[] = [];
+  let next = from;
+  const inOrder = ranges.toSorted(([a], [b]) => a - b);
+  for (const [start, end] of [...inOrder, [lines.length, lines.length] as const]) {
+    if (start > next) selected.push(`… ${pluralize(start - next, "line")} omitted`);
+    selected.push(...lines.slice(Math.max(start, next), end));
+    next = Math.max(next, end);
+  }
+  return selected;
+}

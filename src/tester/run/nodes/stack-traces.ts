@@ -1,0 +1,150 @@
+/**
+ * Recognises exceptions and panics in a node's log, in the formats of Go, Rust, Python, Java, .NET,
+ * Node.js, Bun and Ruby. It does no IO, so it also runs in a browser.
+ */
+
+export interface StackTrace {
+  /** The index of the trace's first line, counting from 0. */
+  readonly start: number;
+  /** The index of the line that gives the reason. Python prints it last. */
+  readonly reasonIndex: number;
+  /** For example "TypeError: Object of type set is not JSON serializable". */
+  readonly reason: string;
+  /** True if the runtime says that nothing caught it. Otherwise the program may have logged it itself. */
+  readonly isUncaught: boolean;
+  /** True if the rest of the log is a dump of every goroutine. */
+  readonly isGoPanic: boolean;
+}
+
+/** Longer lines are cut before matching, which bounds the cost of the patterns. */
+const MAX_LINE_LENGTH = 1000;
+
+const GO_PANIC = /^(?:panic|fatal error): /u;
+
+/** Since Rust 1.73, this line ends with a colon and the message follows on the next one. */
+const RUST_PANIC = /^thread '.*' (?:\(\d+\) )?(panicked at .*|has overflowed its stack)/u;
+
+/** Java, .NET and Ruby, which give the reason on the first line. */
+const ONE_LINE_REASONS: readonly RegExp[] = [
+  /^Exception in thread ".*?" (\S.*)/u,
+  /^Unhandled [Ee]xception[.:] (\S.*)/u,
+  /^(\S+:\d+:in [`'].*\([A-Z][\w:]*\))$/u,
+];
+
+/** Python indents the tracebacks of an exception group behind a margin of + and |. */
+const PYTHON_TRACEBACK = /^(\s+[+|] )?(?:Exception Group )?Traceback \(most recent call last\):/u;
+const PYTHON_MARGIN = /^\s+\| /u;
+const PYTHON_REASON = /^(?:\w+\.[\w.<>]+|_?[A-Z][A-Z\d_]*[a-z]\w*)(?::|$)/u;
+const PYTHON_UNCAUGHT = /^(?:Exception in (?:thread|callback) |\w+ exception was never retrieved)/u;
+const PYTHON_CHAIN = /^(?:During handling of the above|The above exception was the direct cause)/u;
+
+/** A stack frame of JavaScript, Java or .NET. Rust's frames look similar, but name .rs files. */
+const FRAME = /^\s+at (?!.*\.rs:\d).*(?:\)|:\d+|:line \d+)(?: \{)?$/u;
+
+/** The line above the frames, possibly after a logger's prefix. Bun prints `Error` as "error". */
+const ERROR_HEADER =
+  /^error: .*|(?<=^|\s)[\w.$]*(?:Error|Exception|Rejection)(?: \[\w+\])?(?:: .*|$)/u;
+
+/** Introduces the frames of an exception that the previous one wraps. */
+const NESTED_HEADER = /^\s*(?:Caused by:|Suppressed:|\[cause\]:|--->)/u;
+
+/** The most lines between a header and the first frame, or between Python's preamble and traceback. */
+const MAX_HEADER_LINES = 8;
+
+/** Scans one log, a line at a time, in constant memory. */
+export class StackTraceScanner {
+  readonly #onTrace: (trace: StackTrace) => void;
+  #index = -1;
+  /** The last few lines that belong to no trace so far. */
+  readonly #recent: string[] = [];
+  #latest: StackTrace | undefined;
+  /** The Python traceback whose reason is still to come. */
+  #traceback: Pick<StackTrace, "start" | "isUncaught"> | undefined;
+  #awaitsRustMessage = false;
+  /** True between a one-line reason and its first frame. */
+  #awaitsFrames = false;
+
+  /** `onTrace` is called again with the same `start` if later lines give a better reason. */
+  constructor(onTrace: (trace: StackTrace) => void) {
+    this.#onTrace = onTrace;
+  }
+
+  push(text: string): void {
+    this.#index++;
+    const line = text.slice(0, MAX_LINE_LENGTH).trimEnd();
+    if (line === "") this.#remember(line);
+    else if (this.#matchReason(line) || this.#matchPython(line) || this.#matchFrame(line)) {
+      this.#recent.length = 0;
+    } else this.#remember(line);
+  }
+
+  #remember(line: string): void {
+    this.#recent.push(line);
+    if (this.#recent.length <= MAX_HEADER_LINES) return;
+    this.#recent.shift();
+    this.#awaitsFrames = false;
+  }
+
+  /** Matches the formats that start with the reason. */
+  #matchReason(line: string): boolean {
+    if (this.#awaitsRustMessage && this.#latest !== undefined) {
+      this.#awaitsRustMessage = false;
+      this.#report({ ...this.#latest, reason: `${this.#latest.reason} ${line}` });
+      return true;
+    }
+    const isGoPanic = GO_PANIC.test(line);
+    const rustReason = RUST_PANIC.exec(line)?.[1];
+    let reason = isGoPanic ? line : rustReason;
+    for (const pattern of ONE_LINE_REASONS) reason ??= pattern.exec(line)?.[1];
+    if (reason === undefined) return false;
+    this.#awaitsRustMessage = rustReason?.endsWith(":") === true;
+    this.#awaitsFrames = true;
+    const start = this.#index;
+    this.#report({ start, reasonIndex: start, reason, isUncaught: true, isGoPanic });
+    return true;
+  }
+
+  #matchPython(line: string): boolean {
+    if (PYTHON_TRACEBACK.test(line)) {
+      const isChained =
+        PYTHON_MARGIN.test(line) || this.#recent.some((other) => PYTHON_CHAIN.test(other));
+      const isUncaught = this.#recent.some((other) => PYTHON_UNCAUGHT.test(other));
+      this.#traceback = (isChained && this.#latest) || { start: this.#index, isUncaught };
+      return true;
+    }
+    if (this.#traceback === undefined) return false;
+    const reason = line.replace(PYTHON_MARGIN, "");
+    if (!PYTHON_REASON.test(reason)) return false;
+    this.#report({ ...this.#traceback, reasonIndex: this.#index, reason, isGoPanic: false });
+    this.#traceback = undefined;
+    return true;
+  }
+
+  /** An error's name counts only if a frame follows, since ordinary log lines mention errors too. */
+  #matchFrame(line: string): boolean {
+    if (!FRAME.test(line)) return false;
+    const isReported = this.#awaitsFrames;
+    this.#awaitsFrames = false;
+    if (isReported) return true;
+    const position = this.#recent.findLastIndex((other) => ERROR_HEADER.test(other));
+    const header = this.#recent[position] ?? "";
+    const reason = ERROR_HEADER.exec(header)?.[0];
+    if (reason === undefined || NESTED_HEADER.test(header)) return true;
+    const start = this.#index - this.#recent.length + position;
+    this.#report({ start, reasonIndex: start, reason, isUncaught: false, isGoPanic: false });
+    return true;
+  }
+
+  #report(trace: StackTrace): void {
+    this.#latest = trace;
+    this.#onTrace(trace);
+  }
+}
+
+/** Returns the stack traces in a log, in order. */
+export function findStackTraces(lines: Iterable<string>): StackTrace[] {
+  const traces = new Map<number, StackTrace>();
+  const scanner = new StackTraceScanner((trace) => traces.set(trace.start, trace));
+  for (const line of lines) scanner.push(line);
+  return [...traces.values()];
+}
