@@ -68,3 +68,5 @@ export {
   nodeNames,
   type TestOptions,
 } from "./workloads/test-options.ts";
+export { describeException, type LoggedException } from "./run/logged-exceptions.ts";
+export { findStackTraces, type StackTrace } from "./run/nodes/stack-traces.ts";
