@@ -1,0 +1,31 @@
+/** Converts an outcome to plain data and back, so that a worker process can send it to its parent. */
+
+import { makeNodeResolver } from "../history/calls.ts";
+import { readEdn } from "../history/edn.ts";
+import { compactOperation, toEdnLine, toOperation } from "../history/history.ts";
+import { ReadStore } from "../history/reads.ts";
+import { type Outcome } from "../run/run-test.ts";
+import { WORKLOADS } from "../workloads/index.ts";
+import { type TestOptions } from "../workloads/test-options.ts";
+
+export interface EncodedOutcome extends Omit<Outcome, "history"> {
+  /** One line of EDN per operation. A structured clone would lose the classes of its values. */
+  readonly history: readonly string[];
+}
+
+export function encodeOutcome(outcome: Outcome): EncodedOutcome {
+  return { ...outcome, history: outcome.history.map(toEdnLine) };
+}
+
+export function decodeOutcome(encoded: EncodedOutcome, options: TestOptions): Outcome {
+  const isSet = WORKLOADS[options.workload].adds !== undefined;
+  const nodeOf = makeNodeResolver(options.nodes, options.concurrency);
+  const reads = new ReadStore();
+  const history = encoded.history.map((line, index) => {
+    const operation = toOperation(readEdn(line), index);
+    const { process } = operation;
+    if (!isSet || typeof process !== "number") return operation;
+    return compactOperation(operation, nodeOf(process), reads);
+  });
+  return { ...encoded, history };
+}
