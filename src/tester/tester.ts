@@ -70,3 +70,4 @@ export {
 } from "./workloads/test-options.ts";
 export { describeException, type LoggedException } from "./run/logged-exceptions.ts";
 export { findStackTraces, type StackTrace } from "./run/nodes/stack-traces.ts";
+export * from "./fuzz/index.ts";
