@@ -11,3 +11,4 @@ export * from "./store/text-file.ts";
 export { BrokenInput, checkFile, type CheckedFile } from "./store/check.ts";
 export { runReal, type LogListener } from "./real.ts";
 export { runTraced, TracerLimit, checkTracing } from "./tracing.ts";
+export { startWatchdog, type Watchdog } from "./run/nodes/watchdog.ts";
