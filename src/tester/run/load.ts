@@ -16,7 +16,7 @@ import { sleepUntil, type Clock } from "./time.ts";
 import { scenarioProcess } from "../history/calls.ts";
 import {
   type Caller,
-  type Generator,
+  type ScenarioGenerator,
   type Invocation,
   type RunnableWorkload,
 } from "./runnable-workload.ts";
@@ -45,9 +45,19 @@ interface LoadContext {
 
 type Completion = Pick<Entry, "type" | "value" | "error" | "exception">;
 
+/** A scenario client. */
+interface Session {
+  readonly node: string;
+  readonly isNamed: boolean;
+  /** Replaced after an indeterminate operation. */
+  worker?: Worker | undefined;
+  /** The last request that was queued, until it completes. */
+  last?: Promise<void> | undefined;
+}
+
 export class Load {
   readonly #context: LoadContext;
-  readonly #generator: Generator;
+  readonly #generator: ScenarioGenerator;
   readonly #workers: Workers;
   readonly #workerRandom: Random;
   readonly #timeoutMs: number;
@@ -55,7 +65,9 @@ export class Load {
   readonly #handledTypes = new Set<string>();
   /** Timeouts and malformed replies, per request type that is not in `#handledTypes`. */
   readonly #failureCounts = new Map<string, number>();
-  #scenarioOperationCount = 0;
+  /** The scenario's named clients, keyed by node and name. */
+  readonly #sessions = new Map<string, Session>();
+  #scenarioProcessCount = 0;
   #startMs = 0;
   #schedule: LoadSchedule | undefined;
   /** Resolves the pending `#waitForCompletion`. */
@@ -134,23 +146,46 @@ export class Load {
   }
 
   /**
-   * Sends a scenario's request outside the schedule, with a fresh client and process number. A request
-   * that is not part of the workload cannot be checked, so its reply is not awaited.
+   * Sends a scenario's request outside the schedule. Requests to one node with the same `client` name
+   * run one after another. Without a name, the request gets a fresh client and process number.
    */
-  async sendScenarioRequest(node: string, body: PacketContent): Promise<void> {
+  async sendScenarioRequest(node: string, body: PacketContent, client?: string): Promise<void> {
+    if (client === undefined) return this.#sendInSession({ node, isNamed: false }, body);
+    const session = this.#sessions.getOrInsert(JSON.stringify([node, client]), {
+      node,
+      isNamed: true,
+    });
+    const send = (): Promise<void> => this.#sendInSession(session, body);
+    // An idle session sends at once, so that steps with the same time keep their order.
+    const done = session.last === undefined ? send() : session.last.then(send);
+    session.last = done;
+    await done;
+    if (session.last === done) session.last = undefined;
+  }
+
+  /** A request that is not part of the workload cannot be checked, so its reply is not awaited. */
+  async #sendInSession(session: Session, body: PacketContent): Promise<void> {
     const { clients, options, workload, record } = this.#context;
-    const invocation = workload.invocationFor?.(body);
+    const { node, isNamed } = session;
+    const { nodes, rate } = options;
+    const process = scenarioProcess(this.#scenarioProcessCount, nodes.indexOf(node), nodes.length);
+    const worker = session.worker ?? makeWorker(process, node);
+    // A dedicated client must not affect the operations that a seed generates.
+    const generator = isNamed || rate === 0 ? this.#generator : undefined;
+    const invocation = generator?.invocationFor?.(body, worker) ?? workload.invocationFor?.(body);
     if (invocation === undefined) {
       const value = [node, toJsonString(fromJson(body))];
       record({ type: "info", process: "nemesis", f: ASK, value }, node);
       void clients.open(node).request(body, { isOpen: true }, this.#timeoutMs);
       return;
     }
-    const { nodes } = options;
-    const index = this.#scenarioOperationCount++;
-    const worker = makeWorker(scenarioProcess(index, nodes.indexOf(node), nodes.length), node);
+    if (session.worker === undefined) this.#scenarioProcessCount++;
+    session.worker = worker;
     await this.#invoke(worker, invocation, false);
-    worker.client?.close();
+    const isRetired = worker.process !== worker.index;
+    if (isRetired) session.worker = undefined;
+    // A session's client stays connected, as a worker's does, so that a late reply is harmless.
+    if (!isNamed) worker.client?.close();
   }
 
   /** Resolves when an operation or a fault completes, or at `deadlineMs`. */

@@ -60,6 +60,15 @@ export interface Generator {
   final?(caller: Caller, nowMs: number): Invocation | number | undefined;
 }
 
+/** A generator that also takes part in a scenario's requests. */
+export interface ScenarioGenerator extends Generator {
+  /**
+   * Like `RunnableWorkload.invocationFor`, for operations that depend on the caller's earlier ones or
+   * that the final phase must know about. Takes precedence if it returns an operation.
+   */
+  invocationFor?(body: PacketContent, caller: Caller): Invocation | undefined;
+}
+
 export interface RunnableWorkload {
   /** For set workloads: the request type (and `:f`) that adds a value, and the key that holds it. */
   readonly adds?: { readonly f: string; readonly key: string };
@@ -75,5 +84,5 @@ export interface RunnableWorkload {
   readonly reusesClients?: boolean;
   /** Overrides the default request timeout of 5 s. */
   timeoutMs?(latencyMs: number): number;
-  makeGenerator(random: Random, options: OperationOptions): Generator;
+  makeGenerator(random: Random, options: OperationOptions): ScenarioGenerator;
 }

@@ -34,6 +34,10 @@ export interface FaultRecord extends FaultDisplay {
   readonly nodes: readonly string[];
   /** For each receiver, the nodes whose messages it could not receive. */
   readonly cuts: readonly (readonly [receiver: string, sources: readonly string[]])[];
+  /** For loss and duplication: the probability that a message is affected. */
+  readonly probability?: number;
+  /** For a single dropped message: its link. */
+  readonly drop?: { readonly src: string; readonly dest: string };
 }
 
 /** Totals over all faults of one kind. */
@@ -176,7 +180,15 @@ function makeFault(type: EntryType, request: Edn, result: Edn, startMs: number):
     cuts: (cuts instanceof EdnMap ? cuts.entries : []).map(([receiver, sources]) => {
       return [formatValue(receiver), (itemsOf(sources) ?? []).map(formatValue)];
     }),
+    ...(request instanceof Float && { probability: request.value }),
+    ...(type.startName === DROP && { drop: parseDrop(request) }),
   };
+}
+
+/** The history stores a drop as its scenario action, such as "drop n1 to n2". */
+function parseDrop(request: Edn): { readonly src: string; readonly dest: string } {
+  const [, src = "", , dest = ""] = formatValue(request).replaceAll('"', "").split(" ");
+  return { src, dest };
 }
 
 /** The nodes that an action changed: only n1 in `{"n1" :killed, "n2" :already-down}`. */

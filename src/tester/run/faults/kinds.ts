@@ -67,10 +67,10 @@ export interface FaultContext {
   /** Appends a nemesis entry to the history. */
   record(f: string, value: Edn): void;
   /**
-   * Sends a request from a dedicated client. Resolves when the operation completes, or immediately if
-   * the workload does not define the request.
+   * Sends a request from the named client, or from a dedicated one. Resolves when the operation
+   * completes, or immediately if the workload does not define the request.
    */
-  ask(node: string, body: PacketContent): Promise<void>;
+  ask(node: string, body: PacketContent, client?: string): Promise<void>;
   /** Reports an internal error in the harness. */
   failed(error: unknown): void;
 }

@@ -142,7 +142,7 @@ export class ScenarioPlayer {
         return this.#context.ask(step.node, body);
       }
       case "ask":
-        return this.#context.ask(step.node, step.body);
+        return this.#context.ask(step.node, step.body, step.client);
       default:
         return step satisfies never;
     }

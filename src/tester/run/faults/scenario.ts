@@ -20,7 +20,9 @@ export type ScenarioStep = {
   readonly atMs: number;
 } & ScenarioAction;
 
-export type ScenarioAction =
+export type ScenarioAction = FaultAction | RequestAction;
+
+export type FaultAction =
   /** Drops messages between these nodes and the others, in both directions. */
   | { readonly action: "cut"; readonly nodes: readonly string[]; readonly from: Others }
   /** Drops messages from these nodes to the others. Written as `cut n1 to n2`. */
@@ -32,11 +34,24 @@ export type ScenarioAction =
   | { readonly action: "lose" | "duplicate"; readonly probability: number }
   /** Ends all of the scenario's cuts, message loss and duplication. */
   | { readonly action: "heal" }
-  | { readonly action: "kill" | "restart" | "pause" | "resume"; readonly nodes: readonly string[] }
+  | { readonly action: "kill" | "restart" | "pause" | "resume"; readonly nodes: readonly string[] };
+
+type RequestAction =
   /** Broadcasts this value at a node, from a dedicated client. */
   | { readonly action: "broadcast"; readonly value: ScenarioValue; readonly node: string }
-  /** Sends a request with this body to a node, from a dedicated client. */
-  | { readonly action: "ask"; readonly node: string; readonly body: PacketContent };
+  | AskAction;
+
+/** Sends a request with this body to a node. */
+interface AskAction {
+  readonly action: "ask";
+  readonly node: string;
+  /**
+   * Steps with the same node and client name form a session: each waits for the previous one to
+   * complete. Without a name, the request gets a dedicated client.
+   */
+  readonly client?: string;
+  readonly body: PacketContent;
+}
 
 /** Drops one message from `src` to `dest`. */
 export interface DropAction {
@@ -145,6 +160,16 @@ const RULES: readonly Rule[] = [
     parse: ([node = "", body = ""], nodes) => ({
       action: "ask",
       node: parseNode(node, nodes),
+      body: parseBody(body),
+    }),
+  },
+  {
+    pattern: String.raw`ask (${NAME}) as (${NAME}) (\{.*\})`,
+    example: 'ask n1 as alice {"type":"read"} (in a session)',
+    parse: ([node = "", client = "", body = ""], nodes) => ({
+      action: "ask",
+      node: parseNode(node, nodes),
+      client: unquote(client),
       body: parseBody(body),
     }),
   },
@@ -305,8 +330,10 @@ export function formatAction(step: ScenarioAction): string {
       return "heal";
     case "broadcast":
       return `broadcast ${JSON.stringify(step.value)} at ${formatNames([step.node])}`;
-    case "ask":
-      return `ask ${formatNames([step.node])} ${JSON.stringify(step.body)}`;
+    case "ask": {
+      const session = step.client === undefined ? "" : ` as ${formatNames([step.client])}`;
+      return `ask ${formatNames([step.node])}${session} ${JSON.stringify(step.body)}`;
+    }
     default:
       return `${step.action} ${formatNames(step.nodes)}`;
   }
