@@ -5,7 +5,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
   pluralize,
-  failuresIn,
   findSmallest,
   formatAction,
   formatScenario,
@@ -14,6 +13,7 @@ import {
   type Smallest,
   type Try,
 } from "../../tester/tester.ts";
+import { setFailuresIn as failuresIn } from "../../tester/shrink/index.ts";
 import { tokenize } from "../options.ts";
 import { parseTestArgs } from "../test/command.ts";
 import { OPTIONS as TEST_OPTIONS } from "../test/options.ts";

@@ -7,7 +7,7 @@ import { type Json } from "../history/edn.ts";
 import { type NetworkEventType, type Packet, type PacketContent } from "../run/network.ts";
 import { excerpt, formatList, formatTimes } from "../history/text.ts";
 import { ADD_OPERATIONS } from "../workloads/index.ts";
-import { type Failure } from "./failure.ts";
+import { type Failure } from "./set-failure.ts";
 
 export interface NetworkEvent extends Packet {
   readonly type: NetworkEventType;

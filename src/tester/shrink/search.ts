@@ -4,7 +4,7 @@
  * debugging, Zeller 2002). Tries run side by side.
  */
 
-import { type Failure } from "./failure.ts";
+import { type Failure } from "./set-failure.ts";
 import {
   copiesOf,
   guessesFor,

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { makeNode } from "../../../src/broadcast/make-node.ts";
 import { parseScenario } from "../../../src/tester/run/faults/scenario.ts";
 import { completeOptions, nodeNames } from "../../../src/tester/workloads/test-options.ts";
-import { failuresIn } from "../../../src/tester/shrink/failure.ts";
+import { failuresIn } from "../../../src/tester/shrink/set-failure.ts";
 import { guessesFor } from "../../../src/tester/shrink/plans.ts";
 import { checkHistory } from "../../../src/tester/verdict/verdict.ts";
 import { runVirtual } from "../../../src/tester/virtual.ts";

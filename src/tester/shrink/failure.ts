@@ -1,0 +1,296 @@
+/**
+ * Classifies what went wrong in a run, so that two runs can be said to fail in the same way.
+ * `:valid?` is not enough for that. A short run of a correct node can be invalid, for example
+ * because no cas succeeded, and a run in which a node lacks a value can be valid.
+ */
+
+import { formatNode, pairCalls, type Call, type NodeName } from "../history/calls.ts";
+import { isVector, itemsOf, Keyword, toJson, type Edn, type Json } from "../history/edn.ts";
+import { formatTimes, formatValue, pluralize } from "../history/text.ts";
+import { type Violation } from "../run/incidents.ts";
+import { type CheckedRun } from "../verdict/checked-run.ts";
+import { type Verdict } from "../verdict/verdict.ts";
+
+export type FailureKind =
+  /** A reply that no correct node could have given. */
+  | "safety"
+  /** A node exited or violated the protocol. */
+  | "crash"
+  /** A node stopped replying. An overloaded machine can look the same. */
+  | "hang"
+  /** Fewer operations succeeded than `--availability` requires. */
+  | "availability"
+  /** The final reads lack an acknowledged write. A longer recovery period may cure it. */
+  | "missing";
+
+/** Plain JSON. */
+export interface Failure {
+  readonly kind: FailureKind;
+  /** The anomaly or violation, such as "G1c" or "early-exit". Undefined if it is not known. */
+  readonly type?: string | undefined;
+  /** A short noun phrase for headlines: "duplicate ID". */
+  readonly title: string;
+  /** The details: "n1 is missing value 0". May span several lines. */
+  readonly text: string;
+  /** The node at fault, if there is a single one. */
+  readonly node?: string | undefined;
+  /** The affected value of a set workload, or the total that a counter should have. */
+  readonly value?: Json;
+  /** When the operations that show the failure were invoked, in history time. May be empty. */
+  readonly invokedMs: readonly number[];
+}
+
+/**
+ * Returns the failures, most informative first. Missed performance limits and artefacts of short
+ * runs are not failures. Without `violations`, a run that was stopped by one has an untyped failure.
+ */
+export function failuresIn(
+  { run, history, verdict }: Omit<CheckedRun, "summary">,
+  violations: readonly Pick<Violation, "kind" | "node" | "message">[] = [],
+): readonly Failure[] {
+  const { end, reason = "", judgedWith } = run;
+  const stops = violations.map(({ kind, node, message }) => violationFailure(kind, node, message));
+  if (end === "violation" || end === "unanswered") {
+    const type = end === "unanswered" ? end : undefined;
+    const calls = pairCalls(history, judgedWith.nodes, judgedWith.concurrency);
+    const malformed = end === "unanswered" ? malformedReplies(calls) : [];
+    return [
+      ...malformed,
+      ...(stops.length > 0 ? stops : [violationFailure(type, undefined, reason)]),
+    ];
+  }
+  if (end !== "complete" || verdict === undefined) return [];
+  const calls = pairCalls(history, judgedWith.nodes, judgedWith.concurrency);
+  return [
+    // With --faithful, the run continues after a violation, and only an exit fails it.
+    ...stops.filter(({ type }) => type === "early-exit"),
+    ...malformedReplies(calls),
+    ...hangs(verdict, calls),
+    ...workloadFailures(verdict, calls),
+    ...availabilityFailures(verdict, calls),
+  ];
+}
+
+/** All hangs are alike, because whether one ends the run depends on the load. */
+export function isSameFailure(a: Failure, b: Failure): boolean {
+  if (a.type === undefined || b.type === undefined) return [a, b].every(isStop);
+  return a.kind === b.kind && (a.kind === "hang" || a.type === b.type);
+}
+
+function isStop({ kind }: Failure): boolean {
+  return kind === "crash" || kind === "hang";
+}
+
+/** True if the only evidence is a missing reply, which a slow machine can also cause. */
+export function isTimeout({ kind, type }: Failure): boolean {
+  return kind === "hang" || (kind === "availability" && type === "timeout");
+}
+
+const HANG_VIOLATIONS: ReadonlySet<string | undefined> = new Set([
+  "endless-loop",
+  "no-answer",
+  "unanswered",
+]);
+
+const VIOLATION_TITLES: ReadonlyMap<string | undefined, string> = new Map([
+  ["early-exit", "crash"],
+  ["no-start", "failure to start"],
+  ["overload", "message storm"],
+]);
+
+function violationFailure(
+  type: string | undefined,
+  node: string | undefined,
+  text: string,
+): Failure {
+  const kind = HANG_VIOLATIONS.has(type) ? "hang" : "crash";
+  const title = kind === "hang" ? kind : (VIOLATION_TITLES.get(type) ?? "protocol violation");
+  return { kind, type, title, text, node, invokedMs: [] };
+}
+
+/** A malformed reply only leaves its operation indeterminate, unless no such reply is ever valid. */
+function malformedReplies(calls: readonly Call[]): Failure[] {
+  return [...Map.groupBy(calls, ({ invocation }) => invocation.f)].flatMap(([f, group]) => {
+    const malformed = group.find(({ completion }) => completion.exception !== undefined);
+    if (malformed === undefined || group.some(({ type }) => type === "ok")) return [];
+    const node = formatNode(malformed.node);
+    const text = `${node} sent a malformed reply to ${f}: ${formatValue(malformed.completion.error ?? null)}`;
+    const invokedMs = invocationTimes([malformed]);
+    return { kind: "crash", type: "malformed", title: "malformed reply", text, node, invokedMs };
+  });
+}
+
+function hangs({ workload, faults }: Verdict, calls: readonly Call[]): Failure[] {
+  // Faults excuse timeouts, and so does a leader election, which outlasts lin-kv's short timeout.
+  const mustReply = faults.length === 0 && workload !== "lin-kv";
+  const isSilentCluster = calls.every(hasTimedOut);
+  return [...Map.groupBy(calls, ({ node }) => formatNode(node))].flatMap(([node, ofNode]) => {
+    const silence = ofNode.slice(ofNode.findLastIndex(hasReply) + 1).filter(hasTimedOut);
+    const [first] = silence;
+    if (first === undefined) return [];
+    const final = silence.find(({ invocation }) => invocation.isFinal);
+    // One burst of timeouts may be contention. A request that follows it finds the node idle.
+    const later = silence.find(({ invocation }) => invocation.index > first.completion.index);
+    if (final === undefined && !(mustReply && (later !== undefined || isSilentCluster))) return [];
+    const text =
+      final === undefined
+        ? `${node} stopped replying to ${first.invocation.f}`
+        : `${node} did not reply to the final ${final.invocation.f}`;
+    const invokedMs = invocationTimes([first, later ?? first]);
+    return { kind: "hang", type: "no-reply", title: "hang", text, node, invokedMs };
+  });
+}
+
+const NET_TIMEOUT = Keyword.of("net-timeout");
+
+function hasTimedOut({ completion }: Call): boolean {
+  return completion.error === NET_TIMEOUT;
+}
+
+function hasReply(call: Call): boolean {
+  return !hasTimedOut(call) && call.invocation.f !== "crash";
+}
+
+function availabilityFailures({ availability }: Verdict, calls: readonly Call[]): Failure[] {
+  if (availability.validity) return [];
+  const failed = calls.filter(({ type, invocation }) => type !== "ok" && invocation.f !== "crash");
+  const byType = Map.groupBy(failed, (call) => (hasTimedOut(call) ? "timeout" : "error"));
+  return [...byType].flatMap(([type, [first]]) => {
+    if (first === undefined) return [];
+    const node = formatNode(first.node);
+    const { f, error = null } = first.completion;
+    const problem =
+      type === "timeout" ? `did not reply to ${f}` : `failed ${f} with ${formatValue(error)}`;
+    const text = `${node} ${problem}, although the test requires availability`;
+    const invokedMs = invocationTimes([first]);
+    return { kind: "availability", type, title: "unavailable", text, node, invokedMs };
+  });
+}
+
+function workloadFailures(verdict: Verdict, calls: readonly Call[]): Failure[] {
+  const { workload, work } = verdict;
+  if (verdict.values !== undefined) return setFailures(verdict, calls);
+  if (work.validity !== false) return [];
+  const safety = (type: string, title: string): Failure => {
+    const reason = work.reasons.find(({ text }) => text.startsWith(`${type}:`)) ?? work.reasons[0];
+    const invokedMs = invocationTimes(reason?.calls ?? []);
+    return { kind: "safety", type, title, text: reason?.text ?? title, invokedMs };
+  };
+  switch (workload) {
+    case "g-counter":
+    case "pn-counter":
+      return counterFailures(verdict, calls);
+    case "kafka":
+      return keywordsAt(verdict, "error-types")
+        .filter((type) => type !== "unseen" || hasUnseenSend(verdict, calls))
+        .map((type): Failure => {
+          const failure = safety(type, KAFKA_TITLES[type] ?? type.replaceAll("-", " "));
+          return type === "unseen" ? { ...failure, kind: "missing" } : failure;
+        });
+    case "txn-list-append":
+    case "txn-rw-register":
+      return keywordsAt(verdict, "anomaly-types")
+        .filter((type) => !INCONCLUSIVE_ANOMALIES.has(type))
+        .map((type) => safety(type, `${type} anomaly`));
+    case "lin-kv":
+      return [safety("nonlinearizable", "not linearizable")];
+    case "unique-ids":
+      return [safety("duplicate-id", "duplicate ID")];
+    default:
+      return [safety("wrong-reply", "wrong reply")];
+  }
+}
+
+const INCONCLUSIVE_ANOMALIES = new Set(["empty-transaction-graph", "cycle-search-timeout"]);
+
+const KAFKA_TITLES: Readonly<Record<string, string>> = {
+  duplicate: "duplicated message",
+  "lost-write": "lost message",
+  unseen: "message never polled",
+  phantom: "phantom message",
+};
+
+function keywordsAt({ work }: Verdict, key: string): string[] {
+  return (itemsOf(work.toEdn().get(key) ?? null) ?? []).map((keyword) => `${toJson(keyword)}`);
+}
+
+/** Jepsen can also count a message as unseen although its send was never acknowledged. */
+function hasUnseenSend({ work }: Verdict, calls: readonly Call[]): boolean {
+  const unseenKeys = work.toEdn().mapAt("unseen")?.mapAt("unseen")?.entries ?? [];
+  return calls.some(({ type, invocation: { f, value } }) => {
+    const [send = null] = itemsOf(value) ?? [];
+    return (
+      f === "send" && type === "ok" && unseenKeys.some(([key]) => isVector(send) && key === send[1])
+    );
+  });
+}
+
+/** A total that is too high cannot be a matter of time, unless there are negative deltas. */
+function counterFailures({ work }: Verdict, calls: readonly Call[]): Failure[] {
+  const adds = calls.filter(({ type, invocation }) => invocation.f === "add" && type !== "fail");
+  const expected = sumDeltas(adds.filter(({ type }) => type === "ok"));
+  const highest = sumDeltas(adds.filter((add) => Number(add.invocation.value) > 0));
+  const indeterminate = adds.filter(({ type }) => type === "info").length;
+  const margin =
+    indeterminate > 0 ? ` plus any of ${pluralize(indeterminate, "indeterminate add")}` : "";
+  const wrongReads = new Set(work.reasons.flatMap((reason) => reason.calls ?? []));
+  return [...wrongReads]
+    .filter(({ completion }) => completion.isFinal)
+    .map(({ node, completion }): Failure => {
+      const text = `${formatNode(node)} read ${formatValue(completion.value)}, expected ${expected}${margin}`;
+      const details = { text, node: formatNode(node), value: expected, invokedMs: [] };
+      return Number(completion.value) > highest
+        ? { kind: "safety", type: "overcount", title: "counter too high", ...details }
+        : { kind: "missing", type: "wrong-total", title: "wrong total", ...details };
+    });
+}
+
+function sumDeltas(adds: readonly Call[]): number {
+  return adds.reduce((sum, { invocation }) => sum + Number(invocation.value), 0);
+}
+
+function setFailures({ values, isDurable }: Verdict, calls: readonly Call[]): Failure[] {
+  if (values === undefined) return [];
+  const adds = new Map(calls.map((call) => [call.invocation.value, call]));
+  const about = (value: Edn): Pick<Failure, "value" | "invokedMs"> => {
+    const add = adds.get(value);
+    return { value: toJson(value), invokedMs: invocationTimes(add === undefined ? [] : [add]) };
+  };
+  const missing = (value: Edn, text: string, node?: NodeName): Failure => {
+    const name = node === undefined ? undefined : formatNode(node);
+    return {
+      kind: "missing",
+      type: "value",
+      title: "lost value",
+      text,
+      node: name,
+      ...about(value),
+    };
+  };
+  return [
+    ...values.missing.flatMap(({ node, values: absent }) =>
+      absent.map((value) =>
+        missing(value, `${formatNode(node)} is missing value ${formatValue(value)}`, node),
+      ),
+    ),
+    ...(isDurable ? values.lostWithNode : []).map((value) =>
+      missing(value, `Value ${formatValue(value)} was lost when every node that had it was killed`),
+    ),
+    // Of the same type as a missing value, which is how it shows in a run with only final reads.
+    ...values.vanished.map(({ node, element }) =>
+      missing(element, `${formatNode(node)} lost value ${formatValue(element)}`, node),
+    ),
+    ...values.phantoms.map((value): Failure => {
+      const text = `A read returned value ${formatValue(value)}, which was never broadcast`;
+      return { kind: "safety", type: "phantom", title: "phantom value", text, ...about(value) };
+    }),
+    ...values.duplicates.map(([value, count]): Failure => {
+      const text = `A read returned value ${formatValue(value)} ${formatTimes(count)}`;
+      return { kind: "safety", type: "repeated", title: "duplicated value", text, ...about(value) };
+    }),
+  ];
+}
+
+function invocationTimes(calls: readonly Call[]): number[] {
+  return calls.map(({ invocation }) => Math.round(invocation.timeNs / 1e6));
+}

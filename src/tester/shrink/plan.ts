@@ -1,0 +1,115 @@
+/**
+ * A plan is a run as plain data: options, timed client operations and timed faults. It replaces the
+ * random load and the nemesis, so that the shrinker and the fuzzer can edit a run step by step.
+ */
+
+import { type FaultAction, formatScenario, type Scenario } from "../run/faults/scenario.ts";
+import { type PacketContent } from "../run/network.ts";
+import { Random } from "../run/random.ts";
+import { WORKLOADS } from "../workloads/index.ts";
+import {
+  completeOptions,
+  DEFAULT_OPTIONS,
+  nodeNames,
+  type TestOptions,
+} from "../workloads/test-options.ts";
+
+export interface Plan {
+  readonly options: PlanOptions;
+  /** Ordered by time. */
+  readonly operations: readonly PlannedOperation[];
+  /** Ordered by time. A fault precedes an operation with the same time. */
+  readonly faults: readonly PlannedFault[];
+}
+
+/** Faults that are still active at the time limit end there, and the recovery period follows. */
+export interface PlanOptions extends Pick<
+  TestOptions,
+  | "workload"
+  | "nodes"
+  | "latencyMs"
+  | "latencyDistribution"
+  | "timeLimitSeconds"
+  | "recoverySeconds"
+  | "seed"
+> {
+  /** The number of clients that perform final reads. Defaults to the workload's minimum. */
+  readonly concurrency?: number | undefined;
+}
+
+export interface PlannedOperation {
+  readonly atMs: number;
+  readonly node: string;
+  /** The request, such as `{ type: "add", delta: 1 }`. */
+  readonly body: PacketContent;
+  /**
+   * Operations with the same node and client form a session: each waits for the previous one. An
+   * operation without a client gets one to itself.
+   */
+  readonly client?: string | undefined;
+}
+
+export type PlannedFault = { readonly atMs: number } & FaultAction;
+
+/** The test options that a plan determines. The others, such as the topology, are the caller's. */
+export type PlanTestOptions = Omit<PlanOptions, "concurrency"> &
+  Pick<TestOptions, "concurrency" | "rate" | "faults" | "scenario">;
+
+export function toTestOptions(plan: Plan): PlanTestOptions {
+  const { workload, nodes } = plan.options;
+  const { concurrency = completeOptions({ workload, nodes }).concurrency } = plan.options;
+  return { ...plan.options, concurrency, rate: 0, faults: [], scenario: toScenario(plan) };
+}
+
+export function toScenario({ options, operations, faults }: Plan): Scenario {
+  const { adds } = WORKLOADS[options.workload];
+  const requests = operations.map(({ atMs, node, body, client }): Scenario[number] => {
+    if (client !== undefined) return { atMs, action: "ask", node, client, body };
+    const value = adds !== undefined && body["type"] === adds.f ? body[adds.key] : undefined;
+    return typeof value === "number" || typeof value === "string"
+      ? { atMs, action: "broadcast", value, node }
+      : { atMs, action: "ask", node, body };
+  });
+  return sortByTime([...faults, ...requests]);
+}
+
+/** The `eddy test` arguments that are equivalent to `toTestOptions`. Defaults are omitted. */
+export function toTestArgs(plan: Plan): readonly string[] {
+  const { workload, nodes, concurrency, latencyMs, latencyDistribution, seed } = plan.options;
+  const { timeLimitSeconds, recoverySeconds } = plan.options;
+  const hasDefaultNames = nodes.join() === nodeNames(nodes.length).join();
+  const scenario = toScenario(plan);
+  const args: readonly (readonly [name: string, value: string | number | undefined])[] = [
+    ["-w", workload === "broadcast" ? undefined : workload],
+    hasDefaultNames ? ["--node-count", nodes.length] : ["--nodes", nodes.join()],
+    ["--concurrency", concurrency],
+    ["--latency", latencyMs > 0 ? latencyMs : undefined],
+    ["--latency-dist", latencyDistribution === "constant" ? undefined : latencyDistribution],
+    ["--rate", 0],
+    ["--time-limit", timeLimitSeconds],
+    ["--recovery", hasFinalPhase(workload) ? recoverySeconds : undefined],
+    ["--seed", seed],
+    ["--scenario", scenario.length > 0 ? formatScenario(scenario) : undefined],
+  ];
+  return args.flatMap(([name, value]) => (value === undefined ? [] : [name, `${value}`]));
+}
+
+/** True if the workload ends with a recovery period and final reads or polls. */
+export function hasFinalPhase(workload: PlanOptions["workload"]): boolean {
+  const generator = WORKLOADS[workload].makeGenerator(new Random(0, "operations"), DEFAULT_OPTIONS);
+  return generator.final !== undefined;
+}
+
+export function withOptions(plan: Plan, options: Partial<PlanOptions>): Plan {
+  return { ...plan, options: { ...plan.options, ...options } };
+}
+
+/** The time of the last operation or fault. */
+export function lastStepMs({ operations, faults }: Plan): number {
+  return Math.max(operations.at(-1)?.atMs ?? 0, faults.at(-1)?.atMs ?? 0);
+}
+
+/** A stable sort. */
+export function sortByTime<Step extends { readonly atMs: number }>(steps: readonly Step[]): Step[] {
+  return steps.toSorted((a, b) => a.atMs - b.atMs);
+}

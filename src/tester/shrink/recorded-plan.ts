@@ -1,0 +1,139 @@
+/** Converts a recorded history into a plan that repeats its operations and faults. */
+
+import { makeNodeResolver } from "../history/calls.ts";
+import { toJson, type Json } from "../history/edn.ts";
+import { type Operation } from "../history/history.ts";
+import { extractFaults, type FaultRecord } from "../run/faults/fault-records.ts";
+import { type FaultAction } from "../run/faults/scenario.ts";
+import { type PacketContent } from "../run/network.ts";
+import { WORKLOADS, type WorkloadName } from "../workloads/index.ts";
+import { sortByTime, type Plan, type PlannedFault, type PlannedOperation } from "./plan.ts";
+import { type TestOptions } from "../workloads/test-options.ts";
+
+/** `test` holds the options of the run that produced `history`. */
+export function planFromHistory(history: readonly Operation[], test: TestOptions): Plan {
+  const { workload, nodes, latencyMs, latencyDistribution, seed } = test;
+  const { timeLimitSeconds, recoverySeconds } = test;
+  const limitMs = timeLimitSeconds * 1000;
+  const operations = operationsIn(history, test).map((operation) => {
+    return { ...operation, atMs: Math.min(operation.atMs, limitMs) };
+  });
+  const faults = faultSteps(extractFaults(history)).filter(({ atMs }) => atMs < limitMs);
+  const network = { latencyMs, latencyDistribution };
+  return {
+    options: { workload, nodes, ...network, timeLimitSeconds, recoverySeconds, seed },
+    operations,
+    faults,
+  };
+}
+
+/** Each process becomes a client. Final operations are left out, because every run has its own. */
+function operationsIn(history: readonly Operation[], test: TestOptions): PlannedOperation[] {
+  const nodeOf = makeNodeResolver(test.nodes, test.concurrency);
+  const clients = new Map<number, string>();
+  return history.flatMap((operation) => {
+    const { process, type, f, isFinal, timeNs } = operation;
+    // A crashed client is replaced by a new process, so the crash itself needs no step.
+    if (typeof process !== "number" || type !== "invoke" || isFinal || f === "crash") return [];
+    return {
+      atMs: Math.round(timeNs / 1e6),
+      node: `${nodeOf(process)}`,
+      body: toRequest(test.workload, operation),
+      client: clients.getOrInsert(process, `p${clients.size}`),
+    };
+  });
+}
+
+/** The body of the `ask` step that repeats this invocation. */
+export function toRequest(workload: WorkloadName, { f: type, value }: Operation): PacketContent {
+  const json = toJson(value);
+  const [first = null, second = null] = itemsIn(json);
+  switch (workload) {
+    case "broadcast":
+    case "g-set":
+      return type === "read" ? { type } : { type, [`${WORKLOADS[workload].adds?.key}`]: json };
+    case "g-counter":
+    case "pn-counter":
+      return type === "read" ? { type } : { type, delta: json };
+    case "echo":
+      return { type, echo: json };
+    case "unique-ids":
+      return { type };
+    case "lin-kv": {
+      if (type === "read") return { type, key: first };
+      const [from = null, to = null] = itemsIn(second);
+      return type === "cas" ? { type, key: first, from, to } : { type, key: first, value: second };
+    }
+    case "kafka": {
+      if (type === "assign") return { type, keys: json };
+      const [, key, msg] = itemsIn(first);
+      return type === "send" ? { type, key, msg } : { type };
+    }
+    case "txn-list-append":
+    case "txn-rw-register":
+      return { type, txn: json };
+  }
+}
+
+function itemsIn(json: Json): readonly Json[] {
+  return Array.isArray(json) ? json : [];
+}
+
+/**
+ * A scenario's `heal` ends every network fault, so the faults that outlast it are started again
+ * right after it.
+ */
+function faultSteps(faults: readonly FaultRecord[]): PlannedFault[] {
+  const lasting = faults.filter(({ hits, drop }) => hits !== "nodes" && drop === undefined);
+  const healTimes = new Set(lasting.flatMap(({ endMs }) => endMs ?? []));
+  const heals = [...healTimes].flatMap((atMs): PlannedFault[] => {
+    const active = lasting.filter(
+      ({ startMs, endMs }) => startMs < atMs && atMs < (endMs ?? Infinity),
+    );
+    const actions: FaultAction[] = [{ action: "heal" }, ...active.flatMap(startActions)];
+    return actions.map((action) => ({ atMs, ...action }));
+  });
+  const steps = faults.flatMap((fault): PlannedFault[] => {
+    const { kind, hits, nodes, startMs, endMs } = fault;
+    const starts = startActions(fault).map((action) => ({ atMs: startMs, ...action }));
+    if (hits !== "nodes" || endMs === null) return starts;
+    return [...starts, { atMs: endMs, action: kind === "kill" ? "restart" : "resume", nodes }];
+  });
+  // Round down, so that a drop is in place before the message that it hit is sent.
+  return sortByTime([...heals, ...steps]).map((step) => ({ ...step, atMs: Math.floor(step.atMs) }));
+}
+
+function startActions({ kind, nodes, cuts, probability = 0, drop }: FaultRecord): FaultAction[] {
+  switch (kind) {
+    case "kill":
+    case "pause":
+      return [{ action: kind, nodes }];
+    case "partition":
+    case "one-way":
+      return cutActions(cuts);
+    case "loss":
+      return [drop === undefined ? { action: "lose", probability } : { action: "drop", ...drop }];
+    case "duplicate":
+      return [{ action: "duplicate", probability }];
+  }
+}
+
+/** One action for each group of receivers that is cut off from the same senders. */
+function cutActions(cuts: FaultRecord["cuts"]): FaultAction[] {
+  const effective = cuts.filter(([, senders]) => senders.length > 0);
+  const groups = [...Map.groupBy(effective, ([, senders]) => setKey(senders)).values()].map(
+    (group) => ({ senders: group[0]?.[1] ?? [], receivers: group.map(([receiver]) => receiver) }),
+  );
+  return groups.flatMap(({ senders, receivers }, index): FaultAction[] => {
+    const reverse = groups.findIndex(
+      (other) =>
+        setKey(other.senders) === setKey(receivers) && setKey(other.receivers) === setKey(senders),
+    );
+    if (reverse < 0) return [{ action: "cut-one-way", nodes: senders, to: receivers }];
+    return reverse < index ? [] : [{ action: "cut", nodes: receivers, from: senders }];
+  });
+}
+
+function setKey(nodes: readonly string[]): string {
+  return nodes.toSorted().join();
+}
