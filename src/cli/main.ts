@@ -19,6 +19,7 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map([
   ["shrink", async (args) => (await import("./shrink.ts")).shrinkCommand(args)],
   ["play", async (args) => (await import("./play.ts")).playCommand(args)],
   ["compare", async (args) => (await import("./compare.ts")).compareCommand(args)],
+  ["search-worker", async (args) => (await import("./search/worker.ts")).workerCommand(args)],
 ]);
 
 /** Runs the command line and exits. `args` excludes the executable's name. */

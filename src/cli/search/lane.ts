@@ -8,8 +8,8 @@ export interface Lane {
   readonly concurrency: number;
   /** True if the command can start now without overloading the machine. */
   hasRoomFor(command: TestCommand): boolean;
-  /** Takes up its room synchronously. If aborted, resolves with an outcome that says so. */
-  run(command: TestCommand, directory: string, signal: AbortSignal): Promise<Recording>;
+  /** Takes up its room synchronously. Resolves with undefined if aborted. */
+  run(command: TestCommand, directory: string, signal: AbortSignal): Promise<Recording | undefined>;
   /** Call only after every run has ended. */
   close(): Promise<void>;
 }

@@ -3,16 +3,22 @@
 import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { makeRunner } from "../test/runner.ts";
+import { UsageError } from "../option-values.ts";
+import { makeRunner, needsTracing, type Runner } from "../test/runner.ts";
 import { type TestCommand } from "../test/settings.ts";
+import { type Lane } from "./lane.ts";
 import { RealTimeLane } from "./real-time-lane.ts";
+import { SpeedMeter } from "./speed.ts";
 import { toTrial, withClock, type ClockKind, type Trial } from "./trial.ts";
+import { VirtualLane, VirtualTimeFailure } from "./virtual-lane.ts";
 
 export { withClock, type ClockKind, type LogLine, type Trial } from "./trial.ts";
 
 export interface PoolOptions {
   /** Never use virtual time (`--real-time`). */
   readonly isRealTime?: boolean | undefined;
+  /** Never use real time. Where the pool would fall back, it rejects with a UsageError. */
+  readonly isVirtualOnly?: boolean | undefined;
   /** The most runs at once. By default, the pool adapts to the machine. */
   readonly jobs?: number | undefined;
   /** Called at most once, with a sentence that says why the pool has turned to real time. */
@@ -20,7 +26,7 @@ export interface PoolOptions {
 }
 
 export interface TrialOptions {
-  /** Run in real time even if the pool uses virtual time. */
+  /** Run in real time even if the pool uses virtual time, provided that it `hasRealTime`. */
   readonly isRealTime?: boolean;
   /** Stop every run that is not exclusive. They start afresh when the last exclusive run ends. */
   readonly isExclusive?: boolean;
@@ -33,7 +39,7 @@ export interface Pool {
   readonly clock: ClockKind;
   /** The number of runs that are worth submitting at once. More simply wait their turn. */
   readonly concurrency: number;
-  /** False for a library program that is not executable, which runs only in virtual time. */
+  /** False with `isVirtualOnly`, or for a library program that is not executable. */
   readonly hasRealTime: boolean;
   /**
    * Runs a test of the pool's node, whatever its `isVirtual`. Resolves with undefined if aborted, once
@@ -50,29 +56,211 @@ export interface Pool {
 
 /** `command` specifies the node. Rejects with a UsageError if it cannot run on either clock. */
 export async function openPool(command: TestCommand, options: PoolOptions = {}): Promise<Pool> {
-  const lane = new RealTimeLane(
-    await makeRunner(withClock(command, "real")),
-    options.jobs,
-    () => {},
-  );
-  const closing = new AbortController();
-  return {
-    clock: "real",
-    concurrency: lane.concurrency,
-    hasRealTime: true,
-    async run(test, signal, { onStart } = {}) {
-      const stop = AbortSignal.any([signal, closing.signal]);
-      while (!stop.aborted && !lane.hasRoomFor(test)) await Bun.sleep(20);
-      if (stop.aborted) return undefined;
-      onStart?.();
-      using directory = mkdtempDisposableSync(join(tmpdir(), "eddy-trial-"));
-      const real = withClock(test, "real");
-      const recording = await lane.run(real, directory.path, stop);
-      return recording.outcome.end === "aborted" ? undefined : toTrial(real, recording);
-    },
-    async close() {
-      closing.abort();
-      await lane.close();
-    },
-  };
+  const pool = new TrialPool(options, await makeRealTimeRunner(command, options));
+  try {
+    if (!options.isRealTime) await pool.startVirtualTime(withClock(command, "virtual"));
+    return pool;
+  } catch (error) {
+    await pool.close();
+    throw error;
+  }
 }
+
+/** Returns undefined if the node is to run only in virtual time. */
+async function makeRealTimeRunner(
+  command: TestCommand,
+  { isRealTime, isVirtualOnly }: PoolOptions,
+): Promise<Runner | undefined> {
+  if (isVirtualOnly) return undefined;
+  try {
+    return await makeRunner(withClock(command, "real"));
+  } catch (error) {
+    if (error instanceof UsageError && !isRealTime && !needsTracing(command)) return undefined;
+    throw error;
+  }
+}
+
+interface Job extends TrialOptions {
+  readonly command: TestCommand;
+  readonly signal: AbortSignal;
+  readonly result: PromiseWithResolvers<Trial | undefined>;
+}
+
+/** A job while it runs. */
+interface Attempt {
+  readonly job: Job;
+  readonly clock: ClockKind;
+  /** Stops the run. The job returns to the queue, unless it has been aborted too. */
+  readonly preemption: AbortController;
+}
+
+/** A virtual run is slower than real time once it has taken this much longer than its real duration. */
+const OVERRUN_MARGIN_MS = 10_000;
+
+class TrialPool implements Pool {
+  readonly #options: PoolOptions;
+  readonly #real: RealTimeLane | undefined;
+  readonly #speed = new SpeedMeter();
+  /** Each running attempt, with a promise that resolves when it has cleaned up. */
+  readonly #running = new Map<Attempt, Promise<void>>();
+  #virtual: VirtualLane | undefined;
+  #queue: Job[] = [];
+  #clock: ClockKind = "real";
+  #isClosed = false;
+
+  constructor(options: PoolOptions, realTimeRunner: Runner | undefined) {
+    this.#options = options;
+    this.#real =
+      realTimeRunner && new RealTimeLane(realTimeRunner, options.jobs, () => this.#dispatch());
+  }
+
+  get clock(): ClockKind {
+    return this.#clock;
+  }
+
+  get concurrency(): number {
+    return this.#laneFor(this.#clock).concurrency;
+  }
+
+  get hasRealTime(): boolean {
+    return this.#real !== undefined;
+  }
+
+  async startVirtualTime(command: TestCommand): Promise<void> {
+    this.#virtual = new VirtualLane(command, this.#options.jobs);
+    this.#clock = "virtual";
+    try {
+      await this.#virtual.prepare();
+    } catch (error) {
+      if (!(error instanceof VirtualTimeFailure && this.hasRealTime)) throw error;
+      this.#fallBack(`virtual time is unavailable: ${error.reason}`);
+    }
+  }
+
+  async run(
+    command: TestCommand,
+    signal: AbortSignal,
+    options: TrialOptions = {},
+  ): Promise<Trial | undefined> {
+    const job: Job = { ...options, command, signal, result: Promise.withResolvers() };
+    const dispatch = (): void => this.#dispatch();
+    signal.addEventListener("abort", dispatch);
+    this.#queue.push(job);
+    dispatch();
+    try {
+      return await job.result.promise;
+    } finally {
+      signal.removeEventListener("abort", dispatch);
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#dispatch();
+    for (const { preemption } of this.#running.keys()) preemption.abort();
+    await Promise.all(this.#running.values());
+    await Promise.all([this.#real?.close(), this.#virtual?.close()]);
+  }
+
+  /** Drops the aborted jobs, and starts those that there is room for, in order on each clock. */
+  #dispatch(): void {
+    const isDropped = (job: Job): boolean => this.#isClosed || job.signal.aborted;
+    for (const job of this.#queue.filter(isDropped)) job.result.resolve(undefined);
+    this.#queue = this.#queue.filter((job) => !isDropped(job));
+
+    const attempts = [...this.#running.keys()];
+    const jobs = [...this.#queue, ...attempts.map(({ job }) => job)];
+    const isExclusive = jobs.some((job) => job.isExclusive);
+    if (isExclusive) {
+      const others = attempts.filter(({ job }) => !job.isExclusive);
+      for (const { preemption } of others) preemption.abort();
+      if (others.length > 0) return;
+    }
+
+    const fullClocks = new Set<ClockKind>();
+    for (const job of this.#queue) {
+      if (this.#running.size >= (this.#options.jobs ?? Infinity)) return;
+      if (isExclusive && !job.isExclusive) continue;
+      const clock = job.isRealTime && this.hasRealTime ? "real" : this.#clock;
+      if (!this.#laneFor(clock).hasRoomFor(job.command)) fullClocks.add(clock);
+      if (!fullClocks.has(clock)) this.#start(job, clock);
+    }
+  }
+
+  #start(job: Job, clock: ClockKind): void {
+    this.#queue = this.#queue.filter((queued) => queued !== job);
+    const attempt: Attempt = { job, clock, preemption: new AbortController() };
+    const settle = (trial: Trial | undefined): void => {
+      if (trial === undefined) this.#queue.unshift(job);
+      else job.result.resolve(trial);
+    };
+    const done = this.#attempt(attempt)
+      .then(settle, job.result.reject)
+      .finally(() => {
+        this.#running.delete(attempt);
+        this.#dispatch();
+      });
+    this.#running.set(attempt, done);
+    // Deferred, because the callback may submit another run.
+    if (job.onStart !== undefined) queueMicrotask(job.onStart);
+  }
+
+  /** Resolves with undefined if the run did not finish. */
+  async #attempt({ job, clock, preemption }: Attempt): Promise<Trial | undefined> {
+    const command = withClock(job.command, clock);
+    using cleanup = new DisposableStack();
+    const { path } = cleanup.use(mkdtempDisposableSync(join(tmpdir(), "eddy-trial-")));
+    const abort = (): void => preemption.abort();
+    job.signal.addEventListener("abort", abort);
+    cleanup.defer(() => job.signal.removeEventListener("abort", abort));
+    if (clock === "virtual") cleanup.adopt(this.#watchForOverrun(command), clearTimeout);
+
+    const startMs = performance.now();
+    try {
+      const recording = await this.#laneFor(clock).run(command, path, preemption.signal);
+      if (recording === undefined) return undefined;
+      if (clock === "virtual") {
+        this.#recordSpeed(recording.outcome.durationMs, performance.now() - startMs);
+      }
+      return toTrial(command, recording);
+    } catch (error) {
+      if (!(error instanceof VirtualTimeFailure && this.hasRealTime)) throw error;
+      this.#fallBack(`virtual time failed: ${error.reason}`);
+      return undefined;
+    }
+  }
+
+  #watchForOverrun({ timeLimitSeconds, recoverySeconds }: TestCommand): NodeJS.Timeout {
+    const limitMs = (timeLimitSeconds + recoverySeconds) * 1000 + OVERRUN_MARGIN_MS;
+    return setTimeout(() => this.#fallBack(TOO_SLOW), Math.min(limitMs, MAX_TIMEOUT_MS));
+  }
+
+  #recordSpeed(virtualMs: number, wallMs: number): void {
+    const jobs = [...this.#queue, ...this.#running.keys().map(({ job }) => job)];
+    const demand = jobs.filter(({ isRealTime }) => !isRealTime).length;
+    const runsAtOnce = Math.min(demand, this.#options.jobs ?? Infinity);
+    this.#speed.record(virtualMs, wallMs, runsAtOnce / this.concurrency);
+    if (this.#speed.isSlowerThanRealTime) this.#fallBack(TOO_SLOW);
+  }
+
+  /** Turns to real time for good. Unfinished virtual runs start afresh. */
+  #fallBack(reason: string): void {
+    if (this.#clock === "real" || !this.hasRealTime) return;
+    this.#clock = "real";
+    for (const { clock, preemption } of this.#running.keys()) {
+      if (clock === "virtual") preemption.abort();
+    }
+    this.#options.onFallback?.(`Running in real time, because ${reason.replace(/\.$/u, "")}.`);
+  }
+
+  #laneFor(clock: ClockKind): Lane {
+    const lane = clock === "real" ? this.#real : this.#virtual;
+    if (lane === undefined) throw new Error(`The pool cannot run in ${clock} time`);
+    return lane;
+  }
+}
+
+const TOO_SLOW = "virtual time is slower for this node";
+
+/** The longest delay that `setTimeout` accepts. */
+const MAX_TIMEOUT_MS = 2 ** 31 - 1;

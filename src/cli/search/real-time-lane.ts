@@ -57,7 +57,11 @@ export class RealTimeLane implements Lane {
     return this.#runCount < MAX_SATURATED_RUNS || this.#gauge.utilization < MAX_CPU_UTILIZATION;
   }
 
-  async run(command: TestCommand, directory: string, signal: AbortSignal): Promise<Recording> {
+  async run(
+    command: TestCommand,
+    directory: string,
+    signal: AbortSignal,
+  ): Promise<Recording | undefined> {
     this.#runCount++;
     this.#nodeCount += command.nodes.length;
     this.#startingCount++;
@@ -69,7 +73,8 @@ export class RealTimeLane implements Lane {
       setTimeout(this.#onRoom, 1);
     };
     try {
-      return await record(this.#runner, command, { directory, signal, onLoad });
+      const recording = await record(this.#runner, command, { directory, signal, onLoad });
+      return recording.outcome.end === "aborted" ? undefined : recording;
     } finally {
       onLoad();
       this.#runCount--;

@@ -1,0 +1,28 @@
+/** Detects nodes for which virtual time is slower than real time with many clusters at once. */
+
+/** Real time sustains at least this many clusters per core, because nodes mostly sleep. */
+const REAL_TIME_RUNS_PER_CORE = 4;
+
+/** The wall-clock time that runs must have taken in total before their speed is trusted. */
+const MIN_SAMPLE_MS = 8000;
+
+export class SpeedMeter {
+  #virtualMs = 0;
+  #wallMs = 0;
+  /** The virtual time that real time would have covered in `#wallMs`. */
+  #breakEvenMs = 0;
+
+  /**
+   * Records a finished run. `runsPerCore` is the demand at the time, waiting runs included: real time
+   * could have run those at once.
+   */
+  record(virtualMs: number, wallMs: number, runsPerCore: number): void {
+    this.#virtualMs += virtualMs;
+    this.#wallMs += wallMs;
+    this.#breakEvenMs += wallMs * Math.max(1, Math.min(runsPerCore, REAL_TIME_RUNS_PER_CORE));
+  }
+
+  get isSlowerThanRealTime(): boolean {
+    return this.#wallMs >= MIN_SAMPLE_MS && this.#virtualMs < this.#breakEvenMs;
+  }
+}

@@ -1,0 +1,171 @@
+/** Runs trials in virtual time, in one worker process per core. */
+
+import { availableParallelism } from "node:os";
+import { decodeOutcome } from "../../tester/tester.ts";
+import { startWatchdog } from "../../tester/system.ts";
+import { UsageError } from "../option-values.ts";
+import { nodeCommand } from "../self.ts";
+import { type TestCommand } from "../test/settings.ts";
+import { type Lane } from "./lane.ts";
+import { type Recording } from "./trial.ts";
+import { type WorkerReply, type WorkerRequest } from "./worker.ts";
+
+/** Virtual time cannot run this node. That is never the node's fault. */
+export class VirtualTimeFailure extends UsageError {
+  /** A clause that gives the cause. */
+  readonly reason: string;
+
+  constructor(reason: string, message = `virtual time cannot run this node: ${reason}`) {
+    super(message);
+    this.reason = reason;
+  }
+}
+
+/** A program that runs in the worker leaks a copy of its modules per node, so workers are replaced. */
+const MAX_WORKER_RSS_BYTES = 400e6;
+
+/** A worker that does not end an aborted run within this time is killed. */
+const ABORT_GRACE_MS = 500;
+
+export class VirtualLane implements Lane {
+  readonly concurrency: number;
+  readonly #command: TestCommand;
+  readonly #watchdog = startWatchdog();
+  /** By core. A worker starts when its core is first needed. */
+  readonly #workers = new Map<number, WorkerProcess>();
+  readonly #freeCores: number[];
+
+  constructor(command: TestCommand, jobs: number | undefined) {
+    this.#command = command;
+    this.concurrency = Math.min(jobs ?? Infinity, availableParallelism());
+    this.#freeCores = Array.from({ length: this.concurrency }, (_, core) => core).toReversed();
+  }
+
+  /** Starts the first worker. Rejects with a VirtualTimeFailure if it cannot load the node. */
+  async prepare(): Promise<void> {
+    unwrap(await this.#workerOn(0).ready);
+  }
+
+  hasRoomFor(): boolean {
+    return this.#freeCores.length > 0;
+  }
+
+  /** Rejects with a VirtualTimeFailure if the run exceeds a limit of virtual time. */
+  async run(
+    command: TestCommand,
+    directory: string,
+    signal: AbortSignal,
+  ): Promise<Recording | undefined> {
+    const core = this.#freeCores.pop();
+    if (core === undefined) throw new Error("No worker is free");
+    try {
+      const worker = this.#workerOn(core);
+      const reply = await worker.run(command, directory, signal);
+      if (reply.type !== "recorded" || reply.rssBytes > MAX_WORKER_RSS_BYTES) {
+        await this.#retire(core);
+      }
+      if (signal.aborted) return undefined;
+      const recorded = unwrap(reply);
+      if (recorded.type !== "recorded") throw new Error("The worker did not run the trial");
+      const { outcome, events, logs } = recorded;
+      return { outcome: decodeOutcome(outcome, command), events, logs };
+    } finally {
+      this.#freeCores.push(core);
+    }
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#workers.keys()].map((core) => this.#retire(core)));
+    this.#watchdog.close();
+  }
+
+  #workerOn(core: number): WorkerProcess {
+    const worker = this.#workers.getOrInsertComputed(core, () => {
+      return new WorkerProcess(this.#command, core);
+    });
+    this.#updateWatchdog();
+    return worker;
+  }
+
+  async #retire(core: number): Promise<void> {
+    const worker = this.#workers.get(core);
+    this.#workers.delete(core);
+    await worker?.kill();
+    this.#updateWatchdog();
+  }
+
+  #updateWatchdog(): void {
+    this.#watchdog.watch([...this.#workers.values()].map(({ pid }) => pid));
+  }
+}
+
+function unwrap(reply: WorkerReply): WorkerReply {
+  if (reply.type === "unsupported") throw new VirtualTimeFailure(reply.reason, reply.message);
+  if (reply.type === "failed") throw new VirtualTimeFailure(reply.message);
+  return reply;
+}
+
+/** The parent's end of a worker. Traced nodes die with their tracer, so killing it is always safe. */
+class WorkerProcess {
+  readonly ready: Promise<WorkerReply>;
+  readonly #child: Bun.Subprocess;
+  #onReply: (reply: WorkerReply) => void = () => {};
+  #exitReply: WorkerReply | undefined;
+
+  constructor(command: TestCommand, coreIndex: number) {
+    this.#child = Bun.spawn([...nodeCommand(), "search-worker"], {
+      stdio: ["ignore", "ignore", "ignore"],
+      // In a process group of its own, Ctrl+C reaches it only through the pool.
+      detached: true,
+      ipc: (reply: WorkerReply) => this.#onReply(reply),
+      onExit: (_, exitCode, signal) => {
+        const status = exitCode === null ? `signal ${signal}` : `code ${exitCode}`;
+        this.#exitReply = { type: "failed", message: `its worker process exited with ${status}` };
+        this.#onReply(this.#exitReply);
+      },
+    });
+    this.ready = this.#request({ type: "prepare", command, coreIndex });
+  }
+
+  get pid(): number {
+    return this.#child.pid;
+  }
+
+  async run(command: TestCommand, directory: string, signal: AbortSignal): Promise<WorkerReply> {
+    let killTimer: NodeJS.Timeout | undefined;
+    const abort = (): void => {
+      this.#send({ type: "abort" });
+      killTimer = setTimeout(() => void this.kill(), ABORT_GRACE_MS);
+    };
+    signal.addEventListener("abort", abort);
+    try {
+      const ready = await this.ready;
+      if (ready.type !== "ready" || signal.aborted) return ready;
+      return await this.#request({ type: "run", command, directory });
+    } finally {
+      signal.removeEventListener("abort", abort);
+      clearTimeout(killTimer);
+    }
+  }
+
+  async kill(): Promise<void> {
+    this.#child.kill("SIGKILL");
+    await this.#child.exited;
+  }
+
+  #request(request: WorkerRequest): Promise<WorkerReply> {
+    if (this.#exitReply !== undefined) return Promise.resolve(this.#exitReply);
+    return new Promise((resolve) => {
+      this.#onReply = resolve;
+      this.#send(request);
+    });
+  }
+
+  #send(request: WorkerRequest): void {
+    try {
+      this.#child.send(request);
+    } catch {
+      // The worker has died, and its exit settles the pending request.
+    }
+  }
+}

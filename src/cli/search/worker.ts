@@ -1,0 +1,93 @@
+/**
+ * The hidden subcommand that runs trials in virtual time for a pool, one at a time. It is a process
+ * rather than a thread because a traced run pins its process to a core and waits for any child.
+ */
+
+import { encodeOutcome, type EncodedOutcome } from "../../tester/tester.ts";
+import { TracerLimit } from "../../tester/system.ts";
+import { describeFailure, type Command } from "../command.ts";
+import { ExitCode } from "../exit.ts";
+import { UsageError } from "../option-values.ts";
+import { printErr } from "../terminal.ts";
+import { makeRunner, TracingUnavailable, type Runner } from "../test/runner.ts";
+import { type TestCommand } from "../test/settings.ts";
+import { record, type Recording } from "./trial.ts";
+
+export type WorkerRequest =
+  /** Loads the node. It must be the first request. */
+  | { readonly type: "prepare"; readonly command: TestCommand; readonly coreIndex: number }
+  | { readonly type: "run"; readonly command: TestCommand; readonly directory: string }
+  /** Ends the current run early. It has no reply of its own. */
+  | { readonly type: "abort" };
+
+export type WorkerReply =
+  | { readonly type: "ready" }
+  | ({
+      readonly type: "recorded";
+      readonly outcome: EncodedOutcome;
+      readonly rssBytes: number;
+    } & Omit<Recording, "outcome">)
+  /** Virtual time cannot run this node. `reason` is a clause, and `message` the whole error. */
+  | { readonly type: "unsupported"; readonly reason: string; readonly message: string }
+  | { readonly type: "failed"; readonly message: string };
+
+export const workerCommand: Command = async () => {
+  if (process.send === undefined) {
+    printErr("eddy: this command is internal to eddy fuzz, eddy shrink and eddy play");
+    return ExitCode.usage;
+  }
+  const worker = new TrialWorker();
+  process.on("message", (request: WorkerRequest) => {
+    worker.handle(request).then(reply, (error: unknown) => reply(toReply(error)));
+  });
+  await new Promise((resolve) => process.on("disconnect", resolve));
+  return ExitCode.valid;
+};
+
+class TrialWorker {
+  #runner: Runner | undefined;
+  #coreIndex = 0;
+  #current = new AbortController();
+
+  async handle(request: WorkerRequest): Promise<WorkerReply | undefined> {
+    switch (request.type) {
+      case "prepare":
+        this.#coreIndex = request.coreIndex;
+        this.#runner = await makeRunner(request.command);
+        if (this.#runner.onUncaught !== undefined) {
+          process.on("uncaughtException", this.#runner.onUncaught);
+          process.on("unhandledRejection", this.#runner.onUncaught);
+        }
+        return { type: "ready" };
+      case "run":
+        return this.#run(request.command, request.directory);
+      case "abort":
+        this.#current.abort();
+        return undefined;
+    }
+  }
+
+  async #run(command: TestCommand, directory: string): Promise<WorkerReply> {
+    if (this.#runner === undefined) throw new Error("The worker has not been prepared");
+    this.#current = new AbortController();
+    const options = { directory, signal: this.#current.signal, coreIndex: this.#coreIndex };
+    const recording = await record(this.#runner, command, options);
+    const outcome = encodeOutcome(recording.outcome);
+    return { type: "recorded", ...recording, outcome, rssBytes: process.memoryUsage.rss() };
+  }
+}
+
+function reply(message: WorkerReply | undefined): void {
+  if (message !== undefined) process.send?.(message);
+}
+
+function toReply(error: unknown): WorkerReply {
+  if (error instanceof TracingUnavailable || error instanceof TracerLimit) {
+    return { type: "unsupported", reason: error.reason, message: error.message };
+  }
+  if (error instanceof UsageError) {
+    const [reason = ""] = error.message.split("\n");
+    return { type: "unsupported", reason, message: error.message };
+  }
+  return { type: "failed", message: describeFailure(error) };
+}
