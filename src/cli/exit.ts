@@ -22,6 +22,12 @@ export function exitCodeFor(validity: Validity | "none"): number {
 }
 
 /**
+ * A wrapper such as npx or the npm launcher forwards a signal that the terminal has already sent to
+ * the whole process group. A signal this soon after the first is taken to be such a copy.
+ */
+const DUPLICATE_SIGNAL_MS = 500;
+
+/**
  * Returns an AbortSignal that fires on the first SIGINT, SIGTERM or SIGHUP, so that a command can
  * shut down gracefully. Its reason is the exit code to use. A second signal exits immediately.
  */
@@ -33,11 +39,15 @@ export function abortOnSignal(): AbortSignal {
     postMessage("ack");
   };
   if (!Bun.isMainThread) addEventListener("message", onForwardedSignal);
+  let firstSignalMs = -Infinity;
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     if (name === "SIGHUP" && isSighupIgnored()) continue;
     process.on(name, () => {
-      if (signal.aborted) process.exit(signal.reason);
-      controller.abort(128 + constants.signals[name]);
+      if (!signal.aborted) {
+        controller.abort(128 + constants.signals[name]);
+        firstSignalMs = performance.now();
+      } else if (performance.now() - firstSignalMs > DUPLICATE_SIGNAL_MS)
+        process.exit(signal.reason);
     });
   }
   return signal;
