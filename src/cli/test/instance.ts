@@ -73,7 +73,15 @@ function checkerOptions(command: TestCommand, outcome: Partial<Outcome> = {}): C
   const { workload, nodes, concurrency, consistencyModels, availability, isDurable } = command;
   const requested = { workload, nodes, concurrency, consistencyModels, availability, isDurable };
   const { net, faultCounts, pace, staleReads, casCounts } = outcome;
-  return { ...requested, net, faultCounts, pace, staleReads, casCounts };
+  return {
+    ...requested,
+    isFaithful: command.isFaithful,
+    net,
+    faultCounts,
+    pace,
+    staleReads,
+    casCounts,
+  };
 }
 
 /** The final run.json, plus the results if there is a verdict. */

@@ -6,7 +6,7 @@
  */
 
 import { compareNames } from "../../node/names.ts";
-import { Tagged } from "./edn.ts";
+import { Keyword, Tagged } from "./edn.ts";
 import { HistoryError, type Operation, toEdn, toEdnLine } from "./history.ts";
 import { excerpt } from "./text.ts";
 
@@ -67,6 +67,13 @@ function reject(operation: Operation, problem: string): never {
 
 export function isCompleted({ invocation, completion }: Call): boolean {
   return completion !== invocation;
+}
+
+const NET_TIMEOUT = Keyword.of("net-timeout");
+
+/** Maelstrom's g-set and counter clients record a timeout as the message of an exception. */
+export function hasTimedOut({ completion: { error } }: Call): boolean {
+  return error === NET_TIMEOUT || error === "indeterminate: Client read timeout";
 }
 
 export function compareNodes(one: NodeName, other: NodeName): number {

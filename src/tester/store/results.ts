@@ -12,6 +12,7 @@ import {
 import { paceToEdn } from "../run/pace.ts";
 import { availabilityToEdn, netToEdn, statsToEdn } from "../verdict/stats.ts";
 import { challengeToEdn } from "../verdict/challenge.ts";
+import { unresponsiveNodesToEdn } from "../verdict/final-reads.ts";
 import { faultTotalsToEdn } from "../run/faults/fault-records.ts";
 import { extrasToEdn } from "../checkers/sets/extras.ts";
 import { validityToEdn } from "../checkers/validity.ts";
@@ -74,11 +75,13 @@ const PLOT_CHECKERS = {
 
 /** The `:eddy` section, or undefined if it would be empty. */
 function extensionsToEdn(verdict: Verdict): EdnMap | undefined {
-  const { values, pace, faultTotals, faultCounts, isDurable } = verdict;
+  const { values, pace, faultTotals, faultCounts, isDurable, unresponsiveNodes } = verdict;
   const setEntries = values ? extrasToEdn(values, isDurable).entries : [];
   const common = ednMap({
     load: pace && paceToEdn(pace),
     nemesis: faultTotals && faultTotalsToEdn(faultTotals, faultCounts),
+    unresponsive:
+      unresponsiveNodes.length === 0 ? undefined : unresponsiveNodesToEdn(unresponsiveNodes),
   });
   const entries = [...setEntries, ...common.entries];
   return entries.length === 0 ? undefined : new EdnMap(entries);

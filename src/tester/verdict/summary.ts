@@ -7,7 +7,7 @@
 import { type Reason, type ValuesVerdict } from "../checkers/checker.ts";
 import { validityToEdn, type Validity } from "../checkers/validity.ts";
 import { formatNodes } from "../history/calls.ts";
-import { isVector, writeEdn } from "../history/edn.ts";
+import { compare, isVector, keyOf, writeEdn } from "../history/edn.ts";
 import {
   pluralize,
   describeFirstFew,
@@ -17,6 +17,7 @@ import {
 } from "../history/text.ts";
 import { type Outcome } from "../run/run-test.ts";
 import { WORKLOADS } from "../workloads/index.ts";
+import { describeUnresponsiveNodes } from "./final-reads.ts";
 import { operationsWithoutSuccess } from "./stats.ts";
 import { formatErrors, formatLimit, summaryRows, type SummaryRow } from "./summary-rows.ts";
 import { type Verdict } from "./verdict.ts";
@@ -70,7 +71,10 @@ export function summarizeVerdict(verdict: Verdict, recorded: Validity = verdict.
     title: headline.title,
     text,
     reasons: listReasons(verdict).map((reason) => ({ ...reason, text: printable(reason.text) })),
-    caveats: listCaveats(verdict).map(printable),
+    caveats: listCaveats(verdict)
+      // The headline of an unknown verdict already gives its reason.
+      .filter((caveat) => `${caveat}.` !== headline.text)
+      .map(printable),
     rows: summaryRows(verdict).map(([label, value]) => [label, printable(value)]),
   };
 }
@@ -114,15 +118,37 @@ function chooseHeadline(verdict: Verdict): Headline {
   return validHeadline(verdict);
 }
 
-function validHeadline({ maelstromValidity, work, values }: Verdict): Headline {
-  const hasMissingValues = values !== undefined && values.missing.length > 0;
-  const title =
-    maelstromValidity === true && hasMissingValues ? "Valid by Maelstrom's rules" : "Valid";
+function validHeadline(verdict: Verdict): Headline {
+  const { work, values } = verdict;
+  if (values !== undefined && values.missing.length > 0) return missingHeadline(verdict, values);
+  const title = "Valid";
   if (work.maelstromCrash === undefined) return { title, text: `${work.validText}.` };
   return {
     title,
     text: `${work.validText}. Maelstrom would report unknown: ${work.maelstromCrash}.`,
   };
+}
+
+/** Maelstrom's rules accept some runs in which a node lacks a value, so "no values lost" would mislead. */
+function missingHeadline({ maelstromValidity, faults }: Verdict, values: ValuesVerdict): Headline {
+  const nodes = values.missing.map(({ node }) => node);
+  const byKey = new Map(
+    values.missing.flatMap(({ values }) => values.map((value) => [keyOf(value), value])),
+  );
+  const missing = [...byKey.values()].toSorted(compare);
+  const isSameEverywhere = values.missing.every(({ values }) => values.length === missing.length);
+  const noun = missing.length === 1 ? "value" : isSameEverywhere ? "values" : "some of the values";
+  // A restarted node may have received the value and then lost it.
+  const wasKilled = faults.some(
+    (fault) =>
+      fault.kind === "kill" &&
+      nodes.some((node) => typeof node === "number" || fault.nodes.includes(node)),
+  );
+  const verb = wasKilled ? "ended without" : "never received";
+  const text = `${formatNodes(nodes)} ${verb} ${noun} ${formatRanges(missing)}`;
+  return maelstromValidity === true
+    ? { title: "Valid by Maelstrom's rules", text: `${text}.` }
+    : { title: "Valid", text: `${text}, which does not count as a loss.` };
 }
 
 function invalidHeadline(verdict: Verdict): Headline {
@@ -143,10 +169,14 @@ function explainStricterVerdict({ maelstromValidity, work, challenge }: Verdict)
   return `Maelstrom would report ${theirs}, but ${work.maelstromCrash ?? work.stricterText ?? "eddy is stricter"}.`;
 }
 
-function explainUnknown({ work, pace, challenge, unsupportedRequest, workload }: Verdict): string {
+function explainUnknown(verdict: Verdict): string {
+  const { work, pace, challenge, unsupportedRequest, workload } = verdict;
   if (isVector(unsupportedRequest)) {
     const [node, body] = unsupportedRequest;
     return `a client sent ${body} to ${node}. The ${workload} workload has no such request, so its effect cannot be checked.`;
+  }
+  if (verdict.unresponsiveNodes.length > 0 && verdict.isFaithful === false) {
+    return `${describeUnresponsiveNodes(verdict.unresponsiveNodes)}.`;
   }
   if (work.validity === "unknown") return `${work.unknownText ?? "there is nothing to check"}.`;
   const hasUnreliableLatency = challenge?.limits.some(
@@ -189,10 +219,8 @@ function listReasons(verdict: Verdict): Reason[] {
 }
 
 function listCaveats(verdict: Verdict): string[] {
-  const { validity, work, challenge, faultTotals, values, unrecoveredNodes } = verdict;
-  // The headline already gives the checker's reason for an unknown verdict.
-  const inHeadline = validity === "unknown" && work.validity === "unknown" ? work.unknownText : "";
-  const caveats = (work.caveats ?? []).filter((caveat) => caveat !== inHeadline);
+  const { work, challenge, faultTotals, values, unrecoveredNodes } = verdict;
+  const caveats = [...describeFinalReads(verdict), ...(work.caveats ?? [])];
   if (sentNoServerMessages(verdict)) {
     if (work.validity === true) caveats.push(NO_SERVER_MESSAGES);
   } else if (values !== undefined && values.missing.length > 0) {
@@ -205,13 +233,26 @@ function listCaveats(verdict: Verdict): string[] {
   if (faultTotals?.length === 0) {
     caveats.push("no fault took effect, so this run did not test fault tolerance");
   }
-  // Set workloads report such nodes themselves, based on the final reads.
+  // In set workloads, the final reads show whether a node recovered.
   if (values === undefined && unrecoveredNodes.length > 0) {
     caveats.push(
       `no operation succeeded on ${formatNodes(unrecoveredNodes)} after a kill, so this run did not test recovery there`,
     );
   }
   return caveats;
+}
+
+/** Names the nodes whose final state is unknown. */
+function describeFinalReads({ unresponsiveNodes, unreadNodes }: Verdict): string[] {
+  const findings =
+    unresponsiveNodes.length > 0 ? [describeUnresponsiveNodes(unresponsiveNodes)] : [];
+  const unread = unreadNodes.filter((name) => !unresponsiveNodes.some(({ node }) => node === name));
+  if (unread.length > 0) {
+    findings.push(
+      `no final read completed on ${formatNodes(unread)}, so the final state there is unknown`,
+    );
+  }
+  return findings;
 }
 
 /** True if the workload needs the nodes to communicate and they never did. */

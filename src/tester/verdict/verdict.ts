@@ -31,6 +31,7 @@ import {
   requestLatencies,
 } from "./stats.ts";
 import { checkChallenge, type ChallengeVerdict } from "./challenge.ts";
+import { findUnreadNodes, findUnresponsiveNodes, type UnresponsiveNode } from "./final-reads.ts";
 import { type RunContext, type ValuesVerdict, type WorkloadVerdict } from "../checkers/checker.ts";
 import { mergeValidity, type Validity } from "../checkers/validity.ts";
 import { makeKillLookup } from "../checkers/sets/incarnations.ts";
@@ -44,6 +45,11 @@ export interface CheckOptions extends RunContext {
   /** The operation rate achieved, compared with the target. */
   readonly pace?: Pace | undefined;
   readonly casCounts?: readonly CasCount[] | undefined;
+  /**
+   * If false, a final read that times out on a running node makes a valid run unknown. Undefined for
+   * runs recorded by Maelstrom or by a release without this rule, which keep their verdict.
+   */
+  readonly isFaithful?: boolean | undefined;
 }
 
 /** The results of all checkers, along with the options they ran with. */
@@ -78,6 +84,10 @@ export interface Verdict extends Omit<CheckOptions, "availability" | "challenge"
   readonly faultTotals: readonly FaultTotal[] | undefined;
   /** Nodes on which no operation succeeded after they were killed. */
   readonly unrecoveredNodes: readonly string[];
+  /** Running nodes on which a final read timed out. */
+  readonly unresponsiveNodes: readonly UnresponsiveNode[];
+  /** Nodes without a successful final read, for whatever reason. */
+  readonly unreadNodes: readonly string[];
 }
 
 /** Throws a HistoryError if the history contains a malformed operation. */
@@ -102,7 +112,14 @@ export function checkHistory(history: readonly Operation[], options: CheckOption
   const faults = extractFaults(history);
   const unsupportedRequest =
     history.find(({ f, process }) => f === ASK && process === "nemesis")?.value ?? null;
-  const validity = mergeValidity([...common, work.validity, challenge?.validity ?? true]);
+  const unresponsiveNodes = findUnresponsiveNodes(calls, faults);
+  const isFinalStateUnknown = options.isFaithful === false && unresponsiveNodes.length > 0;
+  const validity = mergeValidity([
+    ...common,
+    work.validity,
+    challenge?.validity ?? true,
+    isFinalStateUnknown ? "unknown" : true,
+  ]);
   return {
     ...options,
     validity: unsupportedRequest === null ? validity : "unknown",
@@ -122,6 +139,8 @@ export function checkHistory(history: readonly Operation[], options: CheckOption
     faults,
     faultTotals: computeFaultTotals(history, faults),
     unrecoveredNodes: findUnrecoveredNodes(history, calls, nodes),
+    unresponsiveNodes,
+    unreadNodes: findUnreadNodes(calls, nodes),
   };
 }
 

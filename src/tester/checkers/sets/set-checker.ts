@@ -13,7 +13,7 @@
 
 import { type Edn } from "../../history/edn.ts";
 import { formatValue, pluralize, formatRanges } from "../../history/text.ts";
-import { formatNode, formatNodes } from "../../history/calls.ts";
+import { formatNode } from "../../history/calls.ts";
 import { type ValuesVerdict, type WorkloadInput, type WorkloadVerdict } from "../checker.ts";
 import { mergeValidity } from "../validity.ts";
 import {
@@ -29,7 +29,6 @@ import {
   makeKillLookup,
   groupByIncarnation,
   collectReads,
-  type Read,
 } from "./incarnations.ts";
 import {
   elementsOf,
@@ -82,20 +81,11 @@ export function checkSet(input: WorkloadInput): WorkloadVerdict {
     maelstromValidity: lostWithNode.length > 0 ? false : setFull.validity,
     validText: `no values lost${excused} (${counts.join(", ")})`,
     reasons: describeAnomalies(values, verb).map((text) => ({ text })),
-    caveats: warnOfMissingFinalReads(reads, nodes),
     unknownText: "no value became stable, so there is nothing to check",
     stricterText: explainStricterVerdict(values, verb),
     values,
     toEdn: () => setFullToEdn(values),
   };
-}
-
-/** Warns about nodes without a successful final read, if the history marks its final reads. */
-function warnOfMissingFinalReads(reads: readonly Read[], nodes: readonly string[] = []): string[] {
-  const finalReads = reads.filter(({ completion }) => completion.isFinal);
-  const unread = nodes.filter((name) => !finalReads.some(({ node }) => node === name));
-  if (finalReads.length === 0 || unread.length === 0) return [];
-  return [`no final read completed on ${formatNodes(unread)}, so the final state there is unknown`];
 }
 
 /** Explains why eddy rejects a run that Maelstrom accepts, naming only the most serious anomaly. */

@@ -198,7 +198,7 @@ describe("a value missing from a final read", () => {
     expect(verdict.validity).toBe(true);
     expect(resultField(verdict, "eddy", "missing-at-end")).toBe('{"n1" 1}');
     const { headline, reasons, caveats: doubts } = summarizeVerdict(verdict);
-    expect(headline).toBe("Valid by Maelstrom's rules: no values lost (1 broadcast).");
+    expect(headline).toBe("Valid by Maelstrom's rules: n1 never received value 7.");
     expect(reasons).toEqual([]);
     expect(doubts).toEqual([
       "missing from the final reads: 7 on n1. Maelstrom counts a value as lost only if a read that lacks it began after every read that returned it",

@@ -1,0 +1,132 @@
+/**
+ * Finds the nodes whose final state is unknown because their final reads did not succeed. Maelstrom's
+ * checkers ignore such reads, so a cluster in which every node has deadlocked can pass them.
+ */
+
+import {
+  compareNodes,
+  formatNode,
+  formatNodes,
+  hasTimedOut,
+  type Call,
+  type NodeName,
+} from "../history/calls.ts";
+import { EdnList, ednMap } from "../history/edn.ts";
+import { describeFirstFew, pluralize } from "../history/text.ts";
+import { type FaultRecord } from "../run/faults/fault-records.ts";
+
+/** A node on which a final read timed out, although it was neither killed nor paused at the time. */
+export interface UnresponsiveNode {
+  readonly node: NodeName;
+  /** The first final read that timed out. */
+  readonly read: Call;
+  /** When a client last received a reply from the node. Undefined if none ever did. */
+  readonly lastReplyMs: number | undefined;
+}
+
+/** Nodes beyond this many are counted instead of listed with their last reply. */
+const MAX_LISTED_NODES = 5;
+
+/** `calls` must be in completion order. The result is sorted by node. */
+export function findUnresponsiveNodes(
+  calls: readonly Call[],
+  faults: readonly FaultRecord[],
+): UnresponsiveNode[] {
+  const lastReplyMs = new Map<NodeName, number>();
+  const timedOutReads = new Map<NodeName, Call>();
+  for (const call of calls) {
+    if (hasReply(call)) lastReplyMs.set(call.node, call.completion.timeNs / 1e6);
+    const isUnanswered = call.invocation.isFinal === true && hasTimedOut(call);
+    if (isUnanswered && !faults.some((fault) => suspends(fault, call))) {
+      timedOutReads.getOrInsert(call.node, call);
+    }
+  }
+  return [...timedOutReads]
+    .map(([node, read]) => ({ node, read, lastReplyMs: lastReplyMs.get(node) }))
+    .toSorted((a, b) => compareNodes(a.node, b.node));
+}
+
+function hasReply(call: Call): boolean {
+  const { type, invocation, completion } = call;
+  // A Kafka client completes these two operations without sending a request.
+  const isLocal = invocation.f === "crash" || (invocation.f === "assign" && invocation.isFinal);
+  return !isLocal && !hasTimedOut(call) && (type === "ok" || completion.error !== undefined);
+}
+
+/** True if the fault kept the call's node killed or paused at some point during the call. */
+function suspends({ hits, nodes, startMs, endMs }: FaultRecord, call: Call): boolean {
+  const { node, invocation, completion } = call;
+  // If the node's name is unknown, any fault may have hit it.
+  const isTarget = hits === "nodes" && (typeof node === "number" || nodes.includes(node));
+  const overlaps =
+    startMs <= completion.timeNs / 1e6 && (endMs ?? Infinity) > invocation.timeNs / 1e6;
+  return isTarget && overlaps;
+}
+
+/** The nodes without a successful final read. Empty if the history marks no read as final. */
+export function findUnreadNodes(calls: readonly Call[], nodes: readonly string[] = []): string[] {
+  const reads = calls.filter(({ invocation }) => invocation.isFinal && invocation.f === "read");
+  if (reads.length === 0) return [];
+  const answered = new Set(reads.filter(({ type }) => type === "ok").map(({ node }) => node));
+  return nodes.filter((node) => !answered.has(node));
+}
+
+/** Example: "n1 stopped replying after 2.0 s, so its final read timed out and its final state is unknown". */
+export function describeUnresponsiveNodes(unresponsive: readonly UnresponsiveNode[]): string {
+  const silent = unresponsive.filter(hasStoppedReplying);
+  const others = unresponsive.filter((node) => !hasStoppedReplying(node)).map(({ node }) => node);
+  const parts: string[] = [];
+  if (silent.length > 0) {
+    const consequence =
+      silent.length === 1
+        ? "its final read timed out and its final state is unknown"
+        : "their final reads timed out and their final state is unknown";
+    parts.push(`${describeSilence(silent)}, so ${consequence}`);
+  }
+  if (others.length > 0) {
+    parts.push(
+      `a final read timed out on ${formatNodes(others)}, despite replies to other requests`,
+    );
+  }
+  return parts.join("; ");
+}
+
+/** False if the node replied to another request after the read that timed out was sent. */
+function hasStoppedReplying({ read, lastReplyMs = -Infinity }: UnresponsiveNode): boolean {
+  return lastReplyMs <= read.invocation.timeNs / 1e6;
+}
+
+function describeSilence(silent: readonly UnresponsiveNode[]): string {
+  const names = formatNodes(silent.map(({ node }) => node));
+  const times = new Set(silent.map(formatLastReply));
+  if (times.size === 1) {
+    const [time] = times;
+    return time === NEVER ? `${names} never replied` : `${names} stopped replying ${time}`;
+  }
+  const details = describeFirstFew(
+    silent,
+    (entry) => `${formatNode(entry.node)} ${formatLastReply(entry)}`,
+    (rest) => `${rest.length} more`,
+    MAX_LISTED_NODES,
+  );
+  return `${pluralize(silent.length, "node")} stopped replying (${details.join(", ")})`;
+}
+
+const NEVER = "from the start";
+
+function formatLastReply({ lastReplyMs }: UnresponsiveNode): string {
+  return lastReplyMs === undefined ? NEVER : `after ${(lastReplyMs / 1000).toFixed(1)} s`;
+}
+
+/** `:unresponsive` in the `:eddy` section of results.edn. */
+export function unresponsiveNodesToEdn(unresponsive: readonly UnresponsiveNode[]): EdnList {
+  return new EdnList(
+    unresponsive.map(({ node, read, lastReplyMs }) =>
+      ednMap({
+        [typeof node === "string" ? "node" : "worker"]: node,
+        "timed-out-at": read.completion.index,
+        "last-reply-ms": lastReplyMs === undefined ? null : Math.round(lastReplyMs),
+      }),
+    ),
+  );
+}

@@ -1,0 +1,175 @@
+import { describe, expect, test } from "bun:test";
+import { checkOutcome, makeInstance } from "../../../src/cli/test/instance.ts";
+import { parseTestArgs } from "../../../src/cli/test/command.ts";
+import { Node } from "../../../src/node/node.ts";
+import { toEdnLine } from "../../../src/tester/history/history.ts";
+import { checkFile } from "../../../src/tester/store/check.ts";
+import { formatRun } from "../../../src/tester/store/run-json.ts";
+import { summarizeVerdict, type Summary } from "../../../src/tester/verdict/summary.ts";
+import { type CheckOptions } from "../../../src/tester/verdict/verdict.ts";
+import { runVirtual } from "../../../src/tester/virtual.ts";
+import { directoryFactory } from "../store/runs.ts";
+import { checkBroadcast, resultField } from "./histories.ts";
+
+const TWO_NODES = { nodes: ["n0", "n1"], concurrency: 2, isFaithful: false };
+const TIMEOUT = "|:final? true :error :net-timeout";
+
+const BEFORE = `
+  @0 0 invoke broadcast 0
+  @1000 0 ok broadcast 0
+  @1100 0 invoke read nil
+  @1200 0 ok read [0]
+  @1900 1 invoke read nil
+  @2000 1 ok read [0]`;
+
+const N1_TIMES_OUT = `
+  @9000 0 invoke read nil |:final? true
+  @9000 1 invoke read nil |:final? true
+  @9001 0 ok read [0] |:final? true
+  @14000 1 fail read nil ${TIMEOUT}`;
+
+const N1_STOPPED =
+  "n1 stopped replying after 2.0 s, so its final read timed out and its final state is unknown";
+
+function summarize(lines: string, options: Partial<CheckOptions> = {}): Summary {
+  return summarizeVerdict(checkBroadcast(lines, { ...TWO_NODES, ...options }));
+}
+
+describe("a final read that times out", () => {
+  test("makes a valid run unknown, and names the node and its last reply", () => {
+    const verdict = checkBroadcast(BEFORE + N1_TIMES_OUT, TWO_NODES);
+    expect(verdict).toMatchObject({ validity: "unknown", maelstromValidity: true });
+    expect(summarizeVerdict(verdict)).toMatchObject({
+      headline: `Unknown: ${N1_STOPPED}.`,
+      caveats: [],
+    });
+    expect(resultField(verdict, "eddy", "unresponsive")).toBe(
+      '({:node "n1", :timed-out-at 9, :last-reply-ms 2000})',
+    );
+  });
+
+  test("is reported if no node replies", () => {
+    const reads = N1_TIMES_OUT.replace("0 ok read [0] |:final? true", `0 fail read nil ${TIMEOUT}`);
+    expect(summarize(BEFORE + reads).headline).toStartWith(
+      "Unknown: 2 nodes stopped replying (n0 after 1.2 s, n1 after 2.0 s), so",
+    );
+  });
+
+  test.each([true, undefined])("is only a caveat if isFaithful is %p", (isFaithful) => {
+    expect(summarize(BEFORE + N1_TIMES_OUT, { isFaithful })).toMatchObject({
+      validity: true,
+      caveats: [N1_STOPPED],
+    });
+  });
+
+  test("leaves an invalid run invalid", () => {
+    const summary = summarize(BEFORE + N1_TIMES_OUT.replace("ok read [0]", "ok read []"));
+    expect(summary.validity).toBe(false);
+    expect(summary.caveats).toContain(N1_STOPPED);
+  });
+
+  test.each([
+    ["kill", "killed", "start", "started"],
+    ["pause", "paused", "resume", "resumed"],
+  ])("is excused only while a %s lasts", (start, started, stop, stopped) => {
+    const fault = `\n@3000 n info ${start} ["n1"]\n@3000 n info ${start} {"n1" :${started}}`;
+    const end = `\n@4000 n info ${stop} ["n1"]\n@4000 n info ${stop} {"n1" :${stopped}}`;
+    expect(summarize(BEFORE + fault + N1_TIMES_OUT)).toMatchObject({
+      validity: true,
+      caveats: ["no final read completed on n1, so the final state there is unknown"],
+    });
+    expect(summarize(BEFORE + fault + end + N1_TIMES_OUT).validity).toBe("unknown");
+    expect(summarize(BEFORE + fault.replaceAll("n1", "n0") + N1_TIMES_OUT).validity).toBe(
+      "unknown",
+    );
+  });
+
+  test("does not claim that a node stopped if it replied to another client", () => {
+    expect(summarize(BEFORE + N1_TIMES_OUT, { nodes: ["n0"] }).headline).toBe(
+      "Unknown: a final read timed out on n0, despite replies to other requests.",
+    );
+  });
+
+  test("is recognised in a counter history recorded by Maelstrom", () => {
+    const lines = `
+      0 does add 1
+      0 invoke read nil |:final? true
+      0 info read nil |:final? true :error "indeterminate: Client read timeout"`;
+    const { unresponsiveNodes } = checkBroadcast(lines, { workload: "g-counter", nodes: ["n0"] });
+    expect(unresponsiveNodes).toMatchObject([{ node: "n0", lastReplyMs: 1 }]);
+  });
+
+  test("counts a Kafka poll, but not the final operations that send no request", () => {
+    const lines = `
+      0 invoke send [[:send "k" 1]]
+      0 ok send [[:send "k" [0 1]]]
+      0 invoke assign ["k"] |:final? true
+      0 ok assign ["k"] |:final? true
+      0 invoke poll [[:poll]] |:final? true
+      0 info poll [[:poll]] ${TIMEOUT}`;
+    const { unresponsiveNodes } = checkBroadcast(lines, { workload: "kafka", nodes: ["n0"] });
+    expect(unresponsiveNodes).toMatchObject([{ node: "n0", lastReplyMs: 1 }]);
+  });
+});
+
+describe("a node that hangs after five reads", () => {
+  const makeDirectory = directoryFactory();
+
+  test.each([
+    { flags: [], validity: "unknown" },
+    { flags: ["--faithful"], validity: true },
+  ])("gets the same verdict from eddy test and eddy check: %j", async ({ flags, validity }) => {
+    const command = parseTestArgs(["--challenge", "3a", "--seed", "1", ...flags]);
+    if (command === undefined) throw new Error("Expected a test command");
+    const outcome = await runVirtual(command, (host) => {
+      const node = new Node(host);
+      const messages: unknown[] = [];
+      let readCount = 0;
+      node.on("topology", (request) => node.reply(request, { type: "topology_ok" }));
+      node.on("broadcast", (request) => {
+        messages.push(request.body["message"]);
+        if (readCount < 5) node.reply(request, { type: "broadcast_ok" });
+      });
+      node.on("read", (request) => {
+        if (readCount++ < 5) node.reply(request, { type: "read_ok", messages });
+      });
+      return node;
+    });
+    const { run, history, summary } = checkOutcome(makeInstance(command, 1), outcome);
+    expect(summary.validity).toBe(validity);
+    const files = { "history.edn": history.map(toEdnLine).join("\n"), "run.json": formatRun(run) };
+    const stored = await checkFile(makeDirectory(files));
+    expect(stored.summary.headline).toBe(summary.headline);
+
+    const older = formatRun({ ...run, judgedWith: { ...run.judgedWith, isFaithful: undefined } });
+    const storedByOlder = await checkFile(makeDirectory({ ...files, "run.json": older }));
+    expect(storedByOlder.summary.validity).toBe(true);
+    expect(storedByOlder.summary.caveats).toEqual([expect.stringContaining("n0 stopped replying")]);
+  });
+});
+
+describe("the headline of a valid run with values missing from a final read", () => {
+  const THREE_NODES = { nodes: ["n0", "n1", "n2"], concurrency: 3 };
+
+  function headline(n1: string, n2: string, faults = ""): string {
+    const reads = [n2, n1, "0 1"].map((values, index) => {
+      return `${2 - index} invoke read nil |:final? true\n${2 - index} ok read [${values}] |:final? true`;
+    });
+    const lines = ["0 does broadcast 0", "0 does broadcast 1", faults, ...reads].join("\n");
+    return summarize(lines, THREE_NODES).headline;
+  }
+
+  test.each([
+    ["1", "0 1", "n1 never received value 0"],
+    ["", "", "n1, n2 never received values 0–1"],
+    ["0", "1", "n1, n2 never received some of the values 0–1"],
+  ])("names the nodes and values: n1 [%s], n2 [%s]", (n1, n2, text) => {
+    expect(headline(n1, n2)).toBe(`Valid by Maelstrom's rules: ${text}.`);
+  });
+
+  test("does not claim that a killed node never received the value", () => {
+    expect(headline("1", "0 1", 'n info kill ["n1"]\nn info kill {"n1" :killed}')).toEndWith(
+      "n1 ended without value 0.",
+    );
+  });
+});
