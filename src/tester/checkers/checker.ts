@@ -42,6 +42,26 @@ export interface Reason {
   readonly cycle?: Cycle | undefined;
 }
 
+export type MetricId =
+  | "operations"
+  | "errors"
+  | "serverMessages"
+  | "stableLatency"
+  | "requestLatency"
+  | "pollLag"
+  | "cas"
+  | "faults"
+  | "convergence"
+  | "lostWithNode"
+  | "challenge";
+
+/** A row of the summary's table. Code refers to it by `id`, because the label may be reworded. */
+export interface Metric {
+  readonly id: MetricId;
+  readonly label: string;
+  readonly text: string;
+}
+
 export interface WorkloadVerdict {
   readonly validity: Validity;
   /** Maelstrom's verdict on the same history, if it can differ from ours. */
@@ -61,7 +81,7 @@ export interface WorkloadVerdict {
   /** The explanation to show if the run fails a check that Maelstrom does not have. */
   readonly stricterText?: string;
   /** Workload-specific rows for the summary. */
-  readonly rows?: readonly (readonly [name: string, text: string])[];
+  readonly metrics?: readonly Metric[];
   /** Per-value results. Only set workloads (broadcast, g-set) have them. */
   readonly values?: ValuesVerdict;
   /** `:workload` in results.edn. */

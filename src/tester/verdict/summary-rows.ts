@@ -8,6 +8,7 @@
  *     convergence      last stale read 678 ms after a heal, converged by 912 ms
  */
 
+import { type Metric } from "../checkers/checker.ts";
 import { quantile } from "../checkers/sets/set-full.ts";
 import { formatNodes } from "../history/calls.ts";
 import { pluralize, excerpt, describeFirstFew, formatRanges } from "../history/text.ts";
@@ -21,28 +22,35 @@ import { type Verdict } from "./verdict.ts";
 export type SummaryRow = readonly [label: string, value: string];
 
 /** How each metric that a challenge limits is displayed. */
-const METRICS: Readonly<Record<LimitVerdict["name"], { label: string; unit: string }>> = {
+const LIMIT_FORMATS: Readonly<Record<LimitVerdict["name"], { label: string; unit: string }>> = {
   "server-msgs-per-op": { label: "messages per operation", unit: "" },
   "median-latency-ms": { label: "p50 latency", unit: " ms" },
   "max-latency-ms": { label: "max latency", unit: " ms" },
 };
 
-/** Rows that do not apply to the run are omitted. */
-export function summaryRows(verdict: Verdict): SummaryRow[] {
+/** Metrics that do not apply to the run are omitted. */
+export function listMetrics(verdict: Verdict): Metric[] {
   const { work, values, casCounts = [], challenge } = verdict;
-  const rows: SummaryRow[] = [
-    ["operations", describeOperations(verdict)],
-    ["errors", describeErrors(verdict)],
-    ["server messages", describeServerMessages(verdict)],
-    [values ? "stable latency" : "request latency", describeLatency(verdict)],
-    ...(work.rows ?? []),
-    ["cas", casCounts.map(describeCas).join("; ")],
-    ["faults", describeFaults(verdict)],
-    ["convergence", describeConvergence(verdict)],
-    ["lost with node", describeLostWithNode(verdict)],
-    [`challenge ${challenge?.name}`, describePassedChallenge(verdict)],
+  const latency: Omit<Metric, "text"> = values
+    ? { id: "stableLatency", label: "stable latency" }
+    : { id: "requestLatency", label: "request latency" };
+  const metrics: Metric[] = [
+    { id: "operations", label: "operations", text: describeOperations(verdict) },
+    { id: "errors", label: "errors", text: describeErrors(verdict) },
+    { id: "serverMessages", label: "server messages", text: describeServerMessages(verdict) },
+    { ...latency, text: describeLatency(verdict) },
+    ...(work.metrics ?? []),
+    { id: "cas", label: "cas", text: casCounts.map(describeCas).join("; ") },
+    { id: "faults", label: "faults", text: describeFaults(verdict) },
+    { id: "convergence", label: "convergence", text: describeConvergence(verdict) },
+    { id: "lostWithNode", label: "lost with node", text: describeLostWithNode(verdict) },
+    {
+      id: "challenge",
+      label: `challenge ${challenge?.name}`,
+      text: describePassedChallenge(verdict),
+    },
   ];
-  return rows.filter(([, value]) => value !== "");
+  return metrics.filter(({ text }) => text !== "");
 }
 
 /**
@@ -59,7 +67,7 @@ export function formatErrors(errors: readonly ErrorCount[]): string {
 
 /** Example: "p50 latency: 750 ms (must be below 400 ms)". */
 export function formatLimit({ name, actual, limit }: LimitVerdict): string {
-  const { label, unit } = METRICS[name];
+  const { label, unit } = LIMIT_FORMATS[name];
   const measured = actual === undefined ? "not measured" : formatNumber(actual) + unit;
   return `${label}: ${measured} (must be below ${limit}${unit})`;
 }
@@ -152,7 +160,7 @@ function describeLostWithNode({ values }: Verdict): string {
 function describePassedChallenge({ challenge }: Verdict): string {
   if (challenge?.validity !== true) return "";
   const metrics = challenge.limits.map(({ name, actual = 0 }) => {
-    const { label, unit } = METRICS[name];
+    const { label, unit } = LIMIT_FORMATS[name];
     return `${formatNumber(actual)}${unit} ${label}`;
   });
   return `passed: ${metrics.join(", ")}`;

@@ -4,7 +4,7 @@
  * findings; this file adds the ones that apply to every workload.
  */
 
-import { type Reason, type ValuesVerdict } from "../checkers/checker.ts";
+import { type MetricId, type Reason, type ValuesVerdict } from "../checkers/checker.ts";
 import { validityToEdn, type Validity } from "../checkers/validity.ts";
 import { formatNodes } from "../history/calls.ts";
 import { compare, isVector, keyOf, writeEdn } from "../history/edn.ts";
@@ -19,7 +19,7 @@ import { type Outcome } from "../run/run-test.ts";
 import { WORKLOADS } from "../workloads/index.ts";
 import { describeUnresponsiveNodes } from "./final-reads.ts";
 import { operationsWithoutSuccess } from "./stats.ts";
-import { formatErrors, formatLimit, summaryRows, type SummaryRow } from "./summary-rows.ts";
+import { formatErrors, formatLimit, listMetrics, type SummaryRow } from "./summary-rows.ts";
 import { type Verdict } from "./verdict.ts";
 
 export interface Summary {
@@ -33,7 +33,10 @@ export interface Summary {
   readonly reasons: readonly Reason[];
   /** Findings that weaken the verdict without making the run invalid. */
   readonly caveats: readonly string[];
+  /** The table of metrics, for display. */
   readonly rows: readonly SummaryRow[];
+  /** The texts of the same rows, for code that needs a particular one. */
+  readonly metrics: Readonly<Partial<Record<MetricId, string>>>;
 }
 
 interface Headline {
@@ -65,6 +68,10 @@ export function summarizeVerdict(verdict: Verdict, recorded: Validity = verdict.
   const mismatch = describeRecordedMismatch(verdict, recorded);
   // Values, names and errors come from the nodes under test and may contain control characters.
   const text = printable(`${headline.text} ${mismatch}`.trim());
+  const metrics = listMetrics(verdict).map((metric) => ({
+    ...metric,
+    text: printable(metric.text),
+  }));
   return {
     validity: verdict.validity,
     headline: `${headline.title}: ${text}`.trim(),
@@ -75,7 +82,8 @@ export function summarizeVerdict(verdict: Verdict, recorded: Validity = verdict.
       // The headline of an unknown verdict already gives its reason.
       .filter((caveat) => `${caveat}.` !== headline.text)
       .map(printable),
-    rows: summaryRows(verdict).map(([label, value]) => [label, printable(value)]),
+    rows: metrics.map(({ label, text }) => [label, text]),
+    metrics: Object.fromEntries(metrics.map(({ id, text }) => [id, text])),
   };
 }
 
@@ -92,6 +100,7 @@ export function summaryWithoutVerdict(
     reasons: [],
     caveats: [],
     rows: [],
+    metrics: {},
   };
 }
 

@@ -451,7 +451,7 @@ describe("checking a history file", () => {
 test("takes the target rate of a Maelstrom run from its log", async () => {
   const log = ' :concurrency 1\n :argv\n ("test" "--rate" "10" "--time-limit" "1")\n';
   const { summary } = await checkFile(makeDirectory({ "history.edn": LOST, "jepsen.log": log }));
-  expect(new Map(summary.rows).get("operations")).toEndWith("target 10/s)");
+  expect(summary.metrics.operations).toEndWith("target 10/s)");
 });
 
 test("reads the history of an unfinished test up to its last complete line", async () => {

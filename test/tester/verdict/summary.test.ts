@@ -1,5 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { formatSummary } from "../../../src/cli/text.ts";
+import { type MetricId } from "../../../src/tester/checkers/checker.ts";
 import { EdnMap, Keyword, type Edn } from "../../../src/tester/history/edn.ts";
 import { type Operation } from "../../../src/tester/history/history.ts";
 import { formatRanges } from "../../../src/tester/history/text.ts";
@@ -97,8 +98,8 @@ function findings(verdict: Verdict): string[] {
   return [summary.headline, ...reasonTexts(summary), ...summary.caveats];
 }
 
-function row(verdict: Verdict, label: string): string | undefined {
-  return new Map(summarizeVerdict(verdict).rows).get(label);
+function row(verdict: Verdict, id: MetricId): string | undefined {
+  return summarizeVerdict(verdict).metrics[id];
 }
 
 const ONE_VALUE_VALID = "Valid: no values lost (1 broadcast).";
@@ -416,7 +417,7 @@ describe("rows", () => {
   test("count failures and timeouts", () => {
     const verdict = history().broadcast(0).fail("read").timeOut("broadcast").check();
     expect(row(verdict, "operations")).toBe("1 ok, 1 failed, 1 indeterminate; 1 timed out");
-    expect(row(verdict, "server messages")).toBe("6.67 per operation, 10 per broadcast");
+    expect(row(verdict, "serverMessages")).toBe("6.67 per operation, 10 per broadcast");
   });
 
   test.each([
@@ -464,7 +465,7 @@ describe("rows", () => {
     expect(headline(verdict)).toBe(
       "Valid: no values lost, except 1 held only by killed nodes (2 broadcast).",
     );
-    expect(row(verdict, "lost with node")).toBe(
+    expect(row(verdict, "lostWithNode")).toBe(
       "1 value held only by killed nodes (lost by Maelstrom's rules): 1",
     );
   });
@@ -516,7 +517,7 @@ describe("challenge limits", () => {
 
   test("are shown with the measured values when met", () => {
     const verdict = history().broadcast(0).read().read(0).check({ challenge });
-    expect(row(verdict, "challenge 3d")).toBe(
+    expect(row(verdict, "challenge")).toBe(
       "passed: 6.67 messages per operation, 50 ms p50 latency, 50 ms max latency",
     );
   });

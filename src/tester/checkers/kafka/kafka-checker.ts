@@ -64,7 +64,9 @@ export function checkKafka({ calls }: WorkloadInput): WorkloadVerdict {
     validText: `every acknowledged message was polled, in order (${sentCount} sent)`,
     maelstromCrash: crashReason,
     reasons: describeAnomalies(operations, groups),
-    rows: [["poll lag", `max ${Math.ceil(worstLag.lagNs / 1e6)} ms`]],
+    metrics: [
+      { id: "pollLag", label: "poll lag", text: `max ${Math.ceil(worstLag.lagNs / 1e6)} ms` },
+    ],
     toEdn: () => toEdn(operations, groups, worstLag),
   };
 }
