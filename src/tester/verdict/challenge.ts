@@ -29,7 +29,7 @@ export interface LimitVerdict {
   readonly validity: Validity;
 }
 
-/** Latencies are unreliable if the harness ran behind schedule for more than this share of the run. */
+/** Metrics are unreliable if the harness ran behind schedule for more than this share of the run. */
 const MAX_LATE_FRACTION = 0.05;
 
 const SMALL = "--node-count 5 --time-limit 20 --rate 10";
@@ -108,17 +108,18 @@ export function checkChallenge(
   if (name === undefined || bounds === undefined) return undefined;
   const latency = (fraction: number): number | undefined =>
     latenciesMs.length > 0 ? quantile(latenciesMs, fraction) : undefined;
-  // A lagging harness inflates latencies, so the nodes may not be to blame for them.
-  const ifTooSlow = lateFraction > MAX_LATE_FRACTION ? "unknown" : false;
+  // A lagging harness inflates latencies. It also delays acknowledgements, which makes correct nodes
+  // retry, and sends fewer operations for their periodic messages to be divided by.
+  const ifExceeded = lateFraction > MAX_LATE_FRACTION ? "unknown" : false;
   const limits = [
     checkLimit(
       "server-msgs-per-op",
       messagesPerOperation,
       bounds.serverMessagesPerOperation,
-      false,
+      ifExceeded,
     ),
-    checkLimit("median-latency-ms", latency(0.5), bounds.medianLatencyMs, ifTooSlow),
-    checkLimit("max-latency-ms", latency(1), bounds.maxLatencyMs, ifTooSlow),
+    checkLimit("median-latency-ms", latency(0.5), bounds.medianLatencyMs, ifExceeded),
+    checkLimit("max-latency-ms", latency(1), bounds.maxLatencyMs, ifExceeded),
   ];
   return { name, limits, validity: mergeValidity(limits.map(({ validity }) => validity)) };
 }

@@ -188,11 +188,11 @@ function explainUnknown(verdict: Verdict): string {
     return `${describeUnresponsiveNodes(verdict.unresponsiveNodes)}.`;
   }
   if (work.validity === "unknown") return `${work.unknownText ?? "there is nothing to check"}.`;
-  const hasUnreliableLatency = challenge?.limits.some(
+  const hasUnreliableMetric = challenge?.limits.some(
     ({ validity, actual }) => validity === "unknown" && actual !== undefined,
   );
-  if (hasUnreliableLatency && pace !== undefined) {
-    return `the harness ran behind schedule ${formatPercentDown(pace.lateFraction)} of the time, which may have inflated the latencies. Try a less busy machine.`;
+  if (hasUnreliableMetric && pace !== undefined) {
+    return `the harness ran behind schedule ${formatPercentDown(pace.lateFraction)} of the time, which may have inflated the latencies and message counts. Try a less busy machine.`;
   }
   return `the run lacks some of the metrics that challenge ${challenge?.name} requires.`;
 }

@@ -33,7 +33,15 @@ test("results.edn reports each limit with its measured value", () => {
   expect(results.entries.at(-1)?.[0]).toBe(Keyword.of("valid?"));
 });
 
-test("a lagging harness excuses high latencies but not a high message count", () => {
-  const limits = checkChallenge("3d", 31, [700], 0.5)?.limits ?? [];
-  expect(limits.map(({ validity }) => validity)).toEqual([false, "unknown", "unknown"]);
-});
+test.each([
+  { lateFraction: 0.05, validity: false },
+  { lateFraction: 0.45, validity: "unknown" },
+])(
+  "exceeded limits are $validity if the harness lagged for $lateFraction of the run",
+  ({ lateFraction, validity }) => {
+    const limits = checkChallenge("3d", 31, [700], lateFraction)?.limits ?? [];
+    expect(limits.map((limit) => limit.validity)).toEqual([validity, validity, validity]);
+    expect(checkChallenge("3d", 38.82, [300], lateFraction)?.validity).toBe(validity);
+    expect(checkChallenge("3d", 22.8, [300], lateFraction)?.validity).toBe(true);
+  },
+);
