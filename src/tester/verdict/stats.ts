@@ -111,6 +111,16 @@ export function checkAvailability(
   return { validity: ok / count >= (goal === "total" ? 1 : (goal ?? 0)), okFraction: ok / count };
 }
 
+/** The earliest invoked operation that counts against availability, other than a deliberate crash. */
+export function findFirstUnavailable(calls: readonly Call[]): Call | undefined {
+  let first: Call | undefined;
+  for (const call of calls) {
+    if (call.type === "ok" || !isCompleted(call) || call.invocation.f === CRASH) continue;
+    if (first === undefined || call.invocation.index < first.invocation.index) first = call;
+  }
+  return first;
+}
+
 /** For an empty history Maelstrom writes the integer 1 rather than 1.0. */
 export function availabilityToEdn({ validity, okFraction }: Availability): EdnMap {
   const fraction = okFraction === undefined ? 1 : singleFloat(okFraction);
@@ -186,7 +196,7 @@ export function totalErrorCount(errors: readonly ErrorCount[]): number {
 }
 
 /** Formats an operation's `:error`: a keyword, an exception message, or a node's `[code text]`. */
-function formatError(error: Edn): string {
+export function formatError(error: Edn): string {
   if (error === NET_TIMEOUT) return "timeout";
   if (typeof error === "string") {
     // Maelstrom prints the request and the whole schema before the cause. Keep only the cause.

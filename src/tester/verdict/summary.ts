@@ -6,19 +6,21 @@
 
 import { type MetricId, type Reason, type ValuesVerdict } from "../checkers/checker.ts";
 import { validityToEdn, type Validity } from "../checkers/validity.ts";
-import { formatNodes } from "../history/calls.ts";
+import { formatNode, formatNodes, formatSeconds, hasTimedOut } from "../history/calls.ts";
 import { compare, isVector, keyOf, writeEdn } from "../history/edn.ts";
 import {
   pluralize,
   describeFirstFew,
+  excerpt,
   formatPercentDown,
   printable,
   formatRanges,
+  formatValue,
 } from "../history/text.ts";
 import { type Outcome } from "../run/run-test.ts";
 import { WORKLOADS } from "../workloads/index.ts";
 import { describeUnresponsiveNodes } from "./final-reads.ts";
-import { operationsWithoutSuccess } from "./stats.ts";
+import { formatError, operationsWithoutSuccess } from "./stats.ts";
 import { formatErrors, formatLimit, listMetrics, type SummaryRow } from "./summary-rows.ts";
 import { type Verdict } from "./verdict.ts";
 
@@ -215,16 +217,26 @@ function listReasons(verdict: Verdict): Reason[] {
     reasons.push({ text: NO_SERVER_MESSAGES });
   }
   reasons.push(...work.reasons);
-  if (!availability.validity) {
-    const percent = formatPercentDown(availability.okFraction ?? 1);
-    reasons.push({
-      text: `only ${percent} of operations succeeded, below the --availability target`,
-    });
-  }
+  if (!availability.validity) reasons.push(explainUnavailability(verdict));
   for (const limit of challenge?.limits ?? []) {
     if (limit.validity === false) reasons.push({ text: formatLimit(limit) });
   }
   return reasons;
+}
+
+function explainUnavailability({ availability, firstUnavailable: call }: Verdict): Reason {
+  const percent = formatPercentDown(availability.okFraction ?? 1);
+  const text = `only ${percent} of operations succeeded, below the --availability target`;
+  if (call === undefined) return { text };
+  const { f, value, timeNs } = call.invocation;
+  const { error } = call.completion;
+  const request = value === null ? f : `${f} ${formatValue(value)}`;
+  const cause = error === undefined ? "" : `: ${excerpt(formatError(error))}`;
+  const result = hasTimedOut(call) ? "timed out" : `failed${cause}`;
+  return {
+    text: `${text}. The first that did not was ${request}, sent to ${formatNode(call.node)} at ${formatSeconds(timeNs)} s, which ${result}`,
+    calls: [call],
+  };
 }
 
 function listCaveats(verdict: Verdict): string[] {

@@ -23,6 +23,7 @@ import {
   checkAvailability,
   type Availability,
   type AvailabilityGoal,
+  findFirstUnavailable,
   groupErrors,
   type ErrorCount,
   checkExceptions,
@@ -65,6 +66,8 @@ export interface Verdict extends Omit<CheckOptions, "availability" | "challenge"
   readonly timeoutCount: number;
   readonly stats: Stats;
   readonly availability: Availability;
+  /** The first operation that failed or timed out. */
+  readonly firstUnavailable: Call | undefined;
   readonly exceptions: EdnMap;
   /** Undefined if messages were not counted or no operations ran. */
   readonly serverMessagesPerOperation: number | undefined;
@@ -129,6 +132,7 @@ export function checkHistory(history: readonly Operation[], options: CheckOption
     timeoutCount: totalErrorCount(errors.filter(({ isTimeout }) => isTimeout)),
     stats,
     availability,
+    firstUnavailable: findFirstUnavailable(calls),
     exceptions: checkExceptions(history),
     serverMessagesPerOperation,
     challenge,

@@ -253,7 +253,7 @@ describe("reasons and caveats", () => {
       "1 value read but never broadcast: 7",
       "1 value duplicated within a single read: 0",
       "value 0 vanished from worker 0 after a read had returned it (the first of 2 such cases)",
-      "only 80.0% of operations succeeded, below the --availability target",
+      "only 80.0% of operations succeeded, below the --availability target. The first that did not was broadcast, sent to worker 0 at 0.300 s, which failed",
     ]);
   });
 
@@ -293,9 +293,28 @@ describe("reasons and caveats", () => {
   ] as const)("rounds availability down for 1 failure in %d", (count, availability, percent) => {
     const builder = history().fail("read");
     for (let value = 1; value < count; value++) builder.broadcast(value);
-    expect(findings(builder.check({ availability }))).toContain(
-      `only ${percent} of operations succeeded, below the --availability target`,
+    expect(findings(builder.check({ availability }))).toContainEqual(
+      expect.stringContaining(
+        `only ${percent} of operations succeeded, below the --availability target`,
+      ),
     );
+  });
+
+  test.each([
+    [":net-timeout", "timed out"],
+    ['[:crash "no quorum"]', 'failed: crash "no quorum"'],
+  ])("names the first request that missed the availability goal: %s", (error, result) => {
+    const lines = `
+      0 does broadcast 0
+      1 invoke broadcast 1
+      0 invoke broadcast 2
+      0 fail broadcast 2 |:error [:abort nil]
+      1 info broadcast 1 |:error ${error}
+      0 does read [0]`;
+    const options = { availability: "total", nodes: ["n0", "n1"], concurrency: 2 } as const;
+    const [reason] = summarizeVerdict(checkBroadcast(lines, options)).reasons;
+    expect(reason?.text).toEndWith(`was broadcast 1, sent to n1 at 0.002 s, which ${result}`);
+    expect(reason?.calls?.map(({ invocation }) => invocation.index)).toEqual([2]);
   });
 
   test("names an operation that never succeeded", () => {
