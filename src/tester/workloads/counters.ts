@@ -67,6 +67,9 @@ function isCounterOperation({ f, type, value }: Operation): boolean {
   return f !== "read" || type !== "ok" || typeof value === "number" || typeof value === "bigint";
 }
 
+/** An inclusive range of totals. */
+type Range = readonly [low: bigint, high: bigint];
+
 /** Throws a HistoryError if the value of an add is not an integer. */
 function checkCounter({ calls, staleReads = [] }: WorkloadInput): WorkloadVerdict {
   // Like Maelstrom, ignore adds that never completed.
@@ -77,7 +80,7 @@ function checkCounter({ calls, staleReads = [] }: WorkloadInput): WorkloadVerdic
   const finalReads = calls.filter(({ type, completion }) => type === "ok" && completion.isFinal);
   const wrong = finalReads.filter(({ completion: { value } }) => {
     const sum = toInteger(value);
-    return sum === undefined || !acceptable.has(sum);
+    return sum === undefined || !contains(acceptable, sum);
   });
   const validity = wrong.length === 0;
   return {
@@ -92,7 +95,7 @@ function checkCounter({ calls, staleReads = [] }: WorkloadInput): WorkloadVerdic
         "valid?": validity,
         errors: validity ? null : new EdnList(wrong.map(completionToEdn)),
         "final-reads": new EdnList(finalReads.map(({ completion }) => completion.value)),
-        acceptable: new EdnList(toRanges(acceptable).map((range) => range.map(fromJson))),
+        acceptable: new EdnList(acceptable.map((range) => range.map(fromJson))),
       }),
   };
 }
@@ -112,37 +115,44 @@ function acknowledgedSum(adds: readonly Call[]): bigint {
   return adds.reduce((sum, add) => (add.type === "ok" ? sum + deltaOf(add) : sum), 0n);
 }
 
-/** Returns every valid total, given that each indeterminate add may or may not have taken effect. */
-function acceptableTotals(adds: readonly Call[]): ReadonlySet<bigint> {
-  let sums = new Set([acknowledgedSum(adds)]);
+/**
+ * Returns every valid total, given that each indeterminate add may or may not have taken effect. Small
+ * deltas soon merge into a single range, whereas a set of totals would make this quadratic.
+ */
+function acceptableTotals(adds: readonly Call[]): readonly Range[] {
+  const sum = acknowledgedSum(adds);
+  let ranges: readonly Range[] = [[sum, sum]];
   for (const add of adds.filter(({ type }) => type === "info")) {
     const delta = deltaOf(add);
-    sums = sums.union(new Set(sums.values().map((sum) => sum + delta)));
-  }
-  return sums;
-}
-
-/** Merges consecutive totals into inclusive ranges. */
-function toRanges(sums: ReadonlySet<bigint>): readonly (readonly [low: bigint, high: bigint])[] {
-  const ranges: [bigint, bigint][] = [];
-  for (const sum of [...sums].toSorted((a, b) => Number(a - b))) {
-    const last = ranges.at(-1);
-    if (last?.[1] === sum - 1n) last[1] = sum;
-    else ranges.push([sum, sum]);
+    const shifted = ranges.map(([low, high]): Range => [low + delta, high + delta]);
+    ranges = mergeRanges([...ranges, ...shifted]);
   }
   return ranges;
+}
+
+/** Sorts ranges, and merges those that overlap or are adjacent. */
+function mergeRanges(ranges: readonly Range[]): Range[] {
+  const merged: [bigint, bigint][] = [];
+  for (const [low, high] of ranges.toSorted(([a], [b]) => Number(a - b))) {
+    const last = merged.at(-1);
+    if (last === undefined || low > last[1] + 1n) merged.push([low, high]);
+    else if (high > last[1]) last[1] = high;
+  }
+  return merged;
+}
+
+function contains(ranges: readonly Range[], total: bigint): boolean {
+  return ranges.some(([low, high]) => low <= total && total <= high);
 }
 
 /** Explains the incorrect final reads, grouped by the value they returned. */
 function explainWrongReads(
   wrong: readonly Call[],
   adds: readonly Call[],
-  acceptable: ReadonlySet<bigint>,
+  acceptable: readonly Range[],
   staleReads: readonly StaleRead[],
 ): Reason[] {
-  const totals = toRanges(acceptable).map(([low, high]) =>
-    low === high ? `${low}` : `${low} to ${high}`,
-  );
+  const totals = acceptable.map(([low, high]) => (low === high ? `${low}` : `${low} to ${high}`));
   const addsByNode = Map.groupBy(adds, ({ node }) => formatNode(node));
   const byValue = Map.groupBy(wrong, ({ completion }) => keyOf(completion.value));
   const details = [...byValue.values()].flatMap((reads): Reason[] => {
@@ -167,18 +177,18 @@ function explainWrongReads(
 function describeWrongRead(
   value: Edn,
   nodes: readonly string[],
-  acceptable: ReadonlySet<bigint>,
+  acceptable: readonly Range[],
   addsByNode: ReadonlyMap<string, readonly Call[]>,
 ): string {
   const observed = `${nodes.join(", ")} read ${formatValue(value)}`;
   const read = toInteger(value);
   if (read === undefined) return `${observed}, which is not an integer`;
-  const distances = [...acceptable].map((sum) => Number(sum - read));
+  const distances = acceptable.flat().map((bound) => Number(bound - read));
   const [nearest = 0] = distances.toSorted((a, b) => Math.abs(a) - Math.abs(b));
   const distance = nearest > 0 ? `${nearest} too low` : `${-nearest} too high`;
   const missingFrom = nodes.every((node) => read === acknowledgedSum(addsByNode.get(node) ?? []))
     ? "other nodes"
-    : [...addsByNode].find(([, adds]) => acceptable.has(read + acknowledgedSum(adds)))?.[0];
+    : [...addsByNode].find(([, adds]) => contains(acceptable, read + acknowledgedSum(adds)))?.[0];
   const hint = missingFrom === undefined ? "" : `, as if the adds at ${missingFrom} were missing`;
   return `${observed} (${distance})${hint}`;
 }
