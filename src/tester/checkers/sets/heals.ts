@@ -30,23 +30,24 @@ export function measureConvergence(
   expected: readonly Timeline[],
   nodeCount: number = Infinity,
 ): Heal[] {
-  return findHeals(history).map(({ index, timeNs }) => {
-    const before = expected.filter(({ known }) => (known?.index ?? Infinity) < index);
-    const known = new Set(before.map(({ id }) => id));
-    const knownCount = known.size;
+  const heals = findHeals(history);
+  if (heals.length === 0) return [];
+  // In this order, the values known before any heal form a prefix, so one pass serves all heals.
+  const ordered = expected.toSorted((a, b) => knownAt(a) - knownAt(b));
+  const ranks = new Map(ordered.map(({ id }, rank) => [id, rank]));
+  const prefixes = incarnations.map((incarnation) => longestPrefixes(incarnation, ranks));
+  return heals.map(({ index, timeNs }) => {
+    const knownCount = countLeading(ordered, (value) => knownAt(value) < index);
     if (knownCount === 0) return { index, timeNs, knownCount, atLeastMs: 0, atMostMs: 0 };
     const lastStaleNs = new Map<NodeName, number>();
     const completeNs = new Map<NodeName, number>();
-    for (const { node, end, deltas } of incarnations) {
-      if (end < index) continue;
-      let presentCount = 0;
-      for (const { added, removed, invocation, completion } of deltas) {
-        if (completeNs.has(node)) break;
-        for (const id of added) if (known.has(id)) presentCount++;
-        for (const id of removed) if (known.has(id)) presentCount--;
-        if (presentCount === knownCount) completeNs.set(node, completion.timeNs - timeNs);
-        else lastStaleNs.set(node, invocation.timeNs - timeNs);
-      }
+    for (const [position, { node, end, deltas }] of incarnations.entries()) {
+      if (end < index || completeNs.has(node)) continue;
+      const staleCount = countLeading(prefixes[position] ?? [], (length) => length < knownCount);
+      const lastStale = deltas[staleCount - 1];
+      const complete = deltas[staleCount];
+      if (lastStale) lastStaleNs.set(node, lastStale.invocation.timeNs - timeNs);
+      if (complete) completeNs.set(node, complete.completion.timeNs - timeNs);
     }
     const hasConverged = completeNs.size >= nodeCount;
     return {
@@ -57,6 +58,46 @@ export function measureConvergence(
       atMostMs: hasConverged ? Math.ceil(Math.max(0, ...completeNs.values()) / 1e6) : undefined,
     };
   });
+}
+
+function knownAt({ known }: Timeline): number {
+  return known?.index ?? Number.MAX_SAFE_INTEGER;
+}
+
+/**
+ * For each read, the longest prefix of the ranked values that it or an earlier read returned in full.
+ * The lengths never decrease, so they can be searched.
+ */
+function longestPrefixes({ deltas }: Incarnation, ranks: ReadonlyMap<number, number>): number[] {
+  const isPresent = new Uint8Array(ranks.size);
+  let longest = 0;
+  /** The number of values within the longest prefix that the current read lacks. */
+  let gapCount = 0;
+  const update = (id: number, present: 0 | 1): void => {
+    const rank = ranks.get(id);
+    if (rank === undefined) return;
+    isPresent[rank] = present;
+    if (rank < longest) gapCount += present === 1 ? -1 : 1;
+  };
+  return deltas.map(({ added, removed }) => {
+    for (const id of added) update(id, 1);
+    for (const id of removed) update(id, 0);
+    if (gapCount === 0) while (isPresent[longest] === 1) longest++;
+    return longest;
+  });
+}
+
+/** Binary search: the number of items that satisfy `predicate`, all of which must come first. */
+function countLeading<Item>(items: readonly Item[], predicate: (item: Item) => boolean): number {
+  let low = 0;
+  let high = items.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    const item = items[middle];
+    if (item !== undefined && predicate(item)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 /** Finds the heals of faults that took effect. The nemesis's final stop may have nothing to heal. */
