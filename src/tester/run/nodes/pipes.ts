@@ -1,10 +1,13 @@
 /**
  * The pipes for a node's stdin, stdout and stderr.
  *
- * Bun would create socket pairs, which a node cannot open by path (`/dev/stdin`, `/dev/stderr`) the way
- * it can open Maelstrom's pipes. So these are FIFOs, unlinked as soon as they are open. The node's ends
- * are blocking and the harness's are not. Compared with socket pairs, a line's round trip takes the same
- * time and starting a node takes 2 ms longer.
+ * Bun creates socket pairs, which a node on Linux cannot open by path (`/dev/stdin`, `/dev/stderr`)
+ * the way it can open Maelstrom's pipes. So Linux gets FIFOs, unlinked as soon as they are open. A
+ * line's round trip takes the same time, and starting a node takes 2 ms longer.
+ *
+ * macOS gets the socket pairs. Opening `/dev/stdin` there just duplicates the descriptor, and FIFOs
+ * do not work with kqueue: a reader is never told of EOF (oven-sh/bun#40099, golang/go#24164), and
+ * the write end polls as readable, which makes Python's asyncio close it (python/cpython#145030).
  */
 
 import { type FileSink } from "bun";
@@ -14,55 +17,105 @@ import { join } from "node:path";
 
 const { O_RDONLY, O_WRONLY, O_NONBLOCK } = constants;
 
-export class Pipes {
-  /** The node's file descriptors. */
-  readonly child: { readonly stdin: number; readonly stdout: number; readonly stderr: number };
+export type PipeKind = "fifo" | "socket";
+
+export function pipeKindFor(platform: NodeJS.Platform): PipeKind {
+  return platform === "linux" ? "fifo" : "socket";
+}
+
+/** A child process and the harness's ends of its pipes. */
+export interface PipedProcess {
+  readonly child: Bun.Subprocess;
   readonly stdin: FileSink;
-  readonly stdout: ReadableStream<Uint8Array<ArrayBuffer>>;
-  /** Not closed by `close`: the reader closes it at EOF, which may come after the node has exited. */
+  readonly stdout: AsyncIterable<Uint8Array>;
+  /** Must be read until EOF, which closes it. That may be after the child has exited. */
+  readonly stderr: AsyncIterable<Uint8Array>;
+  /** Call after the child has exited. Unread input is discarded. */
+  close(): void;
+}
+
+/** Starts a process with the given stdin, stdout and stderr. */
+export type Spawn = <Stdio extends number | "pipe">(
+  stdio: [Stdio, Stdio, Stdio],
+) => Bun.Subprocess<Stdio, Stdio, Stdio>;
+
+/** Throws if the pipes cannot be created, or if `spawn` throws. */
+export function spawnPiped(kind: PipeKind, spawn: Spawn): PipedProcess {
+  return kind === "fifo" ? spawnWithFifos(spawn) : spawnWithSockets(spawn);
+}
+
+function spawnWithSockets(spawn: Spawn): PipedProcess {
+  const child = spawn<"pipe">(["pipe", "pipe", "pipe"]);
+  const { stdin, stdout, stderr } = child;
+  return { child, stdin, stdout, stderr, close: () => endQuietly(stdin) };
+}
+
+function spawnWithFifos(spawn: Spawn): PipedProcess {
+  const { childFds, stdinFd, stdoutFd, stderrFd } = openFifos();
+  let child: Bun.Subprocess;
+  try {
+    child = spawn(childFds);
+  } catch (error) {
+    for (const fd of [stdinFd, stdoutFd, stderrFd]) closeSync(fd);
+    throw error;
+  } finally {
+    for (const fd of childFds) closeSync(fd);
+  }
+  const stdin = Bun.file(stdinFd).writer();
+  return {
+    child,
+    stdin,
+    stdout: Bun.file(stdoutFd).stream(),
+    stderr: readAndClose(stderrFd),
+    close() {
+      endQuietly(stdin);
+      closeSync(stdinFd);
+      closeSync(stdoutFd);
+    },
+  };
+}
+
+/** Both ends of three FIFOs. The child's ends are blocking and the harness's are not. */
+interface Fifos {
+  readonly childFds: [stdin: number, stdout: number, stderr: number];
+  readonly stdinFd: number;
+  readonly stdoutFd: number;
   readonly stderrFd: number;
-  readonly #stdinFd: number;
-  readonly #stdoutFd: number;
+}
 
-  /** Throws if the FIFOs cannot be created or opened. */
-  constructor() {
-    const directory = mkdtempSync(join(tmpdir(), "eddy-pipes-"));
-    const stdinPath = `${directory}/stdin`;
-    const stdoutPath = `${directory}/stdout`;
-    const stderrPath = `${directory}/stderr`;
-    const paths = [stdinPath, stdoutPath, stderrPath];
-    try {
-      makeFifos(paths);
-      // A blocking open waits for the other end, and only a reader can be opened without a peer.
-      const temporaryReader = openSync(stdinPath, O_RDONLY | O_NONBLOCK);
-      this.#stdinFd = openSync(stdinPath, O_WRONLY | O_NONBLOCK);
-      const stdin = openSync(stdinPath, O_RDONLY);
-      closeSync(temporaryReader);
-      this.#stdoutFd = openSync(stdoutPath, O_RDONLY | O_NONBLOCK);
-      const stdout = openSync(stdoutPath, O_WRONLY);
-      this.stderrFd = openSync(stderrPath, O_RDONLY | O_NONBLOCK);
-      const stderr = openSync(stderrPath, O_WRONLY);
-      this.child = { stdin, stdout, stderr };
-    } finally {
-      // Remove by name: listing the directory needs a file descriptor, and there may be none left.
-      for (const path of paths) rmSync(path, { force: true });
-      rmdirSync(directory);
-    }
-    this.stdin = Bun.file(this.#stdinFd).writer();
-    this.stdout = Bun.file(this.#stdoutFd).stream();
+function openFifos(): Fifos {
+  const directory = mkdtempSync(join(tmpdir(), "eddy-pipes-"));
+  const stdinPath = `${directory}/stdin`;
+  const stdoutPath = `${directory}/stdout`;
+  const stderrPath = `${directory}/stderr`;
+  const paths = [stdinPath, stdoutPath, stderrPath];
+  try {
+    makeFifos(paths);
+    // A blocking open waits for the other end, and only a reader can be opened without a peer.
+    const temporaryReader = openSync(stdinPath, O_RDONLY | O_NONBLOCK);
+    const stdinFd = openSync(stdinPath, O_WRONLY | O_NONBLOCK);
+    const childStdin = openSync(stdinPath, O_RDONLY);
+    closeSync(temporaryReader);
+    const stdoutFd = openSync(stdoutPath, O_RDONLY | O_NONBLOCK);
+    const childStdout = openSync(stdoutPath, O_WRONLY);
+    const stderrFd = openSync(stderrPath, O_RDONLY | O_NONBLOCK);
+    const childStderr = openSync(stderrPath, O_WRONLY);
+    return { childFds: [childStdin, childStdout, childStderr], stdinFd, stdoutFd, stderrFd };
+  } finally {
+    // Remove by name: listing the directory needs a file descriptor, and there may be none left.
+    for (const path of paths) rmSync(path, { force: true });
+    rmdirSync(directory);
   }
+}
 
-  /** Call after spawning the node, whether or not that succeeded. */
-  closeChildEnds(): void {
-    for (const fd of Object.values(this.child)) closeSync(fd);
-  }
+async function* readAndClose(fd: number): AsyncIterable<Uint8Array> {
+  yield* Bun.file(fd).stream();
+  closeSync(fd);
+}
 
-  /** Call after the node has exited. Unread input is discarded. */
-  close(): void {
-    Promise.resolve(this.stdin.end()).catch(() => {});
-    closeSync(this.#stdinFd);
-    closeSync(this.#stdoutFd);
-  }
+/** Ending a sink fails if it still holds input for a process that has exited. */
+function endQuietly(sink: FileSink): void {
+  Promise.resolve(sink.end()).catch(() => {});
 }
 
 function makeFifos(paths: readonly string[]): void {

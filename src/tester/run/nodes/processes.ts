@@ -3,11 +3,10 @@
  * eagerly, with no backpressure: otherwise nodes that use blocking writes could deadlock each other.
  */
 
-import { closeSync } from "node:fs";
 import { type Cluster, type NodeObserver } from "./cluster.ts";
 import { explainStartError, withShell } from "./failures.ts";
 import { NodeLog } from "./node-log.ts";
-import { Pipes, StdinWriter } from "./pipes.ts";
+import { type PipedProcess, type PipeKind, pipeKindFor, spawnPiped, StdinWriter } from "./pipes.ts";
 import { EXIT_GRACE_MS, NEWLINE_TIMEOUT_MS, ProcessMonitor } from "./process-monitor.ts";
 import { type ProcessOptions, workingDirectory } from "./process-options.ts";
 import { startWatchdog } from "./watchdog.ts";
@@ -23,6 +22,7 @@ export class SpawnError extends Error {
 export function makeProcessCluster(
   options: ProcessOptions,
   observer: NodeObserver,
+  pipeKind: PipeKind = pipeKindFor(process.platform),
 ): ProcessCluster {
   /** The latest incarnation of each node. */
   const nodes = new Map<string, NodeProcess>();
@@ -44,7 +44,7 @@ export function makeProcessCluster(
     start(name) {
       if (isClosed) return;
       nodes.get(name)?.kill();
-      const node = new NodeProcess(name, options, observer);
+      const node = new NodeProcess(name, options, observer, pipeKind);
       nodes.set(name, node);
       void track(node);
     },
@@ -77,7 +77,7 @@ class NodeProcess {
   /** Resolves when the process has exited and the exit has been reported. */
   readonly exited: Promise<void>;
   readonly #monitor: ProcessMonitor;
-  readonly #pipes: Pipes;
+  readonly #pipes: PipedProcess;
   readonly #child: Bun.Subprocess;
   readonly #stdin: StdinWriter;
   #newlineTimer: NodeJS.Timeout | undefined;
@@ -86,10 +86,10 @@ class NodeProcess {
   #hasExited = false;
 
   /** Throws a `SpawnError` if the executable cannot be run. */
-  constructor(name: string, options: ProcessOptions, observer: NodeObserver) {
+  constructor(name: string, options: ProcessOptions, observer: NodeObserver, pipeKind: PipeKind) {
     this.#monitor = new ProcessMonitor(name, options, observer);
-    this.#pipes = new Pipes();
-    this.#child = spawn(options, this.#pipes);
+    this.#pipes = spawnNode(options, pipeKind);
+    this.#child = this.#pipes.child;
     this.#stdin = new StdinWriter(this.#pipes.stdin, {
       onClosed: () => this.#expectExit("stdin"),
       onOverflow: () => this.#monitor.reportStdinOverflow(),
@@ -150,9 +150,8 @@ class NodeProcess {
 
   async #readStderr(name: string, options: ProcessOptions): Promise<void> {
     const log = new NodeLog(name, options, (problem) => this.#monitor.reportViolation(problem));
-    for await (const chunk of Bun.file(this.#pipes.stderrFd).stream()) log.write(chunk);
+    for await (const chunk of this.#pipes.stderr) log.write(chunk);
     log.close();
-    closeSync(this.#pipes.stderrFd);
   }
 
   async #onExit(readers: readonly Promise<void>[]): Promise<void> {
@@ -190,19 +189,14 @@ class NodeProcess {
 }
 
 /** Spawns the node in a process group of its own. */
-function spawn(options: ProcessOptions, pipes: Pipes): Bun.Subprocess {
+function spawnNode(options: ProcessOptions, pipeKind: PipeKind): PipedProcess {
   const { command } = options;
-  try {
-    return Bun.spawn(withShell(command), {
-      cwd: workingDirectory(options),
-      ...pipes.child,
-      detached: true,
-    });
-  } catch (error) {
-    pipes.close();
-    closeSync(pipes.stderrFd);
-    throw new SpawnError(explainStartError(command[0], error), { cause: error });
-  } finally {
-    pipes.closeChildEnds();
-  }
+  return spawnPiped(pipeKind, (stdio) => {
+    try {
+      const cwd = workingDirectory(options);
+      return Bun.spawn(withShell(command), { cwd, stdio, detached: true });
+    } catch (error) {
+      throw new SpawnError(explainStartError(command[0], error), { cause: error });
+    }
+  });
 }

@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, describe, expect, spyOn, test } from "bun:test";
 import {
   chmodSync,
-  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -18,13 +17,21 @@ import {
   checkPlatform,
   checkExecutable,
 } from "../../../../src/tester/run/nodes/failures.ts";
+import { type PipeKind, pipeKindFor } from "../../../../src/tester/run/nodes/pipes.ts";
 import {
   makeProcessCluster,
   type ProcessCluster,
+  SpawnError,
 } from "../../../../src/tester/run/nodes/processes.ts";
 import { isAlive, until } from "../../../support/waiting.ts";
 
+const DEFAULT_PIPE_KIND = pipeKindFor(process.platform);
+
+/** Linux can use both kinds, so it also covers the socket pairs that macOS uses. */
+const PIPE_KINDS = [...new Set<PipeKind>([DEFAULT_PIPE_KIND, "socket"])];
+
 let directory: string;
+let pipeKind: PipeKind;
 let cluster: ProcessCluster | undefined;
 let stdoutLines: string[];
 let exits: NodeExit[];
@@ -33,6 +40,7 @@ let logLines: string[];
 
 beforeEach(() => {
   directory = mkdtempSync(`${tmpdir()}/eddy-processes-`);
+  pipeKind = DEFAULT_PIPE_KIND;
   stdoutLines = [];
   exits = [];
   violations = [];
@@ -59,7 +67,7 @@ function startScript(text: string, capturesLog = false): ProcessCluster {
 }
 
 function openFiles(): number {
-  return readdirSync("/proc/self/fd").length;
+  return readdirSync("/dev/fd").length;
 }
 
 /** Sends a line, and returns true if the node has echoed one since the last call. */
@@ -72,6 +80,7 @@ function startCommand(
   command: readonly [string, ...string[]],
   capturesLog = false,
 ): ProcessCluster {
+  let isMuted = false;
   cluster = makeProcessCluster(
     {
       command,
@@ -82,17 +91,74 @@ function startCommand(
     {
       onLine: (name, line) => {
         stdoutLines.push(`${name}: ${line}`);
-        return !stdoutLines.includes("n1: invalid");
+        isMuted ||= line === "invalid";
+        return !isMuted;
       },
       onExit: (_name, exit) => exits.push(exit),
       onViolation: (_name, message) => violations.push(message),
     },
+    pipeKind,
   );
   cluster.start("n1");
   return cluster;
 }
 
-describe("stdio", () => {
+test("macOS gets socket pairs, because its FIFOs do not work with kqueue", () => {
+  expect([pipeKindFor("linux"), pipeKindFor("darwin")]).toEqual(["fifo", "socket"]);
+});
+
+describe.each(PIPE_KINDS)("stdio over a %s", (kind) => {
+  beforeEach(() => {
+    pipeKind = kind;
+  });
+
+  test("is of that kind for stdin, stdout and stderr", async () => {
+    const flag = kind === "fifo" ? "-p" : "-S";
+    startScript(
+      `for fd in 0 1 2; do [ ${flag} /dev/fd/$fd ] && echo $fd; done; echo end; sleep 60`,
+    );
+    await until(() => stdoutLines.includes("n1: end"));
+    expect(stdoutLines).toEqual(["n1: 0", "n1: 1", "n1: 2", "n1: end"]);
+  });
+
+  test.skipIf(Bun.which("python3") === null)("stays open under Python's asyncio", async () => {
+    // asyncio closes its write pipe as soon as that polls as readable.
+    const program = `#!/usr/bin/env python3
+import asyncio, sys
+
+async def main():
+    loop = asyncio.get_running_loop()
+    output, _ = await loop.connect_write_pipe(asyncio.Protocol, sys.stdout)
+    while line := await loop.run_in_executor(None, sys.stdin.buffer.readline):
+        output.write(line)
+
+asyncio.run(main())
+`;
+    const nodes = startCommand([script(program)]);
+    for (const count of [1, 2, 3]) {
+      nodes.write("n1", `${count}`);
+      await until(() => stdoutLines.length === count);
+    }
+    expect([stdoutLines, violations]).toEqual([["n1: 1", "n1: 2", "n1: 3"], []]);
+  });
+
+  test("delivers all output before it reports an exit", async () => {
+    const nodes = startScript("seq 20000; seq 20000 >&2; exit 1");
+    nodes.write("n1", "unread ".repeat(100_000));
+    await until(() => exits.length > 0);
+    expect(stdoutLines).toHaveLength(20_000);
+    expect(readFileSync(`${directory}/n1.log`, "utf8")).toEndWith("\n20000\n");
+  });
+
+  test("leaks no file descriptors when a node cannot start", async () => {
+    const nodes = startScript("cat");
+    await until(() => isStarted(nodes));
+    const before = openFiles();
+    rmSync(`${directory}/node`);
+    for (const name of ["n2", "n3"]) expect(() => nodes.start(name)).toThrow(SpawnError);
+    await until(() => openFiles() <= before);
+  });
+
   test("round-trips lines of any length", async () => {
     const long = "ä€😀".repeat(50_000);
     const nodes = startCommand(["/bin/cat"]);
@@ -105,15 +171,7 @@ describe("stdio", () => {
     expect(violations).toEqual([]);
   });
 
-  test("uses pipes that a node can open by path", async () => {
-    const nodes = startScript("cat /dev/stdin > /dev/stdout");
-    nodes.write("n1", "one");
-    await until(() => stdoutLines.length === 1);
-    expect(stdoutLines).toEqual(["n1: one"]);
-  });
-
   test("leaks no file descriptors across restarts", async () => {
-    if (!existsSync("/proc/self/fd")) return;
     const nodes = startScript("cat");
     await until(() => isStarted(nodes));
     const before = openFiles();
@@ -145,6 +203,79 @@ describe("stdio", () => {
     expect(violations).toEqual([
       "Node n1 is reading stdin too slowly or not at all: 64 MiB of messages are queued.",
     ]);
+  });
+
+  test("reports an unterminated last line on exit", async () => {
+    startScript(`echo one; printf '{"src":"n1"}'`);
+    await until(() => violations.length > 0);
+    expect(violations).toEqual([
+      'Node n1 exited after writing a line without a trailing newline:\n    {"src":"n1"}',
+    ]);
+    expect(exits).toEqual([]);
+  });
+
+  test("reports an exit without waiting for the node's children, and kills them", async () => {
+    startScript("sleep 60 & echo $!; exit 1");
+    await until(() => exits.length > 0);
+    const pid = Number(stdoutLines[0]?.slice(4));
+    await until(() => !isAlive(pid));
+  });
+
+  test("discards a killed node's input, and appends to the same log after a restart", async () => {
+    const nodes = startScript(`echo $$ >&2; echo ready; while read -r line; do echo "$line"; done`);
+    await until(() => stdoutLines.length === 1);
+    nodes.kill("n1");
+    nodes.write("n1", "lost");
+    nodes.start("n1");
+    nodes.write("n1", "delivered");
+    await until(() => stdoutLines.length === 3);
+    expect(stdoutLines).toEqual(["n1: ready", "n1: ready", "n1: delivered"]);
+    expect(exits).toEqual([]);
+    const pids = readFileSync(`${directory}/n1.log`, "utf8").trim().split("\n").map(Number);
+    expect(pids).toHaveLength(2);
+    await until(() => !isAlive(pids[0] ?? 0));
+    expect(isAlive(pids[1] ?? 0)).toBe(true);
+  });
+
+  test("queues input while the node is paused", async () => {
+    const nodes = startCommand(["/bin/cat"]);
+    nodes.write("n1", "before");
+    await until(() => stdoutLines.length === 1);
+    nodes.pause("n1");
+    nodes.write("n1", "meanwhile");
+    await Bun.sleep(100);
+    expect(stdoutLines).toEqual(["n1: before"]);
+    nodes.resume("n1");
+    await until(() => stdoutLines.length === 2);
+  });
+
+  test("reports a running node that closes stdout", async () => {
+    startScript("exec >&-; sleep 60");
+    await until(() => violations.length > 0);
+    expect(violations).toEqual([
+      "Node n1 closed stdout but is still running, so it cannot reply. Keep stdout open until " +
+        "the node exits.",
+    ]);
+  });
+
+  test("reports a running node that closes stdin", async () => {
+    const nodes = startScript("exec <&-; echo closed; sleep 60");
+    await until(() => stdoutLines.length > 0);
+    nodes.write("n1", "line");
+    await until(() => violations.length > 0);
+    expect(violations).toEqual([
+      "Node n1 closed stdin but is still running, so it cannot receive messages. Read stdin " +
+        "until EOF, then exit.",
+    ]);
+  });
+});
+
+describe("stdio", () => {
+  test("uses pipes that a node can open by path", async () => {
+    const nodes = startScript("cat /dev/stdin > /dev/stdout");
+    nodes.write("n1", "one");
+    await until(() => stdoutLines.length === 1);
+    expect(stdoutLines).toEqual(["n1: one"]);
   });
 
   test("limits the length of a line", async () => {
@@ -179,15 +310,6 @@ describe("stdio", () => {
     nodes.resume("n1");
     await until(() => stdoutLines.length > 0);
     expect([stdoutLines, violations]).toEqual([['n1: {"src":"n1"}'], []]);
-  });
-
-  test("reports an unterminated last line on exit", async () => {
-    startScript(`echo one; printf '{"src":"n1"}'`);
-    await until(() => violations.length > 0);
-    expect(violations).toEqual([
-      'Node n1 exited after writing a line without a trailing newline:\n    {"src":"n1"}',
-    ]);
-    expect(exits).toEqual([]);
   });
 });
 
@@ -320,13 +442,6 @@ describe("a node's exit", () => {
     expect(lines.slice(2)).toEqual(Array.from({ length: 32 }, (_, index) => `  ${68 + index}`));
   });
 
-  test("does not wait for the node's children, and kills them", async () => {
-    startScript("sleep 60 & echo $!; exit 1");
-    await until(() => exits.length > 0);
-    const pid = Number(stdoutLines[0]?.slice(4));
-    await until(() => !isAlive(pid));
-  });
-
   test("prevents further signals, because the PID may have been reused", async () => {
     const nodes = startScript("exit 1");
     await until(() => exits.length > 0);
@@ -340,26 +455,6 @@ describe("a node's exit", () => {
       kill.mockRestore();
     }
   });
-
-  test("is expected after it closes stdout", async () => {
-    startScript("exec >&-; sleep 60");
-    await until(() => violations.length > 0);
-    expect(violations).toEqual([
-      "Node n1 closed stdout but is still running, so it cannot reply. Keep stdout open until " +
-        "the node exits.",
-    ]);
-  });
-
-  test("is expected after it closes stdin", async () => {
-    const nodes = startScript("exec <&-; echo closed; sleep 60");
-    await until(() => stdoutLines.length > 0);
-    nodes.write("n1", "line");
-    await until(() => violations.length > 0);
-    expect(violations).toEqual([
-      "Node n1 closed stdin but is still running, so it cannot receive messages. Read stdin " +
-        "until EOF, then exit.",
-    ]);
-  });
 });
 
 describe("a node", () => {
@@ -370,9 +465,9 @@ describe("a node", () => {
   });
 
   test("runs in the temporary directory, and logs to NODE.log", async () => {
-    startScript("pwd; echo 'to the log' >&2; sleep 60");
+    startScript("pwd -P; echo 'to the log' >&2; sleep 60");
     await until(() => stdoutLines.length > 0);
-    expect(stdoutLines).toEqual([`n1: ${tmpdir()}`]);
+    expect(stdoutLines).toEqual([`n1: ${realpathSync(tmpdir())}`]);
     await until(() => readFileSync(`${directory}/n1.log`, "utf8") === "to the log\n");
   });
 
@@ -381,34 +476,6 @@ describe("a node", () => {
     await until(() => logLines.length === 2);
     expect(logLines).toEqual(["n1: one", "n1: two"]);
     expect(readFileSync(`${directory}/n1.log`, "utf8")).toBe("one\ntwo\n");
-  });
-
-  test("is silent once killed, and appends to the same log after a restart", async () => {
-    const nodes = startScript(`echo $$ >&2; echo ready; while read -r line; do echo "$line"; done`);
-    await until(() => stdoutLines.length === 1);
-    nodes.kill("n1");
-    nodes.write("n1", "lost");
-    nodes.start("n1");
-    nodes.write("n1", "delivered");
-    await until(() => stdoutLines.length === 3);
-    expect(stdoutLines).toEqual(["n1: ready", "n1: ready", "n1: delivered"]);
-    expect(exits).toEqual([]);
-    const pids = readFileSync(`${directory}/n1.log`, "utf8").trim().split("\n").map(Number);
-    expect(pids).toHaveLength(2);
-    await until(() => !isAlive(pids[0] ?? 0));
-    expect(isAlive(pids[1] ?? 0)).toBe(true);
-  });
-
-  test("processes queued input when resumed", async () => {
-    const nodes = startCommand(["/bin/cat"]);
-    nodes.write("n1", "before");
-    await until(() => stdoutLines.length === 1);
-    nodes.pause("n1");
-    nodes.write("n1", "meanwhile");
-    await Bun.sleep(100);
-    expect(stdoutLines).toEqual(["n1: before"]);
-    nodes.resume("n1");
-    await until(() => stdoutLines.length === 2);
   });
 
   test("and its children are killed when the cluster closes, even while paused", async () => {
