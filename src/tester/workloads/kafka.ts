@@ -13,9 +13,9 @@ import { maxOffset, type Offset } from "../checkers/kafka/log.ts";
 import {
   type SendRequest,
   type Caller,
-  type Generator,
   type Invocation,
   type KeyOptions,
+  type ScenarioGenerator,
 } from "../run/runnable-workload.ts";
 import { type MicroOp, makeMicroOpGenerator } from "./micro-operations.ts";
 import { request, type Workload } from "./workload.ts";
@@ -64,7 +64,7 @@ interface FinalPhase {
 export function makeKafkaGenerator(
   random: Random,
   { concurrency, ...keys }: KeyOptions & { readonly concurrency: number },
-): Required<Generator> {
+): Required<ScenarioGenerator> {
   const nextMicroOp = makeMicroOpGenerator(random, keys);
   let nextCrashMs = 0;
   /** The send or poll that was postponed to make way for an assign. */
@@ -128,6 +128,15 @@ export function makeKafkaGenerator(
       }
       if (value === undefined) return pollNext(caller);
       return send(`${key}`, value, (offset) => recordOffset(sent, `${key}`, offset));
+    },
+    /** A scenario's `assign`, `poll` without offsets and `crash` act on its client, as a worker's do. */
+    invocationFor({ type, key, msg, keys, offsets }, caller) {
+      if (type === "send" && INTEGER.includes(msg)) {
+        return send(`${key}`, Number(msg), (offset) => recordOffset(sent, `${key}`, offset));
+      }
+      if (type === "assign" && Array.isArray(keys)) return assign(caller, keys.map(String), false);
+      if (type === "poll" && offsets === undefined) return pollNext(caller);
+      return type === "crash" ? CRASH : undefined;
     },
     onIndeterminate({ index }) {
       clients.delete(index);
