@@ -234,7 +234,7 @@ function describeUnknown({ key, verdict }: KeyVerdict): string[] {
   return [
     `gave up on key ${formatValue(key)}: ${verdict.pendingCount} operations were pending or indeterminate ` +
       `at once (${formatCallTimes(verdict.operation)}), which allows too many orderings to search. ` +
-      "Try a shorter test, a lower rate or fewer workers",
+      "Try a shorter test, a lower rate or fewer clients",
   ];
 }
 

@@ -87,8 +87,8 @@ export function checkOptions(options: TestOptions): void {
   const minimum = minConcurrency(workload, nodes);
   if (workersPerNode !== undefined && concurrency % minimum !== 0) {
     throw new Error(
-      `The ${workload} workload needs a multiple of ${workersPerNode} workers per node, but concurrency ` +
-        `is ${concurrency}. Use --concurrency ${workersPerNode}n (${minimum} workers)`,
+      `The ${workload} workload needs a multiple of ${workersPerNode} clients per node, but concurrency ` +
+        `is ${concurrency}. Use --concurrency ${workersPerNode}n (${minimum} clients)`,
     );
   }
   checkScenario(options);

@@ -236,7 +236,7 @@ describe("options", () => {
     ],
     [
       ["-w", "lin-kv", "--concurrency", "3n", "--node-count", "5"],
-      "needs a multiple of 2 workers per node, but concurrency is 15. Use --concurrency 2n",
+      "needs a multiple of 2 clients per node, but concurrency is 15. Use --concurrency 2n",
     ],
     [["--nodes", "n 1"], 'invalid node name "n 1"; separate names with commas'],
     [["--nodes", "n1,.."], 'invalid node name ".."'],

@@ -176,9 +176,9 @@ describe("lin-kv", () => {
     expect(warnings).toEqual([]);
   });
 
-  test("requires a multiple of two workers per node", async () => {
+  test("requires a multiple of two clients per node", async () => {
     await expect(runAndCheck({ workload, concurrency: 3 }, () => store(false))).rejects.toThrow(
-      "The lin-kv workload needs a multiple of 2 workers per node, but concurrency is 3. Use --concurrency 2n (2 workers)",
+      "The lin-kv workload needs a multiple of 2 clients per node, but concurrency is 3. Use --concurrency 2n (2 clients)",
     );
   });
 });
