@@ -34,6 +34,11 @@ export const DEFAULT_OWN_EXPERIMENT: Experiment = {
   recoverySeconds: 1,
 };
 
+/** True if the workload has an operation that adds a value, as the built-in node's does. */
+export function acceptsValues(own: OwnNode | undefined): boolean {
+  return WORKLOADS[own?.workload ?? "broadcast"].adds !== undefined;
+}
+
 export function firstSteps(workload: WorkloadName, nodes: readonly string[]): Scenario {
   const { initialScenario = "" } = WORKLOADS[workload];
   return parseScenario(initialScenario.replace("LAST", nodes.at(-1) ?? ""), nodes);

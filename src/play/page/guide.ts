@@ -4,6 +4,9 @@ import { type Run } from "../../view/run/run.ts";
 import { button, element, select } from "../../view/page/dom.ts";
 import { gradeGuess, type Answer } from "../answers.ts";
 import { LESSONS, type Lesson } from "../lessons.ts";
+import { isLessonModified, reveal, runsOf } from "../state.ts";
+import { followLink } from "./location.ts";
+import { type Store } from "./store.ts";
 
 /** Terms with their definitions. Each pair reads as one sentence. */
 type Glossary = readonly (readonly [term: string, definition: string])[];
@@ -28,122 +31,129 @@ const TERMS: Glossary = [
   ],
 ];
 
-interface GuideOptions {
-  /** The source code of each strategy, by name. */
-  readonly code: Readonly<Record<string, string>>;
-  /** Called when the user selects a lesson, or with undefined for the introduction. */
-  readonly onSelect: (lesson: Lesson | undefined) => void;
-  /** Called once the user has guessed, so that the run can be revealed. */
-  readonly onGuess: () => void;
-}
+/** The source code of each strategy, by name. */
+type SourceCode = Readonly<Record<string, string>>;
 
-interface Guide {
-  readonly root: HTMLElement;
-  /** Shows a lesson or the introduction. With `isWaiting`, the answer stays hidden until the user guesses. */
-  show(lesson: Lesson | undefined, isWaiting: boolean): void;
-  /** Shows the answer for these runs. `isModified` is true if the user has changed the lesson's experiment. */
-  showResult(run: Run, other: Run, isModified: boolean): void;
-}
+/** Opens a lesson, or the introduction if it is undefined. */
+type OpenLesson = (lesson: Lesson | undefined) => void;
 
-export function makeGuide({ code, onSelect, onGuess }: GuideOptions): Guide {
+export function lessonPanel(store: Store, code: SourceCode): HTMLElement {
+  const open: OpenLesson = (lesson) => followLink(store, lesson ? `lesson=${lesson.name}` : "");
   const titles = LESSONS.map(({ name, title }, index) => [name, `${index + 1}. ${title}`] as const);
   const choice = select([["", "Introduction"], ...titles], "", (name) =>
-    onSelect(LESSONS.find((each) => each.name === name)),
+    open(LESSONS.find((each) => each.name === name)),
   );
   choice.setAttribute("aria-label", "Lesson");
-  const next = button("", {}, () => onSelect(nextLesson(lesson)));
+  const next = button("", {}, () => open(nextLesson(store.state.visit.lesson)));
   const body = element("div", { class: "lesson" });
   const root = element("aside", { class: "lessons", "aria-label": "Lessons" }, [
     element("div", { class: "group lessons-head" }, [choice, next]),
     body,
   ]);
-  let lesson: Lesson | undefined;
-  let guess: number | string | undefined;
-  let measured: Answer | undefined;
-  let measuredWithChange: Answer | undefined;
-  let answer = element("div");
-  let sourceCode = element("details");
+  let view: LessonView | undefined;
 
-  function show(shown: Lesson | undefined, isWaiting: boolean): void {
-    lesson = shown;
-    guess = undefined;
-    measured = undefined;
-    measuredWithChange = undefined;
-    choice.value = lesson?.name ?? "";
-    next.textContent = lesson === LESSONS.at(-1) ? "Done" : "Next";
-    next.title = nextLesson(lesson)?.title ?? "Experiment on your own";
-    const attributes = { class: "answer", "aria-live": "polite", tabindex: -1 };
-    answer = element("div", { ...attributes, hidden: isWaiting });
-    sourceCode = element("details");
-    if (lesson !== undefined) showSourceCode(lesson.experiment.strategy);
-    body.replaceChildren(
-      ...(lesson === undefined ? introduction(onSelect) : renderLesson(lesson, isWaiting)),
-    );
-    body.scrollTop = 0;
-  }
+  store.watch(
+    ({ areLessonsShown }) => areLessonsShown,
+    (areShown) => (root.hidden = !areShown),
+  );
+  store.watch(
+    ({ visit }) => visit,
+    ({ lesson }) => {
+      choice.value = lesson?.name ?? "";
+      next.textContent = lesson === LESSONS.at(-1) ? "Done" : "Next";
+      next.title = nextLesson(lesson)?.title ?? "Experiment on your own";
+      view = lesson && new LessonView(lesson, code, () => store.dispatch(reveal));
+      view?.setAwaitingGuess(store.state.isAwaitingGuess);
+      body.replaceChildren(...(view?.parts ?? introduction(open)));
+      body.scrollTop = 0;
+    },
+  );
+  store.watch(
+    ({ isAwaitingGuess }) => isAwaitingGuess,
+    (isAwaiting) => view?.setAwaitingGuess(isAwaiting),
+  );
+  store.watch(runsOf, (runs) => {
+    const [run, other] = runs ?? [];
+    if (run === undefined || store.state.isAwaitingGuess) return;
+    view?.showResult(run, other ?? run, isLessonModified(store.state));
+  });
+  return root;
+}
 
-  function renderLesson(lesson: Lesson, isWaiting: boolean): readonly HTMLElement[] {
-    const { url, text } = lesson.link;
-    const form = guessForm(lesson.guess, (value) => {
-      guess = value;
-      form.remove();
+/** One lesson's text, question and answer. */
+class LessonView {
+  readonly parts: readonly HTMLElement[];
+  readonly #lesson: Lesson;
+  readonly #code: SourceCode;
+  readonly #form: HTMLElement;
+  readonly #answer = element("div", { class: "answer", "aria-live": "polite", tabindex: -1 });
+  readonly #source = element("details");
+  #guess: number | string | undefined;
+  /** The answer for the lesson's own experiment. A link to a modified one never runs that. */
+  #original: Answer | undefined;
+
+  constructor(lesson: Lesson, code: SourceCode, onGuess: () => void) {
+    this.#lesson = lesson;
+    this.#code = code;
+    this.#form = guessForm(lesson.guess, (guess) => {
+      this.#guess = guess;
       onGuess();
     });
-    return [
+    const { url, text } = lesson.link;
+    this.parts = [
       ...lesson.text.map(paragraph),
       element("p", { class: "question", text: lesson.question }),
-      ...(isWaiting ? [form] : []),
-      answer,
+      this.#form,
+      this.#answer,
       element("a", { href: url, target: "_blank", rel: "noreferrer", text }),
-      sourceCode,
+      this.#source,
+    ];
+    this.#showSource(lesson.experiment.strategy);
+  }
+
+  setAwaitingGuess(isAwaiting: boolean): void {
+    this.#form.hidden = !isAwaiting;
+    // After a guess, the answer stays hidden until it has been measured.
+    if (this.#guess === undefined) this.#answer.hidden = isAwaiting;
+  }
+
+  /** `isModified` is true if the user has changed the lesson's experiment. */
+  showResult(run: Run, other: Run, isModified: boolean): void {
+    const measured = this.#lesson.measure(run, other);
+    if (!isModified) this.#original = measured;
+    this.#showSource(run.record.name);
+    this.#answer.replaceChildren(
+      ...(isModified ? [heading("With your change"), paragraph(measured.text)] : []),
+      ...this.#originalAnswer(isModified ? "Without your change" : "Result"),
+      heading("Try it"),
+      paragraph(this.#lesson.exercise),
+    );
+    // When the answer is first revealed, move the focus to it for keyboard and screen reader users.
+    if (!this.#answer.hidden) return;
+    this.#answer.hidden = false;
+    this.#answer.focus();
+  }
+
+  #originalAnswer(title: string): readonly HTMLElement[] {
+    if (this.#original === undefined) return [];
+    const { value, text } = this.#original;
+    const { guess: format, explanation } = this.#lesson;
+    const unit = "unit" in format ? ` ${format.unit}` : "";
+    const grade = this.#guess === undefined ? undefined : gradeGuess(this.#guess, value, unit);
+    return [
+      heading(title),
+      ...(grade === undefined ? [] : [element("p", { class: "grade", text: grade })]),
+      element("p", { class: "measured", text }),
+      element("p", { text: explanation }),
     ];
   }
 
-  function showSourceCode(strategy: string): void {
-    sourceCode.replaceChildren(
+  #showSource(strategy: string): void {
+    this.#source.replaceChildren(
       element("summary", { text: `Source code of the ${strategy} strategy` }),
-      element("pre", { text: (code[strategy] ?? "").trim(), tabindex: 0 }),
+      element("pre", { text: (this.#code[strategy] ?? "").trim(), tabindex: 0 }),
     );
   }
-
-  /** A link to a modified experiment never runs the original, so `measured` may be undefined. */
-  function showAnswer(): void {
-    if (lesson === undefined) return;
-    const parts: HTMLElement[] = [];
-    if (measuredWithChange !== undefined) {
-      parts.push(heading("With your change"), paragraph(measuredWithChange.text));
-    }
-    if (measured !== undefined) {
-      parts.push(heading(measuredWithChange ? "Without your change" : "Result"));
-      if (guess !== undefined) {
-        const unit = "unit" in lesson.guess ? ` ${lesson.guess.unit}` : "";
-        const text = gradeGuess(guess, measured.value, unit);
-        parts.push(element("p", { class: "grade", text }));
-      }
-      parts.push(
-        element("p", { class: "measured", text: measured.text }),
-        element("p", { text: lesson.explanation }),
-      );
-    }
-    answer.replaceChildren(...parts, heading("Try it"), paragraph(lesson.exercise));
-  }
-
-  return {
-    root,
-    show,
-    showResult: (run, other, isModified) => {
-      if (lesson === undefined) return;
-      const result = lesson.measure(run, other);
-      measuredWithChange = isModified ? result : undefined;
-      if (!isModified) measured = result;
-      showSourceCode(run.record.name);
-      showAnswer();
-      // When the answer is first revealed, move the focus to it for keyboard and screen reader users.
-      if (!answer.hidden) return;
-      answer.hidden = false;
-      answer.focus();
-    },
-  };
 }
 
 /** Cycles through the lessons. Undefined is the introduction, which comes first and follows the last lesson. */
@@ -151,7 +161,7 @@ function nextLesson(lesson: Lesson | undefined): Lesson | undefined {
   return LESSONS[lesson === undefined ? 0 : LESSONS.indexOf(lesson) + 1];
 }
 
-function introduction(onSelect: GuideOptions["onSelect"]): readonly HTMLElement[] {
+function introduction(onSelect: OpenLesson): readonly HTMLElement[] {
   const items = LESSONS.map((lesson) =>
     element("li", {}, [button(lesson.title, { class: "link" }, () => onSelect(lesson))]),
   );

@@ -10,7 +10,7 @@ import { type PanelActions } from "../../view/page/panel.ts";
 import { type ViewerState } from "../../view/page/state.ts";
 import { actionsFor, partitionByLine, dropSteps, hasNetworkFaultAt, toStepTime } from "../steps.ts";
 
-interface EditorOptions {
+export interface EditorOptions {
   /** The existing steps. */
   readonly steps: Scenario;
   /** The time limit. A step added later than this is moved back to it. */

@@ -7,25 +7,21 @@ import { nodeNames, parseScenario, ScenarioError } from "../../tester/tester.ts"
 import { button, element, labelled } from "../../view/page/dom.ts";
 import { parseFragment } from "../url-fragment.ts";
 import { OWN, SETTINGS, formatSettings, type Experiment, type Setting } from "../experiment.ts";
-import { type OwnNode } from "../own-node.ts";
+import { edit, experimentOf } from "../state.ts";
 import { formatLines } from "../steps.ts";
+import { type Store } from "./store.ts";
 
 /** Random seeds stay below this, so that they are easy to read out. */
 const SEED_LIMIT = 10_000;
 
-interface Editor {
-  readonly root: HTMLElement;
-  show(experiment: Experiment): void;
-}
-
 /**
- * Builds the form, which calls `changed` with the updated experiment after each edit. The strategy fields
- * are hidden for workloads other than broadcast, which eddy's strategies do not support.
+ * Builds the form, which reruns the experiment after each edit. The strategy fields are hidden for workloads
+ * other than broadcast, which eddy's strategies do not support.
  */
-export function settingsForm(onChange: (experiment: Experiment) => void, own?: OwnNode): Editor {
-  let experiment: Experiment;
+export function settingsForm(store: Store): HTMLElement {
+  const { own } = store.state;
   const newSeed = button("New seed", { title: "Run the same test with a different seed" }, () =>
-    onChange({ ...experiment, seed: Math.floor(Math.random() * SEED_LIMIT) }),
+    change(store, { seed: Math.floor(Math.random() * SEED_LIMIT) }),
   );
   const { strategy, flushMs, fanout, versus, versusFlushMs, versusFanout, ...test } = SETTINGS;
   const { hasDisks, seed, faults, nemesisIntervalSeconds, ...others } = test;
@@ -46,31 +42,37 @@ export function settingsForm(onChange: (experiment: Experiment) => void, own?: O
   ]);
   root.addEventListener("submit", (event) => event.preventDefault());
   root.addEventListener("change", () => {
-    if (root.reportValidity()) onChange(read());
+    if (!root.reportValidity()) return;
+    store.dispatch(edit, { ...readForm(root), steps: experimentOf(store.state).steps });
+    // Normalise the fields even if the edit changed nothing.
+    fillForm(root, experimentOf(store.state));
   });
+  store.watch(experimentOf, (experiment) => fillForm(root, experiment));
+  return root;
+}
 
-  /** Fills in the form. Fields that do not apply are disabled, and the stylesheet hides them. */
-  function show(next: Experiment): void {
-    experiment = next;
-    const texts = new Map(formatSettings(next).map(([{ key }, text]) => [key, text]));
-    for (const { key, applies: isUsed } of Object.values(SETTINGS)) {
-      for (const input of root.querySelectorAll<HTMLInputElement>(`[name="${key}"]`)) {
-        const text = texts.get(key) ?? "";
-        if (input.type === "checkbox") input.checked = text.split(",").includes(input.value);
-        else input.value = text;
-        input.disabled = isUsed?.(next) === false;
-      }
+function change(store: Store, fields: Partial<Experiment>): void {
+  store.dispatch(edit, { ...experimentOf(store.state), ...fields });
+}
+
+/** Fields that do not apply are disabled, and the stylesheet hides them. */
+function fillForm(form: HTMLFormElement, experiment: Experiment): void {
+  const texts = new Map(formatSettings(experiment).map(([{ key }, text]) => [key, text]));
+  for (const { key, applies } of Object.values(SETTINGS)) {
+    for (const input of form.querySelectorAll<HTMLInputElement>(`[name="${key}"]`)) {
+      const text = texts.get(key) ?? "";
+      if (input.type === "checkbox") input.checked = text.split(",").includes(input.value);
+      else input.value = text;
+      input.disabled = applies?.(experiment) === false;
     }
   }
+}
 
-  function read(): Experiment {
-    const data = new FormData(root);
-    const pairs = [...new Set(data.keys())].map((key) => [key, data.getAll(key).join(",")]);
-    const params = new URLSearchParams(pairs.filter(([, text]) => text !== ""));
-    return { ...parseFragment(`${params}`).experiment, steps: experiment.steps };
-  }
-
-  return { root, show };
+function readForm(form: HTMLFormElement): Experiment {
+  const data = new FormData(form);
+  const pairs = [...new Set(data.keys())].map((key) => [key, data.getAll(key).join(",")]);
+  const params = new URLSearchParams(pairs.filter(([, text]) => text !== ""));
+  return parseFragment(`${params}`).experiment;
 }
 
 /** Builds a number input or a select. Range checks are left to the browser's form validation. */
@@ -96,8 +98,7 @@ const STEPS_NOTE =
   "node on the map or by drawing a line across it.";
 
 /** Builds a text editor for the steps, one per line. */
-export function stepsEditor(onChange: (experiment: Experiment) => void): Editor {
-  let experiment: Experiment;
+export function stepsEditor(store: Store): HTMLElement {
   const text = element("textarea", {
     rows: 4,
     spellcheck: "false",
@@ -113,7 +114,7 @@ export function stepsEditor(onChange: (experiment: Experiment) => void): Editor 
     problem,
     element("div", { class: "group" }, [
       button("Run these steps", {}, read),
-      button("Remove all steps", {}, () => onChange({ ...experiment, steps: [] })),
+      button("Remove all steps", {}, () => change(store, { steps: [] })),
     ]),
   ]);
   text.addEventListener("change", read);
@@ -123,9 +124,9 @@ export function stepsEditor(onChange: (experiment: Experiment) => void): Editor 
 
   function read(): void {
     try {
-      const steps = parseScenario(text.value, nodeNames(experiment.nodeCount));
+      const steps = parseScenario(text.value, nodeNames(experimentOf(store.state).nodeCount));
       showError("");
-      if (formatLines(steps) !== formatLines(experiment.steps)) onChange({ ...experiment, steps });
+      change(store, { steps });
     } catch (error) {
       if (!(error instanceof ScenarioError)) throw error;
       showError(`${error.message}.`);
@@ -137,13 +138,10 @@ export function stepsEditor(onChange: (experiment: Experiment) => void): Editor 
     text.setAttribute("aria-invalid", `${message !== ""}`);
   }
 
-  return {
-    root,
-    show: (next) => {
-      experiment = next;
-      text.value = formatLines(experiment.steps);
-      text.rows = Math.min(12, Math.max(4, experiment.steps.length + 1));
-      showError("");
-    },
-  };
+  store.watch(experimentOf, ({ steps }) => {
+    text.value = formatLines(steps);
+    text.rows = Math.min(12, Math.max(4, steps.length + 1));
+    showError("");
+  });
+  return root;
 }

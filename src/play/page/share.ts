@@ -2,8 +2,10 @@
 
 import { shellQuote } from "../../tester/tester.ts";
 import { button, copyText, element } from "../../view/page/dom.ts";
-import { type Run } from "../../view/run/run.ts";
-import { commandArgs, type Experiment } from "../experiment.ts";
+import { commandArgs, contendersOf } from "../experiment.ts";
+import { experimentOf, runsOf } from "../state.ts";
+import { currentLink } from "./location.ts";
+import { type Store } from "./store.ts";
 
 const VIRTUAL_RUN_NOTE =
   "eddy test --virtual runs the same nodes, network and checker in virtual time, so it finishes within " +
@@ -13,24 +15,14 @@ const VIRTUAL_RUN_NOTE =
 const OWN_NODE_NOTE =
   "The first command reopens this page. The second runs the same test without the browser.";
 
-interface Share {
-  readonly parts: readonly HTMLElement[];
-  show(contenders: readonly Experiment[], runs: readonly Run[]): void;
-}
-
-/**
- * `currentLink` returns the URL of the current view. `eddy` is the command that the user runs eddy with, and is
- * set only when the page runs their own node. No link is offered then, since it would not work for others.
- */
-export function share(
-  currentLink: () => string,
-  eddy: string | undefined,
-  onStatus: (text: string) => void,
-): Share {
+/** The panel's contents. A user's own node gets no link, since it would not work for anyone else. */
+export function sharePanel(store: Store): readonly HTMLElement[] {
+  const eddy = store.state.own?.eddy;
+  const onStatus = (status: string): void => store.set({ status });
   const commands = element("div", { class: "commands" });
   const link = element("code", { tabindex: 0 });
   const copy = button("Copy link", { title: "Opens this run at the current position" }, () => {
-    link.textContent = currentLink();
+    link.textContent = currentLink(store);
     void copyText(
       link,
       "Link copied. It includes the lesson, your steps and the playback position.",
@@ -48,28 +40,29 @@ export function share(
     return [copy, command];
   }
 
-  return {
-    parts: [
-      ...(eddy ? [] : [element("h3", { text: "Link to this run" }), copy, link]),
-      element("h3", { text: "Run in a terminal" }),
-      element("p", { class: "note", text: eddy ? OWN_NODE_NOTE : VIRTUAL_RUN_NOTE }),
-      commands,
-    ],
-    show: (contenders, runs) => {
-      link.textContent = "";
-      const parts = contenders.flatMap((contender, index) => {
-        const repeat = runs[index]?.record.repeat;
-        if (repeat !== undefined) {
-          const options = repeat.slice(`${eddy} test `.length).split(/ (?=-)/u);
-          return [
-            ...copyableCommand(" for this page", [`${eddy} play --open`, ...options]),
-            ...copyableCommand("", [`${eddy} test`, ...options]),
-          ];
-        }
-        const suffix = contenders.length > 1 ? ` for ${contender.strategy}` : "";
-        return copyableCommand(suffix, ["eddy", ...commandArgs(contender)].map(shellQuote));
-      });
-      commands.replaceChildren(...parts);
-    },
-  };
+  store.watch(runsOf, (runs) => {
+    if (runs === undefined) return;
+    link.textContent = "";
+    const contenders = contendersOf(experimentOf(store.state));
+    const parts = contenders.flatMap((contender, index) => {
+      const repeat = runs[index]?.record.repeat;
+      if (repeat !== undefined) {
+        const options = repeat.slice(`${eddy} test `.length).split(/ (?=-)/u);
+        return [
+          ...copyableCommand(" for this page", [`${eddy} play --open`, ...options]),
+          ...copyableCommand("", [`${eddy} test`, ...options]),
+        ];
+      }
+      const suffix = contenders.length > 1 ? ` for ${contender.strategy}` : "";
+      return copyableCommand(suffix, ["eddy", ...commandArgs(contender)].map(shellQuote));
+    });
+    commands.replaceChildren(...parts);
+  });
+
+  return [
+    ...(eddy ? [] : [element("h3", { text: "Link to this run" }), copy, link]),
+    element("h3", { text: "Run in a terminal" }),
+    element("p", { class: "note", text: eddy ? OWN_NODE_NOTE : VIRTUAL_RUN_NOTE }),
+    commands,
+  ];
 }

@@ -1,0 +1,35 @@
+/** Keeps the URL fragment and the state in sync, so that the address bar always holds a link to the view. */
+
+import { fragmentOf, navigate } from "../state.ts";
+import { type Store } from "./store.ts";
+
+/** Browsers rate-limit URL changes, so the playback position is written only once it stops moving. */
+const DEBOUNCE_MS = 250;
+
+export function syncLocation(store: Store): void {
+  let timer: number | undefined;
+  const write = (): void => history.replaceState(null, "", `#${fragmentOf(store.state)}`);
+  store.watch(({ request }) => request, write);
+  store.watch(
+    ({ positionMs }) => positionMs,
+    (positionMs) => {
+      clearTimeout(timer);
+      if (positionMs !== undefined) timer = setTimeout(write, DEBOUNCE_MS);
+    },
+  );
+  addEventListener("hashchange", () => {
+    const fragment = location.hash.slice(1);
+    if (fragment !== fragmentOf(store.state)) store.dispatch(navigate, fragment);
+  });
+}
+
+/** Opens a link as a new entry in the browser's history. */
+export function followLink(store: Store, fragment: string): void {
+  location.hash = fragment;
+  store.dispatch(navigate, fragment);
+}
+
+/** The URL of the current view. */
+export function currentLink(store: Store): string {
+  return `${location.href.split("#")[0]}#${fragmentOf(store.state)}`;
+}

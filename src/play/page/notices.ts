@@ -1,0 +1,28 @@
+/** The error messages above the run, and the status line below it. */
+
+import { element } from "../../view/page/dom.ts";
+import { DISCONNECTED } from "../own-node.ts";
+import { type Store } from "./store.ts";
+
+export function problemList(store: Store): HTMLElement {
+  const root = element("div", { class: "problems", role: "alert" });
+  const render = (): void => {
+    const { problems, isDisconnected } = store.state;
+    const notices = (isDisconnected ? [DISCONNECTED] : problems).map((text) =>
+      element(text.includes("\n") ? "pre" : "p", { class: "notice", text }),
+    );
+    root.replaceChildren(...notices);
+  };
+  store.watch(({ problems }) => problems, render);
+  store.watch(({ isDisconnected }) => isDisconnected, render);
+  return root;
+}
+
+export function statusLine(store: Store): HTMLElement {
+  const root = element("p", { class: "status", role: "status" });
+  store.watch(
+    ({ status }) => status,
+    (status) => (root.textContent = status),
+  );
+  return root;
+}

@@ -1,0 +1,41 @@
+/** Connects the state to the server of `eddy play --bin`: reruns on save, and shrinking. */
+
+import { streamUpdates } from "../own-node.ts";
+import { rerunAfterSave, showShrunk } from "../state.ts";
+import { parseFragment } from "../url-fragment.ts";
+import { type Store } from "./store.ts";
+
+export function listenForSaves(store: Store): void {
+  const events = new EventSource("saves");
+  events.addEventListener("message", () => store.dispatch(rerunAfterSave));
+  events.addEventListener("error", () => store.set({ isDisconnected: true }));
+  // The browser reconnects automatically, which helps when the port is forwarded.
+  events.addEventListener("open", () => store.set({ isDisconnected: false }));
+}
+
+/** Searches for a minimal failing run whenever the state asks for one. Starting another run cancels the search. */
+export function shrinkOnRequest(store: Store): void {
+  let search: AbortController | undefined;
+  store.watch(
+    ({ isShrinkRequested }) => isShrinkRequested,
+    (isRequested) => {
+      search?.abort();
+      search = new AbortController();
+      if (isRequested) void shrink(store, search.signal);
+    },
+  );
+}
+
+async function shrink(store: Store, signal: AbortSignal): Promise<void> {
+  const updates = streamUpdates("smallest", store.state.request.experiment, signal);
+  for await (const { waits, smallest, problem } of updates) {
+    if (signal.aborted) return;
+    if (smallest !== undefined) {
+      store.dispatch(showShrunk, parseFragment(smallest.address).experiment, smallest.cause);
+    } else if (problem !== undefined) {
+      store.set({ status: "", problems: [problem] });
+    } else {
+      store.set({ status: `Searching for a minimal failing run: ${waits}` });
+    }
+  }
+}

@@ -1,0 +1,164 @@
+/** The main area: computes the requested experiment, and shows one run, or two side by side. */
+
+import { getErrorMessage } from "../../node/errors.ts";
+import { type Scenario } from "../../tester/tester.ts";
+import { element } from "../../view/page/dom.ts";
+import { showInitialFocus } from "../../view/page/focus.ts";
+import { type ViewerState } from "../../view/page/state.ts";
+import { type Viewer } from "../../view/page/viewer.ts";
+import { findValue } from "../../view/run/carried-values.ts";
+import { type Run } from "../../view/run/run.ts";
+import { contendersOf, displayName, OWN, type Experiment } from "../experiment.ts";
+import { acceptsValues } from "../own-node.ts";
+import {
+  edit,
+  failRun,
+  finishRun,
+  isLessonModified,
+  reportProgress,
+  type Request,
+  type Result,
+} from "../state.ts";
+import { extendToFit, withSteps } from "../steps.ts";
+import { comparison } from "./comparison.ts";
+import { Side } from "./side.ts";
+import { type Store } from "./store.ts";
+
+export class Stage {
+  readonly root: HTMLElement = element("div", { class: "sides" });
+  readonly #store: Store;
+  /** One per contender. The first one controls playback. */
+  readonly #sides: Side[] = [];
+
+  constructor(store: Store) {
+    this.#store = store;
+    store.watch(
+      ({ visit }) => visit,
+      () => this.#clear(),
+    );
+    store.watch(
+      ({ request }) => request,
+      (request) => void this.#compute(request),
+    );
+    store.watch(
+      ({ result }) => result,
+      (result) => this.#render(result),
+    );
+  }
+
+  /** Redraws the runs after a theme change. */
+  recolour(): void {
+    for (const side of this.#sides) side.viewer?.state.recolour();
+  }
+
+  /** Discards the viewers, so that their settings do not carry over to another link. */
+  #clear(): void {
+    for (const side of this.#sides.splice(0)) side.close();
+    this.root.replaceChildren();
+    scrollTo(0, 0);
+  }
+
+  async #compute(request: Request): Promise<void> {
+    const store = this.#store;
+    const { visit, isAwaitingGuess } = store.state;
+    const contenders = contendersOf(request.experiment);
+    for (const side of this.#sides.splice(contenders.length)) side.close();
+    this.root.classList.toggle("are-two", contenders.length > 1);
+    this.root.classList.toggle("is-waiting", isAwaitingGuess);
+    // Without a load, nearly all operations are final reads, so per-operation metrics are meaningless.
+    this.root.classList.toggle("is-without-load", request.experiment.rate === 0);
+    const server = location.origin + location.pathname;
+    const challenge = visit.lesson?.challenge;
+    const pending = contenders.map((contender, index) => {
+      const side = (this.#sides[index] ??= this.#addSide());
+      return side.compute({ contender, challenge, server }, request.runs?.[index]);
+    });
+    let runs: readonly Run[];
+    try {
+      runs = await Promise.all(pending);
+    } catch (error) {
+      if (store.state.request === request) store.dispatch(failRun, getErrorMessage(error));
+      return;
+    }
+    if (store.state.request === request) store.dispatch(finishRun, runs);
+  }
+
+  /** The previous runs stay on screen until new ones are done. */
+  #render(result: Result): void {
+    this.root.dataset["run"] = result.phase;
+    if (result.phase !== "done") return;
+    const { request, positionMs, isAwaitingGuess } = this.#store.state;
+    const contenders = contendersOf(request.experiment);
+    const names = contenders.map((contender) => this.#nameOf(contender));
+    const viewers = contenders.flatMap((contender, index) => {
+      const run = result.runs[index];
+      return (run && this.#sides[index]?.show(run, contender, this.#nameOf(contender))) ?? [];
+    });
+    if (isAwaitingGuess) return viewers.forEach(freezeAtStart);
+    if (positionMs !== undefined) {
+      for (const { state } of viewers) state.moveTo(Math.min(positionMs, state.run.endMs));
+    }
+    for (const stale of this.root.querySelectorAll(":scope > :not(.side)")) stale.remove();
+    const [first, second] = viewers;
+    if (first === undefined) return;
+    if (second !== undefined) {
+      this.root.prepend(comparison(names, result.runs), first.playback);
+      first.state.syncWith(second.state);
+    }
+    this.#startPlayback(first.state, result.hasOutcomeChanged);
+    this.#store.set({ isAtEnd: first.state.isAtEnd });
+  }
+
+  /** Plays the new run, unless the user's node has a failure or a changed outcome to show instead. */
+  #startPlayback(viewer: ViewerState, hasOutcomeChanged: boolean): void {
+    const { state } = this.#store;
+    const { autoplay } = state.request;
+    const tracedValue = state.visit.lesson?.tracedValue;
+    if (autoplay && tracedValue && !isLessonModified(state)) {
+      viewer.trace(findValue(viewer.run, tracedValue));
+    }
+    const needsAttention = autoplay ? state.outcome !== "valid" : hasOutcomeChanged;
+    if (state.own !== undefined && needsAttention) showInitialFocus(viewer);
+    else if (autoplay && !state.prefersReducedMotion) viewer.play();
+  }
+
+  #nameOf(contender: Experiment): string {
+    const { own } = this.#store.state;
+    return contender.strategy === OWN && own !== undefined ? own.name : displayName(contender);
+  }
+
+  #addSide(): Side {
+    const store = this.#store;
+    const side: Side = new Side({
+      acceptsValues: acceptsValues(store.state.own),
+      onAddSteps: (steps, atMs) => this.#addSteps(steps, atMs),
+      onStatus: (status) => store.set({ status }),
+      onProgress: (text) => store.dispatch(reportProgress, text),
+      onSeek: ({ view, isAtEnd }) => {
+        // A side that was just closed still reports that its playback has stopped.
+        if (side !== this.#sides[0]) return;
+        store.set({ positionMs: view.isPlaying ? undefined : view.cursorMs, isAtEnd });
+      },
+    });
+    if (this.#sides.length > 0) {
+      // Interacting with the second run pauses playback, which the first run controls.
+      side.root.addEventListener("pointerdown", () =>
+        this.#sides[0]?.viewer?.state.change({ isPlaying: false }),
+      );
+    }
+    this.root.append(side.root);
+    return side;
+  }
+
+  #addSteps(steps: Scenario, atMs: number): void {
+    const { own, request } = this.#store.state;
+    const edited = { ...request.experiment, steps: withSteps(request.experiment.steps, steps) };
+    this.#store.dispatch(edit, own === undefined ? edited : extendToFit(edited, atMs), atMs);
+  }
+}
+
+/** Shows the start of the run and disables the viewer, so that it cannot give away a lesson's answer. */
+function freezeAtStart({ state, close }: Viewer): void {
+  state.change({ cursorMs: state.run.startMs });
+  close();
+}

@@ -1,0 +1,60 @@
+/** The page's end of the web worker, which computes runs off the main thread to keep the page responsive. */
+
+import { type Run } from "../../view/run/run.ts";
+import { type RunRequest, type WorkerUpdate } from "./worker.ts";
+
+type ProgressListener = (reachedMs: number, status: string | undefined) => void;
+
+interface Job extends PromiseWithResolvers<Run> {
+  readonly onProgress: ProgressListener;
+}
+
+const SCRIPT = document.getElementById("worker")?.textContent ?? "";
+const SCRIPT_URL = URL.createObjectURL(new Blob([SCRIPT], { type: "text/javascript" }));
+
+export class WorkerClient {
+  /** Started on demand, and reused while it is idle. */
+  #worker: Worker | undefined;
+  #job: Job | undefined;
+
+  /** Rejects if the run fails, and never settles if it is cancelled. */
+  run(request: RunRequest, onProgress: ProgressListener): Promise<Run> {
+    this.cancel();
+    this.#job = { ...Promise.withResolvers<Run>(), onProgress };
+    this.#worker ??= this.#start();
+    this.#worker.postMessage(request, { transfer: [] });
+    return this.#job.promise;
+  }
+
+  /** Stops the current run, if there is one. A busy worker cannot be interrupted, only terminated. */
+  cancel(): void {
+    if (this.#job !== undefined) this.close();
+  }
+
+  close(): void {
+    this.#worker?.terminate();
+    this.#worker = undefined;
+    this.#job = undefined;
+  }
+
+  #start(): Worker {
+    const worker = new Worker(SCRIPT_URL);
+    worker.addEventListener("message", ({ data }: MessageEvent<WorkerUpdate>) =>
+      this.#receive(data),
+    );
+    worker.addEventListener("error", ({ message }) => {
+      this.#receive({ problem: message || "The browser blocked this page's web worker" });
+      this.close();
+    });
+    return worker;
+  }
+
+  #receive({ reachedMs, waits, run, problem }: WorkerUpdate): void {
+    const job = this.#job;
+    if (job === undefined) return;
+    if (reachedMs !== undefined) return job.onProgress(reachedMs, waits);
+    this.#job = undefined;
+    if (run === undefined) job.reject(new Error(problem));
+    else job.resolve(run);
+  }
+}

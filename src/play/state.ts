@@ -1,0 +1,259 @@
+/**
+ * The playground's state and its transitions. Transitions are pure functions, and everything on the page is
+ * derived from the state that they return.
+ */
+
+import { type Run } from "../view/run/run.ts";
+import { countMissing } from "./answers.ts";
+import { OWN, type Experiment } from "./experiment.ts";
+import { type Lesson } from "./lessons.ts";
+import { type OwnNode } from "./own-node.ts";
+import { formatFragment, formatPageFragment, parseFragment } from "./url-fragment.ts";
+
+export interface AppState extends Environment {
+  /** Replaced whenever a link is opened, even if it is for the same lesson. */
+  readonly visit: Visit;
+  /** True while a lesson waits for a guess. Only the nodes are shown until then. */
+  readonly isAwaitingGuess: boolean;
+  /** The experiment to show. Replacing it starts a new run and cancels the previous one. */
+  readonly request: Request;
+  readonly result: Result;
+  /** The outcome of the last run that ended. */
+  readonly outcome: Outcome;
+  /** The playback position, or undefined during playback. */
+  readonly positionMs: number | undefined;
+  readonly isAtEnd: boolean;
+  /** In both stacks, the top is the last element. */
+  readonly undoStack: readonly Snapshot[];
+  readonly redoStack: readonly Snapshot[];
+  /** True once the user has asked to shrink the current run. */
+  readonly isShrinkRequested: boolean;
+  readonly isDisconnected: boolean;
+  readonly areLessonsShown: boolean;
+  /** Error messages, shown above the run. */
+  readonly problems: readonly string[];
+  /** The text of the status line, below the run. */
+  readonly status: string;
+}
+
+export interface Environment {
+  /** Set if the page runs the user's own node. */
+  readonly own: OwnNode | undefined;
+  readonly prefersReducedMotion: boolean;
+}
+
+interface Visit {
+  readonly lesson: Lesson | undefined;
+}
+
+/** An entry in the undo history. */
+interface Snapshot {
+  readonly experiment: Experiment;
+  /** Runs to show instead of computing new ones. Kept only for a user's node, which may have changed since. */
+  readonly runs?: readonly Run[] | undefined;
+  /** Replaces the default heading once the run is shown. */
+  readonly heading?: string | undefined;
+}
+
+export interface Request extends Snapshot {
+  /** True to start playback once the run is shown. */
+  readonly autoplay: boolean;
+  /** True if saving a source file caused this run. */
+  readonly isAfterSave?: boolean;
+}
+
+export type Result =
+  /** `progress` says what is delaying the run, if anything. */
+  | { readonly phase: "running"; readonly progress?: string | undefined }
+  | { readonly phase: "failed"; readonly heading: string | undefined }
+  | {
+      readonly phase: "done";
+      readonly heading: string | undefined;
+      /** One run per contender. */
+      readonly runs: readonly Run[];
+      readonly hasOutcomeChanged: boolean;
+    };
+
+/**
+ * "incomplete" is a valid run in which a node lacks a value, "stopped" a run without a verdict, and "broken"
+ * a run that could not start.
+ */
+type Outcome = "valid" | "incomplete" | "invalid" | "unknown" | "stopped" | "broken";
+
+/** Playback starts this long before the first step, which is three seconds at the default speed. */
+const LEAD_IN_MS = 300;
+
+/** Bounds the memory that the undo history's runs take. */
+export const MAX_CACHED_RUNS = 10;
+
+/** Returns the state for a newly opened link, with an empty undo history. */
+export function openLink({ own, prefersReducedMotion }: Environment, fragment: string): AppState {
+  const { experiment, lesson, atMs, problems } = parseFragment(fragment || (own?.address ?? ""));
+  const isOriginalLesson = lesson !== undefined && isSame(lesson.experiment, experiment);
+  return {
+    own,
+    prefersReducedMotion,
+    visit: { lesson },
+    isAwaitingGuess: isOriginalLesson && atMs === undefined,
+    request: { experiment, autoplay: atMs === undefined },
+    result: { phase: "running" },
+    outcome: "stopped",
+    positionMs: atMs,
+    isAtEnd: false,
+    undoStack: [],
+    redoStack: [],
+    isShrinkRequested: false,
+    isDisconnected: false,
+    areLessonsShown: true,
+    problems: problems.map((text) => `Problem in the URL: ${text}`),
+    status: "",
+  };
+}
+
+/** Opens another link in the same page. */
+export function navigate(state: AppState, fragment: string): AppState {
+  const { areLessonsShown, isDisconnected } = state;
+  return { ...openLink(state, fragment), areLessonsShown, isDisconnected };
+}
+
+/** Reveals a lesson's run after the user has guessed. */
+export function reveal(state: AppState): AppState {
+  const { experiment } = state.request;
+  const request = { experiment, runs: runsOf(state), autoplay: true };
+  return { ...start(state, request), positionMs: leadInMs(experiment) };
+}
+
+/** Runs an edited experiment. `editedAtMs` is the time of an edit made on the map, which is then shown. */
+export function edit(state: AppState, experiment: Experiment, editedAtMs?: number): AppState {
+  if (isSame(experiment, state.request.experiment)) return state;
+  return switchTo(pushUndo(state), { experiment }, editedAtMs);
+}
+
+/** Runs the minimal experiment that shrinking found, under a heading that explains its failure. */
+export function showShrunk(state: AppState, experiment: Experiment, heading: string): AppState {
+  return switchTo(pushUndo(state), { experiment, heading });
+}
+
+export function undo(state: AppState): AppState {
+  const target = state.undoStack.at(-1);
+  if (target === undefined) return state;
+  const undoStack = state.undoStack.slice(0, -1);
+  const redoStack = [...state.redoStack, snapshot(state)];
+  return switchTo({ ...state, undoStack, redoStack }, target);
+}
+
+export function redo(state: AppState): AppState {
+  const target = state.redoStack.at(-1);
+  if (target === undefined) return state;
+  const undoStack = [...state.undoStack, snapshot(state)];
+  const redoStack = state.redoStack.slice(0, -1);
+  return switchTo({ ...state, undoStack, redoStack }, target);
+}
+
+/** Reruns the user's node after a source file was saved. */
+export function rerunAfterSave(state: AppState): AppState {
+  const { experiment } = state.request;
+  if (experiment.strategy !== OWN) return state;
+  // An unfinished run is not worth an undo step.
+  const base = state.result.phase === "done" ? pushUndo(state) : state;
+  return start(base, { experiment, autoplay: false, isAfterSave: true });
+}
+
+export function reportProgress(state: AppState, progress: string | undefined): AppState {
+  return { ...state, result: { phase: "running", progress } };
+}
+
+export function finishRun(state: AppState, runs: readonly Run[]): AppState {
+  const outcome = outcomeOf(runs[0]);
+  const heading = describeSave(state, outcome) ?? state.request.heading;
+  const hasOutcomeChanged = outcome !== state.outcome;
+  return { ...state, outcome, result: { phase: "done", heading, runs, hasOutcomeChanged } };
+}
+
+export function failRun(state: AppState, reason: string): AppState {
+  return {
+    ...state,
+    outcome: "broken",
+    result: { phase: "failed", heading: describeSave(state, "broken") },
+    problems: [state.own === undefined ? `Cannot run this experiment. ${reason}.` : reason],
+  };
+}
+
+/** The URL fragment that reopens the current view, without the leading `#`. */
+export function fragmentOf({ request, visit, positionMs }: AppState): string {
+  return formatPageFragment(request.experiment, { lesson: visit.lesson, atMs: positionMs });
+}
+
+export function experimentOf({ request }: AppState): Experiment {
+  return request.experiment;
+}
+
+/** The runs that are shown, or undefined while they are being computed or if that failed. */
+export function runsOf({ result }: AppState): readonly Run[] | undefined {
+  return result.phase === "done" ? result.runs : undefined;
+}
+
+/** True if the user has edited the current lesson's experiment. */
+export function isLessonModified({ visit: { lesson }, request }: AppState): boolean {
+  return lesson !== undefined && !isSame(lesson.experiment, request.experiment);
+}
+
+function start(state: AppState, request: Request): AppState {
+  return {
+    ...state,
+    request,
+    result: { phase: "running" },
+    isAwaitingGuess: false,
+    isShrinkRequested: false,
+    problems: [],
+    status: "",
+  };
+}
+
+/**
+ * Starts another experiment, and decides where its playback begins. The position is normally kept, but at the
+ * end of a run that would show only the new final state, so the new run is replayed.
+ */
+function switchTo(state: AppState, target: Snapshot, editedAtMs?: number): AppState {
+  const { own, isAtEnd, prefersReducedMotion, request, result } = state;
+  const wantsReplay = isAtEnd || (own !== undefined && editedAtMs === undefined);
+  const replays = wantsReplay && !prefersReducedMotion;
+  const isAutoplayPending = request.autoplay && result.phase !== "done";
+  return {
+    ...start(state, { ...target, autoplay: replays || isAutoplayPending }),
+    positionMs: editedAtMs ?? (replays ? leadInMs(target.experiment) : state.positionMs),
+  };
+}
+
+function pushUndo(state: AppState): AppState {
+  const stack = [...state.undoStack, snapshot(state)];
+  const undoStack = state.own === undefined ? stack : stack.slice(-MAX_CACHED_RUNS);
+  return { ...state, undoStack, redoStack: [] };
+}
+
+function snapshot({ own, request: { experiment }, result }: AppState): Snapshot {
+  if (own === undefined || result.phase !== "done") return { experiment };
+  return { experiment, runs: result.runs, heading: result.heading };
+}
+
+function outcomeOf(run: Run | undefined): Outcome {
+  const validity = run?.record.verdict.validity;
+  if (run === undefined || validity === undefined || validity === "none") return "stopped";
+  return validity === "valid" && countMissing(run) > 0 ? "incomplete" : validity;
+}
+
+/** Says how a save affected the outcome. Returns undefined if no save caused the run. */
+function describeSave(state: AppState, outcome: Outcome): string | undefined {
+  if (!state.request.isAfterSave) return undefined;
+  const before = state.outcome;
+  const change = outcome === before ? `still ${outcome}` : `was ${before}, now ${outcome}`;
+  return `${state.own?.name} saved: ${change}`;
+}
+
+function leadInMs({ steps }: Experiment): number {
+  return Math.max(0, (steps[0]?.atMs ?? 0) - LEAD_IN_MS);
+}
+
+function isSame(a: Experiment, b: Experiment): boolean {
+  return formatFragment(a) === formatFragment(b);
+}
