@@ -24,6 +24,9 @@ export type ViolationKind =
   /** No node has ever sent a valid reply to one of the workload's request types. */
   | "unanswered";
 
+/** Calls that behave differently when a program runs inside the harness's process. */
+export type ProgramWarningKind = "stdout-write" | "unsupported-call";
+
 type WarningKind =
   | "late-answer"
   | "foreign-source"
@@ -31,6 +34,7 @@ type WarningKind =
   | "unmatched-answer"
   | "unknown-error"
   | "low-rate"
+  | ProgramWarningKind
   | Quirk["kind"];
 
 export interface Incident<Kind> {

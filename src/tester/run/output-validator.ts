@@ -7,7 +7,7 @@ import { isClient } from "../../node/message.ts";
 import { type Clients } from "./clients.ts";
 import { type Network } from "./network.ts";
 import { type NodeExit, type NodeObserver } from "./nodes/cluster.ts";
-import { type Incidents, type ViolationKind } from "./incidents.ts";
+import { type Incidents, type ProgramWarningKind, type ViolationKind } from "./incidents.ts";
 import { type ExceptionCollector } from "./logged-exceptions.ts";
 import { type RunOptions } from "./options.ts";
 import {
@@ -73,6 +73,10 @@ export class OutputValidator implements NodeObserver {
 
   onLog(name: string, line: string): void {
     this.#context.exceptions.push(name, line);
+  }
+
+  onWarning(name: string, kind: ProgramWarningKind, message: string): void {
+    this.#context.incidents.warn(kind, name, message);
   }
 
   onExit(name: string, { exitCode, signal, hasWritten, startError, details }: NodeExit): void {

@@ -3,6 +3,8 @@
  * processes in processes.ts and for in-process node programs in in-process.ts.
  */
 
+import { type ProgramWarningKind } from "../incidents.ts";
+
 /** An exit that the harness did not cause. */
 export interface NodeExit {
   /** Null if the node was killed by a signal. */
@@ -27,6 +29,8 @@ export interface NodeObserver {
 
   /** Called for each line that a node logs. */
   onLog?(name: string, line: string): void;
+
+  onWarning?(name: string, kind: ProgramWarningKind, message: string): void;
 
   /** Called when a node exits without being killed by the harness. */
   onExit(name: string, exit: NodeExit): void;

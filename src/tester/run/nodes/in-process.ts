@@ -9,13 +9,25 @@
 import { Backlog } from "../../../node/backlog.ts";
 import { type NodeProgram, type Host, isLogged, type LogLevel } from "../../../node/host.ts";
 import { type Cluster, type NodeExit, type NodeObserver } from "./cluster.ts";
+import { type ProgramWarningKind } from "../incidents.ts";
+import { excerptLog } from "./log-excerpt.ts";
 import { Core, type Task, VirtualDisk } from "./machine.ts";
 import { Random } from "../random.ts";
 import { excerpt } from "../../history/text.ts";
 import { type Clock, type ScheduledCall } from "../time.ts";
 import { type Delays } from "../jitter.ts";
 
+/** The services of an operating system, for a runner that emulates the node's process. */
+export interface ProcessControl {
+  readonly name: string;
+  /** Ends the node and reports the exit with an excerpt of its log. One argument is null. */
+  exit(exitCode: number | null, signal: string | null): void;
+  /** `problem` completes a sentence that starts with "Node n1". */
+  warn(kind: ProgramWarningKind, problem: string): void;
+}
+
 interface SimulatedHost extends Host {
+  readonly process?: ProcessControl;
   /** Simulates the exit of the node's process. */
   end(exit: Pick<NodeExit, "exitCode" | "startError" | "details">): void;
 }
@@ -38,6 +50,9 @@ export interface InProcessOptions {
 
 /** A real process reads up to 64 KiB of input at a time, which is about this many lines. */
 const MAX_LINES_PER_SLICE = 650;
+
+/** Log lines kept for the report of an exit. */
+const RECENT_LOG_LINES = 200;
 
 interface NodeContext {
   readonly clock: Clock;
@@ -124,6 +139,7 @@ class InProcessNode implements Task {
   readonly #backlog = new Backlog();
   /** Lines that have arrived but have not been processed. */
   #input: string[] = [];
+  readonly #recentLog: string[] = [];
   #timer: ScheduledCall | undefined;
   #wakeAtMs = Infinity;
   #pausedAtMs: number | undefined;
@@ -222,7 +238,10 @@ class InProcessNode implements Task {
       log: (level, text) => {
         if (!isLogged(level, logLevel)) return;
         log?.(name, level, text, clock.now());
-        for (const line of text.split("\n")) observer.onLog?.(name, line);
+        for (const line of text.split("\n")) {
+          observer.onLog?.(name, line);
+          if (this.#recentLog.push(line) > RECENT_LOG_LINES) this.#recentLog.shift();
+        }
       },
       openDisk: (_name, _nodeIds, restore) => {
         if (disk === undefined) return undefined;
@@ -231,13 +250,24 @@ class InProcessNode implements Task {
           if (this.#isAlive) disk.records.push(record);
         };
       },
-      end: (exit) => {
-        if (!this.#isAlive) return;
-        this.kill();
-        observer.onExit(name, { ...exit, signal: null, hasWritten: this.#hasWritten });
+      end: (exit) => this.#exit({ ...exit, signal: null }),
+      process: {
+        name,
+        exit: (exitCode, signal) => {
+          const log = excerptLog(this.#recentLog, `node-logs/${name}.log`);
+          const details = log || "It wrote nothing to stderr.";
+          this.#exit({ exitCode, signal, startError: undefined, details });
+        },
+        warn: (kind, problem) => observer.onWarning?.(name, kind, `Node ${name} ${problem}`),
       },
     };
     return host;
+  }
+
+  #exit(exit: Omit<NodeExit, "hasWritten">): void {
+    if (!this.#isAlive) return;
+    this.kill();
+    this.#context.observer.onExit(this.name, { ...exit, hasWritten: this.#hasWritten });
   }
 }
 
