@@ -71,3 +71,5 @@ export {
 export { describeException, type LoggedException } from "./run/logged-exceptions.ts";
 export { findStackTraces, type StackTrace } from "./run/nodes/stack-traces.ts";
 export * from "./fuzz/index.ts";
+export { ExceptionCollector } from "./run/logged-exceptions.ts";
+export { type ProcessControl } from "./run/nodes/in-process.ts";
