@@ -12,6 +12,8 @@
  * separate file so that the journal contains only messages, however much the nodes log.
  *
  *     {"time":13.1,"event":"log","node":"n1","text":"got 7"}
+ *
+ * If the nodes exceed the log budget, a "logs-truncated" event marks the first omitted line.
  */
 
 import { isClient } from "../../node/message.ts";
@@ -83,8 +85,10 @@ export function makeJournal(
       }
     },
     log(node, text, timeMs) {
+      if (logLength > LOG_BUDGET) return;
       logLength += text.length;
       if (logLength <= LOG_BUDGET) writeLog("log", node, text, timeMs);
+      else logs.add(JSON.stringify({ time: toJournalTime(timeMs), event: "logs-truncated" }));
     },
     close() {
       const missing = eventCount - maxEvents;

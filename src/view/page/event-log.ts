@@ -1,28 +1,16 @@
-/**
- * The event log: message bodies and node stderr in chronological order, interleaved with the points at which each
- * node gained or lost the traced value.
- */
+/** The event log: a searchable list of messages and node stderr that follows the playback cursor. */
 
 import { binarySearch } from "../run/arrays.ts";
-import { type Message } from "../run/messages.ts";
-import { propagationOf } from "../run/trace.ts";
-import { truncate, formatTime } from "../run/format.ts";
-import { element, select } from "./dom.ts";
+import { formatTime, plural } from "../run/format.ts";
+import { makeEntryLister, type LogEntry } from "../run/log-entries.ts";
+import { button, element, select } from "./dom.ts";
 import { type ViewerState } from "./state.ts";
 
-interface Entry {
-  readonly timeMs: number;
-  readonly subject: string;
-  readonly text: string;
-  /** CSS class for the entry type or the message's outcome, such as "log" or "drop". */
-  readonly kind: string;
-  readonly message?: Message;
-}
+/** Changing any of these fields changes the entries. The other filters take effect through `selection`. */
+const FILTER_FIELDS = ["selection", "search", "showsEchoes"] as const;
 
-/** Rows have a fixed height so that only the visible ones need rendering. A run can have a million. */
-const ROW_HEIGHT = 22;
-
-export function eventLog(state: ViewerState): readonly HTMLElement[] {
+/** `root` is the viewer's root element, which stores the log's width. */
+export function eventLog(state: ViewerState, root: HTMLElement): readonly HTMLElement[] {
   const { run } = state;
   const names = [["", "all nodes"], ...run.nodes.map((name) => [name, name] as const)] as const;
   const nodeSelect = select(names, state.view.nodeFilter, (nodeFilter) =>
@@ -35,77 +23,172 @@ export function eventLog(state: ViewerState): readonly HTMLElement[] {
     value: state.view.search,
   });
   search.addEventListener("input", () => state.change({ search: search.value }));
-  const list = element("ol");
-  const frame = element("div", { class: "lines frame", tabindex: 0, role: "group" }, [list]);
-  frame.ariaLabel = "Events in chronological order";
-  let entries: readonly Entry[] = [];
+  const title = "Log lines that only repeat a message, such as “Sent {…}” and “Received {…}”";
+  const echoToggle = button("", { title, hidden: true }, () =>
+    state.change({ showsEchoes: !state.view.showsEchoes }),
+  );
+  const status = element("span", { class: "note", role: "status" });
+  const list = new EntryList(state);
+  const listEntries = makeEntryLister(run);
 
-  frame.addEventListener("scroll", draw);
-  new ResizeObserver(draw).observe(frame);
   state.listen(({ view }, before) => {
-    if (before?.selection !== view.selection || before.search !== view.search) {
-      entries = collectEntries(state);
-      list.style.height = `${entries.length * ROW_HEIGHT}px`;
+    if (FILTER_FIELDS.some((field) => before?.[field] !== view[field])) {
+      const { entries, echoCount } = listEntries(view);
+      list.setEntries(entries);
+      echoToggle.hidden = echoCount === 0;
+      echoToggle.textContent = `${view.showsEchoes ? "Hide" : "Show"} ${plural(echoCount, "echoed line")}`;
+      status.textContent = view.search !== "" && entries.length === 0 ? "No matches." : "";
     }
     nodeSelect.value = view.nodeFilter;
-    if (before?.cursorMs !== view.cursorMs) scrollIntoView(currentIndex());
-    draw();
+    if (before?.cursorMs !== view.cursorMs) list.scrollToCursor();
+    list.draw();
   });
-  return [element("div", { class: "group" }, [nodeSelect, search]), frame];
+  const controls = element("div", { class: "group" }, [nodeSelect, search, echoToggle, status]);
+  return [controls, list.root, resizeHandle(root)];
+}
 
-  /** Index of the last entry at or before the playback cursor. */
-  function currentIndex(): number {
-    return binarySearch(entries, ({ timeMs }) => timeMs > state.view.cursorMs) - 1;
+/** Collapsed rows have a fixed height so that only the visible ones need rendering. A run can have a million. */
+const ROW_HEIGHT = 22;
+
+/** A virtualised list with one line per entry. One entry at a time can be expanded to its full text. */
+class EntryList {
+  readonly #state: ViewerState;
+  readonly #list = element("ol");
+  readonly root: HTMLElement = element(
+    "div",
+    { class: "lines frame", tabindex: 0, role: "group" },
+    [this.#list],
+  );
+  #entries: readonly LogEntry[] = [];
+  /** Index of the expanded entry, or −1. */
+  #expanded = -1;
+  /** How much taller the expanded row is than a collapsed one. */
+  #extraHeight = 0;
+  /** The rendered rows by index. They are reused, because replacing one would clear the text selection. */
+  #rows = new Map<number, HTMLElement>();
+
+  constructor(state: ViewerState) {
+    this.#state = state;
+    this.root.ariaLabel = "Events in chronological order";
+    this.root.addEventListener("scroll", () => this.draw());
+    this.root.addEventListener("keydown", ({ key }) => {
+      if (key === "Enter") this.#toggle(this.#currentIndex());
+    });
+    new ResizeObserver(() => this.draw()).observe(this.root);
   }
 
-  function scrollIntoView(index: number): void {
-    const top = index * ROW_HEIGHT;
-    const { scrollTop, clientHeight } = frame;
+  setEntries(entries: readonly LogEntry[]): void {
+    this.#entries = entries;
+    this.#expand(-1);
+    this.draw();
+  }
+
+  scrollToCursor(): void {
+    // After a click, the expanded entry is at the cursor, but may not be the last one there.
+    if (this.#entries[this.#expanded]?.timeMs === this.#state.view.cursorMs) return;
+    const top = this.#topOf(this.#currentIndex());
+    const { scrollTop, clientHeight } = this.root;
     if (top < scrollTop || top + ROW_HEIGHT > scrollTop + clientHeight)
-      frame.scrollTop = top - clientHeight / 2;
+      this.root.scrollTop = top - clientHeight / 2;
   }
 
-  function draw(): void {
-    const first = Math.floor(frame.scrollTop / ROW_HEIGHT);
-    const visible = entries.slice(first, first + Math.ceil(frame.clientHeight / ROW_HEIGHT) + 1);
-    list.replaceChildren(...visible.map((entry, index) => row(entry, first + index)));
+  draw(): void {
+    this.#list.style.height = `${this.#topOf(this.#entries.length)}px`;
+    this.#renderVisibleRows();
+    const expandedRow = this.#rows.get(this.#expanded);
+    if (expandedRow !== undefined) {
+      this.#extraHeight = Math.max(0, expandedRow.offsetHeight - ROW_HEIGHT);
+      this.#list.style.height = `${this.#topOf(this.#entries.length)}px`;
+    }
+    const current = this.#currentIndex();
+    for (const [index, row] of this.#rows) {
+      row.style.top = `${this.#topOf(index)}px`;
+      row.ariaCurrent = index === current ? "true" : null;
+    }
   }
 
-  function row({ timeMs, subject, text, kind, message }: Entry, index: number): HTMLElement {
-    const attributes = { class: kind, "aria-current": index === currentIndex() && "true" };
-    const item = element("li", attributes, [
+  #renderVisibleRows(): void {
+    const { scrollTop, clientHeight } = this.root;
+    const first = Math.max(0, Math.floor((scrollTop - this.#extraHeight) / ROW_HEIGHT));
+    const end = Math.ceil((scrollTop + clientHeight) / ROW_HEIGHT) + 1;
+    const previous = this.#rows;
+    this.#rows = new Map(
+      this.#entries.slice(first, end).map((entry, offset) => {
+        const index = first + offset;
+        return [index, previous.get(index) ?? this.#makeRow(entry, index)];
+      }),
+    );
+    const isSame = this.#rows.keys().every((index) => previous.has(index));
+    if (!isSame || this.#rows.size !== this.#list.childElementCount)
+      this.#list.replaceChildren(...this.#rows.values());
+  }
+
+  #makeRow(entry: LogEntry, index: number): HTMLElement {
+    const { timeMs, subject, text, original = text, kind, message } = entry;
+    const isExpanded = index === this.#expanded;
+    const row = element("li", { class: isExpanded ? `${kind} is-expanded` : kind }, [
       element("span", { class: "note", text: formatTime(timeMs) }),
       element("b", { text: subject }),
-      element("code", { text }),
+      element("code", { text: isExpanded ? original : text }),
     ]);
-    item.style.top = `${index * ROW_HEIGHT}px`;
-    item.addEventListener("click", () => {
-      state.moveTo(timeMs);
-      state.change({ selected: message, isPlaying: false });
+    row.addEventListener("click", () => {
+      // Selecting text ends with a click, which must not collapse the row.
+      if (isExpanded && getSelection()?.isCollapsed === false) return;
+      this.#state.moveTo(timeMs);
+      this.#state.change({ selected: message, isPlaying: false });
+      this.#toggle(index);
     });
-    return item;
+    return row;
+  }
+
+  #toggle(index: number): void {
+    // Keep the row in place when one above it collapses.
+    const shrinkPx = index > this.#expanded ? this.#extraHeight : 0;
+    this.#expand(index === this.#expanded ? -1 : index);
+    this.root.scrollTop -= shrinkPx;
+    this.draw();
+  }
+
+  #expand(index: number): void {
+    this.#expanded = index;
+    this.#extraHeight = 0;
+    this.#rows.clear();
+  }
+
+  #topOf(index: number): number {
+    return index * ROW_HEIGHT + (index > this.#expanded ? this.#extraHeight : 0);
+  }
+
+  /** Index of the last entry at or before the playback cursor. */
+  #currentIndex(): number {
+    return binarySearch(this.#entries, ({ timeMs }) => timeMs > this.#state.view.cursorMs) - 1;
   }
 }
 
-function collectEntries({ run, view }: ViewerState): readonly Entry[] {
-  const { selection, nodeFilter, tracedValue, search } = view;
-  const messages = selection.map((message) => ({
-    timeMs: message.sendMs,
-    subject: `${message.src} → ${message.dest}`,
-    text: message.body ?? message.type,
-    kind: message.end ?? "",
-    message,
-  }));
-  const logs = run.logs.map((line) => ({ ...line, kind: line.isViolation ? "violation" : "log" }));
-  const value = truncate(`${tracedValue}`);
-  const changes = propagationOf(run, tracedValue).changes.map(({ isGain, ...change }) => {
-    return { ...change, text: `${isGain ? "has" : "lost"} value ${value}`, kind: "change" };
+const MIN_WIDTH_PX = 240;
+const KEY_STEPS_PX: Readonly<Record<string, number>> = { ArrowLeft: -40, ArrowRight: 40 };
+
+/**
+ * A handle on the log's right edge, for pages that put the log beside the diagram. It sets `--log-width` on `root`,
+ * which outlives the viewer, so the width carries over to the next run.
+ */
+function resizeHandle(root: HTMLElement): HTMLElement {
+  const label = "Resize the event log by dragging or with the arrow keys";
+  const handle = button("", { class: "log-resizer", "aria-label": label, title: label }, () => {});
+  const setWidth = (getWidth: (log: DOMRect) => number): void => {
+    const log = (handle.parentElement ?? root).getBoundingClientRect();
+    root.style.setProperty("--log-width", `${Math.max(MIN_WIDTH_PX, getWidth(log))}px`);
+  };
+  handle.addEventListener("pointerdown", ({ pointerId }) => handle.setPointerCapture(pointerId));
+  handle.addEventListener("pointermove", ({ pointerId, clientX }) => {
+    if (handle.hasPointerCapture(pointerId)) setWidth(({ left }) => clientX - left);
   });
-  const nodeEntries = [...logs, ...changes]
-    .filter(({ node }) => nodeFilter === "" || node === nodeFilter)
-    .map((line) => ({ ...line, subject: line.node }));
-  const query = search.toLowerCase();
-  return [...messages, ...nodeEntries]
-    .filter(({ subject, text }) => `${subject} ${text}`.toLowerCase().includes(query))
-    .toSorted((a, b) => a.timeMs - b.timeMs);
+  handle.addEventListener("keydown", (event) => {
+    const step = KEY_STEPS_PX[event.key];
+    if (step === undefined) return;
+    // The viewer also binds the arrow keys.
+    event.stopPropagation();
+    setWidth(({ width }) => width + step);
+  });
+  return handle;
 }

@@ -38,6 +38,8 @@ export interface View extends MessageFilter, MessageSelection {
   readonly openNode: string | undefined;
   /** The event log's search text. */
   readonly search: string;
+  /** True if the event log includes log lines that only repeat a message. */
+  readonly showsEchoes: boolean;
   /** True if each client has its own lane in the diagram. */
   readonly areClientsExpanded: boolean;
   /** True to space the diagram's events evenly, even when their times are far enough apart. */
@@ -96,6 +98,7 @@ export class ViewerState {
       hoveredNode: undefined,
       openNode: undefined,
       search: previousView?.search ?? "",
+      showsEchoes: previousView?.showsEchoes ?? false,
       areClientsExpanded: previousView?.areClientsExpanded ?? false,
       isEvenlySpaced: previousView?.isEvenlySpaced ?? false,
       layout: this.#inheritedLayout(before) ?? this.layouts[0] ?? "circle",

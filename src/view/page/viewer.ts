@@ -61,7 +61,7 @@ export function mountViewer(root: HTMLElement, run: Run, options: ViewerOptions 
   const notices = missingDataNotices(run).map((text) => element("li", { text }));
   root.replaceChildren(
     board,
-    ...section("Event log", map === undefined && !hasValues ? [] : eventLog(state)),
+    ...section("Event log", map === undefined && !hasValues ? [] : eventLog(state, root)),
     resultsSection(state, scrollToDiagram),
     ...section("Display options", map === undefined ? [] : [displayOptions(state)]),
     ...section("Charts", hasBroadcasts || map !== undefined ? [charts.root] : []),

@@ -192,6 +192,11 @@ function isProtocolRecognised({ messages }: Run): boolean {
   return serverMessages.every(({ body, kind }) => body !== undefined && carrying.has(kind));
 }
 
+export function describeLogTruncation(timeMs: number): string {
+  const start = timeMs < 0 ? "before the first operation" : `at ${formatTime(timeMs)}`;
+  return `Logs are truncated ${start} because of their size. Later lines are only in the node-logs directory that eddy test writes.`;
+}
+
 /** Explains which parts of the run are missing from the report, and why. */
 export function missingDataNotices(run: Run): readonly string[] {
   const { record, messages, eventMs, missingEvents, hasJournal } = run;
@@ -212,6 +217,7 @@ export function missingDataNotices(run: Run): readonly string[] {
       `The journal is truncated at ${seconds} s, after ${events}. Later messages are not shown.`,
     );
   }
+  if (run.logsTruncatedMs !== undefined) notices.push(describeLogTruncation(run.logsTruncatedMs));
   const omittedBodies = messages.filter(({ body }) => body === undefined).length;
   if (omittedBodies > 0) {
     const notice = `Bodies over 1,000 characters were not recorded (${plural(omittedBodies, "message")}).`;

@@ -91,6 +91,7 @@ function readLine(line: string, reader: MessageReader): void {
   if (!isObject(fields)) return;
   const { event: name, time, id, src, dest, type, body, missing, node, text: logText } = fields;
   if (name === "truncated" && typeof missing === "number") reader.addMissingEvents(missing);
+  if (name === "logs-truncated" && typeof time === "number") reader.truncateLogs(time);
   if (typeof node === "string" && typeof logText === "string" && typeof time === "number") {
     // Strip ANSI colour codes.
     const plain = logText.replaceAll(/\p{Cc}\[[\d;]*m/gu, "");

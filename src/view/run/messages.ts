@@ -100,6 +100,8 @@ export interface Network {
   readonly parentChanges: readonly ParentChange[];
   /** In chronological order. */
   readonly logs: readonly LogLine[];
+  /** When the journal stopped recording the nodes' stderr; undefined if it recorded all of it. */
+  readonly logsTruncatedMs: number | undefined;
 }
 
 /** Builds a `Network` from a run's events, which must arrive in order. */
@@ -108,6 +110,8 @@ export interface MessageReader {
   /** Records that a message was received or dropped. */
   endMessage(id: number, endMessage: "recv" | "drop", timeMs: number): void;
   log(line: LogLine): void;
+  /** Records that stderr is missing from this time on. */
+  truncateLogs(timeMs: number): void;
   /** Adds to the count of events missing from the journal. */
   addMissingEvents(count: number): void;
   /**
@@ -141,6 +145,7 @@ class NetworkBuilder implements MessageReader {
   #isTree = false;
   #maxFlightMs = 0;
   #missingEvents = 0;
+  #logsTruncatedMs: number | undefined;
   /** Time of the first client request other than init and topology. */
   #firstRequestMs: number | undefined;
 
@@ -169,6 +174,10 @@ class NetworkBuilder implements MessageReader {
     this.#logs.push(line);
   }
 
+  truncateLogs(timeMs: number): void {
+    this.#logsTruncatedMs = timeMs;
+  }
+
   addMissingEvents(count: number): void {
     this.#missingEvents += count;
   }
@@ -193,6 +202,8 @@ class NetworkBuilder implements MessageReader {
       // If every push requests an ack, as with the `direct` strategy, there is no tree.
       parentChanges: this.#isTree ? this.#parentChanges : [],
       logs: this.#logs,
+      logsTruncatedMs:
+        this.#logsTruncatedMs === undefined ? undefined : this.#logsTruncatedMs + shiftMs,
     };
   }
 

@@ -107,6 +107,18 @@ describe("size limits", () => {
     expect(lines[2]).not.toHaveProperty("body");
   });
 
+  test("the first log line beyond the budget is replaced by a marker", () => {
+    const lines = written((journal) => {
+      journal.log("n1", "kept", 1);
+      journal.log("n1", "x".repeat(16_000_000), 2);
+      journal.log("n2", "omitted", 3);
+    });
+    expect(lines).toEqual([
+      { time: 1, event: "log", node: "n1", text: "kept" },
+      { time: 2, event: "logs-truncated" },
+    ]);
+  });
+
   test("events beyond the limit are only counted", () => {
     const lines = written((journal) => {
       for (let time = 0; time < 5; time++) journal.recordEvent("send", packet("{}"), time);

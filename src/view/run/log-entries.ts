@@ -1,0 +1,84 @@
+/**
+ * The entries of the event log: message bodies and node stderr in chronological order, interleaved with the points
+ * at which each node gained or lost the traced value.
+ */
+
+import { describeLogTruncation } from "./descriptions.ts";
+import { truncate } from "./format.ts";
+import { isMessageEcho, stripTimestamp } from "./log-lines.ts";
+import { type LogLine, type Message } from "./messages.ts";
+import { type Run } from "./run.ts";
+import { type MessageFilter, type MessageSelection } from "./selection.ts";
+import { propagationOf } from "./trace.ts";
+
+export interface LogEntry {
+  readonly timeMs: number;
+  /** The node, or a message's sender and receiver. */
+  readonly subject: string;
+  readonly text: string;
+  /** A log line as the node wrote it, including its timestamp. */
+  readonly original?: string;
+  /** The entry's type or the message's outcome, such as "log" or "drop". Used as a CSS class. */
+  readonly kind: string;
+  readonly message?: Message;
+}
+
+export interface LogFilter
+  extends Pick<MessageFilter, "nodeFilter" | "tracedValue">, Pick<MessageSelection, "selection"> {
+  /** Case-insensitive text to search for. */
+  readonly search: string;
+  /** True to include log lines that only repeat a message. */
+  readonly showsEchoes: boolean;
+}
+
+export interface LogEntries {
+  readonly entries: readonly LogEntry[];
+  /** Number of matching log lines that only repeat a message, whether or not they are included. */
+  readonly echoCount: number;
+}
+
+/** Returns a function that lists the entries for a filter. The log lines are classified only once. */
+export function makeEntryLister(run: Run): (filter: LogFilter) => LogEntries {
+  const logs = run.logs.map(toLogEntry);
+  const { logsTruncatedMs: timeMs } = run;
+  const notices =
+    timeMs === undefined
+      ? []
+      : [{ timeMs, subject: "eddy", text: describeLogTruncation(timeMs), kind: "truncation" }];
+  return ({ selection, nodeFilter, tracedValue, search, showsEchoes }) => {
+    const isShownNode = (node: string): boolean => nodeFilter === "" || node === nodeFilter;
+    // A search also covers the messages that the diagram hides.
+    const messages =
+      search === ""
+        ? selection
+        : run.messages.filter(({ src, dest }) => isShownNode(src) || isShownNode(dest));
+    const value = truncate(`${tracedValue}`);
+    const changes = propagationOf(run, tracedValue).changes.map(({ node, timeMs, isGain }) => {
+      const text = `${isGain ? "has" : "lost"} value ${value}`;
+      return { timeMs, subject: node, text, kind: "change" };
+    });
+    const query = search.toLowerCase();
+    const matches = [
+      ...messages.map(toMessageEntry),
+      ...[...logs, ...changes].filter(({ subject }) => isShownNode(subject)),
+    ].filter(({ subject, text }) => `${subject} ${text}`.toLowerCase().includes(query));
+    const withoutEchoes = matches.filter(({ kind }) => kind !== "echo");
+    // The notice matches every search, because the line being searched for may have been cut.
+    const entries = [...(showsEchoes ? matches : withoutEchoes), ...notices];
+    return {
+      entries: entries.toSorted((a, b) => a.timeMs - b.timeMs),
+      echoCount: matches.length - withoutEchoes.length,
+    };
+  };
+}
+
+function toLogEntry({ timeMs, node, text: original, isViolation }: LogLine): LogEntry {
+  const text = stripTimestamp(original);
+  const kind = isViolation ? "violation" : isMessageEcho(text) ? "echo" : "log";
+  return { timeMs, subject: node, text, original, kind };
+}
+
+function toMessageEntry(message: Message): LogEntry {
+  const { sendMs, src, dest, body, type, end = "" } = message;
+  return { timeMs: sendMs, subject: `${src} → ${dest}`, text: body ?? type, kind: end, message };
+}
