@@ -35,6 +35,8 @@ jobs:
       run:
         shell: bash
     steps:
+      # The recorded files have checksums, so their line endings must not be converted.
+      - run: git config --global core.autocrlf false
       - uses: actions/checkout@v7
       # npm 12 does not run install scripts.
       - run: |

@@ -1,7 +1,7 @@
 /** Tests that need the compiled executable: pipes, signals, options and the working directory. */
 
 import { expect, test } from "bun:test";
-import { chmodSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import packageJson from "../../package.json";
 import { STRATEGIES } from "../../src/broadcast/strategies/index.ts";
@@ -266,7 +266,8 @@ test("keeps running when its log is not being read", async () => {
   await child.exited;
 });
 
-test.each(["--version", "--help", "test --help"])(
+// macOS has no /dev/full.
+test.skipIf(!existsSync("/dev/full")).each(["--version", "--help", "test --help"])(
   "fails if its output cannot be written: eddy %s > /dev/full",
   async (args) => {
     const full = Bun.file("/dev/full");

@@ -28,9 +28,10 @@ test("tar extracts a tarGz archive with its modes, no owner and a fixed timestam
   writeFileSync(`${directory}/a.tar.gz`, tarGz(FILES));
   run("tar", "-xzpf", "a.tar.gz");
   expectUnpacked();
-  const listed = run("env", "TZ=UTC", "tar", "-tzvf", "a.tar.gz", "--numeric-owner");
-  for (const line of listed.trim().split("\n"))
-    expect(line).toMatch(/ 0\/0 .* 2000-01-01 00:00 a\//);
+  const listed = run("env", "TZ=UTC", "LC_ALL=C", "tar", "--numeric-owner", "-tzvf", "a.tar.gz");
+  // GNU tar and the BSD tar of macOS format the owner and the time differently.
+  const entry = / 0\/0 .* 2000-01-01 00:00 a\/| 0 +0 +0 +\d+ Jan  1  2000 a\//;
+  for (const line of listed.trim().split("\n")) expect(line).toMatch(entry);
 });
 
 test("Python's zipfile verifies and extracts a zip archive with its modes", () => {

@@ -185,6 +185,9 @@ test("reports the row of an invalid record", () => {
   );
 });
 
+/** Windows has no ulimit, user IDs or POSIX permissions. */
+const posixTest = test.skipIf(process.platform === "win32");
+
 const MODULE = `${import.meta.dir}/../../../src/node/stdio/data-file.ts`;
 
 /**
@@ -231,7 +234,7 @@ test("holds an exclusive lock until it is closed", () => {
   data.execute("BEGIN EXCLUSIVE");
 });
 
-test("on a full disk every commit throws, and earlier commits survive", () => {
+posixTest("on a full disk every commit throws, and earlier commits survive", () => {
   data.session(["1"]);
   setModes(0o666, 0o777);
   const withFileSizeLimit = ["sh", "-c", 'trap "" XFSZ; ulimit -f 200; exec "$@"', "sh"];
@@ -251,7 +254,7 @@ describe("names the path when it cannot open", () => {
     expect(() => data.open()).toThrow(`${data.path} cannot be opened or written: `);
   });
 
-  test("a read-only file", () => {
+  posixTest("a read-only file", () => {
     data.session();
     setModes(0o444, 0o777);
     expect(commitInChild()).toStartWith(
@@ -259,7 +262,7 @@ describe("names the path when it cannot open", () => {
     );
   });
 
-  test("a file in a read-only directory", () => {
+  posixTest("a file in a read-only directory", () => {
     data.session();
     setModes(0o666, 0o555);
     expect(commitInChild()).toBe(`EACCES: permission denied, access '${data.directory}/data'`);

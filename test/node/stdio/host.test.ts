@@ -119,7 +119,10 @@ async function requestUntilReply(
   }
 }
 
-test("withholds replies to requests that queued up during a long pause", async () => {
+/** Windows has no SIGSTOP. */
+const posixTest = test.skipIf(process.platform === "win32");
+
+posixTest("withholds replies to requests that queued up during a long pause", async () => {
   const { node, written } = start("async-node.ts", `${directory}/jump`);
   node.write(init(["n1"]));
   await until(() => written.length === 1);

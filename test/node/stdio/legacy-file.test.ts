@@ -12,7 +12,6 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { DataFile, dataDirectory } from "../../../src/node/stdio/data-file.ts";
-import { type Disk } from "../../../src/node/stdio/durable-output.ts";
 import { emptyDirectory } from "../../support/directory.ts";
 import { startsWithoutValues } from "../../support/expected-text.ts";
 import { type Recovery } from "./temp-data-file.ts";
@@ -23,17 +22,20 @@ const legacyPath = `${dataDir}/n1.values`;
 /** A file written by a release that predates SQLite. */
 const LEGACY_SAMPLE = join(import.meta.dir, "../../releases/388d081/data/odd/n1.values");
 
-function open(name: string, nodes = [name], runId = "7"): Disk {
-  return dataDirectory({ directory: dataDir, runId })(
+/** Close the file before the test ends: Windows cannot remove it while it is open. */
+function open(name: string, nodes = [name], runId = "7"): DataFile {
+  const file = dataDirectory({ directory: dataDir, runId })(
     name,
     nodes,
     () => {},
     () => {},
   );
+  if (!(file instanceof DataFile)) throw new Error("Expected a data file");
+  return file;
 }
 
 test("escapes any node name to make its file name", () => {
-  for (const name of ["n1", "../a b", "\ud800"]) open(name);
+  for (const name of ["n1", "../a b", "\ud800"]) open(name).close();
   const files = readdirSync(dataDir).filter((file) => !file.endsWith("-journal"));
   expect(files.toSorted()).toEqual(["%EF%BF%BD.sqlite", "..%2Fa%20b.sqlite", "n1.sqlite"]);
 });
@@ -98,6 +100,7 @@ test("holds the legacy lock while the file is open", () => {
     disk.commit();
   }
   lock.close();
+  disk.close();
 });
 
 test.each([
