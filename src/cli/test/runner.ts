@@ -1,7 +1,7 @@
 /** Chooses how a test's nodes run: in real time, traced in virtual time, or in this process. */
 
 import { existsSync } from "node:fs";
-import { resolve } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import { WORKLOADS } from "../../tester/tester.ts";
 import { UsageError } from "../option-values.ts";
 import { formatCommandLine } from "../self.ts";
@@ -20,13 +20,9 @@ export async function makeRunner(command: TestCommand): Promise<Runner> {
   const { workload, isVirtual, bin } = command;
   const { example } = WORKLOADS[workload];
   if (example !== undefined && usesBuiltInNode(command)) {
-    // The built-in node serves only the gossip workloads. Release archives have no src directory.
-    const examples = existsSync("src/examples") ? "src/examples" : "examples";
-    const args = ["test", "-w", workload, "--virtual", "--bin", `${examples}/${example}`];
     throw new UsageError(
       `eddy's built-in node does not support the ${workload} workload; specify a node with --bin ` +
-        "or --command. This bundled example passes:\n" +
-        `    ${formatCommandLine(args)}`,
+        `or --command. ${suggestExample(workload, example)}`,
     );
   }
   if (!isVirtual) return realTimeRunner(command);
@@ -39,4 +35,33 @@ export function needsTracing({ bin, shellCommand, isDurable }: TestCommand): boo
   if (bin === undefined) return shellCommand !== undefined;
   // In this process, a user's program has no disk.
   return isDurable || !isLibraryProgram(resolve(bin));
+}
+
+/** Where each kind of installation keeps the examples, relative to the executable or to main.ts. */
+const EXAMPLE_DIRECTORIES = [
+  // An archive, or the sources.
+  "examples",
+  // A clone, or a package installed from git.
+  "../src/examples",
+  // The npm tarballs, where the executable is in a package of its own.
+  "../eddy/examples",
+];
+
+function suggestExample(workload: string, file: string): string {
+  const path = findExample(file);
+  if (path === undefined) {
+    return `The example node src/examples/${file} in eddy's source passes this workload.`;
+  }
+  const args = ["test", "-w", workload, "--virtual", "--bin", path];
+  return `This bundled example passes:\n    ${formatCommandLine(args)}`;
+}
+
+/** The path is relative if it is below the working directory. `make install` copies no examples. */
+function findExample(file: string): string | undefined {
+  const home = dirname(Bun.isStandaloneExecutable ? process.execPath : Bun.main);
+  const directories = [...EXAMPLE_DIRECTORIES.map((path) => join(home, path)), "src/examples"];
+  const path = directories.map((directory) => resolve(directory, file)).find(existsSync);
+  if (path === undefined) return undefined;
+  const relativePath = relative(".", path);
+  return relativePath.startsWith("..") ? path : relativePath;
 }
