@@ -37,15 +37,28 @@ function executablePath(): string {
   }
 }
 
-/** Forwards signals to the child and exits with its status. */
+/**
+ * Forwards signals to the child and exits as it does. Ctrl+C reaches the child directly as well, and
+ * the child ignores the forwarded copy (see `abortOnSignal`).
+ */
 function runAsChild(path: string, args: readonly string[]): void {
   const child = spawn(path, args, { stdio: "inherit" });
-  for (const signal of SIGNALS) process.on(signal, () => child.kill(signal));
+  for (const signal of SIGNALS) {
+    process.on(signal, () => {
+      // On Windows, `kill` would terminate the child, which shares the console's events anyway.
+      if (process.platform !== "win32") child.kill(signal);
+    });
+  }
   child.on("error", (error) => {
     console.error(`eddy: cannot run ${path}: ${error.message}`);
     process.exit(3);
   });
   child.on("exit", (code, signal) => {
+    if (signal === "SIGINT") {
+      // A shell aborts a loop only if its child died of the signal.
+      process.removeAllListeners(signal);
+      process.kill(process.pid, signal);
+    }
     process.exit(code ?? 128 + (signal === null ? 0 : constants.signals[signal]));
   });
 }
