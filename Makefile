@@ -14,6 +14,7 @@ LOCK := $(wildcard bun.lock)
 SOURCES := $(shell find src -name '*.ts' -o -name '*.tsx' -o -name '*.css') package.json $(LOCK) tsconfig.json
 
 .PHONY: help build demo test check fmt bench figures pictures screenshot soak dist install uninstall clean
+.DELETE_ON_ERROR:
 
 help: ## list the targets
 	@awk -F ': .*## ' '/^[a-z]+:.*## /{printf "make %-10s %s\n", $$1, $$2}' Makefile
@@ -78,6 +79,7 @@ clean: ## remove build output, stored runs and fetched dependencies
 
 dist/eddy: $(SOURCES) node_modules/.installed
 	$(BUN) run compile
+	@$(BUN) src/release/mach-o.ts $@
 	@rm -f dist/*.map && touch $@
 
 dist/play.html: dist/eddy

@@ -19,9 +19,10 @@ import packageJson from "../../package.json";
 import { VERSION } from "../cli/version.ts";
 import { type ArchiveFile, tarGz, zip } from "./archive.ts";
 import { compile, installRuntimes, executableName, type Target, TARGETS } from "./build.ts";
-import { stripSignature } from "./mach-o.ts";
+import { removeStaleSignature } from "./mach-o.ts";
 import { examples, vendoredLibrary, mainPackage, platformPackage, type Package } from "./npm.ts";
 import { makeNotices } from "./notices.ts";
+import { archiveReadme, npmReadme } from "./readme.ts";
 
 const ROOT = join(import.meta.dir, "../..");
 
@@ -37,11 +38,11 @@ const archives = join(outputDir, "archives");
 const npm = join(outputDir, "npm");
 
 const runtimes = installRuntimes(join(outputDir, "runtimes"));
-const documents: readonly ArchiveFile[] = [
+const licences: readonly ArchiveFile[] = [
   { path: "LICENSE", bytes: readFileSync(join(ROOT, "LICENSE")) },
   { path: "NOTICES", bytes: Buffer.from(await makeNotices()) },
-  { path: "README.md", bytes: readFileSync(join(ROOT, "README.md")) },
 ];
+const npmDocuments = [...licences, npmReadme()];
 for (const directory of [archives, npm]) {
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
@@ -52,24 +53,26 @@ const checksums: string[] = [];
 for (const target of TARGETS) {
   const executable = build(target);
   const archive = packArchive(target, executable);
-  writePackage(platformPackage(target, executable, documents));
+  writePackage(platformPackage(target, executable, npmDocuments));
   const { size } = Bun.file(join(archives, archive));
   console.log(`${archive.padEnd(40)} ${(size / 2 ** 20).toFixed(1)} MiB`);
 }
 writeFileSync(join(archives, "SHA256SUMS"), checksums.join(""));
-writePackage(await mainPackage(documents));
+writePackage(await mainPackage(npmDocuments));
 console.log(`Wrote eddy ${VERSION} to ${archives} and ${npm}`);
 
 function build(target: Target): Uint8Array {
   using work = mkdtempDisposableSync(join(tmpdir(), "eddy-dist-"));
-  const compiled = readFileSync(compile(target, runtimes, work.path));
-  return target.name === "darwin-x64" ? stripSignature(compiled) : compiled;
+  const path = compile(target, runtimes, work.path);
+  removeStaleSignature(path);
+  return readFileSync(path);
 }
 
 /** Writes the archive for `target`, records its checksum, and returns its file name. */
 function packArchive(target: Target, executable: Uint8Array): string {
   const name = `eddy-${packageJson.version}-${target.name}`;
   const file = { path: executableName(target), bytes: executable, isExecutable: true };
+  const documents = [...licences, archiveReadme(target)];
   const files = [file, ...documents, ...examples(), ...library].map((entry) => ({
     ...entry,
     path: `${name}/${entry.path}`,

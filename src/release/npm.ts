@@ -89,8 +89,16 @@ export function examples(): readonly ArchiveFile[] {
     .map((name) => {
       const path = join(directory, name);
       const isExecutable = (statSync(path).mode & 0o111) !== 0;
-      return { path: `examples/${name}`, bytes: readFileSync(path), isExecutable };
+      const bytes = name === "README.md" ? unlinkSourcePages(path) : readFileSync(path);
+      return { path: `examples/${name}`, bytes, isExecutable };
     });
+}
+
+/** Replaces the links to pages outside the examples, which are not shipped, with their paths. */
+function unlinkSourcePages(path: string): Buffer {
+  const text = readFileSync(path, "utf8");
+  const link = /\[([^\]]+)\]\(\.\.\/([^)#]+)[^)]*\)/gu;
+  return Buffer.from(text.replace(link, "$1 (`src/$2` in eddy's source)"));
 }
 
 const EXPORTS = Object.fromEntries(

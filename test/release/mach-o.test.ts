@@ -1,5 +1,11 @@
 import { expect, test } from "bun:test";
-import { stripSignature } from "../../src/release/mach-o.ts";
+import { chmodSync, cpSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { removeStaleSignature, stripSignature } from "../../src/release/mach-o.ts";
+import { emptyDirectory } from "../support/directory.ts";
+
+const ROOT = join(import.meta.dir, "../..");
+const directory = emptyDirectory();
 
 const CODE_BYTES = 8192;
 const SIGNATURE_BYTES = 16;
@@ -31,4 +37,29 @@ test("rejects a file that does not end with a signature", () => {
   for (const file of [Buffer.alloc(64), stripSignature(machO())]) {
     expect(() => stripSignature(file)).toThrow("the file does not end with one");
   }
+});
+
+test("leaves executables for arm64 and for other systems unchanged", () => {
+  const arm64 = machO();
+  arm64.writeUInt32LE(0x100000c, 4);
+  for (const bytes of [arm64, Buffer.from("\x7fELF")]) {
+    writeFileSync(`${directory}/eddy`, bytes);
+    removeStaleSignature(`${directory}/eddy`);
+    expect(readFileSync(`${directory}/eddy`).equals(bytes)).toBe(true);
+  }
+});
+
+test("make strips the executable that Bun compiles on an Intel Mac", () => {
+  for (const file of ["Makefile", "tsconfig.json", "src/release/mach-o.ts"]) {
+    cpSync(join(ROOT, file), join(directory, file));
+  }
+  mkdirSync(`${directory}/dist`);
+  writeFileSync(`${directory}/signed`, machO());
+  chmodSync(`${directory}/signed`, 0o755);
+  const scripts = { compile: "/bin/cp signed dist/eddy" };
+  writeFileSync(`${directory}/package.json`, JSON.stringify({ scripts }));
+  const args = ["--old-file=node_modules/.installed", `BUN='${process.execPath}'`, "dist/eddy"];
+  expect(Bun.spawnSync(["make", ...args], { cwd: directory }).exitCode).toBe(0);
+  expect(readFileSync(`${directory}/dist/eddy`).equals(stripSignature(machO()))).toBe(true);
+  expect(statSync(`${directory}/dist/eddy`).mode & 0o100).toBe(0o100);
 });

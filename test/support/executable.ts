@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, renameSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { Glob } from "bun";
 import packageJson from "../../package.json";
+import { removeStaleSignature } from "../../src/release/mach-o.ts";
 
 const ROOT = join(import.meta.dir, "../..");
 const EXECUTABLE = join(ROOT, "dist/eddy");
@@ -32,6 +33,7 @@ function build(): void {
     const command = [process.execPath, ...args, "--outfile", join(directory, "eddy")];
     const { exitCode, stderr } = Bun.spawnSync(command, { cwd: ROOT });
     if (exitCode !== 0) throw new Error(`Cannot build the executable: ${stderr.toString()}`);
+    removeStaleSignature(join(directory, "eddy"));
     mkdirSync(join(ROOT, "dist"), { recursive: true });
     renameSync(join(directory, "eddy"), EXECUTABLE);
   } finally {

@@ -1,0 +1,47 @@
+import { expect, test } from "bun:test";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { type ArchiveFile } from "../../src/release/archive.ts";
+import { TARGETS } from "../../src/release/build.ts";
+import { examples } from "../../src/release/npm.ts";
+import { archiveReadme, npmReadme } from "../../src/release/readme.ts";
+import { emptyDirectory } from "../support/directory.ts";
+import { executable } from "../support/executable.ts";
+
+const directory = emptyDirectory();
+
+function textOf({ bytes }: ArchiveFile): string {
+  return Buffer.from(bytes).toString();
+}
+
+test("the shipped pages link only to shipped files", () => {
+  const files = [npmReadme(), ...TARGETS.map(archiveReadme), ...examples()];
+  const linked = files
+    .filter(({ path }) => path.endsWith(".md"))
+    .flatMap((page) => {
+      const links = textOf(page).match(/(?<=\]\()(?!https?:)[^)#]+/gu) ?? [];
+      return links.map((link) => join(dirname(page.path), link));
+    });
+  expect(linked).toContain("examples/echo.ts");
+  expect(linked.filter((link) => !files.some(({ path }) => path === link))).toEqual([]);
+});
+
+test("only the macOS archives explain how to lift the quarantine", () => {
+  const explained = TARGETS.filter((target) =>
+    textOf(archiveReadme(target)).includes("xattr -d com.apple.quarantine eddy"),
+  );
+  expect(explained.map(({ name }) => name)).toEqual(["darwin-arm64", "darwin-x64"]);
+});
+
+test("an archive's quick start works in the unpacked directory", () => {
+  mkdirSync(`${directory}/examples`);
+  for (const { path, bytes } of examples()) writeFileSync(join(directory, path), bytes);
+  symlinkSync(executable(), `${directory}/eddy`);
+  const [text = ""] = TARGETS.map((target) => textOf(archiveReadme(target)));
+  const commands = text.match(/(?<=^ {4})\.\/eddy test --virtual .*$/gmu) ?? [];
+  expect(commands).toHaveLength(2);
+  for (const command of commands) {
+    const { exitCode } = Bun.spawnSync(["sh", "-c", `${command} --seed 1`], { cwd: directory });
+    expect([command, exitCode]).toEqual([command, 0]);
+  }
+});
