@@ -7,6 +7,7 @@
  *     bun test/simulator.ts --seed 5000 --seconds 60     run as many seeds as fit in a minute
  *     bun test/simulator.ts --seed 17 --narrow           find the mildest settings that still fail
  *     bun test/simulator.ts --strategy tree --nodes 3    fix some knobs for all seeds
+ *     bun test/simulator.ts --outage kill --seeds 100    keep nodes down for up to an hour
  *     bun test/simulator.ts --calm --seeds 100           run without faults
  *     bun test/simulator.ts --knobs                      list the knobs and their values
  *
@@ -23,6 +24,7 @@ import { formatArgs, parseSeedArgs, runSeeds, type Settings } from "./support/se
 const UNRESTRICTED = {
   calm: "false",
   cuts: "long",
+  outage: "pause",
   strategy: "tree",
   nodes: "3",
   "bad-lines": "none",

@@ -14,6 +14,7 @@ import { type Settings } from "../support/seeds.ts";
 import { type BadLineKind } from "./bad-lines.ts";
 import { type Cut, type Environment } from "./environment.ts";
 import { hasAntiEntropy } from "./limits.ts";
+import { type Outage } from "./outage.ts";
 import { type Trial } from "./trial.ts";
 
 export interface Knob {
@@ -48,13 +49,17 @@ export function generateTrial(seed: number, settings: Settings = {}): GeneratedT
 
   // The remaining knobs control faults, which are off in a calm run unless they are set explicitly.
   knobs.prefersMildest = isCalm;
+  const outage = generateOutage(knobs, strategy, completeOptions({ ...load, seed }));
+  // The nemesis would stay active for the whole outage, and end it at its first heal.
+  knobs.prefersMildest = isCalm || outage !== undefined;
   const nemesis = generateNemesis(knobs, strategy);
+  knobs.prefersMildest = isCalm;
   const options = completeOptions({ ...load, ...nemesis, nemesisIntervalSeconds, seed });
   const environment = generateEnvironment(knobs, strategy, options);
 
   const harsh = knobs.used.filter(({ value, choices }) => value !== choices[0]);
   return {
-    trial: { ...environment, isCalm, options, node, hasDisks },
+    trial: { ...environment, isCalm, options, node, hasDisks, outage },
     knobs: knobs.used,
     settings: Object.fromEntries(harsh.map(({ name, value }) => [name, value])),
   };
@@ -177,6 +182,29 @@ function generateNemesis(knobs: Knobs, strategy: StrategyName): Partial<TestOpti
   };
 }
 
+function generateOutage(
+  knobs: Knobs,
+  strategy: StrategyName,
+  { nodes, timeLimitSeconds, seed }: TestOptions,
+): Outage | undefined {
+  // `retry` and `resend` have no backoff, and never refill a restarted node.
+  const kinds = hasAntiEntropy(strategy) ? (["pause", "kill"] as const) : [];
+  const kind = knobs.oneOf("outage", [...Array<"none">(8).fill("none"), ...kinds]);
+  const seconds = knobs.number(
+    "outage-seconds",
+    kind === "none" ? [60] : longFaultChoices(nodes.length),
+  );
+  if (kind === "none") return undefined;
+  const random = new Random(seed, "who is out");
+  const loadMs = timeLimitSeconds * 1000;
+  return {
+    kind,
+    names: random.shuffle(nodes).slice(0, 1 + random.below(nodes.length)),
+    fromMs: random.below(loadMs),
+    untilMs: loadMs + seconds * 1000,
+  };
+}
+
 function generateEnvironment(
   knobs: Knobs,
   strategy: StrategyName,
@@ -210,7 +238,7 @@ function generateEnvironment(
   ]);
   const longCutSeconds = knobs.number(
     "cut-seconds",
-    cutPattern === "long" ? longCutChoices(nodes.length) : [60],
+    cutPattern === "long" ? longFaultChoices(nodes.length) : [60],
   );
 
   const random = new Random(seed, "who and when");
@@ -242,8 +270,8 @@ function generateEnvironment(
   };
 }
 
-/** Large clusters get shorter cuts, because `direct` keeps retrying every unreachable peer. */
-function longCutChoices(nodeCount: number): number[] {
+/** Large clusters get shorter faults, because `direct` keeps retrying every unreachable peer. */
+function longFaultChoices(nodeCount: number): number[] {
   if (nodeCount > 25) return [60];
   if (nodeCount > 12) return [60, 400];
   return [60, 400, 1000, 3600];

@@ -14,6 +14,10 @@ export function hasAntiEntropy(strategy: StrategyName): strategy is AntiEntropyS
   return strategy === "tree" || strategy === "direct";
 }
 
+export function hasKills({ options, outage }: Trial): boolean {
+  return options.faults.includes("kill") || outage?.kind === "kill";
+}
+
 /** The delays on the path to convergence. In the worst case, a value incurs all of them. */
 interface RepairDelays {
   /** Noticing a loss, plus waiting for the next retry of a sync request. */
@@ -89,8 +93,9 @@ export function repairLimitMs(strategy: AntiEntropyStrategy, conditions: RepairC
 }
 
 /** The time after a heal within which every node must have all values that any node had then. */
-export function convergenceLimitMs({ options, node, slowMs, jumps }: Trial): number {
-  const { nodes, latencyMs, latencyDistribution, faults } = options;
+export function convergenceLimitMs(trial: Trial): number {
+  const { options, node, slowMs, jumps } = trial;
+  const { nodes, latencyMs, latencyDistribution } = options;
   const extraDelayMs = Math.max(0, ...Object.values(slowMs));
   const hopMs = latencyMs * MAX_LATENCY_FACTOR[latencyDistribution] + extraDelayMs + QUEUEING_MS;
   if (!hasAntiEntropy(node.strategy)) {
@@ -100,7 +105,7 @@ export function convergenceLimitMs({ options, node, slowMs, jumps }: Trial): num
     nodeCount: nodes.length,
     hopMs,
     flushMs: node.flushMs,
-    needsCatchUp: faults.includes("kill") || jumps.length > 0,
+    needsCatchUp: hasKills(trial) || jumps.length > 0,
   });
 }
 

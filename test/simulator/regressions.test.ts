@@ -110,4 +110,16 @@ describe.each(["tree", "direct"] as const)("%s", (strategy) => {
     expect(failures).toEqual([]);
     expect(healsMs).toHaveLength(1);
   });
+
+  // n0 is the root of the tree.
+  test.each(["pause", "kill"] as const)("converges after an hour-long %s", async (kind) => {
+    const trial = makeTrial(
+      { nodes: nodeNames(3), timeLimitSeconds: 5, rate: 5, latencyMs: 100, seed: 1 },
+      { node: { strategy }, outage: { kind, names: ["n0"], fromMs: 2000, untilMs: 3_602_000 } },
+    );
+    const { failures, healsMs } = await runTrial(trial);
+    expect(failures).toEqual([]);
+    expect(healsMs).toHaveLength(1);
+    expect(healsMs[0]).toBeGreaterThan(0);
+  });
 });

@@ -14,10 +14,12 @@ import { type Cut, type Environment, VALUE_MARKER, withEnvironment } from "./env
 import {
   convergenceLimitMs,
   hasAntiEntropy,
+  hasKills,
   MAX_MESSAGES_PER_DELIVERY,
   maxPartitionedRate,
   MAX_IDLE_MESSAGES_PER_SECOND,
 } from "./limits.ts";
+import { LATE_BROADCAST_MS, type Outage, withOutage } from "./outage.ts";
 
 export interface Trial extends Environment {
   /** Includes the nemesis's faults. `recoverySeconds` is ignored, and derived from the limits. */
@@ -25,6 +27,7 @@ export interface Trial extends Environment {
   readonly node: NodeOptions;
   /** With disks, no acknowledged value may be lost, even if its node is killed. */
   readonly hasDisks: boolean;
+  readonly outage?: Outage | undefined;
 }
 
 export interface TrialResult {
@@ -49,16 +52,17 @@ export async function runTrial(
   trial: Trial,
   withinMs: number = convergenceLimitMs(trial),
 ): Promise<TrialResult> {
-  const { hasDisks, badLines, cuts } = trial;
+  const { hasDisks, badLines, cuts, outage } = trial;
   const { makeProgram, servers } = inspectableNodes(trial.node);
   const isCut = (timeMs: number): boolean =>
     cuts.some(({ fromMs, untilMs }) => timeMs >= fromMs && timeMs < untilMs);
   const heals = watchHeals(servers, { withinMs, isFaulty: isCut });
-  const recoverySeconds = Math.ceil((withinMs + cutOverhangMs(trial) + IDLE_PERIOD_MS) / 1000);
-  const options = { ...trial.options, recoverySeconds };
+  const load = outage === undefined ? trial.options : withOutage(trial.options, outage);
+  const recoveryMs = withinMs + cutOverhangMs(cuts, load) + IDLE_PERIOD_MS;
+  const options = { ...load, recoverySeconds: Math.ceil(recoveryMs / 1000) };
   const monitors: Monitor[] = [
     { observer: tickAtCutEnds(heals.observer, cuts), failures: heals.failures },
-    monitorIdleRate({ ...trial, options }, withinMs),
+    monitorIdleRate(trial, options.recoverySeconds, withinMs),
     monitorMessageBudget(trial),
   ];
 
@@ -84,7 +88,7 @@ export async function runTrial(
   if (vanished.length > 0) failures.push(`${vanished.length} values vanished from a node`);
   if (badLines === "lies") {
     // A lying peer can add values and disrupt replication, but it cannot remove a stored value.
-    const mayLoseState = options.faults.includes("kill") && !hasDisks;
+    const mayLoseState = hasKills(trial) && !hasDisks;
     if (!mayLoseState) failures.push(...checkRetention(outcome.history, servers));
   } else {
     if (lost.length > 0) failures.push(`${lost.length} values were lost`);
@@ -96,7 +100,7 @@ export async function runTrial(
 }
 
 /** The time by which the last cut outlasts the load. */
-function cutOverhangMs({ cuts, options }: Trial): number {
+function cutOverhangMs(cuts: readonly Cut[], options: TestOptions): number {
   const lastEndMs = Math.max(0, ...cuts.map(({ untilMs }) => untilMs));
   return Math.max(0, lastEndMs - options.timeLimitSeconds * 1000);
 }
@@ -157,23 +161,29 @@ interface IdlePeriod {
 
 /**
  * Checks that the cluster quiesces. The message rate is measured just before the final reads, and
- * just before the end of each cut that outlasts the load.
+ * just before the end of each cut or outage that outlasts the load.
  */
-function monitorIdleRate(trial: Trial, withinMs: number): Monitor {
-  const { options, node, cuts } = trial;
+function monitorIdleRate(trial: Trial, recoverySeconds: number, withinMs: number): Monitor {
+  const { options, node, cuts, outage } = trial;
   const periods: IdlePeriod[] = [];
+  const addPeriod = (idleSinceMs: number, toMs: number, maxRate: number): void => {
+    const fromMs = toMs - IDLE_PERIOD_MS;
+    if (fromMs >= idleSinceMs + withinMs) periods.push({ fromMs, toMs, maxRate, messages: 0 });
+  };
 
   const observer: RunObserver = {
     phase: (phase, timeMs) => {
+      if (phase === "load" && outage !== undefined) {
+        const loadEndMs = timeMs + options.timeLimitSeconds * 1000;
+        const toMs = timeMs + outage.untilMs - LATE_BROADCAST_MS;
+        const healsMs = cuts.map(({ untilMs }) => untilMs).filter((untilMs) => untilMs < toMs);
+        addPeriod(Math.max(loadEndMs, ...healsMs), toMs, maxPartitionedRate(trial));
+      }
       if (phase !== "recover") return;
-      const addPeriod = (toMs: number, maxRate: number): void => {
-        const fromMs = toMs - IDLE_PERIOD_MS;
-        if (fromMs >= timeMs + withinMs) periods.push({ fromMs, toMs, maxRate, messages: 0 });
-      };
-      addPeriod(timeMs + options.recoverySeconds * 1000, MAX_IDLE_MESSAGES_PER_SECOND);
+      addPeriod(timeMs, timeMs + recoverySeconds * 1000, MAX_IDLE_MESSAGES_PER_SECOND);
       // The other strategies keep resending every value for as long as a cut lasts.
       if (!hasAntiEntropy(node.strategy)) return;
-      for (const { untilMs } of cuts) addPeriod(untilMs, maxPartitionedRate(trial));
+      for (const { untilMs } of cuts) addPeriod(timeMs, untilMs, maxPartitionedRate(trial));
     },
     network: (event, { src, dest }, timeMs) => {
       if (event !== "send" || isClient(src) || isClient(dest)) return;

@@ -65,7 +65,7 @@ export function watchHeals(servers: Servers, options: HealOptions = {}): HealWat
       const stopped = STOPS.get(f);
       if (started !== undefined) active.add(started);
       // A stop appears twice in the history: the request, then the result. Wait for the result.
-      else if (stopped !== undefined && value !== null && value !== ALL) active.delete(stopped);
+      else if (stopped !== undefined && !isStopRequest(value)) active.delete(stopped);
     }
     advance(originMs + timeNs / 1e6);
   };
@@ -81,6 +81,11 @@ export function watchHeals(servers: Servers, options: HealOptions = {}): HealWat
     },
   };
   return { observer, healsMs, failures: () => failures };
+}
+
+/** The nemesis's requests carry nil or `:all`, and a scenario's carry a list of nodes. */
+function isStopRequest(value: Operation["value"]): boolean {
+  return value === null || value === ALL || Array.isArray(value);
 }
 
 /** Tracks the values that each node is still missing, out of those known at construction. */

@@ -1,0 +1,52 @@
+/** Long outages: some nodes stay paused or killed until long after the load has ended. */
+
+import { type ScenarioStep } from "../../src/tester/run/faults/scenario.ts";
+import { Random } from "../../src/tester/run/random.ts";
+import { type TestOptions } from "../../src/tester/workloads/test-options.ts";
+
+export interface Outage {
+  readonly kind: "pause" | "kill";
+  readonly names: readonly string[];
+  /** Measured from the start of the load, as is `untilMs`. */
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+/** Each broadcast is a scenario step with a client of its own. */
+const MAX_BROADCASTS = 200;
+
+/** One more value is broadcast this long before the outage ends, and another this long after. */
+export const LATE_BROADCAST_MS = 1000;
+
+/**
+ * Scripts the outage as a scenario. A scenario cannot outlast the time limit, so this extends the
+ * limit, and scripts the broadcasts too: otherwise the load would go on for the whole outage.
+ */
+export function withOutage(options: TestOptions, outage: Outage): TestOptions {
+  const { nodes, rate, timeLimitSeconds, seed } = options;
+  const { kind, names, fromMs, untilMs } = outage;
+  const random = new Random(seed, "broadcasts");
+  // Half of the usual operations are broadcasts.
+  const length = Math.min(Math.ceil((rate * timeLimitSeconds) / 2), MAX_BROADCASTS);
+  const timesMs = [
+    ...Array.from({ length }, () => random.below(timeLimitSeconds * 1000)),
+    untilMs - LATE_BROADCAST_MS,
+    untilMs + LATE_BROADCAST_MS,
+  ];
+  const steps: ScenarioStep[] = [
+    { atMs: fromMs, action: kind, nodes: names },
+    { atMs: untilMs, action: kind === "kill" ? "restart" : "resume", nodes: names },
+    ...timesMs.map((atMs, value) => ({
+      atMs,
+      action: "broadcast" as const,
+      value,
+      node: random.pick(nodes),
+    })),
+  ];
+  return {
+    ...options,
+    rate: 0,
+    timeLimitSeconds: Math.ceil((untilMs + LATE_BROADCAST_MS) / 1000),
+    scenario: steps.toSorted((a, b) => a.atMs - b.atMs),
+  };
+}
