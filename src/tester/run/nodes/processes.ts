@@ -5,7 +5,6 @@
 
 import { type Cluster, type NodeObserver } from "./cluster.ts";
 import { explainStartError, withShell } from "./failures.ts";
-import { NodeLog } from "./node-log.ts";
 import { type PipedProcess, type PipeKind, pipeKindFor, spawnPiped, StdinWriter } from "./pipes.ts";
 import { EXIT_GRACE_MS, NEWLINE_TIMEOUT_MS, ProcessMonitor } from "./process-monitor.ts";
 import { type ProcessOptions, workingDirectory } from "./process-options.ts";
@@ -94,7 +93,7 @@ class NodeProcess {
       onClosed: () => this.#expectExit("stdin"),
       onOverflow: () => this.#monitor.reportStdinOverflow(),
     });
-    const readers = [this.#readStdout(), this.#readStderr(name, options)];
+    const readers = [this.#readStdout(), this.#readStderr()];
     this.exited = this.#child.exited
       .then(() => this.#onExit(readers))
       .finally(() => {
@@ -148,8 +147,8 @@ class NodeProcess {
     this.#expectExit("stdout");
   }
 
-  async #readStderr(name: string, options: ProcessOptions): Promise<void> {
-    const log = new NodeLog(name, options, (problem) => this.#monitor.reportViolation(problem));
+  async #readStderr(): Promise<void> {
+    const log = this.#monitor.openLog();
     for await (const chunk of this.#pipes.stderr) log.write(chunk);
     log.close();
   }
