@@ -2,6 +2,8 @@
 
 import {
   CHALLENGES,
+  describeException,
+  printable,
   WORKLOAD_NAMES,
   type AvailabilityGoal,
   type WorkloadName,
@@ -134,8 +136,10 @@ function makeReadProgress(): ProgressCallback | undefined {
 function printVerdict(check: CheckedFile, out: Stream, printsEdn: boolean): number {
   const { run, summary, verdict } = check;
   if (run.end !== "complete") {
-    const explanation =
-      run.reason === undefined ? summary.headline : `${summary.headline}\n${run.reason}`;
+    const exceptions = verdict.loggedExceptions.map((logged) =>
+      printable(describeException(logged, check.logDirectory)),
+    );
+    const explanation = [summary.headline, run.reason ?? [], exceptions].flat().join("\n");
     if (summary.validity === "none") {
       throw new BrokenInput(`Cannot check ${check.path}: ${explanation}`);
     }
@@ -146,6 +150,7 @@ function printVerdict(check: CheckedFile, out: Stream, printsEdn: boolean): numb
   if (printsEdn) out.print(`${results.edn}\n`);
   out.print(formatSummary(summary, out.paint));
   if (run.exitCode === ExitCode.failed) {
+    if (run.reason !== undefined) out.print(`\n${run.reason}`);
     out.print(`\n${NODE_EXITED}`);
     return ExitCode.failed;
   }

@@ -72,7 +72,7 @@ function describeSettings(command: TestCommand): StoredRun["settings"] {
 function checkerOptions(command: TestCommand, outcome: Partial<Outcome> = {}): CheckOptions {
   const { workload, nodes, concurrency, consistencyModels, availability, isDurable } = command;
   const requested = { workload, nodes, concurrency, consistencyModels, availability, isDurable };
-  const { net, faultCounts, pace, staleReads, casCounts } = outcome;
+  const { net, faultCounts, pace, staleReads, casCounts, exceptions } = outcome;
   return {
     ...requested,
     isFaithful: command.isFaithful,
@@ -81,6 +81,7 @@ function checkerOptions(command: TestCommand, outcome: Partial<Outcome> = {}): C
     pace,
     staleReads,
     casCounts,
+    exceptions,
   };
 }
 
@@ -94,6 +95,7 @@ export interface TestResult {
 export function checkOutcome(
   { command, run: initial }: TestInstance,
   outcome: Outcome,
+  logDirectory?: string,
 ): CheckedRun & { readonly run: StoredRun } {
   const { end, violations, history } = outcome;
   const observed = {
@@ -105,5 +107,5 @@ export function checkOutcome(
   const judgedWith = checkerOptions(command, outcome);
   const run = { ...initial, ...observed, judgedWith };
   if (end !== "complete") return { run, history, summary: summaryWithoutVerdict(end) };
-  return { ...checkRun(history, { ...run, judgedWith }), run };
+  return { ...checkRun(history, { ...run, judgedWith }, logDirectory), run };
 }

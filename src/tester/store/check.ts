@@ -4,7 +4,7 @@
  */
 
 import { realpathSync } from "node:fs";
-import { basename, dirname } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { getErrorCode } from "../../node/errors.ts";
 import { makeNodeResolver } from "../history/calls.ts";
 import { type CheckOptions } from "../verdict/verdict.ts";
@@ -38,6 +38,8 @@ interface CheckFileOptions extends Partial<CheckOptions> {
 export interface CheckedFile extends Required<CheckedRun> {
   /** Path of the history file that was read. */
   readonly path: string;
+  /** Where the run keeps its nodes' logs. */
+  readonly logDirectory: string;
 }
 
 const NO_METADATA: RunMetadata = { end: "complete", judgedWith: {} };
@@ -82,10 +84,11 @@ async function loadAndCheck(path: string, options: CheckFileOptions): Promise<Ch
       pace: checkOptions.pace ?? (load && estimatePace(history, load)),
     },
   };
-  const checked = checkRun(history, run);
+  const logDirectory = join(dirname(historyPath), "node-logs");
+  const checked = checkRun(history, run, logDirectory);
   const isRunning = run.end === "running" && run.pid !== undefined && isAlive(run.pid);
   const summary = isRunning ? summaryWithoutVerdict(run.end, STILL_RUNNING) : checked.summary;
-  return { ...checked, summary, path: historyPath };
+  return { ...checked, summary, path: historyPath, logDirectory };
 }
 
 function locateHistory(path: string): { historyPath: string; metadata: RunMetadata } {

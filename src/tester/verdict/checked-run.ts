@@ -62,10 +62,13 @@ export interface CheckedRun {
 export function checkRun(
   history: readonly Operation[],
   run: RunMetadata & { readonly judgedWith: CheckOptions },
+  logDirectory?: string,
 ): Required<CheckedRun> {
   const { end, judgedWith, challenge, recorded } = run;
   const verdict = checkHistory(history, { ...judgedWith, challenge });
   const summary =
-    end === "complete" ? summarizeVerdict(verdict, recorded) : summaryWithoutVerdict(end);
+    end === "complete"
+      ? summarizeVerdict(verdict, recorded, logDirectory)
+      : summaryWithoutVerdict(end);
   return { run, history, verdict, summary };
 }

@@ -17,6 +17,7 @@ import {
   formatRanges,
   formatValue,
 } from "../history/text.ts";
+import { describeException } from "../run/logged-exceptions.ts";
 import { type Outcome } from "../run/run-test.ts";
 import { WORKLOADS } from "../workloads/index.ts";
 import { describeUnresponsiveNodes } from "./final-reads.ts";
@@ -64,8 +65,15 @@ const NO_SERVER_MESSAGES =
 /** Groups of nodes listed with their missing values; any further nodes are only counted. */
 const MAX_MISSING_GROUPS = 5;
 
-/** `recorded` is the validity in the run's stored results.edn, if it has one. */
-export function summarizeVerdict(verdict: Verdict, recorded: Validity = verdict.validity): Summary {
+/**
+ * `recorded` is the validity in the run's stored results.edn, if it has one. `logDirectory` holds the
+ * nodes' logs, and defaults to its path within the run's directory.
+ */
+export function summarizeVerdict(
+  verdict: Verdict,
+  recorded: Validity = verdict.validity,
+  logDirectory?: string,
+): Summary {
   const headline = chooseHeadline(verdict);
   const mismatch = describeRecordedMismatch(verdict, recorded);
   // Values, names and errors come from the nodes under test and may contain control characters.
@@ -74,13 +82,23 @@ export function summarizeVerdict(verdict: Verdict, recorded: Validity = verdict.
     ...metric,
     text: printable(metric.text),
   }));
+  // An exception is the likeliest root cause of a failure, and worth knowing about otherwise.
+  const exceptions = verdict.loggedExceptions.map((logged) =>
+    describeException(logged, logDirectory),
+  );
+  const isInvalid = verdict.validity === false;
+  const reasons = [
+    ...(isInvalid ? exceptions : []).map((text) => ({ text })),
+    ...listReasons(verdict),
+  ];
+  const caveats = [...(isInvalid ? [] : exceptions), ...listCaveats(verdict)];
   return {
     validity: verdict.validity,
     headline: `${headline.title}: ${text}`.trim(),
     title: headline.title,
     text,
-    reasons: listReasons(verdict).map((reason) => ({ ...reason, text: printable(reason.text) })),
-    caveats: listCaveats(verdict)
+    reasons: reasons.map((reason) => ({ ...reason, text: printable(reason.text) })),
+    caveats: caveats
       // The headline of an unknown verdict already gives its reason.
       .filter((caveat) => `${caveat}.` !== headline.text)
       .map(printable),

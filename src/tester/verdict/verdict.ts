@@ -13,6 +13,7 @@ import {
 } from "../run/faults/fault-records.ts";
 import { ASK } from "../run/faults/scenario.ts";
 import { type Operation } from "../history/history.ts";
+import { type LoggedException } from "../run/logged-exceptions.ts";
 import { type Pace } from "../run/pace.ts";
 import { type FaultCounts } from "../run/network.ts";
 import { type CasCount } from "../run/services.ts";
@@ -46,6 +47,8 @@ export interface CheckOptions extends RunContext {
   /** The operation rate achieved, compared with the target. */
   readonly pace?: Pace | undefined;
   readonly casCounts?: readonly CasCount[] | undefined;
+  /** Exceptions that nodes logged without exiting, likeliest cause first. */
+  readonly exceptions?: readonly LoggedException[] | undefined;
   /**
    * If false, a final read that times out on a running node makes a valid run unknown. Undefined for
    * runs recorded by Maelstrom or by a release without this rule, which keep their verdict.
@@ -54,7 +57,7 @@ export interface CheckOptions extends RunContext {
 }
 
 /** The results of all checkers, along with the options they ran with. */
-export interface Verdict extends Omit<CheckOptions, "availability" | "challenge"> {
+export interface Verdict extends Omit<CheckOptions, "availability" | "challenge" | "exceptions"> {
   /** The overall result, including any challenge limits. */
   readonly validity: Validity;
   /** `[node body]` of the first scenario request that the workload does not define, or null. */
@@ -68,7 +71,9 @@ export interface Verdict extends Omit<CheckOptions, "availability" | "challenge"
   readonly availability: Availability;
   /** The first operation that failed or timed out. */
   readonly firstUnavailable: Call | undefined;
+  /** `:exceptions` in results.edn: those of the clients. */
   readonly exceptions: EdnMap;
+  readonly loggedExceptions: readonly LoggedException[];
   /** Undefined if messages were not counted or no operations ran. */
   readonly serverMessagesPerOperation: number | undefined;
   /** Undefined unless the run was checked against a challenge that has limits. */
@@ -134,6 +139,7 @@ export function checkHistory(history: readonly Operation[], options: CheckOption
     availability,
     firstUnavailable: findFirstUnavailable(calls),
     exceptions: checkExceptions(history),
+    loggedExceptions: options.exceptions ?? [],
     serverMessagesPerOperation,
     challenge,
     work,

@@ -317,6 +317,16 @@ describe("reasons and caveats", () => {
     expect(reason?.calls?.map(({ invocation }) => invocation.index)).toEqual([2]);
   });
 
+  test("quotes a logged exception once: first among the reasons, or else as a caveat", () => {
+    const exceptions = [{ reason: "KeyError: 7", nodes: ["n0", "n1"], timeMs: 5 }];
+    const text = "n0 and n1 logged an exception and kept running (run/logs/n0.log): KeyError: 7";
+    const [invalid, valid] = [history().broadcast(0).read(), history().broadcast(0).read(0)].map(
+      (builder) => summarizeVerdict(builder.check({ exceptions }), undefined, "run/logs"),
+    );
+    expect(invalid).toMatchObject({ reasons: [{ text }, {}], caveats: [] });
+    expect(valid).toMatchObject({ reasons: [], caveats: [text] });
+  });
+
   test("names an operation that never succeeded", () => {
     const verdict = history().broadcast(0).fail("read").check();
     expect(findings(verdict).slice(0, 2)).toEqual(["Invalid:", "no read succeeded"]);
