@@ -69,10 +69,13 @@ function describeSettings(command: TestCommand): StoredRun["settings"] {
  * The checker's inputs other than the history. The outcome, once there is one, adds the run's
  * counters.
  */
-function checkerOptions(command: TestCommand, outcome: Partial<Outcome> = {}): CheckOptions {
+function checkerOptions(
+  command: TestCommand,
+  outcome: Partial<Outcome & CheckOptions> = {},
+): CheckOptions {
   const { workload, nodes, concurrency, consistencyModels, availability, isDurable } = command;
   const requested = { workload, nodes, concurrency, consistencyModels, availability, isDurable };
-  const { net, faultCounts, pace, staleReads, casCounts, exceptions } = outcome;
+  const { net, faultCounts, pace, staleReads, casCounts, overwrites, exceptions } = outcome;
   return {
     ...requested,
     isFaithful: command.isFaithful,
@@ -81,6 +84,7 @@ function checkerOptions(command: TestCommand, outcome: Partial<Outcome> = {}): C
     pace,
     staleReads,
     casCounts,
+    overwrites,
     exceptions,
   };
 }

@@ -17,6 +17,7 @@ import {
   formatRanges,
   formatValue,
 } from "../history/text.ts";
+import { describeOverwrite } from "../history/overwrites.ts";
 import { describeException } from "../run/logged-exceptions.ts";
 import { type Outcome } from "../run/run-test.ts";
 import { WORKLOADS } from "../workloads/index.ts";
@@ -225,7 +226,7 @@ function describeRecordedMismatch(verdict: Verdict, recorded: Validity): string 
 
 /** Likely root causes come first, then the workload's findings, then missed targets. */
 function listReasons(verdict: Verdict): Reason[] {
-  const { work, stats, errors, availability, challenge } = verdict;
+  const { work, stats, errors, availability, challenge, overwrites = [] } = verdict;
   const reasons: Reason[] = [];
   for (const f of operationsWithoutSuccess(stats.byF)) {
     const causes = formatErrors(errors.filter((error) => error.f === f));
@@ -233,6 +234,9 @@ function listReasons(verdict: Verdict): Reason[] {
   }
   if (work.validity === false && sentNoServerMessages(verdict)) {
     reasons.push({ text: NO_SERVER_MESSAGES });
+  }
+  if (work.validity === false) {
+    reasons.push(...overwrites.map((overwrite) => ({ text: describeOverwrite(overwrite) })));
   }
   reasons.push(...work.reasons);
   if (!availability.validity) reasons.push(explainUnavailability(verdict));

@@ -14,6 +14,7 @@ import {
 import { ASK } from "../run/faults/scenario.ts";
 import { type Operation } from "../history/history.ts";
 import { type LoggedException } from "../run/logged-exceptions.ts";
+import { type Overwrite } from "../history/overwrites.ts";
 import { type Pace } from "../run/pace.ts";
 import { type FaultCounts } from "../run/network.ts";
 import { type CasCount } from "../run/services.ts";
@@ -47,6 +48,8 @@ export interface CheckOptions extends RunContext {
   /** The operation rate achieved, compared with the target. */
   readonly pace?: Pace | undefined;
   readonly casCounts?: readonly CasCount[] | undefined;
+  /** The first lost update at each service. */
+  readonly overwrites?: readonly Overwrite[] | undefined;
   /** Exceptions that nodes logged without exiting, likeliest cause first. */
   readonly exceptions?: readonly LoggedException[] | undefined;
   /**

@@ -1,0 +1,109 @@
+/**
+ * Detects lost updates at a key-value service: a node reads a key, another node changes it, and the
+ * first node then writes it without having seen the change. This is legal, so it only serves as a hint
+ * when a run is invalid.
+ */
+
+import { excerpt } from "./text.ts";
+
+/** The first lost update at one service. Keys and values are truncated JSON text. */
+export interface Overwrite {
+  readonly service: string;
+  readonly key: string;
+  /** The write that overwrote a value that its node had not seen. */
+  readonly write: KeyWrite;
+  /** The ID of that write's message in the journal. */
+  readonly messageId: number;
+  readonly overwritten: KeyWrite;
+  /** The number of such writes to this service, including the first. */
+  readonly count: number;
+}
+
+interface KeyWrite {
+  readonly node: string;
+  readonly value: string;
+}
+
+interface KeyState {
+  lastWrite?: KeyWrite;
+  /** The value that each node last read or wrote. Undefined if it found that the key did not exist. */
+  readonly seen: Map<string, string | undefined>;
+}
+
+type Body = Readonly<Record<string, unknown>>;
+
+/** A request to a service, with the service's reply. */
+export interface ServiceExchange {
+  readonly service: string;
+  readonly node: string;
+  readonly messageId: number;
+  readonly request: Body;
+  readonly reply: Body;
+}
+
+/** Bounds memory in long runs. The oldest key is forgotten first. */
+const MAX_TRACKED_KEYS = 10_000;
+
+export class OverwriteDetector {
+  /** Keyed by service and key. */
+  readonly #keys = new Map<string, KeyState>();
+  readonly #firstByService = new Map<string, Overwrite>();
+
+  /** In the order in which they happened. */
+  get overwrites(): readonly Overwrite[] {
+    return [...this.#firstByService.values()];
+  }
+
+  /** Call with every exchange, in the order in which the services handled them. */
+  record({ service, node, messageId, request, reply }: ServiceExchange): void {
+    const key = JSON.stringify(request["key"] ?? null);
+    if (request["type"] === "read") {
+      const value = reply["type"] === "read_ok" ? JSON.stringify(reply["value"]) : undefined;
+      this.#stateOf(service, key).seen.set(node, value);
+      return;
+    }
+    const isWrite = reply["type"] === "write_ok";
+    if (!isWrite && reply["type"] !== "cas_ok") return;
+    const state = this.#stateOf(service, key);
+    const { lastWrite, seen } = state;
+    const write = { node, value: JSON.stringify(request[isWrite ? "value" : "to"] ?? null) };
+    // A cas states the value that it replaces, and a node that never read the key meant to replace any.
+    const isReadModifyWrite = isWrite && seen.has(node);
+    const isUnseen =
+      lastWrite !== undefined && lastWrite.node !== node && lastWrite.value !== seen.get(node);
+    if (isReadModifyWrite && isUnseen) {
+      const first = this.#firstByService.get(service) ?? {
+        service,
+        key: excerpt(key, MAX_TEXT_LENGTH),
+        write: truncate(write),
+        messageId,
+        overwritten: truncate(lastWrite),
+        count: 0,
+      };
+      this.#firstByService.set(service, { ...first, count: first.count + 1 });
+    }
+    state.lastWrite = write;
+    if (seen.has(node)) seen.set(node, write.value);
+  }
+
+  #stateOf(service: string, key: string): KeyState {
+    const state = this.#keys.getOrInsertComputed(`${service} ${key}`, () => ({ seen: new Map() }));
+    const [oldest] = this.#keys.size > MAX_TRACKED_KEYS ? this.#keys.keys() : [];
+    if (oldest !== undefined) this.#keys.delete(oldest);
+    return state;
+  }
+}
+
+const MAX_TEXT_LENGTH = 60;
+
+function truncate({ node, value }: KeyWrite): KeyWrite {
+  return { node, value: excerpt(value, MAX_TEXT_LENGTH) };
+}
+
+export function describeOverwrite({ service, key, write, overwritten, count }: Overwrite): string {
+  const more = count > 1 ? ` (the first of ${count} such writes)` : "";
+  return (
+    `${write.node} wrote ${write.value} to key ${key} in ${service}, overwriting the ${overwritten.value} ` +
+    `from ${overwritten.node} that it had not seen${more}. To update a shared key, use cas and retry if it fails`
+  );
+}
