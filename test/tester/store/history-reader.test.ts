@@ -123,6 +123,9 @@ test("set reads become deltas even before the first add, but register reads do n
   expect(read && writeEdn(operationValue(read))).toBe("[1 2]");
 });
 
+/** On macOS, Bun never sees the end of a named pipe. */
+const pipeTest = test.skipIf(process.platform === "darwin");
+
 /** Reads a history through a named pipe, which can be read only once. */
 async function readPiped(text: string): Promise<readonly Operation[]> {
   const path = `${directory}/pipe`;
@@ -136,23 +139,26 @@ async function readPiped(text: string): Promise<readonly Operation[]> {
 describe("a history with multi-line operations", () => {
   const PRETTY = (line("invoke", "add", "1") + line("ok", "add", "1")).replaceAll(", ", ",\n ");
 
-  test("can be read from a pipe, after some single-line operations", async () => {
+  pipeTest("can be read from a pipe, after some single-line operations", async () => {
     const read = await readPiped(line("ok", "add", "0") + PRETTY);
     expect(read.map(({ value }) => value)).toEqual([0, 1, 1]);
   });
 
-  test("reports the line of a truncation, or drops the partial line if that is allowed", async () => {
-    const text = line("ok", "add", "0") + PRETTY.slice(0, -10);
-    await expect(readPiped(text)).rejects.toThrow(
-      "Cannot read EDN at line 6: unterminated collection",
-    );
-    const path = `${directory}/cut`;
-    writeFileSync(
-      path,
-      `${line("ok", "add", "0")}{:type :ok, :process 0, :f :add, :value 1} {:type`,
-    );
-    expect(await readHistoryFile(path, undefined, true)).toHaveLength(1);
-  });
+  pipeTest(
+    "reports the line of a truncation, or drops the partial line if that is allowed",
+    async () => {
+      const text = line("ok", "add", "0") + PRETTY.slice(0, -10);
+      await expect(readPiped(text)).rejects.toThrow(
+        "Cannot read EDN at line 6: unterminated collection",
+      );
+      const path = `${directory}/cut`;
+      writeFileSync(
+        path,
+        `${line("ok", "add", "0")}{:type :ok, :process 0, :f :add, :value 1} {:type`,
+      );
+      expect(await readHistoryFile(path, undefined, true)).toHaveLength(1);
+    },
+  );
 });
 
 test("warns before writing more than 1 GB of history", () => {
