@@ -51,7 +51,7 @@ export function shellQuote(text: string): string {
 /** Formats the last lines of a node's stdout for an error message. */
 export function describeOutput(lines: readonly string[]): string {
   if (lines.length === 0) return "It wrote nothing to stdout.";
-  return formatSection("Last lines of its stdout:", lines);
+  return formatSection("Last lines of stdout:", lines);
 }
 
 /** Formats a heading followed by indented, truncated lines. */
@@ -64,8 +64,8 @@ export function pluralize(amount: number, noun: string): string {
 }
 
 /** "once", "twice", "3 times" */
-export function formatTimes(pluralize: number): string {
-  return ["never", "once", "twice"][pluralize] ?? `${pluralize} times`;
+export function formatTimes(count: number): string {
+  return ["never", "once", "twice"][count] ?? `${count} times`;
 }
 
 /** Rounds down, so that a missed target never looks as if it was met. */
