@@ -103,7 +103,7 @@ export function survivingValues(
   const surviving = new Set<number>();
   for (const { node, type, invocation, completion } of adds) {
     // An add that is concurrent with a kill may have been applied before it.
-    const isAlive = type === "ok" && !killsOf(node).some(({ to }) => to > invocation.index);
+    const isAlive = type === "ok" && (killsOf(node).at(-1)?.to ?? -1) <= invocation.index;
     if (isAlive) surviving.add(store.idOf(completion.value));
   }
   const survivors = incarnations.filter(({ end }) => end === Infinity);
@@ -130,8 +130,12 @@ export function makeKillLookup(history: readonly Operation[]): KillLookup {
     // Without its second entry, the kill may have happened at any later time.
     return [{ from: started.index, to: ended?.index ?? Number.MAX_SAFE_INTEGER, names }];
   });
+  // The lookup runs once per operation.
+  const byNode = new Map<NodeName, readonly Kill[]>();
   return (node) =>
-    kills.filter(({ names }) => typeof node === "number" || names.size === 0 || names.has(node));
+    byNode.getOrInsertComputed(node, () =>
+      kills.filter(({ names }) => typeof node === "number" || names.size === 0 || names.has(node)),
+    );
 }
 
 /** Extracts node names from Jepsen's `{"n1" :killed}` or from a plain list of names. */
