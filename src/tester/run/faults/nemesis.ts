@@ -15,7 +15,9 @@ import {
   type FaultContext,
   type FaultKind,
   type FaultName,
+  type FaultOptions,
 } from "./kinds.ts";
+import { partition } from "./groups.ts";
 import { Random } from "../random.ts";
 
 const MAELSTROM_GROUPS: readonly (readonly FaultName[])[] = [["partition"], ["pause", "kill"]];
@@ -88,7 +90,7 @@ export function makeNemesis(context: FaultContext): Nemesis {
       if (schedule === undefined) return;
       isBusy = true;
       const { random, faults } = schedule;
-      schedule.nextMs = clock.now() + random.float() * 2 * options.nemesisIntervalSeconds * 1000;
+      schedule.nextMs = clock.now() + nextIntervalMs(random, options);
       const scheduled = faults.length > 1 ? random.pick(faults) : faults[0];
       if (scheduled?.isActive) await stop(scheduled);
       else if (scheduled !== undefined) start(scheduled);
@@ -101,10 +103,46 @@ export function makeNemesis(context: FaultContext): Nemesis {
 }
 
 function makeSchedule(names: readonly FaultName[], context: FaultContext): Schedule {
-  const random = new Random(context.options.seed, `fault ${names.join(" ")}`);
+  const random = makeScheduleRandom(context.options.seed, names);
   const faults = names.map((name) => {
     const kind = FAULT_KINDS[name];
     return { kind, fault: kind.make(context, random), isActive: false };
   });
   return { random, faults, nextMs: context.clock.now() };
 }
+
+function makeScheduleRandom(seed: number, names: readonly FaultName[]): Random {
+  return new Random(seed, `fault ${names.join(" ")}`);
+}
+
+function nextIntervalMs(random: Random, { nemesisIntervalSeconds }: FaultOptions): number {
+  return random.float() * 2 * nemesisIntervalSeconds * 1000;
+}
+
+/**
+ * Predicts whether the nemesis keeps some link cut for a total of `minDurationMs` before `endMs`, by
+ * replaying the partition schedule's random stream. A partition can be empty: two nodes have no minority
+ * third, and their majorities ring is complete.
+ */
+export function willPartition(
+  options: FaultOptions,
+  endMs: number,
+  minDurationMs: number,
+): boolean {
+  if (!options.faults.includes("partition")) return false;
+  const random = makeScheduleRandom(options.seed, ["partition"]);
+  let totalMs = 0;
+  let nowMs = 0;
+  for (let count = 0; count < MAX_PREDICTED_PARTITIONS && nowMs < endMs; count++) {
+    const durationMs = nextIntervalMs(random, options);
+    const cuts = partition(random.pick(options.partitionKinds), options.nodes, random);
+    if (cuts.size > 0) totalMs += Math.min(durationMs, endMs - nowMs);
+    if (totalMs > minDurationMs) return true;
+    nowMs += durationMs + nextIntervalMs(random, options);
+  }
+  // With this many partitions, one seed is as good as another.
+  return nowMs < endMs && totalMs > 0;
+}
+
+/** Bounds the prediction if the nemesis interval is tiny. */
+const MAX_PREDICTED_PARTITIONS = 100;
