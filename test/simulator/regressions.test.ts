@@ -120,6 +120,7 @@ describe.each(["tree", "direct"] as const)("%s", (strategy) => {
     const { failures, healsMs } = await runTrial(trial);
     expect(failures).toEqual([]);
     expect(healsMs).toHaveLength(1);
-    expect(healsMs[0]).toBeGreaterThan(0);
+    // A paused node finds the values in its input queue, but a restarted one has to fetch them.
+    if (kind === "kill") expect(healsMs[0]).toBeGreaterThan(0);
   });
 });
