@@ -7,6 +7,7 @@ import {
   nodeNames,
   type TestOptions,
 } from "../../../src/tester/workloads/test-options.ts";
+import { toEdnLine } from "../../../src/tester/history/history.ts";
 import { runVirtual } from "../../../src/tester/virtual.ts";
 import { RpcError } from "../../../src/node/errors.ts";
 import { type NodeProgram, type Host } from "../../../src/node/host.ts";
@@ -217,4 +218,31 @@ describe.each([
       "these anomalies violate strong-serializable; use --consistency-models to check a different model",
     );
   });
+});
+
+test("kafka operations keep their extra entries in the history", async () => {
+  const options = {
+    nodes: nodeNames(1),
+    rate: 20,
+    timeLimitSeconds: 1,
+    recoverySeconds: 0,
+    seed: 1,
+  };
+  const { history } = await runVirtual(
+    completeOptions({ ...options, workload: "kafka" }),
+    standaloneNodes(() => ({
+      send: () => ({ type: "send_ok", offset: 0 }),
+      poll: () => ({ type: "poll_ok", msgs: {} }),
+      list_committed_offsets: () => ({ type: "list_committed_offsets_ok", offsets: {} }),
+    })),
+  );
+  const finalLines = (name: string): string[] =>
+    history
+      .filter(({ f, isFinal }) => f === name && isFinal)
+      .slice(0, 2)
+      .map(toEdnLine);
+  const seek = expect.stringContaining(":seek-to-beginning? true");
+  expect(finalLines("assign")).toEqual([seek, seek]);
+  const pollMs = expect.stringContaining(":poll-ms 1000");
+  expect(finalLines("poll")).toEqual([pollMs, pollMs]);
 });
