@@ -6,8 +6,10 @@ import {
   CHALLENGES,
   checkOptions,
   completeOptions,
+  findPartitioningSeed,
   formatScenario,
   nodeNames,
+  partitionsNetwork,
   shellQuote,
 } from "../../tester/tester.ts";
 import { readText } from "../../tester/system.ts";
@@ -23,11 +25,12 @@ import {
 } from "../options.ts";
 import { formatCommandLine } from "../self.ts";
 import { commaList, asUsageError, UsageError } from "../option-values.ts";
+import { type SeededCommand } from "./instance.ts";
 import { boundedCount, MAX_SEED, OPTIONS } from "./options.ts";
 import { DEFAULTS, type Draft, type TestCommand } from "./settings.ts";
 
 /** Returns undefined for `--help`. Throws a UsageError on invalid arguments. */
-export function parseTestArgs(args: readonly string[]): TestCommand | undefined {
+export function parseTestArgs(args: readonly string[]): SeededCommand | undefined {
   const { commandArgs, nodeArgs } = splitNodeArgs(args);
   const tokens = tokenizeTestArgs(commandArgs);
   const values = groupByName(tokens);
@@ -39,7 +42,21 @@ export function parseTestArgs(args: readonly string[]): TestCommand | undefined 
   const scenario = draft.scenario.length > 0 ? ["--scenario", formatScenario(draft.scenario)] : [];
   const repeated = tokens.filter(({ name }) => !OMITTED_FROM_REPEAT.has(name));
   const repeatArgs = [...repeated.flatMap((token) => token.args), ...scenario];
-  return { ...draft, nodeArgs, repeatArgs };
+  return checkSeed({ ...draft, nodeArgs, repeatArgs }, values.has("seed"));
+}
+
+/**
+ * Makes sure that a challenge with partitions gets one. A given seed must keep its run, so it only gets
+ * a note.
+ */
+function checkSeed(command: TestCommand, isSeedGiven: boolean): SeededCommand {
+  if (command.challenge === undefined) return command;
+  const seed = findPartitioningSeed(command);
+  if (seed === undefined) return command;
+  if (!isSeedGiven) return { ...command, seed, choosesSeeds: true };
+  if (partitionsNetwork(command)) return command;
+  const note = `seed ${command.seed} does not partition the network; --seed ${seed} does`;
+  return { ...command, notes: [...command.notes, note] };
 }
 
 /** Options left out of the repeat command, which gets its own seed and an inlined scenario. */

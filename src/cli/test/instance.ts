@@ -4,7 +4,9 @@
  */
 
 import {
+  findPartitioningSeed,
   formatScenario,
+  MAX_SEED_ATTEMPTS,
   checkRun,
   describeIncidents,
   summaryWithoutVerdict,
@@ -19,6 +21,11 @@ import { formatCommandLine } from "../self.ts";
 import { stderr, stdout, type Stream } from "../terminal.ts";
 import { type TestCommand } from "./settings.ts";
 
+export interface SeededCommand extends TestCommand {
+  /** If true, each test gets a seed that partitions the network, instead of the next consecutive one. */
+  readonly choosesSeeds?: boolean;
+}
+
 export interface TestInstance {
   /** The command, with this instance's seed. */
   readonly command: TestCommand;
@@ -32,8 +39,8 @@ export interface TestInstance {
   readonly out: Stream;
 }
 
-export function makeInstance(first: TestCommand, index: number): TestInstance {
-  const command = { ...first, seed: first.seed + index - 1 };
+export function makeInstance(first: SeededCommand, index: number): TestInstance {
+  const command = { ...first, seed: seedOf(first, index) };
   const { repeatArgs, nodeArgs, challenge, isJson } = command;
   const nodePart = nodeArgs.length > 0 ? ["--", ...nodeArgs] : [];
   const args = ["test", ...repeatArgs, "--seed", `${command.seed}`, ...nodePart];
@@ -48,6 +55,13 @@ export function makeInstance(first: TestCommand, index: number): TestInstance {
     test: { args, folder: process.cwd() },
   };
   return { command, index, run, out: isJson ? stderr : stdout };
+}
+
+function seedOf(first: SeededCommand, index: number): number {
+  if (!first.choosesSeeds || index === 1) return first.seed + index - 1;
+  // Each test searches a range of its own, so no seed is used twice.
+  const seed = first.seed + (index - 1) * MAX_SEED_ATTEMPTS;
+  return findPartitioningSeed({ ...first, seed }) ?? seed;
 }
 
 function describeSettings(command: TestCommand): StoredRun["settings"] {

@@ -1,0 +1,57 @@
+import { expect, test } from "bun:test";
+import { parseTestArgs } from "../../../src/cli/test/command.ts";
+import { makeInstance, type SeededCommand } from "../../../src/cli/test/instance.ts";
+import { Node } from "../../../src/node/node.ts";
+import { extractFaults } from "../../../src/tester/run/faults/fault-records.ts";
+import { runVirtual } from "../../../src/tester/virtual.ts";
+import { findPartitioningSeed, partitionsNetwork } from "../../../src/tester/workloads/seeds.ts";
+import { type TestOptions } from "../../../src/tester/workloads/test-options.ts";
+
+function parse(...args: string[]): SeededCommand {
+  const command = parseTestArgs(args);
+  if (command === undefined) throw new Error("Expected a test command");
+  return command;
+}
+
+/** Runs the nemesis without any load, and returns the total time for which a link was cut. */
+async function measurePartitionsMs(options: TestOptions): Promise<number> {
+  const { history } = await runVirtual({ ...options, rate: 0 }, (host) => new Node(host));
+  const limitMs = options.timeLimitSeconds * 1000;
+  return extractFaults(history).reduce(
+    (sum, { startMs, endMs }) => sum + (endMs ?? limitMs) - startMs,
+    0,
+  );
+}
+
+test("predicts which seeds of challenge 6b partition the network", async () => {
+  const empty: number[] = [];
+  for (let seed = 1; seed <= 40; seed++) {
+    const command = parse("--challenge", "6b", "--seed", `${seed}`);
+    const isPartitioned = (await measurePartitionsMs(command)) > 0;
+    expect([seed, partitionsNetwork(command)]).toEqual([seed, isPartitioned]);
+    if (!isPartitioned) empty.push(seed);
+    const chosen = { ...command, seed: findPartitioningSeed(command) ?? NaN };
+    expect(await measurePartitionsMs(chosen)).toBeGreaterThan(1990);
+  }
+  expect(empty).toHaveLength(8);
+});
+
+test("without --seed, every test of a challenge gets its own seed that partitions", () => {
+  const first = parse("--challenge", "6b", "--test-count", "30");
+  const commands = Array.from({ length: 30 }, (_, index) => makeInstance(first, index + 1).command);
+  expect(commands.filter((command) => !partitionsNetwork(command))).toEqual([]);
+  expect(new Set(commands.map(({ seed }) => seed)).size).toBe(30);
+});
+
+test("a given seed is kept, with a note if it partitions nothing", () => {
+  const command = parse("--challenge", "6b", "--seed", "2");
+  expect([1, 2].map((index) => makeInstance(command, index).command.seed)).toEqual([2, 3]);
+  const better = findPartitioningSeed(command);
+  expect(command.notes).toEqual([`seed 2 does not partition the network; --seed ${better} does`]);
+  expect(parse("--challenge", "6b", "--seed", `${better}`).notes).toEqual([]);
+});
+
+test("gives up if no seed can partition the network", () => {
+  expect(findPartitioningSeed(parse("--challenge", "6b", "--node-count", "1"))).toBeUndefined();
+  expect(findPartitioningSeed(parse("--challenge", "3b"))).toBeUndefined();
+});
