@@ -71,6 +71,8 @@ describe("the server for a user's node", () => {
     expect(new URL(url).pathname).toMatch(/^\/[\da-f-]{36}\/$/u);
     expect(new URL(url).pathname).not.toBe(new URL(other.url).pathname);
     expect(await statusOf(url)).toBe(200);
+    const policy = (await fetch(url)).headers.get("content-security-policy");
+    expect(policy).toBe("frame-ancestors 'none'");
     expect(await statusOf(url, { origin: `http://${host}` })).toBe(200);
     // A forwarded port changes the Host header.
     expect(await statusOf(url, { host: "localhost:1" })).toBe(200);

@@ -33,6 +33,13 @@ export interface PlayServer {
   close(): Promise<void>;
 }
 
+/** Browsers ignore `frame-ancestors` in the page's own meta element, so it has to be a header. */
+const PAGE_HEADERS = {
+  "content-type": "text/html; charset=utf-8",
+  "content-security-policy": "frame-ancestors 'none'",
+  "x-frame-options": "DENY",
+};
+
 export function startServer({ port, html, jobs }: ServerOptions): PlayServer {
   const secret = crypto.randomUUID();
   const subscribers = new Set<Send>();
@@ -55,7 +62,7 @@ export function startServer({ port, html, jobs }: ServerOptions): PlayServer {
     }
     switch (`${request.method} ${path}`) {
       case "GET ":
-        return new Response(html, { headers: { "content-type": "text/html; charset=utf-8" } });
+        return new Response(html, { headers: PAGE_HEADERS });
       case "GET saves":
         return streamResponse("text/event-stream", request.signal, async (send) => {
           subscribers.add(send);
