@@ -20,7 +20,7 @@ import {
   type Option,
 } from "../options.ts";
 import { formatCommandLine } from "../self.ts";
-import { openInBrowser, printOut } from "../terminal.ts";
+import { openInBrowser, printErr, printOut } from "../terminal.ts";
 import { parseTestArgs } from "../test/command.ts";
 import { OPTIONS as TEST_OPTIONS } from "../test/options.ts";
 import { makeRunner } from "../test/runner.ts";
@@ -28,7 +28,8 @@ import { type TestCommand } from "../test/settings.ts";
 import { nonBlank, integer, UsageError } from "../option-values.ts";
 import { streamRun, streamShrink, type FinishedRun } from "./jobs.ts";
 import { startServer } from "./server.ts";
-import { makeBuilder, watchSources } from "./watch.ts";
+import { Builder } from "./builder.ts";
+import { watchSources } from "./watch.ts";
 
 export interface ServerSettings {
   port?: number;
@@ -101,8 +102,8 @@ export async function playUserNode(args: readonly string[], help: string): Promi
   // Fail fast on an unusable program, unless it has yet to be built.
   if (buildCommand === undefined) await makeRunner(initial);
   const signal = abortOnSignal();
-  const build = makeBuilder(buildCommand);
-  let latestBuild = build();
+  const builder = new Builder(buildCommand);
+  builder.rebuild();
   /** Invalid runs by link fragment. Any of them may still be open in a tab and get shrunk. */
   const failedRuns = new Map<string, FinishedRun>();
   const server = startServer({
@@ -110,8 +111,8 @@ export async function playUserNode(args: readonly string[], help: string): Promi
     html: playHtml(node),
     jobs: {
       async run(address, send, signal) {
-        const pendingBuild = latestBuild;
-        const command = (): Promise<TestCommand> => pendingBuild.then(() => commandFor(address));
+        const command = (): Promise<TestCommand> =>
+          builder.finished().then(() => commandFor(address));
         const result = await streamRun(command, node.name, send, signal);
         if (result.checked.summary.validity === false) failedRuns.set(address, result);
       },
@@ -123,14 +124,17 @@ export async function playUserNode(args: readonly string[], help: string): Promi
   });
   // With a build step, the executable is an output, so watch the sources instead.
   const defaultWatchPath = buildCommand === undefined ? (initial.bin ?? ".") : ".";
-  watchSources(resolve(watchPath ?? defaultWatchPath), () => {
-    latestBuild = build();
-    server.notifySaved();
+  watchSources(resolve(watchPath ?? defaultWatchPath), {
+    onSave() {
+      builder.rebuild();
+      server.notifySaved();
+    },
+    onWarning: (text) => printErr(`eddy play: ${text}`),
   });
   printOut(server.url);
   if (opensBrowser) openInBrowser(server.url);
   await new Promise((done) => signal.addEventListener("abort", done));
-  await server.close();
+  await Promise.all([builder.stop(), server.close()]);
   return signal.reason;
 }
 

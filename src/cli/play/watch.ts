@@ -1,6 +1,6 @@
-/** Watches a user's source files and rebuilds their node. */
+/** Watches a user's source files for changes. */
 
-import { statSync, watch } from "node:fs";
+import { statSync, watch, type FSWatcher } from "node:fs";
 import { basename, dirname } from "node:path";
 
 /** Editors write a file in several steps, and may save several files in a row. */
@@ -15,40 +15,33 @@ const SOURCE_FILE =
 const IGNORED_PATH =
   /(?:^|[/\\])(?:\.|(?:node_modules|__pycache__|store|target|dist|build|out|venv)[/\\])/u;
 
-/** Calls `onSave`, debounced, when the file at `path` or a source file below it changes. */
-export function watchSources(path: string, onSave: () => void): void {
+interface WatchListener {
+  /** Called, debounced, with the name of the file that changed last. */
+  onSave(name: string): void;
+  /** Called at most once, with a sentence that says which changes will be missed. */
+  onWarning(text: string): void;
+}
+
+/** Watches the file at `path`, or the source files below it. */
+export function watchSources(path: string, { onSave, onWarning }: WatchListener): FSWatcher {
   let timer: NodeJS.Timeout | undefined;
+  let hasWarned = false;
   const isDirectory = statSync(path).isDirectory();
   // Many editors save by replacing the file, so watch its directory rather than the file itself.
-  watch(isDirectory ? path : dirname(path), { recursive: isDirectory }, (_, name) => {
-    if (name === null) return;
+  const watcher = watch(isDirectory ? path : dirname(path), { recursive: isDirectory });
+  watcher.on("change", (_, name) => {
+    if (typeof name !== "string") return;
     const isRelevant = isDirectory
       ? SOURCE_FILE.test(name) && !IGNORED_PATH.test(name)
       : name === basename(path);
     if (!isRelevant) return;
     clearTimeout(timer);
-    timer = setTimeout(onSave, DEBOUNCE_MS);
+    timer = setTimeout(() => onSave(basename(name)), DEBOUNCE_MS);
   });
-}
-
-/**
- * Returns a function that runs the build command, if there is one, killing any build still in
- * progress. A failed build rejects with its output.
- */
-export function makeBuilder(command: string | undefined): () => Promise<void> {
-  let previous: Bun.Subprocess | undefined;
-  async function build(): Promise<void> {
-    previous?.kill();
-    if (command === undefined) return;
-    const child = Bun.spawn(["/bin/sh", "-c", `exec 2>&1\n${command}`], { stdin: "ignore" });
-    previous = child;
-    const output = await child.stdout.text();
-    if ((await child.exited) !== 0) throw new Error(`${command}\n${Bun.stripANSI(output).trim()}`);
-  }
-  return () => {
-    const built = build();
-    // The next run reports the failure. There may be no next run, so avoid an unhandled rejection.
-    built.catch(() => {});
-    return built;
-  };
+  // An unreadable subdirectory is reported as an error, but the others are still watched.
+  watcher.on("error", (error) => {
+    if (!hasWarned) onWarning(`some files cannot be watched (${error.message})`);
+    hasWarned = true;
+  });
+  return watcher;
 }

@@ -1,0 +1,23 @@
+import { expect, test } from "bun:test";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { watchSources } from "../../../src/cli/play/watch.ts";
+import { emptyDirectory } from "../../support/directory.ts";
+
+const directory = emptyDirectory();
+
+test("warns once about directories that cannot be watched, and keeps watching the rest", async () => {
+  const saved = Promise.withResolvers<string>();
+  const warnings: string[] = [];
+  const watcher = watchSources(directory, {
+    onSave: saved.resolve,
+    onWarning: (text) => warnings.push(text),
+  });
+  // Root can read every directory, so a real EACCES cannot be provoked everywhere.
+  for (const name of ["a", "b"]) watcher.emit("error", new Error(`EACCES: ${name}`));
+  writeFileSync(join(directory, "main.go"), "");
+  writeFileSync(join(directory, "notes.txt"), "");
+  expect(await saved.promise).toBe("main.go");
+  watcher.close();
+  expect(warnings).toEqual(["some files cannot be watched (EACCES: a)"]);
+});
