@@ -1,15 +1,14 @@
 import { describe, expect, test } from "bun:test";
 import { nodeNames, type TestOptions } from "../../src/tester/workloads/test-options.ts";
-import { computeMetrics, clientRequests } from "../../src/view/run/metrics.ts";
+import { computeMessageUsage, computeMetrics, clientRequests } from "../../src/view/run/metrics.ts";
 import {
   makeValueCounter,
   suitableLayouts,
   linksOf,
   parentsAt,
 } from "../../src/view/run/cluster.ts";
-import { makeRun } from "../../src/view/run/run.ts";
 import { describeCluster, describeNode, describeTrace } from "../../src/view/run/descriptions.ts";
-import { readEvents, recordRun } from "../support/view-run.ts";
+import { recordRun } from "../support/view-run.ts";
 import { findValue } from "../../src/view/run/carried-values.ts";
 
 const GRID = { nodes: nodeNames(5), latencyMs: 100, rate: 5, timeLimitSeconds: 3, seed: 1 };
@@ -106,24 +105,30 @@ describe("describeTrace", () => {
   });
 });
 
-test("describeTrace gives no cause when it does not recognise the protocol", async () => {
-  const sent = { atMs: 1000, action: "broadcast", node: "n1", value: 7 } as const;
-  const { record, events } = await recordRun({ ...GRID, rate: 0, scenario: [sent] }, "local");
-  const body = { type: "gossip", data: [7] };
-  const gossip = { event: "send", id: 9999, src: "n1", dest: "n0", type: "gossip", body } as const;
-  const text = JSON.stringify(body);
-  const run = makeRun(record, readEvents([...events, { ...gossip, timeMs: 9000, text }]));
-  expect(describeTrace(run, findValue(run, "7") ?? -1)).toBe("Only n1 received value 7.");
-});
-
 test("the viewer's metrics match the verdict's", async () => {
   const { run } = await recordRun({ ...GRID, rate: 20, faults: ["partition"] }, "relay");
   const metrics = computeMetrics(run);
   const rows = new Map(run.record.verdict.rows);
-  const lost = run.record.verdict.suspects.find(({ name }) => name === "lost")?.values ?? [];
+  const lost = run.record.verdict.suspects.find(({ id }) => id === "lost")?.values ?? [];
   expect(metrics.lost).toBe(lost.length);
   expect(rows.get("server messages")).toStartWith((metrics.perOperation ?? 0).toFixed(2));
   expect(rows.get("stable latency")).toContain(`max ${metrics.maxLatencyMs} ms`);
+});
+
+test("message usage counts replies separately from their requests", async () => {
+  const { run } = await recordRun(GRID, "retry");
+  const [requests, replies, ...others] = computeMessageUsage(run);
+  const count = requests?.count;
+  expect(requests).toMatchObject({ type: "broadcast", isReply: false, empty: 0 });
+  expect(replies).toMatchObject({ type: "broadcast_ok", isReply: true, count, empty: count });
+  expect(others).toEqual([]);
+});
+
+test("messages per operation come from the verdict, not from the client requests", async () => {
+  const { run } = await recordRun(GRID, "relay");
+  const { perOperation } = computeMetrics(run);
+  expect(perOperation).toBeGreaterThan(0);
+  expect(computeMetrics({ ...run, messages: [] }).perOperation).toBe(perOperation);
 });
 
 test("a client request has a latency only if it got a reply", async () => {

@@ -158,6 +158,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     await line.first().click();
     expect(await line.allTextContents()).toEqual([`1.228 sn1${MARKUP}`]);
     expect(await page.locator(".now").textContent()).toBe("1.228 s");
+    expect(await line.first().getAttribute("class")).toBe("log is-expanded");
     await page.mouse.move(0, 0);
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(400);
     for (const colorScheme of ["light", "dark"] as const) {
@@ -234,7 +235,9 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
       { ...sent, event: "send" as const, text: JSON.stringify(body) },
       { ...sent, event: "recv" as const, timeMs: 2050 },
     ];
-    const suspects = [{ name: "phantom", explanation: MARKUP, values: [value] }];
+    const suspects = [
+      { id: "phantom", name: "phantom", explanation: MARKUP, values: [value] },
+    ] as const;
     const { record } = recorded;
     const editedRecord = { ...record, verdict: { ...record.verdict, remarks: [MARKUP], suspects } };
     const target = join(directory, "hostile.html");
@@ -254,7 +257,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     const faults = ["partition"] as const;
     const lossy = await recordRun({ ...options, faults, nemesisIntervalSeconds: 1 }, "relay");
     const { record, run } = lossy;
-    const [lost = ""] = record.verdict.suspects.find(({ name }) => name === "lost")?.values ?? [];
+    const [lost = ""] = record.verdict.suspects.find(({ id }) => id === "lost")?.values ?? [];
     const target = join(directory, "lost.html");
     writeFileSync(target, renderReport(record, lossy));
     const page = await open(target);
@@ -282,6 +285,28 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
       expect(message.sendMs / 1000).toBeWithin(from - 0.001, to + 0.001);
       expect(message.endMs / 1000).toBeWithin(from - 0.001, to + 0.001);
     }
+  });
+
+  test("the first screen shows a crash's reason and says when no fault took effect", async () => {
+    const { record } = recorded;
+    const noise = Array.from({ length: 30 }, (_, index) => `  line ${index}`);
+    const trace = ["  panic: the reason", "  goroutine 1 [running]:", "  main.main()"];
+    const stopped = ["Node n0 exited.", ...noise, ...trace, ...noise].join("\n");
+    const values = Array.from({ length: 2020 }, (_, index) => `${index}`);
+    const suspects = [{ id: "stale", name: "stale", explanation: "", values }] as const;
+    const verdict = { ...record.verdict, suspects, hadOnlyNoOpFaults: true };
+    const target = join(directory, "crash.html");
+    writeFileSync(target, renderReport({ ...record, stopped, verdict }));
+    const page = await open(target);
+    expect(await page.textContent(".verdict-line .caveat")).toBe("No fault took effect");
+    expect(await page.textContent(".error-output mark")).toBe("  panic: the reason");
+    const box = await page.locator(".error-output").boundingBox();
+    const reason = await page.locator(".error-output mark").boundingBox();
+    expect((reason?.y ?? NaN) - (box?.y ?? NaN)).toBeWithin(0, (box?.height ?? NaN) / 2);
+    // A long list of suspects grows in batches, and always says how many remain.
+    const more = page.locator(".suspect button:not(.link)");
+    await more.click();
+    expect(await more.textContent()).toBe("and 4 more");
   });
 
   test("renders a counter history that has no journal, node names or values", async () => {

@@ -11,13 +11,14 @@ import { extractFaults, type FaultRecord } from "../run/faults/fault-records.ts"
 import { isClientOperation, type Operation } from "../history/history.ts";
 import { type CheckedRun, type StoredRun } from "./checked-run.ts";
 import { type Summary } from "./summary.ts";
-import { ADD_OPERATIONS, WORKLOADS } from "../workloads/index.ts";
+import { ADD_OPERATIONS, WORKLOADS, type WorkloadName } from "../workloads/index.ts";
 
 /** JSON-serialisable. Times are in milliseconds since the start of the history. */
 export interface RunRecord
   extends Pick<CheckOptions, "nodes" | "isDurable">, Pick<StoredRun, "originMs"> {
   /** The display name, usually the path of the run's directory. */
   readonly name: string;
+  readonly workload: WorkloadName;
   readonly settings: StoredRun["settings"];
   readonly repeat?: string | undefined;
   readonly verdict: VerdictRecord;
@@ -41,6 +42,17 @@ interface VerdictRecord extends Pick<Summary, "headline" | "title" | "text" | "r
   readonly remarks: readonly string[];
   /** Anomalous values as JSON, grouped by anomaly: "lost", "phantom" and so on. */
   readonly suspects: readonly Suspects[];
+  /** Undefined if the run has no verdict or did not count its messages. */
+  readonly serverMessages?: ServerMessageCounts | undefined;
+  /** True if the run injected faults, but none of them affected anything. */
+  readonly hadOnlyNoOpFaults: boolean;
+}
+
+/** The figures of the summary. An operation can involve any number of client requests. */
+interface ServerMessageCounts {
+  readonly total: number;
+  /** Undefined if there were no operations. */
+  readonly perOperation?: number | undefined;
 }
 
 interface ReasonRecord extends Omit<Reason, "calls"> {
@@ -54,7 +66,40 @@ export interface OperationRecord {
   readonly startMs: number;
 }
 
+/** The kinds of anomalous value, most severe first. */
+const SUSPECT_GROUPS = [
+  {
+    id: "lost",
+    name: "lost",
+    explanation: "acknowledged or read, but missing from the final reads",
+  },
+  {
+    id: "missing",
+    name: "missing",
+    explanation: "absent from some node's final read, though stable by Maelstrom's rules",
+  },
+  {
+    id: "lost-with-node",
+    name: "lost with node",
+    explanation: "held only by nodes that were killed",
+  },
+  { id: "phantom", name: "phantom", explanation: "read but never broadcast" },
+  { id: "duplicate", name: "duplicate", explanation: "returned more than once in a single read" },
+  {
+    id: "vanished",
+    name: "vanished",
+    explanation: "returned by a node, then missing from a later read of that node",
+  },
+  {
+    id: "stale",
+    name: "stale",
+    explanation: "missing from a read after being acknowledged or read, slowest first",
+  },
+  { id: "never-read", name: "never read", explanation: "neither lost nor stable" },
+] as const;
+
 export interface Suspects {
+  readonly id: (typeof SUSPECT_GROUPS)[number]["id"];
   readonly name: string;
   readonly explanation: string;
   readonly values: readonly string[];
@@ -96,6 +141,7 @@ export function toRunRecord(name: string, checked: CheckedRun): RunRecord {
   const limits = findLimits(challenge);
   return {
     name,
+    workload,
     settings,
     repeat,
     nodes,
@@ -111,6 +157,11 @@ export function toRunRecord(name: string, checked: CheckedRun): RunRecord {
       reasons: summary.reasons.map(toReasonRecord),
       remarks: [...summary.caveats, ...remarks],
       suspects: verdict?.values ? groupSuspects(verdict.values) : [],
+      serverMessages: verdict?.net && {
+        total: verdict.net.servers.messages,
+        perOperation: verdict.serverMessagesPerOperation,
+      },
+      hadOnlyNoOpFaults: verdict?.faultTotals?.length === 0,
     },
     values: toValuesRecord(isSet ? history : [], verdict?.values),
     faults: verdict?.faults ?? extractFaults(history),
@@ -165,26 +216,20 @@ const FATES = { stable: "stable", lost: "lost", "never-read": "unread" } as cons
 /** Returns the non-empty groups, most severe first. */
 function groupSuspects(verdict: ValuesVerdict): Suspects[] {
   const lost = toJsonSet(elementsOf(verdict.lost));
-  const missing = toJsonSet(verdict.missing.flatMap(({ values }) => values)).difference(lost);
-  const lostWithNode = toJsonSet(verdict.lostWithNode);
-  const phantoms = toJsonSet(verdict.phantoms);
-  const duplicates = toJsonSet(verdict.duplicates.map(([value]) => value));
-  const vanished = toJsonSet(verdict.vanished.map(({ element }) => element));
-  const stale = toJsonSet(elementsOf(verdict.stale.toSorted((a, b) => b.latencyMs - a.latencyMs)));
-  const neverRead = toJsonSet(elementsOf(verdict.neverRead));
-  const groups: readonly (readonly [name: string, explanation: string, values: Set<string>])[] = [
-    ["lost", "acknowledged or read, but missing from the final reads", lost],
-    ["missing", "absent from some node's final read, though stable by Maelstrom's rules", missing],
-    ["lost with node", "held only by nodes that were killed", lostWithNode],
-    ["phantom", "read but never broadcast", phantoms],
-    ["duplicate", "returned more than once in a single read", duplicates],
-    ["vanished", "returned by a node, then missing from a later read of that node", vanished],
-    ["stale", "missing from a read after being acknowledged or read, slowest first", stale],
-    ["never read", "neither lost nor stable", neverRead],
-  ];
-  return groups
-    .filter(([, , values]) => values.size > 0)
-    .map(([name, explanation, values]) => ({ name, explanation, values: [...values] }));
+  const slowestFirst = verdict.stale.toSorted((a, b) => b.latencyMs - a.latencyMs);
+  const values: Record<Suspects["id"], ReadonlySet<string>> = {
+    lost,
+    missing: toJsonSet(verdict.missing.flatMap(({ values }) => values)).difference(lost),
+    "lost-with-node": toJsonSet(verdict.lostWithNode),
+    phantom: toJsonSet(verdict.phantoms),
+    duplicate: toJsonSet(verdict.duplicates.map(([value]) => value)),
+    vanished: toJsonSet(verdict.vanished.map(({ element }) => element)),
+    stale: toJsonSet(elementsOf(slowestFirst)),
+    "never-read": toJsonSet(elementsOf(verdict.neverRead)),
+  };
+  return SUSPECT_GROUPS.filter(({ id }) => values[id].size > 0).map(({ id, name, explanation }) => {
+    return { id, name, explanation, values: [...values[id]] };
+  });
 }
 
 /** Deduplicates, because one value can be reported for several nodes. */

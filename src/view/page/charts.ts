@@ -229,7 +229,8 @@ function messageRateCharts(state: ViewerState): readonly Chart[] {
   return [
     {
       title: "Server messages",
-      description: "Messages sent between nodes per second, by type.",
+      description:
+        "Messages sent between nodes per second, by type. Replies count with their requests.",
       label: "time",
       isTime: true,
       unit: "/s",

@@ -123,11 +123,15 @@ export function legend(state: ViewerState): HTMLElement {
 function chip(state: ViewerState, { id, name, colour, count }: Kind): HTMLElement {
   const swatch = element("span", { class: "swatch", "aria-hidden": "true" });
   swatch.style.background = `var(--${colour})`;
-  const toggle = button("", { class: "chip", title: plural(count, "message") }, () => {
-    const hiddenKinds = new Set(state.view.hiddenKinds);
-    if (!hiddenKinds.delete(id)) hiddenKinds.add(id);
-    state.change({ hiddenKinds });
-  });
+  const toggle = button(
+    "",
+    { class: "chip", title: `${plural(count, "message")}, including replies` },
+    () => {
+      const hiddenKinds = new Set(state.view.hiddenKinds);
+      if (!hiddenKinds.delete(id)) hiddenKinds.add(id);
+      state.change({ hiddenKinds });
+    },
+  );
   toggle.append(swatch, element("span", { text: name }));
   state.listen(({ view }) => toggle.setAttribute("aria-pressed", `${!view.hiddenKinds.has(id)}`));
   return toggle;

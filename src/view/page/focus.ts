@@ -1,7 +1,8 @@
 /** Chooses what the viewer focuses on when it opens: the failure, if there was one. */
 
-import { type RunRecord } from "../../tester/tester.ts";
+import { type RunRecord, type Suspects } from "../../tester/tester.ts";
 import { exceedsMessageLimit } from "../run/metrics.ts";
+import { describeLostUpdate, lostUpdateMessages } from "../run/lost-update.ts";
 import { type Message } from "../run/messages.ts";
 import { type Run } from "../run/run.ts";
 import { messagesForOperations } from "../run/selection.ts";
@@ -12,7 +13,7 @@ import { button, element } from "./dom.ts";
 import { type ViewerState } from "./state.ts";
 
 /** Suspect categories that indicate a real problem, even if Maelstrom would call the run valid. */
-const ANOMALIES: ReadonlySet<string> = new Set([
+const ANOMALIES: ReadonlySet<Suspects["id"]> = new Set([
   "lost",
   "missing",
   "phantom",
@@ -22,7 +23,7 @@ const ANOMALIES: ReadonlySet<string> = new Set([
 
 /** The JSON text of the first anomalous value, if there is one. */
 export function firstAnomalousValue({ verdict }: RunRecord): string | undefined {
-  return verdict.suspects.find(({ name }) => ANOMALIES.has(name))?.values[0];
+  return verdict.suspects.find(({ id }) => ANOMALIES.has(id))?.values[0];
 }
 
 interface FailureMessages {
@@ -34,8 +35,8 @@ interface FailureMessages {
 const MAX_FINAL_MESSAGES = 20;
 
 /**
- * The messages that explain a failure: the last ones of the node that aborted the run, or else those of the first verdict
- * reason that cites operations. The text omits the line already shown next to the verdict.
+ * The messages that explain a failure: the last ones of the node that aborted the run, the first lost update, or else
+ * those of the first verdict reason that cites operations. The text omits the line already shown next to the verdict.
  */
 export function failureMessages(run: Run): FailureMessages | undefined {
   const { stopped, verdict } = run.record;
@@ -47,6 +48,11 @@ export function failureMessages(run: Run): FailureMessages | undefined {
     const text = `The last messages${name && ` to and from ${name}`}.`;
     return { text, messages: involved.slice(-MAX_FINAL_MESSAGES) };
   }
+  if (run.lostUpdate !== undefined)
+    return {
+      text: describeLostUpdate(run.lostUpdate),
+      messages: lostUpdateMessages(run.lostUpdate),
+    };
   const candidates = verdict.reasons.map(({ text, operations }, index): FailureMessages => {
     const caption = index === 0 ? text.split("\n").slice(1).join("\n") : text;
     return { text: capitalise(caption), messages: messagesForOperations(run, operations) };

@@ -1,7 +1,9 @@
 /** The verdict: a one-line summary above the diagram, and the full results below it. */
 
-import { type RunRecord, type Suspects } from "../../tester/tester.ts";
+import { findStackTraces, type Cycle, type RunRecord, type Suspects } from "../../tester/tester.ts";
 import { exceedsMessageLimit, computeMetrics, computeMessageUsage } from "../run/metrics.ts";
+import { describeLostUpdate, lostUpdateMessages } from "../run/lost-update.ts";
+import { type Message } from "../run/messages.ts";
 import { type Run } from "../run/run.ts";
 import { messagesForOperations } from "../run/selection.ts";
 import { capitalise, truncate } from "../run/format.ts";
@@ -19,8 +21,14 @@ export function verdictLine(record: RunRecord, run?: Run, name?: string): HTMLEl
     ...(name === undefined ? [] : [element("h2", { text: name })]),
     element("span", { class: `badge ${hasAnomalies ? "warning" : validity}`, text: title }),
     element("p", { text: summaryLine(record) }),
+    ...(record.verdict.hadOnlyNoOpFaults ? [noOpFaultsBadge()] : []),
     ...(run === undefined ? [] : messageCounts(run)),
   ]);
+}
+
+function noOpFaultsBadge(): HTMLElement {
+  const title = "This run did not test fault tolerance. Try another seed.";
+  return element("strong", { class: "caveat", title, text: "No fault took effect" });
 }
 
 /** The first line of the abort error, the first failure reason, or the success message. */
@@ -34,21 +42,44 @@ function summaryLine({ stopped, verdict }: RunRecord): string {
 export function evidence(run: Run): readonly HTMLElement[] {
   if (exceedsMessageLimit(run)) return [usageTable(run)];
   const [, ...lines] = run.record.stopped?.split("\n") ?? [];
-  const text = lines.join("\n");
-  return text === "" ? [] : [element("pre", { class: "error-output", text, tabindex: 0 })];
+  return lines.join("") === "" ? [] : [errorOutput(lines)];
+}
+
+/** A failed node's output, with the reason for its crash highlighted and scrolled into view. */
+function errorOutput(lines: readonly string[]): HTMLElement {
+  const attributes = { class: "error-output", tabindex: 0 };
+  const unindented = lines.map((line) => line.replace(/^ {2}/u, ""));
+  const index = findStackTraces(unindented).at(-1)?.reasonIndex;
+  if (index === undefined) return element("pre", { ...attributes, text: lines.join("\n") });
+  const reason = element("mark", { text: lines[index] });
+  const box = element("pre", attributes, [
+    element("span", { text: [...lines.slice(0, index), ""].join("\n") }),
+    reason,
+    element("span", { text: ["", ...lines.slice(index + 1)].join("\n") }),
+  ]);
+  // The box has no size until it is in the document.
+  const observer = new ResizeObserver(() => {
+    if (box.clientHeight === 0) return;
+    box.scrollTop = reason.offsetTop - box.clientHeight / 4;
+    observer.disconnect();
+  });
+  observer.observe(box);
+  return box;
 }
 
 const USAGE_COLUMNS = ["Server messages", "new value", "redundant", "no value"] as const;
 
 function usageTable(run: Run): HTMLElement {
-  const rows = computeMessageUsage(run).map(({ kind, useful, redundant, empty }) => {
-    const cells = [useful, redundant, empty].map((count) => {
-      const percent = Math.round((100 * count) / kind.count);
-      return element("td", { text: `${count.toLocaleString("en")} (${percent}%)` });
-    });
-    const name = `${kind.count.toLocaleString("en")} × ${truncate(kind.name)}`;
-    return element("tr", {}, [element("th", { scope: "row", text: name }), ...cells]);
-  });
+  const rows = computeMessageUsage(run).map(
+    ({ type, isReply, count: total, useful, redundant, empty }) => {
+      const cells = [useful, redundant, empty].map((count) => {
+        const percent = Math.round((100 * count) / total);
+        return element("td", { text: `${count.toLocaleString("en")} (${percent}%)` });
+      });
+      const name = `${total.toLocaleString("en")} × ${truncate(type) || "(no type)"}${isReply ? " (replies)" : ""}`;
+      return element("tr", {}, [element("th", { scope: "row", text: name }), ...cells]);
+    },
+  );
   const headers = USAGE_COLUMNS.map((text) => element("th", { scope: "col", text }));
   return element("table", { class: "note" }, [
     element("thead", {}, [element("tr", {}, headers)]),
@@ -57,17 +88,17 @@ function usageTable(run: Run): HTMLElement {
 }
 
 const MESSAGE_COUNT_TOOLTIP =
-  "Messages between nodes, in total and per operation (client request).";
+  "Messages among nodes and services, including replies, in total and per operation.";
 
-const ONE_DECIMAL = { minimumFractionDigits: 1, maximumFractionDigits: 1 };
-
-/** Server message counts. Omitted for a single node, or if the journal is missing or truncated. */
+/** Server message counts. Omitted for a single node without services, or if they are unknown. */
 function messageCounts(run: Run): readonly HTMLElement[] {
-  if (!run.hasJournal || run.missingEvents > 0 || run.nodes.length === 1) return [];
+  const hasFullJournal = run.hasJournal && run.missingEvents === 0;
+  const isKnown = run.record.verdict.serverMessages !== undefined || hasFullJournal;
+  if (!isKnown || (run.nodes.length === 1 && run.services.length === 0)) return [];
   const { serverMessages, perOperation } = computeMetrics(run);
   const counts = [
     [serverMessages.toLocaleString("en"), serverMessages === 1 ? " message" : " messages"],
-    [perOperation?.toLocaleString("en", ONE_DECIMAL) ?? "–", " per operation"],
+    [perOperation?.toFixed(Number.isInteger(perOperation) ? 0 : 2) ?? "–", " per operation"],
   ] as const;
   return counts.map(([count, text]) =>
     element("span", { class: "figure note", title: MESSAGE_COUNT_TOOLTIP }, [
@@ -79,10 +110,9 @@ function messageCounts(run: Run): readonly HTMLElement[] {
 
 /** The full results: failure reasons, metrics and suspect values. */
 export function resultsSection(state: ViewerState, scrollToDiagram: () => void): HTMLElement {
-  const { record } = state.run;
+  const { record, lostUpdate } = state.run;
   const { headline, text, reasons, rows, remarks, suspects } = record.verdict;
-  const items = reasons.map(({ text, operations, cycle }) => {
-    const messages = messagesForOperations(state.run, operations);
+  const item = (text: string, messages: readonly Message[], cycle?: Cycle): HTMLElement => {
     const attributes = { class: "link", title: "Show only these operations" };
     const showButton = button("Show", attributes, () => {
       state.pinMessages(messages);
@@ -93,7 +123,12 @@ export function resultsSection(state: ViewerState, scrollToDiagram: () => void):
       ...(messages.length > 0 ? [showButton] : []),
       ...(cycle === undefined ? [] : [cycleDiagram(cycle)]),
     ]);
-  });
+  };
+  const items = reasons.map(({ text, operations, cycle }) =>
+    item(text, messagesForOperations(state.run, operations), cycle),
+  );
+  if (lostUpdate !== undefined)
+    items.push(item(describeLostUpdate(lostUpdate), lostUpdateMessages(lostUpdate)));
   return element("section", { class: "verdict", "aria-label": "Results" }, [
     element("h2", { text: "Results" }),
     ...(text === "" ? [] : [element("p", { text: headline })]),
@@ -115,11 +150,13 @@ function definitionList(rows: readonly (readonly [string, string])[]): HTMLEleme
 }
 
 const INITIAL_SUSPECT_LINKS = 16;
-const MAX_SUSPECT_LINKS = 2000;
+
+/** Further links are added in batches, because a run can lose a hundred thousand values. */
+const SUSPECT_LINKS_PER_BATCH = 2000;
 
 function suspectList(
   state: ViewerState,
-  { name, explanation, values }: Suspects,
+  { id, name, explanation, values }: Suspects,
   scrollToDiagram: () => void,
 ): HTMLElement {
   const link = (text: string): HTMLElement =>
@@ -127,15 +164,17 @@ function suspectList(
       state.trace(findValue(state.run, text));
       scrollToDiagram();
     });
-  const list = element("div", { class: "group" }, values.slice(0, INITIAL_SUSPECT_LINKS).map(link));
-  if (values.length > INITIAL_SUSPECT_LINKS) {
-    const remaining = values.length - INITIAL_SUSPECT_LINKS;
-    const more = button(`and ${remaining.toLocaleString("en")} more`, {}, () => {
-      more.replaceWith(...values.slice(INITIAL_SUSPECT_LINKS, MAX_SUSPECT_LINKS).map(link));
+  /** The links from `start` to `end`, followed by a button that adds the next batch. */
+  const links = (start: number, end: number): readonly HTMLElement[] => {
+    const batch = values.slice(start, end).map(link);
+    if (end >= values.length) return batch;
+    const more = button(`and ${(values.length - end).toLocaleString("en")} more`, {}, () => {
+      more.replaceWith(...links(end, end + SUSPECT_LINKS_PER_BATCH));
     });
-    list.append(more);
-  }
-  return element("div", { class: `suspect ${name.replaceAll(" ", "-")}` }, [
+    return [...batch, more];
+  };
+  const list = element("div", { class: "group" }, links(0, INITIAL_SUSPECT_LINKS));
+  return element("div", { class: `suspect ${id}` }, [
     element("h3", {}, [
       element("span", { text: `${values.length.toLocaleString("en")} ${name}` }),
       element("span", { class: "note", text: explanation }),

@@ -28,10 +28,12 @@ function describeValues(
   tracedValue?: Value,
 ): string {
   const { texts } = run.record.values;
+  const atLeast = run.opaqueKinds.length > 0 ? "at least " : "";
   const time = formatTime(atMs);
   const value = tracedValue ?? (broadcast === 1 ? findValue(run, texts[0] ?? "") : undefined);
   if (value !== undefined) {
-    const coverage = formatNodeCount(holdersOf(run, value, atMs).size, onNode.size);
+    const { size } = holdersOf(run, value, atMs);
+    const coverage = `${size < onNode.size ? atLeast : ""}${formatNodeCount(size, onNode.size)}`;
     return `Value ${truncate(`${value}`)} is on ${coverage} at ${time}.`;
   }
   if (texts.length === 0) return `At ${time}.`;
@@ -41,7 +43,7 @@ function describeValues(
   const min = Math.min(...counts);
   const max = Math.max(...counts);
   if (min >= broadcast) return `${sent} They are on ${formatNodeCount(onNode.size, onNode.size)}.`;
-  return `${sent} Each node has ${min === max ? min : `${min} to ${max}`} of them.`;
+  return `${sent} Each node has ${atLeast}${min === max ? min : `${min} to ${max}`} of them.`;
 }
 
 /** "3 of 5 nodes", "all 5 nodes", "both nodes", "the node" */
@@ -88,6 +90,15 @@ export function describeNode(run: Run, node: string, atMs: number): readonly str
     (_, index) => itemAt(record.values.broadcastMs, index) <= atMs,
   );
   const missing = sent.filter((text) => !held.has(text));
+  const caveat = missing.length > 0 ? opaqueProtocolCaveat(run) : undefined;
+  const valueLines =
+    caveat === undefined
+      ? [`has ${formatValues([...held])}`, `missing ${formatValues(missing)}`]
+      : [
+          `known to have ${formatValues([...held])}`,
+          `may also have ${formatValues(missing)}`,
+          caveat,
+        ];
   const recent = messages
     .filter(({ src, dest, kind, sendMs, end, endMs }) => {
       if (SETUP_KIND_IDS.includes(kind.id)) return false;
@@ -98,9 +109,7 @@ export function describeNode(run: Run, node: string, atMs: number): readonly str
     .slice(-RECENT_MESSAGE_COUNT);
   return [
     `${node} at ${formatTime(atMs)}`,
-    ...(record.values.texts.length > 0
-      ? [`has ${formatValues([...held])}`, `missing ${formatValues(missing)}`]
-      : []),
+    ...(record.values.texts.length > 0 ? valueLines : []),
     ...recent.map(({ message, timeMs }) => {
       const { src, dest, end, endMs } = message;
       const direction = src === node ? `→ ${dest}` : `← ${src}`;
@@ -136,6 +145,31 @@ const MAX_LISTED_NODES = 8;
 
 /** Describes how far a value got: all nodes, or else which ones missed it and, if the journal shows it, why. */
 export function describeTrace(run: Run, value: Value): string {
+  const caveat = opaqueProtocolCaveat(run);
+  return caveat === undefined
+    ? describeSpread(run, value)
+    : `${describeSeenOn(run, value)} ${caveat}`;
+}
+
+/** Claims only what reads and readable messages prove. */
+function describeSeenOn(run: Run, value: Value): string {
+  const { nodes } = run;
+  const name = `Value ${truncate(`${value}`)}`;
+  if (propagationOf(run, value).broadcastMs === undefined) return describeSpread(run, value);
+  const holders = holdersOf(run, value);
+  const unseen = nodes.filter((node) => !holders.has(node));
+  if (unseen.length > 0) return `${name} was not seen on ${formatGroup(unseen, nodes)} at the end.`;
+  const elapsed = formatTime(propagationMs(run, value) ?? 0);
+  return `${name} was seen on ${formatNodeCount(nodes.length, nodes.length)} within ${elapsed}.`;
+}
+
+function formatGroup(group: readonly string[], nodes: readonly string[]): string {
+  return group.length > MAX_LISTED_NODES
+    ? `${group.length} of ${nodes.length} nodes`
+    : formatList(group);
+}
+
+function describeSpread(run: Run, value: Value): string {
   const { nodes } = run;
   const name = `value ${truncate(`${value}`)}`;
   const { broadcastMs, changes } = propagationOf(run, value);
@@ -148,10 +182,7 @@ export function describeTrace(run: Run, value: Value): string {
       `${name} reached ${formatNodeCount(nodes.length, nodes.length)} in ${elapsed}.`,
     );
   }
-  const formatNodes = (group: readonly string[]): string =>
-    group.length > MAX_LISTED_NODES
-      ? `${group.length} of ${nodes.length} nodes`
-      : formatList(group);
+  const formatNodes = (group: readonly string[]): string => formatGroup(group, nodes);
   const reached = nodes.filter((node) => changes.some((change) => change.node === node));
   const killed = reached.filter((node) => !holders.has(node));
   const unreached = nodes.filter((node) => !reached.includes(node));
@@ -171,25 +202,18 @@ function explainMissedValue(run: Run, value: Value, nodes: readonly string[]): s
     ({ kind, values, dest, end }) =>
       !kind.isClient && end === "drop" && nodes.includes(dest) && values.includes(value),
   );
-  const isKnown = isProtocolRecognised(run);
-  if (dropped.length === 0) return isKnown ? ": it was never forwarded" : "";
+  if (dropped.length === 0) return ": it was never forwarded";
   const missed = nodes.filter((node) => dropped.some(({ dest }) => dest === node));
   const subject = dropped.length === 1 ? "the message" : `the ${dropped.length} messages`;
   const verb = dropped.length === 1 ? "was" : "were";
-  const retries = isKnown ? ", and the value was not sent again" : "";
-  return `: ${subject} to ${formatList(missed)} ${verb} dropped${retries}`;
+  return `: ${subject} to ${formatList(missed)} ${verb} dropped, and the value was not sent again`;
 }
 
-/**
- * True if the values in every server message are known. They are not if a body was omitted, or if some kind never
- * appears to carry values, since it may use a key that `valuesIn` does not recognise.
- */
-function isProtocolRecognised({ messages }: Run): boolean {
-  const serverMessages = messages.filter(({ kind }) => !kind.isClient);
-  const carrying = new Set(
-    serverMessages.filter(({ values }) => values.length > 0).map(({ kind }) => kind),
-  );
-  return serverMessages.every(({ body, kind }) => body !== undefined && carrying.has(kind));
+/** Warns that nodes may have more values than the viewer can see. Undefined if it can read every message. */
+function opaqueProtocolCaveat({ opaqueKinds }: Run): string | undefined {
+  if (opaqueKinds.length === 0) return undefined;
+  const kinds = truncate(formatList(opaqueKinds.map(({ name }) => name)), 80);
+  return `eddy cannot tell which values ${kinds} messages carry, so a node may have a value before a read shows it.`;
 }
 
 export function describeLogTruncation(timeMs: number): string {
@@ -218,6 +242,8 @@ export function missingDataNotices(run: Run): readonly string[] {
     );
   }
   if (run.logsTruncatedMs !== undefined) notices.push(describeLogTruncation(run.logsTruncatedMs));
+  const opaqueProtocol = opaqueProtocolCaveat(run);
+  if (opaqueProtocol !== undefined) notices.push(opaqueProtocol);
   const omittedBodies = messages.filter(({ body }) => body === undefined).length;
   if (omittedBodies > 0) {
     const notice = `Bodies over 1,000 characters were not recorded (${plural(omittedBodies, "message")}).`;

@@ -32,7 +32,8 @@ export interface Message {
   readonly type: string;
   /** The body's JSON text; undefined if it was not recorded. */
   readonly body: string | undefined;
-  readonly values: readonly Value[];
+  /** The broadcast values in the body. `addInferredValues` completes them once the whole run is known. */
+  values: readonly Value[];
   /** Index of the message this one replies to, matched by `in_reply_to`; −1 if there is none. */
   readonly request: number;
   readonly sendMs: number;

@@ -2,7 +2,7 @@
 
 import { type RunRecord } from "../../tester/tester.ts";
 import { itemAt } from "./arrays.ts";
-import { isRequest, type Kind, type Message } from "./messages.ts";
+import { isRequest, type Message } from "./messages.ts";
 import { type Run } from "./run.ts";
 
 export interface RunMetrics {
@@ -11,7 +11,7 @@ export interface RunMetrics {
   /** Number of values lost; undefined if the run has no verdict. */
   readonly lost: number | undefined;
   readonly serverMessages: number;
-  /** Server messages per client request, excluding init and topology; undefined if there were no requests. */
+  /** Server messages per operation; undefined if there were no operations. */
   readonly perOperation: number | undefined;
   /** Stable latencies, excluding lost values; undefined if no value became stable. */
   readonly medianLatencyMs: number | undefined;
@@ -21,18 +21,27 @@ export interface RunMetrics {
 export function computeMetrics(run: Run): RunMetrics {
   const { verdict, values } = run.record;
   const { fates, latencyMs, texts } = values;
-  const serverMessages = run.kinds.reduce((sum, kind) => sum + (kind.isClient ? 0 : kind.count), 0);
-  const operations = run.messages.filter(isRequest).length;
+  const { total, perOperation } = verdict.serverMessages ?? countServerMessages(run);
   const sorted = latencyMs.filter((latency) => latency !== null).toSorted((a, b) => a - b);
   return {
     values: texts.length,
     lost: verdict.validity === "none" ? undefined : fates.filter((fate) => fate === "lost").length,
-    serverMessages,
-    perOperation: operations === 0 ? undefined : serverMessages / operations,
+    serverMessages: total,
+    perOperation,
     // Like Maelstrom, use the upper median when the count is even.
     medianLatencyMs: sorted[sorted.length >> 1],
     maxLatencyMs: sorted.at(-1),
   };
+}
+
+/** Counts from the journal, for runs without a verdict. Each client request counts as one operation. */
+function countServerMessages({
+  kinds,
+  messages,
+}: Run): NonNullable<RunRecord["verdict"]["serverMessages"]> {
+  const total = kinds.reduce((sum, kind) => sum + (kind.isClient ? 0 : kind.count), 0);
+  const operations = messages.filter(isRequest).length;
+  return { total, perOperation: operations === 0 ? undefined : total / operations };
 }
 
 interface ClientRequest {
@@ -69,9 +78,12 @@ export function stableLatencies({ values }: RunRecord): readonly ValueLatency[] 
   });
 }
 
-/** Server messages of one kind, counted by how useful they were. Helps with tuning a protocol. */
+/** Server messages of one type, counted by how useful they were. Helps with tuning a protocol. */
 interface MessageUsage {
-  readonly kind: Kind;
+  readonly type: string;
+  /** Replies are counted separately, even if they have the same type as their requests. */
+  readonly isReply: boolean;
+  readonly count: number;
   /** Delivered a value that was new to the receiver. */
   readonly useful: number;
   /** Carried only values the receiver already had, or were dropped. */
@@ -80,19 +92,29 @@ interface MessageUsage {
   readonly empty: number;
 }
 
-export function computeMessageUsage({ messages, kinds, values }: Run): readonly MessageUsage[] {
+export function computeMessageUsage({ messages, values }: Run): readonly MessageUsage[] {
   const gains = new Set<number>();
   for (const { changes } of values.values()) {
     for (const { eventIndex, isGain } of changes) if (isGain) gains.add(eventIndex);
   }
-  return kinds
-    .filter(({ isClient }) => !isClient)
-    .map((kind) => {
-      const all = messages.filter((message) => message.kind === kind);
-      const useful = all.filter(({ endIndex }) => gains.has(endIndex)).length;
-      const empty = all.filter((message) => message.values.length === 0).length;
-      return { kind, useful, empty, redundant: all.length - useful - empty };
-    });
+  const groups = Map.groupBy(
+    messages.filter(({ kind }) => !kind.isClient),
+    (message) => `${isReply(message)} ${message.type}`,
+  );
+  return [...groups.values()].map((group) => {
+    const first = itemAt(group, 0);
+    const count = group.length;
+    const useful = group.filter(
+      ({ endIndex, values }) => values.length > 0 && gains.has(endIndex),
+    ).length;
+    const empty = group.filter(({ values }) => values.length === 0).length;
+    const redundant = count - useful - empty;
+    return { type: first.type, isReply: isReply(first), count, useful, empty, redundant };
+  });
+}
+
+function isReply({ type, request }: Message): boolean {
+  return request >= 0 || type.endsWith("_ok");
 }
 
 /** True if the run breaks its challenge's limit on messages per operation. */

@@ -8,8 +8,10 @@ import { compareNames } from "../../node/names.ts";
 import { isServer, SERVICE_NAMES } from "../../node/services.ts";
 import { type FaultRecord, type RunRecord } from "../../tester/tester.ts";
 import { itemAt } from "./arrays.ts";
-import { makeMessageReader, type MessageReader, type Network } from "./messages.ts";
+import { findLostUpdate, type LostUpdate } from "./lost-update.ts";
+import { makeMessageReader, type Kind, type MessageReader, type Network } from "./messages.ts";
 import { parseValue, type Value } from "./carried-values.ts";
+import { addInferredValues, findOpaqueKinds } from "./value-fields.ts";
 
 export interface Run extends Omit<Network, "events"> {
   readonly record: RunRecord;
@@ -22,6 +24,10 @@ export interface Run extends Omit<Network, "events"> {
   readonly services: readonly string[];
   readonly faults: readonly Fault[];
   readonly values: ReadonlyMap<Value, Propagation>;
+  /** Server message kinds that may carry values unnoticed, so that nodes may have more than `values` shows. */
+  readonly opaqueKinds: readonly Kind[];
+  /** The first lost update in a service, if it may explain the verdict. */
+  readonly lostUpdate: LostUpdate | undefined;
   /** All times in the viewer are relative to the first operation. */
   readonly startMs: number;
   readonly endMs: number;
@@ -54,6 +60,8 @@ export interface ValueChange {
 export function makeRun(record: RunRecord, journal?: MessageReader): Run {
   const { events, ...network } = (journal ?? makeMessageReader()).finish(record);
   const { messages, eventMs, parentChanges, logs } = network;
+  const hasValues = record.values.texts.length > 0;
+  if (hasValues) addInferredValues({ messages, events });
   const names = new Set<string>();
   for (const { src, dest } of messages) names.add(src).add(dest);
   const nodes = record.nodes ?? inferNodeNames(names, record);
@@ -85,9 +93,22 @@ export function makeRun(record: RunRecord, journal?: MessageReader): Run {
       nodes,
       record.isDurable === true ? [] : kills,
     ),
+    opaqueKinds: hasValues ? findOpaqueKinds(messages) : [],
+    lostUpdate: mayBeLostUpdate(record) ? findLostUpdate(messages) : undefined,
     startMs: Math.min(0, eventMs[0] ?? 0),
     endMs,
   };
+}
+
+/** In these workloads clients themselves overwrite values, so a node that does is not at fault. */
+const BLIND_WRITE_WORKLOADS: ReadonlySet<RunRecord["workload"]> = new Set([
+  "lin-kv",
+  "txn-rw-register",
+]);
+
+function mayBeLostUpdate({ workload, verdict }: RunRecord): boolean {
+  const citesOperations = verdict.reasons.some(({ operations }) => operations.length > 0);
+  return citesOperations && !BLIND_WRITE_WORKLOADS.has(workload);
 }
 
 function stopFaults(logs: Network["logs"]): readonly (Omit<Fault, "endMs"> & { endMs: null })[] {
@@ -127,7 +148,7 @@ function byTime(a: Observation, b: Observation): number {
 
 /**
  * Determines when each node gained or lost each value. A node holds every value it has sent, received or returned
- * from a read. If `valuesIn` does not recognise the protocol, only reads count, so gains may appear late.
+ * from a read. If the protocol is opaque, only reads count, so gains may appear late.
  */
 function computePropagation(
   { values, shown }: RunRecord,

@@ -1,5 +1,6 @@
 /** Chooses which messages and which time range to display, and paces playback. */
 
+import { isService } from "../../node/services.ts";
 import { binarySearch } from "./arrays.ts";
 import { type OperationRecord } from "../../tester/tester.ts";
 import { SETUP_KIND_IDS, type Message } from "./messages.ts";
@@ -83,7 +84,10 @@ export function spanOf(
 /** Maximum offset between a request's journal time and its history time, in runs from older releases. */
 const MAX_CLOCK_SKEW_MS = 50;
 
-/** Finds the requests and replies of the given operations. They share no ID, so match on node, type and time. */
+/**
+ * Finds the requests and replies of the given operations, and their nodes' exchanges with services in the meantime.
+ * Operations and messages share no ID, so they are matched on node, type and time.
+ */
 export function messagesForOperations(
   { messages }: Run,
   operations: readonly OperationRecord[],
@@ -94,9 +98,27 @@ export function messagesForOperations(
     const [nearest] = messages
       .filter(({ kind, type, dest }) => kind.isClient && type === f && dest === node)
       .toSorted((a, b) => distance(a) - distance(b));
-    if (nearest && distance(nearest) < MAX_CLOCK_SKEW_MS) requests.add(nearest.index);
+    if (nearest === undefined || distance(nearest) >= MAX_CLOCK_SKEW_MS) continue;
+    for (const { index } of [nearest, ...serviceRequestsDuring(messages, nearest)])
+      requests.add(index);
   }
   return messages.filter(({ index, request }) => requests.has(index) || requests.has(request));
+}
+
+/** Limits the service requests shown per operation, because a node may retry until the run ends. */
+const MAX_SERVICE_REQUESTS = 20;
+
+/** The first requests that a node sent to services between receiving a client's request and replying to it. */
+function serviceRequestsDuring(messages: readonly Message[], request: Message): readonly Message[] {
+  const found: Message[] = [];
+  if (request.end !== "recv") return found;
+  for (const message of messages.values().drop(request.index)) {
+    if (message.request === request.index || found.length === MAX_SERVICE_REQUESTS) break;
+    const { src, dest, sendIndex } = message;
+    if (src === request.dest && sendIndex > request.endIndex && isService(dest))
+      found.push(message);
+  }
+  return found;
 }
 
 /** Limits the messages considered for a trace, because a node may resend a value until the run ends. */
