@@ -108,11 +108,11 @@ describe("describeTrace", () => {
 test("the viewer's metrics match the verdict's", async () => {
   const { run } = await recordRun({ ...GRID, rate: 20, faults: ["partition"] }, "relay");
   const metrics = computeMetrics(run);
-  const rows = new Map(run.record.verdict.rows);
+  const summary = run.record.verdict.metrics;
   const lost = run.record.verdict.suspects.find(({ id }) => id === "lost")?.values ?? [];
   expect(metrics.lost).toBe(lost.length);
-  expect(rows.get("server messages")).toStartWith((metrics.perOperation ?? 0).toFixed(2));
-  expect(rows.get("stable latency")).toContain(`max ${metrics.maxLatencyMs} ms`);
+  expect(summary.serverMessages).toStartWith((metrics.perOperation ?? 0).toFixed(2));
+  expect(summary.stableLatency).toContain(`max ${metrics.maxLatencyMs} ms`);
 });
 
 test("message usage counts replies separately from their requests", async () => {
@@ -143,7 +143,7 @@ test("a client request has a latency only if it got a reply", async () => {
   );
   const requests = clientRequests(run);
   expect(new Set(requests.map(({ message }) => message.type))).toEqual(new Set(["echo"]));
-  const operations = new Map(run.record.verdict.rows).get("operations") ?? "";
+  const operations = run.record.verdict.metrics.operations ?? "";
   const [, ok, failed, indeterminate] = /^(\d+) ok, (\d+) failed, (\d+) /u.exec(operations) ?? [];
   expect(requests).toHaveLength(Number(ok) + Number(failed) + Number(indeterminate));
   const replied = requests.filter(({ latencyMs }) => latencyMs !== undefined);

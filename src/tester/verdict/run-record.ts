@@ -35,7 +35,7 @@ export interface RunRecord
   readonly challenge?: (Limits & { readonly name: string }) | undefined;
 }
 
-interface VerdictRecord extends Pick<Summary, "headline" | "title" | "text" | "rows"> {
+interface VerdictRecord extends Pick<Summary, "headline" | "title" | "text" | "rows" | "metrics"> {
   readonly validity: "valid" | "invalid" | "unknown" | "none";
   readonly reasons: readonly ReasonRecord[];
   /** The summary's caveats, followed by protocol violations and warnings. */
@@ -154,6 +154,7 @@ export function toRunRecord(name: string, checked: CheckedRun): RunRecord {
       title: summary.title,
       text: summary.text,
       rows: summary.rows,
+      metrics: summary.metrics,
       reasons: summary.reasons.map(toReasonRecord),
       remarks: [...summary.caveats, ...remarks],
       suspects: verdict?.values ? groupSuspects(verdict.values) : [],

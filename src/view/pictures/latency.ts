@@ -17,7 +17,7 @@ export function latencySvg({ record, faults, endMs }: Run): string {
   const maxLatencyMs = latencies.reduce((max, { latencyMs = 0 }) => Math.max(max, latencyMs), 1);
   const x = scaleLinear([0, endMs / 1000], [LEFT, RIGHT]);
   const y = scaleLinear([0, maxLatencyMs], [BOTTOM, TOP + 14]).nice();
-  const [, percentiles] = record.verdict.rows.find(([name]) => name === "stable latency") ?? [];
+  const percentiles = record.verdict.metrics.stableLatency;
   const isAnyStable = latencies.some(({ latencyMs }) => latencyMs !== undefined);
   const parts = [
     text(LEFT, 18, "", "Stable latency per value"),

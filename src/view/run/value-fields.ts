@@ -174,10 +174,12 @@ export function findOpaqueKinds(messages: readonly Message[]): readonly Kind[] {
     messages.filter(({ kind }) => !kind.isClient),
     ({ kind }) => kind,
   );
-  const isOpaque = (group: readonly Message[]): boolean =>
-    group.some(({ body }) => body === undefined) ||
-    (group.every(({ values }) => values.length === 0) && group.some(hasUnreadPayload));
   return [...byKind].filter(([, group]) => isOpaque(group)).map(([kind]) => kind);
+}
+
+function isOpaque(messages: readonly Message[]): boolean {
+  if (messages.some(({ body }) => body === undefined)) return true;
+  return messages.every(({ values }) => values.length === 0) && messages.some(hasUnreadPayload);
 }
 
 function hasUnreadPayload(message: Message): boolean {
