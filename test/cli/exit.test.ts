@@ -10,7 +10,7 @@ const directory = emptyDirectory();
 test("a second signal exits immediately", async () => {
   const script = `import { abortOnSignal } from "${join(import.meta.dir, "../../src/cli/exit.ts")}";
     abortOnSignal();
-    for (const ms of [1, 100]) setTimeout(() => process.kill(process.pid, "SIGTERM"), ms);
+    setInterval(() => process.kill(process.pid, "SIGTERM"), 100);
     setTimeout(() => process.exit(0), 5000);`;
   expect(await Bun.spawn([process.execPath, "-e", script]).exited).toBe(143);
 });
