@@ -3,7 +3,6 @@
 import { type ProcessRunOptions } from "./real.ts";
 import { makeJitter, NO_DELAYS } from "./run/jitter.ts";
 import { TracedCluster } from "./run/nodes/traced/cluster.ts";
-import { pinToCore } from "./run/nodes/traced/linux/affinity.ts";
 import { TurnRunner } from "./run/nodes/traced/turn-runner.ts";
 import { type Environment, type Outcome, runTest } from "./run/run-test.ts";
 import { VirtualClock } from "./run/time.ts";
@@ -28,8 +27,7 @@ export async function runTraced(
 ): Promise<Outcome> {
   checkOptions(options);
   using cleanup = new DisposableStack();
-  cleanup.defer(pinToCore(coreIndex));
-  const turns = cleanup.adopt(new TurnRunner(), (runner) => runner.close());
+  const turns = cleanup.adopt(new TurnRunner(coreIndex), (runner) => runner.close());
   const clock = new VirtualClock(turns);
   const { seed } = options;
   const delays = options.hasJitter ? makeJitter(seed) : NO_DELAYS;

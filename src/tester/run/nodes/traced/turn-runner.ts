@@ -7,6 +7,7 @@
 import { engine } from "../../engine.bun.ts";
 import { type Engine } from "../../engine.ts";
 import { TracerLimit } from "./limit.ts";
+import { CorePin } from "./linux/affinity.ts";
 import { Heartbeat } from "./linux/heartbeat.ts";
 
 interface TurnTaker {
@@ -17,7 +18,13 @@ interface TurnTaker {
 
 export class TurnRunner implements Engine {
   readonly #heartbeat = new Heartbeat();
+  readonly #pin: CorePin;
   #suspended: TurnTaker | undefined;
+
+  /** See CorePin for `coreIndex`. */
+  constructor(coreIndex?: number) {
+    this.#pin = new CorePin(coreIndex);
+  }
 
   run(node: TurnTaker): void {
     try {
@@ -39,11 +46,13 @@ export class TurnRunner implements Engine {
   }
 
   eventLoopTurn(): Promise<void> {
+    this.#pin.releaseOtherThreads();
     return engine.eventLoopTurn();
   }
 
   close(): void {
     this.#heartbeat.close();
+    this.#pin.release();
   }
 
   async #finishTurn(): Promise<void> {

@@ -1,36 +1,49 @@
 /**
- * Pins the tracer, and so the nodes that it starts, to one core. They only ever run in turn, and a
- * context switch within a core is several times faster than waking another core.
+ * Pins the tracer's thread, and so the nodes that it starts, to one core. They only ever run in turn,
+ * and a context switch within a core is several times faster than waking another core.
  */
 
 import { readdirSync } from "node:fs";
 import { SYS } from "../arch/index.ts";
-import { allocate, libc, syscall } from "./libc.ts";
+import { allocate, libc, type NativeBuffer, syscall } from "./libc.ts";
 
 const CPU_SET_BYTES = 128;
-const THIS_THREAD = 0;
 
-/**
- * Pins this thread to the `index`th core that it may use, or by default to its current core. Returns a
- * function that undoes it.
- */
-export function pinToCore(index?: number): () => void {
-  const allowed = allocate(CPU_SET_BYTES);
-  if (syscall(SYS.sched_getaffinity, THIS_THREAD, CPU_SET_BYTES, allowed.address) < 0) {
-    return () => {};
+export class CorePin {
+  readonly #tid = syscall(SYS.gettid);
+  readonly #allowed = allocate(CPU_SET_BYTES);
+
+  /** Pins this thread to the `index`th core that it may use, or by default to its current core. */
+  constructor(index?: number) {
+    const { bytes, address } = this.#allowed;
+    syscall(SYS.sched_getaffinity, this.#tid, CPU_SET_BYTES, address);
+    const cores = Array.from({ length: 8 * CPU_SET_BYTES }, (_, core) => core).filter(
+      (core) => (bytes[core >> 3]! & (1 << (core & 7))) !== 0,
+    );
+    const core = index === undefined ? libc.sched_getcpu() : cores[index % cores.length];
+    if (core === undefined) return;
+    const pinned = allocate(CPU_SET_BYTES);
+    pinned.bytes[core >> 3] = 1 << (core & 7);
+    setAffinity(this.#tid, pinned);
   }
-  const cores = Array.from({ length: 8 * CPU_SET_BYTES }, (_, core) => core).filter(
-    (core) => (allowed.bytes[core >> 3]! & (1 << (core & 7))) !== 0,
-  );
-  const core = index === undefined ? libc.sched_getcpu() : cores[index % cores.length]!;
-  const pinned = allocate(CPU_SET_BYTES);
-  pinned.bytes[core >> 3] = 1 << (core & 7);
-  syscall(SYS.sched_setaffinity, THIS_THREAD, CPU_SET_BYTES, pinned.address);
 
-  return () => {
-    // Threads that Bun started in the meantime have inherited the pin.
-    for (const tid of readdirSync("/proc/self/task")) {
-      syscall(SYS.sched_setaffinity, Number(tid), CPU_SET_BYTES, allowed.address);
+  /**
+   * Bun starts its JIT and GC threads on demand, and they inherit the pin. Left there, they take a fifth
+   * of the core during a short run.
+   */
+  releaseOtherThreads(): void {
+    for (const tid of readdirSync("/proc/self/task").map(Number)) {
+      if (tid !== this.#tid) setAffinity(tid, this.#allowed);
     }
-  };
+  }
+
+  release(): void {
+    this.releaseOtherThreads();
+    setAffinity(this.#tid, this.#allowed);
+  }
+}
+
+/** Pinning is only an optimization, so a failure is ignored. */
+function setAffinity(tid: number, cores: NativeBuffer): void {
+  syscall(SYS.sched_setaffinity, tid, CPU_SET_BYTES, cores.address);
 }
