@@ -5,7 +5,7 @@ import { type Delays } from "../../jitter.ts";
 import { type Random } from "../../random.ts";
 import { type Clock, type ScheduledCall } from "../../time.ts";
 import { type NodeObserver } from "../cluster.ts";
-import { NodeLog } from "../node-log.ts";
+import { type NodeLog } from "../node-log.ts";
 import { MAX_QUEUED_BYTES } from "../pipes.ts";
 import { EXIT_GRACE_MS, NEWLINE_TIMEOUT_MS, ProcessMonitor } from "../process-monitor.ts";
 import { type ProcessOptions, workingDirectory } from "../process-options.ts";
@@ -63,7 +63,7 @@ export class TracedNode {
     this.#stdin = own(new InputPipe());
     this.#stdout = own(new OutputPipe());
     this.#stderr = own(new OutputPipe());
-    this.#log = new NodeLog(name, options, (problem) => this.monitor.reportViolation(problem));
+    this.#log = this.monitor.openLog();
     resources.defer(() => this.#log.close());
     this.#tracer = new Tracer({
       command: options.command,

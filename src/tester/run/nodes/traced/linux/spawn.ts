@@ -24,8 +24,12 @@ import { buildFilter, SECCOMP_RET_TRACE } from "./seccomp.ts";
 
 const SHELL = "/bin/sh";
 
-/** If eddy dies before it has attached, `read` sees the end of input and the shell exits. */
-const LAUNCHER = 'read -r attached && kill -s USR1 $$ && cd "$0" && exec "$@"';
+/**
+ * If eddy dies before it has attached, `read` sees the end of input and the shell exits. The unset
+ * variables record how eddy was invoked. Even their length can shift a runtime's garbage collections.
+ */
+const LAUNCHER =
+  'read -r attached && kill -s USR1 $$ && cd "$0" && unset _ OLDPWD SHLVL && exec "$@"';
 
 const POSIX_SPAWN_SETSIGDEF = 0x04;
 const POSIX_SPAWN_SETSIGMASK = 0x08;
