@@ -4,7 +4,7 @@ import { type runTraced as RunTraced } from "./traced.ts";
 
 export { TracerLimit } from "./run/nodes/traced/limit.ts";
 
-const SUPPORTED_ARCHITECTURES: ReadonlySet<string> = new Set(["x64"]);
+const SUPPORTED_ARCHITECTURES: ReadonlySet<string> = new Set(["x64", "arm64"]);
 
 const SYSTEM_NAMES: Partial<Record<NodeJS.Platform, string>> = {
   darwin: "macOS",
@@ -20,7 +20,7 @@ export async function checkTracing(
     return `tracing needs Linux, and this is ${SYSTEM_NAMES[platform] ?? platform}`;
   }
   if (!SUPPORTED_ARCHITECTURES.has(architecture)) {
-    return `tracing needs an x86-64 processor, and this one is ${architecture}`;
+    return `tracing needs an x86-64 or arm64 processor, and this one is ${architecture}`;
   }
   try {
     const { findObstacle } = await import("./traced.ts");

@@ -1,7 +1,7 @@
 /** The processes and threads of a traced node. */
 
-import { type Registers } from "./arch/architecture.ts";
 import { SYS } from "./arch/index.ts";
+import { type Registers } from "./arch/registers.ts";
 import { close, type WatchedFile } from "./linux/files.ts";
 import { check, syscall } from "./linux/libc.ts";
 import { BadAddress, ProcessMemory } from "./linux/memory.ts";

@@ -39,17 +39,17 @@ export function patchVdso(
   vdsoAddress: number,
   cellAddress: number,
 ): boolean {
-  const stub = ARCH.assembleClockStub?.({
+  const stub = ARCH.assembleClockStub({
     cellAddress,
     nsPerRead: NS_PER_READ,
     trapMask: READS_PER_TRAP - 1,
     realtimeOriginSeconds: REALTIME_ORIGIN_SECONDS,
     monotonicOriginSeconds: MONOTONIC_ORIGIN_SECONDS,
   });
-  if (stub === undefined) return false;
   try {
     const image = readImage(memory, vdsoAddress);
-    const functions = listFunctions(image);
+    // On arm64 the vDSO also holds the code through which signal handlers return.
+    const functions = listFunctions(image).filter(({ name }) => !name.endsWith("sigreturn"));
     if (functions.length === 0) return false;
     // The stub may overwrite any function, since none of the originals stays visible.
     const stubOffset = Math.min(...functions.map(({ codeOffset }) => codeOffset));

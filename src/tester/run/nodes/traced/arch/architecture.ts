@@ -1,5 +1,7 @@
 /** Everything the tracer needs to know about a CPU architecture. */
 
+import { type RegisterLayout, type Registers } from "./registers.ts";
+
 /** System calls that every supported architecture has. */
 type CommonSyscall =
   | "accept"
@@ -76,30 +78,6 @@ export type SyscallTable = Readonly<
   Record<CommonSyscall, number> & Partial<Record<LegacySyscall, number>>
 >;
 
-/** A copy of a stopped thread's general-purpose registers, in the layout of NT_PRSTATUS. */
-export interface Registers {
-  readonly bytes: Uint8Array;
-  readonly stackPointer: number;
-  readonly instructionPointer: number;
-  /** Valid at a system call's entry. */
-  readonly syscallNumber: number;
-  /** Valid at a system call's exit. */
-  readonly result: number;
-
-  /** A 64-bit argument. Pointers and sizes fit in a double. */
-  argument(index: number): number;
-  /** A C `int` argument, whose upper 32 bits may hold garbage. */
-  intArgument(index: number): number;
-  setArgument(index: number, value: number): void;
-
-  /** At a system call's entry: makes the kernel run another call instead. */
-  replaceSyscall(number: number): void;
-  /** At a system call's entry: makes the kernel skip the call and return `result`. */
-  skipSyscall(result: number): void;
-  /** Just after a system call instruction: rewinds to it, so that it runs again as this call. */
-  repeatSyscall(number: number): void;
-}
-
 /** Emulation of an instruction that reads the CPU's cycle counter. */
 export interface CycleCounter {
   /** The `prctl` arguments that make the instruction raise SIGSEGV. */
@@ -124,10 +102,9 @@ export interface Architecture {
   /** The AUDIT_ARCH value that seccomp reports for native system calls. */
   readonly auditArch: number;
   readonly syscalls: SyscallTable;
+  readonly registers: RegisterLayout;
   readonly cycleCounter?: CycleCounter;
   /** Environment variables that keep libraries from using a hardware random number generator. */
   readonly environment: Readonly<Record<string, string>>;
-  createRegisters(): Registers;
-  /** Machine code for the stub. Without it, every clock read is a system call. */
-  assembleClockStub?(stub: ClockStub): Buffer;
+  assembleClockStub(stub: ClockStub): Buffer;
 }

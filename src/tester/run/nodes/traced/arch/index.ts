@@ -1,9 +1,10 @@
-/** The architecture of this machine. availability.ts refuses the others before this module loads. */
+/** The architecture of this machine. tracing.ts refuses the others before this module loads. */
 
 import { type Architecture, type SyscallTable } from "./architecture.ts";
+import { ARM64 } from "./arm64.ts";
 import { X86_64 } from "./x86-64.ts";
 
-export const ARCH: Architecture = X86_64;
+export const ARCH: Architecture = process.arch === "arm64" ? ARM64 : X86_64;
 
 export const SYS: SyscallTable = ARCH.syscalls;
 

@@ -4,7 +4,6 @@ import {
   type Architecture,
   type ClockStub,
   type CycleCounter,
-  type Registers,
   type SyscallTable,
 } from "./architecture.ts";
 
@@ -95,69 +94,6 @@ const RDI = 14;
 const ORIG_RAX = 15;
 const RIP = 16;
 const RSP = 19;
-const REGISTER_COUNT = 27;
-
-const ARGUMENT_REGISTERS = [RDI, RSI, RDX, R10, R8, R9];
-const NO_SYSCALL = -1;
-const SYSCALL_INSTRUCTION_BYTES = 2;
-
-/** Stores each register as two 32-bit halves, which avoids allocating a BigInt per access. */
-class X86Registers implements Registers {
-  readonly bytes = new Uint8Array(new ArrayBuffer(8 * REGISTER_COUNT));
-  readonly #halves = new Int32Array(this.bytes.buffer);
-
-  get stackPointer(): number {
-    return this.get(RSP);
-  }
-
-  get instructionPointer(): number {
-    return this.get(RIP);
-  }
-
-  get syscallNumber(): number {
-    return this.get(ORIG_RAX);
-  }
-
-  get result(): number {
-    return this.get(RAX);
-  }
-
-  argument(index: number): number {
-    return this.get(ARGUMENT_REGISTERS[index]!);
-  }
-
-  intArgument(index: number): number {
-    return this.#halves[2 * ARGUMENT_REGISTERS[index]!]!;
-  }
-
-  setArgument(index: number, value: number): void {
-    this.set(ARGUMENT_REGISTERS[index]!, value);
-  }
-
-  replaceSyscall(number: number): void {
-    this.set(ORIG_RAX, number);
-  }
-
-  skipSyscall(result: number): void {
-    this.set(ORIG_RAX, NO_SYSCALL);
-    this.set(RAX, result);
-  }
-
-  repeatSyscall(number: number): void {
-    this.set(ORIG_RAX, NO_SYSCALL);
-    this.set(RAX, number);
-    this.set(RIP, this.get(RIP) - SYSCALL_INSTRUCTION_BYTES);
-  }
-
-  get(register: number): number {
-    return (this.#halves[2 * register]! >>> 0) + this.#halves[2 * register + 1]! * 2 ** 32;
-  }
-
-  set(register: number, value: number): void {
-    this.#halves[2 * register] = value;
-    this.#halves[2 * register + 1] = Math.floor(value / 2 ** 32);
-  }
-}
 
 const PR_SET_TSC = 26;
 const PR_TSC_SIGSEGV = 2;
@@ -169,7 +105,7 @@ const CYCLE_COUNTER: CycleCounter = {
   instructionBytes: RDTSCP.length,
   emulate(registers, code, cycles) {
     const instruction = [RDTSC, RDTSCP].find((bytes) => bytes.compare(code, 0, bytes.length) === 0);
-    if (instruction === undefined || !(registers instanceof X86Registers)) return false;
+    if (instruction === undefined) return false;
     registers.set(RAX, cycles % 2 ** 32);
     registers.set(RDX, Math.floor(cycles / 2 ** 32));
     // RDTSCP also returns the CPU number.
@@ -219,9 +155,18 @@ function immediate(value: number, byteCount: number): string {
 export const X86_64: Architecture = {
   auditArch: AUDIT_ARCH_X86_64,
   syscalls: SYSCALLS,
+  registers: {
+    count: 27,
+    stackPointer: RSP,
+    instructionPointer: RIP,
+    arguments: [RDI, RSI, RDX, R10, R8, R9],
+    result: RAX,
+    syscallSelector: RAX,
+    currentSyscall: ORIG_RAX,
+    syscallInstructionBytes: 2,
+  },
   cycleCounter: CYCLE_COUNTER,
   // Hides RDRAND, which cannot be trapped, from OpenSSL and BoringSSL (and so from Bun).
   environment: { OPENSSL_ia32cap: "~0x4000000000000000:~0x0" },
-  createRegisters: () => new X86Registers(),
   assembleClockStub,
 };

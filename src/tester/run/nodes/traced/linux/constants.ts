@@ -37,4 +37,5 @@ export const POLLFD = { bytes: 8, fd: 0, events: 4, revents: 6 } as const;
 export const TIME_BYTES = 16;
 
 export const WORD_BYTES = 8;
+/** The smallest page size. Larger ones are multiples of it. */
 export const PAGE_BYTES = 4096;

@@ -1,8 +1,8 @@
 /** ptrace(2) requests, and the wait statuses that report a thread's stops. */
 
 import { ptr } from "bun:ffi";
-import { type Registers } from "../arch/architecture.ts";
 import { ARCH, SYS } from "../arch/index.ts";
+import { Registers } from "../arch/registers.ts";
 import { EINTR, SIGTRAP, WNOHANG, WORD_BYTES } from "./constants.ts";
 import { allocate, check, readInt64, syscall, writeInt64 } from "./libc.ts";
 
@@ -69,7 +69,7 @@ export function createdThreadId(tid: number): number {
 
 /** Transfers one thread's registers to and from the kernel. */
 export class RegisterFile {
-  readonly values: Registers = ARCH.createRegisters();
+  readonly values: Registers = new Registers(ARCH.registers);
   readonly #iovec = allocate(2 * WORD_BYTES);
 
   constructor() {
@@ -88,7 +88,21 @@ export class RegisterFile {
 
   store(tid: number): void {
     syscall(SYS.ptrace, PTRACE_SETREGSET, tid, NT_PRSTATUS, this.#iovec.address);
+    const { replacedSyscall } = this.values;
+    this.values.replacedSyscall = undefined;
+    if (replacedSyscall !== undefined) storeSyscallNumber(tid, replacedSyscall);
   }
+}
+
+/** A struct iovec, followed by the 32-bit number that it points to. */
+const syscallNumberSet = allocate(3 * WORD_BYTES);
+
+function storeSyscallNumber(tid: number, number: number): void {
+  const { bytes, address } = syscallNumberSet;
+  writeInt64(bytes, 0, address + 2 * WORD_BYTES);
+  writeInt64(bytes, WORD_BYTES, Int32Array.BYTES_PER_ELEMENT);
+  bytes.writeInt32LE(number, 2 * WORD_BYTES);
+  syscall(SYS.ptrace, PTRACE_SETREGSET, tid, ARCH.registers.syscallRegisterSet, address);
 }
 
 /** Returned by `waitForThread` in place of a status: the thread has nothing to report yet. */

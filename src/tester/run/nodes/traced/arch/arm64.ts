@@ -1,0 +1,141 @@
+/** Linux on arm64: system call numbers, register layout and machine code. */
+
+import { type Architecture, type ClockStub, type SyscallTable } from "./architecture.ts";
+
+const AUDIT_ARCH_AARCH64 = 0xc00000b7;
+const NT_ARM_SYSTEM_CALL = 0x404;
+
+const SYSCALLS: SyscallTable = {
+  eventfd2: 19,
+  epoll_pwait: 22,
+  fcntl: 25,
+  flock: 32,
+  openat: 56,
+  close: 57,
+  pipe2: 59,
+  read: 63,
+  write: 64,
+  readv: 65,
+  writev: 66,
+  pread64: 67,
+  pwrite64: 68,
+  sendfile: 71,
+  pselect6: 72,
+  ppoll: 73,
+  signalfd4: 74,
+  splice: 76,
+  timerfd_create: 85,
+  timerfd_settime: 86,
+  timerfd_gettime: 87,
+  personality: 92,
+  exit: 93,
+  exit_group: 94,
+  waitid: 95,
+  futex: 98,
+  nanosleep: 101,
+  getitimer: 102,
+  setitimer: 103,
+  timer_create: 107,
+  timer_gettime: 108,
+  timer_settime: 110,
+  timer_delete: 111,
+  clock_gettime: 113,
+  clock_nanosleep: 115,
+  ptrace: 117,
+  sched_setaffinity: 122,
+  sched_getaffinity: 123,
+  sched_yield: 124,
+  kill: 129,
+  tkill: 130,
+  tgkill: 131,
+  rt_sigsuspend: 133,
+  rt_sigtimedwait: 137,
+  rt_sigqueueinfo: 138,
+  prctl: 167,
+  gettimeofday: 169,
+  gettid: 178,
+  msgrcv: 188,
+  semtimedop: 192,
+  accept: 202,
+  recvfrom: 207,
+  recvmsg: 212,
+  rt_tgsigqueueinfo: 240,
+  accept4: 242,
+  wait4: 260,
+  seccomp: 277,
+  getrandom: 278,
+  pidfd_send_signal: 424,
+  io_uring_setup: 425,
+  pidfd_open: 434,
+  close_range: 436,
+  pidfd_getfd: 438,
+  epoll_pwait2: 441,
+};
+
+// Indexes into struct user_pt_regs, in 64-bit words. The arguments are x0 to x5.
+const X0 = 0;
+const X8 = 8;
+const SP = 31;
+const PC = 32;
+
+/** `int clock_gettime(clockid_t w0, struct timespec *x1)`. Its constants follow the code. */
+const CLOCK_STUB = [
+  0xd503245f, //         bti c
+  0x580002e2, //         ldr x2, cellAddress
+  0x58000304, //         ldr x4, nsPerRead
+  0xf9400043, //         ldr x3, [x2]
+  0x8b040063, //         add x3, x3, x4
+  0xf9000043, //         str x3, [x2]
+  0x580002c4, //         ldr x4, trapMask
+  0xea04007f, //         tst x3, x4
+  0x54000081, //         b.ne split
+  0xd2800e28, //         mov x8, SYS_clock_gettime
+  0xd4000001, //         svc 0
+  0xd65f03c0, //         ret
+  0x58000244, // split:  ldr x4, nsPerSecond
+  0x9ac40865, //         udiv x5, x3, x4
+  0x9b048ca6, //         msub x6, x5, x4, x3
+  0x58000224, //         ldr x4, realtimeOriginSeconds
+  0x34000080, //         cbz w0, store  ; CLOCK_REALTIME
+  0x7100141f, //         cmp w0, CLOCK_REALTIME_COARSE
+  0x54000040, //         b.eq store
+  0x580001e4, //         ldr x4, monotonicOriginSeconds
+  0x8b0400a5, // store:  add x5, x5, x4
+  0xa9001825, //         stp x5, x6, [x1]
+  0x52800000, //         mov w0, 0
+  0xd65f03c0, //         ret
+];
+
+function assembleClockStub(stub: ClockStub): Buffer {
+  const constants = [
+    stub.cellAddress,
+    stub.nsPerRead,
+    stub.trapMask,
+    1e9,
+    stub.realtimeOriginSeconds,
+    stub.monotonicOriginSeconds,
+  ];
+  return Buffer.concat([
+    Buffer.from(Uint32Array.from(CLOCK_STUB).buffer),
+    Buffer.from(BigUint64Array.from(constants, BigInt).buffer),
+  ]);
+}
+
+/** The cycle counter, CNTVCT_EL0, is not emulated: most kernels cannot make reading it fault. */
+export const ARM64: Architecture = {
+  auditArch: AUDIT_ARCH_AARCH64,
+  syscalls: SYSCALLS,
+  registers: {
+    count: 34,
+    stackPointer: SP,
+    instructionPointer: PC,
+    arguments: [0, 1, 2, 3, 4, 5],
+    result: X0,
+    syscallSelector: X8,
+    currentSyscall: X8,
+    syscallRegisterSet: NT_ARM_SYSTEM_CALL,
+    syscallInstructionBytes: 4,
+  },
+  environment: {},
+  assembleClockStub,
+};

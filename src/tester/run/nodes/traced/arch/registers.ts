@@ -1,0 +1,96 @@
+/** A copy of a stopped thread's general-purpose registers. */
+
+/** Where an architecture keeps things in NT_PRSTATUS, as indexes of 64-bit words. */
+export interface RegisterLayout {
+  readonly count: number;
+  readonly stackPointer: number;
+  readonly instructionPointer: number;
+  readonly arguments: readonly number[];
+  readonly result: number;
+  /** The register in which a program passes the system call number. */
+  readonly syscallSelector: number;
+  /** The register that holds that number once the thread has entered the kernel. */
+  readonly currentSyscall: number;
+  /** Set if changing the current call takes a ptrace register set of its own. */
+  readonly syscallRegisterSet?: number;
+  readonly syscallInstructionBytes: number;
+}
+
+const NO_SYSCALL = -1;
+
+/** Stores each register as two 32-bit halves, which avoids allocating a BigInt per access. */
+export class Registers {
+  readonly bytes: Uint8Array;
+  /** A change of the current call that has yet to be written to `syscallRegisterSet`. */
+  replacedSyscall: number | undefined;
+  readonly #layout: RegisterLayout;
+  readonly #halves: Int32Array;
+
+  constructor(layout: RegisterLayout) {
+    this.#layout = layout;
+    this.bytes = new Uint8Array(new ArrayBuffer(8 * layout.count));
+    this.#halves = new Int32Array(this.bytes.buffer);
+  }
+
+  get stackPointer(): number {
+    return this.get(this.#layout.stackPointer);
+  }
+
+  get instructionPointer(): number {
+    return this.get(this.#layout.instructionPointer);
+  }
+
+  /** Valid at a system call's entry. */
+  get syscallNumber(): number {
+    return this.get(this.#layout.currentSyscall);
+  }
+
+  /** Valid at a system call's exit. */
+  get result(): number {
+    return this.get(this.#layout.result);
+  }
+
+  /** A 64-bit argument. Pointers and sizes fit in a double. */
+  argument(index: number): number {
+    return this.get(this.#layout.arguments[index]!);
+  }
+
+  /** A C `int` argument, whose upper 32 bits may hold garbage. */
+  intArgument(index: number): number {
+    return this.#halves[2 * this.#layout.arguments[index]!]!;
+  }
+
+  setArgument(index: number, value: number): void {
+    this.set(this.#layout.arguments[index]!, value);
+  }
+
+  /** At a system call's entry: makes the kernel run another call instead. */
+  replaceSyscall(number: number): void {
+    if (this.#layout.syscallRegisterSet === undefined)
+      this.set(this.#layout.currentSyscall, number);
+    else this.replacedSyscall = number;
+  }
+
+  /** At a system call's entry: makes the kernel skip the call and return `result`. */
+  skipSyscall(result: number): void {
+    this.replaceSyscall(NO_SYSCALL);
+    this.set(this.#layout.result, result);
+  }
+
+  /** Just after a system call instruction: rewinds to it, so that it runs again as this call. */
+  repeatSyscall(number: number): void {
+    const { syscallSelector, instructionPointer, syscallInstructionBytes } = this.#layout;
+    this.replaceSyscall(NO_SYSCALL);
+    this.set(syscallSelector, number);
+    this.set(instructionPointer, this.instructionPointer - syscallInstructionBytes);
+  }
+
+  get(register: number): number {
+    return (this.#halves[2 * register]! >>> 0) + this.#halves[2 * register + 1]! * 2 ** 32;
+  }
+
+  set(register: number, value: number): void {
+    this.#halves[2 * register] = value;
+    this.#halves[2 * register + 1] = Math.floor(value / 2 ** 32);
+  }
+}
