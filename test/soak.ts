@@ -36,6 +36,7 @@ const fixedSuites: Suite[] = [
   { name: "Elle", args: ["test/tester/checkers/txn/elle.ts"] },
   { name: "Maelstrom", args: ["test/tester/verdict/maelstrom.ts"] },
   { name: "releases", args: ["test/releases/soak.ts"] },
+  { name: "tracer", args: ["test/traced/soak.ts"] },
   { name: "shrink", args: ["test", "./test/cli/shrink/lost-message.ts"] },
 ];
 

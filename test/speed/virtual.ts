@@ -1,0 +1,52 @@
+/**
+ * `bun test/speed/virtual.ts`: how much faster `--virtual` runs a traced node than real time does, and
+ * how closely the two agree on challenge 3d. It takes about five minutes.
+ */
+
+import { mkdtempDisposableSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { checkTracing } from "../../src/tester/system.ts";
+import { runTest, type TestRun } from "../traced/run.ts";
+import { RUNTIMES } from "../traced/runtimes.ts";
+
+const CASES = [
+  ...["Go", "Rust", "Python", "Node.js"].map((runtime) => ({ challenge: "3c", runtime })),
+  { challenge: "3d", runtime: "Go" },
+];
+
+const VIRTUAL_ROUNDS = 3;
+
+interface Results {
+  readonly net: { readonly servers: { readonly "msgs-per-op": number } };
+  readonly workload: { readonly "stable-latencies": { readonly "0.5": number } };
+}
+
+function formatMetrics(run: TestRun): string {
+  const { net, workload }: Results = JSON.parse(run.results);
+  const messages = net.servers["msgs-per-op"].toFixed(2);
+  return `${messages} messages per operation, p50 ${workload["stable-latencies"]["0.5"]} ms`;
+}
+
+const obstacle = await checkTracing();
+if (obstacle !== undefined) throw new Error(`Cannot measure: ${obstacle}`);
+using directory = mkdtempDisposableSync(join(tmpdir(), "eddy-bench-"));
+
+for (const { challenge, runtime: name } of CASES) {
+  const runtime = RUNTIMES.find((each) => each.name === name)!;
+  const label = `${challenge}, ${name}`.padEnd(12);
+  if (Bun.which(runtime.tool) === null) {
+    console.log(`${label} skipped: ${runtime.tool} is not installed`);
+    continue;
+  }
+  const args = ["--challenge", challenge, "--seed", "1", ...runtime.prepare(directory.path)];
+  const real = await runTest(...args);
+  const rounds: TestRun[] = [];
+  while (rounds.length < VIRTUAL_ROUNDS) rounds.push(await runTest("--virtual", ...args));
+  const median = rounds.toSorted((a, b) => a.wallSeconds - b.wallSeconds)[VIRTUAL_ROUNDS >> 1]!;
+  const ratio = (real.wallSeconds / median.wallSeconds).toFixed(1);
+  const times = `${real.wallSeconds.toFixed(1)} s real, ${median.wallSeconds.toFixed(2)} s virtual`;
+  console.log(`${label} ${ratio.padStart(5)}×  (${times})`);
+  if (challenge !== "3d") continue;
+  console.log(`  real time:    ${formatMetrics(real)}\n  virtual time: ${formatMetrics(median)}`);
+}

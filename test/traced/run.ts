@@ -1,0 +1,29 @@
+/** Runs `eddy test` and returns what the traced tests and benchmarks compare. */
+
+import { mkdtempDisposableSync, readFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { runCommand } from "../support/process.ts";
+
+export interface TestRun {
+  readonly exitCode: number;
+  /** Both streams. */
+  readonly output: string;
+  /** Every message with its time. */
+  readonly journal: string;
+  readonly results: string;
+  readonly wallSeconds: number;
+}
+
+export async function runTest(...args: readonly string[]): Promise<TestRun> {
+  using store = mkdtempDisposableSync(join(tmpdir(), "eddy-traced-"));
+  const startMs = performance.now();
+  const { exitCode, output, errors } = await runCommand("test", "--store", store.path, ...args);
+  const wallSeconds = (performance.now() - startMs) / 1000;
+  function read(name: string): string {
+    const path = join(store.path, "latest", name);
+    return Bun.file(path).size > 0 ? readFileSync(path, "utf8") : "";
+  }
+  const journal = read("journal.jsonl");
+  return { exitCode, output: output + errors, journal, results: read("results.json"), wallSeconds };
+}

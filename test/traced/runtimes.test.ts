@@ -1,0 +1,26 @@
+import { expect, test } from "bun:test";
+import { sharedDirectory } from "../support/directory.ts";
+import { canTrace, isInstalled } from "../support/tracing.ts";
+import { runTest } from "./run.ts";
+import { RUNTIMES } from "./runtimes.ts";
+
+const directory = sharedDirectory();
+
+/** The partition outlasts several retries, so the run is valid only if the node's timer works. */
+const OPTIONS = [
+  ..."--virtual --seed 1 --node-count 2 --time-limit 2 --rate 10 --recovery 1".split(" "),
+  "--scenario",
+  "0s cut n0 from n1",
+];
+
+for (const { name, tool, prepare } of RUNTIMES) {
+  const canRun = canTrace && isInstalled(tool, `the traced ${name} node`);
+
+  test.if(canRun)(`a ${name} node passes in virtual time, and repeats exactly`, async () => {
+    const node = prepare(directory);
+    const first = await runTest(...OPTIONS, ...node);
+    expect(first.output).toContain("Valid: no values lost");
+    expect(first.journal).toContain('"type":"ack"');
+    expect((await runTest(...OPTIONS, ...node)).journal).toBe(first.journal);
+  });
+}

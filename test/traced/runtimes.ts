@@ -1,0 +1,69 @@
+/** The same retrying broadcast node in each language runtime that the tracer is tested with. */
+
+import { join } from "node:path";
+import { shellQuote } from "../../src/tester/tester.ts";
+
+export interface Runtime {
+  readonly name: string;
+  /** The command that must be installed. */
+  readonly tool: string;
+  /** Builds the node in this directory if necessary, and returns the `eddy test` arguments for it. */
+  prepare(directory: string): readonly string[];
+}
+
+const source = (name: string): string => join(import.meta.dir, "nodes", name);
+
+export const RUNTIMES: readonly Runtime[] = [
+  compiled("Go", (output) => ["go", "build", "-o", output, source("retry.go")], "go"),
+  compiled(
+    "Rust",
+    (output) => ["rustc", "--edition=2021", "-o", output, source("retry.rs")],
+    "rustc",
+  ),
+  {
+    name: "Python",
+    tool: "python3",
+    prepare() {
+      // A version manager's shim can take longer to start than the whole test.
+      const python = run(["python3", "-c", "import sys; print(sys.executable)"]).trim();
+      return command(python, source("retry.py"));
+    },
+  },
+  { name: "Node.js", tool: "node", prepare: () => command("node", source("retry.mjs")) },
+  {
+    name: "Bun",
+    tool: process.execPath,
+    prepare: () => command(process.execPath, source("retry.mjs")),
+  },
+  { name: "Ruby", tool: "ruby", prepare: () => command("ruby", source("retry.rb")) },
+  {
+    name: "Java",
+    tool: "javac",
+    prepare(directory) {
+      run(["javac", "-J-XX:TieredStopAtLevel=1", "-d", directory, source("Retry.java")]);
+      return command("java", "-cp", directory, "Retry");
+    },
+  },
+];
+
+function compiled(name: string, build: (output: string) => string[], tool: string): Runtime {
+  return {
+    name,
+    tool,
+    prepare(directory) {
+      const output = join(directory, name);
+      run(build(output));
+      return ["--bin", output];
+    },
+  };
+}
+
+function command(...words: readonly string[]): readonly string[] {
+  return ["--command", words.map(shellQuote).join(" ")];
+}
+
+function run(words: string[]): string {
+  const { success, stdout, stderr } = Bun.spawnSync(words);
+  if (!success) throw new Error(`${words.join(" ")} failed:\n${stderr.toString()}`);
+  return stdout.toString();
+}
