@@ -5,14 +5,15 @@ import { join } from "node:path";
 import { makeNode } from "../../broadcast/make-node.ts";
 import { formatThrown } from "../../node/errors.ts";
 import { type LogLevel } from "../../node/host.ts";
-import { runVirtual, type MakeGuest } from "../../tester/tester.ts";
-import { TextFile } from "../../tester/system.ts";
+import { ExceptionCollector, runVirtual, type MakeGuest } from "../../tester/tester.ts";
+import { engine, TextFile } from "../../tester/system.ts";
 import { UsageError } from "../option-values.ts";
 import { printErr } from "../terminal.ts";
 import { parseBuiltInNodeArgs } from "./built-in-node.ts";
-import { loadProgram } from "./program.ts";
-import { type Runner } from "./runner-types.ts";
+import { findNodeIn, loadProgram } from "./program.ts";
+import { type RunContext, type Runner } from "./runner-types.ts";
 import { type TestCommand } from "./settings.ts";
+import { currentProcess, leaveProcess, outsideProcess, ProcessExit } from "./virtual-process.ts";
 
 export function builtInRunner(command: TestCommand): Runner {
   const { node, logLevel, data } = parseBuiltInNodeArgs(command);
@@ -34,18 +35,60 @@ export async function programRunner(path: string, nodeArgs: readonly string[]): 
   // Give the program the argv that it would have as a process.
   process.argv.splice(1, Infinity, path, ...nodeArgs);
   const makeProgram = await loadProgram(path);
+  const rejections = new Map<string, string>();
+  const runner = virtualRunner(
+    makeProgram,
+    { logLevel: "info", engine: PROGRAM_ENGINE },
+    rejections,
+  );
   let count = 0;
   return {
-    ...virtualRunner(makeProgram, { logLevel: "info" }),
+    run: (test, context) => runner.run(test, withRealGlobals(context)),
     onUncaught(error) {
-      if (++count <= MAX_UNCAUGHT_REPORTS) printErr(UNCAUGHT_HEADING + formatThrown(error));
+      if (error instanceof ProcessExit) return;
+      const text = formatThrown(error);
+      const current = currentProcess();
+      // Bun reports an unhandled rejection only when the simulation yields, after the node's turn.
+      const node = findNodeIn(text);
+      if (current !== undefined) current.logUncaught(error);
+      else if (node !== undefined) rejections.getOrInsert(node, text);
+      else if (++count <= MAX_UNCAUGHT_REPORTS) printErr(UNCAUGHT_HEADING + text);
     },
   };
 }
 
-/**
- * A real process would write the error to its own log, but here the node that threw it is unknown.
- */
+/** Leaves a node's process as soon as its code has finished, or has been aborted. */
+const PROGRAM_ENGINE: typeof engine = {
+  ...engine,
+  settle(clockReads) {
+    void engine.settle(clockReads);
+    leaveProcess();
+  },
+  runInTime(work, timeoutMs) {
+    try {
+      return engine.runInTime(work, timeoutMs);
+    } finally {
+      leaveProcess();
+    }
+  },
+};
+
+/** A node's writes call these listeners synchronously, and they may need real timers and clocks. */
+function withRealGlobals(context: RunContext): RunContext {
+  const { logged, observer } = context;
+  return {
+    ...context,
+    logged: logged && outsideProcess(logged),
+    observer: {
+      ...observer,
+      ...(observer.phase && { phase: outsideProcess(observer.phase.bind(observer)) }),
+      ...(observer.operation && { operation: outsideProcess(observer.operation.bind(observer)) }),
+      ...(observer.network && { network: outsideProcess(observer.network) }),
+    },
+  };
+}
+
+/** For an error that cannot go to a node's log, because the node that threw it is unknown. */
 const UNCAUGHT_HEADING =
   "Uncaught error in a node; it keeps running, as it would in its own process:\n";
 
@@ -55,13 +98,22 @@ const MAX_UNCAUGHT_REPORTS = 3;
 interface VirtualNodeOptions {
   readonly logLevel: LogLevel;
   readonly hasDisks?: boolean;
+  readonly engine?: typeof engine;
   /**
    * Message storm threshold. Infinite for the built-in node, whose `storm` strategy is deliberate.
    */
   readonly stormMessages?: number;
 }
 
-function virtualRunner(makeProgram: MakeGuest, options: VirtualNodeOptions): Runner {
+/**
+ * `rejections` receives each node's first unhandled rejection during a run. They are logged at the
+ * end, because the moment at which Bun reports them is not deterministic.
+ */
+function virtualRunner(
+  makeProgram: MakeGuest,
+  options: VirtualNodeOptions,
+  rejections = new Map<string, string>(),
+): Runner {
   return {
     async run(test, { directory, logged, observer, signal }) {
       const logDir = join(directory, "node-logs");
@@ -69,21 +121,24 @@ function virtualRunner(makeProgram: MakeGuest, options: VirtualNodeOptions): Run
       const logs = new Map(
         test.nodes.map((name) => [name, new TextFile(join(logDir, `${name}.log`))]),
       );
+      function log(name: string, level: LogLevel, text: string, timeMs: number): void {
+        const line = `${timeMs.toFixed(3)} ms ${level} ${text}`;
+        logs.get(name)?.add(line);
+        for (const part of line.split("\n")) logged?.(name, part, timeMs);
+      }
+      rejections.clear();
       try {
-        return await runVirtual(test, makeProgram, {
-          observer,
-          signal,
-          ...options,
-          log(name, level, text, timeMs) {
-            const line = `${timeMs.toFixed(3)} ms ${level} ${text}`;
-            logs.get(name)?.add(line);
-            for (const part of line.split("\n")) logged?.(name, part, timeMs);
-          },
-        });
+        const outcome = await runVirtual(test, makeProgram, { observer, signal, ...options, log })
+          // Yield one event loop turn so that Bun reports any remaining unhandled rejections.
+          .finally(() => new Promise((resolve) => setImmediate(resolve)));
+        const late = new ExceptionCollector({ now: () => outcome.durationMs });
+        for (const [name, text] of rejections) {
+          log(name, "error", `Unhandled rejection during the test: ${text}`, outcome.durationMs);
+          for (const line of text.split("\n")) late.push(name, line);
+        }
+        return { ...outcome, exceptions: [...outcome.exceptions, ...late.list()] };
       } finally {
-        // Yield one event loop turn so that Bun reports any remaining unhandled rejections.
-        await new Promise((resolve) => setImmediate(resolve));
-        for (const log of logs.values()) log.flush();
+        for (const file of logs.values()) file.flush();
       }
     },
   };

@@ -7,18 +7,19 @@
 import { drainMicrotasks } from "bun:jsc";
 import { readFileSync, statSync } from "node:fs";
 import * as eddy from "../../index.ts";
-import { type NodeProgram, type Host } from "../../node/host.ts";
+import { type NodeProgram } from "../../node/host.ts";
 import * as testing from "../../testing.ts";
 import { engine } from "../../tester/system.ts";
 import { MemoryHost } from "../../testing/memory-host.ts";
 import { printErr } from "../terminal.ts";
 import { UsageError } from "../option-values.ts";
+import { replaceGlobals } from "./virtual-globals.ts";
 import {
-  makeProcess,
-  replaceTimers,
-  runIn,
-  runningProcess,
-  type ProgramProcess,
+  currentProcess,
+  leaveProcess,
+  ProcessExit,
+  type ProgramHost,
+  ProgramProcess,
 } from "./virtual-process.ts";
 
 const SCRIPT_EXTENSION = /\.[cm]?[jt]sx?$/u;
@@ -45,15 +46,21 @@ export function isLibraryProgram(path: string): boolean {
  * Loads the program at an absolute path and returns a function that starts one instance of it.
  * Rejects with a UsageError if the program creates no node.
  */
-export async function loadProgram(path: string): Promise<(host: Host) => ProgramProcess> {
-  replaceTimers();
+export async function loadProgram(path: string): Promise<(host: ProgramHost) => ProgramProcess> {
+  replaceGlobals();
   replaceImports();
-  const start = (host: Host): ProgramProcess => startProgram(host, path, () => loadIsolated(path));
-  let isRunning = false;
-  if (!engine.runInTime(() => ({ isRunning } = start(new MemoryHost())))) {
-    throw new UsageError(`--bin: ${path} got stuck in an infinite loop before creating a node`);
+  const start = (host: ProgramHost): ProgramProcess =>
+    startProgram(host, path, () => loadIsolated(path));
+  let hasStarted = false;
+  try {
+    if (!engine.runInTime(() => ({ hasStarted } = start(new MemoryHost())))) {
+      throw new UsageError(`--bin: ${path} got stuck in an infinite loop before creating a node`);
+    }
+    drainMicrotasks();
+  } finally {
+    leaveProcess();
   }
-  if (isRunning) return start;
+  if (hasStarted) return start;
   // The program either fails to load or uses top-level await. A dynamic import distinguishes the
   // two.
   const program = await loadShared(path);
@@ -67,20 +74,23 @@ interface ProgramModule {
 }
 
 /** Starts a program that either exports `makeNode` or runs its own node through `StdioHost`. */
-function startProgram(host: Host, path: string, load: () => ProgramModule): ProgramProcess {
-  const process = makeProcess(host);
-  runIn(process, () => {
-    const { makeNode } = load();
-    // Let top-level awaits on already resolved promises finish.
-    drainMicrotasks();
-    if (process.isRunning || typeof makeNode !== "function") return;
+function startProgram(host: ProgramHost, path: string, load: () => ProgramModule): ProgramProcess {
+  const process = new ProgramProcess(host);
+  process.enter();
+  const { makeNode } = load();
+  // Let top-level awaits on already resolved promises finish.
+  drainMicrotasks();
+  if (process.hasStarted || typeof makeNode !== "function") return process;
+  try {
     const node: unknown = makeNode(process);
     if (!isNodeProgram(node)) {
       const shown = Bun.inspect(node, { depth: 0 });
       throw cannotStart(`makeNode in ${path} returned ${shown}, which is not a node`);
     }
     void process.run(node);
-  });
+  } catch (error) {
+    if (!(error instanceof ProcessExit)) throw error;
+  }
   return process;
 }
 
@@ -90,6 +100,15 @@ const MAIN_QUERY = "main";
 let loadCount = 0;
 const loaded = new Set<string>();
 
+/** The node for which each copy of the main module was loaded, by the number in its query string. */
+const nodeByLoad = new Map<number, string | undefined>();
+
+/** Returns the node whose copy of the main module appears in a stack trace. */
+export function findNodeIn(stack: string): string | undefined {
+  const [, load] = new RegExp(`\\?${MAIN_QUERY}(\\d+):`, "u").exec(stack) ?? [];
+  return nodeByLoad.get(Number(load));
+}
+
 /**
  * Loads a fresh copy of the program's modules, so that nodes share no state and a killed node loses
  * its memory. `require` throws if the main module awaits `StdioHost.run`, but the node has started
@@ -98,6 +117,7 @@ const loaded = new Set<string>();
 function loadIsolated(path: string): ProgramModule {
   for (const module of loaded) delete require.cache[module];
   const cached = new Set(Object.keys(require.cache));
+  nodeByLoad.set(loadCount, currentProcess()?.name);
   try {
     return require(`${path}?${MAIN_QUERY}${loadCount++}`);
   } catch {
@@ -108,17 +128,26 @@ function loadIsolated(path: string): ProgramModule {
 }
 
 async function loadShared(path: string): Promise<ProgramModule> {
+  // oxlint-disable-next-line typescript/unbound-method
+  const { exit } = process;
+  process.exit = (code) => {
+    throw new Error(`the program called process.exit(${code ?? ""}) before creating a node`);
+  };
   try {
     return await import(path);
   } catch (error) {
     // Bun.inspect includes the source location, which the error's message lacks.
     throw new UsageError(`--bin: cannot import ${path}:\n${Bun.inspect(error).trimEnd()}`);
+  } finally {
+    process.exit = exit;
   }
 }
 
 /** Replaces the real StdioHost: `new StdioHost()` returns the current virtual process. */
 function StdioHost(): ProgramProcess {
-  return runningProcess();
+  const process = currentProcess();
+  if (process !== undefined) return process;
+  throw new Error("In virtual time, only node code can create a StdioHost");
 }
 
 function replaceImports(): void {

@@ -1,118 +1,186 @@
 /**
- * Emulates a node's process in virtual time. It replaces StdioHost and the global timers for
- * programs that were written to run on stdin and stdout.
+ * Emulates a node's process in virtual time, for programs that were written to run on stdin and
+ * stdout. It stands in for StdioHost, and backs the globals that virtual-globals.ts replaces.
  */
 
 import { formatThrown } from "../../node/errors.ts";
-import { type NodeProgram, type Host } from "../../node/host.ts";
+import { type AppendRecord, type Host, type LogLevel, type NodeProgram } from "../../node/host.ts";
 import { type Timer, Timers } from "../../node/timers.ts";
+import { type ProcessControl } from "../../tester/tester.ts";
 
-/**
- * The process whose code is executing. Microtasks drain before another node is scheduled, so this
- * also holds inside promise callbacks.
- */
+/** Captured before it is replaced. */
+const realSetImmediate = setImmediate;
+
+/** The process whose code is executing, including the promise callbacks that it has queued. */
 let running: ProgramProcess | undefined;
+let isResetPending = false;
 
-/** Runs `work` with `process` as the current process. */
-export function runIn(process: ProgramProcess, work: () => void): void {
-  // Reset when the simulation yields to the event loop, where the harness needs real timers.
-  if (running === undefined) setImmediate(() => (running = undefined));
-  running = process;
-  work();
-}
-
-export interface ProgramProcess extends Host, NodeProgram {
-  readonly isRunning: boolean;
-  /**
-   * Mirrors `StdioHost.run`. It never resolves, because a program does not observe its own exit.
-   */
-  run(source: NodeProgram | ((host: Host) => NodeProgram)): Promise<never>;
-  /** Backs the program's `setTimeout` and `setInterval`. */
-  setTimer(delayMs: number, periodMs: number, callback: () => void): Timer;
-}
-
-/** Returns the current process, for `new StdioHost()`. */
-export function runningProcess(): ProgramProcess {
-  if (running === undefined) {
-    throw new Error("In virtual time, only node code can create a StdioHost");
-  }
+export function currentProcess(): ProgramProcess | undefined {
   return running;
 }
 
-export function makeProcess(host: Host): ProgramProcess {
-  const timers = new Timers();
-  let program: NodeProgram | undefined;
-  let programWakeMs = Infinity;
-  const scheduleWake = (): void => host.wakeAt(Math.min(timers.next, programWakeMs));
-
-  const process: ProgramProcess = {
-    logLevel: host.logLevel,
-    get isBacklog() {
-      return host.isBacklog === true;
-    },
-    now: () => host.now(),
-    random: () => host.random(),
-    write: (lines) => host.write(lines),
-    writeAround: (head, bytes, tail) => host.writeAround(head, bytes, tail),
-    log: (level, text) => host.log(level, text),
-    openDisk: (...args) => host.openDisk?.(...args),
-    wakeAt(timeMs) {
-      programWakeMs = timeMs;
-      scheduleWake();
-    },
-    setTimer(delayMs, periodMs, callback) {
-      const timer = timers.set(host.now() + delayMs, periodMs, callback);
-      scheduleWake();
-      return timer;
-    },
-    get isRunning() {
-      return program !== undefined;
-    },
-    run(source) {
-      program = typeof source === "function" ? source(process) : source;
-      return new Promise(() => {});
-    },
-    receive: (line) => runIn(process, () => program?.receive(line)),
-    wake() {
-      runIn(process, () => {
-        timers.run(host.now(), (error) =>
-          host.log("error", `Timer callback failed: ${formatThrown(error)}`),
-        );
-        if (host.now() >= programWakeMs) {
-          programWakeMs = Infinity;
-          program?.wake();
-        }
-        scheduleWake();
-      });
-    },
-  };
-  return process;
+/** Call once a node's microtasks have drained, so that the harness sees the real globals again. */
+export function leaveProcess(): void {
+  running = undefined;
 }
 
-/** Patches the global timer functions to use virtual time while a program is executing. */
-export function replaceTimers(): void {
-  const { setTimeout, setInterval, clearTimeout } = globalThis;
-  const virtualise = (set: typeof setTimeout | typeof setInterval, isPeriodic: boolean) => {
-    return (
-      callback: (...args: unknown[]) => void,
-      delay?: number,
-      ...args: unknown[]
-    ): unknown => {
-      if (running === undefined) return set(callback, delay, ...args);
-      const delayMs = Math.max(1, Number(delay) || 0);
-      const timer = running.setTimer(delayMs, isPeriodic ? delayMs : 0, () => callback(...args));
-      const self = (): unknown => timer;
-      return Object.assign(timer, { ref: self, unref: self });
-    };
+/** Wraps harness code that a node's code may call into, so that it sees the real globals. */
+export function outsideProcess<Args extends unknown[]>(
+  work: (...args: Args) => void,
+): (...args: Args) => void {
+  return (...args) => {
+    const caller = running;
+    running = undefined;
+    try {
+      work(...args);
+    } finally {
+      running = caller;
+    }
   };
-  const clear = (timer?: Timer | NodeJS.Timeout): void => {
-    if (timer !== undefined && "cancel" in timer) timer.cancel();
-    else clearTimeout(timer);
+}
+
+/** Thrown to unwind a program's stack after it has exited. */
+export class ProcessExit extends Error {
+  override readonly name = "ProcessExit";
+}
+
+/** A host without `process`, such as a MemoryHost, is not told about exits and warnings. */
+export interface ProgramHost extends Host {
+  readonly process?: ProcessControl;
+}
+
+/** Each read of the clock takes this long, so that busy-waits end and fine timestamps differ. */
+const CLOCK_READ_MS = 0.001;
+
+export class ProgramProcess implements Host, NodeProgram {
+  readonly logLevel: LogLevel;
+  readonly startedAtMs: number;
+  readonly #host: ProgramHost;
+  readonly #timers = new Timers();
+  #program: NodeProgram | undefined;
+  #programWakeMs = Infinity;
+  #lastReadMs = -Infinity;
+  #hasExited = false;
+
+  constructor(host: ProgramHost) {
+    this.#host = host;
+    this.logLevel = host.logLevel;
+    this.startedAtMs = host.now();
+  }
+
+  get name(): string | undefined {
+    return this.#host.process?.name;
+  }
+
+  /** True once the program has created its node or exited. */
+  get hasStarted(): boolean {
+    return this.#program !== undefined || this.#hasExited;
+  }
+
+  get isBacklog(): boolean {
+    return this.#host.isBacklog === true;
+  }
+
+  // Host's methods are bound, because programs may destructure or spread their host.
+  readonly now = (): number => this.#host.now();
+
+  readonly random = (): number => this.#host.random();
+
+  readonly write = (lines: string): void => this.#host.write(lines);
+
+  readonly writeAround = (head: string, bytes: Uint8Array, tail: string): void =>
+    this.#host.writeAround(head, bytes, tail);
+
+  readonly log = (level: LogLevel, text: string): void => {
+    if (!this.#hasExited) this.#host.log(level, text);
   };
-  Object.assign(globalThis, {
-    setTimeout: virtualise(setTimeout, false),
-    setInterval: virtualise(setInterval, true),
-    clearTimeout: clear,
-    clearInterval: clear,
-  });
+
+  readonly openDisk = (
+    name: string,
+    nodeIds: readonly string[],
+    restore: (record: string) => void,
+  ): AppendRecord | undefined => this.#host.openDisk?.(name, nodeIds, restore);
+
+  readonly wakeAt = (timeMs: number): void => {
+    this.#programWakeMs = timeMs;
+    this.#scheduleWake();
+  };
+
+  /** Mirrors `StdioHost.run`. It never resolves, because a program does not observe its own exit. */
+  run(source: NodeProgram | ((host: Host) => NodeProgram)): Promise<never> {
+    this.#program = typeof source === "function" ? source(this) : source;
+    return new Promise(() => {});
+  }
+
+  /** Makes this the current process, until `leaveProcess` or the next turn of the event loop. */
+  enter(): void {
+    if (!isResetPending) {
+      isResetPending = true;
+      realSetImmediate(() => {
+        isResetPending = false;
+        leaveProcess();
+      });
+    }
+    // oxlint-disable-next-line typescript/no-this-alias, unicorn/no-this-assignment
+    running = this;
+  }
+
+  receive(line: string): void {
+    this.enter();
+    try {
+      this.#program?.receive(line);
+    } catch (error) {
+      this.logUncaught(error);
+    }
+  }
+
+  wake(): void {
+    this.enter();
+    this.#timers.run(this.now(), (error) => this.logUncaught(error));
+    if (this.now() >= this.#programWakeMs) {
+      this.#programWakeMs = Infinity;
+      try {
+        this.#program?.wake();
+      } catch (error) {
+        this.logUncaught(error);
+      }
+    }
+    this.#scheduleWake();
+  }
+
+  /** Like StdioHost, logs the error and keeps running. */
+  logUncaught(error: unknown): void {
+    this.log("error", formatThrown(error));
+  }
+
+  /** `periodMs` is 0 for a one-shot timer. */
+  setTimer(delayMs: number, periodMs: number, callback: () => unknown): Timer {
+    const timer = this.#timers.set(this.now() + delayMs, periodMs, () => {
+      const result = callback();
+      if (result instanceof Promise) result.catch((error: unknown) => this.logUncaught(error));
+    });
+    this.#scheduleWake();
+    return timer;
+  }
+
+  /** The time for `Date.now` and the like. It increases with every call. */
+  readClock(): number {
+    this.#lastReadMs = Math.max(this.now(), this.#lastReadMs + CLOCK_READ_MS);
+    return this.#lastReadMs;
+  }
+
+  warn(...args: Parameters<ProcessControl["warn"]>): void {
+    if (!this.#hasExited) this.#host.process?.warn(...args);
+  }
+
+  /** Ends the node. Anything that it does while its stack unwinds has no effect. */
+  exit(...args: Parameters<ProcessControl["exit"]>): never {
+    this.#hasExited = true;
+    this.#host.process?.exit(...args);
+    throw new ProcessExit("The node has exited");
+  }
+
+  #scheduleWake(): void {
+    this.#host.wakeAt(Math.min(this.#timers.next, this.#programWakeMs));
+  }
 }

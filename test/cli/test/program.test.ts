@@ -3,6 +3,7 @@ import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isLibraryProgram, loadProgram } from "../../../src/cli/test/program.ts";
+import { leaveProcess } from "../../../src/cli/test/virtual-process.ts";
 import { MemoryHost } from "../../../src/testing/memory-host.ts";
 import { INIT_OK, init, line, message } from "../../support/messages.ts";
 
@@ -12,7 +13,10 @@ beforeEach(() => {
   directory = realpathSync(mkdtempSync(join(tmpdir(), "eddy-program-")));
 });
 
-afterEach(() => rmSync(directory, { recursive: true }));
+afterEach(() => {
+  leaveProcess();
+  rmSync(directory, { recursive: true });
+});
 
 function write(name: string, text: string): string {
   const path = join(directory, name);

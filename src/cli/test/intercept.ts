@@ -1,0 +1,33 @@
+/** Patches a runtime function so that it behaves differently when a virtual process calls it. */
+
+import { currentProcess, type ProgramProcess } from "./virtual-process.ts";
+
+/** Replaces `owner[name]` for virtual processes. Other callers still get the original. */
+export function intercept<Args extends unknown[]>(
+  owner: object,
+  name: string,
+  replacement: (process: ProgramProcess, ...args: Args) => unknown,
+): void {
+  const original = Reflect.get(owner, name);
+  Reflect.set(owner, name, (...args: Args): unknown => {
+    const process = currentProcess();
+    return process ? replacement(process, ...args) : Reflect.apply(original, owner, args);
+  });
+}
+
+/** Calls `listener` whenever a virtual process is about to call `owner[name]`. */
+export function observe(
+  owner: object,
+  name: string,
+  listener: (process: ProgramProcess) => void,
+): void {
+  const original = Reflect.get(owner, name);
+  const handler: ProxyHandler<typeof original> = {
+    apply(target, self, args) {
+      const process = currentProcess();
+      if (process) listener(process);
+      return Reflect.apply(target, self, args);
+    },
+  };
+  Reflect.set(owner, name, new Proxy(original, handler));
+}
