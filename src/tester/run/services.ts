@@ -116,15 +116,18 @@ export interface CasCount {
 
 /** Live statistics on the nodes' use of the services. */
 export interface ServiceUse {
-  /** Each node's latest read from each service, if it was stale. */
+  /** Each node's latest read of each key, if it was stale. At most the last three per node. */
   readonly staleReads: readonly StaleRead[];
   readonly casCounts: readonly CasCount[];
 }
 
+/** A node may use thousands of keys, and only its latest reads can explain a final result. */
+const MAX_STALE_READS_PER_NODE = 3;
+
 /** Connects each service to the network under its own name. */
 export function addServices(network: Network, seed: number): ServiceUse {
-  /** Keyed by service and node. */
-  const lastReads = new Map<string, StaleRead>();
+  /** Keyed by service, node and key, with the most recent last. */
+  const staleReads = new Map<string, StaleRead>();
   const casCounts = new Map<string, CasCount>();
 
   function handle(name: string, service: Service, { src, body, content }: Packet): void {
@@ -134,7 +137,9 @@ export function addServices(network: Network, seed: number): ServiceUse {
     if (request["type"] === "read") {
       const key = JSON.stringify(request["key"] ?? null);
       const { writesBehind = 0 } = reply;
-      lastReads.set(`${name} ${src}`, { service: name, node: src, key, writesBehind });
+      const id = `${name} ${src} ${key}`;
+      staleReads.delete(id);
+      if (writesBehind > 0) staleReads.set(id, { service: name, node: src, key, writesBehind });
     }
     if (request["type"] === "cas") {
       const { count = 0, failedCount = 0 } = casCounts.get(name) ?? {};
@@ -152,7 +157,8 @@ export function addServices(network: Network, seed: number): ServiceUse {
   }
   return {
     get staleReads() {
-      return [...lastReads.values()].filter(({ writesBehind }) => writesBehind > 0);
+      const byNode = Map.groupBy(staleReads.values(), ({ node }) => node);
+      return [...byNode.values()].flatMap((reads) => reads.slice(-MAX_STALE_READS_PER_NODE));
     },
     get casCounts() {
       return [...casCounts.values()];

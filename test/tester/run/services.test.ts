@@ -288,6 +288,27 @@ describe("a service on the network", () => {
       { service: "seq-kv", node: "n2", key: '"a"', writesBehind: 30 - value },
     ]);
   });
+
+  test("keeps a stale read until the node reads the same key again", () => {
+    const { network, services, send } = withServices();
+    for (let value = 1; value <= 30; value++) {
+      send(value, "n1", "seq-kv", `{"type":"write","key":"a","value":${value}}`);
+    }
+    send(40, "n2", "seq-kv", '{"type":"read","key":"a"}');
+    send(41, "n2", "seq-kv", '{"type":"write","key":"b","value":1}');
+    send(42, "n2", "seq-kv", '{"type":"read","key":"b"}');
+    network.run();
+    expect(services.staleReads).toMatchObject([{ node: "n2", key: '"a"' }]);
+    send(1000, "n2", "seq-kv", '{"type":"read","key":"a"}');
+    network.run();
+    expect(services.staleReads).toEqual([]);
+  });
+
+  test("echoes a 64-bit msg_id exactly", () => {
+    const { network, send } = withServices();
+    send(1, "n1", "lin-tso", '{"type":"ts","msg_id":8150787197934788991}');
+    expect(network.run().at(-1)).toContain('"in_reply_to":8150787197934788991');
+  });
 });
 
 test("partitions never affect services", async () => {
