@@ -10,6 +10,7 @@ import { type NodeExit, type NodeObserver } from "./nodes/cluster.ts";
 import { type Incidents, type ProgramWarningKind, type ViolationKind } from "./incidents.ts";
 import { type ExceptionCollector } from "./logged-exceptions.ts";
 import { type RunOptions } from "./options.ts";
+import { StormDiagnosis } from "./storm.ts";
 import {
   InvalidLineError,
   makeMessageParser,
@@ -40,6 +41,7 @@ const LOOKS_LIKE_MESSAGE = /^\s*\{.*"body"/u;
 export class OutputValidator implements NodeObserver {
   readonly #context: ValidatorContext;
   readonly #parse: MessageParser;
+  readonly #storm = new StormDiagnosis();
   readonly #startCounts = new Map<string, number>();
   /** Nodes that have not replied to `init` yet. */
   readonly #uninitialized = new Set<string>();
@@ -128,10 +130,9 @@ export class OutputValidator implements NodeObserver {
       incidents.warn("foreign-source", name, text, line);
     }
     network.send(src, dest, body, content);
+    this.#storm.record(name, dest, content["type"]);
     if (!isClient(dest) && detectStorm()) {
-      const text =
-        `Message storm: ${network.counts.servers.messages} messages and still growing. Forward a value only ` +
-        "the first time you see it, do not reply to replies, and wait before retrying. Last message:";
+      const text = `${this.#storm.describe(network.counts.servers.messages)} Last message:`;
       incidents.violate("overload", undefined, text, line);
     }
   }

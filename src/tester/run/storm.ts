@@ -3,6 +3,9 @@
  * The test is stopped early, while the journal is still small enough to inspect.
  */
 
+import { isClient } from "../../node/message.ts";
+import { isService } from "../../node/services.ts";
+import { excerpt, formatList } from "../history/text.ts";
 import { type Clock } from "./time.ts";
 
 /** Messages tolerated on top of the budget for a correct algorithm. */
@@ -41,4 +44,75 @@ export function makeStormDetector(
     budget--;
     return budget + INITIAL_ROUNDS * messagesPerRound() < 0;
   };
+}
+
+/** One node's requests to one service. */
+interface ServiceTraffic {
+  readonly node: string;
+  readonly service: string;
+  count: number;
+  /** The number of requests of each type since the node last replied to a client. */
+  readonly sinceReply: Map<string, number>;
+}
+
+/** Services know only a few request types. This bounds the tally if a node invents more. */
+const MAX_REQUEST_TYPES = 8;
+
+/** Tallies the nodes' messages, to tell a gossip storm from a retry loop against a service. */
+export class StormDiagnosis {
+  /** Keyed by node, then by service. */
+  readonly #traffic = new Map<string, Map<string, ServiceTraffic>>();
+  #peerMessages = 0;
+
+  record(node: string, dest: string, type: unknown): void {
+    if (isClient(dest)) {
+      this.#traffic.get(node)?.forEach(({ sinceReply }) => sinceReply.clear());
+    } else if (isService(dest)) {
+      const traffic = this.#traffic
+        .getOrInsertComputed(node, () => new Map())
+        .getOrInsertComputed(dest, () => ({
+          node,
+          service: dest,
+          count: 0,
+          sinceReply: new Map(),
+        }));
+      const { sinceReply } = traffic;
+      traffic.count++;
+      if (
+        typeof type === "string" &&
+        (sinceReply.has(type) || sinceReply.size < MAX_REQUEST_TYPES)
+      ) {
+        sinceReply.set(type, (sinceReply.get(type) ?? 0) + 1);
+      }
+    } else {
+      this.#peerMessages++;
+    }
+  }
+
+  /** Explains the storm and how to fix it. `messageCount` is the total between servers. */
+  describe(messageCount: number): string {
+    const all = [...this.#traffic.values()].flatMap((byService) => [...byService.values()]);
+    const [busiest] = all.toSorted((a, b) => b.count - a.count);
+    if (busiest === undefined || sum(all.map(({ count }) => count)) < this.#peerMessages) {
+      return (
+        `Message storm: ${messageCount} messages and still growing. Forward a value only ` +
+        "the first time you see it, do not reply to replies, and wait before retrying."
+      );
+    }
+    return (
+      `Message storm: ${describeLoop(busiest)}. Wait for the service's reply before sending the ` +
+      "next request, back off between retries, and limit their number."
+    );
+  }
+}
+
+function describeLoop({ node, service, count, sinceReply }: ServiceTraffic): string {
+  const isStuck = sum([...sinceReply.values()]) >= count / 2;
+  if (!isStuck) return `${node} sent ${count} requests to ${service}`;
+  const counts = [...sinceReply].map(([type, amount]) => `${amount} ${excerpt(type)}`);
+  return `${node} sent ${formatList(counts)} requests to ${service} without replying to any client`;
+}
+
+function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, number) => total + number, 0);
 }
