@@ -292,7 +292,7 @@ function findMismatch(
   if (isOpen) return undefined;
   const keyMismatch = findKeyMismatch(reply, payload);
   if (keyMismatch !== undefined) return keyMismatch;
-  if (Object.hasOwn(reply, "msg_id") && !Number.isInteger(reply["msg_id"])) {
+  if (Object.hasOwn(reply, "msg_id") && !INTEGER.includes(reply["msg_id"])) {
     return `msg_id must be an integer, but is ${JSON.stringify(reply["msg_id"])}`;
   }
   const value = payload === undefined ? null : reply[payload];

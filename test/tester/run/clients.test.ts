@@ -73,3 +73,8 @@ test("a malformed reply is recorded in Jepsen's exception format", () => {
       ':data {:type :malformed-rpc-response, :body {:type "read_ok"}}}',
   );
 });
+
+test("accepts a reply with a 64-bit msg_id, as Maelstrom does", () => {
+  const reply = { type: "add_ok", in_reply_to: 1, msg_id: JSON.rawJSON("8150787197934788991") };
+  expect(validateReply(reply, "add_ok", {})).toBe(reply);
+});
