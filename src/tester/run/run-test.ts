@@ -111,7 +111,7 @@ export async function runTest(
     control: setup,
     options,
     record: (f, value) => history.record({ type: "info", process: "nemesis", f, value }),
-    ask: (node, body) => load.sendScenarioRequest(node, body),
+    ask: (node, body, client) => load.sendScenarioRequest(node, body, client),
     failed: stop.reject,
   };
   const scenario = makeScenarioPlayer(faultContext, adds);
