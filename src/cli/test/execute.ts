@@ -106,7 +106,7 @@ function conclude(
   const { run, verdict, summary } = checked;
   printIncidents(instance, outcome);
   if (verdict === undefined) {
-    printLogs(out, store.path, violations);
+    printLogs(out, store.path, outcome);
     out.print(`${summary.headline} Partial logs and history: ${store.path}`);
     writeReport(instance, store.path, checked);
     return { run: { ...run, exitCode: signalExitCode ?? exitCodeFor(summary.validity) } };

@@ -2,6 +2,7 @@
 
 import { join } from "node:path";
 import {
+  describeException,
   failuresIn,
   formatWarningHeading,
   type CheckedRun,
@@ -13,7 +14,7 @@ import { formatCommandLine } from "../self.ts";
 import { printOut, type Stream } from "../terminal.ts";
 import { formatSummary, wrap } from "../text.ts";
 import { type TestInstance, type TestResult } from "./instance.ts";
-import { DEFAULTS } from "./settings.ts";
+import { DEFAULTS, type TestCommand } from "./settings.ts";
 
 /** Prints protocol violations and warnings. */
 export function printIncidents({ out }: TestInstance, { violations, warnings }: Outcome): void {
@@ -25,13 +26,20 @@ export function printIncidents({ out }: TestInstance, { violations, warnings }: 
   }
 }
 
-/** Prints the tail of each offending node's log, which often explains the violation. */
-export function printLogs(out: Stream, path: string, violations: Outcome["violations"]): void {
+/** For a run without a verdict: prints the parts of the nodes' logs that may explain why it stopped. */
+export function printLogs(out: Stream, path: string, { violations, exceptions }: Outcome): void {
+  const logDir = join(path, "node-logs");
+  const shown = new Set<string>();
   for (const { kind, node } of violations) {
     // The messages for these kinds already include the log.
     if (kind === "early-exit" || kind === "no-start" || node === undefined) continue;
-    const log = describeLog(join(path, "node-logs", `${node}.log`));
+    const log = describeLog(join(logDir, `${node}.log`));
     if (log !== "") out.print(`${log}\n`);
+    shown.add(node);
+  }
+  for (const exception of exceptions) {
+    if (exception.nodes.every((node) => shown.has(node))) continue;
+    out.print(`${wrap(describeException(exception, logDir))}\n`);
   }
 }
 
@@ -64,8 +72,9 @@ export function printFooter(
 ): void {
   const isValid = exitCode === ExitCode.valid;
   if (!isValid && end !== "aborted") {
-    out.print(`Repeat: ${repeat}${command.isVirtual ? "" : TIMING_CAVEAT}`);
+    out.print(`Repeat:  ${repeat}${command.isVirtual ? "" : TIMING_CAVEAT}`);
   }
+  if (isValid && index === command.testCount) suggestFuzzing(command, out);
   if (command.isJson && (!isValid || index === command.testCount)) {
     // Details of the run, printed alongside the contents of results.json if there is a verdict.
     const summary = {
@@ -88,7 +97,20 @@ export function printFooter(
   if (results && isForScripts) out.print(results.line);
 }
 
-const TIMING_CAVEAT = "\n  (same workload and faults; real-time scheduling will differ)";
+/** A user's node that passes a challenge once may still have a rare bug. */
+function suggestFuzzing(command: TestCommand, out: Stream): void {
+  const { challenge, bin, shellCommand, isVirtual, nodeArgs } = command;
+  if (challenge === undefined || (bin ?? shellCommand) === undefined) return;
+  // Other options are left out, because `eddy fuzz` does not vary those that it is given.
+  const args = ["fuzz", "--challenge", challenge];
+  if (isVirtual) args.push("--virtual");
+  if (bin !== undefined) args.push("--bin", bin);
+  if (shellCommand !== undefined) args.push("--command", shellCommand);
+  if (nodeArgs.length > 0) args.push("--", ...nodeArgs);
+  out.print(`One run can miss rare bugs. Search for them with: ${formatCommandLine(args)}`);
+}
+
+const TIMING_CAVEAT = "\n         (same workload and faults; real-time scheduling will differ)";
 
 function incidentJson({ timeMs, ...incident }: Outcome["violations" | "warnings"][number]): object {
   return { ...incident, node: incident.node ?? null, "time-ms": Math.round(timeMs) };

@@ -144,13 +144,13 @@ export function describeLag(pace: Pace): string | undefined {
   ];
   if (busyFraction >= lateFraction / 4) {
     sentences.push(
-      `All workers were waiting for replies ${formatPercent(busyFraction)} of the time: either the nodes ` +
-        "are slow or unresponsive, or the test needs more workers (--concurrency).",
+      `All clients were waiting for replies ${formatPercent(busyFraction)} of the time: either the nodes ` +
+        "are slow or unresponsive, or the test needs more clients (--concurrency).",
     );
   }
   if (lateFraction >= busyFraction / 4) {
     sentences.push(
-      `The harness was behind schedule ${formatPercent(lateFraction)} of the time despite free workers: ` +
+      `The harness was behind schedule ${formatPercent(lateFraction)} of the time despite idle clients: ` +
         "the machine is too busy for this many nodes or messages.",
     );
   }

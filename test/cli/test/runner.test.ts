@@ -1,7 +1,7 @@
 /** `eddy test --virtual --bin FILE`: a user's program in virtual time. */
 
 import { describe, expect, test } from "bun:test";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { executable } from "../../support/executable.ts";
 import { startIn } from "../../support/test-command.ts";
@@ -64,6 +64,22 @@ test("reports a node's unhandled rejection and continues", async () => {
   expect(errors).toStartWith("Uncaught error in a node; it keeps running");
   expect(errors).toContain("no handler for gone");
   expect(exitCode).toBe(0);
+});
+
+test("quotes an unhandled rejection in the log of the node that caused it", async () => {
+  const path = writeEcho("void (async () => { await null; throw new RangeError('too far'); })();");
+  const { output, errors, exitCode } = await startIn(directory, [...ECHO, path]).ended;
+  const log = readFileSync(join(directory, "store/latest/node-logs/n1.log"), "utf8");
+  expect(log).toContain("Unhandled rejection during the test: RangeError: too far");
+  expect(output).toContain(VALID);
+  expect([errors, exitCode]).toEqual(["", 0]);
+});
+
+test("suggests eddy fuzz once after a user's node passes a challenge", async () => {
+  const path = writeEcho("");
+  const args = ["--virtual", "--challenge", "1", "--test-count", "2", "--bin", path];
+  const { output } = await startIn(directory, args).ended;
+  expect(output.match(/ fuzz .*/gu)).toEqual([` fuzz --challenge 1 --virtual --bin ${path}`]);
 });
 
 test("does not stop the built-in storm strategy as a message storm", async () => {

@@ -83,16 +83,16 @@ describe("describeLag", () => {
 
   test("blames the nodes when all workers were busy", () => {
     expect(describeLag(slow)).toBe(
-      "The test reached only 9.75 operations per second (target 50). All workers were waiting for " +
+      "The test reached only 9.75 operations per second (target 50). All clients were waiting for " +
         "replies 79% of the time: either the nodes are slow or unresponsive, or the test needs " +
-        "more workers (--concurrency).",
+        "more clients (--concurrency).",
     );
   });
 
   test("blames the harness when workers were free", () => {
     expect(describeLag({ ...slow, busyFraction: 0.01, lateFraction: 0.79 })).toBe(
       "The test reached only 9.75 operations per second (target 50). The harness was behind " +
-        "schedule 79% of the time despite free workers: the machine is too busy for this many " +
+        "schedule 79% of the time despite idle clients: the machine is too busy for this many " +
         "nodes or messages.",
     );
   });

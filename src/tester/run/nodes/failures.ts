@@ -50,7 +50,7 @@ export function checkExecutable(path: string): string | undefined {
     return `${path} cannot be executed: its file system is mounted noexec, or it belongs to another user; copy it elsewhere`;
   }
   if (readShebang(path).endsWith("\r")) {
-    return `${path} has Windows line endings, which break its #! line; try: sed -i 's/\\r$//' '${path}'`;
+    return `${path} has Windows line endings, which break its #! line; try: perl -pi -e 's/\\r$//' '${path}'`;
   }
   return explainHiddenShebang(path);
 }
