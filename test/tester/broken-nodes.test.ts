@@ -443,7 +443,7 @@ describe("diagnoses a process that", () => {
       "writes a partial line",
       `#!/bin/sh\nread -r line; printf '{"src":"n1",'; sleep 60\n`,
       `no-answer: ${silent}`,
-      '\nLast lines of its stdout:\n  {"src":"n1", (no trailing newline)',
+      '\nLast lines of stdout:\n  {"src":"n1", (no trailing newline)',
     ],
     [
       "names a missing interpreter",

@@ -1,6 +1,7 @@
 /** Executes one test from start to finish: run, check, store and report. */
 
 import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { summaryWithoutVerdict, type CheckedRun, type Outcome } from "../../tester/tester.ts";
 import { formatResults, makeProgress, historySizeWarnings, Store } from "../../tester/system.ts";
 import { reportFailure, describeFailure } from "../command.ts";
@@ -102,7 +103,7 @@ function conclude(
   const { command, out } = instance;
   const { violations } = outcome;
   freeMemory();
-  const checked = checkOutcome(instance, outcome);
+  const checked = checkOutcome(instance, outcome, join(store.path, "node-logs"));
   const { run, verdict, summary } = checked;
   printIncidents(instance, outcome);
   if (verdict === undefined) {

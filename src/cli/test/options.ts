@@ -102,7 +102,7 @@ export const COMMON_OPTIONS: readonly Option<Draft>[] = [
   defineOption("--seed N", "seed for the workload, faults and latencies", {
     ...set("seed", integer(0, MAX_SEED)),
     omitFromRepeat: true,
-    default: "random",
+    default: "random; with --challenge, one that partitions the network",
   }),
 ];
 

@@ -157,6 +157,7 @@ export async function runTest(
       faultCounts: network.faultCounts,
       staleReads: services.staleReads,
       casCounts: services.casCounts,
+      overwrites: services.overwrites,
       pace: load.pace,
       violations: end === "violation" ? await withIgnoredOutput(violations, cluster) : violations,
       warnings,

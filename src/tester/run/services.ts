@@ -7,6 +7,7 @@ import { ErrorCode } from "../../node/errors.ts";
 import { isObject } from "../../node/json.ts";
 import { SERVICE_NAMES, type ServiceName } from "../../node/services.ts";
 import { type Edn, EdnMap, EdnSymbol, fromJson, keyOf, writeEdn } from "../history/edn.ts";
+import { type Overwrite, OverwriteDetector } from "../history/overwrites.ts";
 import { type Network, type Packet, type PacketContent } from "./network.ts";
 import { Random } from "./random.ts";
 import { withExactNumbers } from "./wire.ts";
@@ -119,6 +120,7 @@ export interface ServiceUse {
   /** Each node's latest read of each key, if it was stale. At most the last three per node. */
   readonly staleReads: readonly StaleRead[];
   readonly casCounts: readonly CasCount[];
+  readonly overwrites: readonly Overwrite[];
 }
 
 /** A node may use thousands of keys, and only its latest reads can explain a final result. */
@@ -129,17 +131,19 @@ export function addServices(network: Network, seed: number): ServiceUse {
   /** Keyed by service, node and key, with the most recent last. */
   const staleReads = new Map<string, StaleRead>();
   const casCounts = new Map<string, CasCount>();
+  const detector = new OverwriteDetector();
 
-  function handle(name: string, service: Service, { src, body, content }: Packet): void {
+  function handle(name: string, service: Service, { id, src, body, content }: Packet): void {
     const request = withExactNumbers(content, body);
     const reply = service(src, request);
     if (reply === undefined) return;
+    detector.record({ service: name, node: src, messageId: id, request, reply: reply.body });
     if (request["type"] === "read") {
       const key = JSON.stringify(request["key"] ?? null);
       const { writesBehind = 0 } = reply;
-      const id = `${name} ${src} ${key}`;
-      staleReads.delete(id);
-      if (writesBehind > 0) staleReads.set(id, { service: name, node: src, key, writesBehind });
+      const readId = `${name} ${src} ${key}`;
+      staleReads.delete(readId);
+      if (writesBehind > 0) staleReads.set(readId, { service: name, node: src, key, writesBehind });
     }
     if (request["type"] === "cas") {
       const { count = 0, failedCount = 0 } = casCounts.get(name) ?? {};
@@ -159,6 +163,9 @@ export function addServices(network: Network, seed: number): ServiceUse {
     get staleReads() {
       const byNode = Map.groupBy(staleReads.values(), ({ node }) => node);
       return [...byNode.values()].flatMap((reads) => reads.slice(-MAX_STALE_READS_PER_NODE));
+    },
+    get overwrites() {
+      return detector.overwrites;
     },
     get casCounts() {
       return [...casCounts.values()];

@@ -24,13 +24,13 @@ export class NodeLog {
     name: string,
     options: ProcessOptions,
     onViolation: (problem: string) => void,
-    onLine?: (line: string) => void,
+    onLine: (line: string) => void,
   ) {
     this.#fd = openSync(logPath(name, options), "a");
     this.#maxBytes = options.maxLogBytes ?? DEFAULT_MAX_LOG_BYTES;
     this.#lines = new LineSplitter((line) => {
       options.onLogLine?.(name, line);
-      onLine?.(line);
+      onLine(line);
     });
     this.#onViolation = onViolation;
   }
