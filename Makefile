@@ -27,7 +27,8 @@ demo: dist/eddy ## build, then run a short test of 25 nodes with partitions
 
 test: dist/eddy ## run the test suite
 	@# Many tests wait on child processes, so it takes four workers to keep two cores busy.
-	$(BUN) test --parallel=4
+	@# Most tests end before JavaScriptCore's top-tier compiler pays off, so it only costs CPU time.
+	BUN_JSC_useFTLJIT=0 $(BUN) test --parallel=4
 
 check: node_modules/.installed ## check types, formatting and lint rules
 	$(BUN) check
