@@ -78,6 +78,8 @@ test.each(STRATEGY_NAMES)("%s never writes a raw control character", (strategy) 
         expect(isRecord(JSON.parse(output))).toBe(true);
       }
     }),
+    // Each run sends up to 35 messages. `make soak` repeats this test with other seeds.
+    { numRuns: 30 },
   );
 });
 

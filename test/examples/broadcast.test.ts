@@ -28,9 +28,10 @@ for (const { language, file, interpreters } of STARTER_NODES) {
       const cwd = join(directory, "examples");
       const source = await Bun.file(join(cwd, file)).text();
       const commands = source.match(/(?<=^[ \t/*#]*)(?:go build|eddy test|maelstrom test) .*$/gmu);
-      // eddy accepts Maelstrom's options, so it can run the `maelstrom` commands too.
+      // eddy accepts Maelstrom's options, so it can run the `maelstrom` commands too. Starting the
+      // interpreters is most of the cost, and three nodes are enough to need forwarding.
       const script = `
-        eddy() { "$0" "$@" --time-limit 1 --recovery 1 --seed 1; }
+        eddy() { "$0" "$@" --node-count 3 --time-limit 1 --recovery 1 --seed 1; }
         maelstrom() { eddy "$@"; }
         ${commands?.join(" &&\n") ?? "false"}`;
       const child = Bun.spawn(["sh", "-c", script, executable()], { cwd });

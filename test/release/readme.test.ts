@@ -41,7 +41,9 @@ test("an archive's quick start works in the unpacked directory", () => {
   const commands = text.match(/(?<=^ {4})\.\/eddy test --virtual .*$/gmu) ?? [];
   expect(commands).toHaveLength(2);
   for (const command of commands) {
-    const { exitCode } = Bun.spawnSync(["sh", "-c", `${command} --seed 1`], { cwd: directory });
+    const { exitCode } = Bun.spawnSync(["sh", "-c", `${command} --seed 1 --time-limit 5`], {
+      cwd: directory,
+    });
     expect([command, exitCode]).toEqual([command, 0]);
   }
 });

@@ -11,7 +11,10 @@ import { runTrial, type Trial } from "./trial.ts";
 describe("random clusters meet their guarantees", () => {
   const seeds = Array.from({ length: 12 }, (_, index) => index + 1);
   const generated = [
-    ...seeds.map((seed) => generateTrial(seed)),
+    // Large clusters are left to `make soak`, which runs the same seeds.
+    ...seeds
+      .map((seed) => generateTrial(seed))
+      .filter(({ trial }) => trial.options.nodes.length <= 25),
     ...["tree", "direct"].map((strategy) => generateTrial(1, { calm: "true", strategy })),
     ...["tree", "direct", "retry", "resend"].map((strategy) =>
       generateTrial(1, { calm: "false", strategy, nodes: "3", "bad-lines": "lies" }),

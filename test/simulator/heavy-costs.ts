@@ -1,0 +1,28 @@
+/**
+ * The cases of costs.test.ts that take too long for `make test`. `make soak` runs them.
+ *
+ *     bun test ./test/simulator/heavy-costs.ts
+ */
+
+import { test } from "bun:test";
+import {
+  CHALLENGE_3D,
+  expectLatencyWithin,
+  expectSpreadWithin,
+  type SpreadLimits,
+} from "./cost-limits.ts";
+
+test("direct: stays within its limits", () =>
+  expectLatencyWithin({ strategy: "direct" }, CHALLENGE_3D, {
+    messages: 12.9,
+    p50: 88,
+    p95: 100,
+    p99: 104,
+    max: 108,
+  }));
+
+test.each<[string, SpreadLimits]>([
+  ["30 % lost, rate 100", { messages: 3, p50: 1800, p99: 3500 }],
+  ["65 nodes, n1 dies, rate 40", { messages: 9.5, p50: 520, p99: 2100 }],
+  ["during ring partitions, rate 50", { messages: 4, p50: 1050, p99: 2900 }],
+])("%s: stays within its limits", expectSpreadWithin);
