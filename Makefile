@@ -43,8 +43,9 @@ check: node_modules/.installed ## check types, formatting and lint rules
 fmt: node_modules/.installed ## format all files
 	$(BUN) fmt
 
-bench: dist/eddy ## benchmark the node against C, Bun and Node.js baselines (ARGS=--full for every table)
+bench: dist/eddy ## benchmark the node against baselines (ARGS=--full for every table), then the checkers
 	$(BUN) test/speed/run.ts $(ARGS)
+	$(BUN) test/speed/checkers.ts
 
 figures: dist/eddy ## remeasure the protocol figures in test/BENCHMARKS.md (takes an hour or more)
 	$(BUN) test/measure/maelstrom.ts

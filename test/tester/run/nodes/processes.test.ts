@@ -354,7 +354,7 @@ describe("a node's exit", () => {
           `Last lines of stderr (${directory}/n1.log):`,
           "  first trouble",
           "  trouble",
-          "Last lines of its stdout:",
+          "Last lines of stdout:",
           "  out",
           "  half (no trailing newline)",
         ].join("\n"),
@@ -423,7 +423,7 @@ describe("a node's exit", () => {
       [
         `Last lines of stderr (${directory}/n1.log):`,
         "  \\u001b[2Jlog",
-        "Last lines of its stdout:",
+        "Last lines of stdout:",
         "  \\u001b[2Jout",
       ].join("\n"),
     );
