@@ -49,7 +49,8 @@ export {
   type Suspects,
 } from "./verdict/run-record.ts";
 export { type Outcome, type RunObserver } from "./run/run-test.ts";
-export { failuresIn } from "./shrink/failure.ts";
+export * from "./shrink/index.ts";
+export { operationValue } from "./history/history.ts";
 export { findSmallest, type Smallest, type Try } from "./shrink/search.ts";
 export { type NetworkEvent } from "./shrink/cause.ts";
 export { toJournalTime, makeBodyFilter } from "./store/journal.ts";
