@@ -71,7 +71,7 @@ test("quotes an unhandled rejection in the log of the node that caused it", asyn
   const { output, errors, exitCode } = await startIn(directory, [...ECHO, path]).ended;
   const log = readFileSync(join(directory, "store/latest/node-logs/n1.log"), "utf8");
   expect(log).toContain("Unhandled rejection during the test: RangeError: too far");
-  expect(output).toContain(VALID);
+  expect(output).toContain(" logged an exception and kept running");
   expect([errors, exitCode]).toEqual(["", 0]);
 });
 
