@@ -3,6 +3,7 @@
 import { afterAll, expect, test } from "bun:test";
 import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { gunzipSync } from "node:zlib";
 import { endOfValue, skipWhitespace } from "../../src/node/scan.ts";
 import { parseFragment } from "../../src/play/url-fragment.ts";
 import { checkFile } from "../../src/tester/system.ts";
@@ -81,6 +82,13 @@ test.each(find(directory, "store/*/history.edn").map((file) => dirname(file)))(
     expect<unknown>(summary.validity).toBe(run.recorded);
   },
 );
+
+test.each(find(directory, "store/*/logs.jsonl"))("%s appears in a new report", async (file) => {
+  const report = join(directory, `${file}.html`);
+  await runEddy("", ["report", "-o", report, join(directory, dirname(file))]);
+  const [, logs = ""] = /id="logs"[^>]*>([^<]*)</u.exec(readFileSync(report, "utf8")) ?? [];
+  expect(gunzipSync(Buffer.from(logs, "base64")).toString()).toBe(read(file));
+});
 
 const disks = find(directory, "data/*/n1.{values,sqlite}").flatMap((file) => {
   const { args, ...kept }: StoredValues = JSON.parse(read(join(dirname(file), "kept.json")));
