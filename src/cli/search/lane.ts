@@ -1,7 +1,7 @@
 /** The interface between the pool and its two ways of running trials. */
 
 import { type TestCommand } from "../test/settings.ts";
-import { type Recording } from "./trial.ts";
+import { type LaneOptions, type Recording } from "./trial.ts";
 
 export interface Lane {
   /** The number of runs that are worth submitting at once. */
@@ -9,7 +9,7 @@ export interface Lane {
   /** True if the command can start now without overloading the machine. */
   hasRoomFor(command: TestCommand): boolean;
   /** Takes up its room synchronously. Resolves with undefined if aborted. */
-  run(command: TestCommand, directory: string, signal: AbortSignal): Promise<Recording | undefined>;
+  run(command: TestCommand, options: LaneOptions): Promise<Recording | undefined>;
   /** Call only after every run has ended. */
   close(): Promise<void>;
 }

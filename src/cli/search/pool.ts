@@ -30,6 +30,8 @@ export interface TrialOptions {
   readonly isRealTime?: boolean;
   /** Stop every run that is not exclusive. They start afresh when the last exclusive run ends. */
   readonly isExclusive?: boolean;
+  /** Record as many events and log lines as a journal holds, for a run that is shown in full. */
+  readonly isDetailed?: boolean;
   /** Called when the run leaves the queue, and again if it has to start afresh. */
   readonly onStart?: () => void;
 }
@@ -217,7 +219,8 @@ class TrialPool implements Pool {
 
     const startMs = performance.now();
     try {
-      const recording = await this.#laneFor(clock).run(command, path, preemption.signal);
+      const options = { directory: path, signal: preemption.signal, isDetailed: job.isDetailed };
+      const recording = await this.#laneFor(clock).run(command, options);
       if (recording === undefined) return undefined;
       if (clock === "virtual") {
         this.#recordSpeed(recording.outcome.durationMs, performance.now() - startMs);

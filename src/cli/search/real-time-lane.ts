@@ -7,7 +7,7 @@ import { availableParallelism, cpus, totalmem } from "node:os";
 import { type Runner } from "../test/runner.ts";
 import { type TestCommand } from "../test/settings.ts";
 import { type Lane } from "./lane.ts";
-import { record, type Recording } from "./trial.ts";
+import { record, type LaneOptions, type Recording } from "./trial.ts";
 
 const CORES = availableParallelism();
 
@@ -57,11 +57,7 @@ export class RealTimeLane implements Lane {
     return this.#runCount < MAX_SATURATED_RUNS || this.#gauge.utilization < MAX_CPU_UTILIZATION;
   }
 
-  async run(
-    command: TestCommand,
-    directory: string,
-    signal: AbortSignal,
-  ): Promise<Recording | undefined> {
+  async run(command: TestCommand, options: LaneOptions): Promise<Recording | undefined> {
     this.#runCount++;
     this.#nodeCount += command.nodes.length;
     this.#startingCount++;
@@ -73,7 +69,7 @@ export class RealTimeLane implements Lane {
       setTimeout(this.#onRoom, 1);
     };
     try {
-      const recording = await record(this.#runner, command, { directory, signal, onLoad });
+      const recording = await record(this.#runner, command, { ...options, onLoad });
       return recording.outcome.end === "aborted" ? undefined : recording;
     } finally {
       onLoad();

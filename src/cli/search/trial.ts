@@ -23,6 +23,8 @@ export interface Recording {
   readonly outcome: Outcome;
   readonly events: readonly NetworkEvent[];
   readonly logs: readonly LogLine[];
+  /** The number of network events beyond the limit, which `events` lacks. */
+  readonly omittedEvents: number;
 }
 
 export interface Trial extends Recording {
@@ -32,41 +34,50 @@ export interface Trial extends Recording {
   readonly checked: CheckedRun & { readonly run: StoredRun };
 }
 
-export interface RecordOptions {
+export interface LaneOptions {
   /** An empty directory for the nodes' logs and data. */
   readonly directory: string;
   readonly signal: AbortSignal;
+  readonly isDetailed?: boolean | undefined;
+}
+
+interface RecordOptions extends LaneOptions {
   readonly coreIndex?: number;
   /** Called when every node has started and the load begins. */
   readonly onLoad?: () => void;
 }
 
 /** Many trials are in memory at once, so later events and log lines are dropped. */
-const MAX_EVENTS = 200_000;
-const MAX_LOG_CHARACTERS = 4_000_000;
+const LIMITS = { events: 200_000, logCharacters: 4_000_000 } as const;
+
+/** As much as a journal holds. */
+const DETAILED_LIMITS = { events: 1_000_000, logCharacters: 17_000_000 } as const;
 
 export async function record(
   runner: Runner,
   command: TestCommand,
-  { directory, signal, coreIndex, onLoad }: RecordOptions,
+  { directory, signal, coreIndex, isDetailed, onLoad }: RecordOptions,
 ): Promise<Recording> {
   const events: NetworkEvent[] = [];
   const logs: LogLine[] = [];
+  const limits = isDetailed ? DETAILED_LIMITS : LIMITS;
   let logCharacters = 0;
+  let omittedEvents = 0;
   const outcome = await runner.run(command, {
     directory,
     signal,
     coreIndex,
     logged(node, text, timeMs) {
       logCharacters += text.length + 1;
-      if (logCharacters <= MAX_LOG_CHARACTERS) logs.push({ node, text, timeMs });
+      if (logCharacters <= limits.logCharacters) logs.push({ node, text, timeMs });
     },
     observer: {
       phase(phase) {
         if (phase === "load") onLoad?.();
       },
       network(type, packet, timeMs) {
-        if (events.length < MAX_EVENTS) events.push({ ...packet, type, timeMs });
+        if (events.length < limits.events) events.push({ ...packet, type, timeMs });
+        else omittedEvents++;
       },
     },
   });
@@ -75,7 +86,7 @@ export async function record(
     ...violation,
     message: violation.message.replaceAll(`${directory}/`, ""),
   }));
-  return { outcome: { ...outcome, violations }, events, logs };
+  return { outcome: { ...outcome, violations }, events, logs, omittedEvents };
 }
 
 export function toTrial(command: TestCommand, recording: Recording): Trial {

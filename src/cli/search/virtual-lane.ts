@@ -7,7 +7,7 @@ import { UsageError } from "../option-values.ts";
 import { nodeCommand } from "../self.ts";
 import { type TestCommand } from "../test/settings.ts";
 import { type Lane } from "./lane.ts";
-import { type Recording } from "./trial.ts";
+import { type LaneOptions, type Recording } from "./trial.ts";
 import { type WorkerReply, type WorkerRequest } from "./worker.ts";
 
 /** Virtual time cannot run this node. That is never the node's fault. */
@@ -51,24 +51,20 @@ export class VirtualLane implements Lane {
   }
 
   /** Rejects with a VirtualTimeFailure if the run exceeds a limit of virtual time. */
-  async run(
-    command: TestCommand,
-    directory: string,
-    signal: AbortSignal,
-  ): Promise<Recording | undefined> {
+  async run(command: TestCommand, options: LaneOptions): Promise<Recording | undefined> {
     const core = this.#freeCores.pop();
     if (core === undefined) throw new Error("No worker is free");
     try {
       const worker = this.#workerOn(core);
-      const reply = await worker.run(command, directory, signal);
+      const reply = await worker.run(command, options);
       if (reply.type !== "recorded" || reply.rssBytes > MAX_WORKER_RSS_BYTES) {
         await this.#retire(core);
       }
-      if (signal.aborted) return undefined;
+      if (options.signal.aborted) return undefined;
       const recorded = unwrap(reply);
       if (recorded.type !== "recorded") throw new Error("The worker did not run the trial");
-      const { outcome, events, logs } = recorded;
-      return { outcome: decodeOutcome(outcome, command), events, logs };
+      const { outcome, events, logs, omittedEvents } = recorded;
+      return { outcome: decodeOutcome(outcome, command), events, logs, omittedEvents };
     } finally {
       this.#freeCores.push(core);
     }
@@ -131,7 +127,8 @@ class WorkerProcess {
     return this.#child.pid;
   }
 
-  async run(command: TestCommand, directory: string, signal: AbortSignal): Promise<WorkerReply> {
+  async run(command: TestCommand, options: LaneOptions): Promise<WorkerReply> {
+    const { directory, signal, isDetailed } = options;
     let killTimer: NodeJS.Timeout | undefined;
     const abort = (): void => {
       this.#send({ type: "abort" });
@@ -141,7 +138,7 @@ class WorkerProcess {
     try {
       const ready = await this.ready;
       if (ready.type !== "ready" || signal.aborted) return ready;
-      return await this.#request({ type: "run", command, directory });
+      return await this.#request({ type: "run", command, directory, isDetailed });
     } finally {
       signal.removeEventListener("abort", abort);
       clearTimeout(killTimer);

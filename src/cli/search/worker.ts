@@ -11,12 +11,17 @@ import { UsageError } from "../option-values.ts";
 import { printErr } from "../terminal.ts";
 import { makeRunner, TracingUnavailable, type Runner } from "../test/runner.ts";
 import { type TestCommand } from "../test/settings.ts";
-import { record, type Recording } from "./trial.ts";
+import { record, type LaneOptions, type Recording } from "./trial.ts";
+
+interface RunRequest extends Omit<LaneOptions, "signal"> {
+  readonly type: "run";
+  readonly command: TestCommand;
+}
 
 export type WorkerRequest =
   /** Loads the node. It must be the first request. */
   | { readonly type: "prepare"; readonly command: TestCommand; readonly coreIndex: number }
-  | { readonly type: "run"; readonly command: TestCommand; readonly directory: string }
+  | RunRequest
   /** Ends the current run early. It has no reply of its own. */
   | { readonly type: "abort" };
 
@@ -60,17 +65,22 @@ class TrialWorker {
         }
         return { type: "ready" };
       case "run":
-        return this.#run(request.command, request.directory);
+        return this.#run(request);
       case "abort":
         this.#current.abort();
         return undefined;
     }
   }
 
-  async #run(command: TestCommand, directory: string): Promise<WorkerReply> {
+  async #run({ command, directory, isDetailed }: RunRequest): Promise<WorkerReply> {
     if (this.#runner === undefined) throw new Error("The worker has not been prepared");
     this.#current = new AbortController();
-    const options = { directory, signal: this.#current.signal, coreIndex: this.#coreIndex };
+    const options = {
+      directory,
+      isDetailed,
+      signal: this.#current.signal,
+      coreIndex: this.#coreIndex,
+    };
     const recording = await record(this.#runner, command, options);
     const outcome = encodeOutcome(recording.outcome);
     return { type: "recorded", ...recording, outcome, rssBytes: process.memoryUsage.rss() };
