@@ -1,3 +1,20 @@
 /** The fuzzer's logic. It does no IO: src/cli/fuzz runs what it generates. */
 
 export { decodeOutcome, encodeOutcome, type EncodedOutcome } from "./outcome-codec.ts";
+export { ordinaryRun, unusualConditions, type Condition } from "./conditions.ts";
+export { Coverage } from "./coverage.ts";
+export { generateRun } from "./generate.ts";
+export {
+  dependsOnSpeed,
+  isSelfEvident,
+  mayRecover,
+  suspectsIn,
+  withLongRecovery,
+} from "./judge.ts";
+export {
+  makeSearchSpace,
+  minDurationMs,
+  type Dimension,
+  type FuzzRun,
+  type SearchSpace,
+} from "./space.ts";

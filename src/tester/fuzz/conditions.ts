@@ -1,0 +1,99 @@
+/**
+ * Finds the conditions of a failing run that the user's own test never has. Each comes with a control:
+ * the same run without that condition. If the control passes, the failure needs the condition.
+ */
+
+import { pluralize } from "../history/text.ts";
+import { type Scenario } from "../run/faults/scenario.ts";
+import { nodeNames } from "../workloads/test-options.ts";
+import { clientsPerNode, withNodes, type FuzzRun, type SearchSpace } from "./space.ts";
+
+export interface Condition {
+  readonly name: "latency" | "node-count" | "concurrency" | "partition" | "idle";
+  /** Completes "The failure was seen only with …". */
+  readonly text: string;
+  /** The `eddy fuzz` arguments that rule it out. */
+  readonly args: readonly string[];
+  readonly control: FuzzRun;
+}
+
+/** A fault that outlasts the last operation by this much is something that steady load never has. */
+const MIN_IDLE_MS = 2000;
+
+export function unusualConditions(run: FuzzRun, { base }: SearchSpace): readonly Condition[] {
+  const conditions: Condition[] = [];
+  const { latencyMs, latencyDistribution } = base;
+  const isOtherDistribution = run.latencyDistribution !== latencyDistribution;
+  if (run.latencyMs !== latencyMs || (latencyMs > 0 && isOtherDistribution)) {
+    const distributionArgs = latencyMs > 0 ? ["--latency-dist", latencyDistribution] : [];
+    conditions.push({
+      name: "latency",
+      text:
+        latencyMs > 0 ? `a latency other than a ${latencyDistribution} ${latencyMs} ms` : "latency",
+      args: ["--latency", `${latencyMs}`, ...distributionArgs],
+      control: { ...run, latencyMs, latencyDistribution },
+    });
+  }
+  if (run.nodes.length < base.nodes.length) {
+    conditions.push({
+      name: "node-count",
+      text: `fewer than ${pluralize(base.nodes.length, "node")}`,
+      args: ["--node-count", `${base.nodes.length}`],
+      control: withNodes(run, nodeNames(base.nodes.length)),
+    });
+  }
+  const perNode = clientsPerNode(base);
+  if (clientsPerNode(run) > perNode && Number.isInteger(perNode)) {
+    const concurrency = perNode * run.nodes.length;
+    conditions.push({
+      name: "concurrency",
+      text: `more than ${pluralize(perNode, "client")} per node`,
+      args: ["--concurrency", `${perNode}n`],
+      control: { ...run, concurrency, scenario: mergeClients(run.scenario, perNode) },
+    });
+  }
+  const requests = run.scenario.filter(isRequest);
+  const faults = run.scenario.filter((step) => !isRequest(step));
+  const isScripted = base.scenario.length === 0;
+  if (isScripted && base.faults.length === 0 && faults.length + run.faults.length > 0) {
+    conditions.push({
+      name: "partition",
+      text: "a partition",
+      args: ["--no-faults"],
+      control: { ...run, faults: [], scenario: requests },
+    });
+  }
+  const idleMs = (faults.at(-1)?.atMs ?? 0) - (requests.at(-1)?.atMs ?? 0);
+  if (isScripted && idleMs >= MIN_IDLE_MS) {
+    conditions.push({
+      name: "idle",
+      text: "a fault that outlasts the last operation",
+      args: ["--rate", `${base.rate}`],
+      control: { ...run, rate: base.rate, scenario: faults },
+    });
+  }
+  return conditions;
+}
+
+/** Long enough for a common race to show, and short enough to run while the finding is shrunk. */
+const CONTROL_SECONDS = 5;
+
+/** A short version of the user's own test. If it fails too, the failure needs no unusual condition. */
+export function ordinaryRun({ base }: SearchSpace): FuzzRun {
+  if (base.scenario.length > 0) return base;
+  return { ...base, timeLimitSeconds: Math.min(base.timeLimitSeconds, CONTROL_SECONDS) };
+}
+
+function isRequest({ action }: Scenario[number]): boolean {
+  return action === "ask" || action === "broadcast";
+}
+
+/** Reassigns each node's requests to at most `count` clients. */
+function mergeClients(scenario: Scenario, count: number): Scenario {
+  const clientsByNode = new Map<string, Map<string | undefined, string>>();
+  return scenario.map((step) => {
+    if (step.action !== "ask") return step;
+    const clients = clientsByNode.getOrInsert(step.node, new Map());
+    return { ...step, client: clients.getOrInsert(step.client, `p${clients.size % count}`) };
+  });
+}

@@ -1,0 +1,70 @@
+/** Tracks what a search has varied, in constant memory. */
+
+import { formatList, pluralize } from "../history/text.ts";
+import { type Observation } from "./judge.ts";
+import { clientsPerNode, usesKeys } from "./space.ts";
+
+type Range = readonly [min: number, max: number];
+
+type Measure = "operations" | "nodes" | "clients-per-node" | "keys" | "latency-ms" | "fault-ms";
+
+export class Coverage {
+  runCount = 0;
+  operationCount = 0;
+  readonly #ranges = new Map<Measure, Range>();
+  readonly #distributions = new Set<string>();
+  readonly #faults = new Set<string>();
+
+  record({ command, outcome, checked }: Observation): void {
+    const operationCount = outcome.history.filter(
+      ({ type, isFinal }) => type === "invoke" && !isFinal,
+    ).length;
+    this.runCount++;
+    this.operationCount += operationCount;
+    this.#extend("operations", operationCount);
+    this.#extend("nodes", command.nodes.length);
+    this.#extend("clients-per-node", Math.ceil(clientsPerNode(command)));
+    if (usesKeys(command)) this.#extend("keys", command.keyCount);
+    this.#extend("latency-ms", command.latencyMs);
+    if (command.latencyMs > 0) this.#distributions.add(command.latencyDistribution);
+    for (const { kind, startMs, endMs } of checked.verdict?.faults ?? []) {
+      this.#faults.add(kind);
+      this.#extend("fault-ms", Math.round((endMs ?? command.timeLimitSeconds * 1000) - startMs));
+    }
+  }
+
+  /** One row per aspect, for display. */
+  describe(): readonly (readonly [name: string, text: string])[] {
+    const range = (measure: Measure): string => {
+      const [min, max] = this.#ranges.get(measure) ?? [0, 0];
+      return min === max ? `${min}` : `${min} to ${max}`;
+    };
+    const distributions = [...this.#distributions].toSorted().join(", ");
+    const longestSeconds = Math.ceil((this.#ranges.get("fault-ms")?.[1] ?? 0) / 1000);
+    const faults = `${formatList([...this.#faults].toSorted(), "and")}, lasting up to ${longestSeconds} s`;
+    return [
+      [
+        "load",
+        `${range("operations")} per run, ${pluralize(this.operationCount, "operation")} in all`,
+      ],
+      ["nodes", range("nodes")],
+      ["clients", `${range("clients-per-node")} per node`],
+      ...(this.#ranges.has("keys") ? [["keys", range("keys")] as const] : []),
+      ["latency", `${range("latency-ms")} ms${distributions && ` (${distributions})`}`],
+      ["faults", this.#faults.size === 0 ? "none" : faults],
+    ];
+  }
+
+  toJSON(): object {
+    return {
+      ...Object.fromEntries(this.#ranges),
+      "latency-distributions": [...this.#distributions].toSorted(),
+      faults: [...this.#faults].toSorted(),
+    };
+  }
+
+  #extend(measure: Measure, value: number): void {
+    const [min, max] = this.#ranges.get(measure) ?? [value, value];
+    this.#ranges.set(measure, [Math.min(min, value), Math.max(max, value)]);
+  }
+}

@@ -1,0 +1,91 @@
+/** Generates the timed faults of a scripted run. */
+
+import { type FaultName } from "../run/faults/kinds.ts";
+import { type FaultAction } from "../run/faults/scenario.ts";
+import { type Random } from "../run/random.ts";
+import { type PlannedFault } from "../shrink/plan.ts";
+import { type TestOptions } from "../workloads/test-options.ts";
+
+export interface FaultWindow {
+  /** The time of the last operation. */
+  readonly lastOperationMs: number;
+  /** No fault ends later than this. */
+  readonly maxMs: number;
+}
+
+/**
+ * The last fault often outlasts the operations by many seconds. A node that stops gossiping when idle,
+ * gives up on retries or backs off without limit passes under steady load, but not this.
+ */
+const LONG_FAULT_PROBABILITY = 0.45;
+const MIN_LONG_TAIL_MS = 3000;
+const MAX_LONG_TAIL_MS = 30_000;
+
+/** Returns one to three faults in sequence, each with the step that ends it. */
+export function generateFaults(
+  random: Random,
+  options: TestOptions,
+  kinds: readonly FaultName[],
+  { lastOperationMs, maxMs }: FaultWindow,
+): PlannedFault[] {
+  const count = random.pick([1, 1, 1, 2, 3]);
+  const spanMs = lastOperationMs + 2 * options.latencyMs + random.pick([10, 200, 1000]);
+  const times = Array.from({ length: 2 * count }, () => random.float() * spanMs).toSorted(
+    (a, b) => a - b,
+  );
+  if (random.chance(0.5)) times[0] = 0;
+  if (random.chance(LONG_FAULT_PROBABILITY)) {
+    const tailMs = MIN_LONG_TAIL_MS + random.float() ** 1.5 * (MAX_LONG_TAIL_MS - MIN_LONG_TAIL_MS);
+    times[times.length - 1] = spanMs + tailMs;
+  }
+  const stepTimes = times.map((timeMs) => Math.floor(Math.min(timeMs, maxMs)));
+  return Array.from({ length: count }).flatMap((_, index): PlannedFault[] => {
+    const [startMs = 0, endMs = 0] = stepTimes.slice(2 * index);
+    if (endMs === startMs) return [];
+    const [start, end] = generateActions(random, options, random.pick(kinds));
+    return [
+      { atMs: startMs, ...start },
+      { atMs: endMs, ...end },
+    ];
+  });
+}
+
+/** True if the fault can have an effect on a cluster of this size. */
+export function appliesTo(nodes: readonly string[], kind: FaultName): boolean {
+  return nodes.length > 1 || kind === "kill" || kind === "pause";
+}
+
+const HEAL: FaultAction = { action: "heal" };
+
+function generateActions(
+  random: Random,
+  { nodes, lossProbability, duplicateProbability }: TestOptions,
+  kind: FaultName,
+): readonly [start: FaultAction, end: FaultAction] {
+  const pickNodes = (maxCount: number): readonly string[] => {
+    const picked = new Set(random.shuffle(nodes).slice(0, 1 + random.below(maxCount)));
+    return nodes.filter((node) => picked.has(node));
+  };
+  switch (kind) {
+    case "partition":
+      return [
+        { action: "cut", nodes: pickNodes(Math.floor(nodes.length / 2)), from: "rest" },
+        HEAL,
+      ];
+    case "one-way":
+      return [{ action: "cut-one-way", nodes: pickNodes(nodes.length - 1), to: "rest" }, HEAL];
+    case "loss":
+      return [{ action: "lose", probability: lossProbability }, HEAL];
+    case "duplicate":
+      return [{ action: "duplicate", probability: duplicateProbability }, HEAL];
+    case "kill":
+    case "pause": {
+      const targets = pickNodes(nodes.length);
+      const end = kind === "kill" ? "restart" : "resume";
+      return [
+        { action: kind, nodes: targets },
+        { action: end, nodes: targets },
+      ];
+    }
+  }
+}

@@ -1,0 +1,132 @@
+/**
+ * Generates the fuzzer's runs. They start tiny, because small runs are fast and shrink quickly, and
+ * grow towards the size of the user's test. Most are scripted step by step; the rest use the ordinary
+ * random load and nemesis, which reach rates and fault patterns that a short script does not.
+ */
+
+import { LATENCY_DISTRIBUTIONS } from "../run/network.ts";
+import { Random } from "../run/random.ts";
+import { lastStepMs, toScenario, type Plan } from "../shrink/plan.ts";
+import { nodeNames } from "../workloads/test-options.ts";
+import { appliesTo, generateFaults } from "./faults.ts";
+import { generateOperations } from "./operations.ts";
+import { clientsPerNode, usesKeys, withNodes, type FuzzRun, type SearchSpace } from "./space.ts";
+
+/** The number of runs after which the upper limits on a run's size have doubled. */
+const RUNS_PER_DOUBLING = 12;
+
+/** One run in this many is the user's own test, with another seed. */
+const FULL_TEST_PERIOD = 100;
+
+const RANDOM_LOAD_PROBABILITY = 0.25;
+const FAULT_PROBABILITY = 0.6;
+
+/** Up to a round trip that exceeds the retry timeouts that people usually choose. */
+const LATENCIES_MS = [0, 2, 5, 10, 20, 50, 100, 150, 200, 300] as const;
+
+/** Bounds latency times node count, so that a correct node can converge within the recovery period. */
+const MAX_PATH_LATENCY_MS = 2500;
+
+/** A client waits for each reply, so a longer script would take minutes if a node stopped replying. */
+const MAX_SCRIPTED_OPERATIONS = 60;
+
+const MAX_SCRIPT_MS = 10_000;
+
+/** The run at `index`, from 0. It depends on nothing but the space, which includes the seed. */
+export function generateRun(space: SearchSpace, index: number): FuzzRun {
+  const { base, fixed } = space;
+  const random = new Random(base.seed, `fuzz run ${index}`);
+  const seed = random.below(1_000_000);
+  if (index % FULL_TEST_PERIOD === FULL_TEST_PERIOD - 1) {
+    return { ...base, faults: space.faults, seed };
+  }
+  const growth = 2 ** Math.min(index / RUNS_PER_DOUBLING, 20);
+  // A fraction of successful operations means little in a run that may be one long partition.
+  const availability = base.availability === "total" ? base.availability : undefined;
+  const run = { ...varyOptions(random, space, growth), seed, availability };
+  const needsRandomLoad = fixed.has("rate") || fixed.has("scenario");
+  return needsRandomLoad || (index >= 4 && random.chance(RANDOM_LOAD_PROBABILITY))
+    ? withRandomLoad(random, space, run, growth)
+    : withScript(random, space, run, growth);
+}
+
+/** Varies the cluster, the network and the keys. */
+function varyOptions(random: Random, { base, fixed }: SearchSpace, growth: number): FuzzRun {
+  let run = base;
+  if (!fixed.has("nodes")) {
+    const maxCount = Math.min(base.nodes.length, 2 * growth);
+    const count = random.chance(0.08) ? 1 : logUniform(random, Math.min(2, maxCount), maxCount);
+    run = withNodes(run, nodeNames(count));
+  }
+  if (!fixed.has("concurrency") && clientsPerNode(base) < 4 && random.chance(0.25)) {
+    run = { ...run, concurrency: 2 * run.concurrency };
+  }
+  if (!fixed.has("latency") && random.chance(0.85)) {
+    const choices = LATENCIES_MS.filter((ms) => ms * run.nodes.length <= MAX_PATH_LATENCY_MS);
+    run = { ...run, latencyMs: random.pick(choices) };
+  }
+  if (!fixed.has("latencyDistribution") && run.latencyMs > 0) {
+    run = { ...run, latencyDistribution: random.pick(LATENCY_DISTRIBUTIONS) };
+  }
+  if (!fixed.has("keyCount") && usesKeys(base)) {
+    run = { ...run, keyCount: random.pick([1, 1, 2, 3, base.keyCount]) };
+  }
+  if (!fixed.has("maxTxnLength") && base.workload.startsWith("txn-")) {
+    run = { ...run, maxTxnLength: random.pick([2, base.maxTxnLength, base.maxTxnLength]) };
+  }
+  return run;
+}
+
+function withScript(random: Random, space: SearchSpace, run: FuzzRun, growth: number): FuzzRun {
+  const { base, fixed } = space;
+  const maxMs = fixed.has("timeLimit") ? base.timeLimitSeconds * 1000 : Infinity;
+  const maxCount = Math.min(MAX_SCRIPTED_OPERATIONS, 6 * growth);
+  const count = logUniform(random, Math.min(maxCount / 3, 4), maxCount);
+  const spanMs = Math.min(maxMs, MAX_SCRIPT_MS, 1000 * growth);
+  const operations = generateOperations(random, run, count, spanMs);
+  const plan = { options: run, operations, faults: [] };
+  return withFaults(random, space, { ...run, rate: 0 }, plan);
+}
+
+function withRandomLoad(random: Random, space: SearchSpace, run: FuzzRun, growth: number): FuzzRun {
+  const { base, fixed } = space;
+  const minSeconds = Math.max(1, Math.ceil((base.scenario.at(-1)?.atMs ?? 0) / 1000));
+  const maxSeconds = Math.max(minSeconds, Math.min(base.timeLimitSeconds / 4, growth));
+  const timeLimitSeconds = fixed.has("timeLimit")
+    ? base.timeLimitSeconds
+    : logUniform(random, minSeconds, maxSeconds);
+  const maxRate = Math.min(Math.max(base.rate, 100), 30 * growth);
+  const rate = fixed.has("rate") ? base.rate : logUniform(random, maxRate / 10, maxRate);
+  const loaded = { ...run, rate, timeLimitSeconds };
+  if (!random.chance(FAULT_PROBABILITY)) return { ...loaded, faults: [] };
+  const nemesisIntervalSeconds = fixed.has("faultSchedule")
+    ? base.nemesisIntervalSeconds
+    : Math.max(timeLimitSeconds, 1) / random.pick([1, 2, 4]);
+  return { ...loaded, faults: space.faults, nemesisIntervalSeconds };
+}
+
+/** Adds faults to a script, and sets the time limit to fit both. */
+function withFaults(random: Random, space: SearchSpace, run: FuzzRun, script: Plan): FuzzRun {
+  const { base, fixed } = space;
+  const lastOperationMs = lastStepMs(script);
+  const kinds = space.faults.filter((kind) => appliesTo(run.nodes, kind));
+  const hasFaults = kinds.length > 0 && random.chance(FAULT_PROBABILITY);
+  const usesNemesis = hasFaults && fixed.has("faultSchedule");
+  const maxMs = fixed.has("timeLimit") ? base.timeLimitSeconds * 1000 : Infinity;
+  const faults =
+    hasFaults && !usesNemesis ? generateFaults(random, run, kinds, { lastOperationMs, maxMs }) : [];
+  const plan = { ...script, faults };
+  // The nemesis stops at the time limit, so leave it time to outlast the operations.
+  const tailMs = usesNemesis ? random.float() * 2000 * base.nemesisIntervalSeconds : 0;
+  const timeLimitSeconds = fixed.has("timeLimit")
+    ? base.timeLimitSeconds
+    : Math.max(1, Math.ceil((lastStepMs(plan) + tailMs) / 1000));
+  return { ...run, timeLimitSeconds, faults: usesNemesis ? kinds : [], scenario: toScenario(plan) };
+}
+
+/** An integer from `min` to `max`, such that each order of magnitude is equally likely. */
+function logUniform(random: Random, min: number, max: number): number {
+  const low = Math.ceil(min);
+  const high = Math.max(low, Math.floor(max));
+  return Math.floor(low * ((high + 1) / low) ** random.float());
+}

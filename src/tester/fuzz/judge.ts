@@ -1,0 +1,159 @@
+/**
+ * Decides which failures of a generated run are worth investigating. The fuzzer adds latency and
+ * bursts, under which a correct node can simply be too slow, and that is not a finding.
+ */
+
+import { isClient } from "../../node/message.ts";
+import { pairCalls, type Call } from "../history/calls.ts";
+import { EdnMap, itemsOf, Keyword } from "../history/edn.ts";
+import { type Operation } from "../history/history.ts";
+import { type NetworkEventType, type Packet } from "../run/network.ts";
+import { type Outcome } from "../run/run-test.ts";
+import { failuresIn, isTimeout, type Failure, type FailureKind } from "../shrink/failure.ts";
+import { hasFinalPhase } from "../shrink/plan.ts";
+import { type CheckedRun } from "../verdict/checked-run.ts";
+import { type TestOptions } from "../workloads/test-options.ts";
+import { type FuzzRun } from "./space.ts";
+
+/** A finished run. */
+export interface Observation {
+  readonly command: TestOptions;
+  readonly outcome: Outcome;
+  readonly checked: CheckedRun;
+  readonly events: readonly (Packet & {
+    readonly type: NetworkEventType;
+    readonly timeMs: number;
+  })[];
+}
+
+/** Most conclusive first. */
+const KIND_ORDER: readonly FailureKind[] = ["crash", "safety", "missing", "availability", "hang"];
+
+/** Returns the failures that slowness does not explain. `base` is the user's own test. */
+export function suspectsIn(observation: Observation, base: TestOptions): readonly Failure[] {
+  const { checked, outcome, command } = observation;
+  const failures = failuresIn(checked, outcome.violations);
+  if (failures.length === 0) return [];
+  const calls = pairCalls(outcome.history, command.nodes, command.concurrency);
+  const isExcused = (failure: Failure): boolean => {
+    if (failure.type === "unseen") return wasStillPolling(calls);
+    if (!isTimeout(failure) || failure.type === "endless-loop") return false;
+    if (failure.kind === "availability" && timedOutDuringFault(checked, calls)) return false;
+    return mayBeElecting(command, base) || isOverloaded(observation, calls, base);
+  };
+  return failures
+    .filter((failure) => !isExcused(failure))
+    .toSorted((a, b) => KIND_ORDER.indexOf(a.kind) - KIND_ORDER.indexOf(b.kind));
+}
+
+/** True if a busy machine or the tracer could cause the failure, so it must recur in real time. */
+export function dependsOnSpeed(failure: Failure): boolean {
+  return isTimeout(failure) || failure.type === "no-start" || failure.type === "overload";
+}
+
+/** True if a single occurrence proves a bug, even if a rerun does not show it again. */
+export function isSelfEvident({ kind, type }: Failure): boolean {
+  return kind === "safety" || type === "early-exit";
+}
+
+/** True if the failure shows in the final reads, so that a longer recovery period may cure it. */
+export function mayRecover({ kind, type }: Failure, { workload }: TestOptions): boolean {
+  return kind === "missing" || (type === "no-reply" && hasFinalPhase(workload));
+}
+
+const MIN_LONG_RECOVERY_SECONDS = 20;
+
+/** Waiting costs little in virtual time. */
+const MIN_VIRTUAL_LONG_RECOVERY_SECONDS = 90;
+
+/**
+ * The same run with a recovery period that a slow node should find sufficient. It exceeds the time
+ * limit, because exponential backoff can wait as long again as the fault lasted.
+ */
+export function withLongRecovery(run: FuzzRun, isVirtual: boolean): FuzzRun {
+  const hasFaults = run.faults.length > 0 || run.scenario.some((step) => !("node" in step));
+  const recoverySeconds = Math.max(
+    isVirtual ? MIN_VIRTUAL_LONG_RECOVERY_SECONDS : MIN_LONG_RECOVERY_SECONDS,
+    2 * run.recoverySeconds,
+    hasFaults ? run.timeLimitSeconds + 5 : 0,
+  );
+  return { ...run, recoverySeconds };
+}
+
+const NET_TIMEOUT = Keyword.of("net-timeout");
+
+function hasTimedOut({ completion }: Call): boolean {
+  return completion.error === NET_TIMEOUT;
+}
+
+function timeMsOf({ timeNs }: Operation): number {
+  return timeNs / 1e6;
+}
+
+function timedOutDuringFault({ verdict }: CheckedRun, calls: readonly Call[]): boolean {
+  return calls.filter(hasTimedOut).some(({ invocation, completion }) => {
+    const middleMs = (timeMsOf(invocation) + timeMsOf(completion)) / 2;
+    return verdict?.faults.some(
+      ({ startMs, endMs }) => startMs <= middleMs && middleMs <= (endMs ?? Infinity),
+    );
+  });
+}
+
+/** A consensus protocol may never elect a leader in a smaller cluster or on a slower network. */
+function mayBeElecting(run: TestOptions, base: TestOptions): boolean {
+  const isHarder = run.latencyMs > base.latencyMs || run.nodes.length < base.nodes.length;
+  return run.workload === "lin-kv" && isHarder;
+}
+
+/** The clients' timeout. */
+const LATE_REPLY_MS = 5000;
+
+/** A node counts as working on a request if it received an RPC reply this recently. */
+const RECENT_REPLY_MS = 1000;
+
+/** True if the nodes did reply, only too late, or were still working through RPCs on a slow network. */
+function isOverloaded(
+  { command, outcome, events }: Observation,
+  calls: readonly Call[],
+  base: TestOptions,
+): boolean {
+  if (outcome.warnings.some(({ kind }) => kind === "late-answer") || hasLateReply(events)) {
+    return true;
+  }
+  const last = calls.findLast(hasTimedOut);
+  if (last === undefined || command.latencyMs <= base.latencyMs) return false;
+  const endMs = outcome.originMs + timeMsOf(last.completion);
+  const startMs = endMs - RECENT_REPLY_MS - 6 * command.latencyMs;
+  return events.some(({ type, dest, content, timeMs }) => {
+    const isRpcReply = type === "recv" && !isClient(dest) && content["in_reply_to"] !== undefined;
+    return isRpcReply && startMs <= timeMs && timeMs <= endMs;
+  });
+}
+
+function hasLateReply(events: Observation["events"]): boolean {
+  const requestTimes = new Map<string, number>();
+  return events.some(({ type, src, dest, content, timeMs }) => {
+    if (type !== "send") return false;
+    if (isClient(src)) requestTimes.set(`${src} ${content["msg_id"]}`, timeMs);
+    const requestMs = isClient(dest) && requestTimes.get(`${dest} ${content["in_reply_to"]}`);
+    return typeof requestMs === "number" && timeMs - requestMs > LATE_REPLY_MS;
+  });
+}
+
+/** Kafka's final phase has a time limit, which a node that serves polls slowly can run into. */
+function wasStillPolling(calls: readonly Call[]): boolean {
+  const polls = calls.filter(({ invocation }) => invocation.isFinal && invocation.f === "poll");
+  const last = polls.at(-1);
+  if (last === undefined) return false;
+  const recentMs = timeMsOf(last.completion) - LATE_REPLY_MS;
+  return polls.some((poll) => {
+    return hasTimedOut(poll) || (timeMsOf(poll.completion) > recentMs && hasMessages(poll));
+  });
+}
+
+/** A completed poll has the value `[[:poll {key [[offset message] …]}]]`. */
+function hasMessages({ completion }: Call): boolean {
+  const [step = null] = itemsOf(completion.value) ?? [];
+  const [, messages] = itemsOf(step) ?? [];
+  return messages instanceof EdnMap && messages.entries.some(([, list]) => itemsOf(list)?.length);
+}

@@ -1,0 +1,89 @@
+/** Generates the timed client operations of a scripted run: bursts, steady stretches and idle gaps. */
+
+import { type PacketContent } from "../run/network.ts";
+import { type Random } from "../run/random.ts";
+import { type PlannedOperation } from "../shrink/plan.ts";
+import { toRequest } from "../shrink/recorded-plan.ts";
+import { WORKLOADS } from "../workloads/index.ts";
+import { type TestOptions } from "../workloads/test-options.ts";
+
+/** Mean gaps between operations. The longer ones straddle common flush and retry intervals. */
+const MEAN_GAPS_MS = [0, 0, 2, 10, 30, 70, 150, 300] as const;
+
+const IDLE_GAP_PROBABILITY = 0.08;
+const MEAN_IDLE_GAP_MS = 1000;
+
+/** Some runs start late, so that nodes have had time to elect a leader or to fall idle. */
+const LATE_START_PROBABILITY = 0.2;
+
+/** Returns `count` operations, none of them later than `maxMs`. */
+export function generateOperations(
+  random: Random,
+  options: TestOptions,
+  count: number,
+  maxMs: number,
+): PlannedOperation[] {
+  const { workload, nodes, concurrency } = options;
+  const nextRequest = makeRequestGenerator(random, options);
+  // A few clients collide more often than many.
+  const workers = random.shuffle(Array.from({ length: concurrency }, (_, index) => index));
+  const active = random.chance(0.3) ? workers.slice(0, 2) : workers;
+  const assigned = new Set<number>();
+  const planned = generateTimes(random, options, count, maxMs).map((atMs) => {
+    return { atMs, worker: random.pick(active), body: nextRequest() };
+  });
+  const keys = [...new Set(planned.flatMap(({ body }) => body["key"] ?? []))];
+  return planned.flatMap(({ atMs, worker, body }) => {
+    const step = { atMs, node: nodes[worker % nodes.length] ?? "", client: `p${worker}` };
+    // A Kafka client polls only the keys that it has been assigned.
+    const needsKeys = workload === "kafka" && body["type"] === "poll" && !assigned.has(worker);
+    if (!needsKeys) return { ...step, body };
+    assigned.add(worker);
+    return [
+      { ...step, body: { type: "assign", keys } },
+      { ...step, body },
+    ];
+  });
+}
+
+function generateTimes(
+  random: Random,
+  { latencyMs, workload }: TestOptions,
+  count: number,
+  maxMs: number,
+): number[] {
+  const pickMeanGapMs = (): number => random.pick([...MEAN_GAPS_MS, latencyMs / 2, latencyMs]);
+  let meanGapMs = pickMeanGapMs();
+  const startsLate = random.chance(workload === "lin-kv" ? 0.5 : LATE_START_PROBABILITY);
+  let nowMs = startsLate ? random.float() * maxMs * 0.8 : 0;
+  const times = Array.from({ length: count }, (_, index) => {
+    if (index > 0 && random.chance(IDLE_GAP_PROBABILITY)) {
+      nowMs += random.exponential(MEAN_IDLE_GAP_MS);
+      meanGapMs = pickMeanGapMs();
+    } else if (index > 0) nowMs += random.exponential(meanGapMs);
+    return nowMs;
+  });
+  const scale = nowMs > maxMs ? maxMs / nowMs : 1;
+  return times.map((timeMs) => Math.floor(timeMs * scale));
+}
+
+/**
+ * Takes the requests from the workload's own generator, so that a node sees only what Maelstrom could
+ * send. Some runs skip most reads: a few operations reveal little unless they write.
+ */
+function makeRequestGenerator(random: Random, options: TestOptions): () => PacketContent {
+  const { workload, nodes, concurrency } = options;
+  const generator = WORKLOADS[workload].makeGenerator(random, options);
+  const skipReadProbability = workload === "lin-kv" ? 0 : random.pick([0, 0.6, 0.9]);
+  return () => {
+    for (;;) {
+      // In lin-kv, the worker decides between a read and a write. Any client may do either here.
+      const index = random.below(concurrency);
+      const caller = { index, process: 0, node: nodes[index % nodes.length] ?? "" };
+      const { f, value } = generator.next(caller, 0);
+      const isRead = f === "read" || f === "poll";
+      if (f === "crash" || (isRead && random.chance(skipReadProbability))) continue;
+      return toRequest(workload, { index: 0, timeNs: 0, type: "invoke", process: 0, f, value });
+    }
+  };
+}

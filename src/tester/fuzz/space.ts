@@ -1,0 +1,65 @@
+/** The space of runs that the fuzzer searches. */
+
+import { type FaultName } from "../run/faults/kinds.ts";
+import { hasFinalPhase } from "../shrink/plan.ts";
+import { findLimits } from "../verdict/challenge.ts";
+import { type AvailabilityGoal } from "../verdict/stats.ts";
+import { type TestOptions } from "../workloads/test-options.ts";
+
+export interface FuzzRun extends TestOptions {
+  readonly availability: AvailabilityGoal | undefined;
+}
+
+/** The aspects of a run that vary, unless the user has fixed them. */
+export type Dimension =
+  | "nodes"
+  | "concurrency"
+  | "rate"
+  | "timeLimit"
+  | "latency"
+  | "latencyDistribution"
+  | "keyCount"
+  | "maxTxnLength"
+  /** When faults strike and whom they hit. If fixed, they are left to the nemesis. */
+  | "faultSchedule"
+  | "scenario";
+
+export interface SearchSpace {
+  /** The test that `eddy test` would run. Its seed determines the sequence of generated runs. */
+  readonly base: FuzzRun;
+  readonly fixed: ReadonlySet<Dimension>;
+  /** The kinds of fault that may be injected. */
+  readonly faults: readonly FaultName[];
+}
+
+export function makeSearchSpace(
+  base: FuzzRun,
+  fixed: ReadonlySet<Dimension>,
+  challenge: string | undefined,
+): SearchSpace {
+  // The efficiency challenges are measured without faults, but must still tolerate partitions.
+  const addsPartitions = findLimits(challenge) !== undefined && base.faults.length === 0;
+  return { base, fixed, faults: addsPartitions ? ["partition"] : base.faults };
+}
+
+export function usesKeys({ workload }: TestOptions): boolean {
+  return workload === "kafka" || workload.startsWith("txn-");
+}
+
+export function clientsPerNode({ concurrency, nodes }: TestOptions): number {
+  return concurrency / nodes.length;
+}
+
+/** The same run on another cluster, with as many clients per node. */
+export function withNodes(run: FuzzRun, nodes: readonly string[]): FuzzRun {
+  return { ...run, nodes, concurrency: Math.ceil(clientsPerNode(run) * nodes.length) };
+}
+
+/** The least time that a run takes in real time. */
+export function minDurationMs({
+  workload,
+  timeLimitSeconds,
+  recoverySeconds,
+}: TestOptions): number {
+  return (timeLimitSeconds + (hasFinalPhase(workload) ? recoverySeconds : 0)) * 1000;
+}
