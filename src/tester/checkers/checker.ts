@@ -2,6 +2,7 @@
 
 import { type Edn, type EdnMap } from "../history/edn.ts";
 import { type Operation } from "../history/history.ts";
+import { type Overwrite } from "../history/overwrites.ts";
 import { type NetCounts } from "../run/network.ts";
 import { type StaleRead } from "../run/services.ts";
 import { type Call } from "../history/calls.ts";
@@ -40,6 +41,8 @@ export interface Reason {
   readonly calls?: readonly Call[] | undefined;
   /** A dependency cycle to draw below the text. */
   readonly cycle?: Cycle | undefined;
+  /** The write to a service that the text describes. */
+  readonly overwrite?: Overwrite | undefined;
 }
 
 export type MetricId =

@@ -25,7 +25,7 @@ interface KeyWrite {
 }
 
 interface KeyState {
-  lastWrite?: KeyWrite;
+  lastWrite?: KeyWrite | undefined;
   /** The value that each node last read or wrote. Undefined if it found that the key did not exist. */
   readonly seen: Map<string, string | undefined>;
 }
@@ -56,6 +56,8 @@ export class OverwriteDetector {
 
   /** Call with every exchange, in the order in which the services handled them. */
   record({ service, node, messageId, request, reply }: ServiceExchange): void {
+    // Its replicas are independent, so a write need not overwrite the previous one.
+    if (service === "lww-kv") return;
     const key = JSON.stringify(request["key"] ?? null);
     if (request["type"] === "read") {
       const value = reply["type"] === "read_ok" ? JSON.stringify(reply["value"]) : undefined;
@@ -67,11 +69,19 @@ export class OverwriteDetector {
     const state = this.#stateOf(service, key);
     const { lastWrite, seen } = state;
     const write = { node, value: JSON.stringify(request[isWrite ? "value" : "to"] ?? null) };
+    const seenValue = seen.get(node);
+    // seq-kv may apply this write to the old state that the node read, where it changes nothing.
+    if (isWrite && service === "seq-kv" && write.value === seenValue) {
+      state.lastWrite = undefined;
+      return;
+    }
     // A cas states the value that it replaces, and a node that never read the key meant to replace any.
     const isReadModifyWrite = isWrite && seen.has(node);
     const isUnseen =
-      lastWrite !== undefined && lastWrite.node !== node && lastWrite.value !== seen.get(node);
-    if (isReadModifyWrite && isUnseen) {
+      lastWrite !== undefined && lastWrite.node !== node && lastWrite.value !== seenValue;
+    // Several nodes may find a key missing and give it the same initial value.
+    const isInitialization = seenValue === undefined && write.value === lastWrite?.value;
+    if (isReadModifyWrite && isUnseen && !isInitialization) {
       const first = this.#firstByService.get(service) ?? {
         service,
         key: excerpt(key, MAX_TEXT_LENGTH),

@@ -235,8 +235,10 @@ function listReasons(verdict: Verdict): Reason[] {
   if (work.validity === false && sentNoServerMessages(verdict)) {
     reasons.push({ text: NO_SERVER_MESSAGES });
   }
-  if (work.validity === false) {
-    reasons.push(...overwrites.map((overwrite) => ({ text: describeOverwrite(overwrite) })));
+  if (work.validity === false && WORKLOADS[verdict.workload].hasBlindWrites !== true) {
+    reasons.push(
+      ...overwrites.map((overwrite) => ({ text: describeOverwrite(overwrite), overwrite })),
+    );
   }
   reasons.push(...work.reasons);
   if (!availability.validity) reasons.push(explainUnavailability(verdict));

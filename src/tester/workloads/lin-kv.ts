@@ -52,6 +52,7 @@ export const LIN_KV: Workload = {
   accepts: ({ value }) => isPair(value),
   workersPerNode: WORKERS_PER_NODE,
   reusesClients: true,
+  hasBlindWrites: true,
   timeoutMs: (latencyMs) => Math.max(MIN_TIMEOUT_MS, LATENCIES_PER_TIMEOUT * latencyMs),
   makeGenerator,
   invocationFor({ type, key = null, value = null, from = null, to = null }) {

@@ -55,6 +55,7 @@ function transactions(write: keyof typeof REPLY_FORMATS, example: string): Workl
   const names: ReadonlySet<Edn | undefined> = new Set([Keyword.of("r"), Keyword.of(write)]);
   return {
     example,
+    hasBlindWrites: write === "w",
     initialScenario: `100ms ask n0 {"type":"txn","txn":[["${write}",1,7]]}; 600ms ask LAST {"type":"txn","txn":[["r",1,null]]}`,
     operations: ["txn"],
     accepts: ({ value }) =>

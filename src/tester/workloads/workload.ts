@@ -29,6 +29,8 @@ export interface Workload extends RunnableWorkload {
   readonly initialScenario?: string;
   /** True if nodes can pass without communicating with each other. */
   readonly isLocal?: boolean;
+  /** True if clients ask for writes that replace any value, so that overwriting is not a sign of a bug. */
+  readonly hasBlindWrites?: boolean;
   /** The default concurrency per node. The total must be a multiple of this times the node count. */
   readonly workersPerNode?: number;
   /** Checks a history. Throws a HistoryError if an operation is malformed. */

@@ -31,10 +31,16 @@ test("reports the first write over a value that its node had not seen, and count
   ]);
 });
 
+test("reports two nodes that increment a key to the same value", () => {
+  expect(detect("n0 read 1; n1 read 1; n1 write 2; n0 write 2")).toMatchObject([{ messageId: 3 }]);
+});
+
 test.each([
   ["a write after reading the latest value", "n0 read nil; n1 write 1; n0 read 1; n0 write 2"],
   ["a node's own writes", "n0 read nil; n0 write 1; n0 write 2"],
   ["writes without a read", "n0 write 1; n1 write 2; n0 write 3"],
+  ["nodes that initialize a key alike", "n0 read nil; n1 read nil; n1 write 0; n0 write 0"],
+  ["a write that seq-kv may skip", "n0 read 1; n1 write 2; n0 write 1"],
   ["a cas", "n0 read nil; n1 write 1; n0 cas 2"],
 ])("ignores %s", (_, steps) => {
   expect(detect(steps)).toEqual([]);
