@@ -8,18 +8,21 @@ import { checkFile } from "../tester/system.ts";
 import { makeCommand, type Command } from "./command.ts";
 import { reraiseSigintOnExit, ExitCode, abortOnSignal } from "./exit.ts";
 import { parseNodeArgs } from "./node.ts";
-import { formatOptions, defineOption, fieldSetter, type Option } from "./options.ts";
+import { formatOptions, defineOption, enable, fieldSetter, type Option } from "./options.ts";
 import { formatCommandLine } from "./self.ts";
-import { parseRecordedArgs, shrinkTest, type ShrinkResult } from "./shrink/search.ts";
-import { stdout, redraw, printOut, type Stream } from "./terminal.ts";
-import { executeTest } from "./test/execute.ts";
-import { makeInstance } from "./test/instance.ts";
+import { openPool, withClock } from "./search/pool.ts";
+import { parseRecordedArgs, testArgs } from "./shrink/plan-command.ts";
+import { shrinkRun, type Shrunk } from "./shrink/shrink-run.ts";
+import { storeTrial } from "./shrink/store-trial.ts";
+import { stdout, redraw, printErr, printOut } from "./terminal.ts";
+import { usesBuiltInNode } from "./test/built-in-node.ts";
 import { DEFAULTS, type TestCommand } from "./test/settings.ts";
 import { wrap } from "./text.ts";
 import { number, UsageError } from "./option-values.ts";
 
 interface ShrinkSettings {
   seconds?: number;
+  isRealTime?: boolean;
 }
 
 const set = fieldSetter<ShrinkSettings>({ seconds: 60 });
@@ -30,15 +33,16 @@ const OPTIONS: readonly Option<ShrinkSettings>[] = [
     "time budget for the search",
     set("seconds", number(1, Infinity, "seconds")),
   ),
+  defineOption("--real-time", "do not use virtual time", set("isRealTime", enable)),
 ];
 
 const HELP = `usage: eddy shrink [options] [DIR]
 
-Reduces an eddy test run that lost values or read invalid ones to a minimal run
-that fails the same way, with as few nodes, values and faults as possible. DIR
-defaults to the latest run. Prints the remaining steps, what happened to the
-value, and a command that reproduces the failure. Ctrl+C stops the search and
-reports the smallest failing run found so far.
+Reduces a failed eddy test run to a minimal run that fails in the same way, with
+as few operations, faults and nodes as possible. DIR defaults to the latest run.
+Prints the remaining steps, the messages that they caused, and a command that
+reproduces the failure. Ctrl+C stops the search and reports the smallest failing
+run found so far.
 
 ${formatOptions(OPTIONS, 18)}
 
@@ -50,7 +54,7 @@ exit codes: 0 success or nothing to shrink, 2 no smaller run fails,
 export const shrinkCommand: Command = makeCommand("shrink", HELP, OPTIONS, shrink);
 
 async function shrink(
-  { seconds = 60 }: ShrinkSettings,
+  { seconds = 60, isRealTime }: ShrinkSettings,
   positionals: readonly string[],
 ): Promise<number> {
   const [directory = DEFAULTS.storeDir, ...extra] = positionals;
@@ -63,19 +67,16 @@ async function shrink(
   reraiseSigintOnExit();
   const originalCwd = process.cwd();
   const check = await checkFile(directory);
-  const { verdict } = check;
   const { test } = check.run;
-  if (verdict.values === undefined) {
-    throw new UsageError(`only broadcast and g-set runs can be shrunk, not ${verdict.workload}`);
-  }
   if (test === undefined) {
     throw new UsageError(
       `${directory} does not record the test's command line; rerun it with eddy test, then shrink ` +
         "the new run",
     );
   }
-  if (failuresIn(check).length === 0) {
-    printOut("Nothing to shrink: this run ended with no missing or invalid values.");
+  const failures = failuresIn(check);
+  if (failures.length === 0) {
+    printOut(wrap(NOTHING_TO_SHRINK));
     return ExitCode.valid;
   }
   if (!existsSync(test.folder)) {
@@ -86,68 +87,48 @@ async function shrink(
   const signal = abortOnSignal();
   // The first recorded argument is the command name.
   const command = parseRecordedArgs(test.args.slice(1));
-  const shrunk = await shrinkTest(command, check, seconds, signal, redraw);
+  const pool = await openPool(command, { isRealTime, onFallback });
+  const result = await shrinkRun(
+    { command, checked: check, failures },
+    { pool, seconds, signal, progress: redraw, onFallback },
+  ).finally(() => pool.close());
   redraw("");
-  if (typeof shrunk === "string") {
-    printOut(wrap(shrunk));
+  if (!("plan" in result)) {
+    printOut(wrap(result.text));
     return signal.reason ?? ExitCode.unknown;
   }
-  printOut(shrunk.paragraphs.map(wrap).join("\n\n"));
-  await storeRun(shrunk, signal, originalCwd);
+  const { title, summary, paragraphs, trial } = result;
+  printOut(stdout.paint("failure", wrap(`Invalid: ${title} (${summary})`)));
+  printOut(`\n${paragraphs.map(wrap).join("\n\n")}`);
+  printFollowUps(result, storeTrial(trial), originalCwd);
   return signal.reason ?? ExitCode.valid;
 }
 
-/** Seeds to try when reproducing a flaky failure for the store. */
-const MAX_STORE_SEEDS = 8;
-
-/** Enough runs to almost always expose a race that failed two attempts out of eight. */
-const FLAKY_TEST_COUNT = 20;
-
-/**
- * Reruns the minimal test so that it is saved in the store like any other, then prints how to
- * reproduce and inspect it. A flaky failure may take several seeds. Printed paths are relative to
- * `originalCwd`.
- */
-async function storeRun(
-  { command, runner, failedCount, tryCount }: ShrinkResult,
-  signal: AbortSignal,
-  originalCwd: string,
-): Promise<void> {
-  let instance = makeInstance(command, 1);
-  let path = "";
-  let exitCode: number = ExitCode.valid;
-  let seed = 0;
-  while (exitCode === ExitCode.valid && seed < MAX_STORE_SEEDS && !signal.aborted) {
-    instance = { ...makeInstance(command, ++seed), out: SILENT };
-    exitCode = await executeTest(instance, runner, signal, (runDir) => (path = runDir));
-  }
-  const isFlaky = failedCount < tryCount || seed > 1;
-  const count = isFlaky ? FLAKY_TEST_COUNT : 1;
-  const directory = process.cwd();
-  const cdPrefix = directory === originalCwd ? "" : `cd ${shellQuote(directory)} && `;
-  const countArgs = isFlaky ? ["--test-count", `${count}`] : [];
-  const commandLine = formatCommandLine(
-    instance.run.test?.args.toSpliced(1, 0, ...countArgs) ?? [],
-  );
-  const { isVirtual, timeLimitSeconds, recoverySeconds } = command;
-  const seconds = isVirtual ? 1 : count * Math.ceil(timeLimitSeconds + recoverySeconds);
-  printOut(`\nRun this to verify your fix (about ${seconds} s):\n    ${cdPrefix}${commandLine}`);
-  // The race did not recur, so the stored run has nothing to show.
-  if (exitCode === ExitCode.valid) return;
-  const relativePath = relative(originalCwd, resolve(path));
-  const displayPath = relativePath.startsWith("..") ? resolve(path) : relativePath;
-  printOut(
-    `\nDiagram: ${join(displayPath, "messages.svg")}\nReport:  ${join(displayPath, "report.html")}`,
-  );
-  const isUserNode = command.bin !== undefined || command.shellCommand !== undefined;
-  const [, ...args] = instance.run.test?.args ?? [];
-  // The playground always runs a user's node as real processes.
-  const playArgs = isUserNode ? args.filter((arg) => arg !== "--virtual") : playLinkArgs(command);
-  if (playArgs.length === 0) return;
-  printOut(`Play:    ${cdPrefix}${formatCommandLine(["play", "--open", ...playArgs])}`);
+function onFallback(line: string): void {
+  redraw("");
+  printErr(`eddy shrink: ${line}`);
 }
 
-const SILENT: Stream = { ...stdout, print: () => {} };
+const NOTHING_TO_SHRINK =
+  "Nothing to shrink: this run has no wrong result, missing value, crash, hang or missed " +
+  "availability goal.";
+
+/** Prints how to reproduce and inspect the minimal run. Paths are relative to `originalCwd`. */
+function printFollowUps(shrunk: Shrunk, runDirectory: string, originalCwd: string): void {
+  const { command, reproduceArgs, needsRealTime } = shrunk;
+  const cwd = process.cwd();
+  const cdPrefix = cwd === originalCwd ? "" : `cd ${shellQuote(cwd)} && `;
+  const relativePath = relative(originalCwd, resolve(runDirectory));
+  const path = relativePath.startsWith("..") ? resolve(runDirectory) : relativePath;
+  printOut(`\nReproduce: ${cdPrefix}${formatCommandLine(reproduceArgs)}`);
+  printOut(`Report:    ${join(path, "report.html")}`);
+  printOut(`Diagram:   ${join(path, "messages.svg")}`);
+  const playArgs = usesBuiltInNode(command)
+    ? playLinkArgs(command)
+    : [...(needsRealTime ? ["--real-time"] : []), ...testArgs(withClock(command, "real")).slice(1)];
+  if (playArgs.length === 0) return;
+  printOut(`Play:      ${cdPrefix}${formatCommandLine(["play", "--open", ...playArgs])}`);
+}
 
 /**
  * Returns the `eddy play` link that replays a run of the built-in node, or [] if the playground

@@ -6,9 +6,10 @@ import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { type ServerUpdate } from "../../play/own-node.ts";
-import { formatList, toRunRecord, type CheckedRun } from "../../tester/tester.ts";
+import { failuresIn, formatList, toRunRecord, type CheckedRun } from "../../tester/tester.ts";
 import { makeJournal } from "../../tester/system.ts";
-import { shrinkTest } from "../shrink/search.ts";
+import { openPool } from "../search/pool.ts";
+import { shrinkRun } from "../shrink/shrink-run.ts";
 import { checkOutcome, makeInstance } from "../test/instance.ts";
 import { makeRunner } from "../test/runner.ts";
 import { type TestCommand } from "../test/settings.ts";
@@ -108,8 +109,12 @@ export async function streamShrink(
 ): Promise<void> {
   const sendUpdate = (update: ServerUpdate): void => send(`${JSON.stringify(update)}\n`);
   const progress = (waits: string): void => sendUpdate({ reachedMs: 0, waits });
-  const found = await shrinkTest(command, checked, SHRINK_SECONDS, signal, progress);
-  if (typeof found === "string") return sendUpdate({ problem: found });
+  const pool = await openPool(command);
+  const found = await shrinkRun(
+    { command, checked, failures: failuresIn(checked) },
+    { pool, seconds: SHRINK_SECONDS, signal, progress },
+  ).finally(() => pool.close());
+  if (!("plan" in found)) return sendUpdate({ problem: found.text });
   sendUpdate({ smallest: { address: toAddress(found.command), cause: found.cause } });
 }
 

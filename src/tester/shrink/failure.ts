@@ -8,6 +8,7 @@ import { formatNode, pairCalls, type Call, type NodeName } from "../history/call
 import { isVector, itemsOf, Keyword, toJson, type Edn, type Json } from "../history/edn.ts";
 import { formatTimes, formatValue, pluralize } from "../history/text.ts";
 import { type Violation } from "../run/incidents.ts";
+import { findStackTraces } from "../run/nodes/stack-traces.ts";
 import { type CheckedRun } from "../verdict/checked-run.ts";
 import { type Verdict } from "../verdict/verdict.ts";
 
@@ -71,10 +72,25 @@ export function failuresIn(
   ];
 }
 
-/** All hangs are alike, because whether one ends the run depends on the load. */
+/**
+ * All hangs are alike, because whether one ends the run depends on the load. Crashes differ if they
+ * quote different exceptions.
+ */
 export function isSameFailure(a: Failure, b: Failure): boolean {
+  const [one, other] = [a, b].map((failure) =>
+    isStop(failure) ? exceptionIn(failure) : undefined,
+  );
+  if (one !== undefined && other !== undefined && one !== other) return false;
   if (a.type === undefined || b.type === undefined) return [a, b].every(isStop);
   return a.kind === b.kind && (a.kind === "hang" || a.type === b.type);
+}
+
+/** The exception in the log excerpt of a crash, with its numbers masked. */
+function exceptionIn({ text }: Failure): string | undefined {
+  const lines = text.split("\n").map((line) => line.replace(/^ {2}/u, ""));
+  return findStackTraces(lines)
+    .at(-1)
+    ?.reason.replaceAll(/0x[\da-f]+|\d+/gu, "0");
 }
 
 function isStop({ kind }: Failure): boolean {

@@ -14,5 +14,16 @@ export {
   type PlannedOperation,
   type PlanOptions,
 } from "./plan.ts";
-export { planFromHistory, toRequest } from "./recorded-plan.ts";
-export { failuresIn as setFailuresIn } from "./set-failure.ts";
+export { planFromHistory } from "./recorded-plan.ts";
+export { toRequest } from "./requests.ts";
+export { type NetworkEvent } from "./exchanges.ts";
+export { explain } from "./explain.ts";
+export {
+  FAIR_RECOVERY_SECONDS,
+  findMinimal,
+  FULL_RECOVERY_SECONDS,
+  SHORT_RECOVERY_SECONDS,
+  type Attempt,
+  type FailedAttempt,
+  type Minimal,
+} from "./search.ts";

@@ -1,14 +1,12 @@
 /** Converts a recorded history into a plan that repeats its operations and faults. */
 
 import { makeNodeResolver } from "../history/calls.ts";
-import { toJson, type Json } from "../history/edn.ts";
 import { type Operation } from "../history/history.ts";
 import { extractFaults, type FaultRecord } from "../run/faults/fault-records.ts";
 import { type FaultAction } from "../run/faults/scenario.ts";
-import { type PacketContent } from "../run/network.ts";
-import { WORKLOADS, type WorkloadName } from "../workloads/index.ts";
-import { sortByTime, type Plan, type PlannedFault, type PlannedOperation } from "./plan.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
+import { sortByTime, type Plan, type PlannedFault, type PlannedOperation } from "./plan.ts";
+import { toRequest } from "./requests.ts";
 
 /** `test` holds the options of the run that produced `history`. */
 export function planFromHistory(history: readonly Operation[], test: TestOptions): Plan {
@@ -42,41 +40,6 @@ function operationsIn(history: readonly Operation[], test: TestOptions): Planned
       client: clients.getOrInsert(process, `p${clients.size}`),
     };
   });
-}
-
-/** The body of the `ask` step that repeats this invocation. */
-export function toRequest(workload: WorkloadName, { f: type, value }: Operation): PacketContent {
-  const json = toJson(value);
-  const [first = null, second = null] = itemsIn(json);
-  switch (workload) {
-    case "broadcast":
-    case "g-set":
-      return type === "read" ? { type } : { type, [`${WORKLOADS[workload].adds?.key}`]: json };
-    case "g-counter":
-    case "pn-counter":
-      return type === "read" ? { type } : { type, delta: json };
-    case "echo":
-      return { type, echo: json };
-    case "unique-ids":
-      return { type };
-    case "lin-kv": {
-      if (type === "read") return { type, key: first };
-      const [from = null, to = null] = itemsIn(second);
-      return type === "cas" ? { type, key: first, from, to } : { type, key: first, value: second };
-    }
-    case "kafka": {
-      if (type === "assign") return { type, keys: json };
-      const [, key, msg] = itemsIn(first);
-      return type === "send" ? { type, key, msg } : { type };
-    }
-    case "txn-list-append":
-    case "txn-rw-register":
-      return { type, txn: json };
-  }
-}
-
-function itemsIn(json: Json): readonly Json[] {
-  return Array.isArray(json) ? json : [];
 }
 
 /**

@@ -1,182 +1,308 @@
 /**
- * Looks for the smallest run that fails as a given one did: first guesses, then copies of what was
- * done, from which halves and then single steps are taken out as long as the rest fails (delta
- * debugging, Zeller 2002). Tries run side by side.
+ * Searches for the smallest plan that fails like a recorded run: it finds a failing starting point,
+ * reduces it for as long as it still fails, and measures how reliably the result does. Candidates
+ * run concurrently. How they run is up to the caller.
  */
 
-import { type Failure } from "./set-failure.ts";
-import {
-  copiesOf,
-  guessesFor,
-  smallerThan,
-  withLargeValues,
-  type FailedRun,
-  type Plan,
-} from "./plans.ts";
-import { causeOf, type NetworkEvent } from "./cause.ts";
+import { isSetPlan, mapAddedValues, normalizeClients } from "./edits.ts";
+import { type Failure } from "./failure.ts";
+import { hasFinalPhase, toTestArgs, withOptions, type Plan } from "./plan.ts";
+import { REDUCTIONS } from "./reductions.ts";
+import { excerpts, guesses } from "./starting-points.ts";
 
-export interface Try extends Plan {
-  readonly recoverySeconds: number;
-  readonly seed: number;
+/** The result of running a plan. */
+export interface Attempt<Run> {
+  readonly plan: Plan;
+  readonly run: Run;
+  /** The failures that are of the same kind as the recorded run's. */
+  readonly failures: readonly Failure[];
+  /** True if `eddy test` would exit with a non-zero code. */
+  readonly isRejected: boolean;
 }
 
-/** What came of a try. */
-export interface Report {
-  readonly one: Try;
-  /** Undefined if it did not fail as the run that is to be shrunk. */
-  readonly failure: Failure | undefined;
-  /** Whether `eddy test` does not call it valid. */
-  readonly isInvalid: boolean;
-  readonly events: readonly NetworkEvent[];
-}
-
-interface Search {
-  readonly run: FailedRun;
-  /** The recovery of most tries. */
-  readonly shortRecoverySeconds: number;
-  /** A value has to be lost with this recovery, too: a node may be slow without being wrong. */
-  readonly fullRecoverySeconds: number;
-  /** How many nodes may run at once, of all tries together. */
-  readonly nodesAtOnce: number;
-  /** Aborted when it is time to confirm what was found so far. */
-  readonly hurry: AbortSignal;
-  /** Ends the search; what was found so far counts. */
-  readonly signal: AbortSignal;
-  attempt(one: Try, signal: AbortSignal): Promise<Report>;
-}
-
-export interface Smallest {
-  /** The run, with the short recovery and, if there was time to find it, a seed that makes it invalid. */
-  readonly one: Try;
-  /** "n1 is missing value 0" */
-  readonly headline: string;
-  /** Why; empty if the messages do not tell. */
-  readonly cause: string;
-  /** How many of the last tries failed, if it is a loss with the full recovery. */
-  readonly failedCount: number;
-  readonly tryCount: number;
-}
-
-/** "slow" if small runs fail only with the short recovery; undefined if none does, or none in time. */
-export async function findSmallest(search: Search): Promise<Smallest | "slow" | undefined> {
-  const { run, hurry, signal, nodesAtOnce, shortRecoverySeconds, fullRecoverySeconds } = search;
-  const inTurn = makeRoom(nodesAtOnce);
-  let tryCount = 0;
-
-  for (const recoverySeconds of new Set([shortRecoverySeconds, fullRecoverySeconds])) {
-    let next = await firstToFail([...guessesFor(run), ...copiesOf(run)], recoverySeconds);
-    if (next === undefined) return recoverySeconds === shortRecoverySeconds ? undefined : "slow";
-    /** Each smaller than the one before. */
-    const found: Failed[] = [];
-    let smallest: Smallest | undefined;
-    while (next !== undefined) {
-      found.push(next);
-      const stop = new AbortController();
-      // Most guesses are the smallest run already, and it takes a while to see that they fail again.
-      [next, smallest] = await Promise.all([
-        firstToFail(smallerThan(next.one), recoverySeconds).then((smaller) => {
-          if (smaller !== undefined) stop.abort();
-          return smaller;
-        }),
-        settle(next, stop.signal),
-      ]);
-    }
-    // What fails only now and then may have been made too small: then half of the steps are taken back.
-    while (smallest !== undefined && smallest.failedCount < 2 && !signal.aborted) {
-      found.length >>= 1;
-      const last = found.at(-1);
-      smallest = last && (await settle(last));
-    }
-    if (smallest !== undefined) return smallest;
-  }
-  return "slow";
-
-  /** Tries plans side by side. Returns the first in their order that fails. */
-  async function firstToFail(
-    plans: readonly Plan[],
-    recoverySeconds: number,
-  ): Promise<Failed | undefined> {
-    const tries = plans.map((plan) => ({
-      one: { ...plan, recoverySeconds, seed: ++tryCount },
-      stop: new AbortController(),
-    }));
-    const ends = await Promise.all(
-      tries.map(async ({ one, stop }, index) => {
-        const end = await attempt(one, AbortSignal.any([hurry, stop.signal]));
-        if (isFailed(end)) for (const later of tries.slice(index + 1)) later.stop.abort();
-        return end;
-      }),
-    );
-    return ends.find(isFailed);
-  }
-
-  /** Sees how often a run fails, and why. */
-  async function settle(found: Failed, stop?: AbortSignal): Promise<Smallest> {
-    const isLoss = found.failure.kind === "missing";
-    const one = isLoss ? { ...found.one, recoverySeconds: fullRecoverySeconds } : found.one;
-    const { large, restore } = withLargeValues(one);
-    const told = await repeat(large, stop);
-    const isOfValues = !told.some(isFailed);
-    const ends = isOfValues ? await repeat(one, stop) : told;
-    const failed = ends.filter(isFailed);
-    const shown = failed.find(({ isInvalid }) => isInvalid) ?? failed[0] ?? found;
-    const isSure = failed.length > 1 && failed.length === ends.length;
-    const cause = isOfValues ? isSure && OTHER_VALUES : causeOf(shown.events, shown.failure);
-    // What nobody broadcast may be made of a value, which then stays as it was.
-    const isPhantom = shown.failure.kind === "phantom" && !isOfValues;
-    const toText = isPhantom ? String : restore;
-    return {
-      one: { ...(isPhantom ? large : found.one), seed: shown.one.seed },
-      headline: toText(shown.failure.text),
-      cause: toText(cause || ""),
-      failedCount: failed.length,
-      tryCount: ends.length,
-    };
-  }
-
-  async function repeat(one: Try, stop?: AbortSignal): Promise<readonly Report[]> {
-    // Many nodes do not run at once, and the full recovery is long.
-    const isLong = one.nodes.length > 2 && one.recoverySeconds === fullRecoverySeconds;
-    const seeds = isLong ? [1, 2, 3] : [1, 2, 3, 4, 5, 6, 7, 8];
-    const ends = await Promise.all(seeds.map((seed) => attempt({ ...one, seed }, stop)));
-    return ends.filter((end) => end !== undefined);
-  }
-
-  /** Undefined if it was stopped. */
-  function attempt(one: Try, stop: AbortSignal = signal): Promise<Report | undefined> {
-    const signals = AbortSignal.any([signal, stop]);
-    return inTurn(one.nodes.length, async () => {
-      if (signals.aborted) return undefined;
-      const report = await search.attempt(one, signals);
-      return signals.aborted && !report.failure ? undefined : report;
-    });
-  }
-}
-
-interface Failed extends Report {
+export interface FailedAttempt<Run> extends Attempt<Run> {
   readonly failure: Failure;
 }
 
-function isFailed(end: Report | undefined): end is Failed {
-  return end?.failure !== undefined;
+export interface SearchOptions<Run> {
+  readonly recorded: Plan;
+  readonly failures: readonly Failure[];
+  /** In virtual time a seed determines the run, and waiting is free. The clock may change. */
+  isVirtual(): boolean;
+  /** The number of candidates to run at once. */
+  concurrency(): number;
+  /** Ends the search for a starting point. */
+  readonly giveUp: AbortSignal;
+  /** Ends the reduction, leaving time to confirm its result. */
+  readonly hurry: AbortSignal;
+  /** Ends everything. The smallest plan so far is returned unconfirmed. */
+  readonly signal: AbortSignal;
+  /** Resolves with undefined if aborted. */
+  attempt(plan: Plan, signal: AbortSignal): Promise<Attempt<Run> | undefined>;
 }
 
-/** Lets so many nodes run at once, or one try that has more; the others wait for their turn. */
-function makeRoom(nodesAtOnce: number) {
-  let free = nodesAtOnce;
-  const waiting: (() => void)[] = [];
-  return async <Result>(size: number, work: () => Promise<Result>): Promise<Result> => {
-    const isFull = (): boolean => size > free && free < nodesAtOnce;
-    while (isFull()) await new Promise<void>((goOn) => waiting.push(goOn));
-    free -= size;
-    try {
-      return await work();
-    } finally {
-      free += size;
-      for (const goOn of waiting.splice(0)) goOn();
+export interface Minimal<Run> {
+  /** The run to show: one that `eddy test` rejects, if there is any. */
+  readonly shown: FailedAttempt<Run>;
+  /** The same plan with other seeds. */
+  readonly tryCount: number;
+  readonly failedCount: number;
+  readonly rejectedCount: number;
+  /** For sets: runs of the plan with `PROBE_OFFSET` added to its values. */
+  readonly probes: readonly Attempt<Run>[];
+}
+
+/** Makes a value distinguishable from the counters and times in a message, within 32 bits. */
+export const PROBE_OFFSET = 7_000_000;
+
+/** Keeps attempts short in real time. */
+export const SHORT_RECOVERY_SECONDS = 2;
+/** After a fault, a correct node may retransmit only every few seconds. */
+export const FAIR_RECOVERY_SECONDS = 5;
+/** A write counts as missing only after this long: a node may be slow without being wrong. */
+export const FULL_RECOVERY_SECONDS = 10;
+
+const CONFIRMATION_COUNT = 8;
+const PROBE_COUNT = 2;
+/** Seeds to try for a flaky plan: the recorded run, or a reduction that seems stuck. */
+const RETRY_COUNT = 4;
+/** Seeds to try in search of a failing run that `eddy test` also rejects. */
+const MAX_REJECTION_SEEDS = 32;
+
+/** Returns "slow" if plans fail only with a short recovery period, and undefined if none fails. */
+export function findMinimal<Run>(
+  options: SearchOptions<Run>,
+): Promise<Minimal<Run> | "slow" | undefined> {
+  return new Search(options).run();
+}
+
+class Search<Run> {
+  readonly #options: SearchOptions<Run>;
+  readonly #fullRecoverySeconds: number;
+  /** The plans that have been run to the end, as command lines. */
+  readonly #tried = new Set<string>();
+  #lastSeed = 0;
+
+  constructor(options: SearchOptions<Run>) {
+    this.#options = options;
+    const { recoverySeconds } = options.recorded.options;
+    this.#fullRecoverySeconds = Math.max(recoverySeconds, FULL_RECOVERY_SECONDS);
+  }
+
+  async run(): Promise<Minimal<Run> | "slow" | undefined> {
+    const { recorded, failures, isVirtual, giveUp, hurry } = this.#options;
+    const full = this.#fullRecoverySeconds;
+    const { recoverySeconds } = recorded.options;
+    const short = Math.min(recoverySeconds, SHORT_RECOVERY_SECONDS);
+    const mayBeSlow = failures.some(({ kind }) => kind === "missing");
+    let hasFailed = false;
+    for (const seconds of isVirtual() ? [full] : mayBeSlow ? [short, full] : [short]) {
+      const starts = this.#startingPoints(seconds, mayBeSlow ? seconds : recoverySeconds);
+      const start = await this.#firstFailing(starts, AbortSignal.any([giveUp, hurry]));
+      if (start === undefined) break;
+      hasFailed = true;
+      const minimal = await this.#minimize(start);
+      if (minimal !== undefined) return minimal;
     }
-  };
+    if (!mayBeSlow || recoverySeconds >= full || giveUp.aborted) return undefined;
+    return hasFailed || (await this.#firstFailing([recorded], hurry)) ? "slow" : undefined;
+  }
+
+  *#startingPoints(recoverySeconds: number, wholeRecoverySeconds: number): Generator<Plan> {
+    const { recorded, failures } = this.#options;
+    for (const plan of guesses(recorded)) {
+      yield withOptions(plan, { recoverySeconds, seed: ++this.#lastSeed });
+    }
+    for (const plan of excerpts(recorded, failures)) yield withOptions(plan, { recoverySeconds });
+    const whole = withOptions(recorded, { recoverySeconds: wholeRecoverySeconds });
+    yield whole;
+    // The smaller the run, the more its failure depends on luck, and the cheaper it is to retry.
+    const count = recorded.operations.length > 100 ? RETRY_COUNT : RETRY_COUNT ** 2;
+    for (let retry = 0; retry < count; retry++)
+      yield withOptions(whole, { seed: ++this.#lastSeed });
+  }
+
+  /** Returns undefined if not even `start` fails again. */
+  async #minimize(start: FailedAttempt<Run>): Promise<Minimal<Run> | undefined> {
+    const { isVirtual, signal } = this.#options;
+    /** Each is simpler than the one before. */
+    const chain = [start];
+    let minimal = await this.#reduce(chain, 1);
+    // A reduction of a flaky plan may have passed by luck.
+    const isFlaky = minimal.failedCount < minimal.tryCount && minimal.failedCount > 0;
+    if (isFlaky && minimal.shown.plan.operations.length > 2) {
+      minimal = await this.#reduce(chain, RETRY_COUNT, minimal);
+    }
+    // It may also have failed by luck, and have gone too far. Undo half of the reductions.
+    while (minimal.failedCount < (isVirtual() ? 1 : 2) && !signal.aborted) {
+      chain.splice(Math.floor(chain.length / 2));
+      const previous = chain.at(-1);
+      if (previous === undefined) return undefined;
+      minimal = await this.#confirm(previous, signal);
+    }
+    return this.#withRejectedRun(minimal);
+  }
+
+  /**
+   * Extends `chain` until no reduction of its last plan fails with any of `seedCount` seeds.
+   * `confirmed` is the confirmation of that plan, if it has one already.
+   */
+  async #reduce(
+    chain: FailedAttempt<Run>[],
+    seedCount: number,
+    confirmed?: Minimal<Run>,
+  ): Promise<Minimal<Run>> {
+    const { hurry, signal } = this.#options;
+    let firstIndex = 0;
+    for (let known = confirmed; ; known = undefined) {
+      const current = chain.at(-1);
+      if (current === undefined) throw new Error("Cannot reduce an empty chain");
+      const superseded = new AbortController();
+      const reductionOf = new Map<Plan, number>();
+      const candidates = this.#candidates(current, firstIndex, seedCount, reductionOf);
+      // In real time, confirming takes long, and a guess is often minimal already: overlap the two.
+      const reducing = this.#firstFailing(candidates, hurry);
+      const confirm = (): Promise<Minimal<Run>> =>
+        this.#confirm(current, AbortSignal.any([signal, superseded.signal]));
+      const isEager = !this.#options.isVirtual() && current.plan.operations.length <= 3;
+      const confirming = known === undefined && isEager ? confirm() : known;
+      const [simpler, minimal] = await Promise.all([
+        reducing.then((found) => {
+          if (found !== undefined) superseded.abort();
+          return found;
+        }),
+        confirming,
+      ]);
+      if (simpler === undefined) return minimal ?? confirm();
+      chain.push(simpler);
+      firstIndex = reductionOf.get(simpler.plan) ?? 0;
+    }
+  }
+
+  /** Starts with the reduction that last succeeded, since the earlier ones have just been tried. */
+  *#candidates(
+    { plan, failure }: FailedAttempt<Run>,
+    firstIndex: number,
+    seedCount: number,
+    reductionOf: Map<Plan, number>,
+  ): Generator<Plan> {
+    const current = keyOf(plan);
+    const entries = [...REDUCTIONS.entries()];
+    for (let round = 0; round < seedCount; round++) {
+      const seed = round === 0 ? plan.options.seed : ++this.#lastSeed;
+      for (const [index, reduce] of [
+        ...entries.slice(firstIndex),
+        ...entries.slice(0, firstIndex),
+      ]) {
+        for (const reduced of reduce(plan, failure)) {
+          if (keyOf(reduced) === current) continue;
+          const candidate = withOptions(reduced, { seed });
+          reductionOf.set(candidate, index);
+          yield candidate;
+        }
+      }
+    }
+  }
+
+  /** Runs plans concurrently, and returns the first in their order that fails. */
+  async #firstFailing(
+    plans: Iterable<Plan>,
+    signal: AbortSignal,
+  ): Promise<FailedAttempt<Run> | undefined> {
+    const queue = plans[Symbol.iterator]();
+    const started: AbortController[] = [];
+    const results: (FailedAttempt<Run> | undefined)[] = [];
+    const running = new Set<string>();
+    const work = async (): Promise<void> => {
+      while (results.length === 0 && !signal.aborted) {
+        const { done, value: plan } = queue.next();
+        if (done) return;
+        const key = keyOf(plan);
+        if (this.#tried.has(key) || running.has(key)) continue;
+        running.add(key);
+        const stop = new AbortController();
+        const index = started.push(stop) - 1;
+        const attempt = await this.#attempt(plan, AbortSignal.any([signal, stop.signal]));
+        if (attempt === undefined) continue;
+        this.#tried.add(key);
+        const [failed] = failedAmong([{ ...attempt, plan }]);
+        if (failed === undefined) continue;
+        results[index] = failed;
+        for (const later of started.slice(index + 1)) later.abort();
+      }
+    };
+    await Promise.all(Array.from({ length: this.#options.concurrency() }, work));
+    return results.find((failed) => failed !== undefined);
+  }
+
+  /** Reruns a plan with several seeds, starting with its own, and with enough time to recover. */
+  async #confirm(found: FailedAttempt<Run>, signal: AbortSignal): Promise<Minimal<Run>> {
+    const { workload, seed, recoverySeconds } = found.plan.options;
+    const least =
+      found.failure.kind === "missing" ? this.#fullRecoverySeconds : FAIR_RECOVERY_SECONDS;
+    const seconds = hasFinalPhase(workload) ? Math.max(recoverySeconds, least) : recoverySeconds;
+    const plan = withOptions(found.plan, { recoverySeconds: seconds });
+    const probe = mapAddedValues(plan, (value) =>
+      typeof value === "number" ? value + PROBE_OFFSET : value,
+    );
+    const [attempts, probes] = await Promise.all([
+      this.#repeat(plan, seedsFrom(seed, CONFIRMATION_COUNT), signal),
+      this.#repeat(probe, seedsFrom(seed, isSetPlan(plan) ? PROBE_COUNT : 0), signal),
+    ]);
+    const failed = failedAmong(attempts);
+    const rejected = failed.filter(({ isRejected }) => isRejected);
+    return {
+      shown: rejected[0] ?? failed[0] ?? { ...found, plan: normalizeClients(found.plan) },
+      tryCount: attempts.length,
+      failedCount: failed.length,
+      rejectedCount: rejected.length,
+      probes,
+    };
+  }
+
+  /** Jepsen counts a missing value as lost only if the last read lacks it, and the seed orders the reads. */
+  async #withRejectedRun(minimal: Minimal<Run>): Promise<Minimal<Run>> {
+    const { plan, failure, isRejected } = minimal.shown;
+    if (isRejected || failure.kind !== "missing") return minimal;
+    const seeds = seedsFrom(plan.options.seed + CONFIRMATION_COUNT, MAX_REJECTION_SEEDS);
+    while (seeds.length > 0 && !this.#options.signal.aborted) {
+      const attempts = await this.#repeat(
+        plan,
+        seeds.splice(0, CONFIRMATION_COUNT),
+        this.#options.signal,
+      );
+      const shown = failedAmong(attempts).find((attempt) => attempt.isRejected);
+      if (shown !== undefined) return { ...minimal, shown };
+    }
+    return minimal;
+  }
+
+  async #repeat(
+    plan: Plan,
+    seeds: readonly number[],
+    signal: AbortSignal,
+  ): Promise<Attempt<Run>[]> {
+    const attempts = seeds.map((seed) => this.#attempt(withOptions(plan, { seed }), signal));
+    return (await Promise.all(attempts)).filter((attempt) => attempt !== undefined);
+  }
+
+  async #attempt(plan: Plan, signal: AbortSignal): Promise<Attempt<Run> | undefined> {
+    return signal.aborted ? undefined : this.#options.attempt(normalizeClients(plan), signal);
+  }
 }
 
-const OTHER_VALUES =
-  "The failure depends on the values: it does not occur with values around 7 million.";
+function failedAmong<Run>(attempts: readonly Attempt<Run>[]): FailedAttempt<Run>[] {
+  return attempts.flatMap((attempt) => {
+    const [failure] = attempt.failures;
+    return failure === undefined ? [] : { ...attempt, failure };
+  });
+}
+
+/** Wraps around, so that there is always room for the seeds of a `--test-count`. */
+function seedsFrom(first: number, count: number): number[] {
+  return Array.from({ length: count }, (_, index) => (first + index) % 2 ** 32);
+}
+
+function keyOf(plan: Plan): string {
+  return toTestArgs(normalizeClients(plan)).join(" ");
+}

@@ -3,7 +3,7 @@
  * (jepsen.nemesis.combined), and the others follow its naming for history entries.
  *
  * To add a kind, extend FAULTS and FAULT_KINDS. The options, the history, the verdict and the web UI
- * all derive from them. `eddy shrink` can replay the new fault if it has scenario `actions`.
+ * all derive from them. To replay it, `eddy shrink` needs a scenario action (../../shrink/recorded-plan.ts).
  */
 
 import { EdnMap, EdnSet, Float, Keyword, type Edn } from "../../history/edn.ts";
@@ -43,10 +43,6 @@ export interface FaultKind extends FaultDisplay {
   readonly startName: string;
   /** The `:f` of the history entries that stop it. */
   readonly stopName: string;
-  /** The scenario actions that start and stop the fault, if there are any. */
-  readonly actions?: readonly [start: string, end: string];
-  /** Minimal scenarios that `eddy shrink` tries first, each combined with a broadcast at n0. */
-  readonly minimalScenarios?: readonly string[];
   make(context: FaultContext, random: Random): Fault;
 }
 
@@ -129,8 +125,6 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     effect: (kind) => `the network is partitioned (${kind})`,
     startName: "start-partition",
     stopName: "stop-partition",
-    actions: ["cut", "heal"],
-    minimalScenarios: ["0s cut n0 from rest"],
     make: networkFault("partition", HEALED, (options, random) => {
       const { nodes, partitionKinds, isolatedNode } = options;
       const kind = random.pick(partitionKinds);
@@ -151,8 +145,6 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     effect: () => "down",
     startName: "kill",
     stopName: "start",
-    actions: ["kill", "restart"],
-    minimalScenarios: ["500ms kill n0", "0s kill n1"],
     make({ options: { nodes, killGroups }, control }, random) {
       let killed: readonly string[] = [];
       return {
@@ -176,8 +168,6 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     effect: () => "paused",
     startName: "pause",
     stopName: "resume",
-    actions: ["pause", "resume"],
-    minimalScenarios: ["0s pause n1"],
     make: ({ options: { nodes, pauseGroups }, control }, random) => ({
       start() {
         const kind = random.pick(pauseGroups);
@@ -203,8 +193,6 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     effect: (kind) => `the network is partitioned in one direction (${kind})`,
     startName: "start-one-way",
     stopName: "stop-one-way",
-    actions: ["cut", "heal"],
-    minimalScenarios: ["0s cut n0 to rest", "0s cut n1 to n0"],
     make: networkFault("one-way", HEALED, ({ nodes, oneWayGroups }, random) => {
       const kind = random.pick(oneWayGroups);
       const direction = random.pick(["deaf", "mute"] as const);
@@ -222,8 +210,6 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     effect: (percent) => `${percent} of server messages are dropped`,
     startName: "start-loss",
     stopName: "stop-loss",
-    actions: ["lose", "heal"],
-    minimalScenarios: ["0s drop n0 to n1", "0s lose 50%"],
     make: networkFault("loss", HEALED, ({ lossProbability }) => {
       return [new Float(lossProbability), { lossProbability }, LOSS_STARTED];
     }),
@@ -238,8 +224,6 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     effect: (percent) => `${percent} of server messages are duplicated`,
     startName: "start-duplicate",
     stopName: "stop-duplicate",
-    actions: ["duplicate", "heal"],
-    minimalScenarios: ["0s duplicate 100%"],
     make: networkFault("duplicate", DUPLICATION_STOPPED, ({ duplicateProbability }) => {
       return [new Float(duplicateProbability), { duplicateProbability }, DUPLICATION_STARTED];
     }),

@@ -1,0 +1,52 @@
+/** Turns plans into `eddy test` commands. */
+
+import { DEFAULT_OPTIONS, toTestArgs, toTestOptions, type Plan } from "../../tester/tester.ts";
+import { tokenize } from "../options.ts";
+import { parseTestArgs } from "../test/command.ts";
+import { makeInstance } from "../test/instance.ts";
+import { OPTIONS } from "../test/options.ts";
+import { type TestCommand } from "../test/settings.ts";
+
+/** Options that a plan leaves open, and that are repeated as the user gave them. */
+const INHERITED_OPTIONS: ReadonlySet<string> = new Set([
+  "bin",
+  "command",
+  "durable",
+  "faithful",
+  "init-timeout",
+  "no-jitter",
+  "store",
+  "topology",
+  "virtual",
+]);
+
+/** The test that runs `plan` with the node and the checks of `base`. A challenge's limits do not apply. */
+export function planCommand(base: TestCommand, plan: Plan): TestCommand {
+  const { availability, consistencyModels } = base;
+  const inherited = tokenize(base.repeatArgs, OPTIONS).filter(({ name }) =>
+    INHERITED_OPTIONS.has(name),
+  );
+  const hasOwnModels = consistencyModels.join() !== DEFAULT_OPTIONS.consistencyModels.join();
+  const planArgs = toTestArgs(plan);
+  const repeatArgs = [
+    // Each test adds its own seed.
+    ...planArgs.toSpliced(planArgs.indexOf("--seed"), 2),
+    // A challenge may have set these two.
+    ...(hasOwnModels ? ["--consistency-models", consistencyModels.join()] : []),
+    ...(availability === undefined ? [] : ["--availability", `${availability}`]),
+    ...inherited.flatMap(({ args }) => args),
+  ];
+  return { ...base, ...toTestOptions(plan), challenge: undefined, testCount: 1, repeatArgs };
+}
+
+/** The arguments that run this test, starting with "test". */
+export function testArgs(command: TestCommand): readonly string[] {
+  return makeInstance(command, 1).run.test?.args ?? [];
+}
+
+/** Parses `eddy test` arguments that are known not to contain `--help`. */
+export function parseRecordedArgs(args: readonly string[]): TestCommand {
+  const command = parseTestArgs(args);
+  if (command === undefined) throw new Error("Unexpected --help in a recorded command line");
+  return command;
+}

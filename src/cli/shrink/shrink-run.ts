@@ -1,0 +1,274 @@
+/** Shrinks a failed run within a time budget, for `eddy shrink`, `eddy fuzz` and `eddy play`. */
+
+import {
+  describeException,
+  explain,
+  failuresIn,
+  findMinimal,
+  FULL_RECOVERY_SECONDS,
+  isSameFailure,
+  isTimeout,
+  planFromHistory,
+  pluralize,
+  SHORT_RECOVERY_SECONDS,
+  withOptions,
+  type Attempt,
+  type CheckedRun,
+  type Failure,
+  type Minimal,
+  type Plan,
+} from "../../tester/tester.ts";
+import { ExitCode } from "../exit.ts";
+import { type Pool, type Trial } from "../search/pool.ts";
+import { type TestCommand } from "../test/settings.ts";
+import { planCommand } from "./plan-command.ts";
+import { reproductionOf } from "./reproduce.ts";
+import { exitCodeOf } from "./store-trial.ts";
+
+export interface FailedRun {
+  readonly command: TestCommand;
+  readonly checked: Pick<CheckedRun, "history">;
+  /** The minimal run must have a failure like one of these. */
+  readonly failures: readonly Failure[];
+}
+
+export interface ShrinkOptions {
+  readonly pool: Pool;
+  readonly seconds: number;
+  /** Stops the search. The smallest failing run so far is the result. */
+  readonly signal: AbortSignal;
+  /** Receives a status line whenever a run starts. */
+  readonly progress: (text: string) => void;
+  /** Receives a sentence that says why the search turns to real time. */
+  readonly onFallback?: (line: string) => void;
+}
+
+export interface Shrunk {
+  readonly plan: Plan;
+  readonly trial: Trial;
+  readonly failure: Failure;
+  /** The test that reproduces the failure. */
+  readonly command: TestCommand;
+  /** Its arguments, starting with "test", and with `--test-count` if the failure is flaky. */
+  readonly reproduceArgs: readonly string[];
+  /** How often the plan failed when it was run with several seeds. */
+  readonly failedCount: number;
+  readonly tryCount: number;
+  readonly originalOperationCount: number;
+  /** The result of replaying a run from virtual time. Undefined if there was no replay. */
+  readonly realTime: "reproduced" | "not-reproduced" | undefined;
+  /** True if the search could use virtual time, but the failure did not show in it. */
+  readonly needsRealTime: boolean;
+  /** "lost update" */
+  readonly title: string;
+  /** "shrunk from 212 operations to 2" */
+  readonly summary: string;
+  /** Empty unless the messages prove it. */
+  readonly cause: string;
+  /** The explanation below the headline: the steps, the cause, and how reproducible the failure is. */
+  readonly paragraphs: readonly string[];
+}
+
+export interface NotShrunk {
+  readonly reason: "slow" | "not-reproduced" | "out-of-time";
+  readonly text: string;
+}
+
+export function shrinkRun(run: FailedRun, options: ShrinkOptions): Promise<Shrunk | NotShrunk> {
+  return new Shrinker(run, options).shrink();
+}
+
+/** Fractions of the time budget. The rest is left for storing the result. */
+const END_FRACTION = 0.95;
+const VIRTUAL_GIVE_UP_FRACTION = 0.4;
+const VIRTUAL_HURRY_FRACTION = 0.75;
+const REAL_HURRY_FRACTION = 0.65;
+
+const REPLAY_COUNT = 4;
+
+class Shrinker {
+  readonly #run: FailedRun;
+  readonly #options: ShrinkOptions;
+  readonly #recorded: Plan;
+  readonly #startMs = performance.now();
+  readonly #end: AbortSignal;
+  #runCount = 0;
+  #fewestOperations: number;
+
+  constructor(run: FailedRun, options: ShrinkOptions) {
+    this.#run = run;
+    this.#options = options;
+    this.#recorded = planFromHistory(run.checked.history, run.command);
+    this.#fewestOperations = this.#recorded.operations.length;
+    this.#end = this.#deadline(END_FRACTION);
+  }
+
+  async shrink(): Promise<Shrunk | NotShrunk> {
+    const { pool, onFallback } = this.#options;
+    const canTurnToRealTime = pool.clock === "virtual" && pool.hasRealTime;
+    const found = await this.#search(pool.clock === "real", canTurnToRealTime);
+    if (found === "slow") return this.#notShrunk(found);
+    if (found === undefined) {
+      if (!canTurnToRealTime || this.#end.aborted) return this.#notShrunk(found);
+      onFallback?.(
+        "The failure does not show in virtual time, so the search continues in real time.",
+      );
+    } else {
+      const realTime = await this.#replay(found);
+      const isSpurious = realTime === "not-reproduced" && isTimeout(found.shown.failure);
+      if (!isSpurious) return this.#shrunk(found, realTime, false);
+      onFallback?.(
+        "A timeout in virtual time did not recur, so the search continues in real time.",
+      );
+    }
+    const real = await this.#search(true, false);
+    return typeof real === "object" ? this.#shrunk(real, undefined, true) : this.#notShrunk(real);
+  }
+
+  #search(isRealTime: boolean, leavesTime: boolean): Promise<Minimal<Trial> | "slow" | undefined> {
+    const { pool } = this.#options;
+    const hurry = this.#deadline(isRealTime ? REAL_HURRY_FRACTION : VIRTUAL_HURRY_FRACTION);
+    return findMinimal({
+      recorded: this.#recorded,
+      failures: this.#run.failures,
+      isVirtual: () => !isRealTime && pool.clock === "virtual",
+      concurrency: () =>
+        isRealTime ? Math.max(pool.concurrency, REAL_TIME_CONCURRENCY) : pool.concurrency,
+      giveUp: leavesTime ? this.#deadline(VIRTUAL_GIVE_UP_FRACTION) : hurry,
+      hurry,
+      signal: this.#end,
+      attempt: (plan, signal) => this.#attempt(plan, signal, isRealTime),
+    });
+  }
+
+  async #attempt(
+    plan: Plan,
+    signal: AbortSignal,
+    isRealTime: boolean,
+  ): Promise<Attempt<Trial> | undefined> {
+    const { pool, progress } = this.#options;
+    const onStart = (): void => {
+      this.#runCount++;
+      progress(
+        `Shrinking: ${pluralize(this.#fewestOperations, "operation")} left (${this.#effort()})`,
+      );
+    };
+    const trial = await pool.run(planCommand(this.#run.command, plan), signal, {
+      isRealTime,
+      onStart,
+    });
+    if (trial === undefined) return undefined;
+    const failures = failuresIn(trial.checked, trial.outcome.violations).filter((failure) =>
+      this.#run.failures.some((original) => isSameFailure(original, failure)),
+    );
+    if (failures.length > 0) {
+      this.#fewestOperations = Math.min(this.#fewestOperations, plan.operations.length);
+    }
+    return { plan, run: trial, failures, isRejected: exitCodeOf(trial) !== ExitCode.valid };
+  }
+
+  /** Replays a run from virtual time in real time. Returns undefined if it cannot, or time runs out. */
+  async #replay({ shown, failedCount, tryCount }: Minimal<Trial>): Promise<Shrunk["realTime"]> {
+    if (shown.run.clock === "real" || !this.#options.pool.hasRealTime) return undefined;
+    const { seed } = shown.plan.options;
+    // A recovery period cannot cause a missing value, and virtual time has shown that it is no cure.
+    const plan =
+      shown.failure.kind === "missing"
+        ? withOptions(shown.plan, { recoverySeconds: SHORT_RECOVERY_SECONDS })
+        : shown.plan;
+    const reproduced = new AbortController();
+    const signal = AbortSignal.any([this.#end, reproduced.signal]);
+    const count = failedCount < tryCount ? 2 * REPLAY_COUNT : REPLAY_COUNT;
+    const attempts = await Promise.all(
+      Array.from({ length: count }, async (_, index) => {
+        // Half of the replays use the seed that is known to fail.
+        const replay = withOptions(plan, { seed: index % 2 === 0 ? seed : seed + index });
+        const attempt = await this.#attempt(replay, signal, true);
+        if (attempt !== undefined && attempt.failures.length > 0) reproduced.abort();
+        return attempt;
+      }),
+    );
+    if (reproduced.signal.aborted) return "reproduced";
+    return attempts.includes(undefined) ? undefined : "not-reproduced";
+  }
+
+  #shrunk(minimal: Minimal<Trial>, realTime: Shrunk["realTime"], needsRealTime: boolean): Shrunk {
+    const { failedCount, tryCount } = minimal;
+    const { shown, title, cause, paragraphs } = explain(minimal);
+    const { plan, run: trial, failure } = shown;
+    const { command, args } = reproductionOf(minimal, shown);
+    const originalOperationCount = this.#recorded.operations.length;
+    const exceptions = trial.outcome.exceptions
+      .slice(0, 1)
+      .map((logged) => describeException(logged));
+    const reliability = [describeFailureRate(minimal), realTime && REPLAY_TEXTS[realTime]];
+    const size = `${plan.operations.length}, on ${pluralize(plan.options.nodes.length, "node")}`;
+    return {
+      plan,
+      trial,
+      failure,
+      command,
+      reproduceArgs: args,
+      failedCount,
+      tryCount,
+      originalOperationCount,
+      realTime,
+      needsRealTime,
+      title,
+      summary: `shrunk from ${pluralize(originalOperationCount, "operation")} to ${size}`,
+      cause,
+      paragraphs: [...paragraphs, ...exceptions, reliability.filter(Boolean).join(" ")].filter(
+        Boolean,
+      ),
+    };
+  }
+
+  #notShrunk(result: "slow" | undefined): NotShrunk {
+    const { seconds } = this.#options;
+    const isLate = performance.now() - this.#startMs >= seconds * 1000 * REAL_HURRY_FRACTION;
+    const reason = result ?? (isLate || this.#end.aborted ? "out-of-time" : "not-reproduced");
+    const advice = {
+      slow:
+        `Runs fail only when the recovery period is under ${FULL_RECOVERY_SECONDS} s, so the nodes ` +
+        "may be slow rather than incorrect.",
+      "out-of-time": `Use --time ${Math.ceil(5 * seconds)} to search for longer.`,
+      "not-reproduced": "The search covered tiny runs, parts of the original run, and all of it.",
+    };
+    return {
+      reason,
+      text: `No smaller run failed in the same way (${this.#effort()}). ${advice[reason]}`,
+    };
+  }
+
+  #deadline(fraction: number): AbortSignal {
+    const { seconds, signal } = this.#options;
+    const remainingMs = this.#startMs + seconds * 1000 * fraction - performance.now();
+    return AbortSignal.any([
+      signal,
+      AbortSignal.timeout(Math.max(0, Math.min(remainingMs, MAX_TIMEOUT_MS))),
+    ]);
+  }
+
+  #effort(): string {
+    const elapsedSeconds = Math.ceil((performance.now() - this.#startMs) / 1000);
+    return `${pluralize(this.#runCount, "run")}, ${elapsedSeconds} s`;
+  }
+}
+
+/** A pool in virtual time suggests one run per core, but runs in real time mostly sleep. */
+const REAL_TIME_CONCURRENCY = 16;
+
+const MAX_TIMEOUT_MS = 2 ** 31 - 1;
+
+const REPLAY_TEXTS = {
+  reproduced: "Found in virtual time, and reproduced in real time.",
+  "not-reproduced":
+    "Found in virtual time. It did not reproduce in real time, where this schedule is rare but possible.",
+} as const;
+
+function describeFailureRate({ failedCount, tryCount }: Minimal<Trial>): string {
+  if (tryCount < 2) return "The search ended before the failure could be confirmed.";
+  return failedCount < tryCount
+    ? `The failure is flaky: it occurred in ${failedCount} of ${tryCount} runs.`
+    : "";
+}

@@ -1,0 +1,42 @@
+/** Stores a trial as an ordinary run. It is not run again, since a rare failure may not recur. */
+
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { operationValue } from "../../tester/tester.ts";
+import { formatResults, Store, writeText } from "../../tester/system.ts";
+import { ExitCode, exitCodeFor } from "../exit.ts";
+import { writeReportAndPlots } from "../report.ts";
+import { type Trial } from "../search/pool.ts";
+
+/** The exit code that `eddy test` gives this run. */
+export function exitCodeOf({ outcome, checked }: Trial): number {
+  const hasExitedEarly = outcome.violations.some(({ kind }) => kind === "early-exit");
+  return hasExitedEarly ? ExitCode.failed : exitCodeFor(checked.summary.validity);
+}
+
+/** Writes the run with its logs, report and plots to the command's store. Returns its directory. */
+export function storeTrial(trial: Trial): string {
+  const { command, outcome, checked, events, logs } = trial;
+  const store = new Store(command.storeDir, command.workload, new Date());
+  for (const operation of outcome.history) {
+    store.history.append({ ...operation, value: operationValue(operation) }, operation);
+  }
+  store.history.close();
+
+  for (const event of events) store.journal.recordEvent(event.type, event, event.timeMs);
+  for (const { node, text, timeMs } of logs) store.journal.log(node, text, timeMs);
+  store.journal.recordViolations(outcome.violations);
+  store.journal.close();
+
+  const logDirectory = join(store.path, "node-logs");
+  mkdirSync(logDirectory, { recursive: true });
+  for (const name of command.nodes) {
+    const lines = logs.filter(({ node }) => node === name).map(({ text }) => `${text}\n`);
+    writeText(join(logDirectory, `${name}.log`), lines.join(""));
+  }
+
+  if (checked.verdict !== undefined) store.writeResults(formatResults(checked.verdict));
+  store.writeRun({ ...checked.run, exitCode: exitCodeOf(trial) });
+  writeReportAndPlots(store.path, checked);
+  return store.path;
+}

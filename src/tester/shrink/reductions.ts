@@ -1,0 +1,141 @@
+/**
+ * The ways to make a failing plan simpler. Each reduction yields its boldest candidates first. Every
+ * candidate is simpler than the plan or equal to it, so repeated reduction terminates.
+ */
+
+import {
+  isSetPlan,
+  keepKeys,
+  keepNodes,
+  mapAddedValues,
+  RACE_LATENCY_MS,
+  retime,
+  SETTLE_MS,
+  withSteps,
+} from "./edits.ts";
+import { type Failure } from "./failure.ts";
+import { lastStepMs, toScenario, withOptions, type Plan } from "./plan.ts";
+import { keysOf, microOperationsOf } from "./requests.ts";
+
+export type Reduction = (plan: Plan, failure: Failure) => Iterable<Plan>;
+
+/** Those that make later runs cheaper come first. */
+export const REDUCTIONS: readonly Reduction[] = [
+  cutAfterAnomaly,
+  shortenRun,
+  removeNodes,
+  removeFaults,
+  removeKeys,
+  removeOperations,
+  shortenTransactions,
+  removeSessions,
+  shortenWaits,
+  simplifyNetwork,
+  renumberValues,
+];
+
+/** Edits of single steps are tried only in plans with at most this many. */
+const MAX_FINE_GRAINED_STEPS = 12;
+
+function* cutAfterAnomaly(plan: Plan, { invokedMs }: Failure): Generator<Plan> {
+  if (invokedMs.length === 0) return;
+  const lastMs = Math.max(...invokedMs);
+  yield withSteps(plan, { operations: plan.operations.filter(({ atMs }) => atMs <= lastMs) });
+}
+
+function* shortenRun(plan: Plan): Generator<Plan> {
+  const limit = plan.options.timeLimitSeconds;
+  const least = Math.max(1, Math.ceil(lastStepMs(plan) / 1000));
+  const limits = [least, least + 1, least + 4, Math.ceil(limit / 2)];
+  for (const timeLimitSeconds of limits.filter((seconds) => least <= seconds && seconds < limit)) {
+    yield withOptions(plan, { timeLimitSeconds });
+  }
+}
+
+function* removeNodes(plan: Plan): Generator<Plan> {
+  const { nodes } = plan.options;
+  const named = new Set([
+    ...plan.operations.map(({ node }) => node),
+    ...plan.faults.flatMap((fault) => ("nodes" in fault ? fault.nodes : [])),
+  ]);
+  const byRelevance = [...new Set([...named, ...nodes])];
+  for (const count of [1, 2, 3, 5, Math.ceil(nodes.length / 2)]) {
+    if (count < nodes.length) yield keepNodes(plan, byRelevance.slice(0, count), "move");
+  }
+  if (nodes.length === 1 || nodes.length > 5) return;
+  for (const index of nodes.keys()) yield keepNodes(plan, nodes.toSpliced(index, 1), "drop");
+}
+
+function* removeFaults(plan: Plan): Generator<Plan> {
+  if (plan.faults.length > 0) yield withSteps(plan, { faults: [] });
+  for (const faults of sublists(plan.faults)) yield withSteps(plan, { faults });
+}
+
+function* removeKeys(plan: Plan): Generator<Plan> {
+  const keys = [...new Set(plan.operations.flatMap(({ body }) => keysOf(body)))];
+  for (const kept of sublists(keys)) yield keepKeys(plan, new Set(kept));
+}
+
+function* removeOperations(plan: Plan): Generator<Plan> {
+  const writes = plan.operations.filter(({ body }) => body["type"] !== "read");
+  yield withSteps(plan, { operations: writes });
+  for (const operations of sublists(plan.operations)) yield withSteps(plan, { operations });
+}
+
+/** The list without each of its halves, then its quarters, and so on (delta debugging, Zeller 2002). */
+function* sublists<Item>(items: readonly Item[]): Generator<readonly Item[]> {
+  for (let size = items.length; size > 1;) {
+    size = Math.ceil(size / 2);
+    for (let start = 0; start < items.length; start += size) yield items.toSpliced(start, size);
+  }
+}
+
+function* shortenTransactions(plan: Plan): Generator<Plan> {
+  for (const [index, operation] of plan.operations.entries()) {
+    for (const txn of sublists(microOperationsOf(operation.body))) {
+      const shorter = { ...operation, body: { ...operation.body, txn } };
+      yield { ...plan, operations: plan.operations.with(index, shorter) };
+    }
+  }
+}
+
+function* removeSessions(plan: Plan): Generator<Plan> {
+  yield { ...plan, operations: plan.operations.map((step) => ({ ...step, client: undefined })) };
+}
+
+function* shortenWaits(plan: Plan): Generator<Plan> {
+  const steps = toScenario(plan);
+  const lastMs = lastStepMs(plan);
+  // A node that has just been restarted needs a moment.
+  const restartTimes = steps.filter(({ action }) => action === "restart").map(({ atMs }) => atMs);
+  if (restartTimes.length === 0) yield retime(plan, () => 0);
+  for (const factor of lastMs > 2 * SETTLE_MS ? [SETTLE_MS / lastMs, 0.5] : []) {
+    yield retime(plan, (atMs) => Math.round(atMs * factor));
+  }
+  if (steps.length > MAX_FINE_GRAINED_STEPS) return;
+  const times = [...new Set([0, ...steps.map(({ atMs }) => atMs)])];
+  for (const [index, endMs] of times.slice(1).entries()) {
+    const startMs = times[index] ?? 0;
+    // Only coarse steps: a wait that is barely long enough would make the failure flaky.
+    const waits = [...(restartTimes.includes(startMs) ? [] : [0]), SETTLE_MS];
+    for (const waitMs of waits.filter((ms) => ms < endMs - startMs)) {
+      yield retime(plan, (atMs) => (atMs < endMs ? atMs : atMs - (endMs - startMs - waitMs)));
+    }
+  }
+  for (const unitMs of [100, 10]) yield retime(plan, (atMs) => atMs - (atMs % unitMs));
+}
+
+function* simplifyNetwork(plan: Plan): Generator<Plan> {
+  // A race without latency depends on the machine's scheduling, so it would reproduce less often.
+  const mayBeRace = plan.operations.length > 1 && !isSetPlan(plan);
+  const latencies = [...(mayBeRace ? [] : [0]), RACE_LATENCY_MS, 100];
+  for (const latencyMs of latencies.filter((ms) => ms < plan.options.latencyMs)) {
+    yield withOptions(plan, { latencyMs, latencyDistribution: "constant" });
+  }
+  yield withOptions(plan, { latencyDistribution: "constant" });
+}
+
+function* renumberValues(plan: Plan): Generator<Plan> {
+  const numbers = new Map<unknown, number>();
+  yield mapAddedValues(plan, (value) => numbers.getOrInsert(value, numbers.size));
+}

@@ -1,0 +1,109 @@
+/** What the shrinker knows about the request bodies of each workload. */
+
+import { toJson } from "../history/edn.ts";
+import { type Operation } from "../history/history.ts";
+import { type PacketContent } from "../run/network.ts";
+import { WORKLOADS, type WorkloadName } from "../workloads/index.ts";
+
+/** The body of the `ask` step that repeats this invocation. */
+export function toRequest(workload: WorkloadName, { f: type, value }: Operation): PacketContent {
+  const json = toJson(value);
+  const [first = null, second = null] = itemsIn(json);
+  switch (workload) {
+    case "broadcast":
+    case "g-set":
+      return type === "read" ? { type } : { type, [`${WORKLOADS[workload].adds?.key}`]: json };
+    case "g-counter":
+    case "pn-counter":
+      return type === "read" ? { type } : { type, delta: json };
+    case "echo":
+      return { type, echo: json };
+    case "unique-ids":
+      return { type };
+    case "lin-kv": {
+      if (type === "read") return { type, key: first };
+      const [from = null, to = null] = itemsIn(second);
+      return type === "cas" ? { type, key: first, from, to } : { type, key: first, value: second };
+    }
+    case "kafka": {
+      if (type === "assign") return { type, keys: json };
+      const [, key, msg] = itemsIn(first);
+      return type === "send" ? { type, key, msg } : { type };
+    }
+    case "txn-list-append":
+    case "txn-rw-register":
+      return { type, txn: json };
+  }
+}
+
+/** A typical write. Different indexes give different values for the same key. */
+export function sampleWrite(workload: WorkloadName, index: number): PacketContent {
+  const value = index + 1;
+  switch (workload) {
+    case "broadcast":
+      return { type: "broadcast", message: index };
+    case "g-set":
+      return { type: "add", element: index };
+    case "g-counter":
+    case "pn-counter":
+      return { type: "add", delta: value };
+    case "echo":
+      return { type: "echo", echo: `Please echo ${value}` };
+    case "unique-ids":
+      return { type: "generate" };
+    case "lin-kv":
+      return { type: "write", key: 0, value };
+    case "kafka":
+      return { type: "send", key: "0", msg: value };
+    case "txn-list-append":
+    case "txn-rw-register": {
+      const write = [workload === "txn-list-append" ? "append" : "w", 0, value];
+      return { type: "txn", txn: [["r", 0, null], write] };
+    }
+  }
+}
+
+/** The read that observes `sampleWrite`, unless the workload has final reads or no reads at all. */
+export function sampleRead(workload: WorkloadName): PacketContent | undefined {
+  if (workload === "lin-kv") return { type: "read", key: 0 };
+  return workload.startsWith("txn-") ? { type: "txn", txn: [["r", 0, null]] } : undefined;
+}
+
+/** The keys that a request names, as JSON text. A kafka poll names none. */
+export function keysOf(body: PacketContent): readonly string[] {
+  const keys = [
+    ...("key" in body ? [body["key"]] : []),
+    ...itemsIn(body["keys"]),
+    ...microOperationsOf(body).map(([, key]) => key),
+  ];
+  return keys.map((key) => JSON.stringify(key));
+}
+
+/** Restricts a request to some keys. Returns undefined if it named keys and none is left. */
+export function restrictToKeys(
+  body: PacketContent,
+  keys: ReadonlySet<string>,
+): PacketContent | undefined {
+  const named = keysOf(body);
+  if (named.length === 0) return body;
+  if (!named.some((key) => keys.has(key))) return undefined;
+  const isKept = (key: unknown): boolean => keys.has(JSON.stringify(key));
+  if ("txn" in body)
+    return { ...body, txn: microOperationsOf(body).filter(([, key]) => isKept(key)) };
+  return "keys" in body ? { ...body, keys: itemsIn(body["keys"]).filter(isKept) } : body;
+}
+
+/** The `[f, key, value]` steps of a transaction. Empty for any other request. */
+export function microOperationsOf({ txn }: PacketContent): readonly (readonly unknown[])[] {
+  return itemsIn(txn).map(itemsIn);
+}
+
+/** The value that a request adds, if the workload is a set. */
+export function addedValue(workload: WorkloadName, body: PacketContent): unknown {
+  const { adds } = WORKLOADS[workload];
+  return adds !== undefined && body["type"] === adds.f ? body[adds.key] : undefined;
+}
+
+function itemsIn(json: unknown): readonly unknown[] {
+  return Array.isArray(json) ? json : [];
+}

@@ -1,0 +1,164 @@
+/** Traces a value of a set workload through the messages, to find out where it went wrong. */
+
+import { isObject } from "../../node/json.ts";
+import { isClient } from "../../node/message.ts";
+import { isServer } from "../../node/services.ts";
+import { type Json } from "../history/edn.ts";
+import { excerpt, formatList, formatTimes } from "../history/text.ts";
+import { type PacketContent } from "../run/network.ts";
+import { ADD_OPERATIONS } from "../workloads/index.ts";
+import { type NetworkEvent } from "./exchanges.ts";
+import { type Failure } from "./failure.ts";
+
+type Events = readonly NetworkEvent[];
+
+/** Maps a value in the messages to the one that the user sees. */
+type Display = (value: unknown) => unknown;
+
+/**
+ * Returns an empty string if the messages prove nothing. The values must be large enough not to be
+ * confused with other numbers in the messages.
+ */
+export function setCause(
+  events: Events,
+  failure: Failure,
+  display: Display = (value) => value,
+): string {
+  const { kind, value } = failure;
+  if (kind === "safety") return explainBadRead(events, failure, display);
+  const add = events.find(
+    ({ type, src, content }) => type === "recv" && isClient(src) && carries(content, value),
+  );
+  const { node = add?.dest ?? "" } = failure;
+  if (kind === "crash") return "";
+  const silence = explainSilence(events, node) || explainSilence(events, add?.dest ?? "");
+  if (silence !== "" || add === undefined || value === undefined) return silence;
+  return explainLoss(events, { node, value, add }, display);
+}
+
+/** Describes the last thing that a node did, if it left a read unanswered. */
+function explainSilence(events: Events, node: string): string {
+  const incarnation = sinceLastStart(events, node);
+  const sent = incarnation.filter(({ type, src }) => type === "send" && src === node);
+  const unanswered = receivedBy(node, incarnation).filter(
+    ({ src, content: { msg_id: id } }) =>
+      isClient(src) &&
+      !sent.some(({ dest, content }) => dest === src && content["in_reply_to"] === id),
+  );
+  const [first] = unanswered;
+  const last = sent.at(-1);
+  if (!unanswered.some(({ content }) => content["type"] === "read") || !first || !last) return "";
+  return (
+    `${node} sent nothing after its ${excerpt(`${last.content["type"]}`)} to ${describeEndpoint(last.dest)}. ` +
+    `It never replied to a client's ${first.content["type"]}.`
+  );
+}
+
+/** Finds the source of a value that a read returned twice, or that was never added. */
+function explainBadRead(events: Events, { type, value }: Failure, display: Display): string {
+  const occurrences = type === "repeated" ? 2 : 1;
+  const index = events.findIndex(
+    ({ content }) => valuesRead(content).filter((item) => item === value).length >= occurrences,
+  );
+  const node = events[index]?.src;
+  if (node === undefined) return "";
+  const [first, second] = receivedBy(node, sinceLastStart(events.slice(0, index), node)).filter(
+    ({ src, content }) =>
+      (!isClient(src) || ADD_OPERATIONS.has(`${content["type"]}`)) && carries(content, value),
+  );
+  const shown = excerpt(JSON.stringify(display(value)));
+  const returned = `${node} returned ${shown}`;
+  if (first === undefined) return `${returned}, but received no message that contains it.`;
+  const source = describeEndpoint(first.src);
+  if (type === "phantom") {
+    return `${returned} after receiving this from ${source}:\n    ${excerpt(first.body)}`;
+  }
+  if (second === undefined) return `${returned} twice, but received it only once, from ${source}.`;
+  const other = describeEndpoint(second.src);
+  const sources = source === other ? `twice from ${source}` : `from ${source} and from ${other}`;
+  const apartMs = Number((second.timeMs - first.timeMs).toPrecision(2));
+  return `${node} received ${shown} ${sources}, ${apartMs} ms apart.`;
+}
+
+interface Loss {
+  /** The node whose final read lacks the value. */
+  readonly node: string;
+  readonly value: Json;
+  /** The delivery of the client's request that added it, at this node or another. */
+  readonly add: NetworkEvent;
+}
+
+function explainLoss(events: Events, { node, value, add }: Loss, display: Display): string {
+  const shown = excerpt(JSON.stringify(display(value)));
+  // Messages that arrived after the final read are irrelevant.
+  const before = events.slice(0, events.findLastIndex(isDelivery(node, "read")));
+  const carriers = before.filter(({ dest, content }) => isServer(dest) && carries(content, value));
+  const toNode = carriers.filter(({ dest }) => dest === node);
+  const delivered = receivedBy(node, toNode);
+  const incarnation = sinceLastStart(before, node);
+  const ignored = delivered.find((event) => incarnation.includes(event));
+  if (ignored !== undefined) {
+    const reads = events.flatMap(({ type, src, content }) =>
+      type === "send" && src === node && content["type"] === "read_ok" ? [valuesRead(content)] : [],
+    );
+    const earlier = reads.some((read) => read.includes(value)) ? " (an earlier read had it)" : "";
+    const last = excerpt(JSON.stringify(reads.at(-1)?.map(display) ?? []));
+    return `${node} received ${shown} from ${describeEndpoint(ignored.src)}, but its final read returned ${last}${earlier}.`;
+  }
+  const [forgotten] = delivered;
+  if (forgotten !== undefined) {
+    return `${node} received ${shown} from ${describeEndpoint(forgotten.src)}, lost it when it was killed, and never received it again.`;
+  }
+  const origin = add.dest;
+  const atOrigin = sinceLastStart(before, origin);
+  if (
+    atOrigin.includes(add) &&
+    !atOrigin.some(({ src, dest }) => src === origin && !isClient(dest))
+  ) {
+    return before.filter(isDelivery(origin, "init")).length > 1
+      ? `${origin} was killed, received no topology after restarting, and sent nothing to its peers.`
+      : `${origin} received ${shown} from a client and never forwarded it.`;
+  }
+  const sent = toNode.filter(({ type }) => type === "send");
+  if (sent.length === 0) {
+    const receivers = carriers.flatMap(({ src, dest }) => (isServer(src) ? dest : []));
+    // A protocol that encodes its values, for example as ranges, seems to send them to no one.
+    if (receivers.length === 0) return "";
+    return `${shown} was sent to ${formatList([...new Set(receivers)])}, but never to ${node}.`;
+  }
+  const isInFlight = toNode.length < 2 * sent.length;
+  if (isInFlight) return "";
+  const senders = formatList([...new Set(sent.map(({ src }) => src))]);
+  const subject = sent.length === 1 ? "That message was" : "All of those messages were";
+  return `${senders} sent ${shown} to ${node} ${formatTimes(sent.length)}. ${subject} dropped, with no further retry.`;
+}
+
+function receivedBy(node: string, events: Events): Events {
+  return events.filter(({ type, dest }) => type === "recv" && dest === node);
+}
+
+function isDelivery(node: string, messageType: string): (event: NetworkEvent) => boolean {
+  return ({ type, dest, content }) =>
+    type === "recv" && dest === node && content["type"] === messageType;
+}
+
+function sinceLastStart(events: Events, node: string): Events {
+  return events.slice(events.findLastIndex(isDelivery(node, "init")));
+}
+
+function describeEndpoint(name: string): string {
+  return isClient(name) ? "a client" : name;
+}
+
+/** The values in a reply to a read. Empty for any other message. */
+function valuesRead({ type, messages, value }: PacketContent): readonly unknown[] {
+  const list = type === "read_ok" ? (messages ?? value) : undefined;
+  return Array.isArray(list) ? list : [];
+}
+
+/** A value may also appear as a key: `{"5": true}`. */
+function carries(content: unknown, value: Json | undefined): boolean {
+  if (Array.isArray(content)) return content.some((item) => carries(item, value));
+  if (!isObject(content)) return content === value || content === `${value}`;
+  return Object.entries(content).some(([key, item]) => key === `${value}` || carries(item, value));
+}

@@ -1,0 +1,231 @@
+/**
+ * Formats a small run as a table of its steps, with the service calls and messages that they caused:
+ *
+ *        0 ms  n0  add 1   read sum → 0, write sum = 1
+ *        0 ms  n1  add 2   read sum → 0, write sum = 2
+ */
+
+import { ErrorCode } from "../../node/errors.ts";
+import { isClient } from "../../node/message.ts";
+import { isService } from "../../node/services.ts";
+import { pairCalls, type Call } from "../history/calls.ts";
+import { isVector, toJson } from "../history/edn.ts";
+import { operationValue, type Operation } from "../history/history.ts";
+import { excerpt } from "../history/text.ts";
+import { formatAction } from "../run/faults/scenario.ts";
+import { type PacketContent } from "../run/network.ts";
+import { type Exchange } from "./exchanges.ts";
+import { sortByTime, toTestOptions, type Plan, type PlannedOperation } from "./plan.ts";
+import { microOperationsOf, toRequest } from "./requests.ts";
+
+export interface ObservedRun {
+  readonly plan: Plan;
+  readonly history: readonly Operation[];
+  /** The time of the network events at which the history starts. */
+  readonly originMs: number;
+  readonly exchanges: readonly Exchange[];
+}
+
+interface Row {
+  /** Infinity for the end of the run. */
+  readonly atMs: number;
+  readonly node: string;
+  readonly text: string;
+  readonly effects?: readonly string[];
+}
+
+const COLUMNS = 80;
+const MAX_ROWS = 40;
+const MAX_EFFECTS = 6;
+const MAX_VALUE_LENGTH = 40;
+/** The effects of longer operations start on a line of their own. */
+const MAX_INLINE_TEXT_LENGTH = 24;
+
+/** `ending`, if given, is the text of a last row that says what the final reads showed. */
+export function formatTimeline(run: ObservedRun, ending?: string): string {
+  const { plan, history } = run;
+  const { nodes, concurrency } = toTestOptions(plan);
+  const calls = pairCalls(history, nodes, concurrency).toSorted(
+    (a, b) => a.invocation.index - b.invocation.index,
+  );
+  const unmatched = calls.filter(({ invocation }) => !invocation.isFinal);
+  const requests = run.exchanges.filter(({ request }) => isClient(request.src));
+  const operations = plan.operations.slice(0, MAX_ROWS).map((operation): Row => {
+    const call = takeCall(plan, unmatched, operation);
+    const session = operation.client === undefined ? "" : `${operation.client}: `;
+    const caused = call === undefined ? [] : takeRequests(requests, call, run.originMs);
+    return {
+      atMs: operation.atMs,
+      node: operation.node,
+      text: session + describeOperation(operation.body, call),
+      effects: describeEffects(caused.flatMap((request) => request.caused)),
+    };
+  });
+  const faults = plan.faults.map((fault) => ({
+    atMs: fault.atMs,
+    node: "",
+    text: formatAction(fault),
+  }));
+  const rows = sortByTime<Row>([...faults, ...operations]).slice(0, MAX_ROWS);
+  const omitted = plan.faults.length + plan.operations.length - rows.length;
+  const lastMs = rows.at(-1)?.atMs ?? 0;
+  return formatRows([
+    ...rows,
+    ...(omitted > 0 ? [{ atMs: lastMs, node: "", text: `… and ${omitted} more` }] : []),
+    ...finalPolls(calls),
+    ...(ending === undefined ? [] : [{ atMs: Infinity, node: "", text: ending }]),
+  ]);
+}
+
+/** Removes and returns the call that ran an operation. There is none if the run ended before it. */
+function takeCall(plan: Plan, calls: Call[], { node, body }: PlannedOperation): Call | undefined {
+  const index = calls.findIndex((call) => {
+    const request = Object.entries(toRequest(plan.options.workload, call.invocation));
+    return (
+      call.node === node &&
+      request.every(([key, value]) => JSON.stringify(body[key]) === JSON.stringify(value))
+    );
+  });
+  return index < 0 ? undefined : calls.splice(index, 1)[0];
+}
+
+/** Removes and returns the requests that a call's client sent. A kafka poll also sends a commit. */
+function takeRequests(requests: Exchange[], call: Call, originMs: number): readonly Exchange[] {
+  const { f, timeNs } = call.invocation;
+  // The history's times are rounded to the nanosecond.
+  const invokedMs = originMs + timeNs / 1e6 - 1e-3;
+  const type = f === "assign" ? "list_committed_offsets" : f;
+  const index = requests.findIndex(
+    ({ request }) =>
+      request.dest === call.node && request.timeMs >= invokedMs && request.content["type"] === type,
+  );
+  const [first] = index < 0 ? [] : requests.splice(index, 1);
+  if (first === undefined) return [];
+  const next = requests.slice(index).find(({ request }) => request.src === first.request.src);
+  return next?.request.content["type"] === "commit_offsets" ? [first, next] : [first];
+}
+
+/** The first final poll at each node that returned something. */
+function finalPolls(calls: readonly Call[]): readonly Row[] {
+  const polls = calls.filter(
+    ({ type, invocation: { f, isFinal } }) => type === "ok" && f === "poll" && isFinal,
+  );
+  return [...Map.groupBy(polls, ({ node }) => `${node}`)].map(([node, [first]]) => {
+    return { atMs: Infinity, node, text: describeOperation({ type: "poll" }, first) };
+  });
+}
+
+function describeOperation(body: PacketContent, call: Call | undefined): string {
+  const result = call?.type === "ok" ? toJson(operationValue(call.completion)) : undefined;
+  const { type, ...fields } = body;
+  if (type === "txn") {
+    const steps = microOperationsOf(result === undefined ? body : { txn: result });
+    const texts = steps.map(([f, key, value]) => {
+      if (f !== "r") return `${f} ${show(key)} ${f === "w" ? "=" : "←"} ${show(value)}`;
+      return result === undefined ? `r ${show(key)}` : `r ${show(key)} → ${show(value)}`;
+    });
+    return `txn [${texts.join(", ")}]${describeError(call)}`;
+  }
+  const request =
+    "key" in body ? describeKeyRequest(body) : [type, ...Object.values(fields).map(show)].join(" ");
+  return request + (result === undefined ? describeError(call) : describeResult(body, result));
+}
+
+/** `result` is the value of the completion in the history. */
+function describeResult(body: PacketContent, result: unknown): string {
+  const [first, second] = Array.isArray(result) ? result : [];
+  switch (body["type"]) {
+    case "read":
+      return ` → ${show("key" in body ? second : result)}`;
+    case "generate":
+    case "echo":
+      return ` → ${show(result)}`;
+    case "send":
+      return ` → offset ${show(first?.[2]?.[0])}`;
+    case "poll":
+      return ` → ${show(first?.[1])}`;
+    default:
+      return "";
+  }
+}
+
+function describeError(call: Call | undefined): string {
+  const error = call?.completion.error;
+  if (error === undefined) return "";
+  const name = toJson((isVector(error) ? error[0] : error) ?? null);
+  return ` → ${name === "net-timeout" ? "timeout" : show(name)}`;
+}
+
+/** A request to a key-value store or a log. */
+function describeKeyRequest({ type, key, value, from, to, msg }: PacketContent): string {
+  const target = `${show(type)} ${show(key)}`;
+  if (type === "write") return `${target} = ${show(value)}`;
+  if (type === "send") return `${target} ← ${show(msg)}`;
+  return type === "cas" ? `${target} from ${show(from)} to ${show(to)}` : target;
+}
+
+/** Identical messages, such as retransmissions, are listed once with their count. */
+function describeEffects(caused: readonly Exchange[]): readonly string[] {
+  const effects: { readonly text: string; count: number }[] = [];
+  for (const exchange of caused) {
+    const text = describeExchange(exchange);
+    const same = isService(exchange.request.dest) ? effects.slice(-1) : effects;
+    const effect = same.find((other) => other.text === text);
+    if (effect === undefined) effects.push({ text, count: 1 });
+    else effect.count++;
+  }
+  const texts = effects.map(({ text, count }) => (count > 1 ? `${text} ×${count}` : text));
+  const omitted = texts.length - MAX_EFFECTS;
+  return omitted > 1 ? [...texts.slice(0, MAX_EFFECTS), `${omitted} more`] : texts;
+}
+
+function describeExchange({ request: { dest, content }, reply, isDropped }: Exchange): string {
+  const fate = isDropped ? " (dropped)" : "";
+  if (!isService(dest)) return `${show(content["type"] ?? "message")} to ${dest}${fate}`;
+  const request = "key" in content ? describeKeyRequest(content) : show(content["type"]);
+  if (reply === undefined) return request + fate;
+  if (reply["type"] === "error") {
+    return `${request} → ${reply["code"] === ErrorCode.preconditionFailed ? "failed" : "not found"}`;
+  }
+  const result = "value" in reply ? reply["value"] : reply["ts"];
+  return result === undefined ? request : `${request} → ${show(result)}`;
+}
+
+/** JSON, except that a string which looks like a name needs no quotes. */
+function show(value: unknown): string {
+  const isName = typeof value === "string" && /^[a-z][\w.:/-]*$/iu.test(value);
+  return excerpt(isName ? value : JSON.stringify(value ?? null), MAX_VALUE_LENGTH);
+}
+
+function formatRows(rows: readonly Row[]): string {
+  const timeWidth = widest(rows.map(({ atMs }) => (atMs === Infinity ? "end " : `${atMs} ms`)));
+  const nodeWidth = widest(rows.map(({ node }) => node));
+  const textWidth = widest(
+    rows.flatMap(({ text, effects = [] }) => (effects.length > 0 ? text : [])),
+  );
+  const lines = rows.flatMap(({ atMs, node, text, effects = [] }) => {
+    const time = atMs === Infinity ? "end ".padStart(timeWidth) : `${atMs} ms`.padStart(timeWidth);
+    const margin = `   ${time}  ${node.padEnd(nodeWidth)}  `;
+    if (effects.length === 0) return [margin + text];
+    if (textWidth <= MAX_INLINE_TEXT_LENGTH)
+      return fill(`${margin}${text.padEnd(textWidth)}   `, effects);
+    return [margin + text, ...fill(" ".repeat(margin.length + 2), effects)];
+  });
+  return lines.join("\n");
+}
+
+function widest(texts: readonly string[]): number {
+  return Math.max(0, ...texts.map(({ length }) => length));
+}
+
+/** Lists the items after `heading`, continuing on aligned lines where they do not fit. */
+function fill(heading: string, items: readonly string[]): readonly string[] {
+  const lines: string[] = [];
+  let line = heading + items[0];
+  for (const item of items.slice(1)) {
+    const fits = line.length + item.length + 3 <= COLUMNS;
+    if (!fits) lines.push(`${line},`);
+    line = fits ? `${line}, ${item}` : " ".repeat(heading.length) + item;
+  }
+  return [...lines, line];
+}
