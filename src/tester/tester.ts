@@ -51,8 +51,6 @@ export {
 export { type Outcome, type RunObserver } from "./run/run-test.ts";
 export * from "./shrink/index.ts";
 export { operationValue } from "./history/history.ts";
-export { findSmallest, type Smallest, type Try } from "./shrink/search.ts";
-export { type NetworkEvent } from "./shrink/cause.ts";
 export { toJournalTime, makeBodyFilter } from "./store/journal.ts";
 export { type AvailabilityGoal } from "./verdict/stats.ts";
 export { CHALLENGES } from "./verdict/challenge.ts";
