@@ -12,3 +12,4 @@ export { BrokenInput, checkFile, type CheckedFile } from "./store/check.ts";
 export { runReal, type LogListener } from "./real.ts";
 export { runTraced, TracerLimit, checkTracing } from "./tracing.ts";
 export { startWatchdog, type Watchdog } from "./run/nodes/watchdog.ts";
+export { type EventJournal } from "./store/journal.ts";
