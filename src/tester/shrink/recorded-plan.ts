@@ -100,3 +100,5 @@ function cutActions(cuts: FaultRecord["cuts"]): FaultAction[] {
 function setKey(nodes: readonly string[]): string {
   return nodes.toSorted().join();
 }
+
+export { toRequest };
