@@ -81,6 +81,7 @@ function describeAnomalies(
   operations: readonly KafkaOperation[],
   groups: readonly AnomalyGroup[],
 ): Reason[] {
+  if (groups.length === 0) return [];
   const shift = findOffsetShift(operations);
   const reported = new Set(shift?.messages);
   const reasons = groups.flatMap(({ type, all }) => {
@@ -113,11 +114,13 @@ function findOffsetShift(
   operations: readonly KafkaOperation[],
 ): { readonly text: string; readonly messages: readonly Message[] } | undefined {
   const sends = operations.filter(({ kind }) => kind === "send");
+  // A single poll may be the first to return every message, so each is indexed only once.
+  const offsetsByPoll = new Map<KafkaOperation, ReadonlyMap<Message, Offset | undefined>>();
   const shifted = sends.flatMap(messagesOf).flatMap((message) => {
     const { send, poll } = message;
     if (send === undefined || poll === undefined) return [];
-    const sent = observedOffset(send, message);
-    const polled = observedOffset(poll, message);
+    const sent = observedOffsets(send).get(message);
+    const polled = offsetsByPoll.getOrInsertComputed(poll, observedOffsets).get(message);
     if (sent === undefined || polled === undefined) return [];
     return [{ message, send, poll, sent, polled, distance: BigInt(polled) - BigInt(sent) }];
   });
@@ -134,8 +137,10 @@ function findOffsetShift(
   };
 }
 
-function observedOffset(operation: KafkaOperation, message: Message): Offset | undefined {
-  return observationsOf(operation).find((observation) => observation.message === message)?.offset;
+/** The offset at which an operation first observed each of its messages. */
+function observedOffsets(operation: KafkaOperation): ReadonlyMap<Message, Offset | undefined> {
+  const observations = observationsOf(operation).toReversed();
+  return new Map(observations.map(({ message, offset }) => [message, offset]));
 }
 
 function predictMaelstromCrash(operations: readonly KafkaOperation[]): string | undefined {

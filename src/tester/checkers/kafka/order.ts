@@ -52,8 +52,9 @@ export function findOrderAnomalies(
       poll: new Map(),
     }));
     if (kind === "assign" && type !== "fail") {
+      const assigned = new Set(keys);
       for (const byKey of [last.send, last.poll]) {
-        for (const key of byKey.keys()) if (!keys.includes(key)) byKey.delete(key);
+        for (const key of byKey.keys()) if (!assigned.has(key)) byKey.delete(key);
       }
     }
     if (kind !== "send" && kind !== "poll") continue;
