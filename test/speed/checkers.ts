@@ -1,0 +1,67 @@
+/**
+ * Measures the CPU time of every workload's checker on a history and on one ten times as long. A ratio
+ * near 10 means that the checker is linear, and one near 100 that it is quadratic.
+ *
+ *     bun test/speed/checkers.ts [WORKLOAD...]
+ */
+
+import { formatResults } from "../../src/tester/store/results.ts";
+import { summarizeVerdict } from "../../src/tester/verdict/summary.ts";
+import { checkHistory } from "../../src/tester/verdict/verdict.ts";
+import { WORKLOAD_NAMES, type WorkloadName } from "../../src/tester/workloads/index.ts";
+import {
+  CONCURRENCY,
+  generateHistory,
+  INDETERMINATE_FRACTION,
+  NODES,
+} from "./checkers/histories.ts";
+
+const SMALL = 2000;
+const LARGE = 10 * SMALL;
+const ROUNDS = 3;
+
+/** The best CPU time to check a history and format its results. Throws unless the history is valid. */
+function measureMs(workload: WorkloadName, operationCount: number): number {
+  const history = generateHistory(workload, operationCount);
+  const options = { workload, nodes: NODES, concurrency: CONCURRENCY, isDurable: false };
+  let bestMs = Infinity;
+  for (let round = 0; round < ROUNDS; round++) {
+    const before = process.cpuUsage();
+    const verdict = checkHistory(history, options);
+    const { headline } = summarizeVerdict(verdict);
+    formatResults(verdict);
+    const { user, system } = process.cpuUsage(before);
+    if (verdict.validity !== true)
+      throw new Error(`Expected a valid ${workload} history: ${headline}`);
+    bestMs = Math.min(bestMs, (user + system) / 1000);
+  }
+  return bestMs;
+}
+
+function printRow(name: string, ...cells: readonly string[]): void {
+  console.log(name.padEnd(16) + cells.map((cell) => cell.padStart(12)).join(""));
+}
+
+const requested = process.argv.slice(2);
+const unknown = requested.find((name) => !WORKLOAD_NAMES.some((known) => known === name));
+if (unknown !== undefined) {
+  console.error(`Unknown workload ${unknown}. Choose from: ${WORKLOAD_NAMES.join(", ")}`);
+  process.exit(64);
+}
+
+console.log(
+  `CPU time to check a history in which ${INDETERMINATE_FRACTION * 100}% of the operations are indeterminate, best of ${ROUNDS}:`,
+);
+printRow("workload", `${SMALL} ops`, `${LARGE} ops`, "ratio");
+for (const workload of WORKLOAD_NAMES) {
+  if (requested.length > 0 && !requested.includes(workload)) continue;
+  // The large history comes first, so that the JIT is warm for the small one.
+  const largeMs = measureMs(workload, LARGE);
+  const smallMs = measureMs(workload, SMALL);
+  printRow(
+    workload,
+    `${smallMs.toFixed(1)} ms`,
+    `${largeMs.toFixed(1)} ms`,
+    (largeMs / smallMs).toFixed(1),
+  );
+}
