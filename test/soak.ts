@@ -35,6 +35,7 @@ const fixedSuites: Suite[] = [
   { name: "simulator", args: ["test/simulator.ts", "--seeds", "1000", "--cores", "1"] },
   { name: "Elle", args: ["test/tester/checkers/txn/elle.ts"] },
   { name: "Maelstrom", args: ["test/tester/verdict/maelstrom.ts"] },
+  { name: "costs", args: ["test", "./test/simulator/heavy-costs.ts"] },
   { name: "releases", args: ["test/releases/soak.ts"] },
   { name: "tracer", args: ["test/traced/soak.ts"] },
   { name: "shrink", args: ["test", "./test/cli/shrink/lost-message.ts"] },
