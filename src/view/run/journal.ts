@@ -109,7 +109,7 @@ function readLine(line: string, reader: MessageReader): void {
 
 /** The body exactly as the node wrote it. `"body":` cannot match inside an earlier string, where quotes are escaped. */
 function rawBody(line: string): string {
-  return line.slice(line.indexOf('"body":') + '"body":'.length, -1);
+  return line.slice(line.indexOf('"body":') + '"body":'.length, line.lastIndexOf("}"));
 }
 
 /** Returns undefined for invalid JSON, such as the partial last line of an interrupted run. */

@@ -82,14 +82,16 @@ function collectLists(
 ): void {
   if (depth > MAX_DEPTH) return;
   if (Array.isArray(json)) {
-    for (const [index, item] of json.entries()) {
-      // A list directly inside a list is usually a tuple, whose positions mean different things.
-      const isTuple = field.endsWith("[]") && json.length <= 3;
-      collectLists(item, `${field}[${isTuple ? index : ""}]`, depth + 1, true, lists);
-    }
+    // A short list directly inside a list is usually a tuple, whose positions mean different things.
+    const isTuple = field.endsWith("[]") && json.length <= 3;
+    const itemField = `${field}[]`;
+    for (const [index, item] of json.entries())
+      collectLists(item, isTuple ? `${field}[${index}]` : itemField, depth + 1, true, lists);
   } else if (isObject(json)) {
-    for (const [key, item] of Object.entries(json))
+    for (const [key, item] of Object.entries(json)) {
+      if (!isInList && typeof item !== "object") continue;
       collectLists(item, `${field}.${key.replace(/^n?\d+$/u, "*")}`, depth + 1, isInList, lists);
+    }
   } else if (isInList) {
     const items = lists.get(field) ?? [];
     items.push(valueFromJson(json));
@@ -128,12 +130,12 @@ function rejectContradicted(
     const { src, dest, kind, body, values, sendIndex, endIndex, endMs, end, copies } = message;
     // What the nodes have is unknown once a body is missing.
     if (body === undefined && !kind.isClient) return;
-    const lists = [...(candidates.get(message) ?? [])].filter(([field]) => fields.has(field));
+    const lists = candidates.get(message) ?? [];
     if (eventIndex === sendIndex) {
       if (!isServer(src)) continue;
       const held = delivered.get(src) ?? new Map<Value, Delivery>();
       for (const [field, items] of lists)
-        if (!items.every((item) => held.has(item))) fields.delete(field);
+        if (fields.has(field) && !items.every((item) => held.has(item))) fields.delete(field);
       const isRestarted = (initsByNode.get(src)?.length ?? 0) > 1;
       if (kind.id === "client read" && !isRestarted) checkRead(message, held);
       continue;
@@ -143,9 +145,9 @@ function rejectContradicted(
     if (outcome !== "recv" || !isServer(dest)) continue;
     const held = delivered.get(dest) ?? new Map<Value, Delivery>();
     delivered.set(dest, held);
-    for (const [field, items] of [[undefined, values] as const, ...lists]) {
-      for (const item of items) if (!held.has(item)) held.set(item, { timeMs: endMs, field });
-    }
+    deliver(held, values, { timeMs: endMs, field: undefined });
+    for (const [field, items] of lists)
+      if (fields.has(field)) deliver(held, items, { timeMs: endMs, field });
   }
 
   function checkRead(reply: Message, held: ReadonlyMap<Value, Delivery>): void {
@@ -157,6 +159,10 @@ function rejectContradicted(
       if (field !== undefined && isDue && !returned.has(value)) fields.delete(field);
     }
   }
+}
+
+function deliver(held: Map<Value, Delivery>, values: readonly Value[], delivery: Delivery): void {
+  for (const value of values) if (!held.has(value)) held.set(value, delivery);
 }
 
 /** Keys that belong to the protocol's envelope or to an error, and never hold values. */
