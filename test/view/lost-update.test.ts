@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { type Body } from "../../src/view/run/carried-values.ts";
-import { describeLostUpdate, findLostUpdate } from "../../src/view/run/lost-update.ts";
+import { lostUpdateMessages } from "../../src/view/run/lost-update.ts";
 import { makeRun } from "../../src/view/run/run.ts";
 import { messagesForOperations } from "../../src/view/run/selection.ts";
 import { readEvents, recordRun } from "../support/view-run.ts";
@@ -26,33 +26,22 @@ function cas(node: string, to: number, type = "cas_ok"): readonly Sent[] {
   return call(node, { type: "cas", to }, { type });
 }
 
-function lostUpdateIn(calls: readonly (readonly Sent[])[]): string | undefined {
-  const found = findLostUpdate(readEvents(exchange(calls.flat())).finish().messages);
-  return found && describeLostUpdate(found);
-}
-
-test("names the first write that overwrote a value its node had not seen", () => {
-  const calls = [read("n0", 5), read("n1", 5), write("n0", 6), write("n1", 8), write("n0", 9)];
-  expect(lostUpdateIn(calls)).toStartWith(
-    'First lost update, at 1.21 s: n1 read 5 from key "c" of seq-kv and wrote 8, overwriting the 6 that n0 had written.',
-  );
-});
-
-test("counts a read of a missing key, and a successful cas", () => {
-  expect(lostUpdateIn([read("n1"), cas("n0", 6), write("n1", 8)])).toContain("n1 read nothing");
-});
-
-test.each([
-  ["the writer read the latest value", [write("n0", 6), read("n1", 6), write("n1", 8)]],
-  ["the writer never read the key", [write("n0", 6), write("n1", 8)]],
-  ["the writer replaces its own value", [read("n1", 5), write("n1", 6), write("n1", 8)]],
-  ["the keys differ", [read("n1", 5), write("n0", 6, "d"), write("n1", 8)]],
-  ["the writer uses cas", [read("n1", 5), write("n0", 6), cas("n1", 8)]],
-  ["the other node's cas failed", [read("n1", 5), cas("n0", 6, "error"), write("n1", 8)]],
-  ["both nodes write the same value", [read("n1"), write("n0", 0), write("n1", 0)]],
-  ["seq-kv may have ignored the write", [read("n1", 5), write("n0", 6), write("n1", 5)]],
-])("reports nothing if %s", (_, calls) => {
-  expect(lostUpdateIn(calls)).toBeUndefined();
+test("a lost update consists of the writer's last read, the replaced write and the write", () => {
+  const calls = [
+    read("n1"),
+    read("n1", 5),
+    write("n0", 6),
+    cas("n0", 7),
+    cas("n2", 9, "error"),
+    write("n0", 1, "other key"),
+    read("n0", 7),
+    write("n1", 8),
+    write("n0", 10),
+  ];
+  const { messages } = readEvents(exchange(calls.flat())).finish();
+  expect(lostUpdateMessages(messages, 14).map(({ id }) => id)).toEqual([2, 3, 6, 7, 14, 15]);
+  // The journal may be truncated before the write.
+  expect(lostUpdateMessages(messages.slice(0, 14), 14)).toEqual([]);
 });
 
 test("an operation's messages include its node's service calls until the reply", async () => {

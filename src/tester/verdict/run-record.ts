@@ -11,14 +11,13 @@ import { extractFaults, type FaultRecord } from "../run/faults/fault-records.ts"
 import { isClientOperation, type Operation } from "../history/history.ts";
 import { type CheckedRun, type StoredRun } from "./checked-run.ts";
 import { type Summary } from "./summary.ts";
-import { ADD_OPERATIONS, WORKLOADS, type WorkloadName } from "../workloads/index.ts";
+import { ADD_OPERATIONS, WORKLOADS } from "../workloads/index.ts";
 
 /** JSON-serialisable. Times are in milliseconds since the start of the history. */
 export interface RunRecord
   extends Pick<CheckOptions, "nodes" | "isDurable">, Pick<StoredRun, "originMs"> {
   /** The display name, usually the path of the run's directory. */
   readonly name: string;
-  readonly workload: WorkloadName;
   readonly settings: StoredRun["settings"];
   readonly repeat?: string | undefined;
   readonly verdict: VerdictRecord;
@@ -141,7 +140,6 @@ export function toRunRecord(name: string, checked: CheckedRun): RunRecord {
   const limits = findLimits(challenge);
   return {
     name,
-    workload,
     settings,
     repeat,
     nodes,

@@ -2,10 +2,9 @@
 
 import { type RunRecord, type Suspects } from "../../tester/tester.ts";
 import { exceedsMessageLimit } from "../run/metrics.ts";
-import { describeLostUpdate, lostUpdateMessages } from "../run/lost-update.ts";
 import { type Message } from "../run/messages.ts";
 import { type Run } from "../run/run.ts";
-import { messagesForOperations } from "../run/selection.ts";
+import { messagesForReason } from "../run/selection.ts";
 import { describeTrace } from "../run/descriptions.ts";
 import { findValue } from "../run/carried-values.ts";
 import { capitalise } from "../run/format.ts";
@@ -48,14 +47,16 @@ export function failureMessages(run: Run): FailureMessages | undefined {
     const text = `The last messages${name && ` to and from ${name}`}.`;
     return { text, messages: involved.slice(-MAX_FINAL_MESSAGES) };
   }
-  if (run.lostUpdate !== undefined)
-    return {
-      text: describeLostUpdate(run.lostUpdate),
-      messages: lostUpdateMessages(run.lostUpdate),
-    };
-  const candidates = verdict.reasons.map(({ text, operations }, index): FailureMessages => {
-    const caption = index === 0 ? text.split("\n").slice(1).join("\n") : text;
-    return { text: capitalise(caption), messages: messagesForOperations(run, operations) };
+  const [firstReason] = verdict.reasons;
+  // A lost update is the cause of the other reasons.
+  const reasons = [
+    ...verdict.reasons.filter(({ overwrite }) => overwrite !== undefined),
+    ...verdict.reasons,
+  ];
+  const candidates = reasons.values().map((reason): FailureMessages => {
+    const { text } = reason;
+    const caption = reason === firstReason ? text.split("\n").slice(1).join("\n") : text;
+    return { text: capitalise(caption), messages: messagesForReason(run, reason) };
   });
   return candidates.find(({ messages }) => messages.length > 0);
 }

@@ -1,11 +1,9 @@
 /** The verdict: a one-line summary above the diagram, and the full results below it. */
 
-import { findStackTraces, type Cycle, type RunRecord, type Suspects } from "../../tester/tester.ts";
+import { findStackTraces, type RunRecord, type Suspects } from "../../tester/tester.ts";
 import { exceedsMessageLimit, computeMetrics, computeMessageUsage } from "../run/metrics.ts";
-import { describeLostUpdate, lostUpdateMessages } from "../run/lost-update.ts";
-import { type Message } from "../run/messages.ts";
 import { type Run } from "../run/run.ts";
-import { messagesForOperations } from "../run/selection.ts";
+import { messagesForReason } from "../run/selection.ts";
 import { capitalise, truncate } from "../run/format.ts";
 import { cycleDiagram } from "./cycle.ts";
 import { button, copyText, element } from "./dom.ts";
@@ -110,9 +108,11 @@ function messageCounts(run: Run): readonly HTMLElement[] {
 
 /** The full results: failure reasons, metrics and suspect values. */
 export function resultsSection(state: ViewerState, scrollToDiagram: () => void): HTMLElement {
-  const { record, lostUpdate } = state.run;
+  const { record } = state.run;
   const { headline, text, reasons, rows, remarks, suspects } = record.verdict;
-  const item = (text: string, messages: readonly Message[], cycle?: Cycle): HTMLElement => {
+  const items = reasons.map((reason) => {
+    const { text, cycle } = reason;
+    const messages = messagesForReason(state.run, reason);
     const attributes = { class: "link", title: "Show only these operations" };
     const showButton = button("Show", attributes, () => {
       state.pinMessages(messages);
@@ -123,12 +123,7 @@ export function resultsSection(state: ViewerState, scrollToDiagram: () => void):
       ...(messages.length > 0 ? [showButton] : []),
       ...(cycle === undefined ? [] : [cycleDiagram(cycle)]),
     ]);
-  };
-  const items = reasons.map(({ text, operations, cycle }) =>
-    item(text, messagesForOperations(state.run, operations), cycle),
-  );
-  if (lostUpdate !== undefined)
-    items.push(item(describeLostUpdate(lostUpdate), lostUpdateMessages(lostUpdate)));
+  });
   return element("section", { class: "verdict", "aria-label": "Results" }, [
     element("h2", { text: "Results" }),
     ...(text === "" ? [] : [element("p", { text: headline })]),

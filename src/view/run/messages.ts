@@ -25,6 +25,8 @@ export interface NetworkEvent {
 export interface Message {
   /** Position in send order. */
   readonly index: number;
+  /** The network's ID for the message, as in the journal. */
+  readonly id: number;
   readonly src: string;
   readonly dest: string;
   readonly kind: Kind;
@@ -213,6 +215,7 @@ class NetworkBuilder implements MessageReader {
     const { msg_id: msgId, in_reply_to: inReplyTo } = body ?? {};
     const message: Message = {
       index: this.#messages.length,
+      id,
       src,
       dest,
       kind: this.#countKind(type, isClient(src) || isClient(dest)),

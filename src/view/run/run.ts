@@ -8,7 +8,6 @@ import { compareNames } from "../../node/names.ts";
 import { isServer, SERVICE_NAMES } from "../../node/services.ts";
 import { type FaultRecord, type RunRecord } from "../../tester/tester.ts";
 import { itemAt } from "./arrays.ts";
-import { findLostUpdate, type LostUpdate } from "./lost-update.ts";
 import { makeMessageReader, type Kind, type MessageReader, type Network } from "./messages.ts";
 import { parseValue, type Value } from "./carried-values.ts";
 import { addInferredValues, findOpaqueKinds } from "./value-fields.ts";
@@ -26,8 +25,6 @@ export interface Run extends Omit<Network, "events"> {
   readonly values: ReadonlyMap<Value, Propagation>;
   /** Server message kinds that may carry values unnoticed, so that nodes may have more than `values` shows. */
   readonly opaqueKinds: readonly Kind[];
-  /** The first lost update in a service, if it may explain the verdict. */
-  readonly lostUpdate: LostUpdate | undefined;
   /** All times in the viewer are relative to the first operation. */
   readonly startMs: number;
   readonly endMs: number;
@@ -94,21 +91,9 @@ export function makeRun(record: RunRecord, journal?: MessageReader): Run {
       record.isDurable === true ? [] : kills,
     ),
     opaqueKinds: hasValues ? findOpaqueKinds(messages) : [],
-    lostUpdate: mayBeLostUpdate(record) ? findLostUpdate(messages) : undefined,
     startMs: Math.min(0, eventMs[0] ?? 0),
     endMs,
   };
-}
-
-/** In these workloads clients themselves overwrite values, so a node that does is not at fault. */
-const BLIND_WRITE_WORKLOADS: ReadonlySet<RunRecord["workload"]> = new Set([
-  "lin-kv",
-  "txn-rw-register",
-]);
-
-function mayBeLostUpdate({ workload, verdict }: RunRecord): boolean {
-  const citesOperations = verdict.reasons.some(({ operations }) => operations.length > 0);
-  return citesOperations && !BLIND_WRITE_WORKLOADS.has(workload);
 }
 
 function stopFaults(logs: Network["logs"]): readonly (Omit<Fault, "endMs"> & { endMs: null })[] {

@@ -2,7 +2,8 @@
 
 import { isService } from "../../node/services.ts";
 import { binarySearch } from "./arrays.ts";
-import { type OperationRecord } from "../../tester/tester.ts";
+import { type OperationRecord, type RunRecord } from "../../tester/tester.ts";
+import { lostUpdateMessages } from "./lost-update.ts";
 import { SETUP_KIND_IDS, type Message } from "./messages.ts";
 import { type Run } from "./run.ts";
 import { type Value } from "./carried-values.ts";
@@ -79,6 +80,15 @@ export function spanOf(
     end === undefined ? [sendMs] : [sendMs, endMs],
   );
   return [Math.min(...times, ...extraTimes), Math.max(...times, ...extraTimes)];
+}
+
+/** The messages that illustrate one of the verdict's reasons. */
+export function messagesForReason(
+  run: Run,
+  { operations, overwrite }: RunRecord["verdict"]["reasons"][number],
+): readonly Message[] {
+  if (overwrite !== undefined) return lostUpdateMessages(run.messages, overwrite.messageId);
+  return messagesForOperations(run, operations);
 }
 
 /** Maximum offset between a request's journal time and its history time, in runs from older releases. */
