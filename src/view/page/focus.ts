@@ -34,8 +34,8 @@ interface FailureMessages {
 const MAX_FINAL_MESSAGES = 20;
 
 /**
- * The messages that explain a failure: the last ones of the node that aborted the run, the first lost update, or else
- * those of the first verdict reason that cites operations. The text omits the line already shown next to the verdict.
+ * The messages that explain a failure: the last ones of the node that aborted the run, or else those of the first
+ * verdict reason that has any. The text omits the line already shown next to the verdict.
  */
 export function failureMessages(run: Run): FailureMessages | undefined {
   const { stopped, verdict } = run.record;
@@ -47,15 +47,8 @@ export function failureMessages(run: Run): FailureMessages | undefined {
     const text = `The last messages${name && ` to and from ${name}`}.`;
     return { text, messages: involved.slice(-MAX_FINAL_MESSAGES) };
   }
-  const [firstReason] = verdict.reasons;
-  // A lost update is the cause of the other reasons.
-  const reasons = [
-    ...verdict.reasons.filter(({ overwrite }) => overwrite !== undefined),
-    ...verdict.reasons,
-  ];
-  const candidates = reasons.values().map((reason): FailureMessages => {
-    const { text } = reason;
-    const caption = reason === firstReason ? text.split("\n").slice(1).join("\n") : text;
+  const candidates = verdict.reasons.values().map((reason, index): FailureMessages => {
+    const caption = index === 0 ? reason.text.split("\n").slice(1).join("\n") : reason.text;
     return { text: capitalise(caption), messages: messagesForReason(run, reason) };
   });
   return candidates.find(({ messages }) => messages.length > 0);

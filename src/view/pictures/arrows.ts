@@ -113,12 +113,16 @@ const CHARACTER_WIDTH_PX = 5.2;
 
 const LABEL_HEIGHT_PX = 11;
 
+/** With this few arrows, a label may span its arrow's full length without cluttering the diagram. */
+const MAX_SPARSE_ARROWS = 12;
+
 /** Labels each arrow that has space for it. Labels sit slightly towards the sender. */
 function drawLabels({ pen, colours }: Scene, arrows: readonly Arrow[]): void {
   pen.font = `10px ${colours.font}`;
   pen.textAlign = "center";
   pen.textBaseline = "alphabetic";
   pen.fillStyle = colours.text;
+  const marginPx = arrows.length <= MAX_SPARSE_ARROWS ? 0 : 14;
   const placed: { readonly x: number; readonly y: number; readonly width: number }[] = [];
   for (const { message, x1, y1, x2, y2 } of arrows) {
     const dx = x2 - x1;
@@ -135,7 +139,7 @@ function drawLabels({ pen, colours }: Scene, arrows: readonly Arrow[]): void {
       const across = Math.abs(offsetX * dy - offsetY * dx) / length;
       return along > (width + other.width) / 2 || across > LABEL_HEIGHT_PX;
     });
-    if (!isFree || length < width + 14) continue;
+    if (!isFree || length < width + marginPx) continue;
     placed.push({ x, y, width });
     pen.save();
     pen.translate(x, y);
