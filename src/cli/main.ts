@@ -14,6 +14,7 @@ import { VERSION } from "./version.ts";
 /** Commands are imported lazily so that they add nothing to a node's start-up time. */
 const COMMANDS: ReadonlyMap<string, Command> = new Map([
   ["test", async (args) => (await import("./test.ts")).testCommand(args)],
+  ["fuzz", async (args) => (await import("./fuzz.ts")).fuzzCommand(args)],
   ["check", async (args) => (await import("./check.ts")).checkCommand(args)],
   ["report", async (args) => (await import("./report.ts")).reportCommand(args)],
   ["shrink", async (args) => (await import("./shrink.ts")).shrinkCommand(args)],
@@ -29,7 +30,7 @@ export async function main(args: readonly string[]): Promise<never> {
   const command = COMMANDS.get(name);
   if (command !== undefined) {
     const hasProgram = rest.includes("--virtual") && rest.some((arg) => /^--bin\b/u.test(arg));
-    const runsPrograms = name === "shrink" || (name === "test" && hasProgram);
+    const runsPrograms = name === "test" && hasProgram;
     process.exit(await (runsPrograms && Bun.isMainThread ? runInWorker() : command(rest)));
   }
   try {
@@ -79,6 +80,7 @@ ${wrap(description)}
 
 usage: eddy [options]     run a node on stdin and stdout
        eddy test          test any node, as Maelstrom does
+       eddy fuzz          search many short runs for a bug in your node
        eddy check FILE    check a recorded history
        eddy report DIR    write an HTML report for a recorded run
        eddy shrink        reduce a failing run to a minimal one

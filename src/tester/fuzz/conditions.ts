@@ -64,7 +64,7 @@ export function unusualConditions(run: FuzzRun, { base }: SearchSpace): readonly
     });
   }
   const idleMs = (faults.at(-1)?.atMs ?? 0) - (requests.at(-1)?.atMs ?? 0);
-  if (isScripted && idleMs >= MIN_IDLE_MS) {
+  if (isScripted && run.rate === 0 && idleMs >= MIN_IDLE_MS) {
     conditions.push({
       name: "idle",
       text: "a fault that outlasts the last operation",

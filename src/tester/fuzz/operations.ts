@@ -3,7 +3,7 @@
 import { type PacketContent } from "../run/network.ts";
 import { type Random } from "../run/random.ts";
 import { type PlannedOperation } from "../shrink/plan.ts";
-import { toRequest } from "../shrink/recorded-plan.ts";
+import { toRequest } from "../shrink/requests.ts";
 import { WORKLOADS } from "../workloads/index.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
 

@@ -1,0 +1,123 @@
+/** `eddy fuzz`: searches many short, varied runs for a failure, and shrinks the first that it confirms. */
+
+import { join } from "node:path";
+import { isSelfEvident, pluralize } from "../tester/tester.ts";
+import { reportFailure, type Command } from "./command.ts";
+import { abortOnSignal, ExitCode, reraiseSigintOnExit } from "./exit.ts";
+import { FUZZ_OPTIONS, parseFuzzArgs, type FuzzCommand } from "./fuzz/command.ts";
+import { conclude } from "./fuzz/conclude.ts";
+import { type Finding } from "./fuzz/confirm.ts";
+import { describeTrial, exitCodeOf, printResult, toJson, type FuzzResult } from "./fuzz/output.ts";
+import { FOLLOW_UP_MS, Search, WIND_DOWN_MS } from "./fuzz/search.ts";
+import { formatOptions } from "./options.ts";
+import { openPool, type Pool } from "./search/pool.ts";
+import { storeTrial } from "./shrink/store-trial.ts";
+import { openInBrowser, printErr, printOut, redraw, stderr, stdout } from "./terminal.ts";
+import { wrap } from "./text.ts";
+
+const HELP = `usage: eddy fuzz [options] [-- node arguments]
+
+  eddy fuzz --challenge 4 --bin ./my-node
+  eddy fuzz -w lin-kv --nemesis partition --command 'python3 raft.py' --time 5m
+
+Searches for the bugs that a single test misses. It runs many short tests at
+once, varying the load, the latency, the timing of faults and the cluster size.
+The first confirmed failure is shrunk, explained and saved in store/. It uses
+virtual time where it can. Ctrl+C prints the best result so far.
+
+${formatOptions(FUZZ_OPTIONS, 18)}
+
+${wrap(
+  "It also takes the options of eddy test (see eddy test --help). Those that you give stay fixed, " +
+    "and only the faults of --challenge or --nemesis are injected. --seed fixes the sequence of " +
+    "runs, --test-count limits their number, --virtual rules out real time, and --verbose lists " +
+    "every run.",
+)}
+
+exit codes: 0 no finding, 1 invalid, 2 slow convergence or unknown,
+            3 a node crashed or the search failed, 64 usage error,
+            129, 130 or 143 interrupted by a signal
+`;
+
+const PROGRESS_INTERVAL_MS = 200;
+
+export const fuzzCommand: Command = async (args) => {
+  try {
+    const command = parseFuzzArgs(args);
+    if (command === undefined) {
+      printOut(HELP);
+      return ExitCode.valid;
+    }
+    const { test } = command;
+    const out = test.isJson ? stderr : stdout;
+    for (const text of test.notes) printErr(`eddy fuzz: ${text}`);
+    const signal = abortOnSignal();
+    reraiseSigintOnExit();
+    const pool = await openPool(test, {
+      isRealTime: command.isRealTime,
+      isVirtualOnly: test.isVirtual,
+      jobs: command.jobs,
+      onFallback: note,
+    });
+    out.print(`Seed ${test.seed}`);
+    const result = await fuzz(command, pool, signal).finally(() => {
+      redraw("");
+      return pool.close();
+    });
+    printResult(out, result);
+    if (test.isJson) printOut(JSON.stringify(toJson(result)));
+    if (test.opensReport && result.path !== undefined) {
+      openInBrowser(join(result.path, "report.html"));
+    }
+    return exitCodeOf(result);
+  } catch (error) {
+    return reportFailure("fuzz", error);
+  }
+};
+
+async function fuzz(command: FuzzCommand, pool: Pool, signal: AbortSignal): Promise<FuzzResult> {
+  const startMs = performance.now();
+  const search = new Search(command, pool, {
+    onTrial(...trial) {
+      if (command.test.isVerbose) note(describeTrial(...trial));
+    },
+  });
+  const progress = setInterval(() => {
+    redraw(describeProgress(command, search, performance.now() - startMs));
+  }, PROGRESS_INTERVAL_MS);
+  await search.run(signal).finally(() => clearInterval(progress));
+  const searchMs = performance.now() - startMs;
+
+  const finding = bestFinding(search);
+  const usedMs = Math.max(search.confirmationMs, searchMs - command.seconds * 1000);
+  const seconds = (FOLLOW_UP_MS - WIND_DOWN_MS - usedMs) / 1000;
+  const conclusion =
+    finding &&
+    (await conclude(finding, { command, pool, signal }, seconds, (text) => {
+      redraw(`Shrinking run ${finding.runNumber} (${finding.failure.title}): ${text}`);
+    }));
+  const path = conclusion && storeTrial(conclusion.trial);
+  return { command, search, searchMs, conclusion, path, signalExitCode: signal.reason };
+}
+
+/** A wrong result needs no confirmation to be worth reporting, if the search was cut short. */
+function bestFinding({ finding, pending }: Search): Finding | undefined {
+  if (finding !== undefined && finding.status !== "slow") return finding;
+  const evident = pending.values().find(({ failure }) => isSelfEvident(failure));
+  return evident === undefined ? finding : { ...evident, status: "seen-once" };
+}
+
+function describeProgress({ seconds }: FuzzCommand, search: Search, elapsedMs: number): string {
+  const [suspect] = search.pending.values();
+  const effort = `${pluralize(search.coverage.runCount, "run")}, ${Math.floor(elapsedMs / 1000)} of ${seconds} s`;
+  if (suspect !== undefined) {
+    return `${effort}: confirming run ${suspect.runNumber} (${suspect.failure.title})`;
+  }
+  return search.finding?.status === "slow" ? `${effort}: slow convergence so far` : effort;
+}
+
+/** Prints a line on stderr without leaving the status line in it. */
+function note(line: string): void {
+  redraw("");
+  printErr(line);
+}

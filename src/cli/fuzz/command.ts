@@ -1,0 +1,131 @@
+/** Parses the command line of `eddy fuzz`: the options of `eddy test`, plus a few of its own. */
+
+import { makeSearchSpace, type Dimension, type SearchSpace } from "../../tester/tester.ts";
+import { integer, number, UsageError } from "../option-values.ts";
+import {
+  applyOptions,
+  defineOption,
+  disable,
+  enable,
+  fieldSetter,
+  groupByName,
+  splitNodeArgs,
+  tokenize,
+  type Option,
+  type OptionValues,
+} from "../options.ts";
+import { parseTestArgs } from "../test/command.ts";
+import { OPTIONS as TEST_OPTIONS } from "../test/options.ts";
+import { type TestCommand } from "../test/settings.ts";
+
+interface FuzzSettings {
+  seconds: number;
+  jobs: number | undefined;
+  isRealTime: boolean;
+  injectsFaults: boolean;
+}
+
+export interface FuzzCommand extends Readonly<FuzzSettings> {
+  /** The test that `eddy test` would run with these options. */
+  readonly test: TestCommand;
+  readonly space: SearchSpace;
+  /** `--test-count`, or Infinity. */
+  readonly maxRuns: number;
+}
+
+const DEFAULTS: FuzzSettings = {
+  seconds: 60,
+  jobs: undefined,
+  isRealTime: false,
+  injectsFaults: true,
+};
+
+/** About eleven days. Timers cannot be set much further ahead. */
+const MAX_SECONDS = 1_000_000;
+
+const set = fieldSetter<FuzzSettings>(DEFAULTS);
+
+export const FUZZ_OPTIONS: readonly Option<FuzzSettings>[] = [
+  defineOption(
+    "--time SECONDS",
+    "time budget for the search; confirming and shrinking take at most another minute",
+    set("seconds", number(1, MAX_SECONDS, "seconds")),
+  ),
+  defineOption("--jobs N", "the most runs at once", {
+    ...set("jobs", integer(1)),
+    default: "as many as the machine can take",
+  }),
+  defineOption("--real-time", "never use virtual time", set("isRealTime", enable)),
+  defineOption(
+    "--no-faults",
+    "inject no faults, not even the partitions that 3d and 3e must tolerate",
+    set("injectsFaults", disable),
+  ),
+];
+
+/** The options that fix each dimension. */
+const FIXING_OPTIONS: readonly (readonly [Dimension, readonly string[]])[] = [
+  // A scenario and --isolated-node refer to nodes by name.
+  ["nodes", ["node-count", "node", "nodes", "nodes-file", "scenario", "isolated-node"]],
+  ["concurrency", ["concurrency"]],
+  ["rate", ["rate"]],
+  ["timeLimit", ["time-limit"]],
+  ["latency", ["latency"]],
+  ["latencyDistribution", ["latency-dist"]],
+  ["keyCount", ["key-count"]],
+  ["maxTxnLength", ["max-txn-length"]],
+  [
+    "faultSchedule",
+    [
+      "nemesis-interval",
+      "partition-kinds",
+      "isolated-node",
+      "kill-groups",
+      "pause-groups",
+      "one-way-groups",
+    ],
+  ],
+  ["scenario", ["scenario"]],
+];
+
+/** Options of `eddy test` that would mix the output of many runs. */
+const IGNORED_OPTIONS = ["edn", "log-stderr", "log-net-send", "log-net-recv"] as const;
+
+/** Returns undefined for `--help`. Throws a UsageError on invalid arguments. */
+export function parseFuzzArgs(args: readonly string[]): FuzzCommand | undefined {
+  const { commandArgs, nodeArgs } = splitNodeArgs(args);
+  const tokens = tokenize(commandArgs, [...FUZZ_OPTIONS, ...TEST_OPTIONS]);
+  const testTokens = tokens.filter(({ name }) => !FUZZ_OPTIONS.some((own) => own.name === name));
+  const test = parseTestArgs([...testTokens.flatMap((token) => token.args), "--", ...nodeArgs]);
+  if (test === undefined) return undefined;
+
+  const values = groupByName(tokens);
+  const settings = { ...DEFAULTS };
+  applyOptions(FUZZ_OPTIONS, values, settings);
+  if (settings.isRealTime && test.isVirtual) {
+    throw new UsageError("--virtual and --real-time both choose the clock; use only one");
+  }
+  if (!settings.injectsFaults && values.has("nemesis")) {
+    throw new UsageError("--no-faults contradicts --nemesis; use only one");
+  }
+  for (const name of IGNORED_OPTIONS.filter((ignored) => values.has(ignored))) {
+    test.notes.push(
+      `--${name} has no effect here; add it to the command that reproduces a finding`,
+    );
+  }
+  const space = makeSearchSpace(test, fixedDimensions(values), test.challenge);
+  return {
+    ...settings,
+    test,
+    space: settings.injectsFaults ? space : { ...space, base: { ...test, faults: [] }, faults: [] },
+    maxRuns: values.has("test-count") ? test.testCount : Infinity,
+  };
+}
+
+function fixedDimensions(values: OptionValues): ReadonlySet<Dimension> {
+  const given = FIXING_OPTIONS.filter(([, names]) => names.some((name) => values.has(name)));
+  const fixed = new Set(given.map(([dimension]) => dimension));
+  // A total number of clients, unlike a number per node, suits only one cluster size.
+  if (/\d$/u.test(values.get("concurrency")?.at(-1) ?? "")) fixed.add("nodes");
+  return fixed;
+}

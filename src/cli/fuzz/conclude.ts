@@ -1,0 +1,89 @@
+/** Shrinks a finding, and works out whether it needs conditions that the user's test never has. */
+
+import {
+  isSameFailure,
+  failuresIn,
+  ordinaryRun,
+  unusualConditions,
+  type Condition,
+  type FuzzRun,
+} from "../../tester/tester.ts";
+import { type Trial } from "../search/pool.ts";
+import { shrinkRun, type Shrunk } from "../shrink/shrink-run.ts";
+import { showsFailure, type Finding, type RerunContext } from "./confirm.ts";
+
+export interface Conclusion {
+  readonly finding: Finding;
+  /** Undefined if no smaller run failed in time. */
+  readonly shrunk: Shrunk | undefined;
+  /** The run to store and to show. */
+  readonly trial: Trial;
+  readonly conditions: readonly Condition[];
+  /** Whether a failure from virtual time recurred in real time. Undefined if it was not replayed. */
+  readonly realTime: Shrunk["realTime"];
+}
+
+/** With less time than this, not even one smaller run could be tried. */
+const MIN_SHRINK_SECONDS = 2;
+
+export async function conclude(
+  finding: Finding,
+  context: RerunContext,
+  seconds: number,
+  progress: (text: string) => void,
+): Promise<Conclusion> {
+  const { pool, signal } = context;
+  const { trial, failure } = finding;
+  const unshrunk = { finding, shrunk: undefined, trial, conditions: [], realTime: undefined };
+  if (signal.aborted || seconds < MIN_SHRINK_SECONDS) return unshrunk;
+
+  const deadline = AbortSignal.any([signal, AbortSignal.timeout(Math.floor(seconds * 1000))]);
+  const timed = { ...context, signal: deadline };
+  const failures = failuresIn(trial.checked, trial.outcome.violations).filter((other) =>
+    isSameFailure(failure, other),
+  );
+  const [needed, result] = await Promise.all([
+    neededConditions(finding, timed),
+    shrinkRun({ ...trial, failures }, { pool, seconds, signal, progress }),
+  ]);
+  if (!("plan" in result)) {
+    return { ...unshrunk, conditions: needed, realTime: await replay(finding, timed) };
+  }
+  // The shrinker may have got rid of a condition after all.
+  const remaining = unusualConditions(result.trial.command, context.command.space);
+  const conditions = needed.filter(({ name }) => remaining.some((other) => other.name === name));
+  return { finding, shrunk: result, trial: result.trial, conditions, realTime: result.realTime };
+}
+
+/** A race may need a few seeds to recur. */
+const CONTROL_SEEDS = 3;
+const MAX_NODES_IN_CONTROLS = 10;
+
+async function neededConditions(
+  { run, failure }: Finding,
+  context: RerunContext,
+): Promise<readonly Condition[]> {
+  const { space } = context.command;
+  const conditions = unusualConditions(run, space);
+  if (conditions.length === 0) return [];
+  const fails = async (control: FuzzRun): Promise<boolean> => {
+    const maxCount = context.pool.clock === "virtual" ? CONTROL_SEEDS : 1;
+    const count = Math.min(maxCount, Math.ceil(MAX_NODES_IN_CONTROLS / control.nodes.length));
+    const results = Array.from({ length: count }, (_, offset) =>
+      showsFailure({ ...control, seed: run.seed + offset }, failure, context),
+    );
+    return (await Promise.all(results)).includes(true);
+  };
+  const controls = [ordinaryRun(space), ...conditions.map(({ control }) => control)];
+  const [failsOrdinarily, ...failsWithout] = await Promise.all(controls.map(fails));
+  return failsOrdinarily ? [] : conditions.filter((_, index) => !failsWithout[index]);
+}
+
+async function replay(
+  { run, trial, failure }: Finding,
+  context: RerunContext,
+): Promise<Conclusion["realTime"]> {
+  if (trial.clock === "real" || !context.pool.hasRealTime) return undefined;
+  if (await showsFailure(run, failure, context, { isRealTime: true })) return "reproduced";
+  return context.signal.aborted ? undefined : "not-reproduced";
+}

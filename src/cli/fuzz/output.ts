@@ -1,0 +1,192 @@
+/** Prints the result of a search, for people and for scripts. */
+
+import { join } from "node:path";
+import { formatList, pluralize } from "../../tester/tester.ts";
+import { ExitCode } from "../exit.ts";
+import { type Trial } from "../search/pool.ts";
+import { formatCommandLine } from "../self.ts";
+import { type Stream } from "../terminal.ts";
+import { formatTable, wrap } from "../text.ts";
+import { type FuzzCommand } from "./command.ts";
+import { type Conclusion } from "./conclude.ts";
+import { type Suspect } from "./confirm.ts";
+import { type Search } from "./search.ts";
+
+export interface FuzzResult {
+  readonly command: FuzzCommand;
+  readonly search: Search;
+  readonly searchMs: number;
+  readonly conclusion: Conclusion | undefined;
+  /** The directory of the stored run, if there is a finding. */
+  readonly path: string | undefined;
+  /** The exit code of the signal that interrupted the command, if one did. */
+  readonly signalExitCode: number | undefined;
+}
+
+export function exitCodeOf(result: FuzzResult): number {
+  return result.signalExitCode ?? verdictCode(result);
+}
+
+function verdictCode({ conclusion, search }: FuzzResult): number {
+  if (conclusion === undefined) {
+    const isOpen = search.coverage.runCount === 0 || search.pending.size > 0;
+    return isOpen ? ExitCode.unknown : ExitCode.valid;
+  }
+  const { status, failure } = conclusion.finding;
+  if (status === "slow") return ExitCode.unknown;
+  return failure.kind === "crash" ? ExitCode.failed : ExitCode.invalid;
+}
+
+export function printResult(out: Stream, result: FuzzResult): void {
+  const { conclusion, path } = result;
+  if (conclusion === undefined) {
+    printCoverage(out, result);
+    return;
+  }
+  const tone = conclusion.finding.status === "slow" ? "warning" : "failure";
+  out.print(out.paint(tone, wrap(headline(conclusion))));
+  for (const paragraph of explain(conclusion, result.command)) out.print(`\n${wrap(paragraph)}`);
+  out.print(`\nReproduce: ${reproduceCommand(conclusion)}`);
+  if (path !== undefined) out.print(`Report: ${join(path, "report.html")}`);
+}
+
+function printCoverage(out: Stream, result: FuzzResult): void {
+  const { search, searchMs, signalExitCode } = result;
+  const { coverage, realTimeRunCount } = search;
+  const effort = `${pluralize(coverage.runCount, "run")} in ${Math.round(searchMs / 1000)} s`;
+  const clocks =
+    realTimeRunCount === coverage.runCount
+      ? "real time"
+      : realTimeRunCount === 0
+        ? "virtual time"
+        : `${realTimeRunCount} in real time, the rest in virtual time`;
+  const isValid = verdictCode(result) === ExitCode.valid && signalExitCode === undefined;
+  const verdict = isValid ? "Valid" : signalExitCode === undefined ? "Unknown" : "Interrupted";
+  if (coverage.runCount === 0) {
+    const advice = signalExitCode === undefined ? " Allow more time with --time." : "";
+    out.print(out.paint("warning", `${verdict}: no run finished.${advice}`));
+    return;
+  }
+  const text = `${verdict}: no finding after ${effort} (${clocks}).`;
+  out.print(out.paint(isValid ? "success" : "warning", wrap(text)));
+  out.print(`\n${formatTable(coverage.describe(), 11)}`);
+  for (const { runNumber, failure, trial } of search.pending.values()) {
+    out.print(`\n${wrap(`Run ${runNumber} failed, but was not confirmed: ${failure.text}`)}`);
+    out.print(`Repeat: ${trial.checked.run.repeat}`);
+  }
+}
+
+function headline({ finding, shrunk }: Conclusion): string {
+  const { status, failure, runNumber } = finding;
+  const details = shrunk === undefined ? `run ${runNumber}` : `run ${runNumber}, ${shrunk.summary}`;
+  if (status === "slow") return `Unknown: slow convergence (${details})`;
+  const verdict = failure.kind === "crash" ? "Failed" : "Invalid";
+  return `${verdict}: ${shrunk?.title ?? failure.title} (${details})`;
+}
+
+const REAL_TIME_TEXTS = {
+  reproduced: "The failure was found in virtual time, and recurred in real time.",
+  "not-reproduced":
+    "The failure was found in virtual time, and did not recur in real time. Its schedule is rare, but legal.",
+} as const;
+
+function explain(conclusion: Conclusion, { test }: FuzzCommand): readonly string[] {
+  const { finding, shrunk, conditions, realTime } = conclusion;
+  const { failure, status, run, curedAfterSeconds } = finding;
+  const paragraphs = [...(shrunk?.paragraphs ?? [failure.text, "No smaller run failed in time."])];
+  if (shrunk === undefined && realTime !== undefined) paragraphs.push(REAL_TIME_TEXTS[realTime]);
+  if (shrunk === undefined && status === "seen-once") {
+    paragraphs.push("The failure has not recurred, which suggests a rare race.");
+  }
+  if (status === "slow") {
+    paragraphs.push(
+      `The nodes had not converged after a recovery period of ${run.recoverySeconds} s, but had ` +
+        `after ${curedAfterSeconds} s. Nothing worse turned up.`,
+    );
+  }
+  if (conditions.length > 0) {
+    const needs = formatList(
+      conditions.map(({ text }) => text),
+      "and",
+    );
+    const subject = test.challenge === undefined ? "your test" : `challenge ${test.challenge}`;
+    const options = formatList(
+      conditions.map(({ args }) => args.join(" ")),
+      "or",
+    );
+    paragraphs.push(
+      `The failure was seen only with ${needs}, which ${subject} itself never has. To rule that ` +
+        `out, add ${options}.`,
+    );
+  }
+  return paragraphs;
+}
+
+function reproduceCommand({ shrunk, trial }: Conclusion): string {
+  return shrunk === undefined ? trial.checked.run.repeat : formatCommandLine(shrunk.reproduceArgs);
+}
+
+function countOperations({ outcome }: Trial): number {
+  return outcome.history.filter(({ type, isFinal }) => type === "invoke" && !isFinal).length;
+}
+
+/** The line that `--verbose` prints for each run. */
+export function describeTrial(
+  runNumber: number,
+  trial: Trial,
+  suspect: Suspect | undefined,
+): string {
+  const { command, clock, checked } = trial;
+  const details = [
+    pluralize(command.nodes.length, "node"),
+    pluralize(countOperations(trial), "operation"),
+    `latency ${command.latencyMs} ms`,
+    pluralize(checked.verdict?.faults.length ?? 0, "fault"),
+    `${clock} time`,
+  ];
+  return `Run ${runNumber}: ${details.join(", ")}: ${suspect?.failure.title ?? "passed"}`;
+}
+
+export function toJson(result: FuzzResult): object {
+  const { command, search, searchMs, conclusion, path } = result;
+  const code = verdictCode(result);
+  const isComplete = result.signalExitCode === undefined || conclusion !== undefined;
+  const validity = { 0: true, 1: false, 2: "unknown" }[code] ?? null;
+  return {
+    "valid?": isComplete ? validity : null,
+    fuzz: {
+      "exit-code": exitCodeOf(result),
+      seed: command.test.seed,
+      "run-count": search.coverage.runCount,
+      "real-time-run-count": search.realTimeRunCount,
+      "search-ms": Math.round(searchMs),
+      varied: search.coverage,
+    },
+    finding: conclusion === undefined ? null : findingToJson(conclusion, command, path),
+  };
+}
+
+function findingToJson(
+  conclusion: Conclusion,
+  command: FuzzCommand,
+  path: string | undefined,
+): object {
+  const { finding, shrunk, trial, conditions, realTime } = conclusion;
+  const { kind, type, title, text } = shrunk?.failure ?? finding.failure;
+  return {
+    status: finding.status,
+    kind,
+    type: type ?? null,
+    title: shrunk?.title ?? title,
+    text,
+    explanation: explain(conclusion, command).join("\n\n"),
+    run: finding.runNumber,
+    clock: trial.clock,
+    "real-time": realTime ?? null,
+    "original-operation-count": countOperations(finding.trial),
+    "operation-count": countOperations(trial),
+    "ruled-out-by": conditions.map(({ args }) => args),
+    reproduce: reproduceCommand(conclusion),
+    store: path ?? null,
+  };
+}

@@ -1,0 +1,229 @@
+/** The search: keeps the pool full of generated runs until a finding is confirmed or time is up. */
+
+import {
+  Coverage,
+  generateRun,
+  minDurationMs,
+  suspectsIn,
+  withLongRecovery,
+  type FailureKind,
+  type FuzzRun,
+} from "../../tester/tester.ts";
+import { type Pool, type Trial } from "../search/pool.ts";
+import { type FuzzCommand } from "./command.ts";
+import { confirm, type Finding, type Suspect } from "./confirm.ts";
+import { toTestCommand } from "./run-command.ts";
+
+/** Confirming and shrinking together may take this long. */
+export const FOLLOW_UP_MS = 60_000;
+
+/** These first runs may outlast the budget, so that even a short search has a result. */
+const MIN_RUNS = 4;
+
+/**
+ * In virtual time, threads switch only at system calls. To catch data races, one run in this many goes
+ * to real time, up to a few at once.
+ */
+const REAL_TIME_PERIOD = 4;
+const REAL_TIME_RUNS_PER_WORKER = 4;
+
+/** Runs that wait in the pool's queue, per virtual-time worker. They let the pool gauge the demand. */
+const QUEUED_RUNS_PER_WORKER = 3;
+
+/** The search ends early if this many runs in a row are too long for the time that is left. */
+const MAX_SKIPPED_RUNS = 200;
+
+export interface SearchObserver {
+  /** Called for each generated run that finishes. */
+  onTrial?(runNumber: number, trial: Trial, suspect: Suspect | undefined): void;
+}
+
+const STATUS_RANKS: Readonly<Record<Finding["status"], number>> = {
+  slow: 1,
+  "seen-once": 2,
+  confirmed: 3,
+};
+
+export class Search {
+  readonly coverage: Coverage = new Coverage();
+  realTimeRunCount = 0;
+  /** The most serious finding so far. */
+  finding: Finding | undefined;
+  /** The time that went into confirming `finding`, if it ended the search. */
+  confirmationMs = 0;
+  /** Suspects that are being confirmed, or whose confirmation was cut short. One per kind. */
+  readonly pending: Map<FailureKind, Suspect> = new Map();
+
+  readonly #command: FuzzCommand;
+  readonly #pool: Pool;
+  readonly #observer: SearchObserver;
+  readonly #deadlineMs: number;
+  /** Aborted when the budget is spent. */
+  readonly #budget = new AbortController();
+  /** Aborted when the search is over, whatever the reason. */
+  readonly #end = new AbortController();
+  readonly #idle = Promise.withResolvers<void>();
+  /** The next suspect of each kind that is being confirmed. */
+  readonly #backlog = new Map<FailureKind, Suspect>();
+  /** Kinds that have stopped the other runs in vain. */
+  readonly #falseAlarms = new Set<FailureKind>();
+  #taskCount = 0;
+  #nextIndex = 0;
+  #queuedCount = 0;
+  #sideRunCount = 0;
+  #skippedCount = 0;
+
+  constructor(command: FuzzCommand, pool: Pool, observer: SearchObserver = {}) {
+    this.#command = command;
+    this.#pool = pool;
+    this.#observer = observer;
+    this.#deadlineMs = performance.now() + command.seconds * 1000;
+  }
+
+  /** Resolves when the search is over and its runs have stopped. Rejects if the harness fails. */
+  async run(signal: AbortSignal): Promise<void> {
+    const budgetMs = this.#deadlineMs - performance.now();
+    const end = (): void => this.#stop();
+    using cleanup = new DisposableStack();
+    cleanup.defer(end);
+    cleanup.adopt(
+      setTimeout(() => this.#budget.abort(), budgetMs),
+      clearTimeout,
+    );
+    cleanup.adopt(setTimeout(end, budgetMs + FOLLOW_UP_MS - WIND_DOWN_MS), clearTimeout);
+    signal.addEventListener("abort", end);
+    cleanup.defer(() => signal.removeEventListener("abort", end));
+    if (signal.aborted) return;
+    this.#fill();
+    await this.#idle.promise;
+  }
+
+  #stop(): void {
+    this.#end.abort();
+    this.#budget.abort();
+  }
+
+  #spawn(task: Promise<void>): void {
+    this.#taskCount++;
+    void task.catch(this.#idle.reject).finally(() => {
+      this.#taskCount--;
+      this.#fill();
+      if (this.#taskCount === 0) this.#idle.resolve();
+    });
+  }
+
+  /** Submits generated runs until a few are waiting in the pool's queue. */
+  #fill(): void {
+    const isVirtual = this.#pool.clock === "virtual";
+    const maxQueued = isVirtual ? QUEUED_RUNS_PER_WORKER * this.#pool.concurrency : 1;
+    while (this.#queuedCount < maxQueued && this.#hasMoreRuns()) {
+      const index = this.#nextIndex++;
+      const isSideRun = isVirtual && this.#hasRoomForSideRun(index);
+      const isRealTime = !isVirtual || isSideRun;
+      const generated = generateRun(this.#command.space, index);
+      // Once the node is known to be slow, only a failure that outlasts a long recovery is news.
+      const hadLongRecovery = this.finding?.status === "slow";
+      const run = hadLongRecovery ? withLongRecovery(generated, !isRealTime) : generated;
+      const fits = index < MIN_RUNS || performance.now() + minDurationMs(run) < this.#deadlineMs;
+      if (!isVirtual && !fits) {
+        this.#skippedCount++;
+        continue;
+      }
+      this.#skippedCount = 0;
+      this.#spawn(this.#try(index, run, isSideRun && fits, hadLongRecovery));
+    }
+  }
+
+  #hasMoreRuns(): boolean {
+    const isExhausted =
+      this.#nextIndex >= this.#command.maxRuns || this.#skippedCount >= MAX_SKIPPED_RUNS;
+    return !isExhausted && !this.#budget.signal.aborted;
+  }
+
+  #hasRoomForSideRun(index: number): boolean {
+    const { hasRealTime, concurrency } = this.#pool;
+    // With --jobs, a sleeping run takes the place of many virtual ones.
+    const limit = Math.min(
+      REAL_TIME_RUNS_PER_WORKER * concurrency,
+      Math.floor((this.#command.jobs ?? Infinity) / 2),
+    );
+    const isDue = index >= MIN_RUNS && index % REAL_TIME_PERIOD === 0;
+    return hasRealTime && isDue && this.#sideRunCount < limit;
+  }
+
+  /** A side run uses real time while the rest of the search uses virtual time. */
+  async #try(
+    index: number,
+    run: FuzzRun,
+    isSideRun: boolean,
+    hadLongRecovery: boolean,
+  ): Promise<void> {
+    let isQueued = !isSideRun;
+    const leaveQueue = (): void => {
+      if (isQueued) this.#queuedCount--;
+      isQueued = false;
+      this.#fill();
+    };
+    if (isSideRun) this.#sideRunCount++;
+    else this.#queuedCount++;
+    const { test } = this.#command;
+    const { signal } = index < MIN_RUNS ? this.#end : this.#budget;
+    const options = { isRealTime: isSideRun, onStart: leaveQueue };
+    const trial = await this.#pool.run(toTestCommand(test, run), signal, options);
+    if (isSideRun) this.#sideRunCount--;
+    if (trial === undefined) return;
+
+    this.coverage.record(trial);
+    if (trial.clock === "real") this.realTimeRunCount++;
+    const runNumber = index + 1;
+    const [failure] = suspectsIn(trial, test);
+    const suspect = failure && { runNumber, run, trial, failure, hadLongRecovery };
+    this.#observer.onTrial?.(runNumber, trial, suspect);
+    if (suspect !== undefined) await this.#investigate(suspect);
+  }
+
+  /** Confirms one suspect of each kind at a time. Of those that arrive meanwhile, it keeps the smallest. */
+  async #investigate(suspect: Suspect): Promise<void> {
+    const { kind } = suspect.failure;
+    const { signal } = this.#end;
+    if (signal.aborted) return;
+    if (this.pending.has(kind)) {
+      const waiting = this.#backlog.get(kind);
+      if (waiting === undefined || sizeOf(suspect) < sizeOf(waiting))
+        this.#backlog.set(kind, suspect);
+      return;
+    }
+    this.pending.set(kind, suspect);
+    const startMs = performance.now();
+    const context = { command: this.#command, pool: this.#pool, signal };
+    const finding = await confirm(suspect, context, this.#falseAlarms.has(kind));
+    if (signal.aborted && finding?.status !== "confirmed") return;
+    this.pending.delete(kind);
+    if (finding !== undefined && rankOf(finding) > rankOf(this.finding)) this.finding = finding;
+    if (finding?.status === "confirmed") {
+      this.confirmationMs = performance.now() - startMs;
+      this.#stop();
+      return;
+    }
+    if (finding?.status === "slow" || !canStopOthersAgain(suspect)) this.#falseAlarms.add(kind);
+    const next = this.#backlog.get(kind);
+    this.#backlog.delete(kind);
+    if (next !== undefined && !this.#budget.signal.aborted) await this.#investigate(next);
+  }
+}
+
+/** Time to stop the runs and to store a finding before the follow-up period ends. */
+export const WIND_DOWN_MS = 3000;
+
+function rankOf(finding: Finding | undefined): number {
+  return finding === undefined ? 0 : STATUS_RANKS[finding.status];
+}
+
+function sizeOf({ trial }: Suspect): number {
+  return trial.outcome.history.length;
+}
+
+/** A wrong result that did not recur is a rare race, so the next one deserves the same effort. */
+function canStopOthersAgain({ failure }: Suspect): boolean {
+  return failure.kind === "safety" || failure.kind === "missing";
+}

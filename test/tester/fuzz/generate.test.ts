@@ -1,0 +1,146 @@
+import { describe, expect, test } from "bun:test";
+import { parseFuzzArgs, type FuzzCommand } from "../../../src/cli/fuzz/command.ts";
+import { toTestCommand } from "../../../src/cli/fuzz/run-command.ts";
+import { parseTestArgs } from "../../../src/cli/test/command.ts";
+import {
+  CHALLENGES,
+  checkOptions,
+  generateRun,
+  unusualConditions,
+  type FuzzRun,
+} from "../../../src/tester/tester.ts";
+
+function parse(line: string, ...args: readonly string[]): FuzzCommand {
+  return parseFuzzArgs(["--seed", "1", ...line.split(" "), ...args])!;
+}
+
+function generate(line: string, count = 120, ...args: readonly string[]): FuzzRun[] {
+  const { space } = parse(line, ...args);
+  return Array.from({ length: count }, (_, index) => generateRun(space, index));
+}
+
+function distinct<Value>(runs: readonly FuzzRun[], of: (run: FuzzRun) => Value | Value[]): Value[] {
+  return [...new Set(runs.flatMap(of))].toSorted() as Value[];
+}
+
+function faultsOf({ scenario, faults }: FuzzRun): string[] {
+  const actions = scenario.map(({ action }) => action);
+  return [...faults, ...actions.filter((action) => action !== "ask" && action !== "broadcast")];
+}
+
+test("the seed alone determines the sequence of runs", () => {
+  expect(generate("--challenge 4", 20)).toEqual(generate("--challenge 4", 20));
+  expect(generate("--challenge 4 --seed 2", 20)).not.toEqual(generate("--challenge 4", 20));
+});
+
+test("runs start tiny and grow to the challenge's cluster size", () => {
+  const runs = generate("--challenge 3d");
+  for (const { nodes, rate, scenario } of runs.slice(0, 4)) {
+    expect(nodes.length).toBeLessThanOrEqual(2);
+    expect(rate).toBe(0);
+    expect(scenario.filter(({ action }) => action === "ask").length).toBeLessThanOrEqual(7);
+  }
+  expect(Math.max(...runs.map(({ nodes }) => nodes.length))).toBe(25);
+});
+
+test("latency, its distribution and the key count vary", () => {
+  const runs = generate("--challenge 5b");
+  expect(distinct(runs, (run) => run.latencyMs)).toEqual(expect.arrayContaining([0, 10, 200]));
+  expect(distinct(runs, (run) => run.latencyDistribution)).toHaveLength(3);
+  expect(distinct(runs, (run) => run.keyCount)).toEqual(expect.arrayContaining([1, 2, 10]));
+});
+
+test("some partitions outlast the last operation by many seconds", () => {
+  const tails = generate("--challenge 3c", 30).map(({ scenario }) => {
+    const lastRequest = scenario.findLast(({ action }) => action === "ask");
+    return (scenario.at(-1)?.atMs ?? 0) - (lastRequest?.atMs ?? 0);
+  });
+  expect(Math.max(...tails)).toBeGreaterThan(10_000);
+});
+
+test.each([
+  ["--challenge 3b", []],
+  ["--challenge 5c", []],
+  ["--challenge 3c", ["cut", "heal", "partition"]],
+  ["--challenge 3e", ["cut", "heal", "partition"]],
+  ["--challenge 3e --no-faults", []],
+  ["--nemesis kill", ["kill", "restart"]],
+  ["--nemesis partition --partition-kinds one", ["partition"]],
+])("%s injects only %j", (line, faults) => {
+  expect(distinct(generate(line), faultsOf)).toEqual(faults);
+});
+
+describe("explicit options stay fixed", () => {
+  test.each([
+    ["--node-count 3", "nodes", ["n0", "n1", "n2"]],
+    ["--nodes a,b", "nodes", ["a", "b"]],
+    ["--concurrency 7", "concurrency", 7],
+    ["--latency 7", "latencyMs", 7],
+    ["--latency-dist uniform", "latencyDistribution", "uniform"],
+    ["--rate 7", "rate", 7],
+    ["--time-limit 2", "timeLimitSeconds", 2],
+    ["--recovery 2", "recoverySeconds", 2],
+    ["--key-count 7", "keyCount", 7],
+    ["--max-txn-length 7", "maxTxnLength", 7],
+    ["--nemesis-interval 7", "nemesisIntervalSeconds", 7],
+  ] as const)("%s", (option, field, value) => {
+    for (const run of generate(`--challenge 6c ${option}`, 40)) {
+      expect(run[field]).toEqual(value);
+      checkOptions(run);
+    }
+  });
+
+  test("--scenario", () => {
+    for (const run of generate("--challenge 3b", 20, "--scenario", "9s isolate n4")) {
+      expect(run.scenario).toEqual([{ atMs: 9000, action: "isolate", nodes: ["n4"] }]);
+      checkOptions(run);
+    }
+  });
+});
+
+test.each([
+  ...CHALLENGES.map(({ name }) => `--challenge ${name}`),
+  "-w lin-kv --nemesis partition,kill,pause,one-way,loss,duplicate",
+  "-w txn-list-append --nodes a,b --availability 0.5",
+])("the command line of each run for %s repeats that run", (line) => {
+  const { test: base, space } = parse(line);
+  for (const index of [0, 1, 30, 31, 32, 33, 99]) {
+    const { repeatArgs, notes: _, ...command } = toTestCommand(base, generateRun(space, index));
+    expect(parseTestArgs([...repeatArgs, "--seed", `${command.seed}`])).toMatchObject(command);
+  }
+});
+
+describe("conditions that the challenge never has", () => {
+  const { space } = parse("--challenge 3d");
+
+  test("the challenge itself has none", () => {
+    expect(unusualConditions(space.base, space)).toEqual([]);
+  });
+
+  test("each names the option that rules it out, and has a control without it", () => {
+    const scenario = [
+      { atMs: 0, action: "isolate", nodes: ["n0"] },
+      { atMs: 0, action: "broadcast", value: 1, node: "n0" },
+      { atMs: 9000, action: "heal" },
+    ] as const;
+    const run = {
+      ...space.base,
+      nodes: ["n0", "n1"],
+      concurrency: 4,
+      latencyMs: 5,
+      rate: 0,
+      scenario,
+    };
+    const conditions = unusualConditions(run, space);
+    expect(conditions.map(({ args }) => args.join(" "))).toEqual([
+      "--latency 100 --latency-dist constant",
+      "--node-count 25",
+      "--concurrency 1n",
+      "--no-faults",
+      "--rate 100",
+    ]);
+    for (const { name, control } of conditions) {
+      expect(unusualConditions(control, space).map((other) => other.name)).not.toContain(name);
+    }
+  });
+});

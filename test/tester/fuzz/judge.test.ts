@@ -1,0 +1,118 @@
+import { expect, test } from "bun:test";
+import { parseNodeArgs } from "../../../src/cli/node.ts";
+import { parseTestArgs } from "../../../src/cli/test/command.ts";
+import { record, toTrial, type Trial } from "../../../src/cli/search/trial.ts";
+import { type Host, KV, Node } from "../../../src/index.ts";
+import {
+  decodeOutcome,
+  encodeOutcome,
+  runVirtual,
+  suspectsIn,
+} from "../../../src/tester/tester.ts";
+import { makeNode as makeBuiltInNode } from "../../../src/broadcast/make-node.ts";
+import { formatResults } from "../../../src/tester/system.ts";
+
+type MakeNode = (host: Host) => Node;
+
+async function run(
+  makeNode: Parameters<typeof runVirtual>[1],
+  line: string,
+  scenario = "",
+): Promise<Trial> {
+  const command = parseTestArgs([...line.split(" "), "--seed", "1", "--scenario", scenario])!;
+  const recording = await record(
+    { run: (options, { observer }) => runVirtual(options, makeNode, { observer }) },
+    command,
+    { directory: "unused", signal: new AbortController().signal },
+  );
+  return toTrial(command, recording);
+}
+
+/** The kinds of suspect, for a user's test that has no latency. */
+function suspects(trial: Trial): string[] {
+  return suspectsIn(trial, { ...trial.command, latencyMs: 0 }).map(({ kind }) => kind);
+}
+
+/** Serves `generate` and `read` after this many round trips to lin-kv, or never. */
+function nodeWithRoundTrips(count: number): MakeNode {
+  return (host) => {
+    const node = new Node(host);
+    const store = new KV(node, "lin-kv");
+    const work = async (): Promise<void> => {
+      if (count === Infinity) await new Promise(() => {});
+      for (let trip = 0; trip < count; trip++) await store.write("key", trip);
+    };
+    node.on("read", async (request) => {
+      await work();
+      node.reply(request, { type: "read_ok", value: 0 });
+    });
+    node.on("generate", async (request) => {
+      await work();
+      node.reply(request, { type: "generate_ok", id: host.random() });
+    });
+    return node;
+  };
+}
+
+const FINAL_READ = "-w g-counter --node-count 1 --rate 0 --time-limit 1 --latency 200";
+
+test("a node that never replies to the final read is a suspect", async () => {
+  expect(suspects(await run(nodeWithRoundTrips(Infinity), FINAL_READ))).toEqual(["hang"]);
+});
+
+test("a node that is still working through slow round trips is not", async () => {
+  const trial = await run(nodeWithRoundTrips(20), FINAL_READ);
+  expect(trial.checked.verdict?.timeoutCount).toBe(1);
+  expect(suspects(trial)).toEqual([]);
+});
+
+const AVAILABLE = "-w unique-ids --node-count 2 --rate 0 --time-limit 9 --availability total";
+const GENERATE = '0s ask n0 {"type":"generate"}';
+
+test("a late reply on a healthy network is overload, not unavailability", async () => {
+  const trial = await run(nodeWithRoundTrips(15), `${AVAILABLE} --latency 200`, GENERATE);
+  expect(trial.checked.verdict?.availability.validity).toBe(false);
+  expect(suspects(trial)).toEqual([]);
+});
+
+function makeDependentNode(host: Host): Node {
+  const node = new Node(host);
+  node.on("ping", (request) => node.reply(request, { type: "pong" }));
+  node.on("generate", async (request) => {
+    await node.rpc("n1", { type: "ping" }).catch(() => new Promise(() => {}));
+    node.reply(request, { type: "generate_ok", id: 1 });
+  });
+  return node;
+}
+
+test("a node that waits for its peer during a partition is unavailable", async () => {
+  expect(suspects(await run(makeDependentNode, AVAILABLE, `0s isolate n0; ${GENERATE}`))).toEqual([
+    "availability",
+  ]);
+});
+
+function makeLeaderlessNode(host: Host): Node {
+  const node = new Node(host);
+  node.on("cas", (request) => node.reply(request, { type: "error", code: 11, text: "no leader" }));
+  return node;
+}
+
+test("a short run in which no cas succeeds is invalid, but not a suspect", async () => {
+  const cas = '0s ask n0 {"type":"cas","key":0,"from":1,"to":2}';
+  const trial = await run(
+    makeLeaderlessNode,
+    "-w lin-kv --node-count 1 --rate 0 --time-limit 1",
+    cas,
+  );
+  expect(trial.checked.summary.validity).toBe(false);
+  expect(suspects(trial)).toEqual([]);
+});
+
+test("an outcome gives the same results after it has crossed a process boundary", async () => {
+  const line =
+    "--node-count 3 --rate 20 --time-limit 3 --nemesis partition,kill --nemesis-interval 1";
+  const trial = await run((host) => makeBuiltInNode(host, parseNodeArgs([])!.node), line);
+  const outcome = decodeOutcome(structuredClone(encodeOutcome(trial.outcome)), trial.command);
+  const { verdict } = toTrial(trial.command, { ...trial, outcome }).checked;
+  expect(formatResults(verdict!).edn).toBe(formatResults(trial.checked.verdict!).edn);
+});
