@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { description } from "../../package.json";
 import { runEddy, runCommand as run } from "../support/process.ts";
 
-test.each(["check", "compare", "play", "report", "shrink", "test"] as const)(
+test.each(["check", "compare", "fuzz", "play", "report", "shrink", "test"] as const)(
   "%s --help prints usage within 80 columns",
   async (name) => {
     const { exitCode, output, errors } = await run(name, "--help");

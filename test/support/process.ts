@@ -31,7 +31,7 @@ export async function runEddy(
 
 /** Runs an eddy subcommand to completion. */
 export async function runCommand(
-  name: "check" | "compare" | "play" | "report" | "shrink" | "test",
+  name: "check" | "compare" | "fuzz" | "play" | "report" | "shrink" | "test",
   ...args: readonly string[]
 ): Promise<{ exitCode: number; output: string; errors: string }> {
   const { exitCode, stdout, stderr } = await runEddy("", [name, ...args]);

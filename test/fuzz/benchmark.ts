@@ -1,0 +1,168 @@
+/**
+ * Measures `eddy fuzz` on the nodes in nodes/: how many bugs it finds, how far they shrink, and how
+ * reliably the printed command reproduces them. Correct nodes must give no finding.
+ *
+ *     bun test/fuzz/benchmark.ts                    # the buggy nodes, in real time (about 20 minutes)
+ *     bun test/fuzz/benchmark.ts --correct          # their twins, the examples and the built-in node
+ *     bun test/fuzz/benchmark.ts --only counter --time 20 --virtual
+ *
+ * --only REGEX selects nodes by name. --time is the search budget in seconds. --parallel N fuzzes N nodes
+ * at once, which makes for a busy machine. --repeats N runs each reproduce command N times. --virtual lets
+ * eddy choose the clock. --seed N fixes the runs. --verbose prints each explanation. Exits with 1 on a false
+ * alarm or a missed bug.
+ */
+
+import { mkdtempDisposableSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { shellQuote } from "../../src/tester/tester.ts";
+import { runEddy } from "../support/process.ts";
+import { BENCHMARK_NODES } from "./nodes/index.ts";
+
+const { values: options } = parseArgs({
+  options: {
+    correct: { type: "boolean", default: false },
+    only: { type: "string", default: "" },
+    time: { type: "string", default: "60" },
+    parallel: { type: "string", default: "1" },
+    repeats: { type: "string", default: "10" },
+    virtual: { type: "boolean", default: false },
+    seed: { type: "string" },
+    verbose: { type: "boolean", default: false },
+  },
+});
+
+/** The target for a shrunk finding. */
+const MAX_OPERATIONS = 6;
+
+interface Subject {
+  readonly name: string;
+  readonly args: readonly string[];
+}
+
+/** The part of `eddy fuzz --json` that is used here. */
+interface FuzzJson {
+  readonly fuzz: { readonly "run-count": number; readonly "search-ms": number };
+  readonly finding: {
+    readonly title: string;
+    readonly status: string;
+    readonly "operation-count": number;
+    readonly reproduce: string;
+  } | null;
+}
+
+interface Measurement {
+  readonly isFound: boolean;
+  readonly isSmall: boolean;
+  readonly isReliable: boolean;
+}
+
+const ROOT = join(import.meta.dir, "../..");
+
+const EXAMPLES: readonly (readonly [file: string, args: string])[] = [
+  ["echo", "--challenge 1"],
+  ["unique-ids", "--challenge 2"],
+  ["g-set", "-w g-set --nemesis partition"],
+  ["counter-gossip", "--challenge 4"],
+  ["counter-seq-kv", "--challenge 4"],
+  ["log", "--challenge 5c"],
+  ["registers", "--challenge 6c"],
+  ["lists", "-w txn-list-append --nemesis partition"],
+  ["lin-kv-proxy", "-w lin-kv --nemesis partition"],
+];
+
+function script(file: string, ...args: readonly string[]): readonly string[] {
+  return ["--command", [process.execPath, file, ...args].map(shellQuote).join(" ")];
+}
+
+function buggyNodes(): readonly Subject[] {
+  return BENCHMARK_NODES.map(({ name, file, args }) => {
+    return { name, args: [...args, ...script(file, "--bug")] };
+  });
+}
+
+function correctNodes(): readonly Subject[] {
+  const examples = join(ROOT, "src/examples");
+  return [
+    ...BENCHMARK_NODES.map(({ name, file, args }) => {
+      return { name: `twin ${name}`, args: [...args, ...script(file)] };
+    }),
+    ...EXAMPLES.map(([name, args]) => {
+      const node = script(join(examples, `${name}.ts`));
+      return { name: `example ${name}`, args: [...args.split(" "), ...node] };
+    }),
+    { name: "example broadcast", args: ["--challenge", "3b", "--bin", `${examples}/broadcast.py`] },
+    { name: "built-in 3c", args: ["--challenge", "3c"] },
+    { name: "built-in 3d", args: ["--challenge", "3d"] },
+    {
+      name: "built-in all faults",
+      args: ["--durable", "--nemesis", "partition,kill,pause,one-way,loss,duplicate"],
+    },
+  ];
+}
+
+async function measure({ name, args }: Subject, store: string): Promise<Measurement> {
+  const startMs = performance.now();
+  const clock = options.virtual ? [] : ["--real-time"];
+  const seed = options.seed === undefined ? [] : ["--seed", options.seed];
+  const fuzzArgs = [...args, ...clock, ...seed, "--time", options.time, "--store", store];
+  const { stdout, stderr, exitCode } = await runEddy("", ["fuzz", "--json", ...fuzzArgs]);
+  if (stdout === "") throw new Error(`eddy fuzz failed on ${name}:\n${stderr}`);
+  const { fuzz, finding }: FuzzJson = JSON.parse(stdout);
+  const effort = `${fuzz["run-count"]} runs, search ${seconds(fuzz["search-ms"])}, total ${seconds(performance.now() - startMs)}`;
+
+  const repeats = Number(options.repeats);
+  const failedCount = finding === null ? 0 : await countFailures(finding.reproduce, repeats);
+  const result =
+    finding === null
+      ? "no finding"
+      : `${finding.title} (${finding.status}), ${finding["operation-count"]} operations, ` +
+        `reproduced ${failedCount}/${repeats}`;
+  console.log(`${name.padEnd(34)} exit ${exitCode}  ${effort}: ${result}`);
+  if (options.verbose || (options.correct && exitCode !== 0)) console.log(stderr);
+  return {
+    isFound: finding !== null,
+    isSmall: finding !== null && finding["operation-count"] <= MAX_OPERATIONS,
+    isReliable: finding !== null && failedCount >= 0.9 * repeats,
+  };
+}
+
+function seconds(ms: number): string {
+  return `${Math.round(ms / 1000)} s`;
+}
+
+/** Runs the command as a user would paste it. The copies overlap, but do not start all at once. */
+async function countFailures(commandLine: string, count: number): Promise<number> {
+  const exitCodes = await Promise.all(
+    Array.from({ length: count }, async (_, index) => {
+      await Bun.sleep(400 * index);
+      return Bun.spawn(["/bin/sh", "-c", commandLine], { stdout: "ignore", stderr: "ignore" })
+        .exited;
+    }),
+  );
+  return exitCodes.filter((code) => code >= 1 && code <= 3).length;
+}
+
+using directory = mkdtempDisposableSync(join(tmpdir(), "eddy-benchmark-"));
+const pattern = new RegExp(options.only, "u");
+const subjects = (options.correct ? correctNodes() : buggyNodes()).filter(({ name }) =>
+  pattern.test(name),
+);
+const queue = subjects.values();
+const measurements: Measurement[] = [];
+await Promise.all(
+  Array.from({ length: Number(options.parallel) }, async () => {
+    for (const subject of queue) measurements.push(await measure(subject, directory.path));
+  }),
+);
+
+const count = (field: keyof Measurement): number =>
+  measurements.filter((measurement) => measurement[field]).length;
+console.log(
+  options.correct
+    ? `\n${count("isFound")} false alarms on ${subjects.length} correct nodes`
+    : `\n${count("isFound")} of ${subjects.length} found, ${count("isSmall")} shrunk to at most ` +
+        `${MAX_OPERATIONS} operations, ${count("isReliable")} reproduced at least 9 times in 10`,
+);
+process.exitCode = count("isFound") === (options.correct ? 0 : subjects.length) ? 0 : 1;
