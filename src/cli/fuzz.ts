@@ -89,8 +89,8 @@ async function fuzz(command: FuzzCommand, pool: Pool, signal: AbortSignal): Prom
   const searchMs = performance.now() - startMs;
 
   const finding = bestFinding(search);
-  const usedMs = Math.max(search.confirmationMs, searchMs - command.seconds * 1000);
-  const seconds = (FOLLOW_UP_MS - WIND_DOWN_MS - usedMs) / 1000;
+  const overrunMs = Math.max(0, searchMs - command.seconds * 1000);
+  const seconds = (FOLLOW_UP_MS - WIND_DOWN_MS - overrunMs) / 1000;
   const conclusion =
     finding &&
     (await conclude(finding, { command, pool, signal }, seconds, (text) => {

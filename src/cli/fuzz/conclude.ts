@@ -66,17 +66,17 @@ async function neededConditions(
   const { space } = context.command;
   const conditions = unusualConditions(run, space);
   if (conditions.length === 0) return [];
-  const fails = async (control: FuzzRun): Promise<boolean> => {
+  const passes = async (control: FuzzRun): Promise<boolean> => {
     const maxCount = context.pool.clock === "virtual" ? CONTROL_SEEDS : 1;
     const count = Math.min(maxCount, Math.ceil(MAX_NODES_IN_CONTROLS / control.nodes.length));
     const results = Array.from({ length: count }, (_, offset) =>
       showsFailure({ ...control, seed: run.seed + offset }, failure, context),
     );
-    return (await Promise.all(results)).includes(true);
+    return (await Promise.all(results)).every((hasFailed) => hasFailed === false);
   };
   const controls = [ordinaryRun(space), ...conditions.map(({ control }) => control)];
-  const [failsOrdinarily, ...failsWithout] = await Promise.all(controls.map(fails));
-  return failsOrdinarily ? [] : conditions.filter((_, index) => !failsWithout[index]);
+  const [passesOrdinarily, ...passesWithout] = await Promise.all(controls.map(passes));
+  return passesOrdinarily ? conditions.filter((_, index) => passesWithout[index]) : [];
 }
 
 async function replay(
@@ -84,6 +84,7 @@ async function replay(
   context: RerunContext,
 ): Promise<Conclusion["realTime"]> {
   if (trial.clock === "real" || !context.pool.hasRealTime) return undefined;
-  if (await showsFailure(run, failure, context, { isRealTime: true })) return "reproduced";
-  return context.signal.aborted ? undefined : "not-reproduced";
+  const hasFailed = await showsFailure(run, failure, context, { isRealTime: true });
+  if (hasFailed === undefined) return undefined;
+  return hasFailed ? "reproduced" : "not-reproduced";
 }

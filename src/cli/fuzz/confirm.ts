@@ -97,14 +97,14 @@ function copyCount({ nodes }: FuzzRun, { command }: RerunContext): number {
   return Math.min(MAX_COPIES, affordable, Math.ceil((command.jobs ?? Infinity) / 2));
 }
 
-/** Runs once. False if the run is aborted. */
+/** Runs once. Undefined if the run is aborted. */
 export async function showsFailure(
   run: FuzzRun,
   failure: Failure,
   { command, pool, signal }: RerunContext,
   options: TrialOptions = {},
-): Promise<boolean> {
+): Promise<boolean | undefined> {
   const trial = await pool.run(toTestCommand(command.test, run), signal, options);
-  if (trial === undefined) return false;
+  if (trial === undefined) return undefined;
   return suspectsIn(trial, command.test).some((other) => isSameFailure(failure, other));
 }

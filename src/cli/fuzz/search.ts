@@ -14,10 +14,10 @@ import { type FuzzCommand } from "./command.ts";
 import { confirm, type Finding, type Suspect } from "./confirm.ts";
 import { toTestCommand } from "./run-command.ts";
 
-/** Confirming and shrinking together may take this long. */
+/** Confirming and shrinking may continue for this long after the search budget is spent. */
 export const FOLLOW_UP_MS = 60_000;
 
-/** These first runs may outlast the budget, so that even a short search has a result. */
+/** These first runs start however short the budget is. The search lasts until one of them finishes. */
 const MIN_RUNS = 4;
 
 /**
@@ -49,8 +49,7 @@ export class Search {
   realTimeRunCount = 0;
   /** The most serious finding so far. */
   finding: Finding | undefined;
-  /** The time that went into confirming `finding`, if it ended the search. */
-  confirmationMs = 0;
+
   /** Suspects that are being confirmed, or whose confirmation was cut short. One per kind. */
   readonly pending: Map<FailureKind, Suspect> = new Map();
 
@@ -58,7 +57,7 @@ export class Search {
   readonly #pool: Pool;
   readonly #observer: SearchObserver;
   readonly #deadlineMs: number;
-  /** Aborted when the budget is spent. */
+  /** Stops the generated runs. */
   readonly #budget = new AbortController();
   /** Aborted when the search is over, whatever the reason. */
   readonly #end = new AbortController();
@@ -67,6 +66,7 @@ export class Search {
   readonly #backlog = new Map<FailureKind, Suspect>();
   /** Kinds that have stopped the other runs in vain. */
   readonly #falseAlarms = new Set<FailureKind>();
+  #isTimeUp = false;
   #taskCount = 0;
   #nextIndex = 0;
   #queuedCount = 0;
@@ -87,7 +87,10 @@ export class Search {
     using cleanup = new DisposableStack();
     cleanup.defer(end);
     cleanup.adopt(
-      setTimeout(() => this.#budget.abort(), budgetMs),
+      setTimeout(() => {
+        this.#isTimeUp = true;
+        this.#enforceBudget();
+      }, budgetMs),
       clearTimeout,
     );
     cleanup.adopt(setTimeout(end, budgetMs + FOLLOW_UP_MS - WIND_DOWN_MS), clearTimeout);
@@ -101,6 +104,10 @@ export class Search {
   #stop(): void {
     this.#end.abort();
     this.#budget.abort();
+  }
+
+  #enforceBudget(): void {
+    if (this.#isTimeUp && this.coverage.runCount > 0) this.#budget.abort();
   }
 
   #spawn(task: Promise<void>): void {
@@ -137,7 +144,7 @@ export class Search {
   #hasMoreRuns(): boolean {
     const isExhausted =
       this.#nextIndex >= this.#command.maxRuns || this.#skippedCount >= MAX_SKIPPED_RUNS;
-    return !isExhausted && !this.#budget.signal.aborted;
+    return !isExhausted && !this.#isTimeUp && !this.#end.signal.aborted;
   }
 
   #hasRoomForSideRun(index: number): boolean {
@@ -167,13 +174,14 @@ export class Search {
     if (isSideRun) this.#sideRunCount++;
     else this.#queuedCount++;
     const { test } = this.#command;
-    const { signal } = index < MIN_RUNS ? this.#end : this.#budget;
+    const { signal } = this.#budget;
     const options = { isRealTime: isSideRun, onStart: leaveQueue };
     const trial = await this.#pool.run(toTestCommand(test, run), signal, options);
     if (isSideRun) this.#sideRunCount--;
     if (trial === undefined) return;
 
     this.coverage.record(trial);
+    this.#enforceBudget();
     if (trial.clock === "real") this.realTimeRunCount++;
     const runNumber = index + 1;
     const [failure] = suspectsIn(trial, test);
@@ -194,14 +202,12 @@ export class Search {
       return;
     }
     this.pending.set(kind, suspect);
-    const startMs = performance.now();
     const context = { command: this.#command, pool: this.#pool, signal };
     const finding = await confirm(suspect, context, this.#falseAlarms.has(kind));
     if (signal.aborted && finding?.status !== "confirmed") return;
     this.pending.delete(kind);
     if (finding !== undefined && rankOf(finding) > rankOf(this.finding)) this.finding = finding;
     if (finding?.status === "confirmed") {
-      this.confirmationMs = performance.now() - startMs;
       this.#stop();
       return;
     }

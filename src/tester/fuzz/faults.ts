@@ -3,7 +3,7 @@
 import { type FaultName } from "../run/faults/kinds.ts";
 import { type FaultAction } from "../run/faults/scenario.ts";
 import { type Random } from "../run/random.ts";
-import { type PlannedFault } from "../shrink/plan.ts";
+import { hasFinalPhase, type PlannedFault } from "../shrink/plan.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
 
 export interface FaultWindow {
@@ -17,9 +17,16 @@ export interface FaultWindow {
  * The last fault often outlasts the operations by many seconds. A node that stops gossiping when idle,
  * gives up on retries or backs off without limit passes under steady load, but not this.
  */
-const LONG_FAULT_PROBABILITY = 0.45;
-const MIN_LONG_TAIL_MS = 3000;
-const MAX_LONG_TAIL_MS = 30_000;
+const LONG_FAULT_PROBABILITY = 0.5;
+const LONG_TAILS_MS = [
+  [3000, 8000],
+  [8000, 16_000],
+  // Long enough for a doubling delay to exceed the recovery period more often than not.
+  [24_000, 30_000],
+] as const;
+
+/** Without final reads, a fault matters only until the last operation has timed out. */
+const TIMEOUT_TAIL_MS = [5000, 6000] as const;
 
 /** Returns one to three faults in sequence, each with the step that ends it. */
 export function generateFaults(
@@ -35,8 +42,15 @@ export function generateFaults(
   );
   if (random.chance(0.5)) times[0] = 0;
   if (random.chance(LONG_FAULT_PROBABILITY)) {
-    const tailMs = MIN_LONG_TAIL_MS + random.float() ** 1.5 * (MAX_LONG_TAIL_MS - MIN_LONG_TAIL_MS);
-    times[times.length - 1] = spanMs + tailMs;
+    const [minMs, limitMs] = hasFinalPhase(options.workload)
+      ? random.pick(LONG_TAILS_MS)
+      : TIMEOUT_TAIL_MS;
+    times[times.length - 1] = spanMs + minMs + random.float() * (limitMs - minMs);
+    // The operations must fall within the fault for it to leave anything to repair.
+    times[times.length - 2] = Math.max(
+      times.at(-3) ?? 0,
+      Math.min(times.at(-2) ?? 0, lastOperationMs / 2),
+    );
   }
   const stepTimes = times.map((timeMs) => Math.floor(Math.min(timeMs, maxMs)));
   return Array.from({ length: count }).flatMap((_, index): PlannedFault[] => {
