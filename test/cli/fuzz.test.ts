@@ -1,0 +1,96 @@
+import { expect, test } from "bun:test";
+import { mkdirSync, readdirSync, readFileSync, existsSync } from "node:fs";
+import { join } from "node:path";
+import { emptyDirectory } from "../support/directory.ts";
+import { executable } from "../support/executable.ts";
+import { runCommand, runEddy } from "../support/process.ts";
+import { isAlive, until } from "../support/waiting.ts";
+
+const directory = emptyDirectory();
+
+const COUNTER = join(import.meta.dir, "fuzz/counter.ts");
+
+async function fuzzCounter(bug: string, runCount: number) {
+  const args = ["--challenge", "4", "--bin", COUNTER, "--seed", "1", "--test-count", `${runCount}`];
+  const { exitCode, stdout, stderr } = await runEddy(
+    "",
+    ["fuzz", ...args, "--jobs", "1", "--json", "--", bug],
+    { cwd: directory },
+  );
+  return { exitCode, text: stderr, ...JSON.parse(stdout) };
+}
+
+test("finds a lost update, shrinks it, and stores only that run", async () => {
+  const { exitCode, text, finding } = await fuzzCounter("lost-update", 30);
+  expect(exitCode).toBe(1);
+  expect(text).toMatch(/^Invalid: lost update \(run \d+, shrunk from \d+ operations to 2/mu);
+  expect(finding).toMatchObject({ status: "confirmed", "operation-count": 2 });
+  const runs = readdirSync(join(directory, "store/g-counter")).filter((name) => name !== "latest");
+  expect(runs).toHaveLength(1);
+  expect(existsSync(join(directory, finding.store, "report.html"))).toBe(true);
+  expect(Bun.spawnSync(["sh", "-c", finding.reproduce], { cwd: directory }).exitCode).toBe(1);
+});
+
+test("reports slow convergence only after the search has found nothing worse", async () => {
+  const { exitCode, finding, fuzz } = await fuzzCounter("slow", 10);
+  expect(exitCode).toBe(2);
+  expect(finding.status).toBe("slow");
+  expect(fuzz["run-count"]).toBe(10);
+});
+
+test("says what it varied if there is no finding, and stores nothing", async () => {
+  const { exitCode, text, finding, fuzz } = await fuzzCounter("none", 20);
+  expect(exitCode).toBe(0);
+  expect(finding).toBeNull();
+  expect(text).toContain("Valid: no finding after 20 runs");
+  expect(fuzz.varied).toMatchObject({ faults: ["partition"], nodes: [expect.any(Number), 3] });
+  expect(readdirSync(directory)).toEqual([]);
+});
+
+test("a crash exits with 3", async () => {
+  const args = ["--command", "exit 7;", "--real-time", "--jobs", "1", "--store", directory];
+  const { exitCode, output } = await runCommand("fuzz", ...args);
+  expect(exitCode).toBe(3);
+  expect(output).toContain("Failed: ");
+});
+
+test("a program that cannot run in virtual time falls back, with one line that says why", async () => {
+  // It mentions makeNode, so it passes for a program built on the library.
+  const script = join(directory, "node.js");
+  await Bun.write(script, `#!/bin/sh\n# makeNode\nexec '${executable()}'\n`);
+  Bun.spawnSync(["chmod", "+x", script]);
+  const args = ["--challenge", "1", "--bin", script, "--time-limit", "0", "--test-count", "1"];
+  const { exitCode, output, errors } = await runCommand("fuzz", ...args);
+  expect(errors).toMatch(/^Running in real time, because virtual time is unavailable: .*\n$/u);
+  expect(output).toContain("(real time)");
+  expect(exitCode).toBe(0);
+});
+
+test("Ctrl+C prints the result so far, and leaves no process or temporary file", async () => {
+  const temporary = join(directory, "tmp");
+  const pidFile = join(directory, "pids");
+  mkdirSync(temporary);
+  const node = `echo $$ >> '${pidFile}'; exec sleep 600;`;
+  const child = Bun.spawn([executable(), "fuzz", "--real-time", "--command", node], {
+    env: { ...process.env, TMPDIR: temporary },
+  });
+  await until(() => existsSync(pidFile));
+  child.kill("SIGINT");
+  await child.exited;
+  expect(child.signalCode).toBe("SIGINT");
+  expect(await child.stdout.text()).toContain("Interrupted: no run finished.");
+  expect(readdirSync(temporary)).toEqual([]);
+  const pids = readFileSync(pidFile, "utf8").split("\n").filter(Boolean).map(Number);
+  expect(pids.filter(isAlive)).toEqual([]);
+});
+
+test.each([
+  [["--time", "0"], "--time must be"],
+  [["--jobs", "0"], "--jobs must be"],
+  [["--virtual", "--real-time"], "use only one"],
+  [["--bin", "./missing"], "--bin"],
+])("rejects %j", async (args, message) => {
+  const { exitCode, errors } = await runCommand("fuzz", ...args);
+  expect(errors).toContain(message);
+  expect(exitCode).toBe(64);
+});

@@ -1,0 +1,41 @@
+import { expect, test } from "bun:test";
+import { openPool } from "../../../src/cli/search/pool.ts";
+import { parseTestArgs } from "../../../src/cli/test/command.ts";
+import { executable } from "../../support/executable.ts";
+
+const NEVER = new AbortController().signal;
+
+function echoTest(seconds: number) {
+  const args = ["--challenge", "1", "--rate", "0", "--time-limit", `${seconds}`];
+  return parseTestArgs([...args, "--bin", executable()])!;
+}
+
+test("an exclusive run stops the others, which start afresh after it", async () => {
+  const pool = await openPool(echoTest(0), { isRealTime: true });
+  const events: string[] = [];
+  const restarted = Promise.withResolvers<void>();
+  const long = pool.run(echoTest(600), NEVER, {
+    onStart() {
+      if (events.push("long") > 1) restarted.resolve();
+    },
+  });
+  const options = { isExclusive: true, onStart: () => events.push("exclusive") };
+  const exclusive = await pool.run(echoTest(0), NEVER, options);
+  await restarted.promise;
+  await pool.close();
+  expect(exclusive?.outcome.end).toBe("complete");
+  expect(events).toEqual(["long", "exclusive", "long"]);
+  expect(await long).toBeUndefined();
+});
+
+test("with one job, a run waits its turn, and never starts if it is aborted meanwhile", async () => {
+  const pool = await openPool(echoTest(0), { isRealTime: true, jobs: 1 });
+  const abort = new AbortController();
+  let startCount = 0;
+  const onStart = (): number => startCount++;
+  const runs = [1, 2].map(() => pool.run(echoTest(600), abort.signal, { onStart }));
+  abort.abort();
+  expect(await Promise.all(runs)).toEqual([undefined, undefined]);
+  await pool.close();
+  expect(startCount).toBe(1);
+});

@@ -1,0 +1,19 @@
+import { expect, test } from "bun:test";
+import { SpeedMeter } from "../../../src/cli/search/speed.ts";
+
+function isSlower(speedup: number, runsPerCore: number, runCount = 20): boolean {
+  const meter = new SpeedMeter();
+  for (let run = 0; run < runCount; run++) meter.record(1000 * speedup, 1000, runsPerCore);
+  return meter.isSlowerThanRealTime;
+}
+
+test("a modest speedup beats real time for a single run, but not for many at once", () => {
+  expect(isSlower(2, 0.5)).toBe(false);
+  expect(isSlower(2, 10)).toBe(true);
+  expect(isSlower(20, 10)).toBe(false);
+  expect(isSlower(0.5, 0.5)).toBe(true);
+});
+
+test("a few slow runs are not enough to give up on virtual time", () => {
+  expect(isSlower(0.5, 10, 2)).toBe(false);
+});
