@@ -24,7 +24,14 @@ function linesIn(name: string): readonly (readonly [string, string])[] {
   });
 }
 
-test.each(linesIn("commands.txt"))("%s: %s", async (release, command) => {
+/** These recorded lines expect a refusal that has since been lifted on purpose. */
+const LIFTED_REFUSALS = new Set([
+  "eddy test --virtual --time-limit 1 --command true; test $? = 64",
+]);
+
+const commands = linesIn("commands.txt").filter(([, command]) => !LIFTED_REFUSALS.has(command));
+
+test.each(commands)("%s: %s", async (release, command) => {
   // Fix the seed: one second of random load may contain no broadcast, and then has no verdict.
   const seeded = command.replace("eddy test --virtual", "$& --seed 1");
   const { exitCode, errors } = await runLine(join(directory, release), seeded);
