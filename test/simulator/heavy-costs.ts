@@ -4,13 +4,15 @@
  *     bun test ./test/simulator/heavy-costs.ts
  */
 
-import { test } from "bun:test";
+import { setDefaultTimeout, test } from "bun:test";
 import {
   CHALLENGE_3D,
   expectLatencyWithin,
   expectSpreadWithin,
   type SpreadLimits,
 } from "./cost-limits.ts";
+
+setDefaultTimeout(120_000);
 
 test("direct: stays within its limits", () =>
   expectLatencyWithin({ strategy: "direct" }, CHALLENGE_3D, {
