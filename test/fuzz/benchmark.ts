@@ -76,9 +76,15 @@ function script(file: string, ...args: readonly string[]): readonly string[] {
   return ["--command", [process.execPath, file, ...args].map(shellQuote).join(" ")];
 }
 
+/** The fuzzer would keep an explicit rate and time limit in every run. */
+function withoutLoad(args: readonly string[]): readonly string[] {
+  const load: ReadonlySet<string | undefined> = new Set(["--rate", "--time-limit"]);
+  return args.filter((arg, index) => !load.has(arg) && !load.has(args[index - 1]));
+}
+
 function buggyNodes(): readonly Subject[] {
   return BENCHMARK_NODES.map(({ name, file, args }) => {
-    return { name, args: [...args, ...script(file, "--bug")] };
+    return { name, args: [...withoutLoad(args), ...script(file, "--bug")] };
   });
 }
 
@@ -86,7 +92,7 @@ function correctNodes(): readonly Subject[] {
   const examples = join(ROOT, "src/examples");
   return [
     ...BENCHMARK_NODES.map(({ name, file, args }) => {
-      return { name: `twin ${name}`, args: [...args, ...script(file)] };
+      return { name: `twin ${name}`, args: [...withoutLoad(args), ...script(file)] };
     }),
     ...EXAMPLES.map(([name, args]) => {
       const node = script(join(examples, `${name}.ts`));

@@ -60,9 +60,11 @@ const CONTROL_SEEDS = 3;
 const MAX_NODES_IN_CONTROLS = 10;
 
 async function neededConditions(
-  { run, failure }: Finding,
+  { run, failure, status }: Finding,
   context: RerunContext,
 ): Promise<readonly Condition[]> {
+  // A control proves nothing about a failure that does not recur anyway.
+  if (status === "seen-once") return [];
   const { space } = context.command;
   const conditions = unusualConditions(run, space);
   if (conditions.length === 0) return [];
