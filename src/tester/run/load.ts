@@ -105,7 +105,7 @@ export class Load {
     this.#schedule = schedule;
     for (;;) {
       const nowMs = clock.now();
-      const freeCount = this.#workers.free.length;
+      const { freeCount } = this.#workers;
       schedule.updateWorkers(freeCount > 0, nowMs);
       const operationMs = freeCount > 0 ? schedule.nextMs : Infinity;
       const faultMs = nemesis.nextMs;
@@ -297,10 +297,17 @@ export class Workers {
     return this.all.filter(({ isFree }) => isFree);
   }
 
+  get freeCount(): number {
+    return this.all.reduce((count, { isFree }) => count + Number(isFree), 0);
+  }
+
   /** The first free worker at or after the cursor, wrapping around. */
   next(): Worker | undefined {
-    const { free } = this;
-    return free.find(({ index }) => index >= this.#cursor) ?? free[0];
+    const { all } = this;
+    return (
+      all.find(({ isFree, index }) => isFree && index >= this.#cursor) ??
+      all.find(({ isFree }) => isFree)
+    );
   }
 
   /**

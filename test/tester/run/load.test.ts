@@ -54,7 +54,7 @@ describe("the achieved rate", () => {
     expect(pace?.reachedRate).toBeCloseTo(count / 8, 6);
     expect(pace?.busyFraction).toBeGreaterThan(0.7);
     expect(warnings.map(({ kind }) => kind)).toEqual(["low-rate"]);
-    expect(warnings[0]?.message).toMatch(/All workers were waiting for replies/);
+    expect(warnings[0]?.message).toMatch(/All clients were waiting for replies/);
   });
 
   test("causes no warning when the nodes keep up, even if it is low by chance", async () => {
