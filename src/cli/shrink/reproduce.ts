@@ -1,9 +1,9 @@
 /** Builds the command that reproduces a minimal run's failure, and passes once the bug is fixed. */
 
-import { type FailedAttempt, type Minimal } from "../../tester/tester.ts";
+import { type FailedAttempt, withControlOperations, type Minimal } from "../../tester/tester.ts";
 import { type Trial } from "../search/pool.ts";
 import { type TestCommand } from "../test/settings.ts";
-import { testArgs } from "./plan-command.ts";
+import { planCommand, testArgs } from "./plan-command.ts";
 
 /** The chance that the command passes although the bug is still there. */
 const MAX_MISS_PROBABILITY = 0.02;
@@ -17,20 +17,16 @@ export interface Reproduction {
 }
 
 export function reproductionOf(minimal: Minimal<Trial>, shown: FailedAttempt<Trial>): Reproduction {
-  const { run, failure, isRejected } = shown;
+  const { plan, run, failure, isRejected } = shown;
   // By Maelstrom's rules, a request without a reply is only indeterminate.
   const needsGoal = !isRejected && failure.kind === "hang";
-  const command = needsGoal ? withTotalAvailability(run.command) : run.command;
+  const base = needsGoal ? { ...run.command, availability: "total" as const } : run.command;
+  const command = planCommand(base, withControlOperations(plan));
   const count = testCountFor(
     needsGoal ? { ...minimal, rejectedCount: minimal.failedCount } : minimal,
   );
   const countArgs = count > 1 ? ["--test-count", `${count}`] : [];
   return { command, args: testArgs(command).toSpliced(1, 0, ...countArgs) };
-}
-
-function withTotalAvailability(command: TestCommand): TestCommand {
-  const repeatArgs = [...command.repeatArgs, "--availability", "total"];
-  return { ...command, availability: "total", repeatArgs };
 }
 
 /**

@@ -28,7 +28,7 @@ import { exitCodeOf } from "./store-trial.ts";
 export interface FailedRun {
   readonly command: TestCommand;
   readonly checked: Pick<CheckedRun, "history">;
-  /** The minimal run must have a failure like one of these. */
+  /** The minimal run must have a failure like one of these, and of the same kind as the first. */
   readonly failures: readonly Failure[];
 }
 
@@ -96,7 +96,8 @@ class Shrinker {
   #fewestOperations: number;
 
   constructor(run: FailedRun, options: ShrinkOptions) {
-    this.#run = run;
+    const failures = run.failures.filter(({ kind }) => kind === run.failures[0]?.kind);
+    this.#run = { ...run, failures };
     this.#options = options;
     this.#recorded = planFromHistory(run.checked.history, run.command);
     this.#fewestOperations = this.#recorded.operations.length;
@@ -268,6 +269,8 @@ const REPLAY_TEXTS = {
 
 function describeFailureRate({ failedCount, tryCount }: Minimal<Trial>): string {
   if (tryCount < 2) return "The search ended before the failure could be confirmed.";
+  if (failedCount === 0)
+    return `The failure is rare: it did not recur in ${tryCount} further runs.`;
   return failedCount < tryCount
     ? `The failure is flaky: it occurred in ${failedCount} of ${tryCount} runs.`
     : "";

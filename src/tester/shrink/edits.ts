@@ -158,3 +158,12 @@ function sessionOf({ node, client }: PlannedOperation): string {
 function clientName(index: number): string {
   return "abcdefghijklmnopqrstuvwxyz"[index] ?? `p${index}`;
 }
+
+/** The operations that were invoked at these times. A step may be invoked late, but never early. */
+export function operationsInvokedAt(
+  { operations }: Plan,
+  invokedMs: readonly number[],
+): readonly PlannedOperation[] {
+  const times = new Set(invokedMs.map((ms) => operations.findLast(({ atMs }) => atMs <= ms)?.atMs));
+  return operations.filter(({ atMs }) => times.has(atMs));
+}

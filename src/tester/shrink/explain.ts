@@ -59,8 +59,8 @@ function pickShown<Run>({ shown, probes }: Minimal<Run>): FailedAttempt<Run> {
 
 /** A small value could be any counter in a message, so it is traced in a probe that failed alike. */
 function explainSet<Run extends RecordedRun>(
-  { probes, failedCount, tryCount }: Minimal<Run>,
-  { failure, run }: FailedAttempt<Run>,
+  { probes, failedCount, tryCount, isDeterministic }: Minimal<Run>,
+  { plan, failure, run }: FailedAttempt<Run>,
 ): string {
   const isTraceable =
     probes.some((probe) => probe.run === run) || typeof failure.value !== "number";
@@ -69,7 +69,8 @@ function explainSet<Run extends RecordedRun>(
     const twin = probe.failures.find((other) => isProbeOf(failure, other));
     if (twin !== undefined) return setCause(probe.run.events, twin, withoutProbeOffset);
   }
-  const isCertain = failedCount > 1 && failedCount === tryCount && probes.length > 1;
+  const mayBeRace = !isDeterministic && plan.operations.length > 1;
+  const isCertain = !mayBeRace && failedCount > 1 && failedCount === tryCount && probes.length > 1;
   return isCertain && probes.every(({ failures }) => failures.length === 0)
     ? "The failure depends on the values: it does not occur with values around 7 million."
     : "";

@@ -284,6 +284,14 @@ function setFailures({ values, isDurable }: Verdict, calls: readonly Call[]): Fa
     };
   };
   return [
+    ...values.phantoms.map((value): Failure => {
+      const text = `A read returned value ${formatValue(value)}, which was never broadcast`;
+      return { kind: "safety", type: "phantom", title: "phantom value", text, ...about(value) };
+    }),
+    ...values.duplicates.map(([value, count]): Failure => {
+      const text = `A read returned value ${formatValue(value)} ${formatTimes(count)}`;
+      return { kind: "safety", type: "repeated", title: "duplicated value", text, ...about(value) };
+    }),
     ...values.missing.flatMap(({ node, values: absent }) =>
       absent.map((value) =>
         missing(value, `${formatNode(node)} is missing value ${formatValue(value)}`, node),
@@ -296,14 +304,6 @@ function setFailures({ values, isDurable }: Verdict, calls: readonly Call[]): Fa
     ...values.vanished.map(({ node, element }) =>
       missing(element, `${formatNode(node)} lost value ${formatValue(element)}`, node),
     ),
-    ...values.phantoms.map((value): Failure => {
-      const text = `A read returned value ${formatValue(value)}, which was never broadcast`;
-      return { kind: "safety", type: "phantom", title: "phantom value", text, ...about(value) };
-    }),
-    ...values.duplicates.map(([value, count]): Failure => {
-      const text = `A read returned value ${formatValue(value)} ${formatTimes(count)}`;
-      return { kind: "safety", type: "repeated", title: "duplicated value", text, ...about(value) };
-    }),
   ];
 }
 

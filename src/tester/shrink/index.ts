@@ -27,3 +27,4 @@ export {
   type FailedAttempt,
   type Minimal,
 } from "./search.ts";
+export { withControlOperations } from "./control.ts";

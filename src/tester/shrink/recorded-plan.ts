@@ -1,43 +1,67 @@
 /** Converts a recorded history into a plan that repeats its operations and faults. */
 
-import { makeNodeResolver } from "../history/calls.ts";
+import { makeNodeResolver, scenarioProcess } from "../history/calls.ts";
 import { type Operation } from "../history/history.ts";
 import { extractFaults, type FaultRecord } from "../run/faults/fault-records.ts";
 import { type FaultAction } from "../run/faults/scenario.ts";
-import { type TestOptions } from "../workloads/test-options.ts";
+import { WORKLOADS } from "../workloads/index.ts";
+import { completeOptions, type TestOptions } from "../workloads/test-options.ts";
 import { sortByTime, type Plan, type PlannedFault, type PlannedOperation } from "./plan.ts";
 import { toRequest } from "./requests.ts";
 
-/** `test` holds the options of the run that produced `history`. */
+/**
+ * `test` holds the options of the run that produced `history`. Scenario steps are taken as they were
+ * written, so the plan of a run that had nothing else repeats it exactly.
+ */
 export function planFromHistory(history: readonly Operation[], test: TestOptions): Plan {
   const { workload, nodes, latencyMs, latencyDistribution, seed } = test;
   const { timeLimitSeconds, recoverySeconds } = test;
   const limitMs = timeLimitSeconds * 1000;
-  const operations = operationsIn(history, test).map((operation) => {
-    return { ...operation, atMs: Math.min(operation.atMs, limitMs) };
-  });
-  const faults = faultSteps(extractFaults(history)).filter(({ atMs }) => atMs < limitMs);
+  const scripted = splitScenario(test);
+  const operations = sortByTime([...scripted.operations, ...generatedOperations(history, test)]);
+  const faults =
+    test.faults.length === 0
+      ? scripted.faults
+      : faultSteps(extractFaults(history)).filter(({ atMs }) => atMs < limitMs);
+  const isDefault = test.concurrency === completeOptions({ workload, nodes }).concurrency;
+  const concurrency = isDefault || test.rate > 0 ? undefined : test.concurrency;
   const network = { latencyMs, latencyDistribution };
   return {
-    options: { workload, nodes, ...network, timeLimitSeconds, recoverySeconds, seed },
+    options: { workload, nodes, concurrency, ...network, timeLimitSeconds, recoverySeconds, seed },
     operations,
     faults,
   };
 }
 
+function splitScenario({ scenario, workload }: TestOptions): Omit<Plan, "options"> {
+  const { adds } = WORKLOADS[workload];
+  const operations: PlannedOperation[] = [];
+  const faults: PlannedFault[] = [];
+  for (const step of scenario) {
+    if (step.action === "broadcast") {
+      const body = { type: adds?.f, [`${adds?.key}`]: step.value };
+      operations.push({ atMs: step.atMs, node: step.node, body });
+    } else if (step.action === "ask") {
+      operations.push({ atMs: step.atMs, node: step.node, body: step.body, client: step.client });
+    } else faults.push(step);
+  }
+  return { operations, faults };
+}
+
 /** Each process becomes a client. Final operations are left out, because every run has its own. */
-function operationsIn(history: readonly Operation[], test: TestOptions): PlannedOperation[] {
+function generatedOperations(history: readonly Operation[], test: TestOptions): PlannedOperation[] {
   const nodeOf = makeNodeResolver(test.nodes, test.concurrency);
-  const clients = new Map<number, string>();
+  const firstScenarioProcess = scenarioProcess(0, 0, test.nodes.length);
   return history.flatMap((operation) => {
     const { process, type, f, isFinal, timeNs } = operation;
+    if (typeof process !== "number" || process >= firstScenarioProcess) return [];
     // A crashed client is replaced by a new process, so the crash itself needs no step.
-    if (typeof process !== "number" || type !== "invoke" || isFinal || f === "crash") return [];
+    if (type !== "invoke" || isFinal || f === "crash") return [];
     return {
-      atMs: Math.round(timeNs / 1e6),
+      atMs: Math.min(Math.round(timeNs / 1e6), test.timeLimitSeconds * 1000),
       node: `${nodeOf(process)}`,
       body: toRequest(test.workload, operation),
-      client: clients.getOrInsert(process, `p${clients.size}`),
+      client: `process-${process}`,
     };
   });
 }
@@ -100,5 +124,3 @@ function cutActions(cuts: FaultRecord["cuts"]): FaultAction[] {
 function setKey(nodes: readonly string[]): string {
   return nodes.toSorted().join();
 }
-
-export { toRequest };

@@ -8,6 +8,7 @@ import {
   keepKeys,
   keepNodes,
   mapAddedValues,
+  operationsInvokedAt,
   RACE_LATENCY_MS,
   retime,
   SETTLE_MS,
@@ -21,7 +22,7 @@ export type Reduction = (plan: Plan, failure: Failure) => Iterable<Plan>;
 
 /** Those that make later runs cheaper come first. */
 export const REDUCTIONS: readonly Reduction[] = [
-  cutAfterAnomaly,
+  trimToAnomaly,
   shortenRun,
   removeNodes,
   removeFaults,
@@ -37,10 +38,16 @@ export const REDUCTIONS: readonly Reduction[] = [
 /** Edits of single steps are tried only in plans with at most this many. */
 const MAX_FINE_GRAINED_STEPS = 12;
 
-function* cutAfterAnomaly(plan: Plan, { invokedMs }: Failure): Generator<Plan> {
-  if (invokedMs.length === 0) return;
-  const lastMs = Math.max(...invokedMs);
-  yield withSteps(plan, { operations: plan.operations.filter(({ atMs }) => atMs <= lastMs) });
+/** Keeps only the operations that show the anomaly, or cuts off the run after it or its idle start. */
+function* trimToAnomaly(plan: Plan, { invokedMs }: Failure): Generator<Plan> {
+  if (invokedMs.length > 0) {
+    const lastMs = Math.max(...invokedMs);
+    yield withSteps(plan, { operations: operationsInvokedAt(plan, invokedMs) });
+    yield withSteps(plan, { operations: plan.operations.filter(({ atMs }) => atMs <= lastMs) });
+  }
+  // Whole seconds keep the steps in phase with most timers.
+  const idleMs = Math.floor((toScenario(plan)[0]?.atMs ?? 0) / 1000) * 1000;
+  yield retime(plan, (atMs) => atMs - idleMs);
 }
 
 function* shortenRun(plan: Plan): Generator<Plan> {
@@ -128,7 +135,7 @@ function* shortenWaits(plan: Plan): Generator<Plan> {
 function* simplifyNetwork(plan: Plan): Generator<Plan> {
   // A race without latency depends on the machine's scheduling, so it would reproduce less often.
   const mayBeRace = plan.operations.length > 1 && !isSetPlan(plan);
-  const latencies = [...(mayBeRace ? [] : [0]), RACE_LATENCY_MS, 100];
+  const latencies = [...(mayBeRace ? [] : [0]), RACE_LATENCY_MS];
   for (const latencyMs of latencies.filter((ms) => ms < plan.options.latencyMs)) {
     yield withOptions(plan, { latencyMs, latencyDistribution: "constant" });
   }

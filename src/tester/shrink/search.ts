@@ -50,6 +50,8 @@ export interface Minimal<Run> {
   readonly rejectedCount: number;
   /** For sets: runs of the plan with `PROBE_OFFSET` added to its values. */
   readonly probes: readonly Attempt<Run>[];
+  /** True if the runs were in virtual time, so that only their plans can make them differ. */
+  readonly isDeterministic: boolean;
 }
 
 /** Makes a value distinguishable from the counters and times in a message, within 32 bits. */
@@ -122,7 +124,7 @@ class Search<Run> {
       yield withOptions(whole, { seed: ++this.#lastSeed });
   }
 
-  /** Returns undefined if not even `start` fails again. */
+  /** Returns undefined if the failure turns out to be spurious. */
   async #minimize(start: FailedAttempt<Run>): Promise<Minimal<Run> | undefined> {
     const { isVirtual, signal } = this.#options;
     /** Each is simpler than the one before. */
@@ -134,10 +136,17 @@ class Search<Run> {
       minimal = await this.#reduce(chain, RETRY_COUNT, minimal);
     }
     // It may also have failed by luck, and have gone too far. Undo half of the reductions.
-    while (minimal.failedCount < (isVirtual() ? 1 : 2) && !signal.aborted) {
+    const smallest = minimal;
+    while (minimal.failedCount < (isVirtual() ? 1 : 2)) {
       chain.splice(Math.floor(chain.length / 2));
       const previous = chain.at(-1);
-      if (previous === undefined) return undefined;
+      if (previous === undefined || signal.aborted) {
+        // However rare, a wrong result stands. Other failures may have been due to haste or load.
+        const { kind } = smallest.shown.failure;
+        const stands =
+          kind === "safety" || kind === "crash" || (kind === "missing" && smallest.failedCount > 0);
+        return stands || smallest.tryCount < 2 ? smallest : undefined;
+      }
       minimal = await this.#confirm(previous, signal);
     }
     return this.#withRejectedRun(minimal);
@@ -179,7 +188,10 @@ class Search<Run> {
     }
   }
 
-  /** Starts with the reduction that last succeeded, since the earlier ones have just been tried. */
+  /**
+   * Starts with the first reduction, which uses the latest failure. Continues with the one that last
+   * succeeded, since those in between have just been tried.
+   */
   *#candidates(
     { plan, failure }: FailedAttempt<Run>,
     firstIndex: number,
@@ -187,13 +199,12 @@ class Search<Run> {
     reductionOf: Map<Plan, number>,
   ): Generator<Plan> {
     const current = keyOf(plan);
-    const entries = [...REDUCTIONS.entries()];
+    const rank = (index: number): number =>
+      index > 0 && index < firstIndex ? index + REDUCTIONS.length : index;
+    const entries = [...REDUCTIONS.entries()].toSorted(([a], [b]) => rank(a) - rank(b));
     for (let round = 0; round < seedCount; round++) {
       const seed = round === 0 ? plan.options.seed : ++this.#lastSeed;
-      for (const [index, reduce] of [
-        ...entries.slice(firstIndex),
-        ...entries.slice(0, firstIndex),
-      ]) {
+      for (const [index, reduce] of entries) {
         for (const reduced of reduce(plan, failure)) {
           if (keyOf(reduced) === current) continue;
           const candidate = withOptions(reduced, { seed });
@@ -257,6 +268,7 @@ class Search<Run> {
       failedCount: failed.length,
       rejectedCount: rejected.length,
       probes,
+      isDeterministic: this.#options.isVirtual(),
     };
   }
 

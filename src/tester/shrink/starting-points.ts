@@ -10,6 +10,7 @@ import {
   excerptOf,
   isSetPlan,
   keepKeys,
+  operationsInvokedAt,
   RACE_LATENCY_MS,
   retime,
   SETTLE_MS,
@@ -19,47 +20,86 @@ import { type Failure } from "./failure.ts";
 import { withOptions, type Plan, type PlannedFault, type PlannedOperation } from "./plan.ts";
 import { keysOf, sampleRead, sampleWrite } from "./requests.ts";
 
-/** Tiny runs with the kinds of fault that `recorded` has. None is larger than `recorded`. */
-export function* guesses(recorded: Plan): Generator<Plan> {
-  const { nodes, timeLimitSeconds } = recorded.options;
-  const sizes = isSetPlan(recorded) ? [1, 2, 5, nodes.length] : [1, 2, 3];
-  // Without a fault a longer run rarely helps, but a race may show on the second attempt.
-  const longSeconds = recorded.faults.length > 0 ? Math.min(timeLimitSeconds, 10) : 1;
-  for (const isLong of [false, true]) {
-    for (const size of new Set(sizes.filter((count) => count <= nodes.length))) {
-      const empty = withNodes({ ...recorded, operations: [], faults: [] }, nodeNames(size));
-      const faultSets = minimalFaults(recorded, size).filter(
-        (faults) => !isLong || longSeconds === 1 || faults.length > 0,
-      );
-      for (const operations of minimalLoads(empty)) {
-        if (operations.length > recorded.operations.length) continue;
-        const isRace = operations.length > 1 && (isLong || !isSetPlan(recorded));
-        const latencyMs = Math.max(recorded.options.latencyMs, isRace ? RACE_LATENCY_MS : 0);
-        for (const faults of faultSets) {
-          const waitMs = faults.some(({ action }) => action === "restart") ? SETTLE_MS : 0;
-          const delayed = operations.map((step) => ({ ...step, atMs: step.atMs + waitMs }));
-          yield withOptions(
-            { ...empty, operations: delayed, faults },
-            { latencyMs, timeLimitSeconds: isLong ? longSeconds : 1 },
-          );
-        }
-      }
-    }
-  }
+const MAX_GUESS_SECONDS = 10;
+
+/** The writes of a trickle arrive while earlier ones wait in a batch or are in flight. */
+const TRICKLE_LENGTH = 6;
+const TRICKLE_INTERVAL_MS = 70;
+
+type Load = readonly PlannedOperation[];
+
+/** Tiny runs with the kinds of fault that `recorded` has, and with no more operations than it. */
+export function guesses(recorded: Plan): readonly Plan[] {
+  const { nodes, timeLimitSeconds, latencyMs } = recorded.options;
+  const isSet = isSetPlan(recorded);
+  const sizes = new Set(
+    (isSet ? [1, 2, 5, nodes.length] : [1, 2, 3]).filter((size) => size <= nodes.length),
+  );
+  const plain = [...sizes].flatMap((size) => {
+    const empty = emptyPlan(recorded, size);
+    return minimalLoads(empty, recorded).flatMap((load) =>
+      minimalFaults(recorded, size).map((faults) => withLoad(empty, load, faults)),
+    );
+  });
+  const races = plain.map((plan) => (plan.operations.length > 1 ? withRaceLatency(plan) : plan));
+  const pair = emptyPlan(recorded, Math.min(2, nodes.length));
+  const longSeconds = Math.min(timeLimitSeconds, MAX_GUESS_SECONDS);
+  return [
+    // Most gossip bugs need no latency, and are easier to follow without it.
+    ...(isSet ? plain : races),
+    withLoad(pair, trickle(pair), []),
+    ...plain
+      .filter(({ faults }) => faults.length > 0 && longSeconds > 1)
+      .map((plan) => withOptions(plan, { timeLimitSeconds: longSeconds })),
+    ...races.filter(({ options }) => isSet && options.latencyMs > latencyMs),
+  ].filter(({ operations }) => operations.length <= recorded.operations.length);
 }
 
-function minimalLoads(plan: Plan): readonly (readonly PlannedOperation[])[] {
+function emptyPlan(recorded: Plan, nodeCount: number): Plan {
+  const plan = withNodes({ ...recorded, operations: [], faults: [] }, nodeNames(nodeCount));
+  return withOptions(plan, { timeLimitSeconds: 1 });
+}
+
+function withLoad(plan: Plan, load: Load, faults: readonly PlannedFault[]): Plan {
+  const waitMs = faults.some(({ action }) => action === "restart") ? SETTLE_MS : 0;
+  return {
+    ...plan,
+    faults,
+    operations: load.map((step) => ({ ...step, atMs: step.atMs + waitMs })),
+  };
+}
+
+function minimalLoads(plan: Plan, recorded: Plan): readonly Load[] {
   const { workload, nodes } = plan.options;
   const [first = "", second = first] = nodes;
-  const writesAt = (targets: readonly string[]): PlannedOperation[] =>
+  const writesAt = (targets: readonly string[]): Load =>
     targets.map((node, index) => ({ atMs: 0, node, body: sampleWrite(workload, index) }));
   // Two at each node at once expose both a wrong forwarding rule and a race within a node.
   const burst = writesAt([...nodes, ...nodes]);
   if (isSetPlan(plan)) return [writesAt([first]), burst];
-  const loads = nodes.length > 2 ? [burst] : [writesAt([second]), writesAt([first, second]), burst];
+  const pair = writesAt([first, second]);
+  const loads = [
+    [writesAt([first]), pair],
+    [writesAt([second]), pair, burst],
+  ][nodes.length - 1] ?? [burst];
   const body = sampleRead(workload);
-  if (body === undefined) return loads;
+  if (body === undefined) {
+    // The run ends with its final reads, so they cannot show what goes wrong after a read.
+    const read = recorded.operations.find((operation) => operation.body["type"] === "read");
+    const isUseful = read !== undefined && nodes.length === 2;
+    return isUseful ? [[{ atMs: 0, node: first, body: read.body }], ...loads] : loads;
+  }
   return loads.map((writes) => [...writes, { atMs: SETTLE_MS, node: first, body }]);
+}
+
+function trickle({ options: { workload, nodes } }: Plan): Load {
+  return Array.from({ length: TRICKLE_LENGTH }, (_, index) => {
+    return {
+      atMs: index * TRICKLE_INTERVAL_MS,
+      node: nodes[0] ?? "",
+      body: sampleWrite(workload, index),
+    };
+  });
 }
 
 /** No faults, followed by the simplest forms of each kind of fault that `recorded` has. */
@@ -107,7 +147,7 @@ export function* excerpts(recorded: Plan, failures: readonly Failure[]): Generat
     .toSorted((a, b) => Math.max(...a.invokedMs) - Math.max(...b.invokedMs));
   const witnesses = located
     .slice(0, MAX_EXCERPTED_FAILURES)
-    .map(({ invokedMs }) => operations.filter(({ atMs }) => invokedMs.includes(atMs)));
+    .map(({ invokedMs }) => operationsInvokedAt(recorded, invokedMs));
   for (const witness of witnesses) {
     const excerpt = excerptOf(recorded, witness);
     yield excerpt;

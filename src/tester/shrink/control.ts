@@ -1,0 +1,50 @@
+/**
+ * Maelstrom's checkers reject some tiny runs even of a correct node: one in which no cas or no read
+ * succeeded, or in which no transaction depends on another. Control operations prevent that, so that
+ * the command for a minimal run passes once the bug is fixed.
+ */
+
+import { type PacketContent } from "../run/network.ts";
+import { type Plan } from "./plan.ts";
+import { keysOf, microOperationsOf } from "./requests.ts";
+
+/** Appends operations at the time limit, where they cannot affect the failure, if the plan needs any. */
+export function withControlOperations(plan: Plan): Plan {
+  const { timeLimitSeconds, nodes } = plan.options;
+  const node = plan.operations.at(-1)?.node ?? nodes[0] ?? "";
+  const controls = controlRequests(plan).map((body) => {
+    return { atMs: timeLimitSeconds * 1000, node, body, client: "control" };
+  });
+  return { ...plan, operations: [...plan.operations, ...controls] };
+}
+
+function controlRequests({ options: { workload }, operations }: Plan): readonly PacketContent[] {
+  const bodies = operations.map(({ body }) => body);
+  const key = Math.max(-1, ...bodies.flatMap(keysOf).map(Number).filter(Number.isInteger)) + 1;
+  if (workload === "lin-kv") {
+    const has = (type: string): boolean => bodies.some((body) => body["type"] === type);
+    if (has("write") && !has("cas")) return [];
+    return [
+      { type: "write", key, value: 1 },
+      { type: "cas", key, from: 1, to: 2 },
+      { type: "read", key },
+    ];
+  }
+  if (!workload.startsWith("txn-") || hasReadOfAnotherWrite(bodies)) return [];
+  return [
+    { type: "txn", txn: [[workload === "txn-list-append" ? "append" : "w", key, 1]] },
+    { type: "txn", txn: [["r", key, null]] },
+  ];
+}
+
+/** Whatever such a read returns, one of the two transactions depends on the other. */
+function hasReadOfAnotherWrite(bodies: readonly PacketContent[]): boolean {
+  const steps = bodies.flatMap((body, txn) =>
+    microOperationsOf(body).map(([f, key]) => ({ txn, f, key })),
+  );
+  const writes = steps.filter(({ f }) => f !== "r");
+  return steps.some(
+    ({ txn, f, key }) =>
+      f === "r" && writes.some((write) => write.key === key && write.txn !== txn),
+  );
+}
