@@ -5,10 +5,12 @@
 
 import { type Body, type Host, type Message, Node, StdioHost } from "eddy";
 
-const [bug] = process.argv.slice(2);
-const periodMs = bug === "slow" ? 3000 : 300;
-
 export function makeNode(host: Host): Node {
+  return makeGossipNode(host, process.argv[2]);
+}
+
+export function makeGossipNode(host: Host, bug: string | undefined): Node {
+  const periodMs = bug === "slow" ? 3000 : 300;
   const node = new Node(host);
   let neighbours: readonly string[] = [];
   let values: readonly unknown[] = [];
@@ -75,7 +77,10 @@ export function makeNode(host: Host): Node {
       if (bug === "blocking-rpc") await (ready = ready.then(() => learn(request)));
       else await learn(request);
       const { message } = request.body;
-      node.reply(request, { type: `${type}_ok`, ...(bug === "value-in-ack" && { message }) });
+      node.reply(request, {
+        type: `${type}_ok`,
+        ...(bug === "value-in-ack" && type === "gossip" && { message }),
+      });
     });
   }
   node.on("read", async (request) => {

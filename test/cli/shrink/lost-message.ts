@@ -26,10 +26,12 @@ test.skipIf(Bun.which("python3") === null)(
       "--",
       "no-retry",
     ]);
-    const { stdout } = await runEddy("", ["shrink", "--time", "150", directory]);
+    const { stdout } = await runEddy("", ["shrink", "--real-time", "--time", "150", directory]);
     const [headline, steps, cause] = stdout.split("\n\n");
-    expect(headline).toStartWith("n1 is missing value 0, with 2 nodes (");
-    expect(steps).toBe("    0 ms   cut n0 from n1\n    0 ms   broadcast 0 at n0");
+    expect(headline).toMatch(
+      /^Invalid: lost value \(shrunk from \d+ operations to 1, on 2 nodes\)$/u,
+    );
+    expect(steps).toMatch(/^ +0 ms +cut n0 from n1\n +0 ms +n0 +broadcast 0 /u);
     expect(cause).toBe("n0 sent 0 to n1 once. That message was dropped, with no further retry.");
   },
   180_000,

@@ -11,9 +11,11 @@ test.skipIf(Bun.which("python3") === null)(
     const program = ["--command", `python3 ${join(import.meta.dir, "gossip.py")}`];
     const store = join(directory, "crashes");
     await runEddy("", ["test", ...program, "--store", store, "--", "crash-on-zero"]);
-    const { stdout } = await runEddy("", ["shrink", store]);
-    expect(stdout).toContain("\nLast lines of stderr (node-logs/n0.log):\n");
-    expect(stdout).toMatch(/^With 1 node \(.*\):\n\n {4}0 ms {3}broadcast 0 at n0$/mu);
+    const { stdout } = await runEddy("", ["shrink", "--real-time", store]);
+    expect(stdout).toContain(" stderr (node-logs/n0.log):\n");
+    expect(stdout).toMatch(
+      /^Invalid: crash \(.* to 1, on 1 node\)\n\n +0 ms +n0 +broadcast 0\n\n/u,
+    );
   },
   60_000,
 );

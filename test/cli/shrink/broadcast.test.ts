@@ -1,0 +1,167 @@
+import { describe, expect, test } from "bun:test";
+import { type Shrunk } from "../../../src/cli/shrink/shrink-run.ts";
+import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
+import { formatScenario } from "../../../src/tester/run/faults/scenario.ts";
+import { makeGossipNode } from "./gossip.ts";
+import { expectShrunk, shrinkInProcess } from "./in-process.ts";
+
+const LOAD = "--seed 3 --rate 20 --time-limit 5";
+const PARTITIONS = `${LOAD} --nemesis partition --nemesis-interval 1`;
+/** For bugs that a shorter workload may miss. */
+const LONGER = `${LOAD} --time-limit 8`;
+
+const ONE = "0s broadcast 0 at n0";
+const TWO = `${ONE}; 0s broadcast 1 at n0`;
+const CUT = `0s cut n0 from n1; ${ONE}`;
+
+function gossip(bug?: string): NodeFactory {
+  return (host) => makeGossipNode(host, bug);
+}
+
+async function shrink(args: string | readonly string[], bug?: string): Promise<Shrunk> {
+  return expectShrunk(await shrinkInProcess(args, gossip(bug)));
+}
+
+function summarize({ failure, command, cause }: Shrunk): readonly unknown[] {
+  return [failure.text, command.nodes.length, formatScenario(command.scenario), cause];
+}
+
+describe("shrinking a buggy broadcast node", () => {
+  test.each([
+    ["no-retry", "n1 is missing value 0", 2, CUT, "n0 sent 0 to n1 once. That message was dropped"],
+    ["retry-limit", "n1 is missing value 0", 2, CUT, "n0 sent 0 to n1 3 times. All of those"],
+    [
+      "lost-update",
+      "n0 is missing value 0",
+      1,
+      TWO,
+      "n0 received 0 from a client, but its final read returned [1].",
+    ],
+    ["dedup-by-msg-id", "n0 is missing value 1", 1, TWO, "n0 received 1 from a client, but its"],
+    ["ack-before-store", "n0 is missing value 0", 1, TWO, "n0 received 0 from a client, but its"],
+    [
+      "children-only",
+      "n0 is missing value 0",
+      2,
+      "0s broadcast 0 at n1",
+      "n1 received 0 from a client and never forwarded it.",
+    ],
+    ["falsy-zero", "n0 is missing value 0", 1, ONE, "The failure depends on the values"],
+    [
+      "blocking-rpc",
+      "n0 did not reply to the final read",
+      2,
+      CUT,
+      "n0 sent nothing after its gossip to n1. It never replied to a client's broadcast.",
+    ],
+  ])("finds the minimal run for the %s bug", async (bug, text, nodeCount, scenario, cause) => {
+    const shrunk = await shrink(PARTITIONS, bug);
+    expect(summarize(shrunk)).toEqual([text, nodeCount, scenario, expect.stringContaining(cause)]);
+    expect(shrunk.trial.checked.summary.validity).not.toBe(true);
+  });
+
+  test("keeps the restart after which a node has no topology", async () => {
+    expect(summarize(await shrink(`${LONGER} --nemesis kill --nemesis-interval 2`))).toEqual([
+      "n1 is missing value 0",
+      2,
+      "0s kill n0; 0s restart n0; 500ms broadcast 0 at n0",
+      "n0 was killed, received no topology after restarting, and sent nothing to its peers.",
+    ]);
+  });
+
+  test("traces a value lost in a crash to its first sender, not to a later ack", async () => {
+    const args = [
+      ..."--node-count 2 --rate 0 --time-limit 1 --seed 1".split(" "),
+      "--scenario",
+      `${ONE}; 500ms kill n0`,
+    ];
+    const { cause } = await shrink(args, "value-in-ack");
+    expect(cause).toBe(
+      "n0 received 0 from a client, lost it when it was killed, and never received it again.",
+    );
+  });
+
+  test("needs thirteen values for a node that can store only twelve", async () => {
+    const { failure, plan } = await shrink(`${LOAD} --time-limit 3`, "capacity-12");
+    expect([failure.text, plan.options.nodes.length, plan.operations.length]).toEqual([
+      "n0 is missing value 12",
+      1,
+      13,
+    ]);
+  });
+
+  test("names the senders of a duplicated value", async () => {
+    const { failure, plan, cause } = await shrink(`${LOAD} --time-limit 1`, "no-dedup");
+    expect(failure.text).toBe("A read returned value 0 twice");
+    expect([plan.options.nodes.length, plan.operations.length]).toEqual([4, 1]);
+    expect(cause).toMatch(/^n\d received 0 from n\d and from n\d, \d\S* ms apart\.$/u);
+  });
+
+  test("quotes the message that a phantom value came from", async () => {
+    expect(summarize(await shrink(LOAD, "stores-msg-id"))).toEqual([
+      "A read returned value 1, which was never broadcast",
+      2,
+      "0s broadcast 7000000 at n0",
+      'n1 returned 1 after receiving this from n0:\n    {"type":"gossip","message":7000000,"msg_id":1}',
+    ]);
+  });
+
+  test("reduces a protocol violation to a single broadcast", async () => {
+    const shrunk = await shrink(LOAD, "logs-to-stdout");
+    expect(summarize(shrunk)).toEqual([expect.stringContaining("    0 is new"), 2, ONE, ""]);
+  });
+
+  test("reports that a node may be slow rather than incorrect", async () => {
+    const args = [
+      ..."--seed 2 --rate 10 --time-limit 5 --recovery 1".split(" "),
+      "--scenario",
+      "1s cut n1 from rest",
+    ];
+    expect(await shrinkInProcess(args, gossip("slow"))).toMatchObject({ reason: "slow" });
+  });
+});
+
+describe("real time", () => {
+  const SMALL = "--seed 3 --rate 10 --time-limit 1 --node-count 2";
+  const SMALL_CUT = [...SMALL.split(" "), "--scenario", "0s cut n0 from n1"];
+
+  test("says whether a finding reproduced, and keeps a wrong result either way", async () => {
+    const buggy = gossip("lost-update");
+    const args = `${SMALL} --rate 100`;
+    expect(await shrinkInProcess(args, buggy, { realTimeNode: buggy })).toMatchObject({
+      realTime: "reproduced",
+      needsRealTime: false,
+    });
+    expect(
+      await shrinkInProcess(args, buggy, { realTimeNode: gossip(), originalNode: buggy }),
+    ).toMatchObject({ realTime: "not-reproduced" });
+  });
+
+  test("discards a timeout that does not reproduce", async () => {
+    const hangs = gossip("blocking-rpc");
+    const result = await shrinkInProcess(SMALL_CUT, hangs, {
+      realTimeNode: gossip(),
+      originalNode: hangs,
+    });
+    expect(result).toMatchObject({ reason: "not-reproduced" });
+  });
+
+  test("takes over if the failure does not show in virtual time", async () => {
+    const shrunk = expectShrunk(
+      await shrinkInProcess(SMALL_CUT, gossip(), { realTimeNode: gossip("no-retry") }),
+    );
+    expect([shrunk.needsRealTime, formatScenario(shrunk.command.scenario)]).toEqual([true, CUT]);
+    expect(shrunk.reproduceArgs).not.toContain("--virtual");
+  });
+});
+
+test("an interrupted search returns the smallest failing run so far", async () => {
+  const stop = new AbortController();
+  const result = await shrinkInProcess(LOAD, gossip("no-forward"), {
+    signal: stop.signal,
+    onTrial: ({ checked }) => checked.verdict?.values?.missing.length && stop.abort(),
+  });
+  const { plan, tryCount, paragraphs } = expectShrunk(result);
+  expect([plan.operations.length, tryCount]).toEqual([1, 0]);
+  expect(paragraphs.at(-1)).toBe("The search ended before the failure could be confirmed.");
+});

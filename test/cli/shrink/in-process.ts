@@ -1,0 +1,69 @@
+/** Shrinks runs of nodes that are given as functions, without starting any process. */
+
+import { withClock, type Pool, type Trial } from "../../../src/cli/search/pool.ts";
+import { record, toTrial } from "../../../src/cli/search/trial.ts";
+import { parseRecordedArgs } from "../../../src/cli/shrink/plan-command.ts";
+import { shrinkRun, type NotShrunk, type Shrunk } from "../../../src/cli/shrink/shrink-run.ts";
+import { type Runner } from "../../../src/cli/test/runner.ts";
+import { type TestCommand } from "../../../src/cli/test/settings.ts";
+import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
+import { failuresIn } from "../../../src/tester/shrink/failure.ts";
+import { runVirtual } from "../../../src/tester/virtual.ts";
+
+const NEVER = new AbortController().signal;
+
+export async function runTrial(command: TestCommand, makeNode: NodeFactory): Promise<Trial> {
+  const runner: Runner = { run: (test, { observer }) => runVirtual(test, makeNode, { observer }) };
+  return toTrial(command, await record(runner, command, { directory: "unused", signal: NEVER }));
+}
+
+interface ShrinkSetup {
+  /** Stands in for the node in real time, where the original run then takes place. */
+  readonly realTimeNode?: NodeFactory;
+  /** Stands in for the node in the original run. */
+  readonly originalNode?: NodeFactory;
+  readonly signal?: AbortSignal;
+  readonly onTrial?: (trial: Trial) => void;
+}
+
+/** `args` are the options of the original test, separated by spaces unless given as a list. */
+export async function shrinkInProcess(
+  args: string | readonly string[],
+  makeNode: NodeFactory,
+  {
+    realTimeNode,
+    originalNode = realTimeNode ?? makeNode,
+    signal = NEVER,
+    onTrial,
+  }: ShrinkSetup = {},
+): Promise<Shrunk | NotShrunk> {
+  const command = parseRecordedArgs(typeof args === "string" ? args.split(" ") : args);
+  const { checked, outcome } = await runTrial(command, originalNode);
+  const failures = failuresIn(checked, outcome.violations);
+  if (failures.length === 0) throw new Error("The original run did not fail");
+  let queue: Promise<unknown> = Promise.resolve();
+  const pool: Pool = {
+    clock: "virtual",
+    concurrency: 1,
+    hasRealTime: realTimeNode !== undefined,
+    run(test, stop, { isRealTime } = {}) {
+      // A process can run only one simulation at a time.
+      const next = queue.then(async () => {
+        if (stop.aborted) return undefined;
+        const clocked = withClock(test, isRealTime ? "real" : "virtual");
+        const trial = await runTrial(clocked, (isRealTime ? realTimeNode : undefined) ?? makeNode);
+        onTrial?.(trial);
+        return trial;
+      });
+      queue = next;
+      return next;
+    },
+    close: async () => {},
+  };
+  return shrinkRun({ command, checked, failures }, { pool, seconds: 600, signal, progress() {} });
+}
+
+export function expectShrunk(result: Shrunk | NotShrunk): Shrunk {
+  if (!("plan" in result)) throw new Error(result.text);
+  return result;
+}

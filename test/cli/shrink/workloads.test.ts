@@ -1,0 +1,259 @@
+import { describe, expect, test } from "bun:test";
+import { Node, type Body } from "eddy";
+import { parseRecordedArgs } from "../../../src/cli/shrink/plan-command.ts";
+import { testCountFor } from "../../../src/cli/shrink/reproduce.ts";
+import { type Shrunk } from "../../../src/cli/shrink/shrink-run.ts";
+import { exitCodeOf } from "../../../src/cli/shrink/store-trial.ts";
+import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
+import { expectShrunk, runTrial, shrinkInProcess } from "./in-process.ts";
+
+type Handler = (body: Body, node: Node) => Promise<object> | object;
+
+/** `makeHandlers` is called once per node. Each handler returns the fields of its reply. */
+function serve(makeHandlers: () => Readonly<Record<string, Handler>>): NodeFactory {
+  return (host) => {
+    const node = new Node(host);
+    for (const [type, handle] of Object.entries(makeHandlers())) {
+      node.on(type, async (request) => {
+        node.reply(request, { type: `${type}_ok`, ...(await handle(request.body, node)) });
+      });
+    }
+    return node;
+  };
+}
+
+/** Resolves with the reply's body, or with undefined on an error or a timeout. */
+function call(node: Node, dest: string, body: Body, timeoutMs = 60_000): Promise<Body | undefined> {
+  return node.rpc(dest, body, { timeoutMs }).catch(() => undefined);
+}
+
+async function readSum(node: Node, service: string): Promise<number> {
+  return Number((await call(node, service, { type: "read", key: "sum" }))?.["value"] ?? 0);
+}
+
+/** `store` replaces the sum, and says whether it succeeded. */
+function counter(
+  service: string,
+  store: (node: Node, from: number, to: number) => Promise<unknown>,
+): NodeFactory {
+  return serve(() => ({
+    async add({ delta }, node) {
+      for (;;) {
+        const sum = await readSum(node, service);
+        if (await store(node, sum, sum + Number(delta))) return {};
+      }
+    },
+    read: async (_, node) => ({ value: await readSum(node, service) }),
+  }));
+}
+
+function casCounter(service: string, firstTimeoutMs?: number): NodeFactory {
+  return counter(service, (node, from, to) => {
+    const cas = { type: "cas", key: "sum", from, to, create_if_not_exists: true };
+    return call(node, service, cas, from === 0 ? firstTimeoutMs : undefined);
+  });
+}
+
+/** Shrinks a run, and checks that the printed command fails. */
+async function shrink(args: string, makeNode: NodeFactory): Promise<Shrunk> {
+  const shrunk = expectShrunk(
+    await shrinkInProcess(`--seed 1 --time-limit 1 --rate 50 ${args}`, makeNode),
+  );
+  const rerun = await runTrial(parseRecordedArgs(shrunk.reproduceArgs.slice(1)), makeNode);
+  expect(exitCodeOf(rerun)).not.toBe(0);
+  return shrunk;
+}
+
+function bodiesOf({ plan }: Shrunk): readonly unknown[] {
+  return plan.operations.map(({ body }) => body);
+}
+
+describe("counters", () => {
+  test("a lost update shrinks to two adds, shown with their service calls", async () => {
+    const node = counter("lin-kv", (self, _, value) =>
+      call(self, "lin-kv", { type: "write", key: "sum", value }),
+    );
+    const { title, paragraphs } = await shrink("-w g-counter --latency 10", node);
+    expect(title).toBe("lost update");
+    expect(paragraphs).toEqual([
+      [
+        "   0 ms  n0  add 1   read sum → not found, write sum = 1",
+        "   0 ms  n0  add 2   read sum → not found, write sum = 2",
+        "   end       n0 read 2, expected 3",
+      ].join("\n"),
+      "n0 overwrote a value in lin-kv that it had not read. Use cas.",
+    ]);
+  });
+
+  test("a retried cas shrinks to one add, and keeps the latency that it needs", async () => {
+    const { title, plan } = await shrink(
+      "-w g-counter --latency 150 --node-count 1",
+      casCounter("lin-kv", 250),
+    );
+    expect([title, plan.operations.length, plan.options.latencyMs]).toEqual([
+      "add applied twice",
+      1,
+      150,
+    ]);
+  });
+
+  test("a stale read is flaky, so its command runs several tests", async () => {
+    const { title, plan, failedCount, tryCount, reproduceArgs } = await shrink(
+      "-w g-counter",
+      casCounter("seq-kv"),
+    );
+    expect([title, plan.operations.length]).toEqual(["stale read", 1]);
+    expect(failedCount).toBeLessThan(tryCount);
+    expect(reproduceArgs).toContain("--test-count");
+  });
+
+  test("no cause is named if the messages prove none", async () => {
+    const local = serve(() => {
+      let value = 0;
+      return {
+        add({ delta }) {
+          value += Number(delta);
+          return {};
+        },
+        read: () => ({ value }),
+      };
+    });
+    const { cause, plan } = await shrink("-w pn-counter", local);
+    expect([cause, plan.operations.length, plan.options.nodes.length]).toEqual(["", 1, 2]);
+  });
+});
+
+test("duplicate IDs shrink to one request at each of two nodes", async () => {
+  const node = serve(() => {
+    let next = 0;
+    return { generate: () => ({ id: next++ }) };
+  });
+  const { plan } = await shrink("-w unique-ids", node);
+  expect(plan.operations.map((operation) => operation.node)).toEqual(["n0", "n1"]);
+});
+
+test("a register that is not replicated shrinks to a write and a later read", async () => {
+  const node = serve(() => {
+    let value: unknown = 0;
+    return {
+      read: () => ({ value }),
+      write(body) {
+        ({ value } = body);
+        return {};
+      },
+      cas: () => Promise.reject(new Error("unsupported")),
+    };
+  });
+  expect((await shrink("-w lin-kv", node)).plan.operations.length).toBeLessThanOrEqual(2);
+});
+
+/** A single-node log. `pollFrom` maps the requested offset to the first one that is returned. */
+function log(pollFrom: (offset: number) => number): NodeFactory {
+  return serve(() => {
+    const logs = new Map<unknown, [number, unknown][]>();
+    return {
+      send({ key, msg }) {
+        const messages = logs.getOrInsert(key, []);
+        return { offset: messages.push([messages.length, msg]) - 1 };
+      },
+      poll({ offsets }) {
+        const entries = Object.entries(offsets ?? {}).map(([key, offset]) => [
+          key,
+          logs.get(key)?.slice(pollFrom(Number(offset))) ?? [],
+        ]);
+        return { msgs: Object.fromEntries(entries) };
+      },
+      commit_offsets: () => ({}),
+      list_committed_offsets: () => ({ offsets: {} }),
+    };
+  });
+}
+
+test("a poll that ignores its offset keeps its session, on a single key", async () => {
+  const args = "-w kafka --node-count 1 --rate 300 --key-count 2 --max-writes-per-key 1000";
+  const { plan } = await shrink(
+    args,
+    log(() => 0),
+  );
+  const session = plan.operations.filter(({ client }) => client === "a");
+  expect(session.map(({ body }) => body["type"]).filter((type) => type !== "send")).toEqual([
+    "assign",
+    "poll",
+    "poll",
+  ]);
+  expect(plan.operations).toHaveLength(4);
+});
+
+/** Registers in memory. Each transaction awaits `replicate` before it is acknowledged. */
+function registers(
+  replicate: (node: Node) => Promise<unknown>,
+  isReadOwnWrites = true,
+): NodeFactory {
+  return serve(() => {
+    const values = new Map<unknown, unknown>();
+    return {
+      async txn({ txn }, node) {
+        const readable = isReadOwnWrites ? values : new Map(values);
+        const steps = (txn as [string, number, unknown][]).map(([f, key, value]) => {
+          if (f === "w") values.set(key, value);
+          return [f, key, f === "w" ? value : (readable.get(key) ?? null)];
+        });
+        await replicate(node);
+        return { txn: steps };
+      },
+      ping: () => ({}),
+    };
+  });
+}
+
+describe("transactions", () => {
+  test("are shortened to the reads and writes that matter", async () => {
+    const shrunk = await shrink(
+      "-w txn-rw-register --node-count 1",
+      registers(async () => {}, false),
+    );
+    const key = expect.any(Number);
+    const txn = [
+      ["w", key, expect.any(Number)],
+      ["r", key, null],
+    ];
+    expect(bodiesOf(shrunk)).toEqual([{ type: "txn", txn }]);
+  });
+
+  test("missed availability shrinks to one partition and one request", async () => {
+    const node = registers(async (self) => {
+      const peers = self.nodeIds.filter((id) => id !== self.id);
+      await Promise.all(peers.map((peer) => call(self, peer, { type: "ping" })));
+    });
+    const { failure, plan, reproduceArgs, paragraphs } = await shrink(
+      "--challenge 6b --partition-kinds one",
+      node,
+    );
+    expect([failure.kind, plan.operations.length, plan.faults.length]).toEqual([
+      "availability",
+      1,
+      1,
+    ]);
+    const fixed = await runTrial(
+      parseRecordedArgs(reproduceArgs.slice(1)),
+      registers(async () => {}),
+    );
+    expect(exitCodeOf(fixed)).toBe(0);
+    expect(paragraphs[0]).toContain("ping to n0 (dropped)");
+    expect(reproduceArgs.join(" ")).toContain(
+      "--consistency-models read-uncommitted --availability total",
+    );
+  });
+});
+
+test.each([
+  [8, 8, 1],
+  [4, 4, 8],
+  [2, 2, 18],
+  [1, 0, 30],
+])(
+  "a failure in %d of 8 runs, %d of them rejected, takes %d tests",
+  (failedCount, rejectedCount, count) => {
+    expect(testCountFor({ tryCount: 8, failedCount, rejectedCount })).toBe(count);
+  },
+);

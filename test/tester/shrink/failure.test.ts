@@ -1,0 +1,54 @@
+import { expect, test } from "bun:test";
+import { parseScenario } from "../../../src/tester/run/faults/scenario.ts";
+import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
+import { failuresIn, isSameFailure, type Failure } from "../../../src/tester/shrink/failure.ts";
+import { checkRun } from "../../../src/tester/verdict/checked-run.ts";
+import { runVirtual } from "../../../src/tester/virtual.ts";
+import { completeOptions, type TestOptions } from "../../../src/tester/workloads/test-options.ts";
+import { makeNode as makeProxy } from "../../../src/examples/lin-kv-proxy.ts";
+import { makeNode as makeRegisters } from "../../../src/examples/registers.ts";
+import { strategyNode } from "../node-programs.ts";
+
+async function check(
+  workload: TestOptions["workload"],
+  steps: string,
+  makeNode: NodeFactory,
+  isDurable = false,
+) {
+  const nodes = ["n0"];
+  const scenario = parseScenario(steps, nodes);
+  const options = completeOptions({ workload, nodes, scenario, rate: 0, timeLimitSeconds: 2 });
+  const { history } = await runVirtual(options, makeNode);
+  return checkRun(history, { end: "complete", judgedWith: { ...options, isDurable } });
+}
+
+test("a value that died with its node is a failure only for durable nodes", async () => {
+  const steps = "0s broadcast 7 at n0; 1s kill n0";
+  expect(failuresIn(await check("broadcast", steps, strategyNode("relay")))).toEqual([]);
+  expect(failuresIn(await check("broadcast", steps, strategyNode("relay"), true))).toMatchObject([
+    { kind: "missing", value: 7, text: "Value 7 was lost when every node that had it was killed" },
+  ]);
+});
+
+test.each([
+  ["lin-kv", '{"type":"cas","key":0,"from":1,"to":2}', makeProxy],
+  ["txn-rw-register", '{"type":"txn","txn":[["r",0,null]]}', makeRegisters],
+] as const)(
+  "a %s run that is merely too short to be valid has no failure",
+  async (workload, body, makeNode) => {
+    const checked = await check(workload, `0s ask n0 ${body}`, makeNode);
+    expect(checked.summary.validity).not.toBe(true);
+    expect(failuresIn(checked)).toEqual([]);
+  },
+);
+
+function crash(error: string, type?: string): Failure {
+  const text = `Node n0 exited.\n  ${error}\n      at handle (node.js:1:2)`;
+  return { kind: "crash", type, title: "crash", text, invokedMs: [] };
+}
+
+test("crashes are the same failure if their exceptions differ only in numbers", () => {
+  const stored = crash("Error: unknown reply 17");
+  expect(isSameFailure(stored, crash("Error: unknown reply 2", "early-exit"))).toBe(true);
+  expect(isSameFailure(stored, crash("TypeError: no peers", "early-exit"))).toBe(false);
+});

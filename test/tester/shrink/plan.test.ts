@@ -1,0 +1,100 @@
+import { expect, test } from "bun:test";
+import { parseRecordedArgs } from "../../../src/cli/shrink/plan-command.ts";
+import { makeNode as makeCounter } from "../../../src/examples/counter-gossip.ts";
+import { makeNode as makeProxy } from "../../../src/examples/lin-kv-proxy.ts";
+import { makeNode as makeLists } from "../../../src/examples/lists.ts";
+import { makeNode as makeLog } from "../../../src/examples/log.ts";
+import { writeEdn } from "../../../src/tester/history/edn.ts";
+import { type Operation } from "../../../src/tester/history/history.ts";
+import { extractFaults } from "../../../src/tester/run/faults/fault-records.ts";
+import { lastStepMs, toTestArgs, toTestOptions } from "../../../src/tester/shrink/plan.ts";
+import { planFromHistory } from "../../../src/tester/shrink/recorded-plan.ts";
+import { REDUCTIONS } from "../../../src/tester/shrink/reductions.ts";
+import { excerpts, guesses } from "../../../src/tester/shrink/starting-points.ts";
+import { checkHistory } from "../../../src/tester/verdict/verdict.ts";
+import { runVirtual } from "../../../src/tester/virtual.ts";
+import {
+  checkOptions,
+  completeOptions,
+  nodeNames,
+} from "../../../src/tester/workloads/test-options.ts";
+import { strategyNode } from "../node-programs.ts";
+
+function requestsIn(history: readonly Operation[]): readonly string[] {
+  return history
+    .filter(({ type, isFinal, f }) => type === "invoke" && !isFinal && f !== "crash")
+    .map(({ f, value }) => `${f} ${writeEdn(value)}`)
+    .toSorted();
+}
+
+test.each([
+  ["broadcast", strategyNode("tree")],
+  ["pn-counter", makeCounter],
+  ["lin-kv", makeProxy],
+  ["kafka", makeLog],
+  ["txn-list-append", makeLists],
+] as const)(
+  "the plan of a %s run repeats its operations, also as a command line",
+  async (workload, makeNode) => {
+    const base = {
+      workload,
+      nodes: nodeNames(2),
+      rate: 100,
+      timeLimitSeconds: 1,
+      recoverySeconds: 2,
+    };
+    const options = completeOptions({ ...base, seed: 2 });
+    const { history } = await runVirtual(options, makeNode);
+    const plan = planFromHistory(history, options);
+    const replay = completeOptions(toTestOptions(plan));
+    const replayed = await runVirtual(replay, makeNode);
+    expect(requestsIn(replayed.history)).toEqual(requestsIn(history));
+    expect(checkHistory(replayed.history, replay).work.validity).toBe(true);
+    expect(parseRecordedArgs(toTestArgs(plan)).scenario).toEqual(replay.scenario);
+  },
+);
+
+const FAULTY = completeOptions({
+  faults: ["partition", "loss", "one-way", "kill"],
+  lossProbability: 0.125,
+  nemesisIntervalSeconds: 1,
+  timeLimitSeconds: 4,
+  recoverySeconds: 0,
+  seed: 5,
+});
+
+/** The links that are cut, the nodes that are down and the loss rates at a given time. */
+function faultsAt(history: readonly Operation[], timeMs: number): ReadonlySet<unknown> {
+  const active = extractFaults(history).filter(
+    ({ startMs, endMs }) => startMs <= timeMs && timeMs < (endMs ?? Infinity),
+  );
+  return new Set(
+    active.flatMap(({ cuts, nodes, probability = [] }) => [
+      ...cuts.flatMap(([receiver, senders]) => senders.map((sender) => `${sender}>${receiver}`)),
+      ...nodes,
+      ...[probability].flat(),
+    ]),
+  );
+}
+
+test("a plan repeats overlapping faults, although a heal ends them all", async () => {
+  const { history } = await runVirtual(FAULTY, strategyNode("local"));
+  const replay = completeOptions(toTestOptions(planFromHistory(history, FAULTY)));
+  const replayed = await runVirtual(replay, strategyNode("local"));
+  expect(faultsAt(history, 50)).toContain(0.125);
+  for (let timeMs = 10; timeMs < 4000; timeMs += 100) {
+    expect(faultsAt(replayed.history, timeMs)).toEqual(faultsAt(history, timeMs));
+  }
+});
+
+test("every starting point and reduction is a valid test", async () => {
+  const { history } = await runVirtual(FAULTY, strategyNode("local"));
+  const plan = planFromHistory(history, FAULTY);
+  const failure = { kind: "missing", title: "", text: "", invokedMs: [2000] } as const;
+  const reduced = REDUCTIONS.flatMap((reduce) => [...reduce(plan, failure)]);
+  for (const candidate of [...guesses(plan), ...excerpts(plan, [failure]), ...reduced]) {
+    checkOptions(completeOptions(toTestOptions(candidate)));
+    expect(lastStepMs(candidate)).toBeLessThanOrEqual(candidate.options.timeLimitSeconds * 1000);
+    expect(candidate.options.timeLimitSeconds).toBeLessThanOrEqual(FAULTY.timeLimitSeconds);
+  }
+});

@@ -1,0 +1,43 @@
+import { expect, test } from "bun:test";
+import { type NetworkEvent } from "../../../src/tester/shrink/exchanges.ts";
+import { type Failure } from "../../../src/tester/shrink/failure.ts";
+import { setCause } from "../../../src/tester/shrink/set-cause.ts";
+
+const MISSING: Failure = {
+  kind: "missing",
+  node: "n1",
+  value: 7001,
+  title: "",
+  text: "",
+  invokedMs: [],
+};
+
+function received(src: string, type: string, message?: number): NetworkEvent {
+  const content = { type, message };
+  return { type: "recv", id: 0, src, dest: "n1", body: "", content, timeMs: 0 };
+}
+
+test("ignores a value that arrived after the final read", () => {
+  const events = [
+    received("n0", "hello"),
+    received("c1", "read"),
+    received("n0", "broadcast", 7001),
+  ];
+  expect(setCause(events, MISSING)).toBe("");
+});
+
+test("reports a dropped message when the sender forwarded the value before it was killed", () => {
+  const forwarded = received("n0", "broadcast", 7001);
+  const events: readonly NetworkEvent[] = [
+    { ...received("c0", "init"), dest: "n0" },
+    { ...received("c1", "broadcast", 7001), dest: "n0" },
+    { ...forwarded, type: "send" },
+    { ...forwarded, type: "drop" },
+    { ...received("c2", "init"), dest: "n0" },
+    received("c3", "read"),
+    { ...received("n1", "read_ok"), type: "send", src: "n1", dest: "c3" },
+  ];
+  expect(setCause(events, MISSING)).toBe(
+    "n0 sent 7001 to n1 once. That message was dropped, with no further retry.",
+  );
+});
