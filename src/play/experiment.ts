@@ -19,7 +19,7 @@ export interface Experiment extends Settings {
   readonly steps: Scenario;
 }
 
-/** The pseudo-strategy that selects the user's own node, which runs as real processes. */
+/** The pseudo-strategy that selects the user's own node, which the server runs. */
 export const OWN = "own";
 
 interface Settings {
@@ -118,6 +118,8 @@ const FIRST_STRATEGY: Codec<Settings["strategy"]> = {
 };
 const VERSUS = { ...STRATEGY, choices: [["", "none"] as const, ...STRATEGY.choices] };
 
+export const MAX_TIME_LIMIT_SECONDS = 300;
+
 const FLUSH_MS = number(0, 60_000);
 const FANOUT = wholeNumber(1, 200);
 const TREE_ONLY: FieldOptions = {
@@ -166,9 +168,15 @@ export const SETTINGS: Table = {
     { hint: "How latency varies from message to message" },
   ),
   rate: defineSetting("rate", "--rate", "Rate", number(0, 1000), { unit: "operations per second" }),
-  timeLimitSeconds: defineSetting("time", "--time-limit", "Time limit", wholeNumber(1, 300), {
-    unit: "s",
-  }),
+  timeLimitSeconds: defineSetting(
+    "time",
+    "--time-limit",
+    "Time limit",
+    wholeNumber(1, MAX_TIME_LIMIT_SECONDS),
+    {
+      unit: "s",
+    },
+  ),
   recoverySeconds: defineSetting("recovery", "--recovery", "Recovery", number(0, 60), {
     unit: "s without faults",
   }),

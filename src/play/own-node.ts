@@ -3,11 +3,12 @@
 import {
   parseScenario,
   WORKLOADS,
+  type FailureKind,
   type RunRecord,
   type Scenario,
   type WorkloadName,
 } from "../tester/tester.ts";
-import { formatFragment } from "./url-fragment.ts";
+import { type Run } from "../view/run/run.ts";
 import { DEFAULT_EXPERIMENT, OWN, type Experiment } from "./experiment.ts";
 
 /** The description of the user's node that the server embeds in the page. */
@@ -19,11 +20,47 @@ export interface OwnNode {
   readonly address: string;
   /** The challenge it should pass, with the URL fragment of the full challenge run. */
   readonly goal?: { readonly name: string; readonly address: string } | undefined;
-  /** The command that the user runs eddy with. */
-  readonly eddy: string;
+  /** The clock to start with. */
+  readonly clock: ClockKind;
+  /** True if the user gave `--recovery`. */
+  readonly hasFixedRecovery: boolean;
+  /** Tells the user how to trigger another run. */
+  readonly rerunHint: string;
 }
 
-/** The initial experiment for a user's node. It lasts long enough for nodes that sync once per second. */
+export type ClockKind = "real" | "virtual";
+
+/** The server has turned from virtual to real time. */
+export interface Fallback {
+  /** A sentence that says why. */
+  readonly text: string;
+  /** True if finding that out took so long that it should not be repeated after every save. */
+  readonly isCostly: boolean;
+}
+
+/** What the server knows about a run, in addition to its record. */
+export interface RunDetails {
+  /** The URL fragment of the experiment that ran. */
+  readonly address: string;
+  /** The kinds of failure in the run. Shrinking needs at least one; a missed performance limit is none. */
+  readonly failures: readonly FailureKind[];
+  /** True if the run is the result of shrinking. */
+  readonly isShrunk: boolean;
+  /** Shell commands that repeat the run, split where they may be wrapped. */
+  readonly playCommand: readonly string[];
+  readonly testCommand: readonly string[];
+}
+
+export interface OwnRun extends Run {
+  readonly details: RunDetails;
+  /** Remarks that help to interpret the verdict. */
+  readonly notes: readonly string[];
+}
+
+/** A run of either the built-in node or the user's. */
+export type ShownRun = Run & Partial<OwnRun>;
+
+/** The initial experiment for a user's node. It is short, and recheck.ts makes up for that. */
 export const DEFAULT_OWN_EXPERIMENT: Experiment = {
   ...DEFAULT_EXPERIMENT,
   strategy: OWN,
@@ -44,6 +81,16 @@ export function firstSteps(workload: WorkloadName, nodes: readonly string[]): Sc
   return parseScenario(initialScenario.replace("LAST", nodes.at(-1) ?? ""), nodes);
 }
 
+export interface ShrinkResult {
+  /** The URL fragment of the minimal failing run. */
+  readonly address: string;
+  /** The kind of failure, and how far the run was shrunk. */
+  readonly heading: string;
+  readonly cause: string;
+  /** The clock on which the failure shows. */
+  readonly clock: ClockKind;
+}
+
 /** A progress update or result, which the server sends as one line of JSON. */
 export interface ServerUpdate {
   /** Progress of the run, measured from the start of the workload. */
@@ -52,33 +99,36 @@ export interface ServerUpdate {
   readonly waits?: string | undefined;
   /** The result of a finished run. */
   readonly record?: RunRecord;
-  /** The result of shrinking: the URL fragment of the minimal failing run, and why it fails. */
-  readonly smallest?: { readonly address: string; readonly cause: string };
+  readonly details?: RunDetails;
+  readonly fallback?: Fallback;
+  readonly smallest?: ShrinkResult;
   /** An error message, sent instead of a result. */
   readonly problem?: string;
 }
+
+const JOURNAL_LINE = /^\{"(?:time|event)":/u;
 
 export const DISCONNECTED =
   "Lost the connection to eddy. Restart eddy play to run your node again.";
 
 /**
- * Posts an experiment to the server and yields its updates. Journal lines are passed to `onJournalLine`
+ * Posts an experiment's URL fragment to the server and yields its updates. Journal lines are passed to `onJournalLine`
  * instead. Ends without an error if the connection is lost or `signal` aborts.
  */
 export async function* streamUpdates(
   url: string,
-  experiment: Experiment,
+  address: string,
   signal: AbortSignal | null = null,
   onJournalLine: (line: string) => void = () => {},
 ): AsyncGenerator<ServerUpdate> {
   let rest = "";
   try {
-    const { body } = await fetch(url, { method: "POST", body: formatFragment(experiment), signal });
+    const { body } = await fetch(url, { method: "POST", body: address, signal });
     for await (const text of body?.pipeThrough(new TextDecoderStream()) ?? []) {
       const lines = (rest + text).split("\n");
       rest = lines.pop() ?? "";
       for (const line of lines) {
-        if (line.startsWith('{"time":')) onJournalLine(`${line}\n`);
+        if (JOURNAL_LINE.test(line)) onJournalLine(`${line}\n`);
         else yield JSON.parse(line);
       }
     }

@@ -7,7 +7,13 @@ import { type Run } from "../view/run/run.ts";
 import { countMissing } from "./answers.ts";
 import { OWN, type Experiment } from "./experiment.ts";
 import { type Lesson } from "./lessons.ts";
-import { type OwnNode } from "./own-node.ts";
+import {
+  type ClockKind,
+  type Fallback,
+  type OwnNode,
+  type ShownRun,
+  type ShrinkResult,
+} from "./own-node.ts";
 import { formatFragment, formatPageFragment, parseFragment } from "./url-fragment.ts";
 
 export interface AppState extends Environment {
@@ -18,6 +24,7 @@ export interface AppState extends Environment {
   /** The experiment to show. Replacing it starts a new run and cancels the previous one. */
   readonly request: Request;
   readonly result: Result;
+  readonly clock: Clock;
   /** The outcome of the last run that ended. */
   readonly outcome: Outcome;
   /** The playback position, or undefined during playback. */
@@ -46,20 +53,31 @@ interface Visit {
   readonly lesson: Lesson | undefined;
 }
 
+/** The clock that the user's node runs on. */
+interface Clock {
+  readonly kind: ClockKind;
+  /** Set if the server chose real time, rather than the user. */
+  readonly fallback?: Fallback;
+}
+
 /** An entry in the undo history. */
 interface Snapshot {
   readonly experiment: Experiment;
   /** Runs to show instead of computing new ones. Kept only for a user's node, which may have changed since. */
-  readonly runs?: readonly Run[] | undefined;
+  readonly runs?: readonly ShownRun[] | undefined;
+  /** Defaults to the current clock. */
+  readonly clock?: Clock;
   /** Replaces the default heading once the run is shown. */
   readonly heading?: string | undefined;
+  /** Why a shrunk run fails. */
+  readonly cause?: string | undefined;
 }
 
 export interface Request extends Snapshot {
   /** True to start playback once the run is shown. */
   readonly autoplay: boolean;
-  /** True if saving a source file caused this run. */
-  readonly isAfterSave?: boolean;
+  /** The change that caused this rerun, such as "main.go saved". */
+  readonly change?: string;
 }
 
 export type Result =
@@ -70,7 +88,7 @@ export type Result =
       readonly phase: "done";
       readonly heading: string | undefined;
       /** One run per contender. */
-      readonly runs: readonly Run[];
+      readonly runs: readonly ShownRun[];
       readonly hasOutcomeChanged: boolean;
     };
 
@@ -97,6 +115,7 @@ export function openLink({ own, prefersReducedMotion }: Environment, fragment: s
     isAwaitingGuess: isOriginalLesson && atMs === undefined,
     request: { experiment, autoplay: atMs === undefined },
     result: { phase: "running" },
+    clock: { kind: own?.clock ?? "virtual" },
     outcome: "stopped",
     positionMs: atMs,
     isAtEnd: false,
@@ -112,8 +131,8 @@ export function openLink({ own, prefersReducedMotion }: Environment, fragment: s
 
 /** Opens another link in the same page. */
 export function navigate(state: AppState, fragment: string): AppState {
-  const { areLessonsShown, isDisconnected } = state;
-  return { ...openLink(state, fragment), areLessonsShown, isDisconnected };
+  const { areLessonsShown, isDisconnected, clock } = state;
+  return { ...openLink(state, fragment), areLessonsShown, isDisconnected, clock };
 }
 
 /** Reveals a lesson's run after the user has guessed. */
@@ -129,9 +148,12 @@ export function edit(state: AppState, experiment: Experiment, editedAtMs?: numbe
   return switchTo(pushUndo(state), { experiment }, editedAtMs);
 }
 
-/** Runs the minimal experiment that shrinking found, under a heading that explains its failure. */
-export function showShrunk(state: AppState, experiment: Experiment, heading: string): AppState {
-  return switchTo(pushUndo(state), { experiment, heading });
+/** Runs the minimal experiment that shrinking found. */
+export function showShrunk(state: AppState, shrunk: ShrinkResult): AppState {
+  const { experiment } = parseFragment(shrunk.address);
+  const clock = shrunk.clock === state.clock.kind ? state.clock : { kind: shrunk.clock };
+  const { heading, cause } = shrunk;
+  return switchTo(pushUndo(state), { experiment, clock, heading, cause });
 }
 
 export function undo(state: AppState): AppState {
@@ -150,22 +172,29 @@ export function redo(state: AppState): AppState {
   return switchTo({ ...state, undoStack, redoStack }, target);
 }
 
-/** Reruns the user's node after a source file was saved. */
-export function rerunAfterSave(state: AppState): AppState {
-  const { experiment } = state.request;
-  if (experiment.strategy !== OWN) return state;
-  // An unfinished run is not worth an undo step.
-  const base = state.result.phase === "done" ? pushUndo(state) : state;
-  return start(base, { experiment, autoplay: false, isAfterSave: true });
+/** Reruns the user's node after a change such as "main.go saved". */
+export function rerunAfterSave(state: AppState, change: string): AppState {
+  const { fallback } = state.clock;
+  // The change may have fixed whatever prevented virtual time.
+  const clock: Clock = fallback?.isCostly === false ? { kind: "virtual" } : state.clock;
+  return rerun(state, clock, change);
+}
+
+export function switchClock(state: AppState, kind: ClockKind): AppState {
+  return rerun(state, { kind }, `Switched to ${kind} time`);
+}
+
+export function fallBack(state: AppState, fallback: Fallback): AppState {
+  return { ...state, clock: { kind: "real", fallback } };
 }
 
 export function reportProgress(state: AppState, progress: string | undefined): AppState {
   return { ...state, result: { phase: "running", progress } };
 }
 
-export function finishRun(state: AppState, runs: readonly Run[]): AppState {
+export function finishRun(state: AppState, runs: readonly ShownRun[]): AppState {
   const outcome = outcomeOf(runs[0]);
-  const heading = describeSave(state, outcome) ?? state.request.heading;
+  const heading = describeChange(state, outcome) ?? state.request.heading;
   const hasOutcomeChanged = outcome !== state.outcome;
   return { ...state, outcome, result: { phase: "done", heading, runs, hasOutcomeChanged } };
 }
@@ -174,7 +203,7 @@ export function failRun(state: AppState, reason: string): AppState {
   return {
     ...state,
     outcome: "broken",
-    result: { phase: "failed", heading: describeSave(state, "broken") },
+    result: { phase: "failed", heading: describeChange(state, "broken") },
     problems: [state.own === undefined ? `Cannot run this experiment. ${reason}.` : reason],
   };
 }
@@ -189,8 +218,22 @@ export function experimentOf({ request }: AppState): Experiment {
 }
 
 /** The runs that are shown, or undefined while they are being computed or if that failed. */
-export function runsOf({ result }: AppState): readonly Run[] | undefined {
+export function runsOf({ result }: AppState): readonly ShownRun[] | undefined {
   return result.phase === "done" ? result.runs : undefined;
+}
+
+/** Remarks on the clock and on the run that is shown. */
+export function notesOf(state: AppState): readonly string[] {
+  const [run] = runsOf(state) ?? [];
+  const notes = [state.clock.fallback?.text, run && state.request.cause, ...(run?.notes ?? [])];
+  return notes.filter((note) => note !== undefined);
+}
+
+/** True if shrinking could help with the run that is shown. */
+export function canShrink(state: AppState): boolean {
+  const details = runsOf(state)?.[0]?.details;
+  if (details === undefined || state.isShrinkRequested) return false;
+  return details.failures.length > 0 && !details.isShrunk;
 }
 
 /** True if the user has edited the current lesson's experiment. */
@@ -198,10 +241,19 @@ export function isLessonModified({ visit: { lesson }, request }: AppState): bool
   return lesson !== undefined && !isSame(lesson.experiment, request.experiment);
 }
 
+function rerun(state: AppState, clock: Clock, change: string): AppState {
+  const { experiment } = state.request;
+  if (experiment.strategy !== OWN) return state;
+  // An unfinished run is not worth an undo step.
+  const base = state.result.phase === "done" ? pushUndo(state) : state;
+  return start(base, { experiment, clock, autoplay: false, change });
+}
+
 function start(state: AppState, request: Request): AppState {
   return {
     ...state,
     request,
+    clock: request.clock ?? state.clock,
     result: { phase: "running" },
     isAwaitingGuess: false,
     isShrinkRequested: false,
@@ -231,9 +283,9 @@ function pushUndo(state: AppState): AppState {
   return { ...state, undoStack, redoStack: [] };
 }
 
-function snapshot({ own, request: { experiment }, result }: AppState): Snapshot {
+function snapshot({ own, request: { experiment, cause }, result, clock }: AppState): Snapshot {
   if (own === undefined || result.phase !== "done") return { experiment };
-  return { experiment, runs: result.runs, heading: result.heading };
+  return { experiment, runs: result.runs, heading: result.heading, cause, clock };
 }
 
 function outcomeOf(run: Run | undefined): Outcome {
@@ -242,12 +294,14 @@ function outcomeOf(run: Run | undefined): Outcome {
   return validity === "valid" && countMissing(run) > 0 ? "incomplete" : validity;
 }
 
-/** Says how a save affected the outcome. Returns undefined if no save caused the run. */
-function describeSave(state: AppState, outcome: Outcome): string | undefined {
-  if (!state.request.isAfterSave) return undefined;
-  const before = state.outcome;
-  const change = outcome === before ? `still ${outcome}` : `was ${before}, now ${outcome}`;
-  return `${state.own?.name} saved: ${change}`;
+/** Says how the change that caused a rerun affected the outcome. */
+function describeChange(
+  { request, outcome: before }: AppState,
+  outcome: Outcome,
+): string | undefined {
+  if (request.change === undefined) return undefined;
+  const effect = outcome === before ? `still ${outcome}` : `was ${before}, now ${outcome}`;
+  return `${request.change}: ${effect}`;
 }
 
 function leadInMs({ steps }: Experiment): number {

@@ -89,19 +89,62 @@ export function describeReply({ messages }: Run, { atMs, node, body }: AskStep):
   return reply === undefined ? `${node} did not reply.` : `${node} replied ${reply.body}`;
 }
 
-/** The time a correct node is allowed for resending lost messages. */
+export function isRequestStep({ action }: ScenarioAction): boolean {
+  return action === "broadcast" || action === "ask";
+}
+
+/** The time that nodes are first allowed for converging, without and with lost messages to resend. */
+const SYNC_SECONDS = 1;
 const REPAIR_SECONDS = 3;
 
-/** Extends the time limit to include `atMs`, and the recovery period so that the nodes can converge. */
-export function extendToFit(experiment: Experiment, atMs: number): Experiment {
-  const { timeLimitSeconds, recoverySeconds, latencyMs, nodeCount, steps } = experiment;
-  const hasFaults = steps.some(({ action }) => action !== "broadcast" && action !== "ask");
-  const repairSeconds = (hasFaults ? REPAIR_SECONDS : 1) + (latencyMs * nodeCount) / 1000;
+/**
+ * Adds steps that take effect at `atMs` to an experiment with the user's node. The time limit is extended to
+ * include them, and the recovery period so that the nodes can converge.
+ */
+export function extendWith(experiment: Experiment, added: Scenario, atMs: number): Experiment {
+  const { timeLimitSeconds, recoverySeconds } = experiment;
+  const endMs = timeLimitSeconds * 1000;
+  // Faults end at the time limit. They must still do so, or the run would change before `atMs`.
+  const endings = atMs >= endMs ? endFaultsAt(experiment.steps, endMs) : [];
+  const steps = withSteps(experiment.steps, [...endings, ...added]);
+  const baseSeconds = steps.every(isRequestStep) ? SYNC_SECONDS : REPAIR_SECONDS;
   return {
     ...experiment,
+    steps,
     timeLimitSeconds: Math.max(timeLimitSeconds, Math.ceil((atMs + 1) / 1000)),
-    recoverySeconds: Math.max(recoverySeconds, repairSeconds),
+    recoverySeconds: Math.max(recoverySeconds, baseSeconds + transitSeconds(experiment)),
   };
+}
+
+/** True if the recovery period is the initial one, or one that `extendWith` chooses. */
+export function hasAutomaticRecovery(experiment: Experiment): boolean {
+  const transit = transitSeconds(experiment);
+  const automatic = [SYNC_SECONDS, SYNC_SECONDS + transit, REPAIR_SECONDS + transit];
+  return automatic.includes(experiment.recoverySeconds);
+}
+
+/** The time that a value needs to pass through every node in turn. */
+function transitSeconds({ latencyMs, nodeCount }: Experiment): number {
+  return (latencyMs * nodeCount) / 1000;
+}
+
+/** Returns the steps that end whichever scripted faults are still active after `steps`. */
+function endFaultsAt(steps: Scenario, atMs: number): Scenario {
+  const killed = new Set<string>();
+  const paused = new Set<string>();
+  for (const step of steps) {
+    for (const node of "nodes" in step ? step.nodes : []) {
+      if (step.action === "kill") killed.add(node);
+      if (step.action === "restart") killed.delete(node);
+      if (step.action === "pause" && !killed.has(node)) paused.add(node);
+      if (step.action === "resume" || step.action === "kill") paused.delete(node);
+    }
+  }
+  const endings: ScenarioAction[] = [];
+  if (hasNetworkFaultAt(steps, atMs)) endings.push({ action: "heal" });
+  if (paused.size > 0) endings.push({ action: "resume", nodes: [...paused] });
+  if (killed.size > 0) endings.push({ action: "restart", nodes: [...killed] });
+  return endings.map((action) => ({ atMs, ...action }));
 }
 
 /** Suggests an unused value to broadcast, starting at a power of ten above all of the workload's values. */

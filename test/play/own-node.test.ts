@@ -1,14 +1,7 @@
 /** Tests `eddy play` with a user's own node, using real processes and a real browser. */
 
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
-import {
-  chmodSync,
-  mkdirSync,
-  readFileSync,
-  renameSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Browser, type Page } from "playwright-core";
 import { hasBrowser, launchBrowser } from "../support/browser.ts";
@@ -44,9 +37,10 @@ async function serve(
   return { ...(await start("--bin", path, ...args)), path };
 }
 
+/** Virtual time is tested in run-own-node.test.ts, which needs no tracing. */
 async function start(...args: readonly string[]): Promise<{ url: string; server: Process }> {
   const line = Promise.withResolvers<string>();
-  const server = new Process(["play", ...args], line.resolve);
+  const server = new Process(["play", "--real-time", ...args], line.resolve);
   servers.push(server);
   return { url: await line.promise, server };
 }
@@ -95,7 +89,7 @@ describe("the server for a user's node", () => {
   test("runs only the program given on the command line, with at most 25 nodes", async () => {
     const { url } = await serve();
     const run = async (body: string): Promise<string> => {
-      const response = await fetch(`${url}run`, { method: "POST", body });
+      const response = await fetch(`${url}run?clock=real`, { method: "POST", body });
       return (await response.text()).trim().split("\n").at(-1) ?? "";
     };
     expect(JSON.parse(await run(EXPERIMENT.replace("nodes=3", "nodes=26")))).toEqual({
@@ -107,38 +101,6 @@ describe("the server for a user's node", () => {
     // A single node gets the grid topology, which correctly gives it no neighbours.
     const alone = EXPERIMENT.replace("nodes=3", "nodes=1");
     expect(await run(alone)).toContain('"1, topology grid"');
-  });
-
-  test("shrinks the last failing run, and reports a missing program", async () => {
-    const gossip = readFileSync(join(import.meta.dir, "../cli/shrink/gossip.ts"), "utf8");
-    mkdirSync(join(directory, "node_modules"));
-    symlinkSync(join(import.meta.dir, "../.."), join(directory, "node_modules/eddy"));
-    const { url, path } = await serve(
-      `#!${process.execPath}\n${gossip}`,
-      ["--", "no-forward"],
-      "node.ts",
-    );
-    const finalUpdate = async (job: string): Promise<unknown> => {
-      const body = `${EXPERIMENT}&steps=0s+broadcast+5+at+n0`;
-      const output = await (await fetch(url + job, { method: "POST", body })).text();
-      expect(output).not.toMatch(/\b1 (?:tries|attempts|runs|nodes)\b/u);
-      return JSON.parse(output.trim().split("\n").at(-1) ?? "");
-    };
-    expect(await finalUpdate("run")).toMatchObject({
-      record: { verdict: { validity: "invalid" } },
-    });
-    expect(await finalUpdate("smallest")).toEqual({
-      smallest: {
-        address: expect.stringMatching(/^strategy=own&nodes=2&.*&steps=0s\+broadcast\+0\+at\+n0$/u),
-        cause: "n0 received 0 from a client and never forwarded it.",
-      },
-    });
-    renameSync(path, `${path}.old`);
-    const missing = { problem: `--bin: ${path} does not exist` };
-    expect(await finalUpdate("smallest")).toEqual(missing);
-    expect(await finalUpdate("run")).toEqual(missing);
-    renameSync(`${path}.old`, path);
-    expect(await finalUpdate("run")).toHaveProperty("record");
   });
 
   test("stops the nodes when the page disconnects or the server exits or is killed", async () => {
@@ -153,7 +115,11 @@ describe("the server for a user's node", () => {
       });
     const ended = (): Promise<void> => until(() => !pids(path).some(isAlive));
     const page = new AbortController();
-    const run = fetch(`${url}run`, { method: "POST", body: EXPERIMENT, signal: page.signal });
+    const run = fetch(`${url}run?clock=real`, {
+      method: "POST",
+      body: EXPERIMENT,
+      signal: page.signal,
+    });
     await started(3);
     let output = "";
     for await (const bytes of (await run).body ?? []) {
@@ -162,13 +128,13 @@ describe("the server for a user's node", () => {
     }
     page.abort();
     await ended();
-    await fetch(`${url}run`, { method: "POST", body: EXPERIMENT });
+    await fetch(`${url}run?clock=real`, { method: "POST", body: EXPERIMENT });
     await started(6);
     server.signal("SIGINT");
     expect(await server.ended).toBe(130);
     expect(pids(path).some(isAlive)).toBe(false);
     const again = await serve(UNRESPONSIVE);
-    await fetch(`${again.url}run`, { method: "POST", body: EXPERIMENT });
+    await fetch(`${again.url}run?clock=real`, { method: "POST", body: EXPERIMENT });
     await started(9);
     again.server.signal("SIGKILL");
     await ended();
@@ -248,7 +214,7 @@ describe.skipIf(!hasBrowser)("a user's node in the browser", () => {
     expect(await page.locator(".verdict-line p").textContent()).toStartWith("Node n0 exited with");
     await page.getByText("n0 is stopped.").waitFor();
     // The log file is deleted with its temporary directory, so the output is quoted instead.
-    expect(await page.locator("main").textContent()).toContain("Last lines of stderr:");
+    expect(await page.locator("main").textContent()).toContain("Error in stderr:");
     writeFileSync(path, `#!/bin/sh\necho '\u001b[31m<b>hello' >&2\necho hi\n`);
     await page.getByText("node.py saved: still stopped").waitFor();
     await page.getByPlaceholder("Search").fill("hello");

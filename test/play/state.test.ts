@@ -1,11 +1,13 @@
 import { beforeAll, describe, expect, test } from "bun:test";
 import { DEFAULT_EXPERIMENT } from "../../src/play/experiment.ts";
-import { DEFAULT_OWN_EXPERIMENT, type OwnNode } from "../../src/play/own-node.ts";
+import { DEFAULT_OWN_EXPERIMENT, type OwnNode, type RunDetails } from "../../src/play/own-node.ts";
 import { play } from "../../src/play/run-experiment.ts";
 import {
+  canShrink,
   edit,
   experimentOf,
   failRun,
+  fallBack,
   finishRun,
   MAX_CACHED_RUNS,
   navigate,
@@ -13,6 +15,7 @@ import {
   redo,
   rerunAfterSave,
   reveal,
+  switchClock,
   undo,
   type AppState,
 } from "../../src/play/state.ts";
@@ -23,7 +26,9 @@ const OWN_NODE: OwnNode = {
   name: "node.py",
   workload: "broadcast",
   address: formatFragment(DEFAULT_OWN_EXPERIMENT),
-  eddy: "eddy",
+  clock: "virtual",
+  hasFixedRecovery: false,
+  rerunHint: "",
 };
 
 let runs: readonly Run[];
@@ -34,6 +39,10 @@ beforeAll(async () => {
 /** The state after a link has been opened and its run shown. */
 function shown(fragment: string, own?: OwnNode): AppState {
   return finishRun(openLink({ own, prefersReducedMotion: false }, fragment), runs);
+}
+
+function save(state: AppState): AppState {
+  return rerunAfterSave(state, "node.py saved");
 }
 
 function withSeed(state: AppState, seed: number): AppState {
@@ -57,8 +66,8 @@ describe("the undo history", () => {
   test("keeps a bounded number of runs, and only those of a user's node", () => {
     expect(undo(withSeed(shown(""), 2)).request.runs).toBeUndefined();
     let state = shown("", OWN_NODE);
-    for (let save = 0; save < 2 * MAX_CACHED_RUNS; save++) {
-      state = finishRun(rerunAfterSave(state), runs);
+    for (let count = 0; count < 2 * MAX_CACHED_RUNS; count++) {
+      state = finishRun(save(state), runs);
     }
     expect(state.undoStack).toHaveLength(MAX_CACHED_RUNS);
     expect(undo(state).request.runs).toBe(runs);
@@ -82,13 +91,40 @@ test("an unmodified lesson waits for a guess, then reveals the run it has alread
 });
 
 test("a save reports how the outcome changed", () => {
-  const broken = failRun(rerunAfterSave(shown("", OWN_NODE)), "syntax error");
+  const broken = failRun(save(shown("", OWN_NODE)), "syntax error");
   expect(broken).toMatchObject({
     result: { heading: "node.py saved: was valid, now broken" },
     problems: ["syntax error"],
   });
-  expect(finishRun(rerunAfterSave(broken), runs)).toMatchObject({
+  expect(finishRun(save(broken), runs)).toMatchObject({
     result: { heading: "node.py saved: was broken, now valid" },
     problems: [],
   });
+});
+
+test("a save tries virtual time again, unless that was costly or the user chose real time", () => {
+  const state = shown("", OWN_NODE);
+  const afterFallback = (isCostly: boolean): AppState => fallBack(state, { text: "", isCostly });
+  expect(withSeed(afterFallback(false), 2).clock.kind).toBe("real");
+  expect(save(afterFallback(false)).clock).toEqual({ kind: "virtual" });
+  expect(save(afterFallback(true)).clock.kind).toBe("real");
+  expect(save(switchClock(state, "real")).clock).toEqual({ kind: "real" });
+  expect(undo(switchClock(state, "real")).clock).toEqual({ kind: "virtual" });
+});
+
+function offersShrinking(failures: RunDetails["failures"], isShrunk = false): boolean {
+  const details = { address: "", failures, isShrunk, playCommand: [], testCommand: [] };
+  const invalid = runs.map((run) => {
+    const verdict = { ...run.record.verdict, validity: "invalid" as const };
+    return { ...run, record: { ...run.record, verdict }, details };
+  });
+  return canShrink(finishRun(shown("", OWN_NODE), invalid));
+}
+
+test("offers shrinking for a failure, but not for a run that only misses a performance limit", () => {
+  expect([
+    offersShrinking(["crash"]),
+    offersShrinking([]),
+    offersShrinking(["crash"], true),
+  ]).toEqual([true, false, false]);
 });

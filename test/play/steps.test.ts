@@ -9,10 +9,11 @@ import {
   nextValue,
   toStepTime,
   withSteps,
-  extendToFit,
+  extendWith,
 } from "../../src/play/steps.ts";
 import { DEFAULT_OWN_EXPERIMENT } from "../../src/play/own-node.ts";
 import { play } from "../../src/play/run-experiment.ts";
+import { nodeNames, parseScenario } from "../../src/tester/tester.ts";
 import { itemAt } from "../../src/view/run/arrays.ts";
 
 test("inserts a new step after existing steps with the same time", () => {
@@ -106,10 +107,21 @@ test.each([
 ] as const)(
   "a late step extends the time limit, and a fault extends the recovery period: %j",
   (step, load, recovery) => {
-    const { timeLimitSeconds, recoverySeconds } = extendToFit(
-      { ...DEFAULT_OWN_EXPERIMENT, steps: [step] },
+    const { timeLimitSeconds, recoverySeconds } = extendWith(
+      DEFAULT_OWN_EXPERIMENT,
+      [step],
       step.atMs,
     );
     expect([timeLimitSeconds, recoverySeconds]).toEqual([load, recovery]);
   },
 );
+
+test("a step added during recovery keeps its time, and earlier faults still end when they did", () => {
+  const steps = parseScenario("0s isolate n0; 0s pause n1,n2; 150ms kill n1", nodeNames(3));
+  const read = { atMs: 2000, action: "ask", node: "n2", body: { type: "read" } } as const;
+  const extended = extendWith({ ...DEFAULT_OWN_EXPERIMENT, steps }, [read], read.atMs);
+  expect(extended.timeLimitSeconds).toBe(3);
+  expect(formatLines(extended.steps.slice(steps.length))).toBe(
+    '1s heal\n1s resume n2\n1s restart n1\n2s ask n2 {"type":"read"}',
+  );
+});

@@ -1,131 +1,179 @@
-/**
- * The jobs that the playground can request for a user's node: run a test, or shrink a failed one.
- */
+/** The jobs that the playground can request for a user's node: run a test, or shrink a failed one. */
 
-import { mkdtempDisposableSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
-import { type ServerUpdate } from "../../play/own-node.ts";
-import { failuresIn, formatList, toRunRecord, type CheckedRun } from "../../tester/tester.ts";
+import { type RunDetails, type ServerUpdate } from "../../play/own-node.ts";
+import { formatList, toRunRecord } from "../../tester/tester.ts";
 import { makeJournal } from "../../tester/system.ts";
 import { openPool } from "../search/pool.ts";
-import { shrinkRun } from "../shrink/shrink-run.ts";
-import { checkOutcome, makeInstance } from "../test/instance.ts";
-import { makeRunner } from "../test/runner.ts";
+import { shrinkRun, type Shrunk } from "../shrink/shrink-run.ts";
 import { type TestCommand } from "../test/settings.ts";
-import { type Send } from "./server.ts";
-
-export interface FinishedRun {
-  readonly command: TestCommand;
-  readonly checked: CheckedRun;
-}
+import { toAddress, type PlayCommand } from "./arguments.ts";
+import { type Builder } from "./builder.ts";
+import { PlayRunner, type FinishedRun } from "./runner.ts";
+import { type JobRequest, type Send } from "./server.ts";
 
 const PROGRESS_INTERVAL_MS = 100;
-
-/**
- * Runs a test and streams it as JSON lines: journal events, progress updates, and finally the
- * record.
- */
-export async function streamRun(
-  makeCommand: () => Promise<TestCommand>,
-  name: string,
-  send: Send,
-  signal: AbortSignal,
-): Promise<FinishedRun> {
-  let lines = "";
-  const add = (line: string): void => {
-    lines += `${line}\n`;
-  };
-  const addUpdate = (update: ServerUpdate): void => add(JSON.stringify(update));
-  const flush = (): void => {
-    if (lines !== "") send(lines);
-    lines = "";
-  };
-  const file = { add, flush };
-  const journal = makeJournal(file, file);
-  const startMs = performance.now();
-  let loadStartMs = Infinity;
-  /** Nodes that have not replied to `init` yet. Undefined while the build is running. */
-  let awaitingInit: Set<string> | undefined;
-  const timer = setInterval(() => {
-    const elapsedMs = performance.now() - startMs;
-    addUpdate({
-      reachedMs: Math.max(0, elapsedMs - loadStartMs),
-      waits: describeWait(awaitingInit, elapsedMs),
-    });
-    flush();
-  }, PROGRESS_INTERVAL_MS);
-  try {
-    const command = await makeCommand();
-    awaitingInit = new Set(command.nodes);
-    using directory = mkdtempDisposableSync(join(tmpdir(), "eddy-play-"));
-    const runner = await makeRunner(command);
-    const outcome = await runner.run(command, {
-      directory: directory.path,
-      signal,
-      logged: journal.log,
-      observer: {
-        phase(phase, timeMs) {
-          if (phase === "load") loadStartMs = timeMs;
-        },
-        network(event, packet, timeMs) {
-          if (packet.content["type"] === "init_ok") awaitingInit?.delete(packet.src);
-          journal.recordEvent(event, packet, timeMs);
-        },
-      },
-    });
-    journal.recordViolations(outcome.violations);
-    journal.close();
-    const checked = checkOutcome(makeInstance(command, 1), outcome);
-    const record = JSON.stringify({ record: toRunRecord(name, checked) });
-    add(stripLogPaths(record, directory.path, command.nodes));
-    return { command, checked };
-  } finally {
-    clearInterval(timer);
-    flush();
-  }
-}
-
-/** Removes each " (PATH)" that names a node's log, which is deleted with the temporary directory. */
-function stripLogPaths(json: string, directory: string, nodes: readonly string[]): string {
-  return nodes.reduce((text, node) => {
-    const escapedPath = JSON.stringify(resolve(directory, "node-logs", `${node}.log`)).slice(1, -1);
-    return text.replaceAll(` (${escapedPath})`, "");
-  }, json);
-}
 
 /** Time budget for shrinking, during which the user is waiting. */
 const SHRINK_SECONDS = 40;
 
-/**
- * Shrinks a failed run, streaming progress and then the minimal run's link and the cause of its
- * failure.
- */
-export async function streamShrink(
-  { command, checked }: FinishedRun,
-  toAddress: (command: TestCommand) => string,
-  send: Send,
-  signal: AbortSignal,
-): Promise<void> {
-  const sendUpdate = (update: ServerUpdate): void => send(`${JSON.stringify(update)}\n`);
-  const progress = (waits: string): void => sendUpdate({ reachedMs: 0, waits });
-  const pool = await openPool(command);
-  const found = await shrinkRun(
-    { command, checked, failures: failuresIn(checked) },
-    { pool, seconds: SHRINK_SECONDS, signal, progress },
-  ).finally(() => pool.close());
-  if (!("plan" in found)) return sendUpdate({ problem: found.text });
-  sendUpdate({ smallest: { address: toAddress(found.command), cause: found.cause } });
+const OUT_OF_TIME =
+  `No smaller run failed in the same way within ${SHRINK_SECONDS} s. To search for longer, run the test ` +
+  "command under Share, and then eddy shrink with its --time option.";
+
+/** Bounds the memory that failed runs take. It covers a tab's undo history. */
+const MAX_FAILED_RUNS = 24;
+
+export class Jobs {
+  readonly #play: PlayCommand;
+  readonly #builder: Builder;
+  readonly #runner = new PlayRunner();
+  /** Recent failed runs by link fragment, oldest first. Any of them may still be open in a tab. */
+  readonly #failedRuns = new Map<string, FinishedRun>();
+  /** Shrunk tests by link fragment. They can have options that a link cannot express. */
+  readonly #shrunkTests = new Map<string, TestCommand>();
+
+  constructor(play: PlayCommand, builder: Builder) {
+    this.#play = play;
+    this.#builder = builder;
+  }
+
+  /** Runs a test and streams it as JSON lines: journal events, progress updates, and finally the record. */
+  async run({ address, clock, signal }: JobRequest, send: Send): Promise<void> {
+    const lines = new LineBuffer(send);
+    const journal = makeJournal(lines, lines);
+    const progress = new Progress();
+    const timer = setInterval(() => {
+      lines.addUpdate(progress.report());
+      lines.flush();
+    }, PROGRESS_INTERVAL_MS);
+    try {
+      await this.#builder.finished();
+      const command = this.#shrunkTests.get(address) ?? this.#play.commandFor(address);
+      progress.isBuilding = false;
+      const finished = await this.#runner.run(command, clock, signal, {
+        journal,
+        onFallback: (fallback) => lines.addUpdate({ fallback }),
+        onRealTimeStart: () => progress.start(command.nodes),
+        onInitialized: (node) => progress.awaitingInit.delete(node),
+        onLoad: () => (progress.loadStartMs = performance.now()),
+      });
+      if (finished === undefined) return;
+      journal.close();
+      if (finished.omittedEvents > 0) {
+        lines.add(JSON.stringify({ event: "truncated", missing: finished.omittedEvents }));
+      }
+      const details = this.#describe(address, finished);
+      if (details.failures.length > 0) this.#rememberFailure(address, finished);
+      const record = toRunRecord(this.#play.node.name, finished.checked);
+      lines.add(stripLogPaths(JSON.stringify({ record, details })));
+    } finally {
+      clearInterval(timer);
+      lines.flush();
+    }
+  }
+
+  /** Shrinks a failed run, streaming progress and then the minimal run's link and the cause of its failure. */
+  async shrink({ address, clock, signal }: JobRequest, send: Send): Promise<void> {
+    const sendUpdate = (update: ServerUpdate): void => send(`${JSON.stringify(update)}\n`);
+    const run = this.#failedRuns.get(address);
+    if (run === undefined) throw new Error("This run is too old to shrink. Run it again first.");
+    await this.#builder.finished();
+    const pool = await openPool(run.command, { isRealTime: clock === "real" });
+    await using cleanup = new AsyncDisposableStack();
+    cleanup.defer(() => pool.close());
+    const progress = (waits: string): void => sendUpdate({ waits });
+    const found = await shrinkRun(run, { pool, seconds: SHRINK_SECONDS, signal, progress });
+    if (!("plan" in found)) {
+      return sendUpdate({ problem: found.reason === "out-of-time" ? OUT_OF_TIME : found.text });
+    }
+    const shrunkAddress = toAddress(found.command);
+    this.#shrunkTests.set(shrunkAddress, found.command);
+    sendUpdate({
+      smallest: {
+        address: shrunkAddress,
+        heading: `${found.title[0]?.toUpperCase()}${found.title.slice(1)} (${found.summary})`,
+        cause: describeCause(found),
+        clock: found.trial.clock,
+      },
+    });
+  }
+
+  #describe(address: string, { command, failures }: FinishedRun): RunDetails {
+    return {
+      address,
+      failures: [...new Set(failures.map(({ kind }) => kind))],
+      isShrunk: this.#shrunkTests.has(address),
+      ...this.#play.commandLines(command),
+    };
+  }
+
+  #rememberFailure(address: string, run: FinishedRun): void {
+    this.#failedRuns.delete(address);
+    this.#failedRuns.set(address, run);
+    const [oldest = ""] = this.#failedRuns.keys();
+    if (this.#failedRuns.size > MAX_FAILED_RUNS) this.#failedRuns.delete(oldest);
+  }
 }
 
-/** Describes what is delaying the start of the run, if anything. */
-function describeWait(
-  awaitingInit: ReadonlySet<string> | undefined,
-  elapsedMs: number,
-): string | undefined {
-  const seconds = Math.floor(elapsedMs / 1000);
-  if (awaitingInit === undefined) return `Building (${seconds} s)`;
-  if (awaitingInit.size === 0 || seconds === 0) return undefined;
-  const have = awaitingInit.size === 1 ? "has" : "have";
-  return `${formatList([...awaitingInit])} ${have} not replied to init after ${seconds} s`;
+function describeCause({ cause, failure, failedCount, tryCount }: Shrunk): string {
+  const [symptom = ""] = failure.text.split("\n");
+  const sentence = cause || symptom.replace(/[.:]?$/u, ".");
+  if (failedCount >= tryCount) return sentence;
+  return `${sentence} The failure is flaky (${failedCount} of ${tryCount} runs), so another seed may be needed.`;
+}
+
+/** Removes each " (PATH)" that names a node's log, which is deleted with the run's temporary directory. */
+function stripLogPaths(json: string): string {
+  return json.replaceAll(/ \((?:[^()"]*\/)?node-logs\/[\w.:-]+\.log\)/gu, "");
+}
+
+/** Collects lines, so that they are sent in a few large chunks. */
+class LineBuffer {
+  readonly #send: Send;
+  #text = "";
+
+  constructor(send: Send) {
+    this.#send = send;
+  }
+
+  add(line: string): void {
+    this.#text += `${line}\n`;
+  }
+
+  addUpdate(update: ServerUpdate): void {
+    this.add(JSON.stringify(update));
+  }
+
+  flush(): void {
+    if (this.#text !== "") this.#send(this.#text);
+    this.#text = "";
+  }
+}
+
+/** Tracks how far a run has got. A run in virtual time reports nothing until it ends. */
+class Progress {
+  isBuilding = true;
+  /** Nodes that have not replied to `init` yet. */
+  awaitingInit = new Set<string>();
+  loadStartMs = Infinity;
+  #phaseStartMs = performance.now();
+
+  start(nodes: readonly string[]): void {
+    this.awaitingInit = new Set(nodes);
+    this.#phaseStartMs = performance.now();
+  }
+
+  report(): ServerUpdate {
+    const nowMs = performance.now();
+    const seconds = Math.floor((nowMs - this.#phaseStartMs) / 1000);
+    return { reachedMs: Math.max(0, nowMs - this.loadStartMs), waits: this.#describeWait(seconds) };
+  }
+
+  /** Describes what is delaying the start of the run, if anything. */
+  #describeWait(seconds: number): string | undefined {
+    if (this.isBuilding) return `Building (${seconds} s)`;
+    if (this.awaitingInit.size === 0 || seconds === 0) return undefined;
+    const have = this.awaitingInit.size === 1 ? "has" : "have";
+    return `${formatList([...this.awaitingInit])} ${have} not replied to init after ${seconds} s`;
+  }
 }

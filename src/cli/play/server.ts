@@ -5,7 +5,7 @@
  */
 
 import { getErrorMessage } from "../../node/errors.ts";
-import { type ServerUpdate } from "../../play/own-node.ts";
+import { type ClockKind, type ServerUpdate } from "../../play/own-node.ts";
 
 /** Streams text to the browser. Does nothing once the client has disconnected. */
 export type Send = (text: string) => void;
@@ -14,21 +14,26 @@ interface ServerOptions {
   readonly port: number;
   readonly html: string;
   /** Handlers for POST requests, by path. */
-  readonly jobs: Readonly<Record<string, Job>>;
+  readonly jobs: ReadonlyMap<string, Job>;
 }
 
-/**
- * Processes the experiment encoded in `address` (a link fragment) and streams the results as lines.
- */
-type Job = (address: string, send: Send, signal: AbortSignal) => Promise<void>;
+export interface JobRequest {
+  /** The experiment, as a link fragment. */
+  readonly address: string;
+  readonly clock: ClockKind;
+  readonly signal: AbortSignal;
+}
+
+/** Streams its results as lines of JSON. */
+type Job = (request: JobRequest, send: Send) => Promise<void>;
 
 export interface PlayServer {
   /** Includes the secret path. */
   readonly url: string;
   /**
-   * Notifies every open tab that the sources changed. Each cancels its current request and reruns.
+   * Notifies every open tab of a change such as "main.go saved". Each cancels its current request and reruns.
    */
-  notifySaved(): void;
+  notifySaved(change: string): void;
   /** Aborts the running job and resolves once everything has stopped. */
   close(): Promise<void>;
 }
@@ -49,13 +54,14 @@ export function startServer({ port, html, jobs }: ServerOptions): PlayServer {
 
   async function handle(request: Request): Promise<Response> {
     const path = authorisedPath(request, secret);
-    const job = request.method === "POST" && path ? jobs[path] : undefined;
+    const job = request.method === "POST" && path ? jobs.get(path) : undefined;
     if (job !== undefined) {
       const address = await request.text();
+      const clock = new URL(request.url).searchParams.get("clock") === "real" ? "real" : "virtual";
       const signal = AbortSignal.any([closing.signal, request.signal]);
       return streamResponse("text/plain", request.signal, (send) => {
         lastJob = lastJob
-          .then(() => (signal.aborted ? undefined : job(address, send, signal)))
+          .then(() => (signal.aborted ? undefined : job({ address, clock, signal }, send)))
           .catch((error: unknown) => sendError(error, send));
         return lastJob;
       });
@@ -78,8 +84,8 @@ export function startServer({ port, html, jobs }: ServerOptions): PlayServer {
   const server = Bun.serve({ hostname: "127.0.0.1", port, idleTimeout: 0, fetch: handle });
   return {
     url: `${server.url.href}${secret}/`,
-    notifySaved() {
-      for (const send of subscribers) send("data: saved\n\n");
+    notifySaved(change) {
+      for (const send of subscribers) send(`data: ${JSON.stringify(change)}\n\n`);
     },
     async close() {
       closing.abort();

@@ -1,7 +1,8 @@
 /** Watches a user's source files for changes. */
 
-import { statSync, watch, type FSWatcher } from "node:fs";
-import { basename, dirname } from "node:path";
+import { readFileSync, statSync, watch, type FSWatcher } from "node:fs";
+import { basename, dirname, resolve } from "node:path";
+import { UsageError } from "../option-values.ts";
 
 /** Editors write a file in several steps, and may save several files in a row. */
 const DEBOUNCE_MS = 200;
@@ -14,6 +15,28 @@ const SOURCE_FILE =
 
 const IGNORED_PATH =
   /(?:^|[/\\])(?:\.|(?:node_modules|__pycache__|store|target|dist|build|out|venv)[/\\])/u;
+
+export interface WatchTarget {
+  readonly path: string;
+  readonly isDirectory: boolean;
+  /** True for a compiled program, which changes when it is rebuilt rather than saved. */
+  readonly isBinary: boolean;
+}
+
+/** Decides what to watch. Throws a UsageError if an explicit `watchPath` does not exist. */
+export function findWatchTarget(
+  { watchPath, build }: { readonly watchPath?: string; readonly build?: string },
+  bin: string | undefined,
+): WatchTarget {
+  // With a build step, the executable is an output, so watch the sources instead.
+  const path = resolve(watchPath ?? (build === undefined ? bin : undefined) ?? ".");
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats === undefined && watchPath !== undefined) {
+    throw new UsageError(`--watch: ${watchPath} does not exist`);
+  }
+  const isBinary = stats?.isFile() === true && readFileSync(path).includes(0);
+  return { path, isDirectory: stats?.isDirectory() === true, isBinary };
+}
 
 interface WatchListener {
   /** Called, debounced, with the name of the file that changed last. */

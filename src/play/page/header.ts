@@ -1,9 +1,9 @@
 /** The header: a heading that says what is happening, and the buttons that apply to the whole page. */
 
-import { brand, button, element } from "../../view/page/dom.ts";
+import { brand, button, element, select } from "../../view/page/dom.ts";
 import { OWN } from "../experiment.ts";
-import { acceptsValues, type OwnNode } from "../own-node.ts";
-import { edit, redo, runsOf, undo, type AppState } from "../state.ts";
+import { type OwnNode } from "../own-node.ts";
+import { canShrink, edit, redo, switchClock, undo, type AppState } from "../state.ts";
 import { parseFragment } from "../url-fragment.ts";
 import { type Store } from "./store.ts";
 
@@ -22,15 +22,16 @@ export function header(store: Store, drawerOpeners: readonly HTMLElement[]): HTM
   ]);
 }
 
-function headingText({ own, request: { experiment }, result }: AppState): string {
+function headingText({ own, request: { experiment }, result, clock }: AppState): string {
   if (own === undefined) {
     return "Break a gossip protocol: pause at any point, inject a fault and replay";
   }
-  const hint = `Edit and save ${own.name} to run it again`;
+  const hint = own.rerunHint;
   if (result.phase !== "running") return result.heading ?? hint;
   if (experiment.strategy !== OWN) return hint;
   const seconds = Math.ceil(experiment.timeLimitSeconds + experiment.recoverySeconds);
-  return result.progress ?? `Running ${own.name} for ${seconds} s…`;
+  const duration = clock.kind === "real" ? `for ${seconds} s` : "in virtual time";
+  return result.progress ?? `Running ${own.name} ${duration}…`;
 }
 
 function lessonsToggle(store: Store): HTMLElement {
@@ -49,19 +50,32 @@ function ownNodeButtons(store: Store, { goal }: OwnNode): readonly HTMLElement[]
     store.set({ isShrinkRequested: true }),
   );
   store.watch(canShrink, (isOffered) => (shrink.hidden = !isOffered));
-  if (goal === undefined) return [shrink];
+  if (goal === undefined) return [shrink, clockSwitch(store)];
   const challenge = button(`Run challenge ${goal.name}`, {}, () =>
     store.dispatch(edit, parseFragment(goal.address).experiment),
   );
-  return [challenge, shrink];
+  return [challenge, shrink, clockSwitch(store)];
 }
 
-function canShrink(state: AppState): boolean {
-  const { own, request, outcome, isShrinkRequested } = state;
-  const hasFailed = runsOf(state) !== undefined && outcome === "invalid";
-  return (
-    hasFailed && request.experiment.strategy === OWN && acceptsValues(own) && !isShrinkRequested
+/** Shows the clock that the user's node runs on, and switches it. */
+function clockSwitch(store: Store): HTMLElement {
+  const options = [
+    ["virtual", "Virtual time"],
+    ["real", "Real time"],
+  ] as const;
+  const control = select(options, "virtual", (kind) => store.dispatch(switchClock, kind));
+  control.ariaLabel = "Clock";
+  control.title =
+    "Virtual time skips waiting and is deterministic. Real time also exposes data races and slow code.";
+  store.watch(
+    ({ clock }) => clock.kind,
+    (kind) => (control.value = kind),
   );
+  store.watch(
+    ({ request }) => request.experiment.strategy === OWN,
+    (isOwn) => (control.hidden = !isOwn),
+  );
+  return control;
 }
 
 /** Builds the Undo and Redo buttons, and binds their keyboard shortcuts. */

@@ -8,12 +8,13 @@ import { type Point } from "../../view/page/map-layout.ts";
 import { pointerPosition, type ClusterMap } from "../../view/page/map.ts";
 import { type PanelActions } from "../../view/page/panel.ts";
 import { type ViewerState } from "../../view/page/state.ts";
+import { MAX_TIME_LIMIT_SECONDS } from "../experiment.ts";
 import { actionsFor, partitionByLine, dropSteps, hasNetworkFaultAt, toStepTime } from "../steps.ts";
 
 export interface EditorOptions {
   /** The existing steps. */
   readonly steps: Scenario;
-  /** The time limit. A step added later than this is moved back to it. */
+  /** The time limit. Unless it can be extended, a later step is moved back to it. */
   readonly endMs: number;
   /** True if the time limit is extended automatically to fit new steps. */
   readonly canExtend: boolean;
@@ -30,7 +31,10 @@ const MIN_DRAG_PX = 12;
 
 /** Returns the time for a step added at the current playback position. */
 function stepMs({ view }: ViewerState, { endMs, canExtend }: EditorOptions): number {
-  return Math.min(toStepTime(view.cursorMs), canExtend ? endMs : endMs - 1);
+  return Math.min(
+    toStepTime(view.cursorMs),
+    (canExtend ? MAX_TIME_LIMIT_SECONDS * 1000 : endMs) - 1,
+  );
 }
 
 /** Builds the action controls for the details panel of the selected node or message. */
@@ -51,7 +55,7 @@ export function panelActions(options: EditorOptions): PanelActions {
     const condition = {
       isKilled: killed.has(node),
       isPaused: paused.has(node),
-      hasNetworkFault: hasNetworkFaultAt(steps, atMs),
+      hasNetworkFault: atMs < endMs && hasNetworkFaultAt(steps, atMs),
     };
     const choose = (action: ScenarioAction): void => onAdd([{ atMs, ...action }], atMs, node);
     const actions = actionsFor(node, condition).map(([text, action]) =>

@@ -1,7 +1,8 @@
-/** The error messages above the run, and the status line below it. */
+/** The error messages and notes above the run, and the status line below it. */
 
 import { element } from "../../view/page/dom.ts";
 import { DISCONNECTED } from "../own-node.ts";
+import { notesOf, runsOf } from "../state.ts";
 import { type Store } from "./store.ts";
 
 export function problemList(store: Store): HTMLElement {
@@ -15,6 +16,22 @@ export function problemList(store: Store): HTMLElement {
   };
   store.watch(({ problems }) => problems, render);
   store.watch(({ isDisconnected }) => isDisconnected, render);
+  return root;
+}
+
+/** Says why the run is in real time, and how to interpret its verdict. */
+export function noteList(store: Store): HTMLElement {
+  const root = element("div", { class: "run-notes", role: "status" });
+  const render = (): void => {
+    const notices = notesOf(store.state).map((text) => element("p", { class: "notice", text }));
+    root.replaceChildren(...notices);
+  };
+  store.watch(({ clock }) => clock, render);
+  store.watch(runsOf, render);
+  // The viewer fills the rest of the window.
+  new ResizeObserver(() => {
+    document.body.style.setProperty("--notes-height", `${root.offsetHeight}px`);
+  }).observe(root);
   return root;
 }
 

@@ -1,13 +1,14 @@
 /** Connects the state to the server of `eddy play --bin`: reruns on save, and shrinking. */
 
 import { streamUpdates } from "../own-node.ts";
-import { rerunAfterSave, showShrunk } from "../state.ts";
-import { parseFragment } from "../url-fragment.ts";
+import { rerunAfterSave, runsOf, showShrunk } from "../state.ts";
 import { type Store } from "./store.ts";
 
 export function listenForSaves(store: Store): void {
   const events = new EventSource("saves");
-  events.addEventListener("message", () => store.dispatch(rerunAfterSave));
+  events.addEventListener("message", ({ data }) =>
+    store.dispatch(rerunAfterSave, JSON.parse(data)),
+  );
   events.addEventListener("error", () => store.set({ isDisconnected: true }));
   // The browser reconnects automatically, which helps when the port is forwarded.
   events.addEventListener("open", () => store.set({ isDisconnected: false }));
@@ -27,15 +28,17 @@ export function shrinkOnRequest(store: Store): void {
 }
 
 async function shrink(store: Store, signal: AbortSignal): Promise<void> {
-  const updates = streamUpdates("smallest", store.state.request.experiment, signal);
+  const address = runsOf(store.state)?.[0]?.details?.address ?? "";
+  const updates = streamUpdates(`smallest?clock=${store.state.clock.kind}`, address, signal);
+  store.set({ status: "Shrinking…" });
   for await (const { waits, smallest, problem } of updates) {
     if (signal.aborted) return;
     if (smallest !== undefined) {
-      store.dispatch(showShrunk, parseFragment(smallest.address).experiment, smallest.cause);
+      store.dispatch(showShrunk, smallest);
     } else if (problem !== undefined) {
       store.set({ status: "", problems: [problem] });
     } else {
-      store.set({ status: `Searching for a minimal failing run: ${waits}` });
+      store.set({ status: waits ?? "" });
     }
   }
 }

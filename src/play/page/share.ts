@@ -17,7 +17,7 @@ const OWN_NODE_NOTE =
 
 /** The panel's contents. A user's own node gets no link, since it would not work for anyone else. */
 export function sharePanel(store: Store): readonly HTMLElement[] {
-  const eddy = store.state.own?.eddy;
+  const isOwn = store.state.own !== undefined;
   const onStatus = (status: string): void => store.set({ status });
   const commands = element("div", { class: "commands" });
   const link = element("code", { tabindex: 0 });
@@ -45,12 +45,11 @@ export function sharePanel(store: Store): readonly HTMLElement[] {
     link.textContent = "";
     const contenders = contendersOf(experimentOf(store.state));
     const parts = contenders.flatMap((contender, index) => {
-      const repeat = runs[index]?.record.repeat;
-      if (repeat !== undefined) {
-        const options = repeat.slice(`${eddy} test `.length).split(/ (?=-)/u);
+      const details = runs[index]?.details;
+      if (details !== undefined) {
         return [
-          ...copyableCommand(" for this page", [`${eddy} play --open`, ...options]),
-          ...copyableCommand("", [`${eddy} test`, ...options]),
+          ...copyableCommand(" for this page", details.playCommand),
+          ...copyableCommand("", details.testCommand),
         ];
       }
       const suffix = contenders.length > 1 ? ` for ${contender.strategy}` : "";
@@ -60,9 +59,9 @@ export function sharePanel(store: Store): readonly HTMLElement[] {
   });
 
   return [
-    ...(eddy ? [] : [element("h3", { text: "Link to this run" }), copy, link]),
+    ...(isOwn ? [] : [element("h3", { text: "Link to this run" }), copy, link]),
     element("h3", { text: "Run in a terminal" }),
-    element("p", { class: "note", text: eddy ? OWN_NODE_NOTE : VIRTUAL_RUN_NOTE }),
+    element("p", { class: "note", text: isOwn ? OWN_NODE_NOTE : VIRTUAL_RUN_NOTE }),
     commands,
   ];
 }

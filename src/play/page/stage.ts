@@ -7,19 +7,19 @@ import { showInitialFocus } from "../../view/page/focus.ts";
 import { type ViewerState } from "../../view/page/state.ts";
 import { type Viewer } from "../../view/page/viewer.ts";
 import { findValue } from "../../view/run/carried-values.ts";
-import { type Run } from "../../view/run/run.ts";
 import { contendersOf, displayName, OWN, type Experiment } from "../experiment.ts";
-import { acceptsValues } from "../own-node.ts";
+import { acceptsValues, type ShownRun } from "../own-node.ts";
 import {
   edit,
   failRun,
+  fallBack,
   finishRun,
   isLessonModified,
   reportProgress,
   type Request,
   type Result,
 } from "../state.ts";
-import { extendToFit, withSteps } from "../steps.ts";
+import { extendWith, withSteps } from "../steps.ts";
 import { comparison } from "./comparison.ts";
 import { Side } from "./side.ts";
 import { type Store } from "./store.ts";
@@ -60,7 +60,7 @@ export class Stage {
 
   async #compute(request: Request): Promise<void> {
     const store = this.#store;
-    const { visit, isAwaitingGuess } = store.state;
+    const { own, clock, visit, isAwaitingGuess } = store.state;
     const contenders = contendersOf(request.experiment);
     for (const side of this.#sides.splice(contenders.length)) side.close();
     this.root.classList.toggle("are-two", contenders.length > 1);
@@ -68,12 +68,13 @@ export class Stage {
     // Without a load, nearly all operations are final reads, so per-operation metrics are meaningless.
     this.root.classList.toggle("is-without-load", request.experiment.rate === 0);
     const server = location.origin + location.pathname;
+    const ownOptions = own && { own, server, clock: clock.kind };
     const challenge = visit.lesson?.challenge;
     const pending = contenders.map((contender, index) => {
       const side = (this.#sides[index] ??= this.#addSide());
-      return side.compute({ contender, challenge, server }, request.runs?.[index]);
+      return side.compute({ contender, challenge, ownOptions }, request.runs?.[index]);
     });
-    let runs: readonly Run[];
+    let runs: readonly ShownRun[];
     try {
       runs = await Promise.all(pending);
     } catch (error) {
@@ -133,7 +134,10 @@ export class Stage {
       acceptsValues: acceptsValues(store.state.own),
       onAddSteps: (steps, atMs) => this.#addSteps(steps, atMs),
       onStatus: (status) => store.set({ status }),
-      onProgress: (text) => store.dispatch(reportProgress, text),
+      onProgress: ({ waits, fallback }) => {
+        if (fallback === undefined) store.dispatch(reportProgress, waits);
+        else store.dispatch(fallBack, fallback);
+      },
       onSeek: ({ view, isAtEnd }) => {
         // A side that was just closed still reports that its playback has stopped.
         if (side !== this.#sides[0]) return;
@@ -152,8 +156,12 @@ export class Stage {
 
   #addSteps(steps: Scenario, atMs: number): void {
     const { own, request } = this.#store.state;
-    const edited = { ...request.experiment, steps: withSteps(request.experiment.steps, steps) };
-    this.#store.dispatch(edit, own === undefined ? edited : extendToFit(edited, atMs), atMs);
+    const { experiment } = request;
+    const edited =
+      own === undefined
+        ? { ...experiment, steps: withSteps(experiment.steps, steps) }
+        : extendWith(experiment, steps, atMs);
+    this.#store.dispatch(edit, edited, atMs);
   }
 }
 

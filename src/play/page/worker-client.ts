@@ -1,11 +1,11 @@
 /** The page's end of the web worker, which computes runs off the main thread to keep the page responsive. */
 
-import { type Run } from "../../view/run/run.ts";
-import { type RunRequest, type WorkerUpdate } from "./worker.ts";
+import { type ShownRun } from "../own-node.ts";
+import { type RunProgress, type RunRequest, type WorkerUpdate } from "./worker.ts";
 
-type ProgressListener = (reachedMs: number, status: string | undefined) => void;
+type ProgressListener = (progress: RunProgress) => void;
 
-interface Job extends PromiseWithResolvers<Run> {
+interface Job extends PromiseWithResolvers<ShownRun> {
   readonly onProgress: ProgressListener;
 }
 
@@ -18,9 +18,9 @@ export class WorkerClient {
   #job: Job | undefined;
 
   /** Rejects if the run fails, and never settles if it is cancelled. */
-  run(request: RunRequest, onProgress: ProgressListener): Promise<Run> {
+  run(request: RunRequest, onProgress: ProgressListener): Promise<ShownRun> {
     this.cancel();
-    this.#job = { ...Promise.withResolvers<Run>(), onProgress };
+    this.#job = { ...Promise.withResolvers<ShownRun>(), onProgress };
     this.#worker ??= this.#start();
     this.#worker.postMessage(request, { transfer: [] });
     return this.#job.promise;
@@ -49,10 +49,10 @@ export class WorkerClient {
     return worker;
   }
 
-  #receive({ reachedMs, waits, run, problem }: WorkerUpdate): void {
+  #receive({ run, problem, ...progress }: WorkerUpdate): void {
     const job = this.#job;
     if (job === undefined) return;
-    if (reachedMs !== undefined) return job.onProgress(reachedMs, waits);
+    if (run === undefined && problem === undefined) return job.onProgress(progress);
     this.#job = undefined;
     if (run === undefined) job.reject(new Error(problem));
     else job.resolve(run);

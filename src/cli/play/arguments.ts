@@ -1,0 +1,227 @@
+/** Parses the command line of `eddy play --bin`, and converts between its tests and the page's links. */
+
+import { basename } from "node:path";
+import { formatFragment, parseFragment } from "../../play/url-fragment.ts";
+import { OWN, SETTINGS, testArgs, type Experiment } from "../../play/experiment.ts";
+import {
+  DEFAULT_OWN_EXPERIMENT,
+  firstSteps,
+  type OwnNode,
+  type RunDetails,
+} from "../../play/own-node.ts";
+import { CHALLENGES, shellQuote } from "../../tester/tester.ts";
+import {
+  POSITIONAL,
+  tokenize,
+  rejectPositionals,
+  splitNodeArgs,
+  defineOption,
+  applyOptions,
+  fieldSetter,
+  groupByName,
+  enable,
+  type Option,
+  type Token,
+} from "../options.ts";
+import { formatCommandLine } from "../self.ts";
+import { parseTestArgs } from "../test/command.ts";
+import { OPTIONS as TEST_OPTIONS } from "../test/options.ts";
+import { type TestCommand } from "../test/settings.ts";
+import { nonBlank, integer, UsageError } from "../option-values.ts";
+import { findWatchTarget, type WatchTarget } from "./watch.ts";
+
+export interface ServerSettings {
+  port?: number;
+  opensBrowser?: boolean;
+  watchPath?: string;
+  /** Shell command that builds the node. */
+  build?: string;
+  isRealTime?: boolean;
+}
+
+const set = fieldSetter<ServerSettings>();
+
+const MAX_PORT = 65_535;
+
+export const SERVER_OPTIONS: readonly Option<ServerSettings>[] = [
+  defineOption(
+    "--port N",
+    "port to listen on (default: any free port)",
+    set("port", integer(0, MAX_PORT)),
+  ),
+  defineOption("--open", "open the playground in the browser", set("opensBrowser", enable)),
+];
+
+/** The options of `eddy test` are accepted as well. */
+export const USER_NODE_OPTIONS: readonly Option<ServerSettings>[] = [
+  defineOption("--bin FILE", "your node's executable"),
+  defineOption(
+    "--command LINE",
+    "shell command that starts your node, run in the current directory",
+  ),
+  defineOption(
+    "--watch PATH",
+    "file or directory to watch for changes (default: the --bin file, or the current directory " +
+      "with --command or --build)",
+    set("watchPath", nonBlank("a file or a directory")),
+  ),
+  defineOption(
+    "--build LINE",
+    "shell command that builds your node, run once per save",
+    set("build", nonBlank("a shell command, such as 'go build -o node .'")),
+  ),
+  defineOption(
+    "--real-time",
+    "run your node in real time (default: virtual time, where it is available and faster)",
+    set("isRealTime", enable),
+  ),
+];
+
+/** Test options that the playground sets for each run. */
+const EXPERIMENT_OPTION_NAMES: ReadonlySet<string> = new Set([
+  ...Object.values(SETTINGS).map(({ option }) => option.slice("--".length)),
+  "scenario",
+  "node",
+  "nodes",
+  "nodes-file",
+  "challenge",
+]);
+
+const PLAY_OPTION_NAMES: ReadonlySet<string> = new Set([
+  "port",
+  "open",
+  "watch",
+  "build",
+  "real-time",
+]);
+
+const MAX_NODES = 25;
+
+export function specifiesUserNode(args: readonly string[]): boolean {
+  return splitNodeArgs(args).commandArgs.some((arg) => /^--(?:bin|command)\b/u.test(arg));
+}
+
+export interface PlayCommand {
+  readonly settings: ServerSettings;
+  /** The test that the playground runs first. */
+  readonly initial: TestCommand;
+  readonly node: OwnNode;
+  readonly watched: WatchTarget;
+  /** Builds the test for the experiment encoded in a link fragment. */
+  commandFor(address: string): TestCommand;
+  /** The shell commands that repeat a test, in the playground and in a terminal. */
+  commandLines(command: TestCommand): Pick<RunDetails, "playCommand" | "testCommand">;
+}
+
+/** Returns undefined for `--help`. Throws a UsageError on invalid arguments. */
+export function parsePlayArgs(args: readonly string[]): PlayCommand | undefined {
+  const { commandArgs, nodeArgs } = splitNodeArgs(args);
+  const tokens = tokenize(commandArgs, [...TEST_OPTIONS, ...SERVER_OPTIONS, ...USER_NODE_OPTIONS]);
+  const values = groupByName(tokens);
+  if (values.has("help")) return undefined;
+  rejectPositionals(values.get(POSITIONAL) ?? []);
+  const settings: ServerSettings = {};
+  applyOptions([...SERVER_OPTIONS, ...USER_NODE_OPTIONS], values, settings);
+  if (settings.isRealTime && values.has("virtual")) {
+    throw new UsageError("--real-time and --virtual select different clocks; use only one");
+  }
+  const goalName = values.get("challenge")?.at(-1)?.toLowerCase();
+  const challenge = CHALLENGES.find(({ name }) => name === goalName);
+  const testTokens = tokens.filter(({ name }) => !PLAY_OPTION_NAMES.has(name));
+  // A challenge also sets options that the playground does not control: the workload and the
+  // checks.
+  const fixedArgs = [...tokenize(challenge?.args ?? [], TEST_OPTIONS), ...testTokens]
+    .filter(({ name }) => !EXPERIMENT_OPTION_NAMES.has(name))
+    .flatMap((token) => token.args);
+  const commandWith = (options: readonly string[]): TestCommand => {
+    const command = parseTestArgs([...fixedArgs, ...options, "--", ...nodeArgs]);
+    if (command === undefined) throw new Error("Unexpected --help in a playground run");
+    if (command.nodes.length <= MAX_NODES) return command;
+    throw new UsageError(`the playground can run at most ${MAX_NODES} instances of your node`);
+  };
+  const userArgs = testTokens
+    .filter(({ name }) => name !== "challenge")
+    .flatMap((token) => token.args);
+  const fullChallenge = goalName && commandWith(["--challenge", goalName, "--seed", "1"]);
+  // A solution to a single-node challenge would fail with more nodes.
+  const maxNodes = fullChallenge ? fullChallenge.nodes.length : Infinity;
+  const nodeCount = Math.min(DEFAULT_OWN_EXPERIMENT.nodeCount, maxNodes);
+  const initial = commandWith([...testArgs({ ...DEFAULT_OWN_EXPERIMENT, nodeCount }), ...userArgs]);
+  // Add the default client requests only if the user specified no load.
+  const hasCustomLoad = values.has("rate") || values.has("scenario");
+  const steps = hasCustomLoad ? initial.scenario : firstSteps(initial.workload, initial.nodes);
+  const goal = fullChallenge ? { name: goalName, address: toAddress(fullChallenge) } : undefined;
+  const { bin, shellCommand = "", workload } = initial;
+  const watched = findWatchTarget(settings, bin);
+  const node: OwnNode = {
+    // Label a command such as `node src/node.js` with its script's name.
+    name: bin
+      ? basename(bin)
+      : (shellCommand.match(/[^\s/"']+\.\w+(?=["']|\s|$)/gu)?.at(-1) ?? shellCommand),
+    workload,
+    address: formatFragment({ ...toExperiment(initial), steps }),
+    goal,
+    clock: settings.isRealTime ? "real" : "virtual",
+    hasFixedRecovery: values.has("recovery"),
+    rerunHint: describeRerun(watched),
+  };
+  return {
+    settings,
+    initial,
+    node,
+    watched,
+    commandLines: (command) => formatCommandLines(command, tokens),
+    commandFor(address) {
+      const { experiment, problems } = parseFragment(address);
+      if (problems[0] !== undefined) throw new UsageError(problems[0]);
+      const limits = goal?.address === address ? ["--challenge", goal.name] : [];
+      // A one-node line topology has no entry for that node, which crashes many implementations.
+      const topology = experiment.nodeCount === 1 ? "grid" : experiment.topology;
+      return commandWith([...limits, ...testArgs({ ...experiment, topology })]);
+    },
+  };
+}
+
+/** Options of `eddy play` that the reopened page needs, but that a test does not record. */
+const REOPEN_OPTION_NAMES: ReadonlySet<string> = new Set(["build", "watch", "challenge"]);
+
+/** Formats each command as a list of parts, between which it may be wrapped. */
+function formatCommandLines(
+  { repeatArgs, seed, nodeArgs, isVirtual }: TestCommand,
+  playTokens: readonly Token[],
+): Pick<RunDetails, "playCommand" | "testCommand"> {
+  const test = tokenize([...repeatArgs, "--seed", `${seed}`], TEST_OPTIONS);
+  const play = [
+    ...playTokens.filter(({ name }) => REOPEN_OPTION_NAMES.has(name)),
+    ...test.filter(({ name }) => name !== "virtual" && name !== "challenge"),
+  ];
+  const format = (start: readonly string[], tokens: readonly Token[]): readonly string[] => [
+    formatCommandLine(start),
+    ...tokens.map(({ args }) => args.map(shellQuote).join(" ")),
+    ...(nodeArgs.length > 0 ? ["--", ...nodeArgs.map(shellQuote)] : []),
+  ];
+  return {
+    playCommand: format(["play", "--open", ...(isVirtual ? [] : ["--real-time"])], play),
+    testCommand: format(["test"], test),
+  };
+}
+
+function describeRerun({ path, isDirectory, isBinary }: WatchTarget): string {
+  if (isDirectory) return "Edit and save a source file to run your node again";
+  return `${isBinary ? "Rebuild" : "Edit and save"} ${basename(path)} to run it again`;
+}
+
+export function toAddress(command: TestCommand): string {
+  return formatFragment(toExperiment(command));
+}
+
+function toExperiment(command: TestCommand): Experiment {
+  const { nodes, isDurable, scenario } = command;
+  return {
+    ...command,
+    strategy: OWN,
+    nodeCount: nodes.length,
+    hasDisks: isDurable,
+    steps: scenario,
+  };
+}

@@ -1,0 +1,88 @@
+/** Runs the user's node through the server of `eddy play --bin`, and builds the model that the viewer displays. */
+
+import { formatList, WORKLOADS } from "../tester/tester.ts";
+import { makeJournalReader } from "../view/run/journal.ts";
+import { makeRun, type Run } from "../view/run/run.ts";
+import { type Experiment } from "./experiment.ts";
+import {
+  DISCONNECTED,
+  streamUpdates,
+  type ClockKind,
+  type OwnNode,
+  type OwnRun,
+  type ServerUpdate,
+} from "./own-node.ts";
+import { describeShortRecovery, recheckFor } from "./recheck.ts";
+import { formatFragment } from "./url-fragment.ts";
+
+export interface OwnRunOptions {
+  readonly own: OwnNode;
+  /** The URL of the server. */
+  readonly server: string;
+  readonly clock: ClockKind;
+}
+
+/** Runs the experiment, and a variant of it if its verdict may mislead. Rejects if the node cannot run. */
+export async function runOwnNode(
+  experiment: Experiment,
+  { own, server, clock }: OwnRunOptions,
+  onUpdate: (update: ServerUpdate) => void = () => {},
+): Promise<OwnRun> {
+  let currentClock = clock;
+  const run = (variant: Experiment, progress?: string): Promise<OwnRun> =>
+    fetchRun(`${server}run?clock=${currentClock}`, variant, (update) => {
+      if (update.fallback !== undefined) currentClock = "real";
+      onUpdate({ ...update, waits: progress ?? update.waits });
+    });
+  const first = await run(experiment);
+  const firstRecheck = recheckFor(own, experiment, first);
+  for (let recheck = firstRecheck; recheck !== undefined;) {
+    const second = await run(recheck.experiment, recheck.progress);
+    if (recheck.overrules(second)) return { ...second, notes: [recheck.note] };
+    recheck = recheck.next?.(second);
+  }
+  const notes = [
+    describeLostTopology(own, first),
+    firstRecheck === undefined ? describeShortRecovery(experiment, first) : undefined,
+  ];
+  return { ...first, notes: notes.filter((note) => note !== undefined) };
+}
+
+async function fetchRun(
+  url: string,
+  experiment: Experiment,
+  onUpdate: (update: ServerUpdate) => void,
+): Promise<OwnRun> {
+  const journal = makeJournalReader();
+  for await (const update of streamUpdates(url, formatFragment(experiment), null, journal.write)) {
+    const { record, details, problem } = update;
+    if (problem !== undefined) throw new Error(problem);
+    if (record && details) return { ...makeRun(record, journal.finish()), details, notes: [] };
+    onUpdate(update);
+  }
+  throw new Error(DISCONNECTED);
+}
+
+/** Explains missing values if a restarted node has only replied since, as one without neighbours would. */
+function describeLostTopology({ workload }: OwnNode, run: OwnRun): string | undefined {
+  if (!WORKLOADS[workload].hasTopology || !run.details.failures.includes("missing"))
+    return undefined;
+  const restarts = run.faults
+    .filter(({ kind }) => kind === "kill")
+    .flatMap(({ nodes, startMs }) => nodes.map((node) => [node, startMs] as const));
+  const silent = [...new Map(restarts)]
+    .filter(([node, killedMs]) => !hasInitiatedAfter(run, node, killedMs))
+    .map(([node]) => node);
+  if (silent.length === 0) return undefined;
+  return (
+    `${formatList(silent)} forwarded nothing after being restarted. A restarted node receives init but no ` +
+    "topology, so it must save its neighbours to disk, or derive them from the node_ids in init."
+  );
+}
+
+/** True if the node sent another node something other than a reply after this time. */
+function hasInitiatedAfter({ messages, nodes }: Run, node: string, timeMs: number): boolean {
+  return messages.some(({ src, dest, sendMs, request }) => {
+    return src === node && sendMs > timeMs && request < 0 && nodes.includes(dest);
+  });
+}

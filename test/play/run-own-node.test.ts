@@ -1,0 +1,174 @@
+/** Tests the page's runs of a user's node against a real server, in virtual time and without a browser. */
+
+import { afterEach, expect, test } from "bun:test";
+import { copyFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { parsePlayArgs } from "../../src/cli/play/arguments.ts";
+import { type Experiment } from "../../src/play/experiment.ts";
+import {
+  streamUpdates,
+  type OwnNode,
+  type OwnRun,
+  type ServerUpdate,
+} from "../../src/play/own-node.ts";
+import { runOwnNode } from "../../src/play/run-own-node.ts";
+import { canShrink, finishRun, openLink } from "../../src/play/state.ts";
+import { extendWith } from "../../src/play/steps.ts";
+import { parseFragment } from "../../src/play/url-fragment.ts";
+import { emptyDirectory } from "../support/directory.ts";
+import { Process } from "../support/process.ts";
+
+const NODE = join(import.meta.dir, "flawed-node.ts");
+
+const directory = emptyDirectory();
+let server: Process | undefined;
+afterEach(async () => {
+  server?.signal("SIGKILL");
+  await server?.ended;
+});
+
+interface Playground {
+  readonly url: string;
+  readonly own: OwnNode;
+  readonly initial: Experiment;
+  run(experiment?: Experiment, onUpdate?: (update: ServerUpdate) => void): Promise<OwnRun>;
+}
+
+async function serve(...args: readonly string[]): Promise<Playground> {
+  const line = Promise.withResolvers<string>();
+  server = new Process(["play", ...args], line.resolve);
+  const url = await line.promise;
+  const own = describeNode(...args);
+  const initial = parseFragment(own.address).experiment;
+  const options = { own, server: url, clock: own.clock };
+  return {
+    url,
+    own,
+    initial,
+    run: (experiment = initial, onUpdate) => runOwnNode(experiment, options, onUpdate),
+  };
+}
+
+function describeNode(...args: readonly string[]): OwnNode {
+  const play = parsePlayArgs(args);
+  if (play === undefined) throw new Error("Unexpected --help");
+  return play.node;
+}
+
+function offersShrinking(own: OwnNode, run: OwnRun): boolean {
+  return canShrink(finishRun(openLink({ own, prefersReducedMotion: false }, ""), [run]));
+}
+
+async function shrink(url: string, { details }: OwnRun): Promise<ServerUpdate | undefined> {
+  return (await Array.fromAsync(streamUpdates(`${url}smallest`, details.address))).at(-1);
+}
+
+test.each([
+  ["3a", 1],
+  ["5a", 1],
+  ["6b", 2],
+  ["3d", 3],
+])("the first run of challenge %s has %d nodes", (challenge, nodeCount) => {
+  const { address } = describeNode("--bin", NODE, "--challenge", challenge);
+  expect(parseFragment(address)).toMatchObject({ experiment: { nodeCount }, problems: [] });
+});
+
+test("the heading names the files that trigger a rerun", () => {
+  const binary = join(directory, "node");
+  writeFileSync(binary, "\u007FELF\0");
+  expect(describeNode("--bin", binary).rerunHint).toStartWith("Rebuild node ");
+  expect(describeNode("--bin", binary, "--build", "make").rerunHint).toContain("a source file");
+  expect(describeNode("--bin", NODE).rerunHint).toStartWith("Edit and save flawed-node.ts ");
+});
+
+test("rejects --real-time with --virtual, and a --watch path that does not exist", () => {
+  expect(() => describeNode("--bin", NODE, "--real-time", "--virtual")).toThrow("use only one");
+  expect(() => describeNode("--bin", NODE, "--watch", "nowhere")).toThrow("does not exist");
+});
+
+test("a node that syncs slowly gets the full recovery period, unless the user chose a short one", async () => {
+  const { run, initial, own } = await serve("--bin", NODE, "--", "timer");
+  const first = await run();
+  expect(first.record.verdict.validity).toBe("valid");
+  expect(first.details.testCommand).toContain("--virtual");
+  expect(first.notes).toEqual([expect.stringContaining("this run allows 10 s")]);
+  expect(offersShrinking(own, first)).toBe(false);
+  const short = await run({ ...initial, recoverySeconds: 0.5 });
+  expect(short.record.verdict.validity).toBe("invalid");
+  expect(short.notes).toEqual([expect.stringContaining("had only 0.5 s")]);
+});
+
+test("a message storm that latency throttles is still reported", async () => {
+  const { run } = await serve("--bin", NODE, "--node-count", "2", "--", "storm");
+  expect((await run()).record.stopped).toStartWith("Message storm");
+});
+
+test("explains that a restarted node has no topology, and keeps --build in the copied command", async () => {
+  const { run, initial } = await serve(
+    "--bin",
+    NODE,
+    "--build",
+    "true",
+    "--watch",
+    directory,
+    "--",
+    "timer",
+  );
+  const kill = { atMs: 150, action: "kill", nodes: ["n1"] } as const;
+  const { notes, details } = await run(extendWith(initial, [kill], kill.atMs));
+  expect(notes).toEqual([expect.stringMatching(/^n1 .* no topology/u)]);
+  expect(details.playCommand).toContain("--build true");
+  expect(details.playCommand).not.toContain("--virtual");
+  expect(details.testCommand).not.toContain("--build true");
+});
+
+test("shrinks a failed run, picks up an edited node, and reports a missing one", async () => {
+  const path = join(directory, "node.ts");
+  copyFileSync(NODE, path);
+  const { url, own, run } = await serve("--bin", path, "--recovery", "10");
+  const failed = await run();
+  expect(offersShrinking(own, failed)).toBe(true);
+  const smallest = (await shrink(url, failed))?.smallest;
+  expect(smallest).toMatchObject({
+    cause: expect.stringContaining("never forwarded"),
+    clock: "virtual",
+  });
+  const { experiment } = parseFragment(smallest?.address ?? "");
+  expect(experiment).toMatchObject({ nodeCount: 2, steps: [{ action: "broadcast" }] });
+  expect((await run(experiment)).details).toMatchObject({ isShrunk: true, failures: ["missing"] });
+  writeFileSync(path, readFileSync(NODE, "utf8").replace("[mode]", '[mode = "flood"]'));
+  expect((await run(experiment)).details.failures).toEqual([]);
+  rmSync(path);
+  const problem = `--bin: ${path} does not exist`;
+  expect(await shrink(url, failed)).toEqual({ problem });
+  await expect(run()).rejects.toThrow(problem);
+});
+
+test("shrinks a run of another workload to a link that fails the same way", async () => {
+  const path = join(directory, "ids.ts");
+  const handler =
+    'node.on("generate", (request) => node.reply(request, { type: "generate_ok", id: 1 }));';
+  writeFileSync(
+    path,
+    readFileSync(NODE, "utf8").replace("return node;", `${handler} return node;`),
+  );
+  const { url, run } = await serve("--bin", path, "-w", "unique-ids", "--rate", "20");
+  const smallest = (await shrink(url, await run()))?.smallest;
+  const { experiment, problems } = parseFragment(smallest?.address ?? "");
+  expect([problems, experiment.steps.length]).toEqual([[], 2]);
+  expect((await run(experiment)).details).toMatchObject({ isShrunk: true, failures: ["safety"] });
+});
+
+test("falls back to real time, and says why, if the node cannot run in virtual time", async () => {
+  const path = join(directory, "node.js");
+  // It looks like a program built on eddy's library, but only runs as a shell script.
+  writeFileSync(path, "#!/bin/sh\n# makeNode\nexit 7\n", { mode: 0o755 });
+  const { run, initial } = await serve("--bin", path);
+  const updates: ServerUpdate[] = [];
+  const { record, details } = await run(initial, (update) => updates.push(update));
+  expect(updates.flatMap(({ fallback }) => fallback?.text ?? [])).toEqual([
+    expect.stringContaining("virtual time is unavailable"),
+  ]);
+  expect(record.stopped).toContain("exited with code 7");
+  expect(details.playCommand[0]).toEndWith("--real-time");
+});
