@@ -74,3 +74,4 @@ export { ExceptionCollector } from "./run/logged-exceptions.ts";
 export { type ProcessControl } from "./run/nodes/in-process.ts";
 export { findPartitioningSeed, MAX_SEED_ATTEMPTS, partitionsNetwork } from "./workloads/seeds.ts";
 export { type NodeFactory } from "./run/nodes/in-process.ts";
+export { type ProgramWarningKind } from "./run/incidents.ts";
