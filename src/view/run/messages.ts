@@ -56,6 +56,12 @@ export function isRequest({ src, type }: Message): boolean {
   return isClient(src) && type !== "init" && type !== "topology";
 }
 
+/** True if the network event with this index delivered the message or a copy of it. */
+export function isDelivery({ end, endIndex, copies }: Message, eventIndex: number): boolean {
+  if (eventIndex === endIndex) return end === "recv";
+  return copies.some((copy) => copy.endIndex === eventIndex && copy.end === "recv");
+}
+
 /** IDs of the setup message kinds, which appear in every run and are rarely of interest. */
 export const SETUP_KIND_IDS: readonly string[] = ["client init", "client topology"];
 

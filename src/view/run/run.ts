@@ -8,7 +8,13 @@ import { compareNames } from "../../node/names.ts";
 import { isServer, SERVICE_NAMES } from "../../node/services.ts";
 import { type FaultRecord, type RunRecord } from "../../tester/tester.ts";
 import { itemAt } from "./arrays.ts";
-import { makeMessageReader, type Kind, type MessageReader, type Network } from "./messages.ts";
+import {
+  isDelivery,
+  makeMessageReader,
+  type Kind,
+  type MessageReader,
+  type Network,
+} from "./messages.ts";
 import { parseValue, type Value } from "./carried-values.ts";
 import { addInferredValues, findOpaqueKinds } from "./value-fields.ts";
 
@@ -171,11 +177,9 @@ function computePropagation(
     }
     const message = events[eventIndex];
     if (message === undefined) break;
-    const { src, dest, sendIndex, endIndex, end, copies } = message;
-    const outcome =
-      eventIndex === endIndex ? end : copies.find((copy) => copy.endIndex === eventIndex)?.end;
-    const holder = eventIndex === sendIndex ? src : outcome === "recv" ? dest : undefined;
-    if (holder === undefined) continue;
+    const isSend = eventIndex === message.sendIndex;
+    if (!isSend && !isDelivery(message, eventIndex)) continue;
+    const holder = isSend ? message.src : message.dest;
     for (const value of message.values) recordChange(holder, value, true, atMs, eventIndex);
   }
   return propagations;

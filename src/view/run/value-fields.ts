@@ -11,17 +11,55 @@
 import { isObject } from "../../node/json.ts";
 import { isClient } from "../../node/message.ts";
 import { isServer } from "../../node/services.ts";
+import { itemAt } from "./arrays.ts";
 import { valueFromJson, type Body, type Value } from "./carried-values.ts";
-import { type Kind, type Message, type Network } from "./messages.ts";
+import { isDelivery, type Kind, type Message, type Network } from "./messages.ts";
 
-/** The items of a message's lists by field, which is the message type and a path such as `.batch[].value`. */
-type Lists = ReadonlyMap<string, readonly Value[]>;
+/** A position in the bodies of one message type, such as `batch[].value`. The fields of a type form a tree. */
+class Field {
+  /** True once the run has shown that this field does not hold values. */
+  isRejected = false;
+  /** True for the items of a list, unless the list is a tuple. */
+  readonly isListItem: boolean;
+  /** The list that collects this field's items for the message being parsed. */
+  latest: List | undefined;
+  readonly #children = new Map<string | number, Field>();
+
+  constructor(isListItem = false) {
+    this.isListItem = isListItem;
+  }
+
+  /** `step` is an object's key, a position in a tuple, or `ANY_ITEM`. Node names and numeric keys share a field. */
+  child(step: string | number): Field {
+    let child = this.#children.get(step);
+    if (child === undefined) {
+      const isWildcard = typeof step === "string" && /^n?\d+$/u.test(step);
+      child = isWildcard ? this.child("*") : new Field(step === ANY_ITEM);
+      this.#children.set(step, child);
+    }
+    return child;
+  }
+}
+
+const ANY_ITEM = -1;
+
+/** The items that one message has in one field. */
+interface List {
+  readonly message: Message;
+  readonly field: Field;
+  readonly items: Value[];
+}
+
+/** The lists of each message, by message index. */
+type Candidates = readonly (readonly List[])[];
+
+const NO_LISTS: readonly List[] = [];
 
 /** The first delivery of a value to a node. */
 interface Delivery {
   readonly timeMs: number;
   /** The candidate field that held the value; undefined for a key that `valuesIn` knows. */
-  readonly field: string | undefined;
+  readonly field: Field | undefined;
 }
 
 /** A node may handle a read before a message that arrived just ahead of it. */
@@ -30,139 +68,169 @@ const HANDLING_MS = 100;
 /** Bounds the recursion into a body. */
 const MAX_DEPTH = 4;
 
+/** A list this short, directly inside another list, is usually a tuple whose positions mean different things. */
+const MAX_TUPLE_LENGTH = 3;
+
 /** Bounds the passes over the run. Each pass can expose fields that were consistent only with a rejected one. */
 const MAX_PASSES = 8;
 
 /** Adds the values under keys that `valuesIn` does not know to each server message. */
 export function addInferredValues(network: Pick<Network, "messages" | "events">): void {
-  const broadcast = new Set(
-    network.messages.flatMap(({ src, values }) => (isClient(src) ? values : [])),
-  );
-  const candidates = findCandidates(network.messages, broadcast);
-  const fields = acceptedFields(network, candidates, broadcast);
-  for (const [message, lists] of candidates) {
-    const found = [...lists].flatMap(([field, items]) => (fields.has(field) ? items : []));
-    if (found.length === 0) continue;
-    // `valuesIn` takes a list under `message`, or an object in a list, for one value.
-    const known = message.values.filter((value) => broadcast.has(value));
-    message.values = [...new Set([...known, ...found])];
+  const { messages } = network;
+  const broadcast = new Set<Value>();
+  for (const { src, values } of messages) {
+    if (isClient(src)) for (const value of values) broadcast.add(value);
   }
-}
-
-function findCandidates(
-  messages: readonly Message[],
-  broadcast: ReadonlySet<Value>,
-): ReadonlyMap<Message, Lists> {
-  const candidates = new Map<Message, Lists>();
+  const finder = new ListFinder(broadcast);
+  const candidates = messages.map((message) => finder.findLists(message));
+  if (!rejectUntilConsistent(network, candidates, finder.fields)) return;
   for (const message of messages) {
+    const lists = itemAt(candidates, message.index).filter(({ field }) => !field.isRejected);
+    if (lists.length === 0) continue;
+    // `valuesIn` takes a list under `message`, or an object in a list, for one value.
+    const values = message.values.filter((value) => broadcast.has(value));
+    for (const { items } of lists) for (const item of items) values.push(item);
+    message.values = values.length === 1 ? values : [...new Set(values)];
+  }
+}
+
+/** Finds the lists in message bodies, and rejects each field that has an item that no client broadcast. */
+class ListFinder {
+  /** The fields in which any list was found. */
+  readonly fields: Field[] = [];
+  readonly #broadcast: ReadonlySet<Value>;
+  readonly #rootByType = new Map<string, Field>();
+  #lists: List[] = [];
+
+  constructor(broadcast: ReadonlySet<Value>) {
+    this.#broadcast = broadcast;
+  }
+
+  findLists(message: Message): readonly List[] {
     const { kind, type, body = "", values } = message;
+    if (kind.isClient) return NO_LISTS;
     const firstList = body.indexOf("[");
-    if (kind.isClient || firstList < 0 || isEddyPush(message)) continue;
+    if (firstList < 0 || isEddyPush(message)) return NO_LISTS;
     // Parsing is the slow part, so skip bodies whose only list `valuesIn` has already read.
-    const hasOneList = firstList === body.lastIndexOf("[");
-    if (hasOneList && values.length > 1 && values.every((value) => broadcast.has(value))) continue;
-    const lists = new Map<string, Value[]>();
-    collectLists(JSON.parse(body), type, 0, false, lists);
-    candidates.set(message, lists);
+    const isOnlyListRead = values.length > 1 && !body.includes("[", firstList + 1);
+    if (isOnlyListRead && values.every((value) => this.#broadcast.has(value))) return NO_LISTS;
+    const root = this.#rootByType.get(type) ?? new Field();
+    this.#rootByType.set(type, root);
+    this.#lists = [];
+    this.#visit(message, JSON.parse(body), root, 0, false);
+    return this.#lists;
   }
-  return candidates;
-}
 
-function isEddyPush({ type, body = "" }: Message): boolean {
-  return type === "push" && body.includes('"runs":');
-}
-
-/** Adds the scalars inside lists to `lists`. Keys that are node names or numbers share a field. */
-function collectLists(
-  json: unknown,
-  field: string,
-  depth: number,
-  isInList: boolean,
-  lists: Map<string, Value[]>,
-): void {
-  if (depth > MAX_DEPTH) return;
-  if (Array.isArray(json)) {
-    // A short list directly inside a list is usually a tuple, whose positions mean different things.
-    const isTuple = field.endsWith("[]") && json.length <= 3;
-    const itemField = `${field}[]`;
-    for (const [index, item] of json.entries())
-      collectLists(item, isTuple ? `${field}[${index}]` : itemField, depth + 1, true, lists);
-  } else if (isObject(json)) {
-    for (const [key, item] of Object.entries(json)) {
-      if (!isInList && typeof item !== "object") continue;
-      collectLists(item, `${field}.${key.replace(/^n?\d+$/u, "*")}`, depth + 1, isInList, lists);
+  #visit(message: Message, json: unknown, field: Field, depth: number, isInList: boolean): void {
+    if (depth > MAX_DEPTH) return;
+    if (Array.isArray(json)) {
+      const isTuple = field.isListItem && json.length <= MAX_TUPLE_LENGTH;
+      for (let index = 0; index < json.length; index++) {
+        this.#visit(message, json[index], field.child(isTuple ? index : ANY_ITEM), depth + 1, true);
+      }
+    } else if (isObject(json)) {
+      for (const key in json) {
+        if (!isInList && typeof json[key] !== "object") continue;
+        this.#visit(message, json[key], field.child(key), depth + 1, isInList);
+      }
+    } else if (isInList && !field.isRejected) {
+      this.#addItem(message, field, valueFromJson(json));
     }
-  } else if (isInList) {
-    const items = lists.get(field) ?? [];
-    items.push(valueFromJson(json));
-    lists.set(field, items);
+  }
+
+  #addItem(message: Message, field: Field, item: Value): void {
+    if (!this.#broadcast.has(item)) {
+      field.isRejected = true;
+    } else if (field.latest?.message === message) {
+      field.latest.items.push(item);
+    } else {
+      if (field.latest === undefined) this.fields.push(field);
+      field.latest = { message, field, items: [item] };
+      this.#lists.push(field.latest);
+    }
   }
 }
 
-function acceptedFields(
+/** Rejects fields until the run contradicts none of the rest. Returns false if none is left, or after `MAX_PASSES`. */
+function rejectUntilConsistent(
   network: Pick<Network, "messages" | "events">,
-  candidates: ReadonlyMap<Message, Lists>,
-  broadcast: ReadonlySet<Value>,
-): ReadonlySet<string> {
-  const fields = new Set(candidates.values().flatMap((lists) => lists.keys()));
-  for (const [field, items] of candidates.values().flatMap((lists) => lists)) {
-    if (!items.every((item) => broadcast.has(item))) fields.delete(field);
+  candidates: Candidates,
+  fields: readonly Field[],
+): boolean {
+  for (let pass = 0; pass < MAX_PASSES; pass++) {
+    const remaining = fields.filter(({ isRejected }) => !isRejected);
+    if (remaining.length === 0) return false;
+    if (!rejectContradicted(network, candidates)) return true;
   }
-  for (let pass = 0; pass < MAX_PASSES && fields.size > 0; pass++) {
-    const count = fields.size;
-    rejectContradicted(network, candidates, fields);
-    if (fields.size === count) return fields;
-  }
-  return new Set();
+  return false;
 }
 
-/** Replays the run assuming that `fields` hold values, and deletes those that it contradicts. */
+/**
+ * Replays the run assuming that the remaining fields hold values, and rejects those that it contradicts. Returns
+ * true if the replay must be repeated, because it relied on a field that it later rejected.
+ */
 function rejectContradicted(
   { messages, events }: Pick<Network, "messages" | "events">,
-  candidates: ReadonlyMap<Message, Lists>,
-  fields: Set<string>,
-): void {
-  /** Every value ever delivered to each node. A restarted node may still have them on disk. */
-  const delivered = new Map<string, Map<Value, Delivery>>();
+  candidates: Candidates,
+): boolean {
   const inits = messages.filter(({ type }) => type === "init");
   const initsByNode = Map.groupBy(inits, ({ dest }) => dest);
-  for (const [eventIndex, message] of events.entries()) {
-    const { src, dest, kind, body, values, sendIndex, endIndex, endMs, end, copies } = message;
+  /** Every value ever delivered to each node. A restarted node may still have them on disk. */
+  const delivered = new Map<string, Map<Value, Delivery>>();
+  const reliedOn = new Set<Field>();
+  for (let eventIndex = 0; eventIndex < events.length; eventIndex++) {
+    const message = itemAt(events, eventIndex);
+    const { index, src, dest, kind, body, values, sendIndex, endMs } = message;
     // What the nodes have is unknown once a body is missing.
-    if (body === undefined && !kind.isClient) return;
-    const lists = candidates.get(message) ?? [];
-    if (eventIndex === sendIndex) {
-      if (!isServer(src)) continue;
-      const held = delivered.get(src) ?? new Map<Value, Delivery>();
-      for (const [field, items] of lists)
-        if (fields.has(field) && !items.every((item) => held.has(item))) fields.delete(field);
-      const isRestarted = (initsByNode.get(src)?.length ?? 0) > 1;
-      if (kind.id === "client read" && !isRestarted) checkRead(message, held);
-      continue;
-    }
-    const outcome =
-      eventIndex === endIndex ? end : copies.find((copy) => copy.endIndex === eventIndex)?.end;
-    if (outcome !== "recv" || !isServer(dest)) continue;
-    const held = delivered.get(dest) ?? new Map<Value, Delivery>();
-    delivered.set(dest, held);
-    deliver(held, values, { timeMs: endMs, field: undefined });
-    for (const [field, items] of lists)
-      if (fields.has(field)) deliver(held, items, { timeMs: endMs, field });
-  }
-
-  function checkRead(reply: Message, held: ReadonlyMap<Value, Delivery>): void {
-    const request = messages[reply.request];
-    if (request === undefined || reply.body === undefined) return;
-    const returned = new Set(reply.values);
-    for (const [value, { timeMs, field }] of held) {
-      const isDue = timeMs + HANDLING_MS < request.endMs;
-      if (field !== undefined && isDue && !returned.has(value)) fields.delete(field);
+    if (body === undefined && !kind.isClient) break;
+    const lists = itemAt(candidates, index);
+    if (lists.length === 0 && !kind.isClient && values.length === 0) continue;
+    const isSend = eventIndex === sendIndex;
+    const node = isSend ? src : dest;
+    if (!isServer(node) || !(isSend || isDelivery(message, eventIndex))) continue;
+    const held = delivered.get(node) ?? new Map<Value, Delivery>();
+    delivered.set(node, held);
+    if (isSend) {
+      for (const { field, items } of lists) {
+        field.isRejected ||= !items.every((item) => held.has(item));
+      }
+      const isRestarted = (initsByNode.get(node)?.length ?? 0) > 1;
+      if (kind.id === "client read" && !isRestarted) checkRead(messages, message, held);
+    } else {
+      deliver(held, values, endMs, undefined);
+      for (const { field, items } of lists) {
+        if (!field.isRejected && deliver(held, items, endMs, field)) reliedOn.add(field);
+      }
     }
   }
+  return reliedOn.values().some(({ isRejected }) => isRejected);
 }
 
-function deliver(held: Map<Value, Delivery>, values: readonly Value[], delivery: Delivery): void {
-  for (const value of values) if (!held.has(value)) held.set(value, delivery);
+/** Records the first delivery of each value. Returns true if any was new to the node. */
+function deliver(
+  held: Map<Value, Delivery>,
+  values: readonly Value[],
+  timeMs: number,
+  field: Field | undefined,
+): boolean {
+  const { size } = held;
+  for (const value of values) if (!held.has(value)) held.set(value, { timeMs, field });
+  return held.size > size;
+}
+
+/** Rejects the fields that delivered a value to a node well before a read that did not return it. */
+function checkRead(
+  messages: readonly Message[],
+  reply: Message,
+  held: ReadonlyMap<Value, Delivery>,
+): void {
+  const request = messages[reply.request];
+  if (request === undefined || reply.body === undefined) return;
+  const returned = new Set(reply.values);
+  held.forEach(({ timeMs, field }, value) => {
+    const isDue = timeMs + HANDLING_MS < request.endMs;
+    if (field !== undefined && isDue && !returned.has(value)) field.isRejected = true;
+  });
 }
 
 /** Keys that belong to the protocol's envelope or to an error, and never hold values. */
@@ -195,4 +263,8 @@ function hasUnreadPayload(message: Message): boolean {
     const isEmpty = item === null || (Array.isArray(item) && item.length === 0);
     return !isEmpty && !ENVELOPE_KEYS.has(key);
   });
+}
+
+function isEddyPush({ type, body = "" }: Message): boolean {
+  return type === "push" && body.includes('"runs":');
 }
