@@ -50,6 +50,7 @@ export function findExchanges(events: readonly NetworkEvent[]): readonly Exchang
     } else {
       if (exchange !== undefined) exchange.deliveryIndex ??= index;
       if (exchange !== undefined && isClient(src)) activityOf(dest).requested(exchange, timeMs);
+      else if (exchange !== undefined) activityOf(dest).receivedFromPeer(timeMs);
       else activityOf(dest).received(answered && origins.get(answered), timeMs);
     }
   }
@@ -67,6 +68,8 @@ class NodeActivity {
   #inputs: Exchange[] = [];
   #sendsSinceInput = 0;
   #lastInputMs = -Infinity;
+  /** True if the latest batch includes a peer's request, which any message may be a reaction to. */
+  #hasPeerInput = false;
 
   requested(request: Exchange, timeMs: number): void {
     this.#pending.push(request);
@@ -74,11 +77,19 @@ class NodeActivity {
   }
 
   received(origin: Exchange | undefined, timeMs: number): void {
-    if (this.#sendsSinceInput > 0 || timeMs - this.#lastInputMs > REACTION_MS) this.#inputs = [];
+    if (this.#sendsSinceInput > 0 || timeMs - this.#lastInputMs > REACTION_MS) {
+      this.#inputs = [];
+      this.#hasPeerInput = false;
+    }
     this.#sendsSinceInput = 0;
     this.#lastInputMs = timeMs;
     this.#inputs = this.#inputs.filter((input) => this.#pending.includes(input));
     if (origin !== undefined) this.#inputs.push(origin);
+  }
+
+  receivedFromPeer(timeMs: number): void {
+    this.received(undefined, timeMs);
+    this.#hasPeerInput = true;
   }
 
   replied(request: Exchange): void {
@@ -86,9 +97,11 @@ class NodeActivity {
   }
 
   attributeSend(timeMs: number): Exchange | undefined {
-    const inputs = timeMs - this.#lastInputMs > REACTION_MS ? [] : this.#inputs;
+    const isReaction = timeMs - this.#lastInputMs <= REACTION_MS;
+    const inputs = isReaction ? this.#inputs : [];
     const open = inputs.filter((input) => this.#pending.includes(input));
     const turn = this.#sendsSinceInput++;
+    if (isReaction && this.#hasPeerInput) return open[turn];
     // With nothing pending, the node is finishing a request that it has already acknowledged.
     return open[turn] ?? open.at(-1) ?? this.#pending[0] ?? inputs[turn] ?? inputs.at(-1);
   }

@@ -38,12 +38,16 @@ export const REDUCTIONS: readonly Reduction[] = [
 /** Edits of single steps are tried only in plans with at most this many. */
 const MAX_FINE_GRAINED_STEPS = 12;
 
-/** Keeps only the operations that show the anomaly, or cuts off the run after it or its idle start. */
+/** Keeps only the operations that show the anomaly or lead up to it, and skips an idle start. */
 function* trimToAnomaly(plan: Plan, { invokedMs }: Failure): Generator<Plan> {
   if (invokedMs.length > 0) {
     const lastMs = Math.max(...invokedMs);
     yield withSteps(plan, { operations: operationsInvokedAt(plan, invokedMs) });
-    yield withSteps(plan, { operations: plan.operations.filter(({ atMs }) => atMs <= lastMs) });
+    const prefix = plan.operations.filter(({ atMs }) => atMs <= lastMs);
+    for (let size = 4; size < prefix.length; size *= 2) {
+      yield withSteps(plan, { operations: prefix.slice(-size) });
+    }
+    yield withSteps(plan, { operations: prefix });
   }
   // Whole seconds keep the steps in phase with most timers.
   const idleMs = Math.floor((toScenario(plan)[0]?.atMs ?? 0) / 1000) * 1000;

@@ -18,13 +18,16 @@ import {
 } from "./edits.ts";
 import { type Failure } from "./failure.ts";
 import { withOptions, type Plan, type PlannedFault, type PlannedOperation } from "./plan.ts";
-import { keysOf, sampleRead, sampleWrite } from "./requests.ts";
+import { keysOf, microOperationsOf, sampleRead, sampleWrite } from "./requests.ts";
 
 const MAX_GUESS_SECONDS = 10;
 
 /** The writes of a trickle arrive while earlier ones wait in a batch or are in flight. */
 const TRICKLE_LENGTH = 6;
 const TRICKLE_INTERVAL_MS = 70;
+
+/** Enough latency to place an operation reliably between the sending and the delivery of a message. */
+const IN_FLIGHT_LATENCY_MS = 100;
 
 type Load = readonly PlannedOperation[];
 
@@ -47,6 +50,7 @@ export function guesses(recorded: Plan): readonly Plan[] {
   return [
     // Most gossip bugs need no latency, and are easier to follow without it.
     ...(isSet ? plain : races),
+    ...readsDuringReplication(pair),
     withLoad(pair, trickle(pair), []),
     ...plain
       .filter(({ faults }) => faults.length > 0 && longSeconds > 1)
@@ -99,6 +103,27 @@ function trickle({ options: { workload, nodes } }: Plan): Load {
       node: nodes[0] ?? "",
       body: sampleWrite(workload, index),
     };
+  });
+}
+
+/**
+ * Two writes at one node, and a read at the other while they are in flight. The read waits in the
+ * node's inbox behind the first message, and then overtakes the second.
+ */
+function readsDuringReplication(pair: Plan): readonly Plan[] {
+  const { workload, nodes } = pair.options;
+  const [writer, reader] = nodes;
+  const read = sampleRead(workload);
+  if (writer === undefined || reader === undefined || read === undefined) return [];
+  const latencyMs = Math.max(pair.options.latencyMs, IN_FLIGHT_LATENCY_MS);
+  const writes = [sampleWrite(workload, 0), sampleWrite(workload, 1)];
+  const txn = writes.flatMap(microOperationsOf).filter(([f]) => f !== "r");
+  return [...(txn.length > 0 ? [[{ type: "txn", txn }]] : []), writes].map((bodies) => {
+    const operations = [
+      ...bodies.map((body) => ({ atMs: 0, node: writer, body, client: "writer" })),
+      { atMs: Math.min(Math.round(latencyMs * 0.7), 1000), node: reader, body: read },
+    ];
+    return withOptions({ ...pair, operations }, { latencyMs, latencyDistribution: "constant" });
   });
 }
 
