@@ -206,7 +206,7 @@ describe.skipIf(!hasBrowser)("a user's node in the browser", () => {
       FLOOD.replace("for neighbour in neighbours", "for one in nowhere"),
     );
     const { page } = await open(url);
-    const lines = page.locator(".lines li");
+    const lines = page.locator(".event-log li");
     expect(await lines.last().textContent()).toContain(
       "Node n0 exited with code 1 during the test.",
     );
@@ -228,7 +228,7 @@ describe.skipIf(!hasBrowser)("a user's node in the browser", () => {
     const { page } = await open(url);
     const headline = await page.locator(".verdict-line p").textContent();
     expect(headline).toStartWith("Message storm: ");
-    expect(await page.locator(".lines li").first().textContent()).toContain('"broadcast"');
+    expect(await page.locator(".event-log li").first().textContent()).toContain('"broadcast"');
     await page.close();
   });
 

@@ -82,13 +82,13 @@ async function eventsOf(page: Page, untilMs = Infinity): Promise<readonly string
 }
 
 async function seek(page: Page, timeMs: number): Promise<void> {
-  await page.locator(".tape").first().fill(`${timeMs}`);
+  await page.locator(".scrubber").first().fill(`${timeMs}`);
 }
 
 /** Selects a node on the first map and clicks one of its actions. */
 async function applyAction(page: Page, node: string, action: string): Promise<void> {
   await page.getByRole("button", { name: node, exact: true }).first().click();
-  await page.locator(".panel.is-kept").getByRole("button", { name: action }).click();
+  await page.locator(".panel.is-pinned").getByRole("button", { name: action }).click();
   await ready(page);
 }
 
@@ -240,7 +240,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     }
     await seek(page, 1234);
     await page.getByRole("button", { name: "Play", exact: true }).waitFor();
-    expect(await page.locator(".map-facts").textContent()).toContain("broadcast by 1.234 s");
+    expect(await page.locator(".map-summary").textContent()).toContain("broadcast by 1.234 s");
     const diagram = await page.locator(".diagram-canvas").boundingBox();
     if (diagram === null) throw new Error("Diagram not found");
     // Pressing on the time axis seeks, and dragging scrubs.
@@ -250,9 +250,9 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     await page.mouse.up();
     await page.locator(".now:not(:text('1.234 s'))").waitFor();
     const now = (await page.locator(".now").textContent()) ?? "";
-    expect(await page.locator(".map-facts").textContent()).toContain(` ${now}.`);
+    expect(await page.locator(".map-summary").textContent()).toContain(` ${now}.`);
     // A change made after playback has ended replays the run from the start.
-    await page.locator(".tape").press("End");
+    await page.locator(".scrubber").press("End");
     await toggle(page, "Settings");
     // Nodes must not move on the map while the run is replaced.
     await page.evaluate(`globalThis.positions = new Set();
@@ -298,18 +298,18 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     const untilThen = await eventsOf(page, 1500);
     await page.getByPlaceholder("a value").fill("3");
     await page.keyboard.press("Enter");
-    await page.locator(".way", { hasText: "Value 3 reached" }).waitFor();
+    await page.locator(".caption", { hasText: "Value 3 reached" }).waitFor();
     await seek(page, 1500);
     await applyAction(page, "n2", "Kill");
     // The value is still being traced in the new run.
-    await page.locator(".way", { hasText: "n2 lost value 3 when killed." }).waitFor();
+    await page.locator(".caption", { hasText: "n2 lost value 3 when killed." }).waitFor();
     expect(await steps(page)).toBe("1500ms kill n2");
     expect(fragmentOf(page)).toBe(`${fragment}&steps=1500ms+kill+n2`);
     expect(await eventsOf(page)).not.toEqual(before);
     expect(untilThen.length).toBeGreaterThan(100);
     expect(await eventsOf(page, 1500)).toEqual(untilThen);
     const record = await recordOf(page);
-    expect(await page.locator(".map-facts").textContent()).toContain("n2 is down");
+    expect(await page.locator(".map-summary").textContent()).toContain("n2 is down");
     await page.getByRole("button", { name: "Undo" }).click();
     await ready(page);
     expect([await eventsOf(page), await steps(page)]).toEqual([before, ""]);
@@ -372,7 +372,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     await page.mouse.up();
     await ready(page);
     expect(await steps(page)).toBe("1s cut n0,n3 from rest");
-    expect(await page.locator(".map-facts").textContent()).toContain(
+    expect(await page.locator(".map-summary").textContent()).toContain(
       "n0 and n3 are partitioned from",
     );
     await seek(page, 2000);
@@ -386,7 +386,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     // A drag suppresses the mouse click that follows it, but not a keyboard activation.
     await page.getByRole("button", { name: "n0", exact: true }).focus();
     await page.keyboard.press("Enter");
-    await page.locator(".panel.is-kept").waitFor();
+    await page.locator(".panel.is-pinned").waitFor();
   });
 
   test("the progress bar advances while a run is computed", async () => {
@@ -420,9 +420,9 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     const marks = page.locator(".comparison tbody tr").first().locator(".is-better");
     expect(await marks.count()).toBe(0);
     // A single slider controls both runs.
-    expect(await page.locator(".tape:visible").count()).toBe(1);
+    expect(await page.locator(".scrubber:visible").count()).toBe(1);
     await seek(page, 1234);
-    const facts = page.locator(".map-facts", { hasText: "broadcast by 1.234 s" });
+    const facts = page.locator(".map-summary", { hasText: "broadcast by 1.234 s" });
     await facts.nth(1).waitFor();
     await page.getByRole("button", { name: "Close Settings" }).click();
     await page.getByRole("button", { name: "Play", exact: true }).click();
@@ -430,7 +430,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     const frames: string[][] = await page.evaluate(`new Promise((resolve) => {
       const seen = [];
       const sample = () => {
-        const facts = [...document.querySelectorAll(".map-facts")];
+        const facts = [...document.querySelectorAll(".map-summary")];
         seen.push(facts.map(({ textContent }) => /(?:by|at) ([\\d.]+ m?s)/u.exec(textContent)?.[1]));
         if (seen.length < 8) requestAnimationFrame(sample);
         else resolve(seen);
@@ -442,11 +442,11 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     await page.getByRole("button", { name: "Pause", exact: true }).click();
     await page.getByPlaceholder("a value").first().fill("3");
     await page.keyboard.press("Enter");
-    await page.locator(".way", { hasText: "value 3" }).nth(1).waitFor();
+    await page.locator(".caption", { hasText: "value 3" }).nth(1).waitFor();
     await page.getByRole("button", { name: "Play", exact: true }).click();
     await page.getByRole("button", { name: "n1", exact: true }).nth(1).click();
     await page.getByRole("button", { name: "Play", exact: true }).waitFor();
-    await page.locator(".panel.is-kept").waitFor();
+    await page.locator(".panel.is-pinned").waitFor();
   });
 
   test("the settings form reflects the URL, and editing it reruns the experiment", async () => {

@@ -154,7 +154,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
       "Charts",
     ]);
     await page.getByPlaceholder("Search").fill("n1 </SCRIPT>");
-    const line = page.locator(".lines li");
+    const line = page.locator(".event-log li");
     await line.first().click();
     expect(await line.allTextContents()).toEqual([`1.228 sn1${MARKUP}`]);
     expect(await page.locator(".now").textContent()).toBe("1.228 s");
@@ -167,7 +167,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     }
     await page.fill('input[placeholder="a value"]', "3");
     await page.keyboard.press("Enter");
-    await page.locator(".way", { hasText: "value 3" }).waitFor();
+    await page.locator(".caption", { hasText: "value 3" }).waitFor();
     // Filter by one node, then clear the filter.
     await page.getByLabel("Filter by node").selectOption("n1");
     const all = page.getByRole("button", { name: "Show all nodes" });
@@ -193,7 +193,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     expect(nextFrom).toBeCloseTo(to, 1);
     expect(nextTo - nextFrom).toBeCloseTo((to - from) / 2, 1);
     await strip.click({ position: { x: 100, y: 40 } });
-    await page.locator(".way", { hasText: "value 0 " }).waitFor();
+    await page.locator(".caption", { hasText: "value 0 " }).waitFor();
   });
 
   test("spaces events evenly only when their hops take no time", async () => {
@@ -244,7 +244,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     writeFileSync(target, renderReport(editedRecord, { ...recorded, events }));
     const page = await open(target);
     await page.click(".suspect .link");
-    await page.locator(".way", { hasText: "No client broadcast value" }).waitFor();
+    await page.locator(".caption", { hasText: "No client broadcast value" }).waitFor();
     await page.keyboard.press("ArrowLeft");
     await page.locator(".panel", { hasText: "</script><img src=x" }).waitFor();
     expect(await page.textContent(".legend")).toContain(MARKUP);
@@ -261,12 +261,12 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     const target = join(directory, "lost.html");
     writeFileSync(target, renderReport(record, lossy));
     const page = await open(target);
-    const caption = page.locator(".way");
+    const caption = page.locator(".caption");
     expect(await caption.textContent()).toMatch(
       new RegExp(`^(n.* never|Only n.*) received value ${lost}: .*dropped`, "u"),
     );
     // The cursor starts at the end of the trace, so the map shows which nodes have the value.
-    expect(await page.locator(".map-facts").textContent()).toMatch(
+    expect(await page.locator(".map-summary").textContent()).toMatch(
       new RegExp(`^Value ${lost} is on [1-4] of 5 nodes at `, "u"),
     );
     for (const part of [caption, page.locator(".diagram-frame"), page.locator(".map-frame")]) {
@@ -278,7 +278,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     expect(carriers.length).toBeGreaterThan(2);
     // The event log also lists when each node got it, for users who cannot see the diagram.
     const { changes } = propagationOf(run, findValue(run, lost));
-    expect(await page.locator(".lines .change").allTextContents()).toEqual(
+    expect(await page.locator(".event-log .change").allTextContents()).toEqual(
       changes.map(({ node, timeMs }) => `${formatTime(timeMs)}${node}has value ${lost}`),
     );
     for (const message of carriers) {
@@ -357,7 +357,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     // The cursor starts at the end of the first operation that a reason cites.
     const endMs = formatTime(message.sendMs + latencyMs);
     expect(await page.locator(".now").textContent()).toBe(endMs);
-    const caption = page.locator(".way", { hasText: "n1 echoed the wrong text" });
+    const caption = page.locator(".caption", { hasText: "n1 echoed the wrong text" });
     expect(await caption.getByRole("button").count()).toBe(0);
     await page.getByRole("button", { name: "All messages" }).click();
     await caption.getByRole("button").click();
@@ -417,7 +417,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     expect([report.exitCode, report.stdout]).toEqual([0, `${target}\n`]);
     const page = await open(target);
     expect(await page.textContent("main")).toContain("need a readable journal.jsonl");
-    expect(await page.textContent(".way")).toBe(
+    expect(await page.textContent(".caption")).toBe(
       "Only worker 2, worker 9 and worker 12 received value 1.",
     );
     expect(await page.locator(".strip > .note:first-of-type").allTextContents()).toEqual([

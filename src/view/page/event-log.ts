@@ -56,7 +56,7 @@ class EntryList {
   readonly #list = element("ol");
   readonly root: HTMLElement = element(
     "div",
-    { class: "lines frame", tabindex: 0, role: "group" },
+    { class: "event-log frame", tabindex: 0, role: "group" },
     [this.#list],
   );
   #entries: readonly LogEntry[] = [];

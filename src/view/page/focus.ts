@@ -59,7 +59,7 @@ export function focusCaption(state: ViewerState): HTMLElement {
   const { run } = state;
   const anomalous = findValue(run, firstAnomalousValue(run.record) ?? "");
   const failure = failureMessages(run);
-  const paragraph = element("p", { class: "way", "aria-live": "polite" });
+  const paragraph = element("p", { class: "caption", "aria-live": "polite" });
   const link = { class: "link" };
   state.listen(({ view }, before) => {
     const isUnchanged =

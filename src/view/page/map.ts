@@ -36,7 +36,7 @@ export interface ClusterMap {
 export function clusterMap(state: ViewerState): ClusterMap {
   const { run } = state;
   const canvas = element("canvas", { class: "map-canvas", role: "img" });
-  const summary = element("p", { class: "map-facts note" });
+  const summary = element("p", { class: "map-summary note" });
   const names = [...run.nodes, ...run.services];
   /** The buttons are for keyboard access. They can overlap, so pointer events pick the nearest node instead. */
   const buttons = names.map((name, index) => {

@@ -45,7 +45,7 @@ export function addPanel(
     const message = openNode === undefined ? (selected ?? hovered) : undefined;
     const node = openNode ?? (message === undefined ? hoveredNode : undefined);
     root.hidden = message === undefined && node === undefined;
-    root.classList.toggle("is-kept", isPinned);
+    root.classList.toggle("is-pinned", isPinned);
     // During playback the text changes too often for a screen reader.
     text.setAttribute("aria-live", isPlaying ? "off" : "polite");
     if (root.hidden) return;

@@ -21,7 +21,7 @@ export function playbackControls(state: ViewerState): HTMLElement {
     min: run.startMs,
     max: run.endMs,
     step: "any",
-    class: "tape",
+    class: "scrubber",
     "aria-label": "Playback position",
   });
   slider.addEventListener("input", () => {
