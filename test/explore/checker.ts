@@ -117,11 +117,11 @@ export class Checker {
   }
 
   #checkRead(node: ExploredNode): void {
-    const checkFinalReads = this.#lastRead;
-    if (checkFinalReads?.node !== node || !Array.isArray(checkFinalReads.values)) {
+    const read = this.#lastRead;
+    if (read?.node !== node || !Array.isArray(read.values)) {
       return this.fail(`${node.name} did not reply to a read`);
     }
-    const values: readonly unknown[] = checkFinalReads.values;
+    const values: readonly unknown[] = read.values;
     const seen = new Set(values);
     if (seen.size < values.length)
       this.fail(`A read from ${node.name} contains duplicates: ${values}`);

@@ -8,7 +8,7 @@ import { nodeNames, type TopologyName } from "../../src/tester/tester.ts";
 import { type LatencyDistribution } from "../../src/tester/run/network.ts";
 import { simulate } from "../../src/tester/virtual.ts";
 import { makeNode } from "../../src/broadcast/make-node.ts";
-import { medianOf, realRun, type Result } from "./runs.ts";
+import { medianRun, realRun, type Result } from "./runs.ts";
 
 interface Setting {
   readonly title: string;
@@ -74,7 +74,7 @@ async function compare(setting: Setting, includeRealTime: boolean): Promise<void
 }
 
 function print(name: string, runs: readonly Result[]): void {
-  const { perBroadcast, p50, p95, p99, max } = medianOf(runs);
+  const { perBroadcast, p50, p95, p99, max } = medianRun(runs);
   const cells = [p50, p95, p99, max].map(cell).join("");
   console.log(`${"".padEnd(28)} ${name.padEnd(9)} ${perBroadcast.toFixed(2).padStart(7)} ${cells}`);
 }

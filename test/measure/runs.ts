@@ -82,7 +82,7 @@ function field(value: unknown, name: string): unknown {
 }
 
 /** Takes the median of each metric separately. */
-export function medianOf(runs: readonly Result[]): Result {
+export function medianRun(runs: readonly Result[]): Result {
   const middle = (metric: (run: Result) => number): number => median(runs.map(metric));
   return {
     perBroadcast: middle((run) => run.perBroadcast),

@@ -27,7 +27,7 @@ import { isParentProcess, onAllCores } from "../support/cores.ts";
 import { watchHeals } from "../support/heals.ts";
 import { watchSpread } from "../support/spread.ts";
 import { type Row, ROWS } from "./rows.ts";
-import { median, medianOf, realRun, type Result } from "./runs.ts";
+import { median, medianRun, realRun, type Result } from "./runs.ts";
 
 interface Job {
   readonly row: Row;
@@ -81,7 +81,7 @@ async function measure({ row, strategy, seed }: Job): Promise<Run> {
 }
 
 function print({ name, row, runs }: Line): void {
-  const { perBroadcast, p50, p95, p99, max } = medianOf(runs);
+  const { perBroadcast, p50, p95, p99, max } = medianRun(runs);
   const spread = [0.5, 0.95, 0.99, 1].map((fraction) =>
     Math.round(median(runs.map(({ spreadsMs }) => quantile(spreadsMs, fraction)))),
   );

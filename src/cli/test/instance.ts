@@ -40,7 +40,7 @@ export interface TestInstance {
 }
 
 export function makeInstance(first: SeededCommand, index: number): TestInstance {
-  const command = { ...first, seed: seedOf(first, index) };
+  const command = { ...first, seed: chooseSeed(first, index) };
   const { repeatArgs, nodeArgs, challenge, isJson } = command;
   const nodePart = nodeArgs.length > 0 ? ["--", ...nodeArgs] : [];
   const args = ["test", ...repeatArgs, "--seed", `${command.seed}`, ...nodePart];
@@ -57,7 +57,7 @@ export function makeInstance(first: SeededCommand, index: number): TestInstance 
   return { command, index, run, out: isJson ? stderr : stdout };
 }
 
-function seedOf(first: SeededCommand, index: number): number {
+function chooseSeed(first: SeededCommand, index: number): number {
   if (!first.choosesSeeds || index === 1) return first.seed + index - 1;
   // Each test searches a range of its own, so no seed is used twice.
   const seed = first.seed + (index - 1) * MAX_SEED_ATTEMPTS;

@@ -34,7 +34,7 @@ export interface RegisterOperation {
   readonly call: RegisterCall;
   /** The history index of the invocation. */
   readonly invoked: number;
-  /** That of the completion. Undefined if indeterminate: it may take effect at any later time, or never. */
+  /** The index of the completion. Undefined if the operation may take effect later, or never. */
   readonly completed: number | undefined;
 }
 

@@ -36,7 +36,7 @@ export function pairCalls(
   nodes?: readonly string[],
   concurrency: number | undefined = inferConcurrency(history),
 ): Call[] {
-  const nodeOf = makeNodeResolver(nodes, concurrency);
+  const resolveNode = makeNodeResolver(nodes, concurrency);
   const completed: Call[] = [];
   const pending = new Map<number, Operation>();
   let previousIndex = -1;
@@ -52,11 +52,23 @@ export function pairCalls(
       pending.set(process, operation);
     } else if (invocation?.f === f) {
       pending.delete(process);
-      completed.push({ process, node: nodeOf(process), invocation, completion: operation, type });
+      completed.push({
+        process,
+        node: resolveNode(process),
+        invocation,
+        completion: operation,
+        type,
+      });
     } else reject(operation, "Completion without a matching invocation");
   }
   const incomplete = Array.from(pending, ([process, invocation]): Call => {
-    return { process, node: nodeOf(process), invocation, completion: invocation, type: "info" };
+    return {
+      process,
+      node: resolveNode(process),
+      invocation,
+      completion: invocation,
+      type: "info",
+    };
   });
   return [...completed, ...incomplete];
 }

@@ -56,17 +56,17 @@ export class OverwriteDetector {
 
   /** Call with every exchange, in the order in which the services handled them. */
   record({ service, node, messageId, request, reply }: ServiceExchange): void {
-    // Its replicas are independent, so a write need not overwrite the previous one.
+    // lww-kv's replicas are independent, so a write need not overwrite the previous one.
     if (service === "lww-kv") return;
     const key = JSON.stringify(request["key"] ?? null);
     if (request["type"] === "read") {
       const value = reply["type"] === "read_ok" ? JSON.stringify(reply["value"]) : undefined;
-      this.#stateOf(service, key).seen.set(node, value);
+      this.#getState(service, key).seen.set(node, value);
       return;
     }
     const isWrite = reply["type"] === "write_ok";
     if (!isWrite && reply["type"] !== "cas_ok") return;
-    const state = this.#stateOf(service, key);
+    const state = this.#getState(service, key);
     const { lastWrite, seen } = state;
     const write = { node, value: JSON.stringify(request[isWrite ? "value" : "to"] ?? null) };
     const seenValue = seen.get(node);
@@ -75,7 +75,7 @@ export class OverwriteDetector {
       state.lastWrite = undefined;
       return;
     }
-    // A cas states the value that it replaces, and a node that never read the key meant to replace any.
+    // A cas cannot lose an update, and a write without an earlier read is a deliberate overwrite.
     const isReadModifyWrite = isWrite && seen.has(node);
     const isUnseen =
       lastWrite !== undefined && lastWrite.node !== node && lastWrite.value !== seenValue;
@@ -96,7 +96,7 @@ export class OverwriteDetector {
     if (seen.has(node)) seen.set(node, write.value);
   }
 
-  #stateOf(service: string, key: string): KeyState {
+  #getState(service: string, key: string): KeyState {
     const state = this.#keys.getOrInsertComputed(`${service} ${key}`, () => ({ seen: new Map() }));
     const [oldest] = this.#keys.size > MAX_TRACKED_KEYS ? this.#keys.keys() : [];
     if (oldest !== undefined) this.#keys.delete(oldest);

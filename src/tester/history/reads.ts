@@ -73,17 +73,17 @@ export class ReadStore {
    * any other value that is not a list, the result is undefined.
    */
   recordRead(node: number | string, value: Edn): SetRead | undefined {
-    const state = this.#stateOf(node);
+    const state = this.#getState(node);
     const delta = this.#appendDelta(value, state) ?? this.#scanDelta(value, state);
     return delta && this.#apply(delta, value, state);
   }
 
   /** Records a read whose delta is already known. */
   restore(node: number | string, delta: Delta): SetRead {
-    return this.#apply(delta, null, this.#stateOf(node));
+    return this.#apply(delta, null, this.#getState(node));
   }
 
-  #stateOf(node: number | string): NodeState {
+  #getState(node: number | string): NodeState {
     return this.#nodes.getOrInsertComputed(node, () => {
       return { last: undefined, shared: undefined, ranks: [], lastRank: 0, size: 0 };
     });

@@ -54,8 +54,8 @@ export async function readHistoryFile(
 class HistoryParser {
   readonly operations: Operation[] = [];
   readonly #nodeForProcess: NodeForProcess;
-  readonly #book = new ReadStore();
-  readonly #decodeDelta = makeCompactReader(this.#book);
+  readonly #reads = new ReadStore();
+  readonly #decodeDelta = makeCompactReader(this.#reads);
   /** Parses a long list incrementally, reusing the prefix it shares with the node's previous one. */
   readonly #parseList = makeListReader<number | string>(/^[\s,]+/u, (items) =>
     readEdn(`[${items}]`),
@@ -124,7 +124,7 @@ class HistoryParser {
     const read = this.#decodeDelta(value, index);
     if (read !== undefined) return { ...operation, value: null, read };
     if (typeof process !== "number") return operation;
-    return compactOperation(operation, this.#nodeForProcess(process), this.#book);
+    return compactOperation(operation, this.#nodeForProcess(process), this.#reads);
   }
 }
 

@@ -37,7 +37,7 @@ export function findUnresponsiveNodes(
   for (const call of calls) {
     if (hasReply(call)) lastReplyMs.set(call.node, call.completion.timeNs / 1e6);
     const isUnanswered = call.invocation.isFinal === true && hasTimedOut(call);
-    if (isUnanswered && !faults.some((fault) => suspends(fault, call))) {
+    if (isUnanswered && !faults.some((fault) => isDownDuring(fault, call))) {
       timedOutReads.getOrInsert(call.node, call);
     }
   }
@@ -54,7 +54,7 @@ function hasReply(call: Call): boolean {
 }
 
 /** True if the fault kept the call's node killed or paused at some point during the call. */
-function suspends({ hits, nodes, startMs, endMs }: FaultRecord, call: Call): boolean {
+function isDownDuring({ hits, nodes, startMs, endMs }: FaultRecord, call: Call): boolean {
   const { node, invocation, completion } = call;
   // If the node's name is unknown, any fault may have hit it.
   const isTarget = hits === "nodes" && (typeof node === "number" || nodes.includes(node));
@@ -98,11 +98,9 @@ function hasStoppedReplying({ read, lastReplyMs = -Infinity }: UnresponsiveNode)
 
 function describeSilence(silent: readonly UnresponsiveNode[]): string {
   const names = formatNodes(silent.map(({ node }) => node));
-  const times = new Set(silent.map(formatLastReply));
-  if (times.size === 1) {
-    const [time] = times;
-    return time === NEVER ? `${names} never replied` : `${names} stopped replying ${time}`;
-  }
+  if (silent.every(({ lastReplyMs }) => lastReplyMs === undefined)) return `${names} never replied`;
+  const [time, ...otherTimes] = new Set(silent.map(formatLastReply));
+  if (otherTimes.length === 0) return `${names} stopped replying ${time}`;
   const details = describeFirstFew(
     silent,
     (entry) => `${formatNode(entry.node)} ${formatLastReply(entry)}`,
@@ -112,10 +110,10 @@ function describeSilence(silent: readonly UnresponsiveNode[]): string {
   return `${pluralize(silent.length, "node")} stopped replying (${details.join(", ")})`;
 }
 
-const NEVER = "from the start";
-
 function formatLastReply({ lastReplyMs }: UnresponsiveNode): string {
-  return lastReplyMs === undefined ? NEVER : `after ${(lastReplyMs / 1000).toFixed(1)} s`;
+  return lastReplyMs === undefined
+    ? "from the start"
+    : `after ${(lastReplyMs / 1000).toFixed(1)} s`;
 }
 
 /** `:unresponsive` in the `:eddy` section of results.edn. */

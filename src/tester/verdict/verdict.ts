@@ -74,8 +74,9 @@ export interface Verdict extends Omit<CheckOptions, "availability" | "challenge"
   readonly availability: Availability;
   /** The first operation that failed or timed out. */
   readonly firstUnavailable: Call | undefined;
-  /** `:exceptions` in results.edn: those of the clients. */
+  /** The clients' exceptions, as `:exceptions` in results.edn. */
   readonly exceptions: EdnMap;
+  /** Exceptions that nodes logged without exiting. */
   readonly loggedExceptions: readonly LoggedException[];
   /** Undefined if messages were not counted or no operations ran. */
   readonly serverMessagesPerOperation: number | undefined;

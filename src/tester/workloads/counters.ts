@@ -100,7 +100,7 @@ function checkCounter({ calls, staleReads = [] }: WorkloadInput): WorkloadVerdic
   };
 }
 
-function deltaOf({ completion }: Call): bigint {
+function parseDelta({ completion }: Call): bigint {
   const delta = toInteger(completion.value);
   if (delta !== undefined) return delta;
   throw new HistoryError(`The value of an add must be an integer: ${toEdnLine(completion)}`);
@@ -112,7 +112,7 @@ function toInteger(value: Edn): bigint | undefined {
 
 /** Sums the acknowledged adds. */
 function acknowledgedSum(adds: readonly Call[]): bigint {
-  return adds.reduce((sum, add) => (add.type === "ok" ? sum + deltaOf(add) : sum), 0n);
+  return adds.reduce((sum, add) => (add.type === "ok" ? sum + parseDelta(add) : sum), 0n);
 }
 
 /**
@@ -123,7 +123,7 @@ function acceptableTotals(adds: readonly Call[]): readonly Range[] {
   const sum = acknowledgedSum(adds);
   let ranges: readonly Range[] = [[sum, sum]];
   for (const add of adds.filter(({ type }) => type === "info")) {
-    const delta = deltaOf(add);
+    const delta = parseDelta(add);
     const shifted = ranges.map(([low, high]): Range => [low + delta, high + delta]);
     ranges = mergeRanges([...ranges, ...shifted]);
   }

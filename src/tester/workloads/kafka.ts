@@ -47,7 +47,7 @@ export const KAFKA: Workload = {
   invocationFor({ type, key, msg, offsets }) {
     if (type === "send" && INTEGER.includes(msg)) return send(`${key}`, Number(msg));
     if (type !== "poll" || !OFFSETS.includes(offsets)) return undefined;
-    return poll((ask) => new KafkaClient(parseOffsets(offsets)).poll(ask));
+    return poll((sendRequest) => new KafkaClient(parseOffsets(offsets)).poll(sendRequest));
   },
   check: checkKafka,
 };
@@ -79,12 +79,12 @@ export function makeKafkaGenerator(
   const finals = new Map<number, FinalPhase>();
   let finalEndMs: number | undefined;
 
-  const clientOf = ({ index }: Caller): KafkaClient =>
+  const getClient = ({ index }: Caller): KafkaClient =>
     clients.getOrInsertComputed(index, () => new KafkaClient());
 
   function assign(caller: Caller, keys: readonly string[], seekToBeginning: boolean): Invocation {
-    const perform = async (ask: SendRequest): Promise<Edn> => {
-      await clientOf(caller).assign(ask, keys, seekToBeginning);
+    const perform = async (sendRequest: SendRequest): Promise<Edn> => {
+      await getClient(caller).assign(sendRequest, keys, seekToBeginning);
       return keys;
     };
     const extraEntries: EdnEntry[] = seekToBeginning
@@ -94,8 +94,8 @@ export function makeKafkaGenerator(
   }
 
   function pollNext(caller: Caller): Invocation {
-    return poll(async (ask) => {
-      const result = await clientOf(caller).poll(ask);
+    return poll(async (sendRequest) => {
+      const result = await getClient(caller).poll(sendRequest);
       const missing = finals.get(caller.index)?.missing;
       for (const [key, offset] of result.highest) {
         recordOffset(polled, key, offset);
@@ -129,7 +129,7 @@ export function makeKafkaGenerator(
       if (value === undefined) return pollNext(caller);
       return send(`${key}`, value, (offset) => recordOffset(sent, `${key}`, offset));
     },
-    /** A scenario's `assign`, `poll` without offsets and `crash` act on its client, as a worker's do. */
+    /** In a scenario, `assign`, `crash` and a `poll` without offsets use the session's own client. */
     invocationFor({ type, key, msg, keys, offsets }, caller) {
       if (type === "send" && INTEGER.includes(msg)) {
         return send(`${key}`, Number(msg), (offset) => recordOffset(sent, `${key}`, offset));
@@ -177,9 +177,9 @@ function send(key: string, msg: number, onOffset: (offset: Offset) => void = () 
   });
 }
 
-function poll(runPoll: (ask: SendRequest) => Promise<PollResult>): Invocation {
-  const perform = async (ask: SendRequest): Promise<Edn> => {
-    return [[Keyword.of("poll"), (await runPoll(ask)).messages]];
+function poll(runPoll: (sendRequest: SendRequest) => Promise<PollResult>): Invocation {
+  const perform = async (sendRequest: SendRequest): Promise<Edn> => {
+    return [[Keyword.of("poll"), (await runPoll(sendRequest)).messages]];
   };
   return { f: "poll", value: [[Keyword.of("poll")]], failsOn: "definite errors", perform };
 }
@@ -222,16 +222,20 @@ export class KafkaClient {
   }
 
   /**
-   * Replaces the assigned keys. With `seekToBeginning`, every key starts from offset 0. Otherwise a key keeps its
-   * current position, or starts from its committed offset if it is newly assigned.
+   * Replaces the assigned keys. With `seekToBeginning`, every key starts from offset 0. Otherwise a
+   * key keeps its current position, or starts from its committed offset if it is newly assigned.
    */
-  async assign(ask: SendRequest, keys: readonly string[], seekToBeginning: boolean): Promise<void> {
+  async assign(
+    sendRequest: SendRequest,
+    keys: readonly string[],
+    seekToBeginning: boolean,
+  ): Promise<void> {
     if (seekToBeginning) {
       this.#positions = new Map(keys.map((key) => [key, 0]));
       return;
     }
     const expected = { payload: "offsets", kind: OFFSETS };
-    const { offsets } = await ask({ type: "list_committed_offsets", keys }, expected);
+    const { offsets } = await sendRequest({ type: "list_committed_offsets", keys }, expected);
     const committed = parseOffsets(offsets);
     const positions = keys.map((key): [string, Offset] => {
       return [key, this.#positions.get(key) ?? committed.get(key) ?? 0];
@@ -240,9 +244,9 @@ export class KafkaClient {
   }
 
   /** Polls all assigned keys and commits the offsets received. */
-  async poll(ask: SendRequest): Promise<PollResult> {
+  async poll(sendRequest: SendRequest): Promise<PollResult> {
     const request = { type: "poll", offsets: offsetsToJson(this.#positions) };
-    const { msgs } = await ask(request, { payload: "msgs", kind: MESSAGES });
+    const { msgs } = await sendRequest(request, { payload: "msgs", kind: MESSAGES });
     const lists = isObject(msgs) ? Object.entries(msgs) : [];
     const messages = lists.map(([key, list]): EdnEntry => [key, fromJson(list)]);
     const positions = new Map(this.#positions);
@@ -256,7 +260,7 @@ export class KafkaClient {
     }
     this.#positions = positions;
     if (highest.size > 0) {
-      await ask({ type: "commit_offsets", offsets: offsetsToJson(highest) });
+      await sendRequest({ type: "commit_offsets", offsets: offsetsToJson(highest) });
     }
     return { messages: new EdnMap(messages), highest };
   }

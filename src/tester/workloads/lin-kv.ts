@@ -144,7 +144,7 @@ function checkLinKv({ calls }: WorkloadInput): WorkloadVerdict {
   const operations = calls
     .toSorted((a, b) => a.invocation.index - b.invocation.index)
     .map(toKeyOperation);
-  const comparisons = newSearchBudget();
+  const budget = newSearchBudget();
   const keys = [...Map.groupBy(operations, ({ key }) => keyOf(key)).values()]
     // All keys share one search budget. Check the expensive ones last so they cannot starve the rest.
     .toSorted((a, b) => countIndeterminate(a) - countIndeterminate(b))
@@ -153,7 +153,7 @@ function checkLinKv({ calls }: WorkloadInput): WorkloadVerdict {
       const relevant = keyOps.filter(({ type, call }) => type === "ok" || call.kind !== "read");
       const operations = relevant.filter(({ type }) => type !== "fail");
       const failed = relevant.filter(({ type }) => type === "fail");
-      const verdict = checkRegister(operations, comparisons);
+      const verdict = checkRegister(operations, budget);
       return { key: keyOps[0]?.key ?? null, operations, failed, verdict };
     })
     .toSorted((a, b) => compare(a.key, b.key));

@@ -1,4 +1,4 @@
-/** Chooses seeds for challenges, which test nothing about partitions if none of them cuts a link. */
+/** Chooses seeds for challenges. With some seeds every partition is empty, so the run tests no faults. */
 
 import { willPartition } from "../run/faults/nemesis.ts";
 import { type TestOptions } from "./test-options.ts";

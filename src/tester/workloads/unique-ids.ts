@@ -51,9 +51,9 @@ function checkUniqueIds({ calls }: WorkloadInput): WorkloadVerdict {
   const [first = null, ...others] = ids;
   let lowest = first;
   let highest = first;
-  let breaks: string | undefined;
+  let maelstromCrash: string | undefined;
   for (const id of others) {
-    breaks ??= describeMaelstromCrash(id, lowest) ?? describeMaelstromCrash(id, highest);
+    maelstromCrash ??= describeMaelstromCrash(id, lowest) ?? describeMaelstromCrash(id, highest);
     if (compare(id, lowest) < 0) lowest = id;
     if (compare(id, highest) > 0) highest = id;
   }
@@ -61,7 +61,7 @@ function checkUniqueIds({ calls }: WorkloadInput): WorkloadVerdict {
     validity: duplicates.length === 0,
     validText: `no duplicates among ${pluralize(acknowledged.length, "ID")}`,
     reasons: describeDuplicates(duplicates),
-    maelstromCrash: breaks,
+    maelstromCrash: maelstromCrash,
     toEdn: () =>
       ednMap({
         "valid?": duplicates.length === 0,

@@ -29,7 +29,7 @@ export interface Workload extends RunnableWorkload {
   readonly initialScenario?: string;
   /** True if nodes can pass without communicating with each other. */
   readonly isLocal?: boolean;
-  /** True if clients ask for writes that replace any value, so that overwriting is not a sign of a bug. */
+  /** True if clients issue unconditional writes, so an overwrite at a service does not suggest a bug. */
   readonly hasBlindWrites?: boolean;
   /** The default concurrency per node. The total must be a multiple of this times the node count. */
   readonly workersPerNode?: number;
@@ -55,8 +55,8 @@ export function request({
   expects,
   toValue = (reply) => (expects?.payload ? fromJson(reply[expects.payload]) : value),
 }: RequestOptions): Invocation {
-  const perform = async (ask: SendRequest): Promise<Edn> =>
-    toValue(await ask({ type: f, ...fields }, expects));
+  const perform = async (sendRequest: SendRequest): Promise<Edn> =>
+    toValue(await sendRequest({ type: f, ...fields }, expects));
   return { f, value, failsOn, perform };
 }
 

@@ -7,7 +7,7 @@ import { readValues, startNode, takeMessages } from "../fixtures.ts";
 interface PushResult {
   /** The code of the error reply, if there was one. */
   readonly errorCode: unknown;
-  /** What a client reads afterwards. */
+  /** The values that a client reads afterwards. */
   readonly values: unknown[];
 }
 

@@ -35,11 +35,11 @@ export async function measureHalfHour(): Promise<void> {
 /** Finds the processes whose command line contains `word`. */
 function pidsWith(word: string): number[] {
   const pids = readdirSync("/proc").filter((name) => /^\d+$/u.test(name));
-  return pids.map(Number).filter((pid) => commandOf(pid).includes(word));
+  return pids.map(Number).filter((pid) => readCommandLine(pid).includes(word));
 }
 
 /** Returns an empty string if the process has already exited. */
-function commandOf(pid: number): string {
+function readCommandLine(pid: number): string {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, "utf8");
   } catch {

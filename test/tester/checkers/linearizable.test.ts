@@ -98,16 +98,14 @@ describe("linearizability search", () => {
       call,
       invoked: fc.integer({ min: 0, max: 30 }),
       duration: fc.integer({ min: 0, max: 12 }),
-      isDoubtful: fc.boolean(),
+      isIndeterminate: fc.boolean(),
     });
     const operations = fc.array(operation, { maxLength: 8 }).map((generated) =>
-      generated.map(
-        ({ call, invoked, duration, isDoubtful: isIndeterminate }, process): RegisterOperation => {
-          // Give every event a distinct index.
-          const completed = isIndeterminate ? undefined : (invoked + duration) * 16 + 8 + process;
-          return { call, invoked: invoked * 16 + process, completed };
-        },
-      ),
+      generated.map(({ call, invoked, duration, isIndeterminate }, process): RegisterOperation => {
+        // Give every event a distinct index.
+        const completed = isIndeterminate ? undefined : (invoked + duration) * 16 + 8 + process;
+        return { call, invoked: invoked * 16 + process, completed };
+      }),
     );
     fc.assert(
       fc.property(operations, (generated) => {

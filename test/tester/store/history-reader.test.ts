@@ -19,13 +19,13 @@ const READS: readonly string[] = ["[1 2]", "[1 2 3]", "[3 1]", "nil", "[3 1 3]"]
 
 /** Writes these reads of one node in the compact format and returns the lines of history.edn. */
 function compactLines(values: readonly string[]): readonly string[] {
-  const book = new ReadStore();
-  book.recordAdd("invoke", 9);
+  const store = new ReadStore();
+  store.recordAdd("invoke", 9);
   const files = openHistory(directory, "compact");
   for (const [index, text] of values.entries()) {
     const value: Edn = readEdn(text);
     const operation = { index, timeNs: 0, type: "ok", process: 0, f: "read", value } as const;
-    const read = book.recordRead("n1", value);
+    const read = store.recordRead("n1", value);
     files.append(operation, read === undefined ? operation : { ...operation, value: null, read });
   }
   files.close();

@@ -320,9 +320,10 @@ describe("reasons and caveats", () => {
   test("quotes a logged exception once: first among the reasons, or else as a caveat", () => {
     const exceptions = [{ reason: "KeyError: 7", nodes: ["n0", "n1"], timeMs: 5 }];
     const text = "n0 and n1 logged an exception and kept running (run/logs/n0.log): KeyError: 7";
-    const [invalid, valid] = [history().broadcast(0).read(), history().broadcast(0).read(0)].map(
-      (builder) => summarizeVerdict(builder.check({ exceptions }), undefined, "run/logs"),
-    );
+    const summarize = (builder: HistoryBuilder): unknown =>
+      summarizeVerdict(builder.check({ exceptions }), undefined, "run/logs");
+    const invalid = summarize(history().broadcast(0).read());
+    const valid = summarize(history().broadcast(0).read(0));
     expect(invalid).toMatchObject({ reasons: [{ text }, {}], caveats: [] });
     expect(valid).toMatchObject({ reasons: [], caveats: [text] });
   });

@@ -230,7 +230,7 @@ function findWorstLag(operations: readonly KafkaOperation[]): Lag {
   /** The invocation time of each process's last poll. */
   const lastPollNs = new Map<number, number>();
   let worst: Lag | undefined;
-  /** Lag grows until a process makes progress, so only the last poll before that is measured. */
+  /** Measures a process's latest poll. Lag grows until its position changes, so earlier polls lag less. */
   const measure = (process: number, keys?: readonly string[]): void => {
     const timeNs = lastPollNs.get(process);
     const positions = positionsByProcess.get(process);

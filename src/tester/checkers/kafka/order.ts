@@ -78,8 +78,8 @@ function checkStep(logs: Logs, before: Position | undefined, after: Position): L
   if (before === undefined) return [];
   const { message: from, operation: first } = before;
   const { message: to, operation: second } = after;
-  const start = indexOf(from);
-  const end = indexOf(to);
+  const start = findLogIndex(from);
+  const end = findLogIndex(to);
   // At least one of the messages has no known position.
   if (start === undefined || end === undefined) return [];
   const delta = end - start;
@@ -114,7 +114,7 @@ function checkStep(logs: Logs, before: Position | undefined, after: Position): L
 }
 
 /** The highest index at which this message was the first one observed. */
-function indexOf(message: Message): number | undefined {
+function findLogIndex(message: Message): number | undefined {
   return message.slots.findLast((slot) => slot.message === message)?.index;
 }
 

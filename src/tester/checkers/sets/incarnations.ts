@@ -60,12 +60,12 @@ export function collectReads(calls: readonly Call[]): { store: ReadStore; reads:
 /** Without kills, each node has one incarnation. A read concurrent with a kill is dropped. */
 export function groupByIncarnation(
   reads: readonly Read[],
-  killsOf: KillLookup = () => [],
+  findKills: KillLookup = () => [],
 ): Incarnation[] {
   const incarnations = new Map<string, Incarnation>();
   for (const read of reads) {
     const { node, invocation, completion } = read;
-    const kill = killsOf(node).find(({ to }) => to > invocation.index);
+    const kill = findKills(node).find(({ to }) => to > invocation.index);
     if (kill !== undefined && kill.from < completion.index) continue;
     const end = kill?.to ?? Infinity;
     const { deltas } = incarnations.getOrInsertComputed(`${node} ${end}`, (): Incarnation => ({
@@ -97,13 +97,13 @@ function diffReads(last: SetRead | undefined, read: SetRead): Pick<ReadDelta, "a
 export function survivingValues(
   adds: readonly Call[],
   incarnations: readonly Incarnation[],
-  killsOf: KillLookup,
+  findKills: KillLookup,
   store: ReadStore,
 ): ReadonlySet<number> {
   const surviving = new Set<number>();
   for (const { node, type, invocation, completion } of adds) {
     // An add that is concurrent with a kill may have been applied before it.
-    const isAlive = type === "ok" && (killsOf(node).at(-1)?.to ?? -1) <= invocation.index;
+    const isAlive = type === "ok" && (findKills(node).at(-1)?.to ?? -1) <= invocation.index;
     if (isAlive) surviving.add(store.idOf(completion.value));
   }
   const survivors = incarnations.filter(({ end }) => end === Infinity);
@@ -126,7 +126,7 @@ export function makeKillLookup(history: readonly Operation[]): KillLookup {
     const ended = entries[index + 1];
     // The target group can be empty, such as a minority third of three nodes.
     if (ended?.value instanceof EdnMap && ended.value.entries.length === 0) return [];
-    const names = nodeNamesIn([started.value, ended?.value ?? null]);
+    const names = extractNodeNames([started.value, ended?.value ?? null]);
     // Without its second entry, the kill may have happened at any later time.
     return [{ from: started.index, to: ended?.index ?? Number.MAX_SAFE_INTEGER, names }];
   });
@@ -139,8 +139,8 @@ export function makeKillLookup(history: readonly Operation[]): KillLookup {
 }
 
 /** Extracts node names from Jepsen's `{"n1" :killed}` or from a plain list of names. */
-function nodeNamesIn(value: Edn): ReadonlySet<string> {
+function extractNodeNames(value: Edn): ReadonlySet<string> {
   if (typeof value === "string") return new Set([value]);
   const items = value instanceof EdnMap ? value.entries.map(([key]) => key) : itemsOf(value);
-  return new Set((items ?? []).flatMap((item) => [...nodeNamesIn(item)]));
+  return new Set((items ?? []).flatMap((item) => [...extractNodeNames(item)]));
 }

@@ -42,12 +42,12 @@ export function checkSet(input: WorkloadInput): WorkloadVerdict {
   const { calls, history, nodes, concurrency, net, isDurable } = input;
   const { store, reads } = collectReads(calls);
   const adds = calls.filter(({ invocation }) => invocation.f !== "read");
-  const killsOf = makeKillLookup(history);
-  const incarnations = groupByIncarnation(reads, killsOf);
+  const findKills = makeKillLookup(history);
+  const incarnations = groupByIncarnation(reads, findKills);
   /** One incarnation per node, ignoring kills. */
   const mergedNodes = groupByIncarnation(reads);
   const timelines = buildTimelines(adds, mergedNodes, store);
-  const surviving = survivingValues(adds, incarnations, killsOf, store);
+  const surviving = survivingValues(adds, incarnations, findKills, store);
   const diedWithNode = ({ id }: Timeline): boolean => isDurable !== undefined && !surviving.has(id);
   const setFull = checkSetFull(
     timelines.flatMap((timeline) => timeline ?? []),

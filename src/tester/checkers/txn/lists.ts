@@ -41,7 +41,7 @@ export function analyzeLists(
     ...internalRead(transaction),
   ]);
   const keyAnomalies = [...uses].flatMap((use) => {
-    const { versions, order } = versionsOf(use);
+    const { versions, order } = inferVersions(use);
     const repeated = versions.all.find(({ attemptCount }) => attemptCount > 1);
     if (repeated !== undefined) throw duplicateWriteError(use.key, repeated);
     const omitted = order
@@ -57,12 +57,12 @@ export function analyzeLists(
   });
   return {
     anomalies: [...transactionAnomalies, ...keyAnomalies],
-    versionsOf: (use) => versionsOf(use).versions,
+    inferVersions: (use) => inferVersions(use).versions,
   };
 }
 
 /** Infers the version order from the longest read. Unobserved appends follow all observed ones. */
-function versionsOf(use: KeyUse): { readonly versions: Versions; readonly order: Order } {
+function inferVersions(use: KeyUse): { readonly versions: Versions; readonly order: Order } {
   const versions = new Versions(use);
   let longest: List = [];
   for (const access of versions.accesses.flat()) {

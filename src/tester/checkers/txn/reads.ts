@@ -19,7 +19,7 @@ export interface Analysis {
   /** Anomalies found without the dependency graph. */
   readonly anomalies: readonly Anomaly[];
   /** Recomputes a key's versions to explain a cycle. Keeping them for all keys costs too much memory. */
-  readonly versionsOf: (use: KeyUse) => Versions;
+  readonly inferVersions: (use: KeyUse) => Versions;
 }
 
 /** Marks the unknown prefix of a list that a transaction has appended to but not read. */

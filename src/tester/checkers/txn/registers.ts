@@ -27,22 +27,22 @@ export function analyzeRegisters(
   graph: Graph,
 ): Analysis {
   const all = [...uses];
-  const cyclic = all.flatMap((use) => cyclicVersions(versionsOf(use, true)));
+  const cyclic = all.flatMap((use) => cyclicVersions(inferVersions(use, true)));
   // A cyclic version order disproves "writes follow reads", so drop that assumption for all keys.
   const writesFollowReads = cyclic.length === 0;
   const committed = transactions.filter(({ type }) => type === "ok");
   const keyAnomalies = all.flatMap((use) => {
-    const versions = versionsOf(use, writesFollowReads);
+    const versions = inferVersions(use, writesFollowReads);
     addDependencies(versions, graph, true);
     return [...findReadAnomalies(versions), ...lostUpdates(versions)];
   });
   return {
     anomalies: [...cyclic, ...committed.values().flatMap(internalRead), ...keyAnomalies],
-    versionsOf: (use) => versionsOf(use, writesFollowReads),
+    inferVersions: (use) => inferVersions(use, writesFollowReads),
   };
 }
 
-function versionsOf(use: KeyUse, writesFollowReads: boolean): Versions {
+function inferVersions(use: KeyUse, writesFollowReads: boolean): Versions {
   const versions = new Versions(use);
   for (const accesses of versions.committed) {
     // Only external accesses matter: a read that precedes any write, and the last write.

@@ -98,7 +98,7 @@ export class Versions {
 
   constructor({ key, transactions }: KeyUse) {
     this.key = key;
-    const accessesIn = (transaction: Transaction, mops: readonly MicroOp[]): Access[] =>
+    const findAccesses = (transaction: Transaction, mops: readonly MicroOp[]): Access[] =>
       mops.flatMap((mop, index) => {
         if (!hasKey(mop, key)) return [];
         return [{ transaction, index, isRead: isRead(mop), value: mop[2] }];
@@ -109,7 +109,7 @@ export class Versions {
       // `intermediate-write-indices` in elle.txn).
       for (const operation of new Set([invocation, completion])) {
         let previous: Version | undefined;
-        const accesses = accessesIn(transaction, operation === invocation ? requested : mops);
+        const accesses = findAccesses(transaction, operation === invocation ? requested : mops);
         for (const { isRead, value } of accesses) {
           if (isRead) continue;
           const version = this.of(value);
@@ -124,7 +124,7 @@ export class Versions {
     }
     this.accesses = transactions
       .filter(({ type }) => type !== "fail")
-      .map((transaction) => accessesIn(transaction, transaction.mops));
+      .map((transaction) => findAccesses(transaction, transaction.mops));
   }
 
   get committed(): (readonly Access[])[] {
@@ -152,7 +152,7 @@ export interface Dependency {
   readonly target: Access;
 }
 
-export function* dependenciesIn({ key, all }: Versions): Generator<Dependency, void, undefined> {
+export function* findDependencies({ key, all }: Versions): Generator<Dependency, void, undefined> {
   for (const from of all) {
     const { readers } = from;
     const writer = from.writers.slice(-1);
@@ -177,7 +177,7 @@ export function* dependenciesIn({ key, all }: Versions): Generator<Dependency, v
  * only keep the graph from counting as empty.
  */
 export function addDependencies(versions: Versions, graph: Graph, allowSelfLoops: boolean): void {
-  for (const { edgeType, source, target } of dependenciesIn(versions)) {
+  for (const { edgeType, source, target } of findDependencies(versions)) {
     const from = source.transaction.number;
     const to = target.transaction.number;
     if (from !== to) graph.add(from, to, EDGE_TYPES[edgeType]);

@@ -29,7 +29,7 @@ import { analyzeRegisters } from "./registers.ts";
 import { cycleToAnomaly, type CycleAnomaly, type Explain } from "./explain.ts";
 import {
   AmbiguousHistoryError,
-  dependenciesIn,
+  findDependencies,
   hasKey,
   isRead,
   parseTransactions,
@@ -74,7 +74,7 @@ function analyzeHistory(
     for (const name of new Set(target.mops.map(([, key]) => keyOf(key)))) {
       const use = uses.get(name);
       if (!use?.transactions.includes(source)) continue;
-      const found = dependenciesIn(analysis.versionsOf(use)).find(
+      const found = findDependencies(analysis.inferVersions(use)).find(
         (dependency) =>
           dependency.edgeType === edgeType &&
           dependency.source.transaction === source &&

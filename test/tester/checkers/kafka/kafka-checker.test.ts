@@ -65,14 +65,14 @@ function withoutTags(form: Edn): Edn {
   return form instanceof EdnSet ? form : (itemsOf(form)?.map(withoutTags) ?? form);
 }
 
-function verdictOf(name: string): WorkloadVerdict {
+function checkRecorded(name: string): WorkloadVerdict {
   const found = HANDMADE.get(name) ?? RUNS.get(name);
   if (found === undefined) throw new Error(`Unknown case ${name}`);
   return found.verdict;
 }
 
 function reasonsFor(name: string): string[] {
-  return reasonTexts(verdictOf(name));
+  return reasonTexts(checkRecorded(name));
 }
 
 describe("agreement with Maelstrom's kafka checker", () => {
@@ -102,12 +102,12 @@ describe("histories that crash Maelstrom's checker", () => {
     expect(reasonsFor("unknown-message")).toEqual([
       'Process 0 on n0 at 0.004 s polled message 7 of key "1", which was never sent.',
     ]);
-    const { validity, maelstromCrash: breaks } = verdictOf("unknown-message");
+    const { validity, maelstromCrash: breaks } = checkRecorded("unknown-message");
     expect([validity, breaks]).toEqual([
       false,
       "its checker crashes when a poll returns a message that was never sent",
     ]);
-    expect(anomalyTypes(verdictOf("ka-clair"))).toEqual([
+    expect(anomalyTypes(checkRecorded("ka-clair"))).toEqual([
       "G1c-realtime",
       "nonmonotonic-poll",
       "phantom",
@@ -136,7 +136,7 @@ describe("histories that crash Maelstrom's checker", () => {
       "every acknowledged message was polled, in order (1 sent)",
       'its checker crashes when a key is polled but has no message at offset 0 or above (key "2")',
     ]);
-    expect(anomalyTypes(verdictOf("ka-shift"))).toEqual(["int-poll-skip", "nonmonotonic-send"]);
+    expect(anomalyTypes(checkRecorded("ka-shift"))).toEqual(["int-poll-skip", "nonmonotonic-send"]);
   });
 
   test("a message polled at a negative offset counts as seen", () => {

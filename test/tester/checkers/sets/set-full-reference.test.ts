@@ -97,7 +97,7 @@ function attemptedValues(history: readonly Operation[]): number[] {
   return [...new Set(attempts)].toSorted((left, right) => left - right);
 }
 
-function quantilesOf(outcomes: readonly string[]): string {
+function formatQuantiles(outcomes: readonly string[]): string {
   if (outcomes.length === 0) return "nil";
   const latencies = outcomes.map((outcome) => Number(outcome.split(" ")[1]));
   const sorted = latencies.toSorted((left, right) => left - right);
@@ -116,7 +116,7 @@ function referenceWorkload(history: readonly Operation[]): Record<string, string
   const valuesOf = (pattern: RegExp): number[] =>
     [...outcomes].flatMap(([value, outcome]) => (pattern.test(outcome) ? [value] : []));
   const latenciesOf = (kind: string): string =>
-    quantilesOf([...outcomes.values()].filter((outcome) => outcome.startsWith(kind)));
+    formatQuantiles([...outcomes.values()].filter((outcome) => outcome.startsWith(kind)));
   const stable = valuesOf(/^stable/u);
   const stale = valuesOf(/^stable [1-9]/u);
   const lost = valuesOf(/^lost/u);

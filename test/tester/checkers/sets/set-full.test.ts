@@ -3,7 +3,7 @@ import { describe, expect, test } from "bun:test";
 import { writeEdn } from "../../../../src/tester/history/edn.ts";
 import { resultField, checkBroadcast } from "../../verdict/histories.ts";
 
-function outcomesOf(lines: string): Record<string, string> {
+function checkOutcomes(lines: string): Record<string, string> {
   const verdict = checkBroadcast(lines);
   const keys = ["valid?", "stable-count", "lost", "never-read", "stale"];
   return Object.fromEntries(keys.map((key) => [key, resultField(verdict, "workload", key)]));
@@ -11,7 +11,7 @@ function outcomesOf(lines: string): Record<string, string> {
 
 /** Returns `:stale` for a value known at 10 ms and omitted by a read invoked at `missedMs`. */
 function staleAfter(missedMs: number): string | undefined {
-  return outcomesOf(`
+  return checkOutcomes(`
     @0 0 invoke broadcast 5
     @10 0 ok broadcast 5
     @${missedMs} 0 invoke read nil
@@ -50,7 +50,7 @@ describe("set-full", () => {
   });
 
   test("reads are ordered by invocation, not by completion", () => {
-    const outcome = outcomesOf(`
+    const outcome = checkOutcomes(`
       0 does broadcast 5
       1 invoke read nil
       2 does read [5]
@@ -75,7 +75,7 @@ describe("set-full", () => {
   });
 
   test("a read invoked before the value was known may omit it", () => {
-    const outcome = outcomesOf(`
+    const outcome = checkOutcomes(`
       0 invoke broadcast 5
       1 invoke read nil
       0 ok broadcast 5
@@ -85,7 +85,7 @@ describe("set-full", () => {
 
   test("a read of nil, as recorded for `messages: null`, counts as empty", () => {
     const [empty, none] = ["[]", "nil"].map((value) =>
-      outcomesOf(`
+      checkOutcomes(`
         0 does broadcast 5
         0 does read ${value}`),
     );
@@ -93,7 +93,7 @@ describe("set-full", () => {
   });
 
   test("failed and indeterminate reads are ignored", () => {
-    const outcome = outcomesOf(`
+    const outcome = checkOutcomes(`
       0 does broadcast 5
       0 does read [5]
       0 invoke read nil
@@ -116,7 +116,7 @@ describe("set-full", () => {
     const lines = values.map(
       (value, index) => `${index} invoke broadcast ${value}\n ${index} ok broadcast ${value}`,
     );
-    const lost = outcomesOf(
+    const lost = checkOutcomes(
       `${lines.join("\n")}\n 0 invoke read nil\n 0 ok read [1.0 {:a [1 "x"]}]`,
     );
     expect(lost["lost"]).toBe('(nil true 1 9 10 "a" "b" [2])');
@@ -151,7 +151,7 @@ describe("set-full", () => {
   });
 
   test("nemesis operations are ignored, even if they are named like client operations", () => {
-    const outcome = outcomesOf(`
+    const outcome = checkOutcomes(`
       n info broadcast 7
       0 does broadcast 5
       n info read []

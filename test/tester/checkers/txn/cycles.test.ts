@@ -11,7 +11,7 @@ import { violatedModels } from "../../../../src/tester/checkers/txn/models.ts";
 
 type Edge = readonly [source: number, target: number, reason: EdgeType];
 
-function graphOf(size: number, all: readonly Edge[]): Graph {
+function buildGraph(size: number, all: readonly Edge[]): Graph {
   const graph = new Graph(size);
   for (const [source, target, edgeType] of all) graph.add(source, target, EDGE_TYPES[edgeType]);
   return graph;
@@ -19,7 +19,7 @@ function graphOf(size: number, all: readonly Edge[]): Graph {
 
 /** Formats each witness as `type: node edge node edge …`. */
 function formatWitnesses(size: number, edges: readonly Edge[]): string[] {
-  return findWitnesses(graphOf(size, edges)).map(({ type, steps }) => {
+  return findWitnesses(buildGraph(size, edges)).map(({ type, steps }) => {
     return `${type}: ${steps.map(({ source, edgeType }) => `${source} ${edgeType}`).join(" ")}`;
   });
 }
@@ -42,7 +42,7 @@ describe("findWitnesses", () => {
         (at + 1) % edgeTypes.length,
         edgeType,
       ]);
-      return findWitnesses(graphOf(edgeTypes.length, edges)).map(({ type }) => type);
+      return findWitnesses(buildGraph(edgeTypes.length, edges)).map(({ type }) => type);
     });
     expect(reported.flat()).toEqual([
       "G0",
@@ -93,7 +93,7 @@ describe("random graphs", () => {
       const components = Map.groupBy(cyclic, (node) =>
         cyclic.find((other) => reach[node]?.has(other) && reach[other]?.has(node)),
       );
-      const found = cyclicComponents(graphOf(size, edges), EDGE_TYPES.ww);
+      const found = cyclicComponents(buildGraph(size, edges), EDGE_TYPES.ww);
       expect([seed, ...found.toSorted(([a = 0], [b = 0]) => a - b)]).toEqual([
         seed,
         ...components.values(),
@@ -106,7 +106,7 @@ describe("random graphs", () => {
       const random = new Random(seed, "cycles");
       const size = 2 + random.below(5);
       const edges = randomEdges(random, size, ["ww", "wr", "rw", "realtime"]);
-      const reported = findWitnesses(graphOf(size, edges)).map(({ type }) => type);
+      const reported = findWitnesses(buildGraph(size, edges)).map(({ type }) => type);
       const ruledOut = [...violatedModels(reported)].toSorted();
       expect([seed, ...ruledOut]).toEqual([
         seed,
