@@ -82,12 +82,33 @@ export function checkRegister<Operation extends RegisterOperation>(
   if (operation === undefined) return { validity: true };
   const { isBeamSearch, pendingCount } = search;
   if (isBeamSearch) return { validity: "unknown", operation, pendingCount };
+  const candidates = findCandidateValues(operations, operation);
+  const possible = candidates.filter((value) => couldRead(operations, operation, value));
+  return { validity: false, operation, possible };
+}
+
+/**
+ * Returns a superset of the values that `failed` could have read, in order of first mention. Each one
+ * costs a search, so values that were never written in time, or were certainly overwritten, are skipped.
+ */
+function findCandidateValues(
+  operations: readonly RegisterOperation[],
+  failed: RegisterOperation,
+): Edn[] {
+  const end = failed.completed ?? Infinity;
+  const writes = operations.filter(({ call, invoked }) => call.kind !== "read" && invoked < end);
+  const lastSettledWrite = writes
+    .filter(({ completed = Infinity }) => completed < failed.invoked)
+    .reduce((latest, { invoked }) => Math.max(latest, invoked), -Infinity);
+  const live = new Set(
+    writes
+      .filter(({ completed = Infinity }) => completed > lastSettledWrite)
+      .map(({ call }) => keyOf(call.kind === "cas" ? call.to : call.value)),
+  );
   const mentioned = operations.flatMap(({ call }) =>
     call.kind === "cas" ? [call.from, call.to] : [call.value],
   );
-  const values = distinct([null, ...mentioned]);
-  const possible = values.filter((value) => couldRead(operations, operation, value));
-  return { validity: false, operation, possible };
+  return distinct([null, ...mentioned.filter((value) => live.has(keyOf(value)))]);
 }
 
 /** Returns true if the history up to `failed` would be linearizable had it read `value`. */

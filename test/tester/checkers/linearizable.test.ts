@@ -57,6 +57,16 @@ describe("register semantics", () => {
     });
   });
 
+  test("a stale read after thousands of distinct writes lists only the last of them", () => {
+    const writes = Array.from({ length: 3000 }, (_, at) => write(at, [2 * at, 2 * at + 1]));
+    const stale = read(0, [6000, 6001]);
+    expect(checkRegister([...writes, stale])).toEqual({
+      validity: false,
+      operation: stale,
+      possible: [2999],
+    });
+  });
+
   test("an indeterminate operation may take effect late or never, but at most once", () => {
     const indeterminate = write(2, [0]);
     const writes = [write(1, [1, 2]), indeterminate];
