@@ -10,7 +10,13 @@ import { EdnList, ednMap, fromJson, keyOf, type Edn } from "../history/edn.ts";
 import { HistoryError, toEdnLine, type Operation } from "../history/history.ts";
 import { type StaleRead } from "../run/services.ts";
 import { formatList, formatValue, pluralize } from "../history/text.ts";
-import { isCompleted, completionToEdn, type Call, formatNode } from "../history/calls.ts";
+import {
+  compareNodes,
+  isCompleted,
+  completionToEdn,
+  type Call,
+  formatNode,
+} from "../history/calls.ts";
 import { type Reason, type WorkloadInput, type WorkloadVerdict } from "../checkers/checker.ts";
 import { type Invocation } from "../run/runnable-workload.ts";
 import { oncePerWorker, request, type Workload } from "./workload.ts";
@@ -156,7 +162,9 @@ function explainWrongReads(
   const addsByNode = Map.groupBy(adds, ({ node }) => formatNode(node));
   const byValue = Map.groupBy(wrong, ({ completion }) => keyOf(completion.value));
   const details = [...byValue.values()].flatMap((reads): Reason[] => {
-    const nodes = [...new Set(reads.map(({ node }) => formatNode(node)))];
+    const nodes = [...new Set(reads.map(({ node }) => node))]
+      .toSorted(compareNodes)
+      .map(formatNode);
     const stale = staleReads.filter(({ node }) => nodes.includes(node));
     return [
       {

@@ -24,7 +24,7 @@ describe("recorded counter histories", () => {
       .map(({ history }) => reasonTexts(checkWorkload("pn-counter", history)));
     expect(reasons).toEqual([
       ["expected a final value of 141", "n1 read 137 (4 too low)"],
-      ["expected a final value of -72", "n2, n0, n1 read -87 (15 too low)"],
+      ["expected a final value of -72", "n0, n1, n2 read -87 (15 too low)"],
     ]);
   });
 });
