@@ -74,13 +74,17 @@ function withoutLatency(experiment: Experiment, first: Run): Recheck {
     overrules: ({ details }) => details.failures.includes("crash"),
     note: `The nodes never stopped sending at ${experiment.latencyMs} ms of latency, so this run has none, as in eddy test.`,
   };
-  // A storm that passes one message back and forth needs more time to reach the threshold.
-  const longer = { ...recheck.experiment, recoverySeconds: FULL_RECOVERY_SECONDS };
-  const hasSurged = ({ messages }: Run): boolean =>
-    messages.length > SURGE_FACTOR * first.messages.length;
+  // A storm that passes one message back and forth needs more time to reach the threshold. On a slow
+  // machine it never does, so the longer run is shown whatever its verdict.
+  const longer: Recheck = {
+    ...recheck,
+    experiment: { ...recheck.experiment, recoverySeconds: FULL_RECOVERY_SECONDS },
+    overrules: () => true,
+  };
+  const surgeThreshold = SURGE_FACTOR * first.messages.length;
   return {
     ...recheck,
-    next: (second) => (hasSurged(second) ? { ...recheck, experiment: longer } : undefined),
+    next: ({ messages }) => (messages.length > surgeThreshold ? longer : undefined),
   };
 }
 
