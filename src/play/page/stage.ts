@@ -89,6 +89,9 @@ export class Stage {
     this.root.dataset["run"] = result.phase;
     if (result.phase !== "done") return;
     const { request, positionMs, isAwaitingGuess } = this.#store.state;
+    // A shrunk run has a timeline of its own, so the previous position and zoom do not apply.
+    const isShrunk = request.cause !== undefined;
+    if (isShrunk) for (const side of this.#sides) side.closeViewer();
     const contenders = contendersOf(request.experiment);
     const names = contenders.map((contender) => this.#nameOf(contender));
     const viewers = contenders.flatMap((contender, index) => {
@@ -96,7 +99,7 @@ export class Stage {
       return (run && this.#sides[index]?.show(run, contender, this.#nameOf(contender))) ?? [];
     });
     if (isAwaitingGuess) return viewers.forEach(freezeAtStart);
-    if (positionMs !== undefined) {
+    if (positionMs !== undefined && !isShrunk) {
       for (const { state } of viewers) state.moveTo(Math.min(positionMs, state.run.endMs));
     }
     for (const stale of this.root.querySelectorAll(":scope > :not(.side)")) stale.remove();
@@ -106,7 +109,8 @@ export class Stage {
       this.root.prepend(comparison(names, result.runs), first.playback);
       first.state.syncWith(second.state);
     }
-    this.#startPlayback(first.state, result.hasOutcomeChanged);
+    if (isShrunk) focusShrunkRun(first.state);
+    else this.#startPlayback(first.state, result.hasOutcomeChanged);
     this.#store.set({ isAtEnd: first.state.isAtEnd });
   }
 
@@ -163,6 +167,12 @@ export class Stage {
         : extendWith(experiment, steps, atMs);
     this.#store.dispatch(edit, edited, atMs);
   }
+}
+
+/** Every operation of a minimal run matters, so narrow the view only to a lost value or a crash. */
+function focusShrunkRun(viewer: ViewerState): void {
+  const { stopped, values } = viewer.run.record;
+  if (stopped !== undefined || values.texts.length > 0) showInitialFocus(viewer);
 }
 
 /** Shows the start of the run and disables the viewer, so that it cannot give away a lesson's answer. */
