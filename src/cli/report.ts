@@ -40,11 +40,16 @@ const REPORT_OPTIONS: readonly Option<ReportSettings>[] = [
   defineOption("--open", "open the report in the browser", set("opensBrowser", enable)),
 ];
 
-/** Normalises the escapes in a JSON string so that it matches the spelling in the journal. */
+/** Normalises whitespace and string escapes. Numbers stay as written, because 1 and 1.0 differ. */
 const canonicalJson: Parser<string> = (option, input) =>
   asUsageError(
     () => `--${option} must be JSON, such as 5 or "text", not ${input}`,
-    () => (input.startsWith('"') ? JSON.stringify(JSON.parse(input)) : input),
+    () =>
+      JSON.stringify(
+        JSON.parse(input, (_key, value, context) =>
+          typeof value === "number" ? JSON.rawJSON(context.source) : value,
+        ),
+      ),
   );
 
 const PLOT_OPTIONS: readonly Option<ReportSettings>[] = [

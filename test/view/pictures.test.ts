@@ -190,7 +190,8 @@ describe("eddy report --svg", () => {
     [["--svg", "--history"], "--history cannot be combined with --svg or --open"],
     [["--svg", "--from", "3", "--to", "2"], "--to 2 is before --from 3"],
     [["--svg", "--from", "x"], '--from must be a number >= 0, not "x"'],
-    [["--svg", "--value", "nope"], "--value: no message or read in this run contains nope"],
+    [["--svg", "--value", "nope"], '--value must be JSON, such as 5 or "text", not nope'],
+    [["--svg", "--value", "[1, 2.0]"], "--value: no message or read in this run contains [1,2.0]"],
   ])("rejects %p with a usage error", async (args, text) => {
     const maelstromRun = join(ROOT, "test/recorded/grid-5");
     const { exitCode, stderr } = await runEddy("", ["report", ...args, maelstromRun]);

@@ -39,11 +39,11 @@ export function countMessages(bytes: Uint8Array): number {
   let count = 0;
   for (let offset = 0, next = 0; next >= 0; offset = next + 1) {
     next = bytes.indexOf(LINE_FEED, offset);
+    if (bytes[offset] !== OPEN_BRACE) continue;
     // The event name starts at the first quote after the second colon.
     const initial =
       bytes[bytes.indexOf(QUOTE, bytes.indexOf(COLON, offset + '{"time":'.length)) + 1];
-    if (bytes[offset] === OPEN_BRACE && (initial === SEND_INITIAL || initial === RECV_INITIAL))
-      count++;
+    if (initial === SEND_INITIAL || initial === RECV_INITIAL) count++;
   }
   return count;
 }
