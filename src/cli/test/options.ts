@@ -102,7 +102,7 @@ export const COMMON_OPTIONS: readonly Option<Draft>[] = [
   defineOption("--seed N", "seed for the workload, faults and latencies", {
     ...set("seed", integer(0, MAX_SEED)),
     omitFromRepeat: true,
-    default: "random; with --challenge, one that partitions the network",
+    default: "random; a challenge with partitions gets one that cuts a link",
   }),
 ];
 
@@ -288,7 +288,8 @@ const EXECUTION: readonly Option<Draft>[] = [
   ),
   defineOption(
     "--test-count N",
-    "run N tests with consecutive seeds, stopping at the first that is not valid",
+    "run N tests with different seeds (consecutive from --seed), stopping at the first that is " +
+      "not valid",
     { ...set("testCount", integer(1, MAX_SEED)), omitFromRepeat: true },
   ),
 ];

@@ -3,7 +3,7 @@
 import { DEFAULT_OPTIONS, type AvailabilityGoal, type TestOptions } from "../../tester/tester.ts";
 import { type HistoryFormat } from "../../tester/system.ts";
 
-/** A parsed command line. `seed` is that of the first test; later tests use consecutive seeds. */
+/** A parsed command line. With `--test-count`, `seed` determines the seeds of all the tests. */
 export interface TestCommand extends TestOptions {
   readonly testCount: number;
   readonly isVirtual: boolean;
