@@ -7,7 +7,7 @@ import { getErrorMessage } from "../node/errors.ts";
 import { checkFile, findFile, readUtf8, replaceText, writeHistory } from "../tester/system.ts";
 import { truncateJournal, countMessages, readJournal, type Journal } from "../view/run/journal.ts";
 import { makeRun, type Run } from "../view/run/run.ts";
-import { reportHtml } from "../view/report-page.ts";
+import { reportHtml, type ReportData } from "../view/report-page.ts";
 import { latencySvg } from "../view/pictures/latency.ts";
 import { messagesSvg } from "../view/pictures/messages.ts";
 import { makeCommand, type Command } from "./command.ts";
@@ -122,14 +122,14 @@ async function report(settings: ReportSettings, positionals: readonly string[]):
     printOut(path);
     return ExitCode.valid;
   }
-  const recording = loadRecording(runDir, directory, check);
+  const data = loadReportData(runDir, directory, check);
   if (isSvg) {
-    writePlots(toRun(recording), output ?? runDir, settings).forEach(printOut);
+    writePlots(toRun(data), output ?? runDir, settings).forEach(printOut);
     return ExitCode.valid;
   }
   const isFile = check.path === directory;
   const path = output ?? (isFile ? `${directory}.report.html` : join(runDir, "report.html"));
-  replaceText(path, reportHtml(recording));
+  replaceText(path, reportHtml(data));
   printOut(path);
   if (opensBrowser) openInBrowser(path);
   return ExitCode.valid;
@@ -151,18 +151,12 @@ function rejectConflicts(settings: ReportSettings): void {
   }
 }
 
-/** The input for reports and plots. */
-type Recording = Parameters<typeof reportHtml>[0];
-
 /** Builds the record of a run titled `name`, and loads its journal if the directory has one. */
-function loadRecording(directory: string, name: string, checked: CheckedRun): Recording {
+function loadReportData(directory: string, name: string, checked: CheckedRun): ReportData {
   return { record: toRunRecord(name, checked), journal: loadJournal(directory, checked.run) };
 }
 
-/**
- * Loads the journal. Comparing it with the run's message counts detects truncated or reformatted
- * files.
- */
+/** Loads the journal, and compares it with the run's message counts to detect damage. */
 function loadJournal(
   directory: string,
   { judgedWith: { net } }: CheckedRun["run"],
@@ -175,8 +169,7 @@ function loadJournal(
     const logs = logPath === undefined ? undefined : readUtf8(logPath);
     const count = countMessages(bytes);
     const omittedLines = net === undefined ? 0 : net.all.sent + net.all.received - count;
-    // A journal that reached its size limit ends with a marker that gives the number of omitted
-    // events.
+    // A journal that reached its size limit ends with a marker that counts the omitted events.
     const tail = new TextDecoder().decode(bytes.subarray(-100));
     if (omittedLines <= 0 || tail.includes('\n{"event":"truncated"'))
       return { bytes, logs, omittedLines: 0 };
@@ -208,18 +201,18 @@ export function freeMemory(): void {
 /** Writes report.html and both plots into a run directory. Returns the report's path. */
 export function writeReportAndPlots(directory: string, run: CheckedRun): string {
   freeMemory();
-  const recording = loadRecording(directory, directory, run);
+  const data = loadReportData(directory, directory, run);
   const reportPath = join(directory, "report.html");
-  replaceText(reportPath, reportHtml(recording));
+  replaceText(reportPath, reportHtml(data));
   freeMemory();
-  const prefix = recording.journal && truncateJournal(recording.journal, JOURNAL_PREFIX_BYTES);
+  const prefix = data.journal && truncateJournal(data.journal, JOURNAL_PREFIX_BYTES);
   // The plots do not show reads, and a long run has many.
-  const record = { ...recording.record, shown: NO_OBSERVATIONS };
+  const record = { ...data.record, shown: NO_OBSERVATIONS };
   writePlots(toRun({ record, journal: prefix }), directory);
   return reportPath;
 }
 
-function toRun({ record, journal }: Recording): Run {
+function toRun({ record, journal }: ReportData): Run {
   if (journal === undefined) return makeRun(record);
   const { logs, bytes, omittedLines } = journal;
   const decoder = new TextDecoder();

@@ -15,7 +15,7 @@ const MAX_JOURNAL_BYTES = 200_000_000;
 
 const { script, style } = reportBundle();
 
-interface ReportData {
+export interface ReportData {
   readonly record: RunRecord;
   readonly journal: Journal | undefined;
 }

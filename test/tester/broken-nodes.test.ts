@@ -345,7 +345,7 @@ function makeValidator(isFaithful = false): { validator: OutputValidator; incide
   };
 }
 
-function violationsIn({ violations }: Incidents): readonly string[] {
+function listViolations({ violations }: Incidents): readonly string[] {
   return violations.map(({ kind, message }) => `${kind}: ${message}`);
 }
 
@@ -370,7 +370,7 @@ describe("reports a node that exits", () => {
     const { validator, incidents } = makeValidator();
     for (let start = 0; start < starts; start++) validator.onStart("n1");
     validator.onExit("n1", { ...EXIT, ...exit });
-    expect(violationsIn(incidents)).toEqual([`${expected}.\nLast lines of stderr: …`]);
+    expect(listViolations(incidents)).toEqual([`${expected}.\nLast lines of stderr: …`]);
   });
 });
 
@@ -380,7 +380,7 @@ describe("an empty line", () => {
   test("after two joined messages is blamed on interleaving, even after an unrelated warning", () => {
     const { validator, incidents } = makeValidator();
     for (const line of [`${ONE_MESSAGE} junk`, joined, ""]) validator.onLine("n1", line);
-    expect(violationsIn(incidents)).toEqual([`bad-line: ${INTERLEAVED}${joined}`]);
+    expect(listViolations(incidents)).toEqual([`bad-line: ${INTERLEAVED}${joined}`]);
   });
 
   test.each([
@@ -394,14 +394,14 @@ describe("an empty line", () => {
     const { validator, incidents } = makeValidator();
     validator.onLine(node, line);
     validator.onLine("n1", "");
-    expect(violationsIn(incidents)).toEqual([expect.stringContaining(EMPTY_LINE)]);
+    expect(listViolations(incidents)).toEqual([expect.stringContaining(EMPTY_LINE)]);
   });
 });
 
 test("reports a violation from the cluster verbatim", () => {
   const { validator, incidents } = makeValidator();
   validator.onViolation("n1", "Node n1 wrote half a line");
-  expect(violationsIn(incidents)).toEqual(["bad-line: Node n1 wrote half a line"]);
+  expect(listViolations(incidents)).toEqual(["bad-line: Node n1 wrote half a line"]);
 });
 
 test("records only the first violation, and none after the test has ended", () => {

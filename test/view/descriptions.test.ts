@@ -4,7 +4,7 @@ import { computeMessageUsage, computeMetrics, clientRequests } from "../../src/v
 import {
   makeValueCounter,
   suitableLayouts,
-  linksOf,
+  findLinks,
   parentsAt,
 } from "../../src/view/run/cluster.ts";
 import { describeCluster, describeNode, describeTrace } from "../../src/view/run/descriptions.ts";
@@ -61,12 +61,12 @@ test.each([
   ["total", "circle"],
 ] as const)("the %s topology defaults to the %s layout", async (topology, layout) => {
   const { run } = await recordRun({ ...GRID, topology }, "flood");
-  expect(suitableLayouts(run, linksOf(run))[0]).toBe(layout);
+  expect(suitableLayouts(run, findLinks(run))[0]).toBe(layout);
 });
 
 test("parents are inferred from the links of a tree topology", async () => {
   const { run } = await recordRun({ ...GRID, topology: "tree2" }, "flood");
-  expect([...parentsAt(run, linksOf(run), 0).values()]).toEqual(["n0", "n0", "n1", "n1"]);
+  expect([...parentsAt(run, findLinks(run), 0).values()]).toEqual(["n0", "n0", "n1", "n1"]);
 });
 
 describe("describeTrace", () => {

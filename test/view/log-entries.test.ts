@@ -61,7 +61,7 @@ describe("the event log", async () => {
     expect(kinds({ search: "read_ok", nodeFilter: "n2" })).toEqual(["truncation"]);
   });
 
-  test("says from when on the logs are missing", () => {
+  test("reports the time at which the logs were truncated", () => {
     const notice = list({}).entries.at(-1);
     expect(notice?.text).toMatch(/at 1\.5 s .* node-logs/u);
     expect(missingDataNotices(run)).toEqual([notice?.text ?? ""]);

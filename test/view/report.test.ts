@@ -5,7 +5,7 @@ import { type Locator, type Page } from "playwright-core";
 import { nodeNames } from "../../src/tester/workloads/test-options.ts";
 import { summarizeVerdict, checkHistory, toRunRecord } from "../../src/tester/tester.ts";
 import { type RunRecord } from "../../src/tester/verdict/run-record.ts";
-import { messagesCarrying, propagationOf } from "../../src/view/run/trace.ts";
+import { messagesCarrying, getPropagation } from "../../src/view/run/trace.ts";
 import { reportHtml } from "../../src/view/report-page.ts";
 import { parseShorthand } from "../tester/verdict/histories.ts";
 import {
@@ -120,8 +120,8 @@ async function drag(
 describe.skipIf(!hasBrowser)("report.html in a browser", () => {
   const load = sharedPage();
 
-  async function open(path: string, sight?: DisplayOptions): Promise<Page> {
-    const page = await load(`file://${path}`, sight);
+  async function open(path: string, display?: DisplayOptions): Promise<Page> {
+    const page = await load(`file://${path}`, display);
     await page.waitForSelector("html[data-ready]", { state: "attached" });
     return page;
   }
@@ -277,7 +277,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     const carriers = messagesCarrying(run, findValue(run, lost) ?? -1);
     expect(carriers.length).toBeGreaterThan(2);
     // The event log also lists when each node got it, for users who cannot see the diagram.
-    const { changes } = propagationOf(run, findValue(run, lost));
+    const { changes } = getPropagation(run, findValue(run, lost));
     expect(await page.locator(".event-log .change").allTextContents()).toEqual(
       changes.map(({ node, timeMs }) => `${formatTime(timeMs)}${node}has value ${lost}`),
     );

@@ -8,8 +8,13 @@ import { readJournal } from "../../src/view/run/journal.ts";
 import { type NetworkEvent } from "../../src/view/run/messages.ts";
 import { makeRun, type Run } from "../../src/view/run/run.ts";
 import { advancePlayback, selectMessages } from "../../src/view/run/selection.ts";
-import { findValue, valueFromJson, valuesIn } from "../../src/view/run/carried-values.ts";
-import { holdersOf, messagesCarrying, propagationOf, trimTrace } from "../../src/view/run/trace.ts";
+import { findValue, valueFromJson, extractValues } from "../../src/view/run/carried-values.ts";
+import {
+  holdersOf,
+  messagesCarrying,
+  getPropagation,
+  trimTrace,
+} from "../../src/view/run/trace.ts";
 import { isRecord } from "../support/json.ts";
 import { readEvents, recordRun } from "../support/view-run.ts";
 
@@ -21,7 +26,7 @@ describe("tracing a value", () => {
     const carriers = new Map<string, Set<number>>();
     for (const { event, type, id, body } of events) {
       if (event !== "send" || type !== "push") continue;
-      for (const value of valuesOf(body)) {
+      for (const value of pushedValues(body)) {
         const ids = carriers.get(`${value}`) ?? new Set();
         carriers.set(`${value}`, ids.add(id));
       }
@@ -42,7 +47,7 @@ describe("tracing a value", () => {
     "under %s, each node gains the value once after the %s",
     async (strategy, type, options) => {
       const { run } = await recordRun({ ...TREE, ...options }, strategy);
-      const { broadcastMs = NaN, changes } = propagationOf(run, 10);
+      const { broadcastMs = NaN, changes } = getPropagation(run, 10);
       expect(new Set(changes.map(({ node }) => node)).size).toBe(9);
       expect(changes.every(({ isGain }) => isGain)).toBeTrue();
       expect(holdersOf(run, 10, changes[0]?.timeMs).size).toBe(1);
@@ -103,10 +108,10 @@ test("findValue looks up values of any JSON type", () => {
   expect(findValue({ values }, "1.25")).toBeUndefined();
 });
 
-test("valuesIn reads the `value` key only when it holds a list", () => {
-  expect(valuesIn({ type: "read_ok", value: [3, "x"] })).toEqual([3, '"x"']);
-  expect(valuesIn({ type: "add", element: 3 })).toEqual([3]);
-  expect(valuesIn({ type: "write", value: 3 })).toEqual([]);
+test("extractValues reads the `value` key only when it holds a list", () => {
+  expect(extractValues({ type: "read_ok", value: [3, "x"] })).toEqual([3, '"x"']);
+  expect(extractValues({ type: "add", element: 3 })).toEqual([3]);
+  expect(extractValues({ type: "write", value: 3 })).toEqual([]);
 });
 
 test("faults have a time span and name the affected nodes", async () => {
@@ -165,7 +170,7 @@ function push(timeMs: number, src: string, dest: string, ack?: true): NetworkEve
   return { timeMs, event: "send", id: timeMs, src, dest, type: "push", body };
 }
 
-function parentsOf(run: Run, atMs: number): unknown {
+function parentsObject(run: Run, atMs: number): unknown {
   return Object.fromEntries(parentsAt(run, [], atMs));
 }
 
@@ -177,10 +182,10 @@ test("a node's parent is the peer it requests acks from, until it stops requesti
     record,
     readEvents([...ackRequests, push(2, "n0", "n1"), push(3, "n1", "n0")]),
   );
-  expect(parentsOf(run, 2)).toEqual({ n1: "n0", n2: "n1" });
-  expect(parentsOf(run, 3)).toEqual({ n1: undefined, n2: "n1" });
+  expect(parentsObject(run, 2)).toEqual({ n1: "n0", n2: "n1" });
+  expect(parentsObject(run, 3)).toEqual({ n1: undefined, n2: "n1" });
   // If every push requests an ack, there is no tree.
-  expect(parentsOf(makeRun(record, readEvents(ackRequests)), 3)).toEqual({});
+  expect(parentsObject(makeRun(record, readEvents(ackRequests)), 3)).toEqual({});
 });
 
 test("message kinds named after Object.prototype members get a colour too", () => {
@@ -205,11 +210,11 @@ test("a run without a journal has nodes and values but no messages", async () =>
   const run = makeRun(record);
   expect([run.hasJournal, run.messages.length]).toEqual([false, 0]);
   expect(run.nodes).toEqual(TREE.nodes);
-  expect(propagationOf(run, 10).changes).toHaveLength(9);
+  expect(getPropagation(run, 10).changes).toHaveLength(9);
 });
 
-/** The values in a push, extracted independently of `valuesIn`. */
-function valuesOf(body: unknown): readonly unknown[] {
+/** The values in a push, extracted independently of `extractValues`. */
+function pushedValues(body: unknown): readonly unknown[] {
   const runs = isRecord(body) ? body["runs"] : undefined;
   if (!Array.isArray(runs)) return [];
   return runs.flatMap((run: unknown) => (Array.isArray(run) ? run[3] : []));
@@ -224,10 +229,10 @@ test("a service is not counted as a node and gets the last lane", async () => {
   ]);
   const run = makeRun({ ...record, nodes: undefined }, reader);
   expect([run.clients, run.nodes, run.services]).toEqual([["c1"], ["n1", "n2"], ["lin-kv"]]);
-  const { labels, yOf } = layOutLanes(run, [CLIENTS_LANE], 5, () => 20);
+  const { labels, laneY } = layOutLanes(run, [CLIENTS_LANE], 5, () => 20);
   expect(labels).toEqual(["clients", "n1", "n2", "lin-kv"]);
   expect(labels.filter(isServer)).toEqual(["n1", "n2"]);
-  expect(["c1", "n1"].map(yOf)).toEqual([15, 35]);
+  expect(["c1", "n1"].map(laneY)).toEqual([15, 35]);
 });
 
 test("a killed node regains its parent after a restart", async () => {

@@ -48,7 +48,7 @@ test.each([
   expect(carried(runWith(payload, read))).toEqual([]);
 });
 
-test("says that it cannot tell what a node has if the values are encoded", () => {
+test("reports a node's values as uncertain if the protocol encodes them", () => {
   const run = runWith({ bitmap: "Bg==" });
   const caveat = expect.stringContaining("cannot tell which values sync messages carry");
   expect(describeNode(run, "n1", 700).slice(1, 4)).toEqual([

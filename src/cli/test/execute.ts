@@ -134,10 +134,7 @@ function writeReport({ command }: TestInstance, path: string, checked: CheckedRu
   }
 }
 
-/**
- * Handles a failure of the harness itself: prints the error and the location of any partial
- * results.
- */
+/** Handles a failure of the harness itself: prints the error and the path of any partial results. */
 function abandon({ run, out }: TestInstance, path: string | undefined, error: unknown): TestResult {
   const exitCode = reportFailure("test", error);
   const { headline } = summaryWithoutVerdict("failed");

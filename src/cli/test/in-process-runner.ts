@@ -5,12 +5,12 @@ import { join } from "node:path";
 import { makeNode } from "../../broadcast/make-node.ts";
 import { formatThrown } from "../../node/errors.ts";
 import { type LogLevel } from "../../node/host.ts";
-import { ExceptionCollector, runVirtual, type MakeGuest } from "../../tester/tester.ts";
+import { ExceptionCollector, runVirtual, type NodeFactory } from "../../tester/tester.ts";
 import { engine, TextFile } from "../../tester/system.ts";
 import { UsageError } from "../option-values.ts";
 import { printErr } from "../terminal.ts";
 import { parseBuiltInNodeArgs } from "./built-in-node.ts";
-import { findNodeIn, loadProgram } from "./program.ts";
+import { findNodeByStack, loadProgram } from "./program.ts";
 import { type RunContext, type Runner } from "./runner-types.ts";
 import { type TestCommand } from "./settings.ts";
 import { currentProcess, leaveProcess, outsideProcess, ProcessExit } from "./virtual-process.ts";
@@ -41,7 +41,7 @@ export async function programRunner(path: string, nodeArgs: readonly string[]): 
     { logLevel: "info", engine: PROGRAM_ENGINE },
     rejections,
   );
-  let count = 0;
+  let unattributedCount = 0;
   return {
     run: (test, context) => runner.run(test, withRealGlobals(context)),
     onUncaught(error) {
@@ -49,15 +49,15 @@ export async function programRunner(path: string, nodeArgs: readonly string[]): 
       const text = formatThrown(error);
       const current = currentProcess();
       // Bun reports an unhandled rejection only when the simulation yields, after the node's turn.
-      const node = findNodeIn(text);
+      const node = findNodeByStack(text);
       if (current !== undefined) current.logUncaught(error);
       else if (node !== undefined) rejections.getOrInsert(node, text);
-      else if (++count <= MAX_UNCAUGHT_REPORTS) printErr(UNCAUGHT_HEADING + text);
+      else if (++unattributedCount <= MAX_UNCAUGHT_REPORTS) printErr(UNCAUGHT_HEADING + text);
     },
   };
 }
 
-/** Leaves a node's process as soon as its code has finished, or has been aborted. */
+/** Restores the real globals as soon as a node's code has finished or has been aborted. */
 const PROGRAM_ENGINE: typeof engine = {
   ...engine,
   settle(clockReads) {
@@ -99,9 +99,7 @@ interface VirtualNodeOptions {
   readonly logLevel: LogLevel;
   readonly hasDisks?: boolean;
   readonly engine?: typeof engine;
-  /**
-   * Message storm threshold. Infinite for the built-in node, whose `storm` strategy is deliberate.
-   */
+  /** Message storm threshold. Infinite for the built-in node, which has a `storm` strategy. */
   readonly stormMessages?: number;
 }
 
@@ -110,7 +108,7 @@ interface VirtualNodeOptions {
  * end, because the moment at which Bun reports them is not deterministic.
  */
 function virtualRunner(
-  makeProgram: MakeGuest,
+  makeProgram: NodeFactory,
   options: VirtualNodeOptions,
   rejections = new Map<string, string>(),
 ): Runner {

@@ -338,8 +338,7 @@ const HICCUP_ADVICE =
 
 /**
  * Hidden options for compatibility with Maelstrom (its core.clj and Jepsen's cli.clj) and earlier
- * eddy releases. The SSH options are ignored, as they are by Maelstrom; the others warn or are
- * rejected.
+ * eddy releases. As in Maelstrom, the SSH options are ignored. The others warn or are rejected.
  */
 const COMPATIBILITY: readonly Option<Draft>[] = [
   ...[
@@ -406,9 +405,7 @@ function setModels(draft: Draft, input: string, option: string): void {
   else draft.notes.push(`--${option} has no effect on the ${draft.workload} workload`);
 }
 
-/**
- * Parses a scenario from the file named `input` if it exists, and otherwise from `input` itself.
- */
+/** Parses a scenario from the file named `input` if it exists, or else from `input` itself. */
 function readScenario(input: string, nodes: readonly string[]): Scenario {
   const isFile = existsSync(input);
   const source = isFile ? `--scenario ${input}` : "--scenario";

@@ -61,9 +61,7 @@ export function printVerdict(
   out.print(`Shrink:  ${formatCommandLine(["shrink", ...storeArgs])}`);
 }
 
-/**
- * Prints the command that repeats a failed test, then the machine-readable result (JSON or EDN).
- */
+/** Prints the command that repeats a failed test, then the result as JSON or EDN. */
 export function printFooter(
   { command, index, out }: TestInstance,
   { run: { end, exitCode, repeat, reason }, results }: TestResult,
@@ -101,7 +99,7 @@ export function printFooter(
 function suggestFuzzing(command: TestCommand, out: Stream): void {
   const { challenge, bin, shellCommand, isVirtual, nodeArgs } = command;
   if (challenge === undefined || (bin ?? shellCommand) === undefined) return;
-  // Other options are left out, because `eddy fuzz` does not vary those that it is given.
+  // Omit the other options: `eddy fuzz` varies only those that are not on its command line.
   const args = ["fuzz", "--challenge", challenge];
   if (isVirtual) args.push("--virtual");
   if (bin !== undefined) args.push("--bin", bin);

@@ -61,8 +61,7 @@ export async function loadProgram(path: string): Promise<(host: ProgramHost) => 
     leaveProcess();
   }
   if (hasStarted) return start;
-  // The program either fails to load or uses top-level await. A dynamic import distinguishes the
-  // two.
+  // The program either fails to load or uses top-level await. A dynamic import shows which.
   const program = await loadShared(path);
   if (typeof program.makeNode !== "function") throw cannotStart(`${path} does not export makeNode`);
   printErr(`eddy test: ${path} uses top-level await, so all nodes share its module-level state`);
@@ -104,7 +103,7 @@ const loaded = new Set<string>();
 const nodeByLoad = new Map<number, string | undefined>();
 
 /** Returns the node whose copy of the main module appears in a stack trace. */
-export function findNodeIn(stack: string): string | undefined {
+export function findNodeByStack(stack: string): string | undefined {
   const [, load] = new RegExp(`\\?${MAIN_QUERY}(\\d+):`, "u").exec(stack) ?? [];
   return nodeByLoad.get(Number(load));
 }

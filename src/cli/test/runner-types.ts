@@ -1,21 +1,16 @@
-/** The interface between `eddy test` and the ways of running nodes. */
+/** The interface shared by the real-time, traced and in-process runners. */
 
 import { type Outcome, type RunObserver, type TestOptions } from "../../tester/tester.ts";
 import { type LogListener } from "../../tester/system.ts";
 
 export interface Runner {
   run(test: TestOptions, context: RunContext): Promise<Outcome>;
-  /**
-   * Handles uncaught errors when node code runs in this process. Otherwise they are bugs in the
-   * harness.
-   */
+  /** Set if node code runs in this process. Otherwise an uncaught error is a bug in the harness. */
   readonly onUncaught?: (error: unknown) => void;
 }
 
 export interface RunContext {
-  /**
-   * The run directory. Logs go to node-logs/NAME.log, and the state of durable nodes to node-data/.
-   */
+  /** The run directory. Logs go to node-logs/NAME.log, and durable nodes' files to node-data/. */
   readonly directory: string;
   /** Called for each line that a node logs. */
   readonly logged?: LogListener | undefined;

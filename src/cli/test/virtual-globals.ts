@@ -110,7 +110,7 @@ function replaceLifecycle(): void {
     else if (signal !== 0) process.exit(null, `signal ${Number(signal)}`);
     return true;
   });
-  // The listeners would run on eddy's events. A node under test gets no signal that it could catch.
+  // Discard listeners, which would fire on eddy's own events. The nemesis sends no catchable signals.
   for (const name of ["on", "once", "addListener", "prependListener"]) {
     intercept(process, name, (process, event: unknown) => {
       if (event === "uncaughtException" || event === "unhandledRejection") {

@@ -6,9 +6,9 @@
 import { formatThrown } from "../../node/errors.ts";
 import { type AppendRecord, type Host, type LogLevel, type NodeProgram } from "../../node/host.ts";
 import { type Timer, Timers } from "../../node/timers.ts";
-import { type ProcessControl } from "../../tester/tester.ts";
+import { type ProcessControl, type ProgramWarningKind } from "../../tester/tester.ts";
 
-/** Captured before it is replaced. */
+/** Captured before virtual-timers.ts replaces the global. */
 const realSetImmediate = setImmediate;
 
 /** The process whose code is executing, including the promise callbacks that it has queued. */
@@ -44,12 +44,12 @@ export class ProcessExit extends Error {
   override readonly name = "ProcessExit";
 }
 
-/** A host without `process`, such as a MemoryHost, is not told about exits and warnings. */
+/** Exits and warnings go unreported on a host without `process`, such as a MemoryHost. */
 export interface ProgramHost extends Host {
   readonly process?: ProcessControl;
 }
 
-/** Each read of the clock takes this long, so that busy-waits end and fine timestamps differ. */
+/** Each clock read takes this long, so that busy-waits end and successive timestamps differ. */
 const CLOCK_READ_MS = 0.001;
 
 export class ProgramProcess implements Host, NodeProgram {
@@ -169,14 +169,14 @@ export class ProgramProcess implements Host, NodeProgram {
     return this.#lastReadMs;
   }
 
-  warn(...args: Parameters<ProcessControl["warn"]>): void {
-    if (!this.#hasExited) this.#host.process?.warn(...args);
+  warn(kind: ProgramWarningKind, problem: string): void {
+    if (!this.#hasExited) this.#host.process?.warn(kind, problem);
   }
 
   /** Ends the node. Anything that it does while its stack unwinds has no effect. */
-  exit(...args: Parameters<ProcessControl["exit"]>): never {
+  exit(exitCode: number | null, signal: string | null): never {
     this.#hasExited = true;
-    this.#host.process?.exit(...args);
+    this.#host.process?.exit(exitCode, signal);
     throw new ProcessExit("The node has exited");
   }
 

@@ -16,7 +16,7 @@ const EPOCH_MS = Date.UTC(2025, 0, 1);
 
 type Callback = (...args: unknown[]) => unknown;
 
-/** The timers whose numeric id the program has asked for. */
+/** The timers that the program has converted to a numeric ID, which `clearTimeout` also accepts. */
 const timersById = new WeakMap<ProgramProcess, Map<number, VirtualTimeout>>();
 
 /** Mirrors the runtime's `Timeout` and `Immediate` objects. */

@@ -9,14 +9,14 @@ import { type Clock } from "./time.ts";
 
 /** An exception that one or more nodes logged. Member names are part of the stored format. */
 export interface LoggedException {
-  /** As the first of `nodes` logged it, truncated and printable. Numbers may differ on the others. */
+  /** The first node's message, truncated and escaped. The other nodes' may differ in their numbers. */
   readonly reason: string;
   readonly nodes: readonly string[];
   /** When it was first logged, on the test's clock. */
   readonly timeMs: number;
 }
 
-interface Sighting {
+interface Occurrence {
   readonly trace: StackTrace;
   readonly timeMs: number;
 }
@@ -27,7 +27,7 @@ const MAX_EXCEPTIONS = 3;
 export class ExceptionCollector {
   readonly #clock: Pick<Clock, "now">;
   readonly #scanners = new Map<string, StackTraceScanner>();
-  readonly #sightings = new Map<string, Sighting>();
+  readonly #occurrences = new Map<string, Occurrence>();
 
   constructor(clock: Pick<Clock, "now">) {
     this.#clock = clock;
@@ -47,11 +47,13 @@ export class ExceptionCollector {
    * exceptions of `crashedNodes`, whose logs are quoted with the crash.
    */
   list(crashedNodes: readonly (string | undefined)[] = []): LoggedException[] {
-    const sightings = [...this.#sightings]
+    const occurrences = [...this.#occurrences]
       .map(([node, { trace, timeMs }]) => ({ node, trace, timeMs }))
-      .toSorted((a, b) => +b.trace.isUncaught - +a.trace.isUncaught || a.timeMs - b.timeMs);
+      .toSorted(
+        (a, b) => Number(b.trace.isUncaught) - Number(a.trace.isUncaught) || a.timeMs - b.timeMs,
+      );
     // The same bug reports different ids, indices and addresses on each node.
-    const groups = Map.groupBy(sightings, ({ trace }) => trace.reason.replaceAll(NUMBER, "0"));
+    const groups = Map.groupBy(occurrences, ({ trace }) => trace.reason.replaceAll(NUMBER, "0"));
     return [...groups.values()]
       .filter((group) => !group.some(({ node }) => crashedNodes.includes(node)))
       .slice(0, MAX_EXCEPTIONS)
@@ -59,17 +61,17 @@ export class ExceptionCollector {
         const inOrder = group.toSorted((a, b) => a.node.localeCompare(b.node, "en", NUMERIC));
         const [first] = inOrder;
         if (first === undefined) return [];
-        const timeMs = Math.min(...group.map((sighting) => sighting.timeMs));
+        const timeMs = Math.min(...group.map((occurrence) => occurrence.timeMs));
         const nodes = inOrder.map(({ node }) => node);
         return [{ reason: excerpt(first.trace.reason), nodes, timeMs }];
       });
   }
 
   #record(node: string, trace: StackTrace): void {
-    const kept = this.#sightings.get(node)?.trace;
+    const kept = this.#occurrences.get(node)?.trace;
     const isBetter =
       kept === undefined || kept.start === trace.start || (trace.isUncaught && !kept.isUncaught);
-    if (isBetter) this.#sightings.set(node, { trace, timeMs: this.#clock.now() });
+    if (isBetter) this.#occurrences.set(node, { trace, timeMs: this.#clock.now() });
   }
 }
 

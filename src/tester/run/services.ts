@@ -61,7 +61,7 @@ function sequential(randomInt: RandomInt): Service {
   return (source, request) => {
     const key = toKey(request["key"] ?? null);
     const oldest = newest - changes.length;
-    // Maelstrom differs here: a node that has been idle for 32 states can go back to an older one.
+    // In Maelstrom, by contrast, a node that has been idle for 32 states can go back to an older one.
     const first = Math.max(seen.get(source) ?? 0, oldest);
     const state = first + randomInt(newest - first + 1);
     const missed = changes.slice(state - oldest).filter((change) => change.key === key);

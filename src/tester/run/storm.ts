@@ -58,7 +58,7 @@ interface ServiceTraffic {
 /** Services know only a few request types. This bounds the tally if a node invents more. */
 const MAX_REQUEST_TYPES = 8;
 
-/** Tallies the nodes' messages, to tell a gossip storm from a retry loop against a service. */
+/** Tallies the nodes' messages, to distinguish a gossip storm from a retry loop against a service. */
 export class StormDiagnosis {
   /** Keyed by node, then by service. */
   readonly #traffic = new Map<string, Map<string, ServiceTraffic>>();

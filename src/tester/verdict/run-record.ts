@@ -47,7 +47,7 @@ interface VerdictRecord extends Pick<Summary, "headline" | "title" | "text" | "r
   readonly hadOnlyNoOpFaults: boolean;
 }
 
-/** The figures of the summary. An operation can involve any number of client requests. */
+/** The summary's counts. The journal cannot supply them, because an operation may take several requests. */
 interface ServerMessageCounts {
   readonly total: number;
   /** Undefined if there were no operations. */
@@ -245,13 +245,13 @@ function findObservations(
   nodes: readonly string[] | undefined,
   concurrency: number | undefined,
 ): ObservationsRecord {
-  const { store: book, reads } = collectReads(pairCalls(history, nodes, concurrency));
-  const readings = groupByIncarnation(reads, makeKillLookup(history))
-    .flatMap(({ deltas: readings }) => readings)
+  const { store, reads } = collectReads(pairCalls(history, nodes, concurrency));
+  const readDeltas = groupByIncarnation(reads, makeKillLookup(history))
+    .flatMap(({ deltas }) => deltas)
     .toSorted((a, b) => a.completion.index - b.completion.index);
-  const observations = readings.values().flatMap(({ node, completion, added }) => {
+  const observations = readDeltas.values().flatMap(({ node, completion, added }) => {
     const timeMs = Math.round(completion.timeNs / 1e5) / 10;
-    return added.values().map((id) => ({ timeMs, node, value: book.valueOf(id) }));
+    return added.values().map((id) => ({ timeMs, node, value: store.valueOf(id) }));
   });
   // Take one extra to detect truncation.
   const taken = observations.take(MAX_OBSERVATIONS + 1).toArray();

@@ -211,17 +211,17 @@ function messageRateCharts(state: ViewerState): readonly Chart[] {
   const lastMs = eventMs.at(-1) ?? endMs;
   const bucketMs =
     BUCKET_WIDTHS_MS.find((bucket) => (lastMs - startMs) / bucket <= MAX_BUCKETS) ?? Infinity;
-  const bucketOf = (timeMs: number): number => Math.floor(timeMs / bucketMs);
-  const first = bucketOf(startMs);
+  const bucketAt = (timeMs: number): number => Math.floor(timeMs / bucketMs);
+  const first = bucketAt(startMs);
   const buckets = Array.from(
-    { length: bucketOf(lastMs) + 1 - first },
+    { length: bucketAt(lastMs) + 1 - first },
     (_, bucket) => first + bucket,
   );
   const series = kinds
     .filter(({ isClient }) => !isClient)
     .map((kind): Series => {
       const sent = messages.filter((message) => message.kind === kind);
-      const byBucket = Map.groupBy(sent, ({ sendMs }) => bucketOf(sendMs));
+      const byBucket = Map.groupBy(sent, ({ sendMs }) => bucketAt(sendMs));
       const ys = buckets.map((bucket) => ((byBucket.get(bucket)?.length ?? 0) * 1000) / bucketMs);
       return { ...seriesStyle(state, kind), ys };
     });

@@ -36,7 +36,7 @@ export function drawAxis(
 export function drawCursor(state: ViewerState, pen: CanvasRenderingContext2D, scene: Scene): void {
   const { colours, left, right, top, bottom } = scene;
   const { cursorMs } = state.view;
-  const x = scene.xOfTime(cursorMs);
+  const x = scene.timeX(cursorMs);
   if (x < left || x > right) return;
   pen.strokeStyle = colours.accent;
   pen.fillStyle = colours.accent;
@@ -66,7 +66,7 @@ export function drawLaneLabels(
   const isEmphasised = (label: string): boolean => label === nodeFilter || label === hoveredNode;
   const usedYs: number[] = [];
   for (const label of [...labels.filter(isEmphasised), ...labels]) {
-    const y = scene.yOf(label);
+    const y = scene.laneY(label);
     if (y < top || y > bottom || usedYs.some((usedY) => Math.abs(usedY - y) < size - 1)) continue;
     usedYs.push(y);
     pen.font = `${isEmphasised(label) ? "700 " : ""}${size}px ${colours.font}`;

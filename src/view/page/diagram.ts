@@ -22,7 +22,7 @@ import {
 import { type Message } from "../run/messages.ts";
 import { itemAt } from "../run/arrays.ts";
 import { messagesNear } from "../run/selection.ts";
-import { propagationOf } from "../run/trace.ts";
+import { getPropagation } from "../run/trace.ts";
 import { formatTime } from "../run/format.ts";
 import { drawAxis, drawCursor, drawLaneLabels } from "./diagram-axes.ts";
 import { prepareCanvas, element } from "./dom.ts";
@@ -201,10 +201,12 @@ export class Diagram {
 
   /** The node whose line or label is under the pointer. */
   #nodeAt({ offsetX, offsetY }: MouseEvent): string | undefined {
-    const { labels, laneHeight, yOf } = this.#lanes;
+    const { labels, laneHeight, laneY } = this.#lanes;
     const halfLane = laneHeight / 2;
     const maxDistance = offsetX < this.#edges().left ? halfLane : Math.min(HIT_RADIUS_PX, halfLane);
-    return labels.find((label) => isServer(label) && Math.abs(yOf(label) - offsetY) <= maxDistance);
+    return labels.find(
+      (label) => isServer(label) && Math.abs(laneY(label) - offsetY) <= maxDistance,
+    );
   }
 
   #layOutLanes(): Lanes {
@@ -285,8 +287,8 @@ export class Diagram {
       colours: state.colours,
       top: AXIS_HEIGHT,
       bottom: height - 2,
-      xOf: (timeMs, eventIndex) => eventXs.get(eventIndex) ?? timeScale(timeMs),
-      xOfTime: timeScale,
+      eventX: (timeMs, eventIndex) => eventXs.get(eventIndex) ?? timeScale(timeMs),
+      timeX: timeScale,
       withTooltip: (_, draw) => draw(),
     };
     this.#arrows = layOutArrows(scene, messages);
@@ -312,7 +314,7 @@ export class Diagram {
   #drawPlot(scene: Scene): void {
     const { run, view } = this.#state;
     const arrows = this.#arrows;
-    const { changes } = propagationOf(run, view.tracedValue);
+    const { changes } = getPropagation(run, view.tracedValue);
     if (view.hoveredNode !== undefined) highlightLane(scene, view.hoveredNode);
     for (const fault of run.faults) drawFault(scene, fault);
     for (const label of scene.labels) drawLane(scene, label);
@@ -329,10 +331,13 @@ export class Diagram {
   }
 }
 
-function highlightLane({ pen, colours, left, right, yOf, laneHeight }: Scene, node: string): void {
+function highlightLane(
+  { pen, colours, left, right, laneY, laneHeight }: Scene,
+  node: string,
+): void {
   const height = Math.min(laneHeight, 26);
   pen.globalAlpha = 0.16;
   pen.fillStyle = colours.accent;
-  pen.fillRect(left, yOf(node) - height / 2, right - left, height);
+  pen.fillRect(left, laneY(node) - height / 2, right - left, height);
   pen.globalAlpha = 1;
 }

@@ -84,25 +84,25 @@ class EntryList {
   }
 
   scrollToCursor(): void {
-    // After a click, the expanded entry is at the cursor, but may not be the last one there.
+    // Do not scroll away from an entry that was just clicked, even if later ones have the same time.
     if (this.#entries[this.#expanded]?.timeMs === this.#state.view.cursorMs) return;
-    const top = this.#topOf(this.#currentIndex());
+    const top = this.#rowTop(this.#currentIndex());
     const { scrollTop, clientHeight } = this.root;
     if (top < scrollTop || top + ROW_HEIGHT > scrollTop + clientHeight)
       this.root.scrollTop = top - clientHeight / 2;
   }
 
   draw(): void {
-    this.#list.style.height = `${this.#topOf(this.#entries.length)}px`;
+    this.#list.style.height = `${this.#rowTop(this.#entries.length)}px`;
     this.#renderVisibleRows();
     const expandedRow = this.#rows.get(this.#expanded);
     if (expandedRow !== undefined) {
       this.#extraHeight = Math.max(0, expandedRow.offsetHeight - ROW_HEIGHT);
-      this.#list.style.height = `${this.#topOf(this.#entries.length)}px`;
+      this.#list.style.height = `${this.#rowTop(this.#entries.length)}px`;
     }
     const current = this.#currentIndex();
     for (const [index, row] of this.#rows) {
-      row.style.top = `${this.#topOf(index)}px`;
+      row.style.top = `${this.#rowTop(index)}px`;
       row.ariaCurrent = index === current ? "true" : null;
     }
   }
@@ -155,7 +155,7 @@ class EntryList {
     this.#rows.clear();
   }
 
-  #topOf(index: number): number {
+  #rowTop(index: number): number {
     return index * ROW_HEIGHT + (index > this.#expanded ? this.#extraHeight : 0);
   }
 

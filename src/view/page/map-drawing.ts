@@ -11,7 +11,7 @@ import {
 import { itemAt } from "../run/arrays.ts";
 import { type Message } from "../run/messages.ts";
 import { messagesNear } from "../run/selection.ts";
-import { holdersOf, propagationOf } from "../run/trace.ts";
+import { holdersOf, getPropagation } from "../run/trace.ts";
 import { truncate } from "../run/format.ts";
 import { type Point } from "./map-layout.ts";
 import { type ViewerState } from "./state.ts";
@@ -135,7 +135,7 @@ export class MapPainter {
     const isTracing = view.tracedValue !== undefined;
     const inFlight: Dot[] = [];
     const gains = new Set(
-      propagationOf(run, view.tracedValue).changes.map(({ eventIndex }) => eventIndex),
+      getPropagation(run, view.tracedValue).changes.map(({ eventIndex }) => eventIndex),
     );
     const lookbackMs = isTracing ? Infinity : fadeMs;
     const recent = messagesNear(run, view.selection, [cursorMs - lookbackMs, cursorMs]);

@@ -46,13 +46,13 @@ export function radialTreeLayout(
   const children = Map.groupBy(nodes, (node) =>
     isInCycle(node, parents) ? undefined : parents.get(node),
   );
-  const childrenOf = (node: string | undefined): readonly string[] => children.get(node) ?? [];
-  const [mainRoot, ...otherRoots] = childrenOf(undefined).toSorted(
-    (a, b) => childrenOf(b).length - childrenOf(a).length,
+  const getChildren = (node: string | undefined): readonly string[] => children.get(node) ?? [];
+  const [mainRoot, ...otherRoots] = getChildren(undefined).toSorted(
+    (a, b) => getChildren(b).length - getChildren(a).length,
   );
   if (mainRoot === undefined) return [];
   const root = hierarchy(mainRoot, (node) => [
-    ...childrenOf(node),
+    ...getChildren(node),
     ...(node === mainRoot ? otherRoots : []),
   ]);
   const laidOut = tree<string>()

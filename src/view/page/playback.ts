@@ -3,7 +3,7 @@
 import { scaleLinear } from "d3-scale";
 import { itemAt } from "../run/arrays.ts";
 import { parseValue, type Value } from "../run/carried-values.ts";
-import { holdersOf, propagationOf } from "../run/trace.ts";
+import { holdersOf, getPropagation } from "../run/trace.ts";
 import { truncate, formatTime } from "../run/format.ts";
 import { button, prepareCanvas, element, labelled, select } from "./dom.ts";
 import { type ViewerState } from "./state.ts";
@@ -131,7 +131,7 @@ export function overviewStrip(state: ViewerState): readonly HTMLElement[] {
   function tooltipAt(timeMs: number, offsetY: number): string {
     if (!hasValues) return formatTime(timeMs);
     const value = valueAt(offsetY);
-    const { broadcastMs = NaN } = propagationOf(run, value);
+    const { broadcastMs = NaN } = getPropagation(run, value);
     const coverage =
       broadcastMs <= timeMs
         ? `on ${holdersOf(run, value, timeMs).size} of ${nodes.length} nodes`
@@ -168,21 +168,21 @@ export function overviewStrip(state: ViewerState): readonly HTMLElement[] {
     const plotHeight = HEIGHT - FAULT_HEIGHT;
     const perRow = Math.ceil(values.length / plotHeight);
     const rows = Math.ceil(values.length / perRow);
-    const edgeOf = (row: number): number => Math.round(HEIGHT - (plotHeight * row) / rows);
-    const columnOf = (timeMs: number): number => Math.min(width - 1, Math.floor(x(timeMs)));
+    const rowEdge = (row: number): number => Math.round(HEIGHT - (plotHeight * row) / rows);
+    const columnAt = (timeMs: number): number => Math.min(width - 1, Math.floor(x(timeMs)));
     for (let row = 0; row < rows; row++) {
       const propagations = values
         .slice(row * perRow, (row + 1) * perRow)
-        .map((value) => propagationOf(run, value));
+        .map((value) => getPropagation(run, value));
       const changes = propagations.flatMap((propagation) => propagation.changes);
-      const byColumn = Map.groupBy(changes, ({ timeMs }) => columnOf(timeMs));
-      const firstColumn = columnOf(propagations[0]?.broadcastMs ?? startMs);
+      const byColumn = Map.groupBy(changes, ({ timeMs }) => columnAt(timeMs));
+      const firstColumn = columnAt(propagations[0]?.broadcastMs ?? startMs);
       let holders = 0;
       for (let column = 0; column < width; column++) {
         for (const { isGain } of byColumn.get(column) ?? []) holders += isGain ? 1 : -1;
         if (column < firstColumn) continue;
         pen.fillStyle = coverageColour(holders / propagations.length / nodes.length);
-        pen.fillRect(column, edgeOf(row + 1), 1, edgeOf(row) - edgeOf(row + 1));
+        pen.fillRect(column, rowEdge(row + 1), 1, rowEdge(row) - rowEdge(row + 1));
       }
     }
   }

@@ -4,7 +4,7 @@ import { type Colours } from "../pictures/space-time.ts";
 import {
   makeValueCounter,
   suitableLayouts,
-  linksOf,
+  findLinks,
   type ValueCounts,
   type Layout,
   type Link,
@@ -16,7 +16,7 @@ import {
   defaultHiddenKinds,
   advancePlayback,
   selectMessages,
-  spanOf,
+  enclosingRange,
   traceRange,
   type TimeRange,
   type MessageSelection,
@@ -78,7 +78,7 @@ export class ViewerState {
   constructor(run: Run, before?: ViewerState) {
     this.run = run;
     this.countsAt = makeValueCounter(run);
-    this.links = linksOf(run);
+    this.links = findLinks(run);
     this.layouts = suitableLayouts(run, this.links);
     const previousView = before?.view;
     const filter = {
@@ -229,7 +229,7 @@ export class ViewerState {
     const { run } = this;
     const { tracedValue, pinnedMessages, selection } = this.#view;
     if (pinnedMessages !== undefined) {
-      const [firstMs, lastMs] = spanOf(pinnedMessages);
+      const [firstMs, lastMs] = enclosingRange(pinnedMessages);
       // If the run was aborted, include the error, which comes after these messages.
       return [firstMs, run.record.stopped === undefined ? lastMs : run.endMs];
     }

@@ -24,12 +24,14 @@ const STUB_PX = 12;
 export function layOutArrows(scene: Scene, messages: readonly Message[]): readonly Arrow[] {
   const arrows = messages.flatMap((message) => {
     const { src, dest, sendMs, sendIndex } = message;
-    const x1 = scene.xOf(sendMs, sendIndex);
-    const y1 = scene.yOf(src);
-    const destY = scene.yOf(dest);
+    const x1 = scene.eventX(sendMs, sendIndex);
+    const y1 = scene.laneY(src);
+    const destY = scene.laneY(dest);
     return [message, ...message.copies].map(({ end, endIndex }, index): Arrow => {
       const isStub = end === undefined;
-      const x2 = isStub ? x1 + STUB_PX : scene.xOf(itemAt(scene.run.eventMs, endIndex), endIndex);
+      const x2 = isStub
+        ? x1 + STUB_PX
+        : scene.eventX(itemAt(scene.run.eventMs, endIndex), endIndex);
       const y2 = isStub ? y1 + Math.sign(destY - y1) * STUB_PX : destY;
       return { message, isCopy: index > 0, end, x1, y1, x2, y2 };
     });

@@ -9,7 +9,7 @@ import { type Message } from "../run/messages.ts";
 import { type Run } from "../run/run.ts";
 import { describeTiming } from "../run/descriptions.ts";
 import { type Value } from "../run/carried-values.ts";
-import { messagesCarrying, propagationOf } from "../run/trace.ts";
+import { messagesCarrying, getPropagation } from "../run/trace.ts";
 import { truncate, formatTime } from "../run/format.ts";
 import { layOutArrows, drawArrows } from "./arrows.ts";
 import {
@@ -68,7 +68,7 @@ export function messagesSvg(run: Run, options: MessagesSvgOptions = {}): string 
   );
   const parts: string[] = [];
   const scene = makeScene(run, events, shown, parts);
-  const { changes } = propagationOf(run, value);
+  const { changes } = getPropagation(run, value);
   const style = { hasHeads: true, hasLabels: events.length <= MAX_LABELLED_EVENTS };
 
   for (const fault of run.faults) drawFault(scene, fault);
@@ -98,7 +98,7 @@ export function messagesSvg(run: Run, options: MessagesSvgOptions = {}): string 
   const truncationNote = `The first ${events.length.toLocaleString("en")} of ${total.toLocaleString("en")} events.`;
   const isTruncated = total > events.length;
   return svgDocument(width, height + (isTruncated ? 18 : 0), title, [
-    ...scene.labels.map((label) => text(scene.yOf(label), TOP - 14, "name", label)),
+    ...scene.labels.map((label) => text(scene.laneY(label), TOP - 14, "name", label)),
     ...timeLabels(scene, events),
     tag("svg", plot, `\n${parts.join("\n")}\n`),
     ...legend(run, shown, scene.right + 18),
@@ -129,7 +129,7 @@ function makeScene(
   const step = events.length > 400 ? 10 : 15;
   const first = events[0] ?? 0;
   const last = events.at(-1) ?? 0;
-  const xOf = (_: number, eventIndex: number): number => {
+  const eventX = (_: number, eventIndex: number): number => {
     if (eventIndex < first) return TOP + (eventIndex - first + 1) * step;
     if (eventIndex > last) return TOP + (events.length + eventIndex - last) * step;
     return TOP + (binarySearch(events, (event) => event >= eventIndex) + 1) * step;
@@ -144,10 +144,10 @@ function makeScene(
     right: TOP + (events.length + 1) * step,
     top: LEFT,
     bottom: LEFT + lanes.labels.length * lanes.laneHeight,
-    xOf,
-    xOfTime(timeMs) {
+    eventX,
+    timeX(timeMs) {
       const nextEvent = binarySearch(run.eventMs, (eventMs) => eventMs >= timeMs);
-      return xOf(timeMs, nextEvent) - step / 2;
+      return eventX(timeMs, nextEvent) - step / 2;
     },
     withTooltip(title, draw) {
       const before = parts.length;
@@ -169,7 +169,7 @@ function timeLabels(scene: Scene, events: readonly number[]): string[] {
   let lastY = -Infinity;
   let lastText = "";
   for (const eventIndex of events) {
-    const y = scene.xOf(0, eventIndex);
+    const y = scene.eventX(0, eventIndex);
     const label = formatTime(itemAt(scene.run.eventMs, eventIndex));
     if (label === lastText || y - lastY < 14) continue;
     labels.push(text(LEFT - 12, y + 4, "end", label));

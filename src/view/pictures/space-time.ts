@@ -49,8 +49,8 @@ export interface Scene extends Lanes {
   readonly top: number;
   readonly bottom: number;
   /** The x coordinate of an event. Implementations may use either its time or its index. */
-  readonly xOf: (timeMs: number, eventIndex: number) => number;
-  readonly xOfTime: (timeMs: number) => number;
+  readonly eventX: (timeMs: number, eventIndex: number) => number;
+  readonly timeX: (timeMs: number) => number;
   /** Attaches a tooltip to whatever `draw` draws, if the output format supports it. */
   readonly withTooltip: (title: () => string, draw: () => void) => void;
 }
@@ -60,36 +60,36 @@ export interface Lanes {
   readonly labels: readonly string[];
   readonly laneHeight: number;
   /** The y coordinate of the centre of a participant's lane. */
-  readonly yOf: (name: string) => number;
+  readonly laneY: (name: string) => number;
 }
 
 /** Label of the lane that all clients share when collapsed. */
 export const CLIENTS_LANE = "clients";
 
-/** Lays out lanes for the clients, then the nodes, then the services. Pass `[CLIENTS]` to collapse the clients. */
+/** Lays out lanes for the clients, then the nodes, then the services. Pass `[CLIENTS_LANE]` to collapse the clients. */
 export function layOutLanes(
   { nodes, services }: Run,
   clients: readonly string[],
   top: number,
-  heightOf: (count: number) => number,
+  getLaneHeight: (count: number) => number,
 ): Lanes {
   const labels = [...clients, ...nodes, ...services];
-  const laneHeight = heightOf(labels.length);
+  const laneHeight = getLaneHeight(labels.length);
   const indices = new Map(labels.map((label, index) => [label, index]));
-  const yOf = (name: string): number => {
+  const laneY = (name: string): number => {
     const index =
       indices.get(name) ?? (isClient(name) ? indices.get(CLIENTS_LANE) : undefined) ?? -1;
     return top + (index + 0.5) * laneHeight;
   };
-  return { labels, laneHeight, yOf };
+  return { labels, laneHeight, laneY };
 }
 
 /** Shades a fault: the whole plot for message faults, or each partitioned node's lane, darker the more peers it has lost. */
 export function drawFault(scene: Scene, fault: Fault): void {
   const { pen, colours, run, left, right, top, bottom, laneHeight } = scene;
   const { hits, colour, effect, cuts } = fault;
-  const from = Math.max(left, scene.xOfTime(fault.startMs));
-  const to = Math.min(right, scene.xOfTime(fault.endMs));
+  const from = Math.max(left, scene.timeX(fault.startMs));
+  const to = Math.min(right, scene.timeX(fault.endMs));
   if (to < left || from > right) return;
   const width = Math.max(1, to - from);
   if (hits === "messages") {
@@ -105,7 +105,7 @@ export function drawFault(scene: Scene, fault: Fault): void {
     pen.globalAlpha = 0.08 + 0.34 * (sources.length / Math.max(1, run.nodes.length - 1));
     scene.withTooltip(
       () => `${node} cannot receive from ${sources.join(", ")}`,
-      () => pen.fillRect(from, scene.yOf(node) - laneHeight / 2, width, laneHeight),
+      () => pen.fillRect(from, scene.laneY(node) - laneHeight / 2, width, laneHeight),
     );
   }
   pen.globalAlpha = 1;
@@ -114,16 +114,16 @@ export function drawFault(scene: Scene, fault: Fault): void {
 /** Draws a lane's line, with a gap while the node is down and dots while it is paused. */
 export function drawLane(scene: Scene, label: string): void {
   const { pen, colours, run, left, right } = scene;
-  const y = Math.round(scene.yOf(label)) + 0.5;
+  const y = Math.round(scene.laneY(label)) + 0.5;
   pen.strokeStyle = isServer(label) ? colours.muted : colours.line;
   pen.lineWidth = 1;
   let from = left;
   for (const { kind, nodes, startMs, endMs } of run.faults) {
     if (!nodes.includes(label)) continue;
     const isKill = kind !== "pause";
-    const start = scene.xOfTime(startMs);
+    const start = scene.timeX(startMs);
     // A node that never recovers gets no resume marker.
-    const end = endMs < run.endMs ? scene.xOfTime(endMs) : Infinity;
+    const end = endMs < run.endMs ? scene.timeX(endMs) : Infinity;
     if (end < left || start > right) continue;
     drawSegment(pen, from, start, y);
     if (!isKill) {
@@ -190,15 +190,15 @@ export function drawHoldings(scene: Scene, changes: readonly ValueChange[]): voi
   pen.lineWidth = Math.min(4, laneHeight * 0.6);
   pen.strokeStyle = colours.good;
   for (const { node, timeMs, eventIndex, isGain } of changes) {
-    const x = scene.xOf(timeMs, eventIndex);
+    const x = scene.eventX(timeMs, eventIndex);
     if (isGain) {
       heldSince.set(node, x);
     } else {
-      drawSegment(pen, heldSince.get(node) ?? x, x, scene.yOf(node));
+      drawSegment(pen, heldSince.get(node) ?? x, x, scene.laneY(node));
       heldSince.delete(node);
     }
   }
-  for (const [node, from] of heldSince) drawSegment(pen, from, right, scene.yOf(node));
+  for (const [node, from] of heldSince) drawSegment(pen, from, right, scene.laneY(node));
 }
 
 /** Draws a dot where a node gains the traced value. */
@@ -209,10 +209,10 @@ export function drawGains(scene: Scene, changes: readonly ValueChange[]): void {
   pen.strokeStyle = colours.surface;
   pen.lineWidth = radius / 3;
   for (const { node, timeMs, eventIndex, isGain } of changes) {
-    const x = scene.xOf(timeMs, eventIndex);
+    const x = scene.eventX(timeMs, eventIndex);
     if (!isGain || x < left || x > right) continue;
     pen.beginPath();
-    pen.arc(x, scene.yOf(node), radius, 0, 2 * Math.PI);
+    pen.arc(x, scene.laneY(node), radius, 0, 2 * Math.PI);
     pen.fill();
     pen.stroke();
   }

@@ -36,7 +36,7 @@ const LIST_KEYS = ["messages", "values", "value"] as const;
  * Extracts the values in a message body, from the keys above and from the `runs` of eddy's gossip protocol. Each
  * entry of `runs` ends with a list of values, in which strings contain JSON text.
  */
-export function valuesIn(body: Body): readonly Value[] {
+export function extractValues(body: Body): readonly Value[] {
   const found: Value[] = [];
   for (const key of VALUE_KEYS) if (key in body) found.push(valueFromJson(body[key]));
   for (const key of LIST_KEYS) {
@@ -53,6 +53,7 @@ export function valuesIn(body: Body): readonly Value[] {
       }
     }
   }
+  // The copy drops the spare capacity that `push` allocates, which adds up over a long run.
   return found.length === 0 ? NO_VALUES : found.slice();
 }
 

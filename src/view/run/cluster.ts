@@ -58,7 +58,7 @@ export interface ClusterStatus {
 
 export function clusterStatusAt(run: Run, timeMs: number): ClusterStatus {
   const faults = faultsAt(run, timeMs);
-  const cuts = cutsOf(faults);
+  const cuts = mergeCuts(faults);
   const nodesAffectedBy = (...kinds: readonly Fault["kind"][]): ReadonlySet<string> =>
     new Set(faults.filter(({ kind }) => kinds.includes(kind)).flatMap(({ nodes }) => nodes));
   return {
@@ -69,7 +69,7 @@ export function clusterStatusAt(run: Run, timeMs: number): ClusterStatus {
   };
 }
 
-export function cutsOf(faults: readonly Fault[]): Cuts {
+export function mergeCuts(faults: readonly Fault[]): Cuts {
   const cuts = new Map<string, Set<string>>();
   for (const [receiver, sources] of faults.flatMap((fault) => fault.cuts)) {
     const blocked = cuts.get(receiver) ?? new Set();
@@ -113,7 +113,7 @@ export function connectedComponents(
 /** Two nodes, or a node and a service, that exchanged messages. Ordered as in the run's node list. */
 export type Link = readonly [a: string, b: string];
 
-export function linksOf({ messages, nodes, services }: Run): readonly Link[] {
+export function findLinks({ messages, nodes, services }: Run): readonly Link[] {
   const names = [...nodes, ...services];
   const targets = new Map(names.map((name) => [name, new Set<string>()]));
   for (const { src, dest } of messages) targets.get(src)?.add(dest);

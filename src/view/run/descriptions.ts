@@ -1,13 +1,13 @@
 /** Plain-text descriptions of the cluster, nodes, messages and values, and notices about missing data. */
 
 import { fromJson, formatList, formatRanges } from "../../tester/tester.ts";
-import { cutsOf, faultsAt, connectedComponents, type ValueCounts } from "./cluster.ts";
+import { mergeCuts, faultsAt, connectedComponents, type ValueCounts } from "./cluster.ts";
 import { formatLabel } from "./labels.ts";
 import { itemAt } from "./arrays.ts";
 import { SETUP_KIND_IDS, type Message } from "./messages.ts";
 import { type Fault, type Run } from "./run.ts";
 import { findValue, type Value } from "./carried-values.ts";
-import { valuesHeldBy, holdersOf, propagationMs, propagationOf } from "./trace.ts";
+import { valuesHeldBy, holdersOf, propagationMs, getPropagation } from "./trace.ts";
 import { plural, capitalise, truncate, formatTime } from "./format.ts";
 
 /** Describes the cluster at `atMs`: how far the traced value (or all values) has spread, and the active faults. */
@@ -57,7 +57,7 @@ function describeFault(fault: Fault, nodes: readonly string[]): string {
   const { hits, effect, detail } = fault;
   if (hits === "messages") return effect;
   if (hits === "nodes") return `${formatList(fault.nodes)} ${isOrAre(fault.nodes)} ${effect}`;
-  const cuts = cutsOf([fault]);
+  const cuts = mergeCuts([fault]);
   const receivers = [...cuts]
     .filter(([, sources]) => sources.size > 0)
     .map(([receiver]) => receiver);
@@ -124,12 +124,13 @@ function formatValues(texts: readonly string[]): string {
   return formatRanges(texts.map((json) => fromJson(JSON.parse(json)))) || "nothing";
 }
 
+const MAX_SHOWN_BODY_LENGTH = 20_000;
+
 /** Returns a title, such as "n1 → n2: push, sent at 100 ms, received at 200 ms", followed by the body. */
 export function describeMessage(message: Message): readonly string[] {
   const { src, dest, type, body } = message;
   const text = body ?? "The body was not recorded because it exceeds 1,000 characters.";
-  // Truncate very long bodies.
-  const shown = truncate(text, 20_000);
+  const shown = truncate(text, MAX_SHOWN_BODY_LENGTH);
   return [`${src} → ${dest}: ${truncate(type) || "a message"}, ${describeTiming(message)}`, shown];
 }
 
@@ -151,11 +152,11 @@ export function describeTrace(run: Run, value: Value): string {
     : `${describeSeenOn(run, value)} ${caveat}`;
 }
 
-/** Claims only what reads and readable messages prove. */
+/** For an opaque protocol: states only where the value was observed, since it may have spread further. */
 function describeSeenOn(run: Run, value: Value): string {
   const { nodes } = run;
   const name = `Value ${truncate(`${value}`)}`;
-  if (propagationOf(run, value).broadcastMs === undefined) return describeSpread(run, value);
+  if (getPropagation(run, value).broadcastMs === undefined) return describeSpread(run, value);
   const holders = holdersOf(run, value);
   const unseen = nodes.filter((node) => !holders.has(node));
   if (unseen.length > 0) return `${name} was not seen on ${formatGroup(unseen, nodes)} at the end.`;
@@ -172,7 +173,7 @@ function formatGroup(group: readonly string[], nodes: readonly string[]): string
 function describeSpread(run: Run, value: Value): string {
   const { nodes } = run;
   const name = `value ${truncate(`${value}`)}`;
-  const { broadcastMs, changes } = propagationOf(run, value);
+  const { broadcastMs, changes } = getPropagation(run, value);
   if (broadcastMs === undefined) return `No client broadcast ${name}.`;
   if (changes.length === 0) return `No node received ${name}.`;
   const holders = holdersOf(run, value);
@@ -209,7 +210,7 @@ function explainMissedValue(run: Run, value: Value, nodes: readonly string[]): s
   return `: ${subject} to ${formatList(missed)} ${verb} dropped, and the value was not sent again`;
 }
 
-/** Warns that nodes may have more values than the viewer can see. Undefined if it can read every message. */
+/** Warns that nodes may have more values than the viewer can detect. Undefined if no message kind is opaque. */
 function opaqueProtocolCaveat({ opaqueKinds }: Run): string | undefined {
   if (opaqueKinds.length === 0) return undefined;
   const kinds = truncate(formatList(opaqueKinds.map(({ name }) => name)), 80);

@@ -28,7 +28,7 @@ export function formatLabel({ type, body }: Message): string {
   if (type === "push")
     return `${name}${"ask" in content ? " sync" : ""}${"re" in content ? " reply" : ""}`;
   const payload = PAYLOAD_KEYS.map((payloadKey) => content[payloadKey]).find(
-    (payloadKey) => payloadKey !== undefined,
+    (json) => json !== undefined,
   );
   const value =
     from === undefined ? formatScalar(payload) : `${formatScalar(from)} → ${formatScalar(to)}`;

@@ -9,7 +9,7 @@ import { isMessageEcho, stripTimestamp } from "./log-lines.ts";
 import { type LogLine, type Message } from "./messages.ts";
 import { type Run } from "./run.ts";
 import { type MessageFilter, type MessageSelection } from "./selection.ts";
-import { propagationOf } from "./trace.ts";
+import { getPropagation } from "./trace.ts";
 
 export interface LogEntry {
   readonly timeMs: number;
@@ -53,7 +53,7 @@ export function makeEntryLister(run: Run): (filter: LogFilter) => LogEntries {
         ? selection
         : run.messages.filter(({ src, dest }) => isShownNode(src) || isShownNode(dest));
     const value = truncate(`${tracedValue}`);
-    const changes = propagationOf(run, tracedValue).changes.map(({ node, timeMs, isGain }) => {
+    const changes = getPropagation(run, tracedValue).changes.map(({ node, timeMs, isGain }) => {
       const text = `${isGain ? "has" : "lost"} value ${value}`;
       return { timeMs, subject: node, text, kind: "change" };
     });

@@ -13,7 +13,7 @@ export function lostUpdateMessages(
 ): readonly Message[] {
   const write = messages.find(({ id }) => id === writeId);
   if (write === undefined) return [];
-  const key = keyOf(write);
+  const key = requestKey(write);
   /** The service's last reply before the write, to a request for the same key that passes `predicate`. */
   const lastReply = (
     predicate: (request: Message, reply: Message) => boolean,
@@ -21,7 +21,7 @@ export function lostUpdateMessages(
     messages.findLast((reply) => {
       const request = messages[reply.request];
       if (reply.src !== write.dest || reply.sendIndex > write.endIndex) return false;
-      return request !== undefined && predicate(request, reply) && keyOf(request) === key;
+      return request !== undefined && predicate(request, reply) && requestKey(request) === key;
     });
   const read = lastReply(({ src, type }) => src === write.src && type === "read");
   const replaced = lastReply((_, { type }) => type === "write_ok" || type === "cas_ok");
@@ -30,7 +30,7 @@ export function lostUpdateMessages(
 }
 
 /** The key of a request to a service, as JSON text; undefined if the body was not recorded. */
-function keyOf({ body }: Message): string | undefined {
+function requestKey({ body }: Message): string | undefined {
   if (body === undefined) return undefined;
   const { key = null }: Body = JSON.parse(body);
   return JSON.stringify(key);

@@ -3,7 +3,7 @@
 import { isClient } from "../../node/message.ts";
 import { type RunRecord } from "../../tester/tester.ts";
 import { assignKindColours, type ColourName } from "../palette.ts";
-import { valuesIn, type Body, type Value } from "./carried-values.ts";
+import { extractValues, type Body, type Value } from "./carried-values.ts";
 
 export const EVENT_TYPES = ["send", "recv", "drop"] as const;
 
@@ -117,7 +117,7 @@ export interface Network {
 export interface MessageReader {
   addEvent(event: NetworkEvent): void;
   /** Records that a message was received or dropped. */
-  endMessage(id: number, endMessage: "recv" | "drop", timeMs: number): void;
+  endMessage(id: number, end: "recv" | "drop", timeMs: number): void;
   log(line: LogLine): void;
   /** Records that stderr is missing from this time on. */
   truncateLogs(timeMs: number): void;
@@ -227,7 +227,7 @@ class NetworkBuilder implements MessageReader {
       kind: this.#countKind(type, isClient(src) || isClient(dest)),
       type,
       body: text,
-      values: body === undefined ? EMPTY : valuesIn(body),
+      values: body === undefined ? EMPTY : extractValues(body),
       request: typeof inReplyTo === "number" ? (this.#requests.get(dest)?.[inReplyTo] ?? -1) : -1,
       sendMs: timeMs,
       sendIndex: this.#events.length,

@@ -29,7 +29,7 @@ export interface Run extends Omit<Network, "events"> {
   readonly services: readonly string[];
   readonly faults: readonly Fault[];
   readonly values: ReadonlyMap<Value, Propagation>;
-  /** Server message kinds that may carry values unnoticed, so that nodes may have more than `values` shows. */
+  /** Server message kinds whose payload the viewer cannot decode. If there are any, `values` may be incomplete. */
   readonly opaqueKinds: readonly Kind[];
   /** All times in the viewer are relative to the first operation. */
   readonly startMs: number;

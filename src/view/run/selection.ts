@@ -7,7 +7,7 @@ import { lostUpdateMessages } from "./lost-update.ts";
 import { SETUP_KIND_IDS, type Message } from "./messages.ts";
 import { type Run } from "./run.ts";
 import { type Value } from "./carried-values.ts";
-import { messagesCarrying, propagationOf, trimTrace } from "./trace.ts";
+import { messagesCarrying, getPropagation, trimTrace } from "./trace.ts";
 
 export interface MessageFilter {
   /** IDs of the message kinds to hide. */
@@ -72,7 +72,7 @@ export function initialRange(
 }
 
 /** The smallest range that contains the given messages and `extraTimes`. */
-export function spanOf(
+export function enclosingRange(
   messages: readonly Message[],
   extraTimes: readonly number[] = [],
 ): TimeRange {
@@ -136,9 +136,9 @@ const MAX_TRACE_MESSAGES = 400;
 
 /** The time range over which a value propagated. `selection` must hold the messages that carried it. */
 export function traceRange(run: Run, selection: readonly Message[], value: Value): TimeRange {
-  const { changes } = propagationOf(run, value);
+  const { changes } = getPropagation(run, value);
   const carriers = trimTrace(run, value, selection.slice(0, MAX_TRACE_MESSAGES));
-  return spanOf(carriers, [
+  return enclosingRange(carriers, [
     ...changes.map(({ timeMs }) => timeMs),
     // If the value was last lost to a kill, show the rest of the run: it never comes back.
     ...(changes.at(-1)?.isGain === false ? [run.endMs] : []),

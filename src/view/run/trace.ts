@@ -7,7 +7,7 @@ import { type Value } from "./carried-values.ts";
 const NO_PROPAGATION: Propagation = { broadcastMs: undefined, changes: [] };
 
 /** How a value propagated; empty if the value does not occur in the run. */
-export function propagationOf({ values }: Run, value: Value | undefined): Propagation {
+export function getPropagation({ values }: Run, value: Value | undefined): Propagation {
   return (value !== undefined && values.get(value)) || NO_PROPAGATION;
 }
 
@@ -18,7 +18,7 @@ export function holdersOf(
   atMs: number = Infinity,
 ): ReadonlySet<string> {
   const holders = new Set<string>();
-  for (const { node, timeMs, isGain } of propagationOf(run, value).changes) {
+  for (const { node, timeMs, isGain } of getPropagation(run, value).changes) {
     if (timeMs > atMs) break;
     if (isGain) holders.add(node);
     else holders.delete(node);
@@ -28,7 +28,7 @@ export function holdersOf(
 
 /** Time from a value's broadcast until every node holds it; undefined if that never happens. */
 export function propagationMs(run: Run, value: Value | undefined): number | undefined {
-  const { broadcastMs = NaN, changes } = propagationOf(run, value);
+  const { broadcastMs = NaN, changes } = getPropagation(run, value);
   let holders = 0;
   const last = changes.find(({ isGain }) => {
     holders += isGain ? 1 : -1;
@@ -60,7 +60,7 @@ export function trimTrace(
 ): readonly Message[] {
   const durationMs = propagationMs(run, value);
   if (durationMs === undefined) return messages;
-  let lastMs = (propagationOf(run, value).broadcastMs ?? NaN) + durationMs;
+  let lastMs = (getPropagation(run, value).broadcastMs ?? NaN) + durationMs;
   const end = messages.findIndex(({ sendMs, endMs }) => {
     if (sendMs > lastMs + Math.max(durationMs, 1)) return true;
     lastMs = Math.max(lastMs, sendMs, Math.min(endMs, run.endMs));

@@ -58,7 +58,7 @@ const NO_LISTS: readonly List[] = [];
 /** The first delivery of a value to a node. */
 interface Delivery {
   readonly timeMs: number;
-  /** The candidate field that held the value; undefined for a key that `valuesIn` knows. */
+  /** The candidate field that held the value; undefined for a key that `extractValues` knows. */
   readonly field: Field | undefined;
 }
 
@@ -74,7 +74,7 @@ const MAX_TUPLE_LENGTH = 3;
 /** Bounds the passes over the run. Each pass can expose fields that were consistent only with a rejected one. */
 const MAX_PASSES = 8;
 
-/** Adds the values under keys that `valuesIn` does not know to each server message. */
+/** Adds the values under keys that `extractValues` does not know to each server message. */
 export function addInferredValues(network: Pick<Network, "messages" | "events">): void {
   const { messages } = network;
   const broadcast = new Set<Value>();
@@ -87,7 +87,7 @@ export function addInferredValues(network: Pick<Network, "messages" | "events">)
   for (const message of messages) {
     const lists = itemAt(candidates, message.index).filter(({ field }) => !field.isRejected);
     if (lists.length === 0) continue;
-    // `valuesIn` takes a list under `message`, or an object in a list, for one value.
+    // `extractValues` takes a list under `message`, or an object in a list, for one value.
     const values = message.values.filter((value) => broadcast.has(value));
     for (const { items } of lists) for (const item of items) values.push(item);
     message.values = values.length === 1 ? values : [...new Set(values)];
@@ -111,7 +111,7 @@ class ListFinder {
     if (kind.isClient) return NO_LISTS;
     const firstList = body.indexOf("[");
     if (firstList < 0 || isEddyPush(message)) return NO_LISTS;
-    // Parsing is the slow part, so skip bodies whose only list `valuesIn` has already read.
+    // Parsing is the slow part, so skip bodies whose only list `extractValues` has already read.
     const isOnlyListRead = values.length > 1 && !body.includes("[", firstList + 1);
     if (isOnlyListRead && values.every((value) => this.#broadcast.has(value))) return NO_LISTS;
     const root = this.#rootByType.get(type) ?? new Field();

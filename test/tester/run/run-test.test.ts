@@ -247,8 +247,8 @@ describe("clients", () => {
         .toSorted(),
     ).toEqual([0, 1, 2, 3]);
     expect(indeterminate[0]).toMatchObject({ f: "broadcast", error: { name: "net-timeout" } });
-    const names = (await sent(options, silent)).filter((line) => line.endsWith("1"));
-    expect(names.some((line) => line.startsWith("c7>"))).toBeTrue();
+    const firstRequests = (await sent(options, silent)).filter((line) => line.endsWith(" 1"));
+    expect(firstRequests.some((line) => line.startsWith("c7>"))).toBeTrue();
   });
 
   test("classify errors as definite or indefinite, as Maelstrom does", async () => {
@@ -324,10 +324,10 @@ describe("a request that times out", () => {
     const silent = interceptRequests("read", () => {});
     const faulty = { faults: ["partition"], timeLimitSeconds: 20 } as const;
     expect((await run(faulty, silent)).end).toBe("complete");
-    const mostly = interceptRequests("read", ({ node, pass }) => {
+    const onlyN1Replies = interceptRequests("read", ({ node, pass }) => {
       if (node.id === "n1") pass();
     });
-    expect((await run({ timeLimitSeconds: 20 }, mostly)).end).toBe("complete");
+    expect((await run({ timeLimitSeconds: 20 }, onlyN1Replies)).end).toBe("complete");
   });
 });
 

@@ -17,10 +17,10 @@ import { excerpt } from "../../history/text.ts";
 import { type Clock, type ScheduledCall } from "../time.ts";
 import { type Delays } from "../jitter.ts";
 
-/** The services of an operating system, for a runner that emulates the node's process. */
+/** Lets a runner that emulates the node's process report its exit and its warnings. */
 export interface ProcessControl {
   readonly name: string;
-  /** Ends the node and reports the exit with an excerpt of its log. One argument is null. */
+  /** Ends the node and reports the exit with an excerpt of its log. Pass a code or a signal. */
   exit(exitCode: number | null, signal: string | null): void;
   /** `problem` completes a sentence that starts with "Node n1". */
   warn(kind: ProgramWarningKind, problem: string): void;

@@ -12,12 +12,12 @@ const TRACE_LINES = 20;
 /** Lines shown on each side of a reason that is further down, as in a long Python traceback. */
 const CONTEXT_LINES = 3;
 
-/** A trace this close above the last one probably caused it, as when a panic poisons a mutex. */
+/** A trace at most this far above the last one probably caused it, as with a poisoned mutex. */
 const CASCADE_LINES = 32;
 
 /**
- * Formats a log from its last stack trace on, or its tail if it has none. Returns "" for an empty
- * log. `path` is shown in the heading.
+ * Formats a log starting at its last stack trace, or its tail if it has none. Returns "" for an
+ * empty log. `path` is shown in the heading.
  */
 export function excerptLog(log: readonly string[], path: string): string {
   const lines = log.filter((line) => line !== "");
@@ -39,7 +39,7 @@ export function excerptLog(log: readonly string[], path: string): string {
 
 type LineRange = readonly [start: number, end: number];
 
-/** Returns the lines in `ranges` from index `from` on, and marks the gaps. */
+/** Returns the lines in `ranges`, starting at index `from`, and marks the gaps. */
 function selectLines(
   lines: readonly string[],
   from: number,

@@ -10,7 +10,7 @@ export interface StackTrace {
   readonly reasonIndex: number;
   /** For example "TypeError: Object of type set is not JSON serializable". */
   readonly reason: string;
-  /** True if the runtime says that nothing caught it. Otherwise the program may have logged it itself. */
+  /** True if the runtime reported it as uncaught. Otherwise the program may have logged it itself. */
   readonly isUncaught: boolean;
   /** True if the rest of the log is a dump of every goroutine. */
   readonly isGoPanic: boolean;
@@ -55,7 +55,7 @@ const MAX_HEADER_LINES = 8;
 export class StackTraceScanner {
   readonly #onTrace: (trace: StackTrace) => void;
   #index = -1;
-  /** The last few lines that belong to no trace so far. */
+  /** The last few lines that are not part of a trace. One of them may turn out to be a header. */
   readonly #recent: string[] = [];
   #latest: StackTrace | undefined;
   /** The Python traceback whose reason is still to come. */
