@@ -163,7 +163,7 @@ function checkLinKv({ calls }: WorkloadInput): WorkloadVerdict {
     validity,
     validText: `all operations on ${pluralize(keys.length, "key")} are linearizable`,
     unknownText: unknowns[0],
-    caveats: validity === true ? unmatchedCas(calls) : unknowns,
+    caveats: validity === true ? describeUnmatchedCas(calls) : unknowns,
     reasons: keys.flatMap(describeFailure),
     // Knossos races two algorithms and its per-key output depends on the winner, so it is not reproduced.
     toEdn: () =>
@@ -176,7 +176,7 @@ function checkLinKv({ calls }: WorkloadInput): WorkloadVerdict {
 }
 
 /** Maelstrom reports a run with no successful cas as invalid, even when the nodes are not at fault. */
-function unmatchedCas(calls: readonly Call[]): string[] {
+function describeUnmatchedCas(calls: readonly Call[]): string[] {
   const all = calls.filter(({ invocation }) => invocation.f === "cas");
   const isUnmatched = all.every(({ completion: { error = null } }) => {
     return isVector(error) && CAS_MISMATCH_ERRORS.some((code) => code === error[0]);
@@ -258,11 +258,11 @@ function describeFailure({ key, operations, failed, verdict }: KeyVerdict): Reas
   ];
   const changes = operations.filter(({ call }) => call.kind !== "read");
   const past = changes.filter((op) => op !== wrong && op.invoked < completion.index);
-  const setters = possible.flatMap((value) => past.findLast((op) => sets(value, op)) ?? []);
+  const setters = possible.flatMap((value) => past.findLast((op) => setsValue(value, op)) ?? []);
   if (setters.length > 0)
     sentences.push(`It was set by ${formatList(setters.map(describeOperation), "or")}.`);
-  const rejected = failed.findLast((op) => op.invoked < completion.index && sets(needed, op));
-  if (!isExplained && rejected !== undefined && !changes.some((op) => sets(needed, op))) {
+  const rejected = failed.findLast((op) => op.invoked < completion.index && setsValue(needed, op));
+  if (!isExplained && rejected !== undefined && !changes.some((op) => setsValue(needed, op))) {
     const error = formatValue(rejected.completion.error ?? null);
     sentences.push(
       `Only the ${describeOperation(rejected)} could explain it, but that failed with ${error} and must not take effect.`,
@@ -276,12 +276,12 @@ function describeFailure({ key, operations, failed, verdict }: KeyVerdict): Reas
       `Concurrent operations: ${formatList(concurrent.toReversed().map(describeOperation))}.`,
     );
   }
-  const source = past.findLast((op) => sets(needed, op));
+  const source = past.findLast((op) => setsValue(needed, op));
   return [{ text: sentences.join(" "), calls: [...(source ? [source] : []), ...setters, wrong] }];
 }
 
 /** True if the operation sets the register to `value`. */
-function sets(value: Edn, { call }: KeyOperation): boolean {
+function setsValue(value: Edn, { call }: KeyOperation): boolean {
   return call.kind !== "read" && isEqual(call.kind === "cas" ? call.to : call.value, value);
 }
 

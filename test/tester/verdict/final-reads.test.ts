@@ -55,6 +55,11 @@ describe("a final read that times out", () => {
     );
   });
 
+  test("says so if the node never replied at all", () => {
+    const onlyN0 = "@0 0 invoke broadcast 0\n@1000 0 ok broadcast 0";
+    expect(summarize(onlyN0 + N1_TIMES_OUT).headline).toStartWith("Unknown: n1 never replied, so");
+  });
+
   test.each([true, undefined])("is only a caveat if isFaithful is %p", (isFaithful) => {
     expect(summarize(BEFORE + N1_TIMES_OUT, { isFaithful })).toMatchObject({
       validity: true,

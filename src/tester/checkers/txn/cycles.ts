@@ -62,9 +62,12 @@ export function findWitnesses(graph: Graph): Witness[] {
 }
 
 /** Returns a shortest cycle of the smallest component that violates the model, if there is one. */
-function findViolation(graph: Graph, { mask, isExtended }: CycleTest): number[] | undefined {
-  const searched = isExtended ? withNonAdjacentRw(graph, mask) : graph;
-  const searchMask = isExtended ? ALL_EDGES : mask;
+function findViolation(
+  graph: Graph,
+  { mask, allowsNonAdjacentRw }: CycleTest,
+): number[] | undefined {
+  const searched = allowsNonAdjacentRw ? withNonAdjacentRw(graph, mask) : graph;
+  const searchMask = allowsNonAdjacentRw ? ALL_EDGES : mask;
   const components = cyclicComponents(searched, searchMask);
   const [smallest] = components.toSorted((left, right) => left.length - right.length);
   if (smallest === undefined) return undefined;
@@ -154,7 +157,7 @@ function shortestPath(
 const EDGE_PREFERENCE: readonly EdgeType[] = ["ww", "wr", "process", "realtime", "rw"];
 
 function toWitness(graph: Graph, cycle: readonly number[], test: CycleTest): Witness {
-  const allowed = test.mask | (test.isExtended ? EDGE_TYPES.rw : 0);
+  const allowed = test.mask | (test.allowsNonAdjacentRw ? EDGE_TYPES.rw : 0);
   const steps = cycle.map((source, index): Step => {
     const target = cycle[index + 1] ?? cycle[0] ?? source;
     const edges = [...graph.edgesFrom(source, allowed)].filter(([other]) => other === target);

@@ -134,7 +134,7 @@ export interface CycleTest {
   /** A bit mask of EDGE_TYPES. */
   readonly mask: number;
   /** For snapshot isolation: rw edges count too, as long as no two of them are adjacent. */
-  readonly isExtended: boolean;
+  readonly allowsNonAdjacentRw: boolean;
 }
 
 const { ww, wr, rw, process, realtime } = EDGE_TYPES;
@@ -155,8 +155,8 @@ export const CYCLE_TESTS: readonly CycleTest[] = [
   cycleTest("strong-serializable", ww | wr | rw | realtime),
 ];
 
-function cycleTest(model: string, mask: number, isExtended = false): CycleTest {
-  return { model, mask, isExtended };
+function cycleTest(model: string, mask: number, allowsNonAdjacentRw = false): CycleTest {
+  return { model, mask, allowsNonAdjacentRw };
 }
 
 /** The models to check when a run specifies none. */

@@ -91,8 +91,9 @@ function analyzeHistory(
   const anomalies = all.filter(({ type }) => forbidden.has(type) || UNKNOWN_TYPES.has(type));
   const isInvalid = anomalies.some(({ type }) => forbidden.has(type));
   // For registers, Maelstrom treats every reported anomaly as an error, even an empty graph.
-  const isEmpty = write === "w" && anomalies.includes(EMPTY_GRAPH);
-  const validity = isInvalid || isEmpty ? false : anomalies.length > 0 ? "unknown" : true;
+  const isEmptyRegisterGraph = write === "w" && anomalies.includes(EMPTY_GRAPH);
+  const validity =
+    isInvalid || isEmptyRegisterGraph ? false : anomalies.length > 0 ? "unknown" : true;
   return { validity, anomalies, ...modelBoundary(new Set(all.map(({ type }) => type))) };
 }
 
@@ -109,8 +110,9 @@ export function checkTransactions(
   const { validity, anomalies, error } = findings;
   const models = (consistencyModels ?? DEFAULT_MODELS).join(" and ");
   // If no transaction succeeded, the summary already explains why the graph is empty.
-  const isEmpty = anomalies.length === 1 && transactions.some(({ type }) => type === "ok");
-  const reportable = anomalies.filter((anomaly) => isEmpty || anomaly !== EMPTY_GRAPH);
+  const reportsEmptyGraph =
+    anomalies.length === 1 && transactions.some(({ type }) => type === "ok");
+  const reportable = anomalies.filter((anomaly) => reportsEmptyGraph || anomaly !== EMPTY_GRAPH);
   const reported = [...Map.groupBy(reportable, ({ type }) => type)].flatMap(([type, ofType]) => {
     // Deduplicate by text: one transaction can exhibit the same anomaly twice.
     const byText = new Map<string, CycleAnomaly>();
