@@ -258,7 +258,7 @@ function explainUnavailability({ availability, firstUnavailable: call }: Verdict
   const cause = error === undefined ? "" : `: ${excerpt(formatError(error))}`;
   const result = hasTimedOut(call) ? "timed out" : `failed${cause}`;
   return {
-    text: `${text}. The first that did not was ${request}, sent to ${formatNode(call.node)} at ${formatSeconds(timeNs)} s, which ${result}`,
+    text: `${text}. First unsuccessful operation: ${request}, sent to ${formatNode(call.node)} at ${formatSeconds(timeNs)} s, which ${result}`,
     calls: [call],
   };
 }

@@ -253,7 +253,7 @@ describe("reasons and caveats", () => {
       "1 value read but never broadcast: 7",
       "1 value duplicated within a single read: 0",
       "value 0 vanished from worker 0 after a read had returned it (the first of 2 such cases)",
-      "only 80.0% of operations succeeded, below the --availability target. The first that did not was broadcast, sent to worker 0 at 0.300 s, which failed",
+      "only 80.0% of operations succeeded, below the --availability target. First unsuccessful operation: broadcast, sent to worker 0 at 0.300 s, which failed",
     ]);
   });
 
@@ -313,7 +313,7 @@ describe("reasons and caveats", () => {
       0 does read [0]`;
     const options = { availability: "total", nodes: ["n0", "n1"], concurrency: 2 } as const;
     const [reason] = summarizeVerdict(checkBroadcast(lines, options)).reasons;
-    expect(reason?.text).toEndWith(`was broadcast 1, sent to n1 at 0.002 s, which ${result}`);
+    expect(reason?.text).toEndWith(`: broadcast 1, sent to n1 at 0.002 s, which ${result}`);
     expect(reason?.calls?.map(({ invocation }) => invocation.index)).toEqual([2]);
   });
 
