@@ -86,6 +86,9 @@ function duplicatesToEdn(duplicates: readonly Duplicate[]): EdnMap {
   return new EdnMap(listed.map(({ id, calls }) => [id, calls.length]));
 }
 
+/** A node may return one ID to every request, and the report searches the journal for each call. */
+const MAX_LINKED_CALLS = 8;
+
 /** Describes the duplicates in order of first appearance, with the nodes that returned them. */
 function describeDuplicates(duplicates: readonly Duplicate[]): readonly Reason[] {
   return describeFirstFew<Duplicate, Reason>(
@@ -93,7 +96,7 @@ function describeDuplicates(duplicates: readonly Duplicate[]): readonly Reason[]
     ({ id, calls }) => {
       const sources = calls.map((call) => `by ${formatNode(call.node)} (${formatCallTimes(call)})`);
       const text = `ID ${formatValue(id)} was returned ${formatTimes(calls.length)}: ${formatList(sources)}`;
-      return { text, calls };
+      return { text, calls: calls.slice(0, MAX_LINKED_CALLS) };
     },
     (others) => ({ text: `${pluralize(others.length, "more duplicated ID")}` }),
   );

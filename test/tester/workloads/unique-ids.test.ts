@@ -108,3 +108,12 @@ function crashNote(a: string, b: string): string {
     "Use only numbers or only strings as IDs"
   );
 }
+
+test("an ID that every request receives links only its first few operations", () => {
+  const history = parseShorthand("0 does generate 7\n".repeat(100).trim());
+  const [reason] = checkWorkload("unique-ids", history).reasons;
+  expect(reason?.text).toStartWith("ID 7 was returned 100 times");
+  expect(reason?.calls?.map(({ invocation }) => invocation.index)).toEqual([
+    0, 2, 4, 6, 8, 10, 12, 14,
+  ]);
+});
