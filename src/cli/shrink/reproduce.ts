@@ -1,6 +1,7 @@
 /** Builds the command that reproduces a minimal run's failure, and passes once the bug is fixed. */
 
 import { type FailedAttempt, withControlOperations, type Minimal } from "../../tester/tester.ts";
+import { ExitCode, exitCodeFor } from "../exit.ts";
 import { type Trial } from "../search/pool.ts";
 import { type TestCommand } from "../test/settings.ts";
 import { planCommand, testArgs } from "./plan-command.ts";
@@ -14,6 +15,12 @@ export interface Reproduction {
   readonly command: TestCommand;
   /** Starts with "test". Repeats the test if the failure is flaky. */
   readonly args: readonly string[];
+}
+
+/** The exit code that `eddy test` gives this run. */
+export function exitCodeOf({ outcome, checked }: Trial): number {
+  const hasExitedEarly = outcome.violations.some(({ kind }) => kind === "early-exit");
+  return hasExitedEarly ? ExitCode.failed : exitCodeFor(checked.summary.validity);
 }
 
 export function reproductionOf(minimal: Minimal<Trial>, shown: FailedAttempt<Trial>): Reproduction {

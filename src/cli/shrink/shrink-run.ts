@@ -22,8 +22,7 @@ import { ExitCode } from "../exit.ts";
 import { type Pool, type Trial } from "../search/pool.ts";
 import { type TestCommand } from "../test/settings.ts";
 import { planCommand } from "./plan-command.ts";
-import { reproductionOf } from "./reproduce.ts";
-import { exitCodeOf } from "./store-trial.ts";
+import { exitCodeOf, reproductionOf } from "./reproduce.ts";
 
 export interface FailedRun {
   readonly command: TestCommand;

@@ -4,15 +4,9 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { operationValue } from "../../tester/tester.ts";
 import { formatResults, Store, writeText } from "../../tester/system.ts";
-import { ExitCode, exitCodeFor } from "../exit.ts";
 import { writeReportAndPlots } from "../report.ts";
 import { type Trial } from "../search/pool.ts";
-
-/** The exit code that `eddy test` gives this run. */
-export function exitCodeOf({ outcome, checked }: Trial): number {
-  const hasExitedEarly = outcome.violations.some(({ kind }) => kind === "early-exit");
-  return hasExitedEarly ? ExitCode.failed : exitCodeFor(checked.summary.validity);
-}
+import { exitCodeOf } from "./reproduce.ts";
 
 /** Writes the run with its logs, report and plots to the command's store. Returns its directory. */
 export function storeTrial(trial: Trial): string {

@@ -77,10 +77,9 @@ class NodeActivity {
   }
 
   received(origin: Exchange | undefined, timeMs: number): void {
-    if (this.#sendsSinceInput > 0 || timeMs - this.#lastInputMs > REACTION_MS) {
-      this.#inputs = [];
-      this.#hasPeerInput = false;
-    }
+    const hasReacted = this.#sendsSinceInput > 0;
+    if (hasReacted) this.#inputs = [];
+    if (hasReacted || timeMs - this.#lastInputMs > REACTION_MS) this.#hasPeerInput = false;
     this.#sendsSinceInput = 0;
     this.#lastInputMs = timeMs;
     this.#inputs = this.#inputs.filter((input) => this.#pending.includes(input));
@@ -99,7 +98,7 @@ class NodeActivity {
   attributeSend(timeMs: number): Exchange | undefined {
     const isReaction = timeMs - this.#lastInputMs <= REACTION_MS;
     const inputs = isReaction ? this.#inputs : [];
-    const open = inputs.filter((input) => this.#pending.includes(input));
+    const open = this.#inputs.filter((input) => this.#pending.includes(input));
     const turn = this.#sendsSinceInput++;
     if (isReaction && this.#hasPeerInput) return open[turn];
     // With nothing pending, the node is finishing a request that it has already acknowledged.

@@ -107,6 +107,7 @@ function startActions({ kind, nodes, cuts, probability = 0, drop }: FaultRecord)
 
 /** One action for each group of receivers that is cut off from the same senders. */
 function cutActions(cuts: FaultRecord["cuts"]): FaultAction[] {
+  const cutOff = new Map(cuts);
   const effective = cuts.filter(([, senders]) => senders.length > 0);
   const groups = [...Map.groupBy(effective, ([, senders]) => setKey(senders)).values()].map(
     (group) => ({ senders: group[0]?.[1] ?? [], receivers: group.map(([receiver]) => receiver) }),
@@ -116,8 +117,13 @@ function cutActions(cuts: FaultRecord["cuts"]): FaultAction[] {
       (other) =>
         setKey(other.senders) === setKey(receivers) && setKey(other.receivers) === setKey(senders),
     );
-    if (reverse < 0) return [{ action: "cut-one-way", nodes: senders, to: receivers }];
-    return reverse < index ? [] : [{ action: "cut", nodes: receivers, from: senders }];
+    const isMutual = senders.every((sender) =>
+      receivers.every((receiver) => cutOff.get(sender)?.includes(receiver)),
+    );
+    if (!isMutual) return [{ action: "cut-one-way", nodes: senders, to: receivers }];
+    return reverse >= 0 && reverse < index
+      ? []
+      : [{ action: "cut", nodes: receivers, from: senders }];
   });
 }
 

@@ -26,8 +26,8 @@ const MAX_GUESS_SECONDS = 10;
 const TRICKLE_LENGTH = 6;
 const TRICKLE_INTERVAL_MS = 70;
 
-/** Enough latency to place an operation reliably between the sending and the delivery of a message. */
-const IN_FLIGHT_LATENCY_MS = 100;
+/** Enough to place an operation while a message is in flight, on an idle machine and on a busy one. */
+const IN_FLIGHT_LATENCIES_MS = [100, 400];
 
 type Load = readonly PlannedOperation[];
 
@@ -50,7 +50,9 @@ export function guesses(recorded: Plan): readonly Plan[] {
   return [
     // Most gossip bugs need no latency, and are easier to follow without it.
     ...(isSet ? plain : races),
-    ...readsDuringReplication(pair),
+    ...IN_FLIGHT_LATENCIES_MS.flatMap((ms) =>
+      readsDuringReplication(pair, Math.max(latencyMs, ms)),
+    ),
     withLoad(pair, trickle(pair), []),
     ...plain
       .filter(({ faults }) => faults.length > 0 && longSeconds > 1)
@@ -110,12 +112,11 @@ function trickle({ options: { workload, nodes } }: Plan): Load {
  * Two writes at one node, and a read at the other while they are in flight. The read waits in the
  * node's inbox behind the first message, and then overtakes the second.
  */
-function readsDuringReplication(pair: Plan): readonly Plan[] {
+function readsDuringReplication(pair: Plan, latencyMs: number): readonly Plan[] {
   const { workload, nodes } = pair.options;
   const [writer, reader] = nodes;
   const read = sampleRead(workload);
   if (writer === undefined || reader === undefined || read === undefined) return [];
-  const latencyMs = Math.max(pair.options.latencyMs, IN_FLIGHT_LATENCY_MS);
   const writes = [sampleWrite(workload, 0), sampleWrite(workload, 1)];
   const txn = writes.flatMap(microOperationsOf).filter(([f]) => f !== "r");
   return [...(txn.length > 0 ? [[{ type: "txn", txn }]] : []), writes].map((bodies) => {

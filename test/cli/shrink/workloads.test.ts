@@ -1,9 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import { Node, type Body } from "eddy";
 import { parseRecordedArgs } from "../../../src/cli/shrink/plan-command.ts";
-import { testCountFor } from "../../../src/cli/shrink/reproduce.ts";
+import { exitCodeOf, testCountFor } from "../../../src/cli/shrink/reproduce.ts";
 import { type Shrunk } from "../../../src/cli/shrink/shrink-run.ts";
-import { exitCodeOf } from "../../../src/cli/shrink/store-trial.ts";
 import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
 import { expectShrunk, runTrial, shrinkInProcess } from "./in-process.ts";
 

@@ -1,0 +1,62 @@
+import { expect, test } from "bun:test";
+import { type PacketContent } from "../../../src/tester/run/network.ts";
+import { findExchanges, type NetworkEvent } from "../../../src/tester/shrink/exchanges.ts";
+
+type Message = readonly [timeMs: number, src: string, dest: string, content: PacketContent];
+
+/** Delivers each message at once. Returns the `msg_id`s that each client request caused. */
+function causedIds(messages: readonly Message[]): readonly (readonly unknown[])[] {
+  const events = messages.flatMap(([timeMs, src, dest, content], id): NetworkEvent[] => [
+    { type: "send", id, src, dest, content, body: "", timeMs },
+    { type: "recv", id, src, dest, content, body: "", timeMs },
+  ]);
+  return findExchanges(events)
+    .filter(({ request }) => request.src.startsWith("c"))
+    .map(({ caused }) => caused.map(({ request }) => request.content["msg_id"]));
+}
+
+const TWO_REQUESTS: readonly Message[] = [
+  [0, "c1", "n0", { msg_id: 1 }],
+  [0, "c2", "n0", { msg_id: 1 }],
+];
+
+test("follows concurrent requests through their replies, however slow the node", () => {
+  const ids = causedIds([
+    ...TWO_REQUESTS,
+    [200, "n0", "lin-kv", { msg_id: 10 }],
+    [200, "n0", "lin-kv", { msg_id: 20 }],
+    [210, "lin-kv", "n0", { in_reply_to: 20 }],
+    [210, "n0", "lin-kv", { msg_id: 21 }],
+    [220, "lin-kv", "n0", { in_reply_to: 10 }],
+    [220, "n0", "lin-kv", { msg_id: 11 }],
+  ]);
+  expect(ids).toEqual([
+    [10, 11],
+    [20, 21],
+  ]);
+});
+
+test("follows requests that a node handles one at a time", () => {
+  const ids = causedIds([
+    ...TWO_REQUESTS,
+    [0, "n0", "lin-kv", { msg_id: 10 }],
+    [10, "lin-kv", "n0", { in_reply_to: 10 }],
+    [10, "n0", "c1", { in_reply_to: 1 }],
+    [10, "n0", "lin-kv", { msg_id: 20 }],
+  ]);
+  expect(ids).toEqual([[10], [20]]);
+});
+
+test("does not attribute a reaction to a peer, or a later timer, to a client", () => {
+  const ids = causedIds([
+    [0, "c1", "n0", { msg_id: 1 }],
+    [0, "n0", "c1", { in_reply_to: 1 }],
+    [0, "n0", "n1", { msg_id: 10 }],
+    [200, "n0", "n1", { msg_id: 11 }],
+    [300, "n1", "n0", { msg_id: 5 }],
+    [300, "c2", "n0", { msg_id: 1 }],
+    [300, "n0", "c2", { in_reply_to: 1 }],
+    [300, "n0", "n2", { msg_id: 12 }],
+  ]);
+  expect(ids).toEqual([[10], []]);
+});
