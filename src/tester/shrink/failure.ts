@@ -198,6 +198,7 @@ function workloadFailures(verdict: Verdict, calls: readonly Call[]): Failure[] {
       return counterFailures(verdict, calls);
     case "kafka":
       return keywordsAt(verdict, "error-types")
+        .filter((type) => !INCONCLUSIVE_ANOMALIES.has(type))
         .filter((type) => type !== "unseen" || hasUnseenSend(verdict, calls))
         .map((type): Failure => {
           const failure = safety(type, KAFKA_TITLES[type] ?? type.replaceAll("-", " "));

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { makeNode as makeProxy } from "../../../../src/examples/lin-kv-proxy.ts";
 import { makeNode as makeLog } from "../../../../src/examples/log.ts";
 import { pairCalls, type Call } from "../../../../src/tester/history/calls.ts";
-import { toJson } from "../../../../src/tester/history/edn.ts";
+import { toJson, type Json } from "../../../../src/tester/history/edn.ts";
 import { formatScenario, parseScenario } from "../../../../src/tester/run/faults/scenario.ts";
 import { runVirtual } from "../../../../src/tester/virtual.ts";
 import { completeOptions } from "../../../../src/tester/workloads/test-options.ts";
@@ -30,7 +30,7 @@ async function play(
   );
 }
 
-function pollOf(...messages: readonly number[]): unknown {
+function pollOf(...messages: readonly number[]): Json {
   return [["poll", { k: messages.map((msg) => [expect.any(Number), msg]) }]];
 }
 
