@@ -29,7 +29,7 @@ function openStream(fd: number, onClosed: (error?: Error) => void): Stream {
   return {
     isTerminal,
     print(text) {
-      stream.write(isTerminal ? printable(text).replaceAll(ESCAPED_COLOUR, "\u001b") : text);
+      stream.write(isTerminal ? escapeExceptColours(text) : text);
       stream.flush();
     },
     // styleText's own check only considers stdout.
@@ -40,8 +40,14 @@ function openStream(fd: number, onClosed: (error?: Error) => void): Stream {
 
 const COLOURS = { success: "green", failure: "red", warning: "yellow" } as const;
 
-/** Matches the ESC of our colour codes after `printable` has escaped it. */
-const ESCAPED_COLOUR = /\\u001b(?=\[3[1239]m)/gu;
+const ESC = "\u001b";
+const COLOUR_CODE = new RegExp(`(${ESC}\\[3[1239]m)`, "u");
+
+function escapeExceptColours(text: string): string {
+  // The capture group puts the colour codes at the odd indexes.
+  const parts = text.split(COLOUR_CODE);
+  return parts.map((part, index) => (index % 2 === 0 ? printable(part) : part)).join("");
+}
 
 /** Dumb terminals, such as those embedded in editors, cannot redraw a line. */
 function isDumb(): boolean {

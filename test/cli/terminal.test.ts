@@ -110,6 +110,11 @@ describe("on a terminal", () => {
     expect(output).not.toContain("\u001b[2J");
   });
 
+  test("leaves a node's escaped colour code escaped", async () => {
+    const script = ["--log-stderr", "--command", "printf '%s\\n' '\\u001b[31mred' >&2; exit 1"];
+    expect(await runInTerminal([...REAL, ...script])).toContain("n0\t\\u001b[31mred");
+  });
+
   test("escapes control sequences in directory names", async () => {
     const runDir = join(directory, "store/broadcast/\u001b[2J");
     cpSync(join(import.meta.dir, "../recorded/grid-5"), runDir, { recursive: true });
