@@ -32,7 +32,8 @@ export function generateOperations(
   const planned = generateTimes(random, options, count, maxMs).map((atMs) => {
     return { atMs, worker: random.pick(active), body: nextRequest() };
   });
-  const keys = [...new Set(planned.flatMap(({ body }) => body["key"] ?? []))];
+  const sentKeys = new Set(planned.flatMap(({ body }) => body["key"] ?? []));
+  const keys = sentKeys.size > 0 ? [...sentKeys] : ["0"];
   return planned.flatMap(({ atMs, worker, body }) => {
     const step = { atMs, node: nodes[worker % nodes.length] ?? "", client: `p${worker}` };
     // A Kafka client polls only the keys that it has been assigned.
