@@ -173,6 +173,8 @@ export class Stage {
 function focusShrunkRun(viewer: ViewerState): void {
   const { stopped, values } = viewer.run.record;
   if (stopped !== undefined || values.texts.length > 0) showInitialFocus(viewer);
+  // On a linear time axis, the recovery period would squeeze a race into a single line.
+  else viewer.change({ isEvenlySpaced: true });
 }
 
 /** Shows the start of the run and disables the viewer, so that it cannot give away a lesson's answer. */
