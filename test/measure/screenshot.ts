@@ -10,16 +10,16 @@ const PATH = join(ROOT, ".github/play.webp");
 const NODE = join(ROOT, "src/examples/broadcast.mjs");
 
 /** n4 is partitioned from the rest while a value spreads. */
-const RUN = ["--node-count", "5", "--topology", "grid"];
+const RUN = ["--node-count", "5", "--topology", "grid", "--recovery", "10"];
 const SCENARIO = "0s cut n4 from rest; 100ms broadcast 7 at n0; 1s heal";
 
 const url = Promise.withResolvers<string>();
 const server = new Process(["play", "--bin", NODE, ...RUN, "--scenario", SCENARIO], url.resolve);
 const browser = await launchBrowser();
 try {
-  // GitHub displays the image at about this width. The scale factor keeps it sharp on HiDPI screens.
+  // A small window, because GitHub scales the image down. The scale factor keeps it sharp on HiDPI screens.
   const page = await browser.newPage({
-    viewport: { width: 1060, height: 680 },
+    viewport: { width: 1160, height: 720 },
     deviceScaleFactor: 2,
     reducedMotion: "reduce",
   });
