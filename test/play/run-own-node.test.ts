@@ -19,6 +19,7 @@ import { emptyDirectory } from "../support/directory.ts";
 import { Process } from "../support/process.ts";
 
 const NODE = join(import.meta.dir, "flawed-node.ts");
+const ELECTING_NODE = join(import.meta.dir, "electing-node.ts");
 
 const directory = emptyDirectory();
 let server: Process | undefined;
@@ -101,6 +102,13 @@ test("a node that syncs slowly gets the full recovery period, unless the user ch
 test("a message storm that latency throttles is still reported", async () => {
   const { run } = await serve("--bin", NODE, "--node-count", "2", "--", "storm");
   expect((await run()).record.stopped).toStartWith("Message storm");
+});
+
+test("a lin-kv cluster gets time to elect a leader", async () => {
+  const { run } = await serve("--bin", ELECTING_NODE, "-w", "lin-kv", "--node-count", "1");
+  const { record, notes } = await run();
+  expect(record.verdict.validity).toBe("valid");
+  expect(notes).toEqual([expect.stringContaining("to elect a leader")]);
 });
 
 test("explains that a restarted node has no topology, and keeps --build in the copied command", async () => {
