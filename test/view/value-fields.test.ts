@@ -8,13 +8,18 @@ import { exchange, type Sent } from "./exchange.ts";
 
 const { record: base } = await recordRun({ nodes: nodeNames(2), timeLimitSeconds: 0 }, "local");
 
-/** Clients give 1 and 2 to n0, and 0 to n1. Then n0 sends `payload` to n1, and a client reads n1. */
-function runWith(payload: Body, read: readonly number[] = [0, 1, 2]): Run {
+/** Clients give 1 and 2 to n0, and 0 to n1. Then n0 sends `payload` to n1, `later` follows, and n1 is read. */
+function runWith(
+  payload: Body,
+  read: readonly number[] = [0, 1, 2],
+  later: readonly Sent[] = [],
+): Run {
   const sent: readonly Sent[] = [
     ["c0", "n0", { type: "broadcast", message: 1 }],
     ["c0", "n0", { type: "broadcast", message: 2 }],
     ["c1", "n1", { type: "broadcast", message: 0 }],
     ["n0", "n1", { type: "sync", ...payload }],
+    ...later,
     ["c1", "n1", { type: "read", msg_id: 1 }],
     ["n1", "c1", { type: "read_ok", in_reply_to: 1, messages: read }],
   ];
@@ -46,6 +51,11 @@ test.each([
   ["a digest whose items the receiver does not gain", { have: [1, 2] }, [0]],
 ])("does not mistake %s for values", (_, payload, read) => {
   expect(carried(runWith(payload, read))).toEqual([]);
+});
+
+test("rejects a field whose items the sender knew only from a rejected field", () => {
+  const { messages } = runWith({ have: [1, 2] }, [0], [["n1", "n0", { type: "pull", want: [1] }]]);
+  expect(messages.find(({ type }) => type === "pull")?.values).toEqual([]);
 });
 
 test("reports a node's values as uncertain if the protocol encodes them", () => {
