@@ -271,13 +271,16 @@ export class ViewerState {
   /** Moves to the next or previous event among the visible messages, and selects its message. */
   step(direction: 1 | -1): void {
     const { selection, cursorMs } = this.#view;
-    const events = selection.flatMap((message) => [
-      { message, timeMs: message.sendMs },
-      { message, timeMs: message.endMs },
-    ]);
-    const [next] = events
-      .filter(({ timeMs }) => (timeMs - cursorMs) * direction > 0 && timeMs < Infinity)
-      .toSorted((a, b) => (a.timeMs - b.timeMs) * direction);
+    let next: { readonly message: Message; readonly timeMs: number } | undefined;
+    let minDistanceMs = Infinity;
+    for (const message of selection) {
+      for (const timeMs of [message.sendMs, message.endMs]) {
+        const distanceMs = (timeMs - cursorMs) * direction;
+        if (distanceMs <= 0 || distanceMs >= minDistanceMs) continue;
+        minDistanceMs = distanceMs;
+        next = { message, timeMs };
+      }
+    }
     if (next === undefined) return;
     this.change({ selected: next.message, openNode: undefined, isPlaying: false });
     this.moveTo(next.timeMs);
