@@ -192,7 +192,7 @@ const GC_THRESHOLD_BYTES = 150e6;
 
 /**
  * Forces a collection between the phases of a long run, so that one phase's garbage does not add to
- * the next's peak.
+ * the peak memory of the next.
  */
 export function freeMemory(): void {
   if (process.memoryUsage.rss() > GC_THRESHOLD_BYTES) Bun.gc(true);

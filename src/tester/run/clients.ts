@@ -155,7 +155,7 @@ export class Client {
     this.#context.incidents.warn("unmatched-answer", src, text);
   }
 
-  /** Warns about a malformed reply, or about an error code that leaves a write indeterminate by accident. */
+  /** Warns about a malformed reply, or about an unknown error code, which makes a write indeterminate. */
   #warnAbout(type: string, reply: PacketContent, error: RequestError): void {
     const { node } = this;
     const { incidents } = this.#context;

@@ -1,7 +1,4 @@
-/**
- * The details panel for a hovered message or node. Clicking pins the panel, which then keeps updating as playback
- * advances.
- */
+/** The details panel for a hovered message or node. Clicking pins it, and it then follows the playback cursor. */
 
 import { describeMessage, describeNode } from "../run/descriptions.ts";
 import { button, element } from "./dom.ts";

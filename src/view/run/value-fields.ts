@@ -87,7 +87,7 @@ export function addInferredValues(network: Pick<Network, "messages" | "events">)
   for (const message of messages) {
     const lists = itemAt(candidates, message.index).filter(({ field }) => !field.isRejected);
     if (lists.length === 0) continue;
-    // `extractValues` takes a list under `message`, or an object in a list, for one value.
+    // Drop what `extractValues` mistook for a single value: a list under `message`, or an object in a list.
     const values = message.values.filter((value) => broadcast.has(value));
     for (const { items } of lists) for (const item of items) values.push(item);
     message.values = values.length === 1 ? values : [...new Set(values)];
@@ -151,7 +151,7 @@ class ListFinder {
   }
 }
 
-/** Rejects fields until the run contradicts none of the rest. Returns false if none is left, or after `MAX_PASSES`. */
+/** Rejects contradicted fields until the rest are consistent. Returns false if none is left or the passes run out. */
 function rejectUntilConsistent(
   network: Pick<Network, "messages" | "events">,
   candidates: Candidates,
@@ -181,7 +181,7 @@ function rejectContradicted(
   for (let eventIndex = 0; eventIndex < events.length; eventIndex++) {
     const message = itemAt(events, eventIndex);
     const { index, src, dest, kind, body, values, sendIndex, endMs } = message;
-    // What the nodes have is unknown once a body is missing.
+    // After a message with no recorded body, the nodes' values are unknown.
     if (body === undefined && !kind.isClient) break;
     const lists = itemAt(candidates, index);
     if (lists.length === 0 && !kind.isClient && values.length === 0) continue;
