@@ -105,14 +105,17 @@ class Shrinker {
 
   async shrink(): Promise<Shrunk | NotShrunk> {
     const { pool, onFallback } = this.#options;
-    const canTurnToRealTime = pool.clock === "virtual" && pool.hasRealTime;
+    // A failure that occurred in virtual time is known to show there.
+    const canTurnToRealTime =
+      pool.clock === "virtual" && pool.hasRealTime && !this.#run.command.isVirtual;
     const found = await this.#search(pool.clock === "real", canTurnToRealTime);
     if (found === "slow") return this.#notShrunk(found);
     if (found === undefined) {
       if (!canTurnToRealTime || this.#end.aborted) return this.#notShrunk(found);
-      onFallback?.(
-        "The failure does not show in virtual time, so the search continues in real time.",
-      );
+      const reason = this.#hasPassed(VIRTUAL_GIVE_UP_FRACTION)
+        ? "No run has failed in virtual time so far"
+        : "The failure does not show in virtual time";
+      onFallback?.(`${reason}, so the search continues in real time.`);
     } else {
       const realTime = await this.#replay(found);
       const isSpurious = realTime === "not-reproduced" && isTimeout(found.shown.failure);
@@ -225,7 +228,7 @@ class Shrinker {
 
   #notShrunk(result: "slow" | undefined): NotShrunk {
     const { seconds } = this.#options;
-    const isLate = performance.now() - this.#startMs >= seconds * 1000 * REAL_HURRY_FRACTION;
+    const isLate = this.#hasPassed(REAL_HURRY_FRACTION);
     const reason = result ?? (isLate || this.#end.aborted ? "out-of-time" : "not-reproduced");
     const advice = {
       slow:
@@ -238,6 +241,11 @@ class Shrinker {
       reason,
       text: `No smaller run failed in the same way (${this.#effort()}). ${advice[reason]}`,
     };
+  }
+
+  #hasPassed(fraction: number): boolean {
+    // A timer may fire a little early.
+    return performance.now() - this.#startMs >= this.#options.seconds * 1000 * fraction - 10;
   }
 
   #deadline(fraction: number): AbortSignal {

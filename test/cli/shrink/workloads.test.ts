@@ -86,7 +86,7 @@ describe("counters", () => {
 
   test("a retried cas shrinks to one add, and keeps the latency that it needs", async () => {
     const { title, plan } = await shrink(
-      "-w g-counter --latency 150 --node-count 1 --time-limit 3 --seed 2",
+      "-w g-counter --latency 150 --node-count 1 --time-limit 3 --seed 4",
       casCounter("lin-kv", 250),
     );
     expect([title, plan.operations.length, plan.options.latencyMs]).toEqual([
