@@ -71,10 +71,19 @@ describe.if(canTrace)("a traced node", () => {
     ["closes stdout", "init; exec >&-; sleep 100", /closed stdout but is still running/u],
     ["closes stdin", "init; exec <&-; sleep 100", /closed stdin but is still running/u],
     ["prints text", "echo hello; sleep 100", /not a valid message[^]*hello/u],
+    ["prints text forever", "exec yes 'a line of text'", /not a valid message[^]*a line of text/u],
     ["never replies", "sleep 100", /did not reply to init/u],
   ])("that %s gets the same diagnosis as in real time", async (_, script, expected) => {
     const { exitCode, output } = await runTest(...ECHO, ...shellNode(script));
     expect([exitCode, output]).toEqual([3, expect.stringMatching(expected)]);
+  });
+
+  test("whose interpreter is missing gets the same diagnosis as in real time", async () => {
+    const path = join(directory, "orphan");
+    writeFileSync(path, "#!/no/such/shell\n", { mode: 0o755 });
+    const { exitCode, output } = await runTest(...ECHO, "--bin", path);
+    expect(exitCode).toBe(3);
+    expect(output.replaceAll(/\s+/gu, " ")).toContain("an interpreter that does not exist");
   });
 
   test("that spins ends the run without being blamed", async () => {

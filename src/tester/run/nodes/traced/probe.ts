@@ -1,6 +1,6 @@
 /** Checks that this kernel, and the container if there is one, lets eddy trace its children. */
 
-import { constants } from "node:os";
+import { explainLimit } from "../failures.ts";
 import { SYS } from "./arch/index.ts";
 import { close } from "./linux/files.ts";
 import { SyscallError } from "./linux/libc.ts";
@@ -34,10 +34,12 @@ export function findObstacle(): string | undefined {
 }
 
 function describeObstacle(error: unknown): string {
+  const limit = explainLimit(error);
+  if (limit !== undefined) return limit;
   if (!(error instanceof SyscallError)) {
     return `this system does not let eddy inspect its children (${String(error)}). ${CONTAINER_HINT}`;
   }
-  if (error.errno === constants.errno.ENOSYS) {
+  if (error.code === "ENOSYS") {
     return `this kernel lacks the ${error.syscall} system call. Linux 5.6 or later has it. ${CONTAINER_HINT}`;
   }
   const yama = error.syscall === "ptrace" ? "; on a host, set kernel.yama.ptrace_scope to 1" : "";

@@ -10,6 +10,7 @@ import {
   NO_SUCH_THREAD,
   pollThread,
   reap,
+  reapGroup,
   STILL_RUNNING,
   waitUninterrupted,
 } from "./linux/ptrace.ts";
@@ -21,21 +22,25 @@ export class ProcessTree {
   /** In order of creation, which keeps scheduling independent of thread IDs. */
   threads: Thread[] = [];
   readonly processes: Set<Process> = new Set();
+  readonly root: Process;
   /** The wait status of the first process, once it has exited. */
   exitStatus: number | undefined;
 
   readonly #timers: TimerTable;
 
-  /** Takes ownership of a stopped process. */
+  /** Takes ownership of a stopped process that leads a process group. */
   constructor(pid: number, timers: TimerTable) {
     this.#timers = timers;
-    this.#addProcess(pid, undefined);
+    this.root = this.#addProcess(pid, undefined);
   }
 
-  /** Adds the thread or process that a fork, vfork or clone event reports, and returns its process. */
-  addCreatedBy(creator: Thread): Process {
+  /**
+   * Adds the thread or process that a fork, vfork or clone event reports, and returns its process.
+   * Returns undefined if the creator or the new thread was killed first.
+   */
+  addCreatedBy(creator: Thread): Process | undefined {
     const tid = createdThreadId(creator.tid);
-    waitUninterrupted(tid);
+    if (tid === undefined || !isStopped(waitUninterrupted(tid))) return undefined;
     const { process } = creator;
     const isSibling = syscall(SYS.tgkill, process.pid, tid, 0) === 0;
     if (!isSibling) return this.#addProcess(tid, process);
@@ -75,11 +80,12 @@ export class ProcessTree {
 
   /** Reaps a process that is exiting or has received SIGKILL. */
   reapProcess(process: Process, leaderStatus?: number): void {
-    const status = leaderStatus ?? reapThreadGroup(process.pid);
     this.#removeThreads((thread) => thread.process === process);
     this.processes.delete(process);
-    this.#timers.delete(process);
+    this.#timers.deleteAll(process);
+    // Closing first leaves a descriptor for listing the threads, even if eddy has run out of them.
     process.close();
+    const status = leaderStatus ?? reapThreadGroup(process.pid);
     if (process.parent !== undefined) process.parent.mayHaveSignals = true;
     else this.exitStatus = status === NO_SUCH_THREAD ? SIGKILL : status;
   }
@@ -87,6 +93,8 @@ export class ProcessTree {
   killAll(): void {
     for (const { pid } of this.processes) syscall(SYS.kill, pid, SIGKILL);
     for (const process of this.processes) this.reapProcess(process);
+    // A process that is killed during a fork never reports its child.
+    reapGroup(this.root.pid);
   }
 
   #addProcess(pid: number, parent: Process | undefined): Process {

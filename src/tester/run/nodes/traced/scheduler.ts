@@ -23,8 +23,10 @@ const PREEMPTION_PROBABILITY = 1 / 8;
  * what a traced call really takes, so such a node runs no slower than real time.
  */
 const STOPS_PER_BATCH = 256;
-const MIN_BATCH_NS = STOPS_PER_BATCH * 250;
-const MAX_BATCH_NS = STOPS_PER_BATCH * 32_000;
+const MIN_STOP_NS = 250;
+const MAX_STOP_NS = 32_000;
+const MIN_BATCH_NS = STOPS_PER_BATCH * MIN_STOP_NS;
+const MAX_BATCH_NS = STOPS_PER_BATCH * MAX_STOP_NS;
 
 export interface Choice {
   readonly thread: Thread;
@@ -52,7 +54,12 @@ export class Scheduler {
 
   /** When the node needs its next turn if no input arrives. Infinity if it only waits for input. */
   get nextTurnNs(): number {
-    return this.#clock.nowNs >= this.#turnEndNs ? this.#clock.nowNs : this.#nextDeadlineNs();
+    return this.isIdle ? this.#nextDeadlineNs() : this.#clock.nowNs;
+  }
+
+  /** After a turn: true if it ended because every thread is waiting, not because its time was up. */
+  get isIdle(): boolean {
+    return this.#clock.nowNs < this.#turnEndNs;
   }
 
   startTurn(timeNs: number): void {

@@ -8,6 +8,7 @@ import {
   isAnyReady,
   MAX_PIPE_BYTES,
   openPipe,
+  pipeCapacity,
   setNonBlocking,
 } from "./linux/files.ts";
 import { allocate, syscall } from "./linux/libc.ts";
@@ -86,6 +87,7 @@ export class OutputPipe {
   readonly childFd: number;
   /** True once the node has closed its end. */
   hasEnded = false;
+  readonly #initialCapacity: number;
   #chunks: Buffer[] = [];
   #bufferedBytes = 0;
   #isEnlarged = false;
@@ -94,6 +96,7 @@ export class OutputPipe {
     const { readEnd, writeEnd } = openPipe();
     this.fd = readEnd;
     this.childFd = writeEnd;
+    this.#initialCapacity = pipeCapacity(readEnd);
     setNonBlocking(readEnd);
   }
 
@@ -101,9 +104,9 @@ export class OutputPipe {
     return this.#bufferedBytes;
   }
 
-  /** A pipe can be full at half its capacity, because short writes waste the ends of its pages. */
+  /** A pipe can be full well below its capacity, because short writes waste the ends of its pages. */
   get mayHaveBeenFull(): boolean {
-    return this.#bufferedBytes >= DEFAULT_PIPE_BYTES / 4;
+    return this.#bufferedBytes >= this.#initialCapacity / 4;
   }
 
   /** Moves the pipe's contents into a buffer. Returns false if it was empty. */

@@ -36,10 +36,14 @@ export class TimerTable {
     return this.#timers.find((timer) => timer.process === process && timer.key === key);
   }
 
-  /** Deletes one timer, or without a key all timers of the process. */
-  delete(process: Process, key?: string): void {
+  delete(process: Process, key: string): void {
+    this.deleteAll(process, (each) => each === key);
+  }
+
+  /** Deletes the timers of a process, or only those whose key matches. */
+  deleteAll(process: Process, isMatch: (key: string) => boolean = () => true): void {
     this.#timers = this.#timers.filter((timer) => {
-      const matches = timer.process === process && (key === undefined || timer.key === key);
+      const matches = timer.process === process && isMatch(timer.key);
       if (matches) timer.close?.();
       return !matches;
     });

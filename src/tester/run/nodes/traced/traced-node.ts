@@ -1,15 +1,19 @@
 /** One incarnation of a traced node: its turns on the test's clock, its pipes and its diagnostics. */
 
 import { constants } from "node:os";
+import { getErrorCode } from "../../../../node/errors.ts";
 import { type Delays } from "../../jitter.ts";
 import { type Random } from "../../random.ts";
 import { type Clock, type ScheduledCall } from "../../time.ts";
 import { type NodeObserver } from "../cluster.ts";
+import { explainStartError, withShell } from "../failures.ts";
 import { type NodeLog } from "../node-log.ts";
 import { MAX_QUEUED_BYTES } from "../pipes.ts";
 import { EXIT_GRACE_MS, NEWLINE_TIMEOUT_MS, ProcessMonitor } from "../process-monitor.ts";
 import { type ProcessOptions, workingDirectory } from "../process-options.ts";
+import { SpawnError } from "../processes.ts";
 import { ARCH } from "./arch/index.ts";
+import { TracerLimit } from "./limit.ts";
 import { close } from "./linux/files.ts";
 import { exitCode, terminationSignal } from "./linux/ptrace.ts";
 import { InputPipe, OutputPipe } from "./stdio.ts";
@@ -18,8 +22,11 @@ import { Tracer } from "./tracer.ts";
 /** A node that started instantly would send to peers that have not joined the network yet. */
 const STARTUP_MS = 50;
 
-/** Output is normally held until the turn ends. This bounds it for a node that prints in a loop. */
-const MAX_BUFFERED_BYTES = 16 * 1024 * 1024;
+/** Even without jitter, nodes that seed a generator from the clock must not get the same seed. */
+const STARTUP_SPREAD_MS = 1;
+
+/** The exit codes with which the launching shell reports a failed exec. */
+const EXEC_ERRORS: Readonly<Record<number, string>> = { 126: "ENOEXEC", 127: "ENOENT" };
 
 export interface TracedNodeContext {
   readonly options: ProcessOptions;
@@ -47,12 +54,14 @@ export class TracedNode {
   #newlineTimer: ScheduledCall | undefined;
   #hasClosedPipe = false;
   #isPaused = false;
+  /** Set once the node has broken the protocol. The test ignores its output from then on. */
+  #isBroken = false;
 
   constructor(name: string, random: Random, context: TracedNodeContext) {
-    const { options, observer, clock } = context;
+    const { options, clock } = context;
     this.name = name;
     this.#context = context;
-    this.monitor = new ProcessMonitor(name, options, observer);
+    this.monitor = new ProcessMonitor(name, options, this.#detectViolations(context.observer));
 
     using resources = new DisposableStack();
     using childEnds = new DisposableStack();
@@ -66,7 +75,7 @@ export class TracedNode {
     this.#log = this.monitor.openLog();
     resources.defer(() => this.#log.close());
     this.#tracer = new Tracer({
-      command: options.command,
+      command: withShell(options.command),
       directory: workingDirectory(options),
       environment: { ...ARCH.environment, ...process.env },
       stdio: [this.#stdin.childFd, this.#stdout.childFd, this.#stderr.childFd],
@@ -77,7 +86,7 @@ export class TracedNode {
     resources.defer(() => this.#tracer.kill());
     this.#resources = resources.move();
 
-    this.#startedAtMs = clock.now() + STARTUP_MS;
+    this.#startedAtMs = clock.now() + STARTUP_MS + STARTUP_SPREAD_MS * random.float();
     this.#scheduleSoon();
   }
 
@@ -111,7 +120,12 @@ export class TracedNode {
   /** Returns true when the turn is over. Throws a TracerLimit if the node cannot continue. */
   continueTurn(): boolean {
     if (this.#isDead) return true;
-    if (!this.#tracer.run()) return false;
+    try {
+      if (!this.#tracer.run()) return false;
+    } catch (error) {
+      this.#abandon(error);
+      return true;
+    }
 
     this.#stderr.drain();
     this.#stdout.drain();
@@ -124,12 +138,46 @@ export class TracedNode {
       this.#reportExit(exitStatus);
       return true;
     }
-    if (hasOutput) this.#resetNewlineTimer();
+    if (hasOutput) {
+      this.#tracer.onOutput();
+      this.#resetNewlineTimer();
+    }
     this.#checkPipes();
     this.#scheduleAt(this.#tracer.nextTurnMs);
     // A thread may be waiting for the rest of its input, or for room in a pipe that was just drained.
     if (this.#stdin.canFlush || mayHaveBeenFull) this.#scheduleSoon();
     return true;
+  }
+
+  #detectViolations(observer: NodeObserver): NodeObserver {
+    return {
+      onLine: (name, line) => {
+        const isAccepted = observer.onLine(name, line);
+        if (!isAccepted) this.#isBroken = true;
+        return isAccepted;
+      },
+      onViolation: (...args) => {
+        this.#isBroken = true;
+        observer.onViolation(...args);
+      },
+      onExit: (...args) => observer.onExit(...args),
+      onLog: (...args) => observer.onLog?.(...args),
+    };
+  }
+
+  /** Saves the node's last output, and rethrows, unless that output shows a fault of the node's own. */
+  #abandon(error: unknown): void {
+    if (this.#isDead) return;
+    this.#stderr.drain();
+    this.#stdout.drain();
+    this.#deliverOutput();
+    this.kill();
+    if (this.#isBroken && error instanceof TracerLimit) return;
+    const code = getErrorCode(error);
+    if (code !== "EPERM" && code !== "EACCES") throw error;
+    throw new TracerLimit(
+      "cannot be inspected, because its executable is not readable or it has disabled core dumps with prctl",
+    );
   }
 
   #scheduleSoon(): void {
@@ -158,7 +206,9 @@ export class TracedNode {
   #drainFullPipes(): boolean {
     const drained = [this.#stderr, this.#stdout].filter((pipe) => pipe.drain());
     for (const pipe of drained) pipe.enlarge();
-    if (drained.some((pipe) => pipe.bufferedBytes > MAX_BUFFERED_BYTES)) this.#deliverOutput();
+    this.#deliverOutput();
+    // The test cannot report a violation until the turn ends, and the node may print forever.
+    if (this.#isBroken) this.kill();
     return drained.length > 0;
   }
 
@@ -170,6 +220,11 @@ export class TracedNode {
   #reportExit(status: number): void {
     this.kill();
     const signal = terminationSignal(status);
+    const code = this.#tracer.hasLaunched ? undefined : EXEC_ERRORS[exitCode(status)];
+    if (code !== undefined) {
+      const cause = Object.assign(new Error(code), { code });
+      throw new SpawnError(explainStartError(this.#context.options.command[0], cause));
+    }
     if (signal === 0) this.monitor.reportExit(exitCode(status), null);
     else this.monitor.reportExit(null, signalName(signal));
   }

@@ -2,13 +2,11 @@
 
 import { SYS } from "./arch/index.ts";
 import { type Registers } from "./arch/registers.ts";
+import { EBADF, ESRCH } from "./linux/constants.ts";
 import { close, type WatchedFile } from "./linux/files.ts";
 import { check, syscall } from "./linux/libc.ts";
 import { BadAddress, ProcessMemory } from "./linux/memory.ts";
 import { RegisterFile } from "./linux/ptrace.ts";
-
-const ESRCH = 3;
-const EBADF = 9;
 
 /** Lets the kernel execute the system call. The handler has made sure that it will not block. */
 export const PASS_THROUGH = "pass-through";
@@ -97,6 +95,11 @@ export class Process {
     this.memory = memory;
     this.hasExeced = true;
     this.#clockCellAddress = undefined;
+  }
+
+  /** False if the vDSO is hidden, so that every clock read is a system call. */
+  get hasClockCell(): boolean {
+    return this.#clockCellAddress !== undefined;
   }
 
   setClockCell(address: number): void {

@@ -6,7 +6,8 @@
 import { type Random } from "../../random.ts";
 import { ARCH, SYS } from "./arch/index.ts";
 import { prepareProgram } from "./exec.ts";
-import { EFAULT, EINVAL, SIGSEGV } from "./linux/constants.ts";
+import { TracerLimit } from "./limit.ts";
+import { EFAULT, EINVAL, SIGSEGV, SIGTRAP } from "./linux/constants.ts";
 import { BadAddress } from "./linux/memory.ts";
 import { readBlockingSyscall, readThreadState } from "./linux/procfs.ts";
 import * as ptrace from "./linux/ptrace.ts";
@@ -14,9 +15,10 @@ import { type SpawnOptions, spawnTraced } from "./linux/spawn.ts";
 import { NodeClock } from "./node-clock.ts";
 import { ProcessTree } from "./process-tree.ts";
 import { type Choice, Scheduler } from "./scheduler.ts";
-import { readClock } from "./syscalls/clocks.ts";
+import { readTrappedClock } from "./syscalls/clocks.ts";
 import { InvalidArgument, type NodeContext } from "./syscalls/handler.ts";
 import { HANDLERS } from "./syscalls/index.ts";
+import { deletePosixTimers } from "./syscalls/timers.ts";
 import { TimerTable } from "./timer-table.ts";
 import { type Completion, PASS_THROUGH, type Thread, type Wait } from "./tracee.ts";
 import { Watchdog } from "./watchdog.ts";
@@ -33,10 +35,11 @@ export class Tracer {
   readonly #scheduler: Scheduler;
   readonly #context: NodeContext;
   readonly #drainOutput: () => boolean;
+  readonly #watchdog = new Watchdog();
   /** The thread that has been resumed and has not stopped yet. */
   #running: Thread | undefined;
-  /** Set once a heartbeat has interrupted the wait for the running thread. */
-  #watchdog: Watchdog | undefined;
+  /** Set once a heartbeat has interrupted this turn. */
+  #isLongTurn = false;
 
   constructor(options: TracerOptions) {
     const { random } = options;
@@ -64,6 +67,11 @@ export class Tracer {
     return this.#tree.exitStatus;
   }
 
+  /** False until the launcher has exec'd the node's program. */
+  get hasLaunched(): boolean {
+    return this.#tree.root.hasExeced;
+  }
+
   /** When the node needs its next turn if no input arrives. */
   get nextTurnMs(): number {
     return this.#scheduler.nextTurnNs / 1e6;
@@ -71,10 +79,16 @@ export class Tracer {
 
   startTurn(timeMs: number): void {
     this.#scheduler.startTurn(timeMs * 1e6);
+    this.#isLongTurn = false;
+  }
+
+  /** Call after a turn in which the node wrote to stdout. */
+  onOutput(): void {
+    this.#watchdog.onOutput();
   }
 
   /**
-   * Runs the turn, and returns true when it is over. Returns false while a thread is taking long, so
+   * Runs the turn, and returns true when it is over. Returns false while it is taking long, so
    * that the caller can handle Ctrl+C before it calls again. Needs a running Heartbeat.
    */
   run(): boolean {
@@ -89,16 +103,17 @@ export class Tracer {
       const status = ptrace.waitForThread(thread.tid);
       if (status !== ptrace.STILL_RUNNING) {
         this.#running = undefined;
-        this.#watchdog = undefined;
+        this.#watchdog.onStop();
         this.#onStatus(thread, status);
-      } else if (this.#watchdog === undefined) {
-        // The first heartbeat may come at any moment, so it says nothing about the thread.
-        this.#watchdog = new Watchdog(thread.tid);
-      } else {
-        this.#inspect(thread, this.#watchdog);
+      } else if (this.#isLongTurn) {
+        this.#inspect(thread);
         return false;
+      } else {
+        // The first heartbeat may come at any moment, so it says nothing about the turn.
+        this.#isLongTurn = true;
       }
     }
+    if (this.#scheduler.isIdle) this.#watchdog.onIdle();
     return true;
   }
 
@@ -150,7 +165,12 @@ export class Tracer {
 
   #onStatus(thread: Thread, status: number): void {
     if (ptrace.isStopped(status)) {
-      this.#onStop(thread, status);
+      try {
+        this.#onStop(thread, status);
+      } catch (error) {
+        // A thread that was killed during its stop has no memory left. The next wait reports its death.
+        if (ptrace.isInStop(thread.tid)) throw error;
+      }
     } else if (status === ptrace.NO_SUCH_THREAD && !thread.isLeader) {
       // A thread that execs takes over the leader's ID.
       this.#running = this.#tree.replaceThreads(thread.process);
@@ -172,13 +192,19 @@ export class Tracer {
       case ptrace.EVENT_VFORK: {
         // The kernel blocks the parent until the child execs or exits, whatever signals arrive.
         const child = this.#tree.addCreatedBy(thread);
+        if (child === undefined) break;
         const isReady = (): boolean => child.hasExeced || child.hasExited;
         thread.wait = { deadlineNs: Infinity, isReady, signalMask: ALL_SIGNALS };
         break;
       }
       case ptrace.EVENT_EXEC:
+        deletePosixTimers(thread.process, this.#context.timers);
         prepareProgram(this.#tree.replaceThreads(thread.process), this.#context.random);
         break;
+      case ptrace.EVENT_STOP:
+        // SIGTRAP only reports a SIGCONT. Any other signal has stopped the process.
+        if (ptrace.stopSignal(status) === SIGTRAP) break;
+        throw new TracerLimit("was stopped by a signal such as SIGSTOP, which is not supported");
       case ptrace.EVENT_NONE:
         this.#onSignal(thread, ptrace.stopSignal(status));
         break;
@@ -203,7 +229,7 @@ export class Tracer {
     const { registers, process } = thread;
     thread.loadRegisters();
     try {
-      const cycles = readClock(thread, this.#context.clock);
+      const cycles = readTrappedClock(this.#context.clock);
       const code = process.memory.read(registers.instructionPointer, cycleCounter.instructionBytes);
       if (!cycleCounter.emulate(registers, code, cycles)) return false;
     } catch (error) {
@@ -215,20 +241,29 @@ export class Tracer {
   }
 
   /** Finds out why the running thread has not stopped, and unblocks it if possible. */
-  #inspect(thread: Thread, watchdog: Watchdog): void {
+  #inspect(thread: Thread): void {
     this.#tree.reapDeadSiblings(thread);
     const state = readThreadState(thread.tid);
     if (state.isZombie && thread.exiting === "thread") {
       // The kernel does not report a leader's exit while other threads live on.
       const status = ptrace.pollThread(thread.tid);
       this.#running = undefined;
-      this.#watchdog = undefined;
+      this.#watchdog.onStop();
       this.#tree.threadEnded(thread, status === ptrace.STILL_RUNNING ? 0 : status);
       return;
     }
+    const usageBefore = process.cpuUsage();
     // Draining at any other moment would let real time decide whether a non-blocking write fails.
     const isDrained = state.isSleeping && isWriting(thread) && this.#drainOutput();
-    watchdog.check(state, state.isSleeping && !isDrained);
+    const { user, system } = process.cpuUsage(usageBefore);
+    const sleep = isDrained ? "writing" : "blocked";
+    this.#watchdog.check({
+      tid: thread.tid,
+      cpuMs: state.cpuMs,
+      activity: state.isSleeping ? sleep : "running",
+      drainMs: (user + system) / 1000,
+      nowMs: this.#context.clock.nowNs / 1e6,
+    });
   }
 }
 

@@ -30,8 +30,7 @@ export class TurnRunner implements Engine {
     try {
       this.#suspended = node.continueTurn() ? undefined : node;
     } catch (error) {
-      if (!(error instanceof TracerLimit)) throw error;
-      throw error.forNode(node.name);
+      throw error instanceof TracerLimit ? error.forNode(node.name) : error;
     }
   }
 

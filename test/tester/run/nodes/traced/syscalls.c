@@ -198,6 +198,7 @@ static void shared_futex(void) {
 static void close_write_end(void) { close(ends[1]); }
 
 static void reads(void) {
+  SHOW(read(ends[0], &byte, 0));
   later(write_byte);
   SHOW(read(ends[0], &byte, 1));
   SHOW(waited());
@@ -447,6 +448,24 @@ static void exec_again(void) { execl(program, program, "sleeps", NULL); }
 
 static void exec_from_thread(void) { pthread_join(later(exec_again), NULL); }
 
+// An exec deletes the POSIX timer, and keeps the alarm.
+static void timers_across_exec(void) {
+  timer_t timer;
+  block_signal(SIGUSR1);
+  timer_create(CLOCK_MONOTONIC, &(struct sigevent){.sigev_signo = SIGUSR1}, &timer);
+  timer_settime(timer, 0, &(struct itimerspec){SHORT, SHORT}, NULL);
+  alarm(HOUR_S);
+  execl(program, program, "after_exec", NULL);
+}
+
+static void after_exec(void) {
+  sigset_t set = block_signal(SIGUSR1);
+  // The timer may have fired before the exec.
+  sigtimedwait(&set, NULL, &(struct timespec){0, 0});
+  SHOW(sigtimedwait(&set, NULL, &(struct timespec){0, 3 * SHORT.tv_nsec}));
+  SHOW(alarm(0) > HOUR_S - 60);
+}
+
 static void outlive_leader(void) { SHOW(pthread_join(main_thread, NULL)); }
 
 static void leader_exit(void) {
@@ -509,7 +528,23 @@ static void long_sleep(void) {
 }
 
 static void write_to_full_pipe(void) {
-  for (;;) write_byte();
+  static char bytes[1024 * 1024];
+  write(ends[1], bytes, sizeof bytes);
+}
+
+static void many_clock_reads(void) {
+  struct timeval start, end;
+  gettimeofday(&start, NULL);
+  for (int i = 0; i < 1000; i++) gettimeofday(&end, NULL);
+  printf("%ld\n", (long)((end.tv_sec - start.tv_sec) * 1000 + (end.tv_usec - start.tv_usec) / 1000));
+}
+
+static void start_time(void) { printf("%lld\n", (long long)now_ns(CLOCK_REALTIME)); }
+
+static void stop_itself(void) { raise(SIGSTOP); }
+
+static void duplicated_timerfd(void) {
+  timerfd_settime(dup(timerfd_create(CLOCK_MONOTONIC, 0)), 0, &(struct itimerspec){SHORT, SHORT}, NULL);
 }
 
 #define CASE(name) {#name, name}
@@ -525,6 +560,8 @@ static const struct {
     CASE(timerfds),      CASE(children),         CASE(leader_exit), CASE(exec_from_thread),
     CASE(crash),         CASE(exit_from_thread), CASE(segfault),    CASE(long_output),
     CASE(random_sources), CASE(entropy),         CASE(long_sleep),  CASE(write_to_full_pipe),
+    CASE(timers_across_exec), CASE(after_exec),  CASE(start_time),  CASE(many_clock_reads),
+    CASE(stop_itself),   CASE(duplicated_timerfd),
 };
 
 int main(int argc, char **argv) {

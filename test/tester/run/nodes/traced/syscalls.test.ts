@@ -37,6 +37,7 @@ describe.if(canTrace && isInstalled("cc", "the system call tests"))("traced syst
     "children",
     "leader_exit",
     "exec_from_thread",
+    "timers_across_exec",
     "exit_from_thread",
     "crash",
     "segfault",
@@ -65,6 +66,22 @@ describe.if(canTrace && isInstalled("cc", "the system call tests"))("traced syst
       const otherLines = (await run("entropy", other)).stdout.trimEnd().split("\n");
       for (const index of [0, 1, 2, -1]) expect(otherLines.at(index)).not.toBe(lines.at(index));
     }
+  });
+
+  test("a thousand calls of gettimeofday take a few milliseconds on the node's clock", async () => {
+    expect(Number.parseInt((await run("many_clock_reads")).stdout, 10)).toBeLessThan(10);
+  });
+
+  test("nodes start at different times, even without jitter", async () => {
+    const first = await run("start_time");
+    expect((await run("start_time", { name: "n1" })).stdout).not.toBe(first.stdout);
+  });
+
+  test.each([
+    ["stop_itself", "Node n0 was stopped by a signal"],
+    ["duplicated_timerfd", "Node n0 uses a duplicated or inherited timerfd"],
+  ])("%s: is reported as a limit of virtual time", async (name, message) => {
+    await expect(run(name)).rejects.toThrow(message);
   });
 
   test("names the node and the call when a thread blocks in the kernel", async () => {

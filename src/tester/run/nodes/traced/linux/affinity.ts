@@ -3,9 +3,9 @@
  * and a context switch within a core is several times faster than waking another core.
  */
 
-import { readdirSync } from "node:fs";
 import { SYS } from "../arch/index.ts";
 import { allocate, libc, type NativeBuffer, syscall } from "./libc.ts";
+import { listThreads } from "./procfs.ts";
 
 const CPU_SET_BYTES = 128;
 
@@ -32,14 +32,14 @@ export class CorePin {
    * of the core during a short run.
    */
   releaseOtherThreads(): void {
-    for (const tid of readdirSync("/proc/self/task").map(Number)) {
+    for (const tid of listThreads(process.pid)) {
       if (tid !== this.#tid) setAffinity(tid, this.#allowed);
     }
   }
 
   release(): void {
-    this.releaseOtherThreads();
     setAffinity(this.#tid, this.#allowed);
+    this.releaseOtherThreads();
   }
 }
 

@@ -1,7 +1,8 @@
 /** Kernel constants that several modules use. They are the same on x86-64 and arm64. */
 
-export const EPERM = 1;
+export const ESRCH = 3;
 export const EINTR = 4;
+export const EBADF = 9;
 export const EAGAIN = 11;
 export const EFAULT = 14;
 export const EINVAL = 22;

@@ -9,6 +9,7 @@ const O_CLOEXEC = 0x80000;
 const F_GETFL = 3;
 const F_SETFL = 4;
 const F_SETPIPE_SZ = 1031;
+const F_GETPIPE_SZ = 1032;
 
 /** The largest pipe that an unprivileged user may have by default. */
 export const MAX_PIPE_BYTES: number = 1024 * 1024;
@@ -27,6 +28,11 @@ export function openPipe(): Pipe {
 /** Enlarges a pipe if the user's quota allows it. */
 export function growPipe(fd: number): void {
   syscall(SYS.fcntl, fd, F_SETPIPE_SZ, MAX_PIPE_BYTES);
+}
+
+/** 64 KiB for a new pipe, but as little as a page once the user's quota is exhausted. */
+export function pipeCapacity(fd: number): number {
+  return syscall(SYS.fcntl, fd, F_GETPIPE_SZ);
 }
 
 export function close(fd: number): void {
@@ -62,7 +68,7 @@ export function isAnyReady(files: readonly WatchedFile[]): boolean {
     offset += POLLFD.bytes;
   }
   for (;;) {
-    // The watchdog's signal can interrupt even a poll with a zero timeout.
+    // The heartbeat can interrupt even a poll with a zero timeout.
     const readyCount = libc.poll(pollFds, files.length, 0);
     if (readyCount >= 0) return readyCount > 0;
   }

@@ -58,12 +58,13 @@ export function syscall(number: number, a = 0, b = 0, c = 0, d = 0, e = 0, f = 0
 export class SyscallError extends Error {
   override readonly name = "SyscallError";
   readonly syscall: string;
-  readonly errno: number;
+  /** The name of the error, such as "EMFILE", as in the errors of `node:fs`. */
+  readonly code: string;
 
   constructor(name: string, result: number) {
     super(`${name} failed with ${getSystemErrorName(result)}`);
     this.syscall = name;
-    this.errno = -result;
+    this.code = getSystemErrorName(result);
   }
 }
 

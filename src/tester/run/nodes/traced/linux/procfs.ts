@@ -1,6 +1,7 @@
 /** Reads the state of a thread from /proc. */
 
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { getErrorCode } from "../../../../../node/errors.ts";
 
 /** USER_HZ is 100 on every supported architecture. */
 const MS_PER_CLOCK_TICK = 10;
@@ -55,20 +56,28 @@ export function readSignalState(tid: number): SignalState {
   };
 }
 
+/** True if the descriptor is an open eventfd. */
+export function isEventFile(pid: number, fd: number): boolean {
+  return unlessGone(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) === "anon_inode:[eventfd]";
+}
+
 /** Returns no threads if the process is gone. */
 export function listThreads(pid: number): readonly number[] {
-  try {
-    return readdirSync(`/proc/${pid}/task`).map(Number);
-  } catch {
-    return [];
-  }
+  return unlessGone(() => readdirSync(`/proc/${pid}/task`).map(Number)) ?? [];
 }
 
 /** Returns an empty string if the thread is gone. */
 function readThreadFile(tid: number, name: string): string {
+  return unlessGone(() => readFileSync(`/proc/${tid}/task/${tid}/${name}`, "latin1")) ?? "";
+}
+
+/** Any other failure must surface: a watchdog that cannot read /proc would wait forever. */
+function unlessGone<Result>(read: () => Result): Result | undefined {
   try {
-    return readFileSync(`/proc/${tid}/task/${tid}/${name}`, "latin1");
-  } catch {
-    return "";
+    return read();
+  } catch (error) {
+    const code = getErrorCode(error);
+    if (code === "ENOENT" || code === "ESRCH") return undefined;
+    throw error;
   }
 }

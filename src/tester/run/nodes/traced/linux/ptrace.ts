@@ -3,7 +3,7 @@
 import { ptr } from "bun:ffi";
 import { ARCH, SYS } from "../arch/index.ts";
 import { Registers } from "../arch/registers.ts";
-import { EINTR, SIGTRAP, WNOHANG, WORD_BYTES } from "./constants.ts";
+import { EINTR, SIGKILL, SIGTRAP, WNOHANG, WORD_BYTES } from "./constants.ts";
 import { allocate, check, readInt64, syscall, writeInt64 } from "./libc.ts";
 
 const PTRACE_CONT = 7;
@@ -28,6 +28,7 @@ export const EVENT_VFORK = 2;
 export const EVENT_CLONE = 3;
 export const EVENT_EXEC = 4;
 export const EVENT_SECCOMP = 7;
+export const EVENT_STOP = 128;
 
 /** The stop signal at a system call's entry or exit, with PTRACE_O_TRACESYSGOOD. */
 export const SYSCALL_TRAP: number = SIGTRAP | 0x80;
@@ -61,10 +62,15 @@ export function resumeToSyscall(tid: number): void {
   syscall(SYS.ptrace, PTRACE_SYSCALL, tid);
 }
 
-/** The ID of the thread or process that a fork, vfork or clone event created. */
-export function createdThreadId(tid: number): number {
-  syscall(SYS.ptrace, PTRACE_GETEVENTMSG, tid, 0, output.address);
-  return readInt64(output.bytes, 0);
+/** The ID of the thread or process that a fork, vfork or clone event created, unless the creator has been killed. */
+export function createdThreadId(tid: number): number | undefined {
+  const result = syscall(SYS.ptrace, PTRACE_GETEVENTMSG, tid, 0, output.address);
+  return result === 0 ? readInt64(output.bytes, 0) : undefined;
+}
+
+/** False if SIGKILL has ended the stop that the thread last reported. */
+export function isInStop(tid: number): boolean {
+  return syscall(SYS.ptrace, PTRACE_GETEVENTMSG, tid, 0, output.address) === 0;
 }
 
 /** Transfers one thread's registers to and from the kernel. */
@@ -136,6 +142,12 @@ export function reap(tid: number): number {
     if (!isStopped(status)) return status;
     resume(tid);
   }
+}
+
+/** Kills and reaps whatever is left of a process group. */
+export function reapGroup(groupId: number): void {
+  syscall(SYS.kill, -groupId, SIGKILL);
+  while (waitUninterrupted(-groupId) !== NO_SUCH_THREAD);
 }
 
 // The macros of <sys/wait.h>.

@@ -7,7 +7,7 @@
  */
 
 import { ARCH, SYS } from "../arch/index.ts";
-import { EINTR, PAGE_BYTES, SIGKILL, SIGUSR1, WORD_BYTES } from "./constants.ts";
+import { ESRCH, PAGE_BYTES, SIGKILL, SIGUSR1, WORD_BYTES } from "./constants.ts";
 import { allocate, check, libc, syscall, SyscallError, writeInt64 } from "./libc.ts";
 import { ProcessMemory } from "./memory.ts";
 import {
@@ -43,6 +43,7 @@ const PR_SET_NO_NEW_PRIVS = 38;
 const SECCOMP_SET_MODE_FILTER = 1;
 /** Keeps older kernels from enabling slow speculation mitigations for filtered threads. */
 const SECCOMP_FILTER_FLAG_SPEC_ALLOW = 4;
+const SYSCALL_ARGUMENT_COUNT = 6;
 const FIRST_NON_STDIO_FD = 3;
 const LAST_FD = 0xffffffff;
 
@@ -126,7 +127,7 @@ function releaseLauncher(pid: number, input: number): void {
 
 function waitForStop(pid: number): number {
   const status = waitUninterrupted(pid);
-  if (!isStopped(status)) throw new SyscallError(SHELL, -EINTR);
+  if (!isStopped(status)) throw new SyscallError("wait4", -ESRCH);
   return status;
 }
 
@@ -139,7 +140,9 @@ function configure(pid: number, syscalls: readonly number[]): void {
   function inject(number: number, ...args: readonly number[]): number {
     scratch.values.bytes.set(original.values.bytes);
     scratch.values.repeatSyscall(number);
-    for (let index = 0; index < 6; index++) scratch.values.setArgument(index, args[index] ?? 0);
+    for (let index = 0; index < SYSCALL_ARGUMENT_COUNT; index++) {
+      scratch.values.setArgument(index, args[index] ?? 0);
+    }
     scratch.store(pid);
     // One stop at the call's entry, and one at its exit.
     for (let stop = 0; stop < 2; stop++) {

@@ -18,19 +18,21 @@ export const CLOCK_HANDLERS: Handlers = {
   clock_gettime(thread, { clock }) {
     const { registers, process } = thread;
     const origin = clockOrigin(registers.intArgument(0));
-    writeTime(process.memory, registers.argument(1), TIMESPEC, readClock(thread, clock), origin);
+    // The patched vDSO traps only after many reads in a row, which suggests a busy-wait.
+    if (process.hasClockCell) clock.advanceBy(busyWaitDelayNs(thread));
+    writeTime(process.memory, registers.argument(1), TIMESPEC, readTrappedClock(clock), origin);
     return 0;
   },
 
   gettimeofday(thread, { clock }) {
     const { registers, process } = thread;
-    const nowNs = readClock(thread, clock);
+    const nowNs = readTrappedClock(clock);
     writeTime(process.memory, registers.argument(0), TIMEVAL, nowNs, REALTIME_ORIGIN_SECONDS);
     return 0;
   },
 
   time(thread, { clock }) {
-    const seconds = REALTIME_ORIGIN_SECONDS + Math.floor(readClock(thread, clock) / 1e9);
+    const seconds = REALTIME_ORIGIN_SECONDS + Math.floor(readTrappedClock(clock) / 1e9);
     const address = thread.registers.argument(0);
     if (address !== 0) thread.process.memory.writeWord(address, seconds);
     return seconds;
@@ -57,9 +59,12 @@ export const CLOCK_HANDLERS: Handlers = {
   }),
 };
 
-/** Returns the time, after advancing it so that a loop that watches the clock makes progress. */
-export function readClock(thread: Thread, clock: NodeClock): number {
-  clock.advanceBy(Math.max(MIN_STEP_NS, busyWaitDelayNs(thread)));
+/**
+ * Returns the time, after advancing it by the smallest step. There is no backoff, because a loop that
+ * calls `Date.now()` for each of a thousand items is not waiting, and must not lose a second.
+ */
+export function readTrappedClock(clock: NodeClock): number {
+  clock.advanceBy(MIN_STEP_NS);
   return clock.nowNs;
 }
 

@@ -32,11 +32,12 @@ export const IO_HANDLERS: Handlers = {
 function read(thread: Thread, { clock, random }: NodeContext): Completion | Wait {
   const { registers, process } = thread;
   const fd = registers.intArgument(0);
-  const copy = process.copyFile(fd);
+  const byteCount = registers.argument(2);
+  const copy = byteCount === 0 ? undefined : process.copyFile(fd);
   if (copy === undefined) return PASS_THROUGH;
   if (fd <= STDERR_FD || !isRandomDevice(copy)) return waitForInput(thread, clock, copy, false);
   close(copy);
-  return writeRandomBytes(process.memory, registers.argument(1), registers.argument(2), random);
+  return writeRandomBytes(process.memory, registers.argument(1), byteCount, random);
 }
 
 function receive(flagsIndex: number): Handler {

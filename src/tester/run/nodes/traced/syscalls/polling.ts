@@ -160,9 +160,14 @@ function waitForFiles(thread: Thread, clock: NodeClock, request: PollRequest): C
   }
 
   const files: WatchedFile[] = [];
-  for (const { fd, events } of request.files) {
-    const copy = process.copyFile(fd);
-    if (copy !== undefined) files.push({ fd: copy, events });
+  try {
+    for (const { fd, events } of request.files) {
+      const copy = process.copyFile(fd);
+      if (copy !== undefined) files.push({ fd: copy, events });
+    }
+  } catch (error) {
+    for (const { fd } of files) close(fd);
+    throw error;
   }
   // The kernel reports a closed descriptor without blocking.
   const isReady = files.length < request.files.length || isAnyReady(files);

@@ -1,6 +1,7 @@
 /** alarm, interval timers, POSIX timers and timerfd. The kernel's own timers are never armed. */
 
 import { SYS } from "../arch/index.ts";
+import { TracerLimit } from "../limit.ts";
 import {
   EINVAL,
   POLLIN,
@@ -13,6 +14,7 @@ import {
 } from "../linux/constants.ts";
 import { close, isAnyReady } from "../linux/files.ts";
 import { allocate, syscall, writeInt64 } from "../linux/libc.ts";
+import { isEventFile } from "../linux/procfs.ts";
 import { MIN_STEP_NS, type NodeClock } from "../node-clock.ts";
 import { type KernelTimer, type TimerTable } from "../timer-table.ts";
 import { PASS_THROUGH, type Process, type Thread } from "../tracee.ts";
@@ -35,7 +37,8 @@ const SI_TIMER = -2;
 const SIGINFO = { bytes: 128, signal: 0, code: 8, timerId: 16, value: 24 };
 
 const ALARM_KEY = "alarm";
-const posixKey = (id: number): string => `posix ${id}`;
+const POSIX_PREFIX = "posix ";
+const posixKey = (id: number): string => `${POSIX_PREFIX}${id}`;
 const fileKey = (fd: number): string => `fd ${fd}`;
 
 export const TIMER_HANDLERS: Handlers = {
@@ -76,8 +79,8 @@ export const TIMER_HANDLERS: Handlers = {
       },
     };
   },
-  timer_settime: setTime(posixKey),
-  timer_gettime: getTime(posixKey),
+  timer_settime: setTime(findPosixTimer),
+  timer_gettime: getTime(findPosixTimer),
   timer_delete({ registers, process }, { timers }) {
     timers.delete(process, posixKey(registers.intArgument(0)));
     return PASS_THROUGH;
@@ -96,13 +99,33 @@ export const TIMER_HANDLERS: Handlers = {
       },
     };
   },
-  timerfd_settime: setTime(fileKey),
-  timerfd_gettime: getTime(fileKey),
+  timerfd_settime: setTime(findFileTimer),
+  timerfd_gettime: getTime(findFileTimer),
   close({ registers, process }, { timers }) {
     timers.delete(process, fileKey(registers.intArgument(0)));
     return PASS_THROUGH;
   },
 };
+
+/** An exec deletes a process's POSIX timers, but keeps its alarm. */
+export function deletePosixTimers(process: Process, timers: TimerTable): void {
+  timers.deleteAll(process, (key) => key.startsWith(POSIX_PREFIX));
+}
+
+type TimerFinder = (timers: TimerTable, process: Process, id: number) => KernelTimer | undefined;
+
+function findPosixTimer(timers: TimerTable, process: Process, id: number): KernelTimer | undefined {
+  return timers.get(process, posixKey(id));
+}
+
+/** A timerfd is known only by the process that created it, under its original number. */
+function findFileTimer(timers: TimerTable, process: Process, fd: number): KernelTimer | undefined {
+  const timer = timers.get(process, fileKey(fd));
+  if (timer === undefined && isEventFile(process.pid, fd)) {
+    throw new TracerLimit("uses a duplicated or inherited timerfd, which is not supported");
+  }
+  return timer;
+}
 
 /** Compilers assume that a system call preserves its argument registers, unless one holds the result. */
 function restoreFirstArgument(thread: Thread, value: number): void {
@@ -112,9 +135,9 @@ function restoreFirstArgument(thread: Thread, value: number): void {
   if (registers.result === result) thread.storeRegisters();
 }
 
-function setTime(keyFor: (id: number) => string): Handler {
+function setTime(find: TimerFinder): Handler {
   return ({ registers, process }, { clock, timers }) => {
-    const timer = timers.get(process, keyFor(registers.intArgument(0)));
+    const timer = find(timers, process, registers.intArgument(0));
     if (timer === undefined) return -EINVAL;
     writeSetting(timer, clock, registers.argument(3), TIMESPEC);
     const isAbsolute = (registers.intArgument(1) & TIMER_ABSTIME) !== 0;
@@ -123,9 +146,9 @@ function setTime(keyFor: (id: number) => string): Handler {
   };
 }
 
-function getTime(keyFor: (id: number) => string): Handler {
+function getTime(find: TimerFinder): Handler {
   return ({ registers, process }, { clock, timers }) => {
-    const timer = timers.get(process, keyFor(registers.intArgument(0)));
+    const timer = find(timers, process, registers.intArgument(0));
     if (timer === undefined) return -EINVAL;
     writeSetting(timer, clock, registers.argument(1), TIMESPEC);
     return 0;
