@@ -47,7 +47,7 @@ bench: dist/eddy ## benchmark the node against baselines (ARGS=--full for every 
 	$(BUN) test/speed/run.ts $(ARGS)
 	$(BUN) test/speed/checkers.ts
 
-figures: dist/eddy ## remeasure the protocol figures in test/BENCHMARKS.md (takes an hour or more)
+figures: dist/eddy ## remeasure the other figures in test/BENCHMARKS.md (takes an hour or more)
 	$(BUN) test/measure/maelstrom.ts
 	$(BUN) test/measure/tree.ts
 	$(BUN) test/measure/tree.ts --real --rows "^tree|^direct"
@@ -56,6 +56,8 @@ figures: dist/eddy ## remeasure the protocol figures in test/BENCHMARKS.md (take
 	$(BUN) test/measure/overload.ts
 	$(BUN) test/speed/stdin.ts
 	dist/eddy compare
+	$(BUN) test/speed/virtual.ts
+	$(BUN) test/fuzz/benchmark.ts
 
 pictures: node_modules/.installed ## regenerate the strategy diagrams in .github/strategies
 	$(BUN) test/measure/pictures.ts

@@ -113,7 +113,7 @@ describe("the tutorial", () => {
     );
   });
 
-  // The starter node runs only in real time. `relay` has the same bug, and `retry` fixes it.
+  // `relay` has the starter node's bug and `retry` fixes it. Unlike the starter, both run on any system.
   test("quotes eddy's output, apart from the numbers", async () => {
     const [invalid = "", shrunk = "", valid = ""] = codeBlocks(page).map(maskNumbers);
     const challenge = ["test", "--virtual", "--challenge", "3c", "--seed", "1", "--", "--strategy"];
@@ -121,10 +121,13 @@ describe("the tutorial", () => {
     expect(maskNumbers(await eddyOutput("shrink"))).toStartWith(shrunk);
     expect(maskNumbers(await eddyOutput(...challenge, "retry"))).toContain(valid);
   });
+});
 
-  test("includes the output that the README quotes", () => {
-    expect(codeBlocks(page)).toContainValues(codeBlocks("README.md"));
-  });
+test("the README quotes the output of eddy fuzz, apart from the numbers", async () => {
+  const [quoted = ""] = codeBlocks("README.md").map(maskNumbers);
+  const options = ["--virtual", "--challenge", "3c", "--seed", "1", "--jobs", "1"];
+  const output = await eddyOutput("fuzz", ...options, "--", "--strategy", "relay");
+  expect(maskNumbers(output)).toContain(quoted);
 });
 
 describe("the harness manual", () => {
