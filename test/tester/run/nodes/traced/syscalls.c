@@ -433,6 +433,8 @@ static void children(void) {
   child = start_child(8);
   SHOW(waitid(3 /* P_PIDFD */, syscall(SYS_pidfd_open, child, 0), &info, WEXITED));
   SHOW(info.si_status);
+  SHOW(waitid(3 /* P_PIDFD */, syscall(SYS_pidfd_open, getpid(), 0), &info, WEXITED));
+  SHOW(waitid(3 /* P_PIDFD */, ends[0], &info, WEXITED));
   kill(sleeper, SIGKILL);
   SHOW(wait(&status) == sleeper);
   SHOW(WTERMSIG(status));

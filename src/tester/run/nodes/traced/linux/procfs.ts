@@ -61,6 +61,12 @@ export function isEventFile(pid: number, fd: number): boolean {
   return unlessGone(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) === "anon_inode:[eventfd]";
 }
 
+/** The process that a pidfd refers to. Undefined if it has been reaped, or for any other descriptor. */
+export function readPidfdTarget(pid: number, fd: number): number | undefined {
+  const [, target] = /^Pid:\t(\d+)$/mu.exec(readThreadFile(pid, `fdinfo/${fd}`)) ?? [];
+  return target === undefined ? undefined : Number(target);
+}
+
 /** Returns no threads if the process is gone. */
 export function listThreads(pid: number): readonly number[] {
   return unlessGone(() => readdirSync(`/proc/${pid}/task`).map(Number)) ?? [];

@@ -1,8 +1,9 @@
 /** System calls that wait for a child process. */
 
 import { SYS } from "../arch/index.ts";
-import { POLLIN, WNOHANG } from "../linux/constants.ts";
+import { WNOHANG } from "../linux/constants.ts";
 import { syscall } from "../linux/libc.ts";
+import { readPidfdTarget } from "../linux/procfs.ts";
 import { type NodeClock } from "../node-clock.ts";
 import { type Completion, PASS_THROUGH, type Process, type Thread, type Wait } from "../tracee.ts";
 import { busyWaitDelayNs } from "./busy-wait.ts";
@@ -24,13 +25,12 @@ export const CHILD_HANDLERS: Handlers = {
     const idType = registers.intArgument(0);
     const id = registers.intArgument(1);
     const options = registers.intArgument(3);
-    if (idType !== P_PIDFD || (options & WNOHANG) !== 0) {
+    if (idType !== P_PIDFD) {
       return waitForChild(thread, clock, idType === P_PID ? id : undefined, options);
     }
-    // A pidfd becomes readable when its process exits.
-    const fd = process.copyFile(id);
-    if (fd === undefined) return PASS_THROUGH;
-    return { deadlineNs: Infinity, files: [{ fd, events: POLLIN }] };
+    // The process need not be a child: Go probes for pidfd support by waiting for itself.
+    const pid = readPidfdTarget(process.pid, id);
+    return pid === undefined ? PASS_THROUGH : waitForChild(thread, clock, pid, options);
   },
 };
 
