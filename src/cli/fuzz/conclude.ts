@@ -46,7 +46,12 @@ export async function conclude(
     neededConditions(finding, timed),
     shrinkRun({ ...trial, failures }, { pool, seconds, signal, progress }),
   ]);
-  if (!("plan" in result)) {
+  // With a shorter recovery period, a run says nothing about how slow the nodes are.
+  const isUsable =
+    "plan" in result &&
+    (finding.status !== "slow" ||
+      result.plan.options.recoverySeconds >= finding.run.recoverySeconds);
+  if (!isUsable) {
     return { ...unshrunk, conditions: needed, realTime: await replay(finding, timed) };
   }
   // The shrinker may have got rid of a condition after all.

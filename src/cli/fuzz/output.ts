@@ -1,10 +1,11 @@
 /** Prints the result of a search, for people and for scripts. */
 
 import { join } from "node:path";
-import { formatList, pluralize } from "../../tester/tester.ts";
+import { formatList, minDurationMs, pluralize } from "../../tester/tester.ts";
 import { ExitCode } from "../exit.ts";
 import { type Trial } from "../search/pool.ts";
 import { formatCommandLine } from "../self.ts";
+import { testArgs } from "../shrink/plan-command.ts";
 import { type Stream } from "../terminal.ts";
 import { formatTable, wrap } from "../text.ts";
 import { type FuzzCommand } from "./command.ts";
@@ -91,8 +92,8 @@ const REAL_TIME_TEXTS = {
 } as const;
 
 function explain(conclusion: Conclusion, { test }: FuzzCommand): readonly string[] {
-  const { finding, shrunk, conditions, realTime } = conclusion;
-  const { failure, status, run, curedAfterSeconds } = finding;
+  const { finding, shrunk, trial, conditions, realTime } = conclusion;
+  const { failure, status, run, runNumber, curedAfterSeconds } = finding;
   const paragraphs = [...(shrunk?.paragraphs ?? [failure.text, "No smaller run failed in time."])];
   if (shrunk === undefined && realTime !== undefined) paragraphs.push(REAL_TIME_TEXTS[realTime]);
   if (shrunk === undefined && status === "seen-once") {
@@ -100,9 +101,16 @@ function explain(conclusion: Conclusion, { test }: FuzzCommand): readonly string
   }
   if (status === "slow") {
     paragraphs.push(
-      `The nodes had not converged after a recovery period of ${run.recoverySeconds} s, but had ` +
-        `after ${curedAfterSeconds} s. Nothing worse turned up.`,
+      `In run ${runNumber}, the nodes had not converged after a recovery period of ` +
+        `${run.recoverySeconds} s, but had after ${curedAfterSeconds} s. Nothing worse turned up.`,
     );
+  }
+  if (
+    status === "confirmed" &&
+    failure.kind === "missing" &&
+    trial.command.recoverySeconds < run.recoverySeconds
+  ) {
+    paragraphs.push(`Run ${runNumber} itself failed even with a long recovery period.`);
   }
   if (conditions.length > 0) {
     const needs = formatList(
@@ -122,8 +130,20 @@ function explain(conclusion: Conclusion, { test }: FuzzCommand): readonly string
   return paragraphs;
 }
 
+/**
+ * How often a race occurs in real time depends on the machine's load, which was high during the search.
+ * So the command repeats the test for about this long, even if it has failed every time.
+ */
+const REPEAT_MS = 20_000;
+const MIN_REPEATS = 3;
+const MAX_REPEATS = 10;
+
 function reproduceCommand({ shrunk, trial }: Conclusion): string {
-  return shrunk === undefined ? trial.checked.run.repeat : formatCommandLine(shrunk.reproduceArgs);
+  const args = shrunk?.reproduceArgs ?? testArgs(trial.command);
+  if (trial.clock === "virtual" || args.includes("--test-count")) return formatCommandLine(args);
+  const affordable = Math.floor(REPEAT_MS / minDurationMs(trial.command));
+  const count = Math.max(MIN_REPEATS, Math.min(MAX_REPEATS, affordable));
+  return formatCommandLine(args.toSpliced(1, 0, "--test-count", `${count}`));
 }
 
 function countOperations({ outcome }: Trial): number {
