@@ -43,8 +43,8 @@ export interface RerunContext {
 }
 
 /** A race may not recur every time, so several copies of a real-time run start together. */
-const MAX_COPIES = 4;
-const MAX_NODES_IN_COPIES = 20;
+const MAX_COPIES = 3;
+const MAX_NODES_IN_COPIES = 10;
 
 /**
  * Returns undefined for a false alarm. With `screensFirst`, the other runs are stopped only after the

@@ -1,5 +1,6 @@
 /** The search: keeps the pool full of generated runs until a finding is confirmed or time is up. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import {
   Coverage,
   generateRun,
@@ -33,6 +34,14 @@ const QUEUED_RUNS_PER_WORKER = 3;
 /** The search ends early if this many runs in a row are too long for the time that is left. */
 const MAX_SKIPPED_RUNS = 200;
 
+/**
+ * Confirming stops the other runs, which is costly in real time. So the runs that are about to finish get
+ * a moment to do so, and a few suspects are confirmed together, in case one is a rare race.
+ */
+const MAX_GATHER_MS = 3000;
+const BATCH_SIZE = 3;
+const COST_PER_ENTRY_MS = 50;
+
 export interface SearchObserver {
   /** Called for each generated run that finishes. */
   onTrial?(runNumber: number, trial: Trial, suspect: Suspect | undefined): void;
@@ -62,8 +71,8 @@ export class Search {
   /** Aborted when the search is over, whatever the reason. */
   readonly #end = new AbortController();
   readonly #idle = Promise.withResolvers<void>();
-  /** The next suspect of each kind that is being confirmed. */
-  readonly #backlog = new Map<FailureKind, Suspect>();
+  /** The cheapest suspects of each kind that wait to be confirmed. */
+  readonly #backlog = new Map<FailureKind, readonly Suspect[]>();
   /** Kinds that have stopped the other runs in vain. */
   readonly #falseAlarms = new Set<FailureKind>();
   #isTimeUp = false;
@@ -190,31 +199,37 @@ export class Search {
     if (suspect !== undefined) await this.#investigate(suspect);
   }
 
-  /** Confirms one suspect of each kind at a time. Of those that arrive meanwhile, it keeps the smallest. */
+  /** Confirms suspects in batches, one batch of each kind at a time. */
   async #investigate(suspect: Suspect): Promise<void> {
     const { kind } = suspect.failure;
     const { signal } = this.#end;
     if (signal.aborted) return;
-    if (this.pending.has(kind)) {
-      const waiting = this.#backlog.get(kind);
-      if (waiting === undefined || sizeOf(suspect) < sizeOf(waiting))
-        this.#backlog.set(kind, suspect);
-      return;
-    }
+    const waiting = [...(this.#backlog.get(kind) ?? []), suspect];
+    this.#backlog.set(kind, waiting.toSorted((a, b) => costOf(a) - costOf(b)).slice(0, BATCH_SIZE));
+    if (this.pending.has(kind)) return;
+
     this.pending.set(kind, suspect);
+    if (suspect.trial.clock === "real") {
+      const delayMs = Math.min(MAX_GATHER_MS, minDurationMs(suspect.run) / 4);
+      await sleep(delayMs, undefined, { signal }).catch(() => {});
+    }
+    do {
+      const batch = this.#backlog.get(kind) ?? [];
+      this.#backlog.delete(kind);
+      await Promise.all(batch.map((next) => this.#confirm(next)));
+    } while (this.#backlog.has(kind) && !this.#budget.signal.aborted);
+    if (!signal.aborted) this.pending.delete(kind);
+  }
+
+  async #confirm(suspect: Suspect): Promise<void> {
+    const { kind } = suspect.failure;
+    const { signal } = this.#end;
     const context = { command: this.#command, pool: this.#pool, signal };
     const finding = await confirm(suspect, context, this.#falseAlarms.has(kind));
-    if (signal.aborted && finding?.status !== "confirmed") return;
-    this.pending.delete(kind);
     if (finding !== undefined && rankOf(finding) > rankOf(this.finding)) this.finding = finding;
-    if (finding?.status === "confirmed") {
-      this.#stop();
-      return;
-    }
-    if (finding?.status === "slow" || !canStopOthersAgain(suspect)) this.#falseAlarms.add(kind);
-    const next = this.#backlog.get(kind);
-    this.#backlog.delete(kind);
-    if (next !== undefined && !this.#budget.signal.aborted) await this.#investigate(next);
+    if (finding?.status === "confirmed") this.#stop();
+    else if (finding?.status === "slow" || !canStopOthersAgain(suspect))
+      this.#falseAlarms.add(kind);
   }
 }
 
@@ -225,8 +240,9 @@ function rankOf(finding: Finding | undefined): number {
   return finding === undefined ? 0 : STATUS_RANKS[finding.status];
 }
 
-function sizeOf({ trial }: Suspect): number {
-  return trial.outcome.history.length;
+/** Short runs are confirmed sooner, and runs with few operations shrink sooner. */
+function costOf({ trial }: Suspect): number {
+  return trial.outcome.durationMs + COST_PER_ENTRY_MS * trial.outcome.history.length;
 }
 
 /** A wrong result that did not recur is a rare race, so the next one deserves the same effort. */

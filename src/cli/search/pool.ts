@@ -83,6 +83,8 @@ async function makeRealTimeRunner(
 }
 
 interface Job extends TrialOptions {
+  /** Jobs start in this order, also after they have been stopped. */
+  readonly id: number;
   readonly command: TestCommand;
   readonly signal: AbortSignal;
   readonly result: PromiseWithResolvers<Trial | undefined>;
@@ -108,6 +110,7 @@ class TrialPool implements Pool {
   #virtual: VirtualLane | undefined;
   #queue: Job[] = [];
   #clock: ClockKind = "real";
+  #jobCount = 0;
   #isClosed = false;
 
   constructor(options: PoolOptions, realTimeRunner: Runner | undefined) {
@@ -144,7 +147,13 @@ class TrialPool implements Pool {
     signal: AbortSignal,
     options: TrialOptions = {},
   ): Promise<Trial | undefined> {
-    const job: Job = { ...options, command, signal, result: Promise.withResolvers() };
+    const job: Job = {
+      ...options,
+      id: this.#jobCount++,
+      command,
+      signal,
+      result: Promise.withResolvers(),
+    };
     const dispatch = (): void => this.#dispatch();
     signal.addEventListener("abort", dispatch);
     this.#queue.push(job);
@@ -193,7 +202,7 @@ class TrialPool implements Pool {
     this.#queue = this.#queue.filter((queued) => queued !== job);
     const attempt: Attempt = { job, clock, preemption: new AbortController() };
     const settle = (trial: Trial | undefined): void => {
-      if (trial === undefined) this.#queue.unshift(job);
+      if (trial === undefined) this.#queue = [...this.#queue, job].toSorted((a, b) => a.id - b.id);
       else job.result.resolve(trial);
     };
     const done = this.#attempt(attempt)
