@@ -11,7 +11,7 @@ const SYSTEM_NAMES: Partial<Record<NodeJS.Platform, string>> = {
   win32: "Windows",
 };
 
-/** Returns a clause such as "it needs Linux, and this is macOS", or undefined if tracing works here. */
+/** Returns a clause such as "tracing needs Linux, and this is macOS", or undefined if tracing works here. */
 export async function checkTracing(
   platform: NodeJS.Platform = process.platform,
   architecture: string = process.arch,

@@ -86,6 +86,13 @@ describe.if(canTrace)("a traced node", () => {
     expect(output.replaceAll(/\s+/gu, " ")).toContain("an interpreter that does not exist");
   });
 
+  test("that cannot get its pipes names the limit to raise", () => {
+    const eddy = [executable(), "test", ...ECHO, "--node-count", "25", ...shellNode("sleep 100")];
+    const limited = ["/bin/sh", "-c", 'ulimit -n 60 && exec "$@"', "sh", ...eddy];
+    const { exitCode, stderr } = Bun.spawnSync(limited, { cwd: directory });
+    expect([exitCode, stderr.toString()]).toEqual([3, expect.stringContaining("try: ulimit -n")]);
+  });
+
   test("that spins ends the run without being blamed", async () => {
     const { exitCode, output } = await runTest(...ECHO, ...shellNode("init; while :; do :; done"));
     expect(exitCode).toBe(3);
