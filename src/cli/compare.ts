@@ -1,7 +1,4 @@
-/**
- * `eddy compare`: benchmarks every strategy with the settings from chapter 3 of Maelstrom's
- * tutorial.
- */
+/** `eddy compare`: benchmarks every strategy with the settings of Maelstrom's broadcast tutorial. */
 
 import {
   completeOptions,
@@ -88,8 +85,7 @@ const CONFIGURATIONS: readonly (readonly [title: string, options: Partial<TestOp
 
 /**
  * `storm` never quiesces, so its runs are kept short, and each message costs 10 ms on a simulated
- * core shared by up to 25 nodes. Its queues still grow until client requests time out, as in the
- * tutorial.
+ * core shared by up to 25 nodes. Its queues still grow until client requests time out.
  */
 const STORM: StrategyName = "storm";
 const STORM_LINE_MS = 10;
@@ -176,10 +172,7 @@ async function measure(
   return { settings, metrics };
 }
 
-/**
- * Formats a table row, or the header if there are no metrics. Only the message averages have
- * decimals.
- */
+/** Formats a table row, or the header if there are no metrics. Only the averages have decimals. */
 function formatRow(name: string, metrics?: Figures): string {
   const cells = COLUMNS.map(([key, title, select]) => {
     const digits = key.startsWith("msgs") ? 2 : 0;

@@ -39,10 +39,7 @@ export function defineOption<Settings>(
   return { name, short, isFlag: value === undefined, heading, help, ...behaviour };
 }
 
-/**
- * Returns a helper for defining options that parse their argument into a single field of
- * `Settings`.
- */
+/** Returns a helper for defining options that parse their argument into one field of `Settings`. */
 export function fieldSetter<Settings>(defaults: Partial<Settings> = {}) {
   return <Field extends keyof Settings>(
     field: Field,
@@ -119,10 +116,7 @@ export interface Token {
   readonly args: readonly string[];
 }
 
-/**
- * Splits `args` into tokens. An unknown option throws a UsageError, with a hint from `hintFor` if
- * it has one.
- */
+/** Splits `args` into tokens. An unknown option throws a UsageError, with any hint from `hintFor`. */
 export function tokenize(
   args: readonly string[],
   options: readonly Option<never>[],
@@ -153,10 +147,7 @@ export function tokenize(
   });
 }
 
-/**
- * Catches the dashes, quotes and spaces that web pages and word processors substitute in pasted
- * commands.
- */
+/** Rejects the dashes, quotes and spaces that web pages and word processors put in commands. */
 function rejectTypographicCharacters(arg: string): void {
   const [, dashes, name = ""] = /^(-?[‐-―−]+-?)(\w[\w-]*)/u.exec(arg) ?? [];
   if (dashes !== undefined) {

@@ -4,7 +4,7 @@ import { computeMetrics } from "../view/run/metrics.ts";
 import { type Run } from "../view/run/run.ts";
 import { plural, formatTime } from "../view/run/format.ts";
 import { findValue } from "../view/run/carried-values.ts";
-import { holdersOf } from "../view/run/trace.ts";
+import { holdersAt } from "../view/run/trace.ts";
 
 export interface Answer {
   /** The correct answer, to compare with the guess. */
@@ -27,7 +27,7 @@ export function describeMissing(run: Run): string {
 
 /** Counts the nodes that have a value at the end of the run. */
 export function countHolders(run: Run, value: string): number {
-  return holdersOf(run, findValue(run, value)).size;
+  return holdersAt(run, findValue(run, value)).size;
 }
 
 /** For example, "12.3 messages per operation, median latency 100 ms, max 200 ms". */

@@ -64,7 +64,7 @@ export const DEFAULT_EXPERIMENT: Experiment = {
 };
 
 /** Splits an experiment into one experiment per strategy being compared. */
-export function contendersOf(experiment: Experiment): readonly Experiment[] {
+export function splitContenders(experiment: Experiment): readonly Experiment[] {
   const { versus, versusFlushMs, versusFanout, ...first } = experiment;
   if (versus === undefined) return [first];
   return [first, { ...first, strategy: versus, flushMs: versusFlushMs, fanout: versusFanout }];
@@ -213,12 +213,12 @@ function wholeNumber(min: number, max: number): Codec<number> {
 
 export function choice<Name extends string>(
   names: readonly Name[],
-  labelOf: (name: Name) => string = String,
+  formatLabel: (name: Name) => string = String,
 ): Required<Omit<Codec<Name>, "limits">> {
   return {
     parse: (text) => names.find((name) => name === text),
     expected: `one of ${names.join(", ")}`,
-    choices: names.map((name) => [name, labelOf(name)]),
+    choices: names.map((name) => [name, formatLabel(name)]),
   };
 }
 

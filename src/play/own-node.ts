@@ -17,9 +17,9 @@ export interface OwnNode {
   readonly name: string;
   readonly workload: WorkloadName;
   /** The URL fragment of the initial experiment. */
-  readonly address: string;
+  readonly fragment: string;
   /** The challenge it should pass, with the URL fragment of the full challenge run. */
-  readonly goal?: { readonly name: string; readonly address: string } | undefined;
+  readonly goal?: { readonly name: string; readonly fragment: string } | undefined;
   /** The clock to start with. */
   readonly clock: ClockKind;
   /** True if the user gave `--recovery`. */
@@ -30,19 +30,19 @@ export interface OwnNode {
 
 export type ClockKind = "real" | "virtual";
 
-/** The server has turned from virtual to real time. */
+/** The server has fallen back from virtual to real time. */
 export interface Fallback {
-  /** A sentence that says why. */
+  /** The reason, as a sentence. */
   readonly text: string;
-  /** True if finding that out took so long that it should not be repeated after every save. */
+  /** True if the attempt in virtual time took too long to repeat after every save. */
   readonly isCostly: boolean;
 }
 
-/** What the server knows about a run, in addition to its record. */
+/** The server's details of a run, in addition to its record. */
 export interface RunDetails {
   /** The URL fragment of the experiment that ran. */
-  readonly address: string;
-  /** The kinds of failure in the run. Shrinking needs at least one; a missed performance limit is none. */
+  readonly fragment: string;
+  /** The kinds of failure in the run. Shrinking needs at least one; missed performance limits do not count. */
   readonly failures: readonly FailureKind[];
   /** True if the run is the result of shrinking. */
   readonly isShrunk: boolean;
@@ -60,7 +60,7 @@ export interface OwnRun extends Run {
 /** A run of either the built-in node or the user's. */
 export type ShownRun = Run & Partial<OwnRun>;
 
-/** The initial experiment for a user's node. It is short, and recheck.ts makes up for that. */
+/** The initial experiment for a user's node. It is short, so recheck.ts verifies doubtful verdicts. */
 export const DEFAULT_OWN_EXPERIMENT: Experiment = {
   ...DEFAULT_EXPERIMENT,
   strategy: OWN,
@@ -83,7 +83,7 @@ export function firstSteps(workload: WorkloadName, nodes: readonly string[]): Sc
 
 export interface ShrinkResult {
   /** The URL fragment of the minimal failing run. */
-  readonly address: string;
+  readonly fragment: string;
   /** The kind of failure, and how far the run was shrunk. */
   readonly heading: string;
   readonly cause: string;
@@ -96,12 +96,12 @@ export interface ServerUpdate {
   /** Progress of the run, measured from the start of the workload. */
   readonly reachedMs?: number;
   /** A status message, if the server is waiting on something slow. */
-  readonly waits?: string | undefined;
+  readonly status?: string | undefined;
   /** The result of a finished run. */
   readonly record?: RunRecord;
   readonly details?: RunDetails;
   readonly fallback?: Fallback;
-  readonly smallest?: ShrinkResult;
+  readonly shrunk?: ShrinkResult;
   /** An error message, sent instead of a result. */
   readonly problem?: string;
 }
@@ -117,13 +117,13 @@ export const DISCONNECTED =
  */
 export async function* streamUpdates(
   url: string,
-  address: string,
+  fragment: string,
   signal: AbortSignal | null = null,
   onJournalLine: (line: string) => void = () => {},
 ): AsyncGenerator<ServerUpdate> {
   let rest = "";
   try {
-    const { body } = await fetch(url, { method: "POST", body: address, signal });
+    const { body } = await fetch(url, { method: "POST", body: fragment, signal });
     for await (const text of body?.pipeThrough(new TextDecoderStream()) ?? []) {
       const lines = (rest + text).split("\n");
       rest = lines.pop() ?? "";

@@ -25,7 +25,11 @@ export interface Recheck {
 const WARM_UP_SECONDS = 10;
 
 /** Returns undefined if the run's verdict can be trusted. */
-export function recheckFor(own: OwnNode, experiment: Experiment, run: OwnRun): Recheck | undefined {
+export function chooseRecheck(
+  own: OwnNode,
+  experiment: Experiment,
+  run: OwnRun,
+): Recheck | undefined {
   if (run.details.isShrunk) return undefined;
   if (mayNeedLongerRecovery(experiment, run)) {
     const isAutomatic = !own.hasFixedRecovery && hasAutomaticRecovery(experiment);

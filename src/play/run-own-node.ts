@@ -12,7 +12,7 @@ import {
   type OwnRun,
   type ServerUpdate,
 } from "./own-node.ts";
-import { describeShortRecovery, recheckFor } from "./recheck.ts";
+import { describeShortRecovery, chooseRecheck } from "./recheck.ts";
 import { formatFragment } from "./url-fragment.ts";
 
 export interface OwnRunOptions {
@@ -32,10 +32,10 @@ export async function runOwnNode(
   const run = (variant: Experiment, progress?: string): Promise<OwnRun> =>
     fetchRun(`${server}run?clock=${currentClock}`, variant, (update) => {
       if (update.fallback !== undefined) currentClock = "real";
-      onUpdate({ ...update, waits: progress ?? update.waits });
+      onUpdate({ ...update, status: progress ?? update.status });
     });
   const first = await run(experiment);
-  const firstRecheck = recheckFor(own, experiment, first);
+  const firstRecheck = chooseRecheck(own, experiment, first);
   for (let recheck = firstRecheck; recheck !== undefined;) {
     const second = await run(recheck.experiment, recheck.progress);
     if (recheck.overrules(second)) return { ...second, notes: [recheck.note] };
@@ -63,10 +63,10 @@ async function fetchRun(
   throw new Error(DISCONNECTED);
 }
 
-/** Explains missing values if a restarted node has only replied since, as one without neighbours would. */
+/** Explains missing values if a restarted node sent only replies, which suggests that it has no neighbours. */
 function describeLostTopology({ workload }: OwnNode, run: OwnRun): string | undefined {
-  if (!WORKLOADS[workload].hasTopology || !run.details.failures.includes("missing"))
-    return undefined;
+  const isMissingValues = run.details.failures.includes("missing");
+  if (!WORKLOADS[workload].hasTopology || !isMissingValues) return undefined;
   const restarts = run.faults
     .filter(({ kind }) => kind === "kill")
     .flatMap(({ nodes, startMs }) => nodes.map((node) => [node, startMs] as const));

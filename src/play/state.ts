@@ -106,7 +106,7 @@ export const MAX_CACHED_RUNS = 10;
 
 /** Returns the state for a newly opened link, with an empty undo history. */
 export function openLink({ own, prefersReducedMotion }: Environment, fragment: string): AppState {
-  const { experiment, lesson, atMs, problems } = parseFragment(fragment || (own?.address ?? ""));
+  const { experiment, lesson, atMs, problems } = parseFragment(fragment || (own?.fragment ?? ""));
   const isOriginalLesson = lesson !== undefined && isSame(lesson.experiment, experiment);
   return {
     own,
@@ -138,7 +138,7 @@ export function navigate(state: AppState, fragment: string): AppState {
 /** Reveals a lesson's run after the user has guessed. */
 export function reveal(state: AppState): AppState {
   const { experiment } = state.request;
-  const request = { experiment, runs: runsOf(state), autoplay: true };
+  const request = { experiment, runs: shownRuns(state), autoplay: true };
   return { ...start(state, request), positionMs: leadInMs(experiment) };
 }
 
@@ -150,7 +150,7 @@ export function edit(state: AppState, experiment: Experiment, editedAtMs?: numbe
 
 /** Runs the minimal experiment that shrinking found. */
 export function showShrunk(state: AppState, shrunk: ShrinkResult): AppState {
-  const { experiment } = parseFragment(shrunk.address);
+  const { experiment } = parseFragment(shrunk.fragment);
   const clock = shrunk.clock === state.clock.kind ? state.clock : { kind: shrunk.clock };
   const { heading, cause } = shrunk;
   return switchTo(pushUndo(state), { experiment, clock, heading, cause });
@@ -193,7 +193,7 @@ export function reportProgress(state: AppState, progress: string | undefined): A
 }
 
 export function finishRun(state: AppState, runs: readonly ShownRun[]): AppState {
-  const outcome = outcomeOf(runs[0]);
+  const outcome = classifyOutcome(runs[0]);
   const heading = describeChange(state, outcome) ?? state.request.heading;
   const hasOutcomeChanged = outcome !== state.outcome;
   return { ...state, outcome, result: { phase: "done", heading, runs, hasOutcomeChanged } };
@@ -209,29 +209,29 @@ export function failRun(state: AppState, reason: string): AppState {
 }
 
 /** The URL fragment that reopens the current view, without the leading `#`. */
-export function fragmentOf({ request, visit, positionMs }: AppState): string {
+export function currentFragment({ request, visit, positionMs }: AppState): string {
   return formatPageFragment(request.experiment, { lesson: visit.lesson, atMs: positionMs });
 }
 
-export function experimentOf({ request }: AppState): Experiment {
+export function currentExperiment({ request }: AppState): Experiment {
   return request.experiment;
 }
 
 /** The runs that are shown, or undefined while they are being computed or if that failed. */
-export function runsOf({ result }: AppState): readonly ShownRun[] | undefined {
+export function shownRuns({ result }: AppState): readonly ShownRun[] | undefined {
   return result.phase === "done" ? result.runs : undefined;
 }
 
 /** Remarks on the clock and on the run that is shown. */
-export function notesOf(state: AppState): readonly string[] {
-  const [run] = runsOf(state) ?? [];
+export function shownNotes(state: AppState): readonly string[] {
+  const [run] = shownRuns(state) ?? [];
   const notes = [state.clock.fallback?.text, run && state.request.cause, ...(run?.notes ?? [])];
   return notes.filter((note) => note !== undefined);
 }
 
 /** True if shrinking could help with the run that is shown. */
 export function canShrink(state: AppState): boolean {
-  const details = runsOf(state)?.[0]?.details;
+  const details = shownRuns(state)?.[0]?.details;
   if (details === undefined || state.isShrinkRequested) return false;
   return details.failures.length > 0 && !details.isShrunk;
 }
@@ -288,7 +288,7 @@ function snapshot({ own, request: { experiment, cause }, result, clock }: AppSta
   return { experiment, runs: result.runs, heading: result.heading, cause, clock };
 }
 
-function outcomeOf(run: Run | undefined): Outcome {
+function classifyOutcome(run: Run | undefined): Outcome {
   const validity = run?.record.verdict.validity;
   if (run === undefined || validity === undefined || validity === "none") return "stopped";
   return validity === "valid" && countMissing(run) > 0 ? "incomplete" : validity;

@@ -45,7 +45,7 @@ const NETWORK_ACTIONS: ReadonlySet<ScenarioAction["action"]> = new Set([
 ]);
 
 /** Lists the actions available for a node, with their button labels. */
-export function actionsFor(
+export function availableActions(
   node: string,
   { isKilled, isPaused, hasNetworkFault }: FaultState,
 ): readonly (readonly [text: string, action: ScenarioAction])[] {
@@ -93,8 +93,10 @@ export function isRequestStep({ action }: ScenarioAction): boolean {
   return action === "broadcast" || action === "ask";
 }
 
-/** The time that nodes are first allowed for converging, without and with lost messages to resend. */
+/** The initial recovery period of a run without faults. */
 const SYNC_SECONDS = 1;
+
+/** The initial recovery period of a run with faults, which leaves time to resend lost messages. */
 const REPAIR_SECONDS = 3;
 
 /**
@@ -104,7 +106,7 @@ const REPAIR_SECONDS = 3;
 export function extendWith(experiment: Experiment, added: Scenario, atMs: number): Experiment {
   const { timeLimitSeconds, recoverySeconds } = experiment;
   const endMs = timeLimitSeconds * 1000;
-  // Faults end at the time limit. They must still do so, or the run would change before `atMs`.
+  // Faults end at the old time limit, so end them there explicitly to keep earlier events unchanged.
   const endings = atMs >= endMs ? endFaultsAt(experiment.steps, endMs) : [];
   const steps = withSteps(experiment.steps, [...endings, ...added]);
   const baseSeconds = steps.every(isRequestStep) ? SYNC_SECONDS : REPAIR_SECONDS;

@@ -72,11 +72,11 @@ export function parseFragment(fragment: string): ParsedFragment {
   const params = new Map(new URLSearchParams(fragment.replace(/^#/u, "")));
   const problems: string[] = [];
 
-  function take<Value>(key: string, { parse: read, expected }: Codec<Value>): Value | undefined {
+  function take<Value>(key: string, { parse, expected }: Codec<Value>): Value | undefined {
     const text = params.get(key);
     params.delete(key);
     if (text === undefined) return undefined;
-    const value = read(text);
+    const value = parse(text);
     if (value === undefined) problems.push(`${key} must be ${expected}, not "${text}".`);
     return value;
   }
@@ -85,9 +85,9 @@ export function parseFragment(fragment: string): ParsedFragment {
   const lesson = LESSONS.find((each) => each.name === name);
   const atMs = take("at", AT);
   let experiment = params.size === 0 && lesson ? lesson.experiment : DEFAULT_EXPERIMENT;
-  for (const [setting, notation] of Object.entries(SETTINGS)) {
-    const value = take<unknown>(notation.key, notation);
-    if (value !== undefined) experiment = { ...experiment, [setting]: value };
+  for (const [field, codec] of Object.entries(SETTINGS)) {
+    const value = take<unknown>(codec.key, codec);
+    if (value !== undefined) experiment = { ...experiment, [field]: value };
   }
   const steps = params.get("steps");
   params.delete("steps");

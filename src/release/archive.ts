@@ -13,10 +13,7 @@ export interface ArchiveFile {
   readonly isExecutable?: boolean;
 }
 
-/**
- * 1 January 2000. Zip stores local time, hence no time zone. npm's tarballs also use a fixed
- * timestamp.
- */
+/** 1 January 2000. Zip stores local time, hence no time zone. */
 const MTIME_SECONDS = 946_684_800;
 const ZIP_MTIME = "2000-01-01T00:00:00";
 

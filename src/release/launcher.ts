@@ -1,18 +1,17 @@
 #!/usr/bin/env node
 /**
  * The npm package's `eddy` command, which runs under Node.js. It launches the platform package's
- * executable with the same arguments and stdio, replacing itself through execve where that is
- * available.
+ * executable with the same arguments and stdio, replacing itself through execve if it can.
  */
 
 import { spawn } from "node:child_process";
 import { createRequire } from "node:module";
 import { constants } from "node:os";
 
-const PLATFORM_PACKAGE = executablePackage();
+const PLATFORM_PACKAGE = platformPackageName();
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
-function executablePackage(): string {
+function platformPackageName(): string {
   const { platform, arch } = process;
   const os = platform === "win32" ? "windows" : platform;
   return `eddy-${os}-${arch}${platform === "linux" && isMusl() ? "-musl" : ""}`;

@@ -28,10 +28,7 @@ function isForIntelMac(path: string): boolean {
   return header.readUInt32LE(0) === MAGIC_64 && header.readUInt32LE(4) === CPU_TYPE_X86_64;
 }
 
-/**
- * Equivalent to `codesign_allocate -r`. The signature must be the last load command and end the
- * file.
- */
+/** Like `codesign_allocate -r`. The signature must be the last load command and end the file. */
 export function stripSignature(executable: Uint8Array): Buffer {
   const bytes = Buffer.from(executable);
   const commandCount = bytes.readUInt32LE(16);

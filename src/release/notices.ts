@@ -9,7 +9,9 @@ const ROOT = join(import.meta.dir, "../..");
 /** Returns the file's contents. Rejects if a bundled package has no LICENSE file. */
 export async function makeNotices(): Promise<string> {
   const [, bunVersion] = packageJson.packageManager.split("@");
-  const bun = await Bun.file(join(ROOT, "node_modules/bun-types/docs/project/license.mdx")).text();
+  const bunLicence = await Bun.file(
+    join(ROOT, "node_modules/bun-types/docs/project/license.mdx"),
+  ).text();
   const lgpl = await Bun.file(join(import.meta.dir, "LGPL-2.1.txt")).text();
   const packages = await Promise.all(bundledPackages().map(describePackage));
   return [
@@ -19,7 +21,7 @@ export async function makeNotices(): Promise<string> {
     "You can rebuild it with a different Bun, and therefore a different JavaScriptCore: `make build`\n" +
       "uses the version in package.json, and `bun build --compile-executable-path` accepts any other.\n",
     section(`Bun ${bunVersion}`),
-    withoutFrontMatter(bun),
+    withoutFrontMatter(bunLicence),
     section("GNU Lesser General Public License 2.1 (JavaScriptCore, TinyCC)"),
     lgpl,
     ...packages,

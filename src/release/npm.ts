@@ -154,9 +154,7 @@ async function readBytes(output: Blob): Promise<Uint8Array> {
   return new Uint8Array(await output.arrayBuffer());
 }
 
-/**
- * Emits .d.ts files for the entry points and everything they import, mirroring the source layout.
- */
+/** Emits .d.ts files for the entry points and their imports, mirroring the source layout. */
 function declarations(): readonly ArchiveFile[] {
   const files = new Map<string, string>();
   const pending = ENTRIES.map((entry) => `${entry}.ts`);

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import {
   commandArgs,
-  contendersOf,
+  splitContenders,
   DEFAULT_EXPERIMENT,
   displayName,
 } from "../../src/play/experiment.ts";
@@ -34,7 +34,7 @@ test("tree options are omitted for other strategies", () => {
 
 test("the command parses to the same test that the page runs", () => {
   for (const { experiment } of LESSONS) {
-    for (const contender of contendersOf(experiment)) {
+    for (const contender of splitContenders(experiment)) {
       expect(parseTestArgs(commandArgs(contender).slice(1))).toMatchObject(
         toTestOptions(contender),
       );

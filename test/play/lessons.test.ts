@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { contendersOf, type Experiment } from "../../src/play/experiment.ts";
+import { splitContenders, type Experiment } from "../../src/play/experiment.ts";
 import { gradeGuess, countHolders } from "../../src/play/answers.ts";
 import { LESSONS, VALUE, type Lesson } from "../../src/play/lessons.ts";
 import { withSteps } from "../../src/play/steps.ts";
@@ -9,8 +9,8 @@ import { computeMetrics } from "../../src/view/run/metrics.ts";
 import { type Run } from "../../src/view/run/run.ts";
 import { findValue } from "../../src/view/run/carried-values.ts";
 
-async function runsOf(experiment: Experiment): Promise<readonly [Run, Run]> {
-  const runs = contendersOf(experiment).map((contender) => play(contender));
+async function playContenders(experiment: Experiment): Promise<readonly [Run, Run]> {
+  const runs = splitContenders(experiment).map((contender) => play(contender));
   const [first, second = first] = await Promise.all(runs);
   if (first === undefined || second === undefined) throw new Error("No contenders");
   return [first, second];
@@ -25,7 +25,7 @@ function lesson(name: string): Lesson {
 /** Runs a lesson's experiment, optionally modified, and returns the measured answer. */
 async function measured(name: string, change: Partial<Experiment> = {}): Promise<unknown> {
   const { measure, experiment } = lesson(name);
-  return measure(...(await runsOf({ ...experiment, ...change })));
+  return measure(...(await playContenders({ ...experiment, ...change })));
 }
 
 describe("lessons", () => {
@@ -49,7 +49,7 @@ describe("lessons", () => {
       value: 0,
       text: "0 of 3 values reached every node.",
     });
-    const [run] = await runsOf(lesson("alone").experiment);
+    const [run] = await playContenders(lesson("alone").experiment);
     expect(computeMetrics(run).lost).toBe(3);
     expect(await measured("alone", { strategy: "flood" })).toEqual({
       value: 3,
@@ -59,8 +59,8 @@ describe("lessons", () => {
 
   test("storm: sends over 1,000 messages, and far fewer than half as many in half the rounds", async () => {
     const { experiment } = lesson("storm");
-    const [run] = await runsOf(experiment);
-    const [slower] = await runsOf({ ...experiment, latencyMs: 200 });
+    const [run] = await playContenders(experiment);
+    const [slower] = await playContenders({ ...experiment, latencyMs: 200 });
     const [all = 0, fewer = 0] = [run, slower].map((each) => computeMetrics(each).serverMessages);
     expect(all).toBeGreaterThan(1000);
     expect(fewer).toBeLessThan(all / 5);
@@ -81,14 +81,14 @@ describe("lessons", () => {
       value: "Some nodes never get them",
       text: "5 of 16 values did not reach every node. The checker reports 2 of them as lost.",
     });
-    const [run] = await runsOf(lesson("partition").experiment);
+    const [run] = await playContenders(lesson("partition").experiment);
     const traced = run.record.values.texts.indexOf(lesson("partition").tracedValue ?? "");
     expect(run.record.values.fates[traced]).toBe("lost");
     expect(await measured("partition", { steps: [] })).toEqual({
       value: "They arrive on time",
       text: "All 16 values reached every node.",
     });
-    const [retry, relay] = await runsOf(lesson("retry").experiment);
+    const [retry, relay] = await playContenders(lesson("retry").experiment);
     const ratio = computeMetrics(retry).serverMessages / computeMetrics(relay).serverMessages;
     expect(ratio).toBeWithin(2, 4);
     expect([computeMetrics(retry).lost, computeMetrics(relay).lost]).toEqual([0, 2]);
@@ -101,25 +101,28 @@ describe("lessons", () => {
     const [cut] = lesson("retry").experiment.steps;
     if (cut === undefined) throw new Error("The lesson has no partition");
     const { experiment } = lesson("retry");
-    const [longer] = await runsOf({ ...experiment, steps: [cut, { atMs: 7000, action: "heal" }] });
+    const [longer] = await playContenders({
+      ...experiment,
+      steps: [cut, { atMs: 7000, action: "heal" }],
+    });
     expect(computeMetrics(longer).serverMessages).toBeGreaterThan(
       computeMetrics(retry).serverMessages,
     );
     const column = { atMs: 3000, action: "cut", nodes: ["n0", "n3", "n6"], from: "rest" } as const;
     const { experiment: once } = lesson("partition");
-    const [twice] = await runsOf({ ...once, steps: once.steps.toSpliced(1, 0, column) });
+    const [twice] = await playContenders({ ...once, steps: once.steps.toSpliced(1, 0, column) });
     expect(computeMetrics(twice).lost ?? 0).toBeGreaterThan(computeMetrics(relay).lost ?? 0);
   });
 
   test("latency: a line takes 24 hops, and only tree4 passes challenge 3d", async () => {
     const { experiment, measure } = lesson("latency");
-    const { value } = measure(...(await runsOf(experiment)));
+    const { value } = measure(...(await playContenders(experiment)));
     expect(gradeGuess(2400, value, " ms")).toMatch(/Correct|close enough/u);
-    const [line] = await runsOf({ ...experiment, rate: 0 });
+    const [line] = await playContenders({ ...experiment, rate: 0 });
     expect(computeMetrics(line).serverMessages).toBe(24);
     const topologies = ["grid", "tree4", "total"] as const;
     const runs = await Promise.all(
-      topologies.map((topology) => runsOf({ ...experiment, topology })),
+      topologies.map((topology) => playContenders({ ...experiment, topology })),
     );
     const meets3d = runs.map(([run]) => {
       const { perOperation = 0, medianLatencyMs = 0, maxLatencyMs = 0 } = computeMetrics(run);
@@ -130,7 +133,7 @@ describe("lessons", () => {
 
   test("batching: saves messages and adds latency, within the limits of challenge 3e", async () => {
     const { experiment } = lesson("batching");
-    const runs = await runsOf(experiment);
+    const runs = await playContenders(experiment);
     const [batched, unbatched] = runs.map(computeMetrics);
     // Each value waits for the 500 ms window at most once.
     const spreads = runs[0].record.values.texts.map((text) =>
@@ -140,7 +143,7 @@ describe("lessons", () => {
     expect(batched?.serverMessages).toBeLessThan((unbatched?.serverMessages ?? 0) / 2);
     expect(batched?.medianLatencyMs).toBeGreaterThan(unbatched?.medianLatencyMs ?? Infinity);
     for (const flushMs of [100, 1000]) {
-      const [run] = await runsOf({ ...experiment, flushMs, versus: undefined });
+      const [run] = await playContenders({ ...experiment, flushMs, versus: undefined });
       expect(computeMetrics(run).medianLatencyMs).toBeLessThan(1000);
       expect(computeMetrics(run).maxLatencyMs).toBeLessThan(2000);
       expect(computeMetrics(run).perOperation).toBeLessThan(20);
@@ -152,7 +155,10 @@ describe("lessons", () => {
     // The exercise also kills one of the root's children.
     const { experiment } = lesson("root");
     const second = { atMs: 6500, action: "kill", nodes: ["n1"] } as const;
-    const [run] = await runsOf({ ...experiment, steps: withSteps(experiment.steps, [second]) });
+    const [run] = await playContenders({
+      ...experiment,
+      steps: withSteps(experiment.steps, [second]),
+    });
     const { texts, knownMs } = run.record.values;
     const missing = texts.flatMap((text, index) =>
       countHolders(run, text) < run.nodes.length ? [knownMs[index]] : [],
@@ -163,12 +169,12 @@ describe("lessons", () => {
 
   test("disk: a value that only a killed node had survives only with a disk", async () => {
     const { experiment } = lesson("disk");
-    const [without] = await runsOf(experiment);
+    const [without] = await playContenders(experiment);
     expect([countHolders(without, `${VALUE}`), without.record.verdict.validity]).toEqual([
       0,
       "valid",
     ]);
-    const [durable] = await runsOf({ ...experiment, hasDisks: true });
+    const [durable] = await playContenders({ ...experiment, hasDisks: true });
     expect(lesson("disk").measure(durable, durable).value).toBe("Yes, on every node");
     // While n4 is down, the value is on its disk.
     expect(

@@ -50,7 +50,7 @@ function pids(path: string): readonly number[] {
   return readFileSync(`${path}.pids`, "utf8").trim().split("\n").map(Number);
 }
 
-async function statusOf(target: string, headers = {}): Promise<number> {
+async function fetchStatus(target: string, headers = {}): Promise<number> {
   return (await fetch(target, { headers })).status;
 }
 
@@ -64,12 +64,12 @@ describe("the server for a user's node", () => {
     const { port, host } = new URL(url);
     expect(new URL(url).pathname).toMatch(/^\/[\da-f-]{36}\/$/u);
     expect(new URL(url).pathname).not.toBe(new URL(other.url).pathname);
-    expect(await statusOf(url)).toBe(200);
+    expect(await fetchStatus(url)).toBe(200);
     const policy = (await fetch(url)).headers.get("content-security-policy");
     expect(policy).toBe("frame-ancestors 'none'");
-    expect(await statusOf(url, { origin: `http://${host}` })).toBe(200);
+    expect(await fetchStatus(url, { origin: `http://${host}` })).toBe(200);
     // A forwarded port changes the Host header.
-    expect(await statusOf(url, { host: "localhost:1" })).toBe(200);
+    expect(await fetchStatus(url, { host: "localhost:1" })).toBe(200);
     for (const [target, headers] of [
       [`http://127.0.0.1:${port}/`, {}],
       [`http://127.0.0.1:${port}${new URL(other.url).pathname}`, {}],
@@ -79,7 +79,7 @@ describe("the server for a user's node", () => {
       [url, { origin: "http://127.0.0.1:1" }],
       [url, { origin: "null" }],
     ] as const) {
-      expect([target, headers, await statusOf(target, headers)]).toEqual([target, headers, 403]);
+      expect([target, headers, await fetchStatus(target, headers)]).toEqual([target, headers, 403]);
     }
     const run = { method: "POST", body: EXPERIMENT, headers: { origin: "http://localhost" } };
     expect((await fetch(`${url}run`, run)).status).toBe(403);

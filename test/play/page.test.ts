@@ -63,17 +63,17 @@ async function ready(page: Page): Promise<void> {
   await page.evaluate("new Promise(requestAnimationFrame)");
 }
 
-function recordOf(page: Page): Promise<RunRecord> {
+function readRecord(page: Page): Promise<RunRecord> {
   return page.evaluate("workerMessage.run.record");
 }
 
-function messagesOf(page: Page): Promise<readonly Message[]> {
+function readMessages(page: Page): Promise<readonly Message[]> {
   return page.evaluate("workerMessage.run.messages");
 }
 
 /** Lists the network events of the displayed run up to `untilMs`. */
-async function eventsOf(page: Page, untilMs = Infinity): Promise<readonly string[]> {
-  const messages = await messagesOf(page);
+async function readEvents(page: Page, untilMs = Infinity): Promise<readonly string[]> {
+  const messages = await readMessages(page);
   return messages.flatMap(({ src, dest, body, sendMs, endMs }) =>
     [sendMs, endMs]
       .filter((timeMs) => timeMs < untilMs)
@@ -101,7 +101,7 @@ async function toggle(page: Page, name: "Settings" | "Share"): Promise<void> {
   await page.getByRole("button", { name, exact: true }).click();
 }
 
-function fragmentOf(page: Page): string {
+function readFragment(page: Page): string {
   return new URL(page.url()).hash.slice(1).replace(/&at=\d+$/u, "");
 }
 
@@ -146,7 +146,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     expect(await page.locator(".answer").textContent()).toMatch(
       /^With your change20 messages\..*Without your change.*10 messages\./u,
     );
-    expect(fragmentOf(page)).toStartWith("lesson=flood&strategy=flood&");
+    expect(readFragment(page)).toStartWith("lesson=flood&strategy=flood&");
   });
 
   test("opening a link during playback seeks to its position, clamped to the end", async () => {
@@ -293,9 +293,9 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
 
   test("killing a node leaves earlier events unchanged, and can be undone and redone", async () => {
     const page = await open(SMALL);
-    const before = await eventsOf(page);
-    const fragment = fragmentOf(page);
-    const untilThen = await eventsOf(page, 1500);
+    const before = await readEvents(page);
+    const fragment = readFragment(page);
+    const untilThen = await readEvents(page, 1500);
     await page.getByPlaceholder("a value").fill("3");
     await page.keyboard.press("Enter");
     await page.locator(".caption", { hasText: "Value 3 reached" }).waitFor();
@@ -304,19 +304,19 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     // The value is still being traced in the new run.
     await page.locator(".caption", { hasText: "n2 lost value 3 when killed." }).waitFor();
     expect(await steps(page)).toBe("1500ms kill n2");
-    expect(fragmentOf(page)).toBe(`${fragment}&steps=1500ms+kill+n2`);
-    expect(await eventsOf(page)).not.toEqual(before);
+    expect(readFragment(page)).toBe(`${fragment}&steps=1500ms+kill+n2`);
+    expect(await readEvents(page)).not.toEqual(before);
     expect(untilThen.length).toBeGreaterThan(100);
-    expect(await eventsOf(page, 1500)).toEqual(untilThen);
-    const record = await recordOf(page);
+    expect(await readEvents(page, 1500)).toEqual(untilThen);
+    const record = await readRecord(page);
     expect(await page.locator(".map-summary").textContent()).toContain("n2 is down");
     await page.getByRole("button", { name: "Undo" }).click();
     await ready(page);
-    expect([await eventsOf(page), await steps(page)]).toEqual([before, ""]);
-    expect(fragmentOf(page)).toBe(fragment);
+    expect([await readEvents(page), await steps(page)]).toEqual([before, ""]);
+    expect(readFragment(page)).toBe(fragment);
     await page.keyboard.press("Control+Shift+Z");
     await ready(page);
-    expect([await recordOf(page), await steps(page)]).toEqual([record, "1500ms kill n2"]);
+    expect([await readRecord(page), await steps(page)]).toEqual([record, "1500ms kill n2"]);
   });
 
   test("HTML in a value is shown as text, and the copied command reproduces the run", async () => {
@@ -328,8 +328,8 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     await ready(page);
     await seek(page, 1200);
     await applyAction(page, "n1", "Pause");
-    const record = await recordOf(page);
-    const messages = await messagesOf(page);
+    const record = await readRecord(page);
+    const messages = await readMessages(page);
     expect(record.values.texts).toContain(JSON.stringify(HOSTILE));
     expect(await page.locator("img").count()).toBe(0);
     expect(await page.title()).not.toBe("1");
@@ -463,12 +463,12 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     await page.getByRole("spinbutton", { name: "Rate" }).fill("7");
     await page.keyboard.press("Enter");
     await ready(page);
-    expect(fragmentOf(page)).toBe(
+    expect(readFragment(page)).toBe(
       "strategy=tree&fanout=2&nodes=5&topology=line&latency=50&distribution=constant&rate=7&time=3&recovery=1&seed=1",
     );
     const topology =
       /"topology":(\{[^}]*\})/u.exec(
-        (await messagesOf(page)).map(({ body }) => body).join(),
+        (await readMessages(page)).map(({ body }) => body).join(),
       )?.[1] ?? "";
     expect(JSON.parse(topology)["n0"]).toEqual(["n1"]);
     await page.locator(".steps textarea").fill("1s kill n1\n2s fly n2");

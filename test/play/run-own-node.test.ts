@@ -40,7 +40,7 @@ async function serve(...args: readonly string[]): Promise<Playground> {
   server = new Process(["play", ...args], line.resolve);
   const url = await line.promise;
   const own = describeNode(...args);
-  const initial = parseFragment(own.address).experiment;
+  const initial = parseFragment(own.fragment).experiment;
   const options = { own, server: url, clock: own.clock };
   return {
     url,
@@ -61,7 +61,7 @@ function offersShrinking(own: OwnNode, run: OwnRun): boolean {
 }
 
 async function shrink(url: string, { details }: OwnRun): Promise<ServerUpdate | undefined> {
-  return (await Array.fromAsync(streamUpdates(`${url}smallest`, details.address))).at(-1);
+  return (await Array.fromAsync(streamUpdates(`${url}shrink`, details.fragment))).at(-1);
 }
 
 test.each([
@@ -70,8 +70,8 @@ test.each([
   ["6b", 2],
   ["3d", 3],
 ])("the first run of challenge %s has %d nodes", (challenge, nodeCount) => {
-  const { address } = describeNode("--bin", NODE, "--challenge", challenge);
-  expect(parseFragment(address)).toMatchObject({ experiment: { nodeCount }, problems: [] });
+  const { fragment } = describeNode("--bin", NODE, "--challenge", challenge);
+  expect(parseFragment(fragment)).toMatchObject({ experiment: { nodeCount }, problems: [] });
 });
 
 test("the heading names the files that trigger a rerun", () => {
@@ -136,12 +136,12 @@ test("shrinks a failed run, picks up an edited node, and reports a missing one",
   const { url, own, run } = await serve("--bin", path, "--recovery", "10");
   const failed = await run();
   expect(offersShrinking(own, failed)).toBe(true);
-  const smallest = (await shrink(url, failed))?.smallest;
-  expect(smallest).toMatchObject({
+  const shrunk = (await shrink(url, failed))?.shrunk;
+  expect(shrunk).toMatchObject({
     cause: expect.stringContaining("never forwarded"),
     clock: "virtual",
   });
-  const { experiment } = parseFragment(smallest?.address ?? "");
+  const { experiment } = parseFragment(shrunk?.fragment ?? "");
   expect(experiment).toMatchObject({ nodeCount: 2, steps: [{ action: "broadcast" }] });
   expect((await run(experiment)).details).toMatchObject({ isShrunk: true, failures: ["missing"] });
   writeFileSync(path, readFileSync(NODE, "utf8").replace("[mode]", '[mode = "flood"]'));
@@ -161,8 +161,8 @@ test("shrinks a run of another workload to a link that fails the same way", asyn
     readFileSync(NODE, "utf8").replace("return node;", `${handler} return node;`),
   );
   const { url, run } = await serve("--bin", path, "-w", "unique-ids", "--rate", "20");
-  const smallest = (await shrink(url, await run()))?.smallest;
-  const { experiment, problems } = parseFragment(smallest?.address ?? "");
+  const shrunk = (await shrink(url, await run()))?.shrunk;
+  const { experiment, problems } = parseFragment(shrunk?.fragment ?? "");
   expect([problems, experiment.steps.length]).toEqual([[], 2]);
   expect((await run(experiment)).details).toMatchObject({ isShrunk: true, failures: ["safety"] });
 });

@@ -5,7 +5,7 @@ import { play } from "../../src/play/run-experiment.ts";
 import {
   canShrink,
   edit,
-  experimentOf,
+  currentExperiment,
   failRun,
   fallBack,
   finishRun,
@@ -25,7 +25,7 @@ import { type Run } from "../../src/view/run/run.ts";
 const OWN_NODE: OwnNode = {
   name: "node.py",
   workload: "broadcast",
-  address: formatFragment(DEFAULT_OWN_EXPERIMENT),
+  fragment: formatFragment(DEFAULT_OWN_EXPERIMENT),
   clock: "virtual",
   hasFixedRecovery: false,
   rerunHint: "",
@@ -46,14 +46,14 @@ function save(state: AppState): AppState {
 }
 
 function withSeed(state: AppState, seed: number): AppState {
-  return edit(state, { ...experimentOf(state), seed });
+  return edit(state, { ...currentExperiment(state), seed });
 }
 
 describe("the undo history", () => {
   test("steps back and forth through edits, and a new edit discards the redo stack", () => {
     const undone = undo(withSeed(withSeed(shown(""), 2), 3));
-    expect(experimentOf(undone).seed).toBe(2);
-    expect(experimentOf(redo(undone)).seed).toBe(3);
+    expect(currentExperiment(undone).seed).toBe(2);
+    expect(currentExperiment(redo(undone)).seed).toBe(3);
     expect(withSeed(undone, 4).redoStack).toEqual([]);
     expect(navigate(undone, "seed=5")).toMatchObject({ undoStack: [], redoStack: [] });
   });
@@ -113,7 +113,7 @@ test("a save tries virtual time again, unless that was costly or the user chose 
 });
 
 function offersShrinking(failures: RunDetails["failures"], isShrunk = false): boolean {
-  const details = { address: "", failures, isShrunk, playCommand: [], testCommand: [] };
+  const details = { fragment: "", failures, isShrunk, playCommand: [], testCommand: [] };
   const invalid = runs.map((run) => {
     const verdict = { ...run.record.verdict, validity: "invalid" as const };
     return { ...run, record: { ...run.record, verdict }, details };

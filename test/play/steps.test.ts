@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { DEFAULT_EXPERIMENT } from "../../src/play/experiment.ts";
 import {
-  actionsFor,
+  availableActions,
   partitionByLine,
   dropSteps,
   hasNetworkFaultAt,
@@ -39,7 +39,7 @@ describe("node actions", () => {
     [{ ...healthy, isKilled: true }, ["Restart", "Isolate"]],
     [{ ...healthy, hasNetworkFault: true }, ["Kill", "Pause", "Isolate", "Heal the network"]],
   ])("depend on the active faults: %j", (state, labels) => {
-    expect(actionsFor("n1", state).map(([label]) => label)).toEqual(labels);
+    expect(availableActions("n1", state).map(([label]) => label)).toEqual(labels);
   });
 });
 
@@ -106,13 +106,13 @@ test.each([
   [{ atMs: 100, action: "kill", nodes: ["n0"] }, 1, 3.3],
 ] as const)(
   "a late step extends the time limit, and a fault extends the recovery period: %j",
-  (step, load, recovery) => {
+  (step, timeLimit, recovery) => {
     const { timeLimitSeconds, recoverySeconds } = extendWith(
       DEFAULT_OWN_EXPERIMENT,
       [step],
       step.atMs,
     );
-    expect([timeLimitSeconds, recoverySeconds]).toEqual([load, recovery]);
+    expect([timeLimitSeconds, recoverySeconds]).toEqual([timeLimit, recovery]);
   },
 );
 

@@ -10,7 +10,7 @@ import { executable } from "../support/executable.ts";
 
 const directory = emptyDirectory();
 
-function textOf({ bytes }: ArchiveFile): string {
+function decode({ bytes }: ArchiveFile): string {
   return Buffer.from(bytes).toString();
 }
 
@@ -19,7 +19,7 @@ test("the shipped pages link only to shipped files", () => {
   const linked = files
     .filter(({ path }) => path.endsWith(".md"))
     .flatMap((page) => {
-      const links = textOf(page).match(/(?<=\]\()(?!https?:)[^)#]+/gu) ?? [];
+      const links = decode(page).match(/(?<=\]\()(?!https?:)[^)#]+/gu) ?? [];
       return links.map((link) => join(dirname(page.path), link));
     });
   expect(linked).toContain("examples/echo.ts");
@@ -28,7 +28,7 @@ test("the shipped pages link only to shipped files", () => {
 
 test("only the macOS archives explain how to lift the quarantine", () => {
   const explained = TARGETS.filter((target) =>
-    textOf(archiveReadme(target)).includes("xattr -d com.apple.quarantine eddy"),
+    decode(archiveReadme(target)).includes("xattr -d com.apple.quarantine eddy"),
   );
   expect(explained.map(({ name }) => name)).toEqual(["darwin-arm64", "darwin-x64"]);
 });
@@ -37,7 +37,7 @@ test("an archive's quick start works in the unpacked directory", () => {
   mkdirSync(`${directory}/examples`);
   for (const { path, bytes } of examples()) writeFileSync(join(directory, path), bytes);
   symlinkSync(executable(), `${directory}/eddy`);
-  const [text = ""] = TARGETS.map((target) => textOf(archiveReadme(target)));
+  const [text = ""] = TARGETS.map((target) => decode(archiveReadme(target)));
   const commands = text.match(/(?<=^ {4})\.\/eddy test --virtual .*$/gmu) ?? [];
   expect(commands).toHaveLength(2);
   for (const command of commands) {

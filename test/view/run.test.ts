@@ -10,7 +10,7 @@ import { makeRun, type Run } from "../../src/view/run/run.ts";
 import { advancePlayback, selectMessages } from "../../src/view/run/selection.ts";
 import { findValue, valueFromJson, extractValues } from "../../src/view/run/carried-values.ts";
 import {
-  holdersOf,
+  holdersAt,
   messagesCarrying,
   getPropagation,
   trimTrace,
@@ -50,7 +50,7 @@ describe("tracing a value", () => {
       const { broadcastMs = NaN, changes } = getPropagation(run, 10);
       expect(new Set(changes.map(({ node }) => node)).size).toBe(9);
       expect(changes.every(({ isGain }) => isGain)).toBeTrue();
-      expect(holdersOf(run, 10, changes[0]?.timeMs).size).toBe(1);
+      expect(holdersAt(run, 10, changes[0]?.timeMs).size).toBe(1);
       // A client request can queue behind a server message for up to one network latency.
       expect((changes[0]?.timeMs ?? NaN) - broadcastMs).toBeLessThan(110);
       expect(messagesCarrying(run, 10)[0]).toMatchObject({ type, kind: { isClient: true } });

@@ -108,7 +108,7 @@ export interface PlayCommand {
   readonly node: OwnNode;
   readonly watched: WatchTarget;
   /** Builds the test for the experiment encoded in a link fragment. */
-  commandFor(address: string): TestCommand;
+  commandFor(fragment: string): TestCommand;
   /** The shell commands that repeat a test, in the playground and in a terminal. */
   commandLines(command: TestCommand): Pick<RunDetails, "playCommand" | "testCommand">;
 }
@@ -128,8 +128,7 @@ export function parsePlayArgs(args: readonly string[]): PlayCommand | undefined 
   const goalName = values.get("challenge")?.at(-1)?.toLowerCase();
   const challenge = CHALLENGES.find(({ name }) => name === goalName);
   const testTokens = tokens.filter(({ name }) => !PLAY_OPTION_NAMES.has(name));
-  // A challenge also sets options that the playground does not control: the workload and the
-  // checks.
+  // A challenge also sets the workload and the checks, which the playground does not control.
   const fixedArgs = [...tokenize(challenge?.args ?? [], TEST_OPTIONS), ...testTokens]
     .filter(({ name }) => !EXPERIMENT_OPTION_NAMES.has(name))
     .flatMap((token) => token.args);
@@ -150,7 +149,7 @@ export function parsePlayArgs(args: readonly string[]): PlayCommand | undefined 
   // Add the default client requests only if the user specified no load.
   const hasCustomLoad = values.has("rate") || values.has("scenario");
   const steps = hasCustomLoad ? initial.scenario : firstSteps(initial.workload, initial.nodes);
-  const goal = fullChallenge ? { name: goalName, address: toAddress(fullChallenge) } : undefined;
+  const goal = fullChallenge ? { name: goalName, fragment: toFragment(fullChallenge) } : undefined;
   const { bin, shellCommand = "", workload } = initial;
   const watched = findWatchTarget(settings, bin);
   const node: OwnNode = {
@@ -159,7 +158,7 @@ export function parsePlayArgs(args: readonly string[]): PlayCommand | undefined 
       ? basename(bin)
       : (shellCommand.match(/[^\s/"']+\.\w+(?=["']|\s|$)/gu)?.at(-1) ?? shellCommand),
     workload,
-    address: formatFragment({ ...toExperiment(initial), steps }),
+    fragment: formatFragment({ ...toExperiment(initial), steps }),
     goal,
     clock: settings.isRealTime ? "real" : "virtual",
     hasFixedRecovery: values.has("recovery"),
@@ -171,10 +170,10 @@ export function parsePlayArgs(args: readonly string[]): PlayCommand | undefined 
     node,
     watched,
     commandLines: (command) => formatCommandLines(command, tokens),
-    commandFor(address) {
-      const { experiment, problems } = parseFragment(address);
+    commandFor(fragment) {
+      const { experiment, problems } = parseFragment(fragment);
       if (problems[0] !== undefined) throw new UsageError(problems[0]);
-      const limits = goal?.address === address ? ["--challenge", goal.name] : [];
+      const limits = goal?.fragment === fragment ? ["--challenge", goal.name] : [];
       // A one-node line topology has no entry for that node, which crashes many implementations.
       const topology = experiment.nodeCount === 1 ? "grid" : experiment.topology;
       return commandWith([...limits, ...testArgs({ ...experiment, topology })]);
@@ -211,7 +210,7 @@ function describeRerun({ path, isDirectory, isBinary }: WatchTarget): string {
   return `${isBinary ? "Rebuild" : "Edit and save"} ${basename(path)} to run it again`;
 }
 
-export function toAddress(command: TestCommand): string {
+export function toFragment(command: TestCommand): string {
   return formatFragment(toExperiment(command));
 }
 

@@ -15,7 +15,7 @@ export class Builder {
     this.#command = command;
   }
 
-  /** Starts a build as soon as the previous one has been stopped, so that their outputs cannot mix. */
+  /** Stops any build in progress and then starts a new one, so that their outputs cannot mix. */
   rebuild(): void {
     const command = this.#command;
     if (command === undefined) return;
@@ -23,7 +23,7 @@ export class Builder {
     this.#cancellation = new AbortController();
     const { signal } = this.#cancellation;
     this.#latest = stopped.then(() => runBuild(command, signal));
-    // `finished` reports the failure, but it may never be called.
+    // Avoid an unhandled rejection if `finished` is never called.
     this.#latest.catch(() => {});
   }
 

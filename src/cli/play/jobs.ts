@@ -6,7 +6,7 @@ import { makeJournal } from "../../tester/system.ts";
 import { openPool } from "../search/pool.ts";
 import { shrinkRun, type Shrunk } from "../shrink/shrink-run.ts";
 import { type TestCommand } from "../test/settings.ts";
-import { toAddress, type PlayCommand } from "./arguments.ts";
+import { toFragment, type PlayCommand } from "./arguments.ts";
 import { type Builder } from "./builder.ts";
 import { PlayRunner, type FinishedRun } from "./runner.ts";
 import { type JobRequest, type Send } from "./server.ts";
@@ -38,7 +38,7 @@ export class Jobs {
   }
 
   /** Runs a test and streams it as JSON lines: journal events, progress updates, and finally the record. */
-  async run({ address, clock, signal }: JobRequest, send: Send): Promise<void> {
+  async run({ fragment, clock, signal }: JobRequest, send: Send): Promise<void> {
     const lines = new LineBuffer(send);
     const journal = makeJournal(lines, lines);
     const progress = new Progress();
@@ -48,7 +48,7 @@ export class Jobs {
     }, PROGRESS_INTERVAL_MS);
     try {
       await this.#builder.finished();
-      const command = this.#shrunkTests.get(address) ?? this.#play.commandFor(address);
+      const command = this.#shrunkTests.get(fragment) ?? this.#play.commandFor(fragment);
       progress.isBuilding = false;
       const finished = await this.#runner.run(command, clock, signal, {
         journal,
@@ -62,8 +62,8 @@ export class Jobs {
       if (finished.omittedEvents > 0) {
         lines.add(JSON.stringify({ event: "truncated", missing: finished.omittedEvents }));
       }
-      const details = this.#describe(address, finished);
-      if (details.failures.length > 0) this.#rememberFailure(address, finished);
+      const details = this.#describe(fragment, finished);
+      if (details.failures.length > 0) this.#rememberFailure(fragment, finished);
       const record = toRunRecord(this.#play.node.name, finished.checked);
       lines.add(stripLogPaths(JSON.stringify({ record, details })));
     } finally {
@@ -73,24 +73,24 @@ export class Jobs {
   }
 
   /** Shrinks a failed run, streaming progress and then the minimal run's link and the cause of its failure. */
-  async shrink({ address, clock, signal }: JobRequest, send: Send): Promise<void> {
+  async shrink({ fragment, clock, signal }: JobRequest, send: Send): Promise<void> {
     const sendUpdate = (update: ServerUpdate): void => send(`${JSON.stringify(update)}\n`);
-    const run = this.#failedRuns.get(address);
+    const run = this.#failedRuns.get(fragment);
     if (run === undefined) throw new Error("This run is too old to shrink. Run it again first.");
     await this.#builder.finished();
     const pool = await openPool(run.command, { isRealTime: clock === "real" });
     await using cleanup = new AsyncDisposableStack();
     cleanup.defer(() => pool.close());
-    const progress = (waits: string): void => sendUpdate({ waits });
+    const progress = (status: string): void => sendUpdate({ status });
     const found = await shrinkRun(run, { pool, seconds: SHRINK_SECONDS, signal, progress });
     if (!("plan" in found)) {
       return sendUpdate({ problem: found.reason === "out-of-time" ? OUT_OF_TIME : found.text });
     }
-    const shrunkAddress = toAddress(found.command);
-    this.#shrunkTests.set(shrunkAddress, found.command);
+    const shrunkFragment = toFragment(found.command);
+    this.#shrunkTests.set(shrunkFragment, found.command);
     sendUpdate({
-      smallest: {
-        address: shrunkAddress,
+      shrunk: {
+        fragment: shrunkFragment,
         heading: `${found.title[0]?.toUpperCase()}${found.title.slice(1)} (${found.summary})`,
         cause: describeCause(found),
         clock: found.trial.clock,
@@ -98,18 +98,18 @@ export class Jobs {
     });
   }
 
-  #describe(address: string, { command, failures }: FinishedRun): RunDetails {
+  #describe(fragment: string, { command, failures }: FinishedRun): RunDetails {
     return {
-      address,
+      fragment,
       failures: [...new Set(failures.map(({ kind }) => kind))],
-      isShrunk: this.#shrunkTests.has(address),
+      isShrunk: this.#shrunkTests.has(fragment),
       ...this.#play.commandLines(command),
     };
   }
 
-  #rememberFailure(address: string, run: FinishedRun): void {
-    this.#failedRuns.delete(address);
-    this.#failedRuns.set(address, run);
+  #rememberFailure(fragment: string, run: FinishedRun): void {
+    this.#failedRuns.delete(fragment);
+    this.#failedRuns.set(fragment, run);
     const [oldest = ""] = this.#failedRuns.keys();
     if (this.#failedRuns.size > MAX_FAILED_RUNS) this.#failedRuns.delete(oldest);
   }
@@ -150,7 +150,7 @@ class LineBuffer {
   }
 }
 
-/** Tracks how far a run has got. A run in virtual time reports nothing until it ends. */
+/** Tracks a run's progress. A run in virtual time reports nothing until it ends. */
 class Progress {
   isBuilding = true;
   /** Nodes that have not replied to `init` yet. */
@@ -166,7 +166,10 @@ class Progress {
   report(): ServerUpdate {
     const nowMs = performance.now();
     const seconds = Math.floor((nowMs - this.#phaseStartMs) / 1000);
-    return { reachedMs: Math.max(0, nowMs - this.loadStartMs), waits: this.#describeWait(seconds) };
+    return {
+      reachedMs: Math.max(0, nowMs - this.loadStartMs),
+      status: this.#describeWait(seconds),
+    };
   }
 
   /** Describes what is delaying the start of the run, if anything. */

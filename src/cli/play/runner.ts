@@ -54,7 +54,7 @@ export class PlayRunner {
   }
 
   /**
-   * Resolves with undefined if aborted, or if the pool turns to real time. Every run gets a new pool, because
+   * Resolves with undefined if aborted, or if the pool falls back to real time. Every run gets a new pool, because
    * a worker would keep the version of the node that it first loaded.
    */
   async #runVirtual(command: TestCommand, signal: AbortSignal): Promise<Trial | undefined> {

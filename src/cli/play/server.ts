@@ -19,7 +19,7 @@ interface ServerOptions {
 
 export interface JobRequest {
   /** The experiment, as a link fragment. */
-  readonly address: string;
+  readonly fragment: string;
   readonly clock: ClockKind;
   readonly signal: AbortSignal;
 }
@@ -56,12 +56,12 @@ export function startServer({ port, html, jobs }: ServerOptions): PlayServer {
     const path = authorisedPath(request, secret);
     const job = request.method === "POST" && path ? jobs.get(path) : undefined;
     if (job !== undefined) {
-      const address = await request.text();
+      const fragment = await request.text();
       const clock = new URL(request.url).searchParams.get("clock") === "real" ? "real" : "virtual";
       const signal = AbortSignal.any([closing.signal, request.signal]);
       return streamResponse("text/plain", request.signal, (send) => {
         lastJob = lastJob
-          .then(() => (signal.aborted ? undefined : job({ address, clock, signal }, send)))
+          .then(() => (signal.aborted ? undefined : job({ fragment, clock, signal }, send)))
           .catch((error: unknown) => sendError(error, send));
         return lastJob;
       });

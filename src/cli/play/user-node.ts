@@ -29,7 +29,7 @@ export async function playUserNode(args: readonly string[], help: string): Promi
     html: playHtml(play.node),
     jobs: new Map([
       ["run", jobs.run.bind(jobs)],
-      ["smallest", jobs.shrink.bind(jobs)],
+      ["shrink", jobs.shrink.bind(jobs)],
     ]),
   });
   watchSources(play.watched.path, {

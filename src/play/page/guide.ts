@@ -4,7 +4,7 @@ import { type Run } from "../../view/run/run.ts";
 import { button, element, select } from "../../view/page/dom.ts";
 import { gradeGuess, type Answer } from "../answers.ts";
 import { LESSONS, type Lesson } from "../lessons.ts";
-import { isLessonModified, reveal, runsOf } from "../state.ts";
+import { isLessonModified, reveal, shownRuns } from "../state.ts";
 import { followLink } from "./location.ts";
 import { type Store } from "./store.ts";
 
@@ -72,7 +72,7 @@ export function lessonPanel(store: Store, code: SourceCode): HTMLElement {
     ({ isAwaitingGuess }) => isAwaitingGuess,
     (isAwaiting) => view?.setAwaitingGuess(isAwaiting),
   );
-  store.watch(runsOf, (runs) => {
+  store.watch(shownRuns, (runs) => {
     const [run, other] = runs ?? [];
     if (run === undefined || store.state.isAwaitingGuess) return;
     view?.showResult(run, other ?? run, isLessonModified(store.state));

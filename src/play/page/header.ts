@@ -52,7 +52,7 @@ function ownNodeButtons(store: Store, { goal }: OwnNode): readonly HTMLElement[]
   store.watch(canShrink, (isOffered) => (shrink.hidden = !isOffered));
   if (goal === undefined) return [shrink, clockSwitch(store)];
   const challenge = button(`Run challenge ${goal.name}`, {}, () =>
-    store.dispatch(edit, parseFragment(goal.address).experiment),
+    store.dispatch(edit, parseFragment(goal.fragment).experiment),
   );
   return [challenge, shrink, clockSwitch(store)];
 }

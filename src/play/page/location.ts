@@ -1,6 +1,6 @@
 /** Keeps the URL fragment and the state in sync, so that the address bar always holds a link to the view. */
 
-import { fragmentOf, navigate } from "../state.ts";
+import { currentFragment, navigate } from "../state.ts";
 import { type Store } from "./store.ts";
 
 /** Browsers rate-limit URL changes, so the playback position is written only once it stops moving. */
@@ -8,7 +8,7 @@ const DEBOUNCE_MS = 250;
 
 export function syncLocation(store: Store): void {
   let timer: number | undefined;
-  const write = (): void => history.replaceState(null, "", `#${fragmentOf(store.state)}`);
+  const write = (): void => history.replaceState(null, "", `#${currentFragment(store.state)}`);
   store.watch(({ request }) => request, write);
   store.watch(
     ({ positionMs }) => positionMs,
@@ -19,7 +19,7 @@ export function syncLocation(store: Store): void {
   );
   addEventListener("hashchange", () => {
     const fragment = location.hash.slice(1);
-    if (fragment !== fragmentOf(store.state)) store.dispatch(navigate, fragment);
+    if (fragment !== currentFragment(store.state)) store.dispatch(navigate, fragment);
   });
 }
 
@@ -31,5 +31,5 @@ export function followLink(store: Store, fragment: string): void {
 
 /** The URL of the current view. */
 export function currentLink(store: Store): string {
-  return `${location.href.split("#")[0]}#${fragmentOf(store.state)}`;
+  return `${location.href.split("#")[0]}#${currentFragment(store.state)}`;
 }

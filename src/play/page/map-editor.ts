@@ -9,7 +9,13 @@ import { pointerPosition, type ClusterMap } from "../../view/page/map.ts";
 import { type PanelActions } from "../../view/page/panel.ts";
 import { type ViewerState } from "../../view/page/state.ts";
 import { MAX_TIME_LIMIT_SECONDS } from "../experiment.ts";
-import { actionsFor, partitionByLine, dropSteps, hasNetworkFaultAt, toStepTime } from "../steps.ts";
+import {
+  availableActions,
+  partitionByLine,
+  dropSteps,
+  hasNetworkFaultAt,
+  toStepTime,
+} from "../steps.ts";
 
 export interface EditorOptions {
   /** The existing steps. */
@@ -58,7 +64,7 @@ export function panelActions(options: EditorOptions): PanelActions {
       hasNetworkFault: atMs < endMs && hasNetworkFaultAt(steps, atMs),
     };
     const choose = (action: ScenarioAction): void => onAdd([{ atMs, ...action }], atMs, node);
-    const actions = actionsFor(node, condition).map(([text, action]) =>
+    const actions = availableActions(node, condition).map(([text, action]) =>
       button(text, {}, () => choose(action)),
     );
     const actionForm = (

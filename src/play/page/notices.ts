@@ -2,7 +2,7 @@
 
 import { element } from "../../view/page/dom.ts";
 import { DISCONNECTED } from "../own-node.ts";
-import { notesOf, runsOf } from "../state.ts";
+import { shownNotes, shownRuns } from "../state.ts";
 import { type Store } from "./store.ts";
 
 export function problemList(store: Store): HTMLElement {
@@ -23,11 +23,11 @@ export function problemList(store: Store): HTMLElement {
 export function noteList(store: Store): HTMLElement {
   const root = element("div", { class: "run-notes", role: "status" });
   const render = (): void => {
-    const notices = notesOf(store.state).map((text) => element("p", { class: "notice", text }));
+    const notices = shownNotes(store.state).map((text) => element("p", { class: "notice", text }));
     root.replaceChildren(...notices);
   };
   store.watch(({ clock }) => clock, render);
-  store.watch(runsOf, render);
+  store.watch(shownRuns, render);
   // The viewer fills the rest of the window.
   new ResizeObserver(() => {
     document.body.style.setProperty("--notes-height", `${root.offsetHeight}px`);

@@ -1,7 +1,7 @@
 /** Connects the state to the server of `eddy play --bin`: reruns on save, and shrinking. */
 
 import { streamUpdates } from "../own-node.ts";
-import { rerunAfterSave, runsOf, showShrunk } from "../state.ts";
+import { rerunAfterSave, shownRuns, showShrunk } from "../state.ts";
 import { type Store } from "./store.ts";
 
 export function listenForSaves(store: Store): void {
@@ -28,17 +28,17 @@ export function shrinkOnRequest(store: Store): void {
 }
 
 async function shrink(store: Store, signal: AbortSignal): Promise<void> {
-  const address = runsOf(store.state)?.[0]?.details?.address ?? "";
-  const updates = streamUpdates(`smallest?clock=${store.state.clock.kind}`, address, signal);
+  const fragment = shownRuns(store.state)?.[0]?.details?.fragment ?? "";
+  const updates = streamUpdates(`shrink?clock=${store.state.clock.kind}`, fragment, signal);
   store.set({ status: "Shrinking…" });
-  for await (const { waits, smallest, problem } of updates) {
+  for await (const { status, shrunk, problem } of updates) {
     if (signal.aborted) return;
-    if (smallest !== undefined) {
-      store.dispatch(showShrunk, smallest);
+    if (shrunk !== undefined) {
+      store.dispatch(showShrunk, shrunk);
     } else if (problem !== undefined) {
       store.set({ status: "", problems: [problem] });
     } else {
-      store.set({ status: waits ?? "" });
+      store.set({ status: status ?? "" });
     }
   }
 }

@@ -7,7 +7,7 @@ import { nodeNames, parseScenario, ScenarioError } from "../../tester/tester.ts"
 import { button, element, labelled } from "../../view/page/dom.ts";
 import { parseFragment } from "../url-fragment.ts";
 import { OWN, SETTINGS, formatSettings, type Experiment, type Setting } from "../experiment.ts";
-import { edit, experimentOf } from "../state.ts";
+import { edit, currentExperiment } from "../state.ts";
 import { formatLines } from "../steps.ts";
 import { type Store } from "./store.ts";
 
@@ -43,16 +43,16 @@ export function settingsForm(store: Store): HTMLElement {
   root.addEventListener("submit", (event) => event.preventDefault());
   root.addEventListener("change", () => {
     if (!root.reportValidity()) return;
-    store.dispatch(edit, { ...readForm(root), steps: experimentOf(store.state).steps });
+    store.dispatch(edit, { ...readForm(root), steps: currentExperiment(store.state).steps });
     // Normalise the fields even if the edit changed nothing.
-    fillForm(root, experimentOf(store.state));
+    fillForm(root, currentExperiment(store.state));
   });
-  store.watch(experimentOf, (experiment) => fillForm(root, experiment));
+  store.watch(currentExperiment, (experiment) => fillForm(root, experiment));
   return root;
 }
 
 function change(store: Store, fields: Partial<Experiment>): void {
-  store.dispatch(edit, { ...experimentOf(store.state), ...fields });
+  store.dispatch(edit, { ...currentExperiment(store.state), ...fields });
 }
 
 /** Fields that do not apply are disabled, and the stylesheet hides them. */
@@ -124,7 +124,7 @@ export function stepsEditor(store: Store): HTMLElement {
 
   function read(): void {
     try {
-      const steps = parseScenario(text.value, nodeNames(experimentOf(store.state).nodeCount));
+      const steps = parseScenario(text.value, nodeNames(currentExperiment(store.state).nodeCount));
       showError("");
       change(store, { steps });
     } catch (error) {
@@ -138,7 +138,7 @@ export function stepsEditor(store: Store): HTMLElement {
     text.setAttribute("aria-invalid", `${message !== ""}`);
   }
 
-  store.watch(experimentOf, ({ steps }) => {
+  store.watch(currentExperiment, ({ steps }) => {
     text.value = formatLines(steps);
     text.rows = Math.min(12, Math.max(4, steps.length + 1));
     showError("");

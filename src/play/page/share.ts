@@ -2,8 +2,8 @@
 
 import { shellQuote } from "../../tester/tester.ts";
 import { button, copyText, element } from "../../view/page/dom.ts";
-import { commandArgs, contendersOf } from "../experiment.ts";
-import { experimentOf, runsOf } from "../state.ts";
+import { commandArgs, splitContenders } from "../experiment.ts";
+import { currentExperiment, shownRuns } from "../state.ts";
 import { currentLink } from "./location.ts";
 import { type Store } from "./store.ts";
 
@@ -40,10 +40,10 @@ export function sharePanel(store: Store): readonly HTMLElement[] {
     return [copy, command];
   }
 
-  store.watch(runsOf, (runs) => {
+  store.watch(shownRuns, (runs) => {
     if (runs === undefined) return;
     link.textContent = "";
-    const contenders = contendersOf(experimentOf(store.state));
+    const contenders = splitContenders(currentExperiment(store.state));
     const parts = contenders.flatMap((contender, index) => {
       const details = runs[index]?.details;
       if (details !== undefined) {

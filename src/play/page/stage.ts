@@ -7,7 +7,7 @@ import { showInitialFocus } from "../../view/page/focus.ts";
 import { type ViewerState } from "../../view/page/state.ts";
 import { type Viewer } from "../../view/page/viewer.ts";
 import { findValue } from "../../view/run/carried-values.ts";
-import { contendersOf, displayName, OWN, type Experiment } from "../experiment.ts";
+import { splitContenders, displayName, OWN, type Experiment } from "../experiment.ts";
 import { acceptsValues, type ShownRun } from "../own-node.ts";
 import {
   edit,
@@ -61,7 +61,7 @@ export class Stage {
   async #compute(request: Request): Promise<void> {
     const store = this.#store;
     const { own, clock, visit, isAwaitingGuess } = store.state;
-    const contenders = contendersOf(request.experiment);
+    const contenders = splitContenders(request.experiment);
     for (const side of this.#sides.splice(contenders.length)) side.close();
     this.root.classList.toggle("are-two", contenders.length > 1);
     this.root.classList.toggle("is-waiting", isAwaitingGuess);
@@ -92,11 +92,11 @@ export class Stage {
     // A shrunk run has a timeline of its own, so the previous position and zoom do not apply.
     const isShrunk = request.cause !== undefined;
     if (isShrunk) for (const side of this.#sides) side.closeViewer();
-    const contenders = contendersOf(request.experiment);
-    const names = contenders.map((contender) => this.#nameOf(contender));
+    const contenders = splitContenders(request.experiment);
+    const names = contenders.map((contender) => this.#label(contender));
     const viewers = contenders.flatMap((contender, index) => {
       const run = result.runs[index];
-      return (run && this.#sides[index]?.show(run, contender, this.#nameOf(contender))) ?? [];
+      return (run && this.#sides[index]?.show(run, contender, this.#label(contender))) ?? [];
     });
     if (isAwaitingGuess) return viewers.forEach(freezeAtStart);
     if (positionMs !== undefined && !isShrunk) {
@@ -127,7 +127,7 @@ export class Stage {
     else if (autoplay && !state.prefersReducedMotion) viewer.play();
   }
 
-  #nameOf(contender: Experiment): string {
+  #label(contender: Experiment): string {
     const { own } = this.#store.state;
     return contender.strategy === OWN && own !== undefined ? own.name : displayName(contender);
   }
@@ -138,8 +138,8 @@ export class Stage {
       acceptsValues: acceptsValues(store.state.own),
       onAddSteps: (steps, atMs) => this.#addSteps(steps, atMs),
       onStatus: (status) => store.set({ status }),
-      onProgress: ({ waits, fallback }) => {
-        if (fallback === undefined) store.dispatch(reportProgress, waits);
+      onProgress: ({ status, fallback }) => {
+        if (fallback === undefined) store.dispatch(reportProgress, status);
         else store.dispatch(fallBack, fallback);
       },
       onSeek: ({ view, isAtEnd }) => {

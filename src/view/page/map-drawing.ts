@@ -11,7 +11,7 @@ import {
 import { itemAt } from "../run/arrays.ts";
 import { type Message } from "../run/messages.ts";
 import { messagesNear } from "../run/selection.ts";
-import { holdersOf, getPropagation } from "../run/trace.ts";
+import { holdersAt, getPropagation } from "../run/trace.ts";
 import { truncate } from "../run/format.ts";
 import { type Point } from "./map-layout.ts";
 import { type ViewerState } from "./state.ts";
@@ -66,7 +66,7 @@ export class MapPainter {
     this.#scene = scene;
     this.#positions = new Map(names.map((name, index) => [name, itemAt(scene.points, index)]));
     this.#status = clusterStatusAt(run, view.cursorMs);
-    this.#holders = holdersOf(run, view.tracedValue, view.cursorMs);
+    this.#holders = holdersAt(run, view.tracedValue, view.cursorMs);
   }
 
   /** Paints the map and returns the messages in flight, for hit testing. */

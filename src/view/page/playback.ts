@@ -3,7 +3,7 @@
 import { scaleLinear } from "d3-scale";
 import { itemAt } from "../run/arrays.ts";
 import { parseValue, type Value } from "../run/carried-values.ts";
-import { holdersOf, getPropagation } from "../run/trace.ts";
+import { holdersAt, getPropagation } from "../run/trace.ts";
 import { truncate, formatTime } from "../run/format.ts";
 import { button, prepareCanvas, element, labelled, select } from "./dom.ts";
 import { type ViewerState } from "./state.ts";
@@ -134,7 +134,7 @@ export function overviewStrip(state: ViewerState): readonly HTMLElement[] {
     const { broadcastMs = NaN } = getPropagation(run, value);
     const coverage =
       broadcastMs <= timeMs
-        ? `on ${holdersOf(run, value, timeMs).size} of ${nodes.length} nodes`
+        ? `on ${holdersAt(run, value, timeMs).size} of ${nodes.length} nodes`
         : "not broadcast yet";
     return `Value ${truncate(`${value}`)} at ${formatTime(timeMs)}: ${coverage}`;
   }

@@ -99,7 +99,7 @@ function messageCounts(run: Run): readonly HTMLElement[] {
     [perOperation?.toFixed(Number.isInteger(perOperation) ? 0 : 2) ?? "–", " per operation"],
   ] as const;
   return counts.map(([count, text]) =>
-    element("span", { class: "figure note", title: MESSAGE_COUNT_TOOLTIP }, [
+    element("span", { class: "metric note", title: MESSAGE_COUNT_TOOLTIP }, [
       element("strong", { text: count }),
       new Text(text),
     ]),

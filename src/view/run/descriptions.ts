@@ -7,7 +7,7 @@ import { itemAt } from "./arrays.ts";
 import { SETUP_KIND_IDS, type Message } from "./messages.ts";
 import { type Fault, type Run } from "./run.ts";
 import { findValue, type Value } from "./carried-values.ts";
-import { valuesHeldBy, holdersOf, propagationMs, getPropagation } from "./trace.ts";
+import { valuesHeldBy, holdersAt, propagationMs, getPropagation } from "./trace.ts";
 import { plural, capitalise, truncate, formatTime } from "./format.ts";
 
 /** Describes the cluster at `atMs`: how far the traced value (or all values) has spread, and the active faults. */
@@ -32,7 +32,7 @@ function describeValues(
   const time = formatTime(atMs);
   const value = tracedValue ?? (broadcast === 1 ? findValue(run, texts[0] ?? "") : undefined);
   if (value !== undefined) {
-    const { size } = holdersOf(run, value, atMs);
+    const { size } = holdersAt(run, value, atMs);
     const coverage = `${size < onNode.size ? atLeast : ""}${formatNodeCount(size, onNode.size)}`;
     return `Value ${truncate(`${value}`)} is on ${coverage} at ${time}.`;
   }
@@ -157,7 +157,7 @@ function describeSeenOn(run: Run, value: Value): string {
   const { nodes } = run;
   const name = `Value ${truncate(`${value}`)}`;
   if (getPropagation(run, value).broadcastMs === undefined) return describeSpread(run, value);
-  const holders = holdersOf(run, value);
+  const holders = holdersAt(run, value);
   const unseen = nodes.filter((node) => !holders.has(node));
   if (unseen.length > 0) return `${name} was not seen on ${formatGroup(unseen, nodes)} at the end.`;
   const elapsed = formatTime(propagationMs(run, value) ?? 0);
@@ -176,7 +176,7 @@ function describeSpread(run: Run, value: Value): string {
   const { broadcastMs, changes } = getPropagation(run, value);
   if (broadcastMs === undefined) return `No client broadcast ${name}.`;
   if (changes.length === 0) return `No node received ${name}.`;
-  const holders = holdersOf(run, value);
+  const holders = holdersAt(run, value);
   if (holders.size === nodes.length) {
     const elapsed = formatTime(propagationMs(run, value) ?? 0);
     return capitalise(

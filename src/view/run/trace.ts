@@ -12,7 +12,7 @@ export function getPropagation({ values }: Run, value: Value | undefined): Propa
 }
 
 /** The nodes that hold a value at `atMs`, by default at the end of the run. */
-export function holdersOf(
+export function holdersAt(
   run: Run,
   value: Value | undefined,
   atMs: number = Infinity,
