@@ -132,7 +132,7 @@ const VERSUS_TREE_ONLY: FieldOptions = {
 };
 
 const DISKS: Codec<boolean> = {
-  parse: (text) => ({ yes: true, no: false })[text],
+  parse: (text) => (text === "yes" || text === "no" ? text === "yes" : undefined),
   expected: "yes or no",
   choices: [["yes", "Give each node a disk that survives a kill"]],
 };

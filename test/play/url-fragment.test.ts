@@ -160,6 +160,7 @@ describe("the URL fragment", () => {
       "faults=kill,fire",
       `faults must be a comma-separated list of ${FAULTS.join(", ")}, not "kill,fire".`,
     ],
+    ["disks=constructor", 'disks must be yes or no, not "constructor".'],
     ["<img>=1", 'Unknown parameter "<img>".'],
     [
       "steps=2s+kill+n77",
