@@ -42,6 +42,7 @@ export interface Fallback {
 export interface RunDetails {
   /** The URL fragment of the experiment that ran. */
   readonly fragment: string;
+  readonly clock: ClockKind;
   /** The kinds of failure in the run. Shrinking needs at least one; missed performance limits do not count. */
   readonly failures: readonly FailureKind[];
   /** True if the run is the result of shrinking. */

@@ -17,6 +17,8 @@ export interface Recheck {
   overrules(second: OwnRun): boolean;
   /** Explains why the second run is shown. */
   readonly note: string;
+  /** Corrects the second run's verdict before it is shown. */
+  amend?(second: OwnRun): OwnRun;
   /** Returns a further check, if the second run is inconclusive. */
   next?(second: OwnRun): Recheck | undefined;
 }
@@ -37,7 +39,7 @@ export function chooseRecheck(
   }
   if (experiment.rate > 0 || run.details.failures.length > 0) return undefined;
   if (run.record.verdict.validity === "valid") {
-    return isNeverQuiet(run, experiment) ? withoutLatency(experiment, run) : undefined;
+    return isNeverQuiet(run, experiment) ? withOtherLatency(experiment, run) : undefined;
   }
   const mayLackLeader = own.workload === "lin-kv" && experiment.steps.every(isRequestStep);
   return mayLackLeader ? afterWarmUp(experiment) : undefined;
@@ -70,26 +72,64 @@ function withFullRecovery(experiment: Experiment): Recheck {
 /** Timer-driven gossip sends about as much without latency as with it. A chain reaction sends far more. */
 const SURGE_FACTOR = 4;
 
-/** Latency throttles a message storm, which can keep it below the harness's threshold. */
-function withoutLatency(experiment: Experiment, first: Run): Recheck {
-  const recheck: Recheck = {
-    experiment: { ...experiment, latencyMs: 0 },
-    progress: "The nodes were still sending when the run ended. Checking for a message storm…",
-    overrules: ({ details }) => details.failures.includes("crash"),
-    note: `The nodes never stopped sending at ${experiment.latencyMs} ms of latency, so this run has none, as in eddy test.`,
-  };
-  // A storm that passes one message back and forth needs more time to reach the threshold. On a slow
-  // machine it never does, so the longer run is shown whatever its verdict.
-  const longer: Recheck = {
-    ...recheck,
-    experiment: { ...recheck.experiment, recoverySeconds: FULL_RECOVERY_SECONDS },
-    overrules: () => true,
-  };
-  const surgeThreshold = SURGE_FACTOR * first.messages.length;
+/** A latency that limits a chain reaction on any machine, and the range that hardly limits it at all. */
+const THROTTLING_LATENCY_MS = 100;
+const MAX_NEGLIGIBLE_LATENCY_MS = 10;
+
+const STORM_PROGRESS =
+  "The nodes were still sending when the run ended. Checking for a message storm…";
+
+/**
+ * A short run can keep a message storm below the harness's threshold, especially if latency throttles it.
+ * Comparing runs with and without latency distinguishes it from gossip on a timer.
+ */
+function withOtherLatency(experiment: Experiment, first: Run): Recheck {
+  const isThrottled = experiment.latencyMs > MAX_NEGLIGIBLE_LATENCY_MS;
+  const other = { ...experiment, latencyMs: isThrottled ? 0 : THROTTLING_LATENCY_MS };
   return {
-    ...recheck,
-    next: ({ messages }) => (messages.length > surgeThreshold ? longer : undefined),
+    experiment: other,
+    progress: STORM_PROGRESS,
+    overrules: ({ details }) => isThrottled && details.failures.includes("crash"),
+    note: `The nodes never stopped sending at ${experiment.latencyMs} ms of latency, so this run has none, as in eddy test.`,
+    next(second) {
+      const throttled = isThrottled ? first : second;
+      const unthrottled = isThrottled ? second : first;
+      const isSurge = unthrottled.messages.length > SURGE_FACTOR * throttled.messages.length;
+      // A slow machine has no capacity left for a surge if the storm grows even with latency.
+      const isStorm = isSurge || isGrowing(throttled, isThrottled ? experiment : other);
+      return isStorm ? withTimeToReachThreshold(experiment) : undefined;
+    },
   };
+}
+
+/** A storm that passes one message back and forth needs several seconds to reach the threshold. */
+function withTimeToReachThreshold(experiment: Experiment): Recheck {
+  const recoverySeconds = Math.max(experiment.recoverySeconds, FULL_RECOVERY_SECONDS);
+  return {
+    experiment: { ...experiment, latencyMs: 0, recoverySeconds },
+    progress: STORM_PROGRESS,
+    overrules: () => true,
+    note: `The nodes never stopped sending, so this run has no latency and ${formatSeconds(recoverySeconds)} of recovery.`,
+    amend: withdrawValidVerdict,
+  };
+}
+
+const SUSPECTED_STORM =
+  "the nodes appear to be in a message storm, but this machine may be too slow to confirm it. " +
+  "Forward a value only the first time you see it, and do not reply to replies.";
+
+/** In real time, a slow machine can keep a storm below the threshold for ever. */
+function withdrawValidVerdict(run: OwnRun): OwnRun {
+  const { record, details } = run;
+  if (details.clock === "virtual" || record.verdict.validity !== "valid") return run;
+  const verdict = {
+    ...record.verdict,
+    validity: "unknown" as const,
+    title: "Unknown",
+    text: SUSPECTED_STORM,
+    headline: `Unknown: ${SUSPECTED_STORM}`,
+  };
+  return { ...run, record: { ...record, verdict } };
 }
 
 function afterWarmUp(experiment: Experiment): Recheck {
@@ -105,23 +145,45 @@ function afterWarmUp(experiment: Experiment): Recheck {
   };
 }
 
-/** The number of consecutive one-way delays, at the end of a run, that must each contain a message. */
+/** The number of consecutive windows, at the end of a run, that must each contain a message. */
 const BUSY_WINDOWS = 4;
 
 /** True if the nodes kept sending to each other until the end, as fast as a chain reaction would. */
-function isNeverQuiet({ messages, nodes, endMs }: Run, { latencyMs }: Experiment): boolean {
-  if (latencyMs === 0) return false;
-  // Allow for processing time, and for latency that varies.
-  const windowMs = 1.5 * latencyMs;
-  const busyWindows = new Set(
-    messages
-      .filter(({ src, dest }) => nodes.includes(src) && nodes.includes(dest))
-      .map(({ sendMs }) => Math.floor((endMs - sendMs) / windowMs))
-      .filter((index) => index < BUSY_WINDOWS),
+function isNeverQuiet(run: Run, experiment: Experiment): boolean {
+  return countPerWindow(run, experiment, BUSY_WINDOWS).every((count) => count > 0);
+}
+
+/** True if the traffic between the nodes more than doubled at the end, with no step to account for it. */
+function isGrowing(run: Run, experiment: Experiment): boolean {
+  const startMs = run.endMs - 2 * BUSY_WINDOWS * windowMs(experiment);
+  if (experiment.steps.some(({ atMs }) => atMs > startMs)) return false;
+  const counts = countPerWindow(run, experiment, 2 * BUSY_WINDOWS);
+  const earlier = sum(counts.slice(BUSY_WINDOWS));
+  return earlier > 0 && sum(counts.slice(0, BUSY_WINDOWS)) > 2 * earlier;
+}
+
+/** Counts the messages between nodes in each of the run's last windows, latest first. */
+function countPerWindow(
+  { messages, nodes, endMs }: Run,
+  experiment: Experiment,
+  windowCount: number,
+): readonly number[] {
+  const byWindow = Map.groupBy(
+    messages.filter(({ src, dest }) => nodes.includes(src) && nodes.includes(dest)),
+    ({ sendMs }) => Math.floor((endMs - sendMs) / windowMs(experiment)),
   );
-  return busyWindows.size === BUSY_WINDOWS;
+  return Array.from({ length: windowCount }, (_, index) => byWindow.get(index)?.length ?? 0);
+}
+
+/** The time that one hop takes, allowing for processing and for latency that varies. */
+function windowMs({ latencyMs }: Experiment): number {
+  return 1.5 * Math.max(latencyMs, THROTTLING_LATENCY_MS);
 }
 
 function formatSeconds(seconds: number): string {
   return `${Number(seconds.toFixed(1))} s`;
+}
+
+function sum(counts: readonly number[]): number {
+  return counts.reduce((total, count) => total + count, 0);
 }

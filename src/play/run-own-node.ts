@@ -23,7 +23,7 @@ export interface OwnRunOptions {
 }
 
 /** Runs the experiment, and a variant of it if its verdict may mislead. Rejects if the node cannot run. */
-export async function runOwnNode(
+export function runOwnNode(
   experiment: Experiment,
   { own, server, clock }: OwnRunOptions,
   onUpdate: (update: ServerUpdate) => void = () => {},
@@ -34,11 +34,22 @@ export async function runOwnNode(
       if (update.fallback !== undefined) currentClock = "real";
       onUpdate({ ...update, status: progress ?? update.status });
     });
+  return runWithRechecks(own, experiment, run);
+}
+
+/** `run` computes one variant of the experiment, and shows `progress` meanwhile. */
+export async function runWithRechecks(
+  own: OwnNode,
+  experiment: Experiment,
+  run: (variant: Experiment, progress?: string) => Promise<OwnRun>,
+): Promise<OwnRun> {
   const first = await run(experiment);
   const firstRecheck = chooseRecheck(own, experiment, first);
   for (let recheck = firstRecheck; recheck !== undefined;) {
     const second = await run(recheck.experiment, recheck.progress);
-    if (recheck.overrules(second)) return { ...second, notes: [recheck.note] };
+    if (recheck.overrules(second)) {
+      return { ...(recheck.amend?.(second) ?? second), notes: [recheck.note] };
+    }
     recheck = recheck.next?.(second);
   }
   const notes = [

@@ -113,7 +113,14 @@ test("a save tries virtual time again, unless that was costly or the user chose 
 });
 
 function offersShrinking(failures: RunDetails["failures"], isShrunk = false): boolean {
-  const details = { fragment: "", failures, isShrunk, playCommand: [], testCommand: [] };
+  const details: RunDetails = {
+    fragment: "",
+    clock: "virtual",
+    failures,
+    isShrunk,
+    playCommand: [],
+    testCommand: [],
+  };
   const invalid = runs.map((run) => {
     const verdict = { ...run.record.verdict, validity: "invalid" as const };
     return { ...run, record: { ...run.record, verdict }, details };

@@ -101,6 +101,7 @@ export class Jobs {
   #describe(fragment: string, { command, failures }: FinishedRun): RunDetails {
     return {
       fragment,
+      clock: command.isVirtual ? "virtual" : "real",
       failures: [...new Set(failures.map(({ kind }) => kind))],
       isShrunk: this.#shrunkTests.has(fragment),
       ...this.#play.commandLines(command),

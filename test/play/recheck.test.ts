@@ -1,0 +1,66 @@
+/** Message storms that stay below the harness's threshold, as they do on a slow machine. */
+
+import { expect, test } from "bun:test";
+import { type Experiment } from "../../src/play/experiment.ts";
+import {
+  DEFAULT_OWN_EXPERIMENT,
+  type ClockKind,
+  type OwnNode,
+  type OwnRun,
+} from "../../src/play/own-node.ts";
+import { play } from "../../src/play/run-experiment.ts";
+import { runWithRechecks } from "../../src/play/run-own-node.ts";
+
+const OWN_NODE: OwnNode = {
+  name: "node.py",
+  workload: "broadcast",
+  fragment: "",
+  clock: "real",
+  hasFixedRecovery: false,
+  rerunHint: "",
+};
+
+const STORM: Experiment = {
+  ...DEFAULT_OWN_EXPERIMENT,
+  strategy: "storm",
+  steps: [{ atMs: 100, action: "broadcast", value: 7, node: "n0" }],
+};
+
+/** Returns the validity that the page shows if the machine needs at least `hopMs` per hop. */
+async function shownValidity(
+  experiment: Experiment,
+  hopMs: number,
+  clock: ClockKind = "real",
+): Promise<string> {
+  const run = async (variant: Experiment): Promise<OwnRun> => {
+    // The built-in node is exempt from the threshold, so a long run of it would never end.
+    const slowed = {
+      ...variant,
+      latencyMs: Math.max(variant.latencyMs, hopMs),
+      recoverySeconds: 1,
+    };
+    const commands = { playCommand: [], testCommand: [] };
+    const details = { fragment: "", clock, failures: [], isShrunk: false, ...commands };
+    return { ...(await play(slowed)), details, notes: [] };
+  };
+  return (await runWithRechecks(OWN_NODE, experiment, run)).record.verdict.validity;
+}
+
+test("a storm that grows is not valid, even if it is no faster without latency", async () => {
+  expect(await shownValidity(STORM, 100)).toBe("unknown");
+});
+
+test.each([100, 0])(
+  "a storm between two nodes is not valid at %d ms of latency",
+  async (latencyMs) => {
+    expect(await shownValidity({ ...STORM, nodeCount: 2, latencyMs }, 10)).toBe("unknown");
+  },
+);
+
+test("the harness's verdict stands in virtual time, where the machine's speed is irrelevant", async () => {
+  expect(await shownValidity(STORM, 100, "virtual")).toBe("valid");
+});
+
+test.each(["flood", "tree"] as const)("a correct %s node stays valid", async (strategy) => {
+  expect(await shownValidity({ ...STORM, strategy }, 0)).toBe("valid");
+});
