@@ -16,6 +16,7 @@ import {
   type CheckedRun,
   type Failure,
   type Minimal,
+  type NoMinimal,
   type Plan,
 } from "../../tester/tester.ts";
 import { ExitCode } from "../exit.ts";
@@ -56,7 +57,7 @@ export interface Shrunk {
   readonly originalOperationCount: number;
   /** The result of replaying a run from virtual time. Undefined if there was no replay. */
   readonly realTime: "reproduced" | "not-reproduced" | undefined;
-  /** True if the search could use virtual time, but the failure did not show in it. */
+  /** True if the search tried virtual time first, but found the failure only in real time. */
   readonly needsRealTime: boolean;
   /** "lost update" */
   readonly title: string;
@@ -69,7 +70,7 @@ export interface Shrunk {
 }
 
 export interface NotShrunk {
-  readonly reason: "slow" | "not-reproduced" | "out-of-time";
+  readonly reason: NoMinimal | "interrupted";
   readonly text: string;
 }
 
@@ -109,26 +110,24 @@ class Shrinker {
     const canTurnToRealTime =
       pool.clock === "virtual" && pool.hasRealTime && !this.#run.command.isVirtual;
     const found = await this.#search(pool.clock === "real", canTurnToRealTime);
-    if (found === "slow") return this.#notShrunk(found);
-    if (found === undefined) {
-      if (!canTurnToRealTime || this.#end.aborted) return this.#notShrunk(found);
-      const reason = this.#hasPassed(VIRTUAL_GIVE_UP_FRACTION)
-        ? "No run has failed in virtual time so far"
-        : "The failure does not show in virtual time";
-      onFallback?.(`${reason}, so the search continues in real time.`);
-    } else {
+    if (typeof found === "object") {
       const realTime = await this.#replay(found);
       const isSpurious = realTime === "not-reproduced" && isTimeout(found.shown.failure);
       if (!isSpurious) return this.#shrunk(found, realTime, false);
       onFallback?.(
         "A timeout in virtual time did not recur, so the search continues in real time.",
       );
+    } else if (found === "slow" || !canTurnToRealTime || this.#end.aborted) {
+      return this.#notShrunk(found);
+    } else if (pool.clock === "virtual") {
+      // A pool that has switched to real time by itself has already said why.
+      onFallback?.(`${FALLBACK_TEXTS[found]}, so the search continues in real time.`);
     }
     const real = await this.#search(true, false);
     return typeof real === "object" ? this.#shrunk(real, undefined, true) : this.#notShrunk(real);
   }
 
-  #search(isRealTime: boolean, leavesTime: boolean): Promise<Minimal<Trial> | "slow" | undefined> {
+  #search(isRealTime: boolean, leavesTime: boolean): Promise<Minimal<Trial> | NoMinimal> {
     const { pool } = this.#options;
     const hurry = this.#deadline(isRealTime ? REAL_HURRY_FRACTION : VIRTUAL_HURRY_FRACTION);
     return findMinimal({
@@ -226,14 +225,14 @@ class Shrinker {
     };
   }
 
-  #notShrunk(result: "slow" | undefined): NotShrunk {
-    const { seconds } = this.#options;
-    const isLate = this.#hasPassed(REAL_HURRY_FRACTION);
-    const reason = result ?? (isLate || this.#end.aborted ? "out-of-time" : "not-reproduced");
+  #notShrunk(result: NoMinimal): NotShrunk {
+    const { seconds, signal } = this.#options;
+    const reason = result === "out-of-time" && signal.aborted ? "interrupted" : result;
     const advice = {
       slow:
         `Runs fail only when the recovery period is under ${FULL_RECOVERY_SECONDS} s, so the nodes ` +
         "may be slow rather than incorrect.",
+      interrupted: "The search was interrupted.",
       "out-of-time": `Use --time ${Math.ceil(5 * seconds)} to search for longer.`,
       "not-reproduced": "The search covered tiny runs, parts of the original run, and all of it.",
     };
@@ -241,11 +240,6 @@ class Shrinker {
       reason,
       text: `No smaller run failed in the same way (${this.#effort()}). ${advice[reason]}`,
     };
-  }
-
-  #hasPassed(fraction: number): boolean {
-    // A timer may fire a little early.
-    return performance.now() - this.#startMs >= this.#options.seconds * 1000 * fraction - 10;
   }
 
   #deadline(fraction: number): AbortSignal {
@@ -267,6 +261,11 @@ class Shrinker {
 const REAL_TIME_CONCURRENCY = 16;
 
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
+
+const FALLBACK_TEXTS = {
+  "not-reproduced": "The failure does not show in virtual time",
+  "out-of-time": "No run has failed in virtual time so far",
+} as const;
 
 const REPLAY_TEXTS = {
   reproduced: "Found in virtual time, and reproduced in real time.",

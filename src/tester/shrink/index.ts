@@ -26,5 +26,6 @@ export {
   type Attempt,
   type FailedAttempt,
   type Minimal,
+  type NoMinimal,
 } from "./search.ts";
 export { withControlOperations } from "./control.ts";

@@ -71,10 +71,15 @@ const RETRY_COUNT = 4;
 /** Seeds to try in search of a failing run that `eddy test` also rejects. */
 const MAX_REJECTION_SEEDS = 32;
 
-/** Returns "slow" if plans fail only with a short recovery period, and undefined if none fails. */
-export function findMinimal<Run>(
-  options: SearchOptions<Run>,
-): Promise<Minimal<Run> | "slow" | undefined> {
+export type NoMinimal =
+  /** Plans fail only with a short recovery period. */
+  | "slow"
+  /** Every starting point was tried. */
+  | "not-reproduced"
+  /** The search was stopped before it had tried them all. */
+  | "out-of-time";
+
+export function findMinimal<Run>(options: SearchOptions<Run>): Promise<Minimal<Run> | NoMinimal> {
   return new Search(options).run();
 }
 
@@ -91,23 +96,26 @@ class Search<Run> {
     this.#fullRecoverySeconds = Math.max(recoverySeconds, FULL_RECOVERY_SECONDS);
   }
 
-  async run(): Promise<Minimal<Run> | "slow" | undefined> {
+  async run(): Promise<Minimal<Run> | NoMinimal> {
     const { recorded, failures, isVirtual, giveUp, hurry } = this.#options;
+    const deadline = AbortSignal.any([giveUp, hurry]);
     const full = this.#fullRecoverySeconds;
     const { recoverySeconds } = recorded.options;
     const short = Math.min(recoverySeconds, SHORT_RECOVERY_SECONDS);
     const mayBeSlow = failures.some(({ kind }) => kind === "missing");
-    let hasFailed = false;
+    let hasFailedWithShortRecovery = false;
     for (const seconds of isVirtual() ? [full] : mayBeSlow ? [short, full] : [short]) {
       const starts = this.#startingPoints(seconds, mayBeSlow ? seconds : recoverySeconds);
-      const start = await this.#firstFailing(starts, AbortSignal.any([giveUp, hurry]));
+      const start = await this.#firstFailing(starts, deadline);
       if (start === undefined) break;
-      hasFailed = true;
+      hasFailedWithShortRecovery = seconds < full;
       const minimal = await this.#minimize(start);
       if (minimal !== undefined) return minimal;
     }
-    if (!mayBeSlow || recoverySeconds >= full || giveUp.aborted) return undefined;
-    return hasFailed || (await this.#firstFailing([recorded], hurry)) ? "slow" : undefined;
+    if (deadline.aborted) return "out-of-time";
+    if (!mayBeSlow || recoverySeconds >= full) return "not-reproduced";
+    if (hasFailedWithShortRecovery || (await this.#firstFailing([recorded], hurry))) return "slow";
+    return hurry.aborted ? "out-of-time" : "not-reproduced";
   }
 
   *#startingPoints(recoverySeconds: number, wholeRecoverySeconds: number): Generator<Plan> {

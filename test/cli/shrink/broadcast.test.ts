@@ -147,11 +147,29 @@ describe("real time", () => {
   });
 
   test("takes over if the failure does not show in virtual time", async () => {
+    const lines: string[] = [];
     const shrunk = expectShrunk(
-      await shrinkInProcess(SMALL_CUT, gossip(), { realTimeNode: gossip("no-retry") }),
+      await shrinkInProcess(SMALL_CUT, gossip(), {
+        realTimeNode: gossip("no-retry"),
+        onFallback: (line) => lines.push(line),
+      }),
     );
     expect([shrunk.needsRealTime, formatScenario(shrunk.command.scenario)]).toEqual([true, CUT]);
     expect(shrunk.reproduceArgs).not.toContain("--virtual");
+    expect(lines).toEqual([expect.stringMatching(/^The failure does not show in virtual time/u)]);
+  });
+
+  test("does not take over, or blame the time budget, after an interrupt", async () => {
+    const stop = new AbortController();
+    const lines: string[] = [];
+    const result = await shrinkInProcess(SMALL_CUT, gossip(), {
+      realTimeNode: gossip("no-retry"),
+      signal: stop.signal,
+      onTrial: () => stop.abort(),
+      onFallback: (line) => lines.push(line),
+    });
+    expect(result).toMatchObject({ reason: "interrupted" });
+    expect(lines).toEqual([]);
   });
 });
 

@@ -24,6 +24,7 @@ interface ShrinkSetup {
   readonly originalNode?: NodeFactory;
   readonly signal?: AbortSignal;
   readonly onTrial?: (trial: Trial) => void;
+  readonly onFallback?: (line: string) => void;
 }
 
 /** `args` are the options of the original test, separated by spaces unless given as a list. */
@@ -35,6 +36,7 @@ export async function shrinkInProcess(
     originalNode = realTimeNode ?? makeNode,
     signal = NEVER,
     onTrial,
+    onFallback = () => {},
   }: ShrinkSetup = {},
 ): Promise<Shrunk | NotShrunk> {
   const command = parseRecordedArgs(typeof args === "string" ? args.split(" ") : args);
@@ -60,7 +62,8 @@ export async function shrinkInProcess(
     },
     close: async () => {},
   };
-  return shrinkRun({ command, checked, failures }, { pool, seconds: 600, signal, progress() {} });
+  const options = { pool, seconds: 600, signal, progress() {}, onFallback };
+  return shrinkRun({ command, checked, failures }, options);
 }
 
 export function expectShrunk(result: Shrunk | NotShrunk): Shrunk {
