@@ -1,5 +1,6 @@
 /** Finds the cause of a failure in the nodes' use of the key-value services. */
 
+import { isObject } from "../../node/json.ts";
 import { isClient } from "../../node/message.ts";
 import { isService } from "../../node/services.ts";
 import { excerpt, formatTimes } from "../history/text.ts";
@@ -22,8 +23,26 @@ interface Access {
   readonly key: string;
   /** The value that was read or stored. Undefined if the key was not found. */
   readonly value: string | undefined;
-  /** The key's newest value before this access. */
+  /** The key's newest value before this access, and the node that stored it. */
   readonly current: string | undefined;
+  readonly currentWriter: string | undefined;
+}
+
+/** A write by a node that had read the key, but not the value that it replaced. */
+interface BlindWrite {
+  readonly write: Access;
+  /** One of the node's earlier reads, on which the write may be based. */
+  readonly read: Access;
+  /** The key's newest value at the end of the run. */
+  readonly finalValue: string | undefined;
+}
+
+/** A counter's wrong final read. */
+interface Miscount {
+  readonly finalRead: Exchange;
+  readonly expected: number;
+  /** The expected total minus the value read. */
+  readonly shortfall: number;
 }
 
 /** Undefined unless the messages prove a cause. */
@@ -38,13 +57,32 @@ export function serviceCause(
   if (!isAccumulating || (failure.kind !== "safety" && failure.kind !== "missing"))
     return undefined;
   const accesses = findAccesses(exchanges);
-  if (failure.type === "overcount") return repeatedAdd(plan, accesses);
-  return lostUpdate(accesses) ?? staleFinalRead(exchanges, accesses, failure);
+  const miscount = findMiscount(exchanges, failure);
+  const lost = findBlindWrites(accesses).find((blind) => losesUpdate(blind, exchanges, miscount));
+  if (lost !== undefined) {
+    const { node, service } = lost.write;
+    const text = `${node} overwrote a value in ${service} that it had not read. Use cas.`;
+    return { title: "lost update", text };
+  }
+  if (miscount === undefined) return undefined;
+  return repeatedAdd(plan, accesses, miscount) ?? staleFinalRead(accesses, miscount);
+}
+
+function findMiscount(
+  exchanges: readonly Exchange[],
+  { type, node, value: expected }: Failure,
+): Miscount | undefined {
+  if (type !== "wrong-total" && type !== "overcount") return undefined;
+  const finalRead = exchanges.findLast(
+    ({ request }) => isClient(request.src) && request.dest === node,
+  );
+  const shortfall = Number(expected) - Number(finalRead?.reply?.["value"]);
+  return finalRead && { finalRead, expected: Number(expected), shortfall };
 }
 
 /** In the order in which the services handled them. lww-kv has no newest value, so it is left out. */
 function findAccesses(exchanges: readonly Exchange[]): readonly Access[] {
-  const newest = new Map<string, string | undefined>();
+  const newest = new Map<string, Pick<Access, "node" | "value">>();
   return exchanges
     .filter(({ request: { dest }, reply }) => isService(dest) && dest !== "lww-kv" && reply)
     .toSorted((a, b) => (a.deliveryIndex ?? 0) - (b.deliveryIndex ?? 0))
@@ -60,37 +98,82 @@ function findAccesses(exchanges: readonly Exchange[]): readonly Access[] {
         cas: content["to"],
       };
       const value: string | undefined = JSON.stringify(values[type]);
-      const current = newest.get(`${service} ${key}`);
-      if (type !== "read") newest.set(`${service} ${key}`, value);
-      return [{ exchange, type, node, service, key, value, current }];
+      const { value: current, node: currentWriter } = newest.get(`${service} ${key}`) ?? {};
+      if (type !== "read") newest.set(`${service} ${key}`, { node, value });
+      return [{ exchange, type, node, service, key, value, current, currentWriter }];
     });
 }
 
-/** A read-modify-write whose write replaced a value other than the one it had read. */
-function lostUpdate(accesses: readonly Access[]): Cause | undefined {
+function findBlindWrites(accesses: readonly Access[]): readonly BlindWrite[] {
   const groups = Map.groupBy(accesses, ({ node, service, key }) => `${node} ${service} ${key}`);
+  const found: BlindWrite[] = [];
   for (const group of groups.values()) {
     const reads: Access[] = [];
     for (const access of group) {
-      const { type, node, service, current } = access;
-      if (type === "read") {
+      if (access.type === "read") {
         reads.push(access);
         continue;
       }
-      const index = reads.findLastIndex(({ value }) => value === current);
-      if (type === "write" && reads.length > 0 && index < 0) {
-        const text = `${node} overwrote a value in ${service} that it had not read. Use cas.`;
-        return { title: "lost update", text };
+      const index = reads.findLastIndex(({ value }) => value === access.current);
+      if (access.type === "write" && index < 0) {
+        const finalValue = accesses.findLast(
+          ({ type, service, key }) =>
+            type !== "read" && service === access.service && key === access.key,
+        )?.value;
+        for (const read of reads) found.push({ write: access, read, finalValue });
       }
       // Each write uses up one read, so that concurrent updates within one node are told apart.
       reads.splice(index, 1);
     }
   }
-  return undefined;
+  return found;
 }
 
-/** The only add of the run raised a key by its delta more than once. */
-function repeatedAdd({ operations }: Plan, accesses: readonly Access[]): Cause | undefined {
+/**
+ * A blind write is often harmless: the node may cache a key that only it writes, initialize a key, or
+ * write a marker to force a fresh read. It counts only if it destroyed something.
+ */
+function losesUpdate(
+  { write, read, finalValue }: BlindWrite,
+  exchanges: readonly Exchange[],
+  miscount: Miscount | undefined,
+): boolean {
+  const [before, replaced, written] = [read.value, write.current, write.value].map(
+    (text): unknown => (text === undefined ? undefined : JSON.parse(text)),
+  );
+  // seq-kv may apply such a write to the old state that the node read, where it changes nothing.
+  if (write.service === "seq-kv" && write.value === read.value) return false;
+  const base = Number(before ?? 0);
+  if (miscount !== undefined && typeof replaced === "number") {
+    // The final read may be stale as well, so the stored total also counts as evidence.
+    const shortfalls = [miscount.shortfall, miscount.expected - Number(finalValue)];
+    return replaced !== base && shortfalls.includes(replaced - base);
+  }
+  const isOneRequest = exchanges.some(
+    ({ caused }) => caused.includes(read.exchange) && caused.includes(write.exchange),
+  );
+  if (!isOneRequest && write.currentWriter === write.node) return false;
+  // A sequence number, such as the next offset, was handed out twice.
+  if (typeof replaced === "number") return base < Number(written) && Number(written) <= replaced;
+  // Overwriting an opaque value, such as a pointer, matters only if the write depends on the read.
+  if (typeof replaced !== "object" && !isOneRequest) return false;
+  const known = new Set([...leaves(before), ...leaves(written)]);
+  return leaves(replaced).some((leaf) => !known.has(leaf));
+}
+
+/** The scalars in a JSON value, each with the object keys that lead to it. */
+function leaves(json: unknown, path = ""): readonly string[] {
+  if (Array.isArray(json)) return json.flatMap((item) => leaves(item, path));
+  if (!isObject(json)) return json === undefined ? [] : [`${path}=${JSON.stringify(json)}`];
+  return Object.entries(json).flatMap(([key, item]) => leaves(item, `${path}/${key}`));
+}
+
+/** The only add of the run raised a key by its delta several times, which explains the wrong total. */
+function repeatedAdd(
+  { operations }: Plan,
+  accesses: readonly Access[],
+  { shortfall }: Miscount,
+): Cause | undefined {
   const [add, ...otherAdds] = operations.filter(({ body }) => body["type"] === "add");
   if (add === undefined || otherAdds.length > 0) return undefined;
   const delta = Number(add.body["delta"]);
@@ -100,40 +183,33 @@ function repeatedAdd({ operations }: Plan, accesses: readonly Access[]): Cause |
   );
   const repeated = Map.groupBy(increments, ({ service, key }) => `${service} ${key}`)
     .values()
-    .find(({ length }) => length > 1);
+    .find(({ length }) => length > 1 && (length - 1) * delta === -shortfall);
   const [first] = repeated ?? [];
   if (repeated === undefined || first === undefined) return undefined;
-  const text =
-    `One add was applied to ${excerpt(first.key)} in ${first.service} ${formatTimes(repeated.length)}. ` +
-    `The first ${first.type} had already succeeded, so it was not safe to retry.`;
-  return { title: "add applied twice", text };
+  const applied = `One add was applied to ${excerpt(first.key)} in ${first.service} ${formatTimes(repeated.length)}.`;
+  const advice = repeated.every(({ node }) => node === first.node)
+    ? ` The first ${first.type} had already succeeded, so it was not safe to retry.`
+    : "";
+  return { title: "add applied twice", text: applied + advice };
 }
 
 /** A counter's final read used an old value, and with the newest ones it would have been right. */
 function staleFinalRead(
-  exchanges: readonly Exchange[],
   accesses: readonly Access[],
-  { type, node, value: expected }: Failure,
+  { finalRead, shortfall }: Miscount,
 ): Cause | undefined {
-  if (type !== "wrong-total") return undefined;
-  const finalRead = exchanges.findLast(
-    ({ request }) => isClient(request.src) && request.dest === node,
-  );
   const stale = accesses.filter(
-    (access) =>
-      access.type === "read" &&
-      access.value !== access.current &&
-      finalRead?.caused.includes(access.exchange),
+    ({ type, value, current, exchange }) =>
+      type === "read" && value !== current && finalRead.caused.includes(exchange),
   );
   const missed = stale.reduce(
     (sum, { value = "0", current }) => sum + Number(current) - Number(value),
     0,
   );
   const [first] = stale;
-  if (first === undefined || Number(finalRead?.reply?.["value"]) + missed !== expected)
-    return undefined;
+  if (first === undefined || missed !== shortfall) return undefined;
   const text =
-    `${first.service} served ${node} an old value of ${excerpt(first.key)}, which sequential ` +
+    `${first.service} served ${first.node} an old value of ${excerpt(first.key)}, which sequential ` +
     "consistency allows. Write a unique value before reading, to force an up-to-date read.";
   return { title: "stale read", text };
 }

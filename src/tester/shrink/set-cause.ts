@@ -62,10 +62,13 @@ function explainBadRead(events: Events, { type, value }: Failure, display: Displ
   );
   const node = events[index]?.src;
   if (node === undefined) return "";
-  const [first, second] = receivedBy(node, sinceLastStart(events.slice(0, index), node)).filter(
+  const earlier = events.slice(0, index);
+  const [first, second] = receivedBy(node, sinceLastStart(earlier, node)).filter(
     ({ src, content }) =>
       (!isClient(src) || ADD_OPERATIONS.has(`${content["type"]}`)) && carries(content, value),
   );
+  // A restarted node may have recovered the value from its disk.
+  if (hasRestarted(earlier, node) && (occurrences === 2 ? second : first) === undefined) return "";
   const shown = excerpt(JSON.stringify(display(value)));
   const returned = `${node} returned ${shown}`;
   if (first === undefined) return `${returned}, but received no message that contains it.`;
@@ -107,7 +110,12 @@ function explainLoss(events: Events, { node, value, add }: Loss, display: Displa
   }
   const [forgotten] = delivered;
   if (forgotten !== undefined) {
-    return `${node} received ${shown} from ${describeEndpoint(forgotten.src)}, lost it when it was killed, and never received it again.`;
+    const lost = `${node} received ${shown} from ${describeEndpoint(forgotten.src)}, lost it when it was killed`;
+    // A protocol that encodes its values may have sent this one back in an unrecognizable form.
+    const mayBeEncoded =
+      !carriers.some(({ src }) => !isClient(src)) &&
+      receivedBy(node, incarnation).some(({ src }) => !isClient(src));
+    return mayBeEncoded ? "" : `${lost}, and never received it again.`;
   }
   const origin = add.dest;
   const atOrigin = sinceLastStart(before, origin);
@@ -115,7 +123,9 @@ function explainLoss(events: Events, { node, value, add }: Loss, display: Displa
     atOrigin.includes(add) &&
     !atOrigin.some(({ src, dest }) => src === origin && !isClient(dest))
   ) {
-    return before.filter(isDelivery(origin, "init")).length > 1
+    const lacksTopology =
+      before.some(isDelivery(origin, "topology")) && !atOrigin.some(isDelivery(origin, "topology"));
+    return lacksTopology
       ? `${origin} was killed, received no topology after restarting, and sent nothing to its peers.`
       : `${origin} received ${shown} from a client and never forwarded it.`;
   }
@@ -126,7 +136,9 @@ function explainLoss(events: Events, { node, value, add }: Loss, display: Displa
     if (receivers.length === 0) return "";
     return `${shown} was sent to ${formatList([...new Set(receivers)])}, but never to ${node}.`;
   }
-  const isInFlight = toNode.length < 2 * sent.length;
+  const isInFlight = !sent.every(({ id }) =>
+    toNode.some((event) => event.type === "drop" && event.id === id),
+  );
   if (isInFlight) return "";
   const senders = formatList([...new Set(sent.map(({ src }) => src))]);
   const subject = sent.length === 1 ? "That message was" : "All of those messages were";
@@ -144,6 +156,10 @@ function isDelivery(node: string, messageType: string): (event: NetworkEvent) =>
 
 function sinceLastStart(events: Events, node: string): Events {
   return events.slice(events.findLastIndex(isDelivery(node, "init")));
+}
+
+function hasRestarted(events: Events, node: string): boolean {
+  return events.filter(isDelivery(node, "init")).length > 1;
 }
 
 function describeEndpoint(name: string): string {

@@ -41,3 +41,31 @@ test("reports a dropped message when the sender forwarded the value before it wa
     "n0 sent 7001 to n1 once. That message was dropped, with no further retry.",
   );
 });
+
+test.each([
+  ["before the restart only", ["init", "topology", "init"], "n0 was killed, received no topology"],
+  ["again after the restart", ["init", "topology", "init", "topology"], "n0 received 7001 from a"],
+  ["never, as in g-set", ["init", "init"], "n0 received 7001 from a"],
+])("explains a silent node that got its topology %s", (_, types, start) => {
+  const atOrigin = [...types.map((type) => received("c0", type)), received("c1", "add", 7001)];
+  const events = [
+    ...atOrigin.map((event) => ({ ...event, dest: "n0" })),
+    received("c2", "read"),
+    { ...received("n1", "read_ok"), type: "send", src: "n1", dest: "c2" } as const,
+  ];
+  expect(setCause(events, MISSING)).toStartWith(start);
+});
+
+test("names no cause if a peer may have resent a lost value in an encoded form", () => {
+  const restarted = [
+    received("c0", "init"),
+    received("c1", "broadcast", 7001),
+    received("c2", "init"),
+  ];
+  const finalRead = [
+    received("c3", "read"),
+    { ...received("n1", "read_ok"), type: "send", src: "n1", dest: "c3" } as const,
+  ];
+  expect(setCause([...restarted, ...finalRead], MISSING)).toEndWith("never received it again.");
+  expect(setCause([...restarted, received("n0", "bitmap"), ...finalRead], MISSING)).toBe("");
+});

@@ -1,0 +1,80 @@
+import { describe, expect, test } from "bun:test";
+import { type PacketContent } from "../../../src/tester/run/network.ts";
+import { type Exchange } from "../../../src/tester/shrink/exchanges.ts";
+import { type Failure } from "../../../src/tester/shrink/failure.ts";
+import { type Plan } from "../../../src/tester/shrink/plan.ts";
+import { serviceCause, type Cause } from "../../../src/tester/shrink/service-cause.ts";
+import { completeOptions } from "../../../src/tester/workloads/test-options.ts";
+
+function exchange(
+  src: string,
+  dest: string,
+  content: PacketContent,
+  reply: PacketContent,
+): Exchange {
+  const request = { type: "send", id: 0, src, dest, body: "", content, timeMs: 0 } as const;
+  return { request, reply, caused: [] };
+}
+
+function read(node: string, value?: unknown): Exchange {
+  const reply = value === undefined ? { type: "error" } : { type: "read_ok", value };
+  return exchange(node, "lin-kv", { type: "read", key: "k" }, reply);
+}
+
+function write(node: string, value: unknown): Exchange {
+  return exchange(node, "lin-kv", { type: "write", key: "k", value }, { type: "write_ok" });
+}
+
+function makePlan(workload: Plan["options"]["workload"], deltas: readonly number[] = []): Plan {
+  const operations = deltas.map((delta) => ({ atMs: 0, node: "n0", body: { type: "add", delta } }));
+  return { options: completeOptions({ workload }), operations, faults: [] };
+}
+
+const FAILURE: Failure = { kind: "safety", title: "", text: "", invokedMs: [] };
+
+describe("a counter", () => {
+  function explain(deltas: number[], total: number, accesses: Exchange[]): Cause | undefined {
+    const value = deltas.reduce((sum, delta) => sum + delta);
+    const type = total > value ? "overcount" : "wrong-total";
+    const finalRead = exchange("c1", "n0", { type: "read" }, { type: "read_ok", value: total });
+    const failure = { ...FAILURE, type, node: "n0", value };
+    return serviceCause(makePlan("g-counter", deltas), [...accesses, finalRead], failure);
+  }
+
+  test("lost an update only if the overwritten amount is what the total lacks", () => {
+    const race = [read("n0"), read("n1"), write("n0", 1), write("n1", 2)];
+    expect(explain([1, 2], 2, race)?.title).toBe("lost update");
+    expect(explain([1, 2], 0, race)?.title).toBe("lost update");
+    const cached = [read("n0"), read("n0"), write("n0", 1), write("n0", 3)];
+    expect(explain([1, 2], 0, cached)).toBeUndefined();
+  });
+
+  test("lost no update if two nodes initialize its key", () => {
+    const race = [read("n0"), read("n1"), write("n0", 0), write("n1", 0)];
+    expect(explain([1], 0, race)).toBeUndefined();
+  });
+
+  test("applied an add twice only if that explains the total", () => {
+    const twice = [write("n0", 1), write("n0", 2)];
+    expect(explain([1], 2, twice)?.text).toEndWith("so it was not safe to retry.");
+    expect(explain([1], 5, twice)).toBeUndefined();
+  });
+
+  test("did not retry an add that two nodes applied", () => {
+    expect(explain([1], 2, [write("n0", 1), write("n1", 2)])?.text).toBe(
+      'One add was applied to "k" in lin-kv twice.',
+    );
+  });
+});
+
+test.each([
+  ["an offset is taken twice", true, [read("n0"), read("n1"), write("n0", 1), write("n1", 1)]],
+  ["an entry is dropped", true, [read("n0"), read("n1"), write("n0", [1]), write("n1", [2])]],
+  ["every entry is kept", false, [read("n0"), read("n1"), write("n0", [1]), write("n1", [1, 2])]],
+  ["a key is initialized twice", false, [read("n0"), read("n1"), write("n0", []), write("n1", [])]],
+  ["a node caches its own key", false, [read("n0"), read("n0"), write("n0", 1), write("n0", 2)]],
+  ["nodes write markers", false, [read("n0"), write("n1", "a"), write("n0", "b")]],
+])("when %s, a log's failure is a lost update: %p", (_, isLost, accesses) => {
+  const cause = serviceCause(makePlan("kafka"), accesses, FAILURE);
+  expect(cause?.title).toBe(isLost ? "lost update" : undefined);
+});
