@@ -23,14 +23,17 @@ export function exitCodeOf({ outcome, checked }: Trial): number {
   return hasExitedEarly ? ExitCode.failed : exitCodeFor(checked.summary.validity);
 }
 
-export function reproductionOf(minimal: Minimal<Trial>, shown: FailedAttempt<Trial>): Reproduction {
+export function makeReproduction(
+  minimal: Minimal<Trial>,
+  shown: FailedAttempt<Trial>,
+): Reproduction {
   const { plan, run, failure, isRejected } = shown;
   // By Maelstrom's rules, a request without a reply is only indeterminate.
-  const needsGoal = !isRejected && failure.kind === "hang";
-  const base = needsGoal ? { ...run.command, availability: "total" as const } : run.command;
+  const needsAvailability = !isRejected && failure.kind === "hang";
+  const base = needsAvailability ? { ...run.command, availability: "total" as const } : run.command;
   const command = planCommand(base, withControlOperations(plan));
   const count = testCountFor(
-    needsGoal ? { ...minimal, rejectedCount: minimal.failedCount } : minimal,
+    needsAvailability ? { ...minimal, rejectedCount: minimal.failedCount } : minimal,
   );
   const countArgs = count > 1 ? ["--test-count", `${count}`] : [];
   return { command, args: testArgs(command).toSpliced(1, 0, ...countArgs) };

@@ -23,7 +23,7 @@ import { ExitCode } from "../exit.ts";
 import { type Pool, type Trial } from "../search/pool.ts";
 import { type TestCommand } from "../test/settings.ts";
 import { planCommand } from "./plan-command.ts";
-import { exitCodeOf, reproductionOf } from "./reproduce.ts";
+import { exitCodeOf, makeReproduction } from "./reproduce.ts";
 
 export interface FailedRun {
   readonly command: TestCommand;
@@ -39,7 +39,7 @@ export interface ShrinkOptions {
   readonly signal: AbortSignal;
   /** Receives a status line whenever a run starts. */
   readonly progress: (text: string) => void;
-  /** Receives a sentence that says why the search turns to real time. */
+  /** Receives a sentence that says why the search falls back to real time. */
   readonly onFallback?: (line: string) => void;
 }
 
@@ -78,11 +78,11 @@ export function shrinkRun(run: FailedRun, options: ShrinkOptions): Promise<Shrun
   return new Shrinker(run, options).shrink();
 }
 
-/** Fractions of the time budget. The rest is left for storing the result. */
+/** Deadlines, as fractions of the time budget. The rest is left for storing the result. */
 const END_FRACTION = 0.95;
-const VIRTUAL_GIVE_UP_FRACTION = 0.4;
-const VIRTUAL_HURRY_FRACTION = 0.75;
-const REAL_HURRY_FRACTION = 0.65;
+const VIRTUAL_START_FRACTION = 0.4;
+const VIRTUAL_REDUCE_FRACTION = 0.75;
+const REAL_REDUCE_FRACTION = 0.65;
 
 const REPLAY_COUNT = 4;
 
@@ -107,9 +107,9 @@ class Shrinker {
   async shrink(): Promise<Shrunk | NotShrunk> {
     const { pool, onFallback } = this.#options;
     // A failure that occurred in virtual time is known to show there.
-    const canTurnToRealTime =
+    const canFallBack =
       pool.clock === "virtual" && pool.hasRealTime && !this.#run.command.isVirtual;
-    const found = await this.#search(pool.clock === "real", canTurnToRealTime);
+    const found = await this.#search(pool.clock === "real", canFallBack);
     if (typeof found === "object") {
       const realTime = await this.#replay(found);
       const isSpurious = realTime === "not-reproduced" && isTimeout(found.shown.failure);
@@ -117,7 +117,7 @@ class Shrinker {
       onFallback?.(
         "A timeout in virtual time did not recur, so the search continues in real time.",
       );
-    } else if (found === "slow" || !canTurnToRealTime || this.#end.aborted) {
+    } else if (found === "slow" || !canFallBack || this.#end.aborted) {
       return this.#notShrunk(found);
     } else if (pool.clock === "virtual") {
       // A pool that has switched to real time by itself has already said why.
@@ -127,17 +127,19 @@ class Shrinker {
     return typeof real === "object" ? this.#shrunk(real, undefined, true) : this.#notShrunk(real);
   }
 
-  #search(isRealTime: boolean, leavesTime: boolean): Promise<Minimal<Trial> | NoMinimal> {
+  #search(isRealTime: boolean, reservesRealTime: boolean): Promise<Minimal<Trial> | NoMinimal> {
     const { pool } = this.#options;
-    const hurry = this.#deadline(isRealTime ? REAL_HURRY_FRACTION : VIRTUAL_HURRY_FRACTION);
+    const reduceDeadline = this.#deadline(
+      isRealTime ? REAL_REDUCE_FRACTION : VIRTUAL_REDUCE_FRACTION,
+    );
     return findMinimal({
       recorded: this.#recorded,
       failures: this.#run.failures,
       isVirtual: () => !isRealTime && pool.clock === "virtual",
       concurrency: () =>
         isRealTime ? Math.max(pool.concurrency, REAL_TIME_CONCURRENCY) : pool.concurrency,
-      giveUp: leavesTime ? this.#deadline(VIRTUAL_GIVE_UP_FRACTION) : hurry,
-      hurry,
+      startDeadline: reservesRealTime ? this.#deadline(VIRTUAL_START_FRACTION) : reduceDeadline,
+      reduceDeadline,
       signal: this.#end,
       attempt: (plan, signal) => this.#attempt(plan, signal, isRealTime),
     });
@@ -173,7 +175,7 @@ class Shrinker {
   async #replay({ shown, failedCount, tryCount }: Minimal<Trial>): Promise<Shrunk["realTime"]> {
     if (shown.run.clock === "real" || !this.#options.pool.hasRealTime) return undefined;
     const { seed } = shown.plan.options;
-    // A recovery period cannot cause a missing value, and virtual time has shown that it is no cure.
+    // Virtual time has shown that the full recovery period does not help, so do not wait for it again.
     const plan =
       shown.failure.kind === "missing"
         ? withOptions(shown.plan, { recoverySeconds: SHORT_RECOVERY_SECONDS })
@@ -198,7 +200,7 @@ class Shrinker {
     const { failedCount, tryCount } = minimal;
     const { shown, title, cause, paragraphs } = explain(minimal);
     const { plan, run: trial, failure } = shown;
-    const { command, args } = reproductionOf(minimal, shown);
+    const { command, args } = makeReproduction(minimal, shown);
     const originalOperationCount = this.#recorded.operations.length;
     const exceptions = trial.outcome.exceptions
       .slice(0, 1)

@@ -6,7 +6,7 @@
 
 import { type PacketContent } from "../run/network.ts";
 import { type Plan } from "./plan.ts";
-import { keysOf, microOperationsOf } from "./requests.ts";
+import { requestKeys, microOperations } from "./requests.ts";
 
 /** Appends operations at the time limit, where they cannot affect the failure, if the plan needs any. */
 export function withControlOperations(plan: Plan): Plan {
@@ -20,7 +20,7 @@ export function withControlOperations(plan: Plan): Plan {
 
 function controlRequests({ options: { workload }, operations }: Plan): readonly PacketContent[] {
   const bodies = operations.map(({ body }) => body);
-  const key = Math.max(-1, ...bodies.flatMap(keysOf).map(Number).filter(Number.isInteger)) + 1;
+  const key = Math.max(-1, ...bodies.flatMap(requestKeys).map(Number).filter(Number.isInteger)) + 1;
   if (workload === "lin-kv") {
     const has = (type: string): boolean => bodies.some((body) => body["type"] === type);
     if (has("write") && !has("cas")) return [];
@@ -40,7 +40,7 @@ function controlRequests({ options: { workload }, operations }: Plan): readonly 
 /** Whatever such a read returns, one of the two transactions depends on the other. */
 function hasReadOfAnotherWrite(bodies: readonly PacketContent[]): boolean {
   const steps = bodies.flatMap((body, txn) =>
-    microOperationsOf(body).map(([f, key]) => ({ txn, f, key })),
+    microOperations(body).map(([f, key]) => ({ txn, f, key })),
   );
   const writes = steps.filter(({ f }) => f !== "r");
   return steps.some(

@@ -43,7 +43,7 @@ export function retime(plan: Plan, move: (atMs: number) => number): Plan {
 const IN_FLIGHT_MS = 1000;
 
 /** Keeps some operations and the faults that can affect them, and starts with the first of these. */
-export function excerptOf(plan: Plan, operations: readonly PlannedOperation[]): Plan {
+export function makeExcerpt(plan: Plan, operations: readonly PlannedOperation[]): Plan {
   const fromMs = operations[0]?.atMs ?? 0;
   const untilMs = (operations.at(-1)?.atMs ?? 0) + IN_FLIGHT_MS;
   const healedMs = plan.faults.findLast(
@@ -69,7 +69,7 @@ function isNodeFault({ action }: PlannedFault): boolean {
   return ["kill", "restart", "pause", "resume"].includes(action);
 }
 
-/** Keeps only the parts of the operations that concern these keys, as given by `keysOf`. */
+/** Keeps only the parts of the operations that concern these keys, as given by `requestKeys`. */
 export function keepKeys(plan: Plan, keys: ReadonlySet<string>): Plan {
   const operations = plan.operations.flatMap((operation) => {
     const body = restrictToKeys(operation.body, keys);
@@ -140,18 +140,18 @@ export function isSetPlan({ options }: Plan): boolean {
 
 /** Names the sessions a, b, c, … and drops the name of a client that has only one operation. */
 export function normalizeClients(plan: Plan): Plan {
-  const sessions = Map.groupBy(plan.operations, sessionOf);
+  const sessions = Map.groupBy(plan.operations, sessionKey);
   const names = new Map<string, string>();
   const operations = plan.operations.map((operation) => {
     const { client, ...anonymous } = operation;
-    const session = sessionOf(operation);
+    const session = sessionKey(operation);
     if (client === undefined || sessions.get(session)?.length === 1) return anonymous;
     return { ...anonymous, client: names.getOrInsert(session, clientName(names.size)) };
   });
   return { ...plan, operations: sortByTime(operations) };
 }
 
-function sessionOf({ node, client }: PlannedOperation): string {
+function sessionKey({ node, client }: PlannedOperation): string {
   return JSON.stringify([node, client]);
 }
 

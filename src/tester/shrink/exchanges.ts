@@ -28,7 +28,7 @@ export function findExchanges(events: readonly NetworkEvent[]): readonly Exchang
   const byMessageId = new Map<string, Exchange>();
   const origins = new Map<Exchange, Exchange>();
   const nodes = new Map<string, NodeActivity>();
-  const activityOf = (node: string): NodeActivity =>
+  const getActivity = (node: string): NodeActivity =>
     nodes.getOrInsertComputed(node, () => new NodeActivity());
 
   for (const [index, event] of events.entries()) {
@@ -37,21 +37,21 @@ export function findExchanges(events: readonly NetworkEvent[]): readonly Exchang
     const exchange = byPacketId.get(id);
     if (type === "send" && answered !== undefined) {
       answered.reply ??= content;
-      activityOf(src).replied(answered);
+      getActivity(src).replied(answered);
     } else if (type === "send") {
       const sent: Exchange = { request: event, caused: [] };
       byPacketId.set(id, sent);
       byMessageId.set(JSON.stringify([src, dest, content["msg_id"]]), sent);
-      const origin = activityOf(src).attributeSend(timeMs);
+      const origin = getActivity(src).attributeSend(timeMs);
       origin?.caused.push(sent);
       if (origin !== undefined) origins.set(sent, origin);
     } else if (type === "drop") {
       if (exchange !== undefined) exchange.isDropped = true;
     } else {
       if (exchange !== undefined) exchange.deliveryIndex ??= index;
-      if (exchange !== undefined && isClient(src)) activityOf(dest).requested(exchange, timeMs);
-      else if (exchange !== undefined) activityOf(dest).receivedFromPeer(timeMs);
-      else activityOf(dest).received(answered && origins.get(answered), timeMs);
+      if (exchange !== undefined && isClient(src)) getActivity(dest).requested(exchange, timeMs);
+      else if (exchange !== undefined) getActivity(dest).receivedFromPeer(timeMs);
+      else getActivity(dest).received(answered && origins.get(answered), timeMs);
     }
   }
   return [...byPacketId.values()];

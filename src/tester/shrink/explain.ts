@@ -66,7 +66,7 @@ function explainSet<Run extends RecordedRun>(
     probes.some((probe) => probe.run === run) || typeof failure.value !== "number";
   if (isTraceable) return setCause(run.events, failure);
   for (const probe of probes) {
-    const twin = probe.failures.find((other) => isProbeOf(failure, other));
+    const twin = probe.failures.find((other) => matchesProbeFailure(failure, other));
     if (twin !== undefined) return setCause(probe.run.events, twin, withoutProbeOffset);
   }
   const mayBeRace = !isDeterministic && plan.operations.length > 1;
@@ -76,7 +76,7 @@ function explainSet<Run extends RecordedRun>(
     : "";
 }
 
-function isProbeOf(failure: Failure, { type, node, value }: Failure): boolean {
+function matchesProbeFailure(failure: Failure, { type, node, value }: Failure): boolean {
   return (
     type === failure.type && node === failure.node && withoutProbeOffset(value) === failure.value
   );

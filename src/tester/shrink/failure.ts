@@ -78,22 +78,22 @@ export function failuresIn(
  */
 export function isSameFailure(a: Failure, b: Failure): boolean {
   const [one, other] = [a, b].map((failure) =>
-    isStop(failure) ? exceptionIn(failure) : undefined,
+    isCrashOrHang(failure) ? quotedException(failure) : undefined,
   );
   if (one !== undefined && other !== undefined && one !== other) return false;
-  if (a.type === undefined || b.type === undefined) return [a, b].every(isStop);
+  if (a.type === undefined || b.type === undefined) return [a, b].every(isCrashOrHang);
   return a.kind === b.kind && (a.kind === "hang" || a.type === b.type);
 }
 
 /** The exception in the log excerpt of a crash, with its numbers masked. */
-function exceptionIn({ text }: Failure): string | undefined {
+function quotedException({ text }: Failure): string | undefined {
   const lines = text.split("\n").map((line) => line.replace(/^ {2}/u, ""));
   return findStackTraces(lines)
     .at(-1)
     ?.reason.replaceAll(/0x[\da-f]+|\d+/gu, "0");
 }
 
-function isStop({ kind }: Failure): boolean {
+function isCrashOrHang({ kind }: Failure): boolean {
   return kind === "crash" || kind === "hang";
 }
 
@@ -140,8 +140,8 @@ function hangs({ workload, faults }: Verdict, calls: readonly Call[]): Failure[]
   // Faults excuse timeouts, and so does a leader election, which outlasts lin-kv's short timeout.
   const mustReply = faults.length === 0 && workload !== "lin-kv";
   const isSilentCluster = calls.every(hasTimedOut);
-  return [...Map.groupBy(calls, ({ node }) => formatNode(node))].flatMap(([node, ofNode]) => {
-    const silence = ofNode.slice(ofNode.findLastIndex(hasReply) + 1).filter(hasTimedOut);
+  return [...Map.groupBy(calls, ({ node }) => formatNode(node))].flatMap(([node, nodeCalls]) => {
+    const silence = nodeCalls.slice(nodeCalls.findLastIndex(hasReply) + 1).filter(hasTimedOut);
     const [first] = silence;
     if (first === undefined) return [];
     const final = silence.find(({ invocation }) => invocation.isFinal);
@@ -242,7 +242,7 @@ function hasUnseenSend({ work }: Verdict, calls: readonly Call[]): boolean {
   });
 }
 
-/** A total that is too high cannot be a matter of time, unless there are negative deltas. */
+/** A total above the sum of all positive deltas is a safety violation. Any other may yet converge. */
 function counterFailures({ work }: Verdict, calls: readonly Call[]): Failure[] {
   const adds = calls.filter(({ type, invocation }) => invocation.f === "add" && type !== "fail");
   const expected = sumDeltas(adds.filter(({ type }) => type === "ok"));
@@ -301,7 +301,7 @@ function setFailures({ values, isDurable }: Verdict, calls: readonly Call[]): Fa
     ...(isDurable ? values.lostWithNode : []).map((value) =>
       missing(value, `Value ${formatValue(value)} was lost when every node that had it was killed`),
     ),
-    // Of the same type as a missing value, which is how it shows in a run with only final reads.
+    // A vanished value counts as missing, which is how it shows in a run with only final reads.
     ...values.vanished.map(({ node, element }) =>
       missing(element, `${formatNode(node)} lost value ${formatValue(element)}`, node),
     ),

@@ -51,7 +51,7 @@ export interface PlannedOperation {
 
 export type PlannedFault = { readonly atMs: number } & FaultAction;
 
-/** The test options that a plan determines. The others, such as the topology, are the caller's. */
+/** The test options that a plan determines. The caller supplies the rest, such as the topology. */
 export type PlanTestOptions = Omit<PlanOptions, "concurrency"> &
   Pick<TestOptions, "concurrency" | "rate" | "faults" | "scenario">;
 

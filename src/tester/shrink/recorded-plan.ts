@@ -50,7 +50,7 @@ function splitScenario({ scenario, workload }: TestOptions): Omit<Plan, "options
 
 /** Each process becomes a client. Final operations are left out, because every run has its own. */
 function generatedOperations(history: readonly Operation[], test: TestOptions): PlannedOperation[] {
-  const nodeOf = makeNodeResolver(test.nodes, test.concurrency);
+  const resolveNode = makeNodeResolver(test.nodes, test.concurrency);
   const firstScenarioProcess = scenarioProcess(0, 0, test.nodes.length);
   return history.flatMap((operation) => {
     const { process, type, f, isFinal, timeNs } = operation;
@@ -59,7 +59,7 @@ function generatedOperations(history: readonly Operation[], test: TestOptions): 
     if (type !== "invoke" || isFinal || f === "crash") return [];
     return {
       atMs: Math.min(Math.round(timeNs / 1e6), test.timeLimitSeconds * 1000),
-      node: `${nodeOf(process)}`,
+      node: `${resolveNode(process)}`,
       body: toRequest(test.workload, operation),
       client: `process-${process}`,
     };

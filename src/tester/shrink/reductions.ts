@@ -1,5 +1,5 @@
 /**
- * The ways to make a failing plan simpler. Each reduction yields its boldest candidates first. Every
+ * The ways to make a failing plan simpler. Each reduction yields its simplest candidates first. Every
  * candidate is simpler than the plan or equal to it, so repeated reduction terminates.
  */
 
@@ -16,11 +16,11 @@ import {
 } from "./edits.ts";
 import { type Failure } from "./failure.ts";
 import { lastStepMs, toScenario, withOptions, type Plan } from "./plan.ts";
-import { keysOf, microOperationsOf } from "./requests.ts";
+import { requestKeys, microOperations } from "./requests.ts";
 
 export type Reduction = (plan: Plan, failure: Failure) => Iterable<Plan>;
 
-/** Those that make later runs cheaper come first. */
+/** Reductions that make later runs cheaper come first. */
 export const REDUCTIONS: readonly Reduction[] = [
   trimToAnomaly,
   shortenRun,
@@ -56,9 +56,11 @@ function* trimToAnomaly(plan: Plan, { invokedMs }: Failure): Generator<Plan> {
 
 function* shortenRun(plan: Plan): Generator<Plan> {
   const limit = plan.options.timeLimitSeconds;
-  const least = Math.max(1, Math.ceil(lastStepMs(plan) / 1000));
-  const limits = [least, least + 1, least + 4, Math.ceil(limit / 2)];
-  for (const timeLimitSeconds of limits.filter((seconds) => least <= seconds && seconds < limit)) {
+  const minSeconds = Math.max(1, Math.ceil(lastStepMs(plan) / 1000));
+  const limits = [minSeconds, minSeconds + 1, minSeconds + 4, Math.ceil(limit / 2)];
+  for (const timeLimitSeconds of limits.filter(
+    (seconds) => minSeconds <= seconds && seconds < limit,
+  )) {
     yield withOptions(plan, { timeLimitSeconds });
   }
 }
@@ -83,7 +85,7 @@ function* removeFaults(plan: Plan): Generator<Plan> {
 }
 
 function* removeKeys(plan: Plan): Generator<Plan> {
-  const keys = [...new Set(plan.operations.flatMap(({ body }) => keysOf(body)))];
+  const keys = [...new Set(plan.operations.flatMap(({ body }) => requestKeys(body)))];
   for (const kept of sublists(keys)) yield keepKeys(plan, new Set(kept));
 }
 
@@ -103,7 +105,7 @@ function* sublists<Item>(items: readonly Item[]): Generator<readonly Item[]> {
 
 function* shortenTransactions(plan: Plan): Generator<Plan> {
   for (const [index, operation] of plan.operations.entries()) {
-    for (const txn of sublists(microOperationsOf(operation.body))) {
+    for (const txn of sublists(microOperations(operation.body))) {
       const shorter = { ...operation, body: { ...operation.body, txn } };
       yield { ...plan, operations: plan.operations.with(index, shorter) };
     }

@@ -8,7 +8,7 @@ import { WORKLOADS, type WorkloadName } from "../workloads/index.ts";
 /** The body of the `ask` step that repeats this invocation. */
 export function toRequest(workload: WorkloadName, { f: type, value }: Operation): PacketContent {
   const json = toJson(value);
-  const [first = null, second = null] = itemsIn(json);
+  const [first = null, second = null] = asArray(json);
   switch (workload) {
     case "broadcast":
     case "g-set":
@@ -22,12 +22,12 @@ export function toRequest(workload: WorkloadName, { f: type, value }: Operation)
       return { type };
     case "lin-kv": {
       if (type === "read") return { type, key: first };
-      const [from = null, to = null] = itemsIn(second);
+      const [from = null, to = null] = asArray(second);
       return type === "cas" ? { type, key: first, from, to } : { type, key: first, value: second };
     }
     case "kafka": {
       if (type === "assign") return { type, keys: json };
-      const [, key, msg] = itemsIn(first);
+      const [, key, msg] = asArray(first);
       return type === "send" ? { type, key, msg } : { type };
     }
     case "txn-list-append":
@@ -70,11 +70,11 @@ export function sampleRead(workload: WorkloadName): PacketContent | undefined {
 }
 
 /** The keys that a request names, as JSON text. A kafka poll names none. */
-export function keysOf(body: PacketContent): readonly string[] {
+export function requestKeys(body: PacketContent): readonly string[] {
   const keys = [
     ...("key" in body ? [body["key"]] : []),
-    ...itemsIn(body["keys"]),
-    ...microOperationsOf(body).map(([, key]) => key),
+    ...asArray(body["keys"]),
+    ...microOperations(body).map(([, key]) => key),
   ];
   return keys.map((key) => JSON.stringify(key));
 }
@@ -84,18 +84,18 @@ export function restrictToKeys(
   body: PacketContent,
   keys: ReadonlySet<string>,
 ): PacketContent | undefined {
-  const named = keysOf(body);
+  const named = requestKeys(body);
   if (named.length === 0) return body;
   if (!named.some((key) => keys.has(key))) return undefined;
   const isKept = (key: unknown): boolean => keys.has(JSON.stringify(key));
   if ("txn" in body)
-    return { ...body, txn: microOperationsOf(body).filter(([, key]) => isKept(key)) };
-  return "keys" in body ? { ...body, keys: itemsIn(body["keys"]).filter(isKept) } : body;
+    return { ...body, txn: microOperations(body).filter(([, key]) => isKept(key)) };
+  return "keys" in body ? { ...body, keys: asArray(body["keys"]).filter(isKept) } : body;
 }
 
 /** The `[f, key, value]` steps of a transaction. Empty for any other request. */
-export function microOperationsOf({ txn }: PacketContent): readonly (readonly unknown[])[] {
-  return itemsIn(txn).map(itemsIn);
+export function microOperations({ txn }: PacketContent): readonly (readonly unknown[])[] {
+  return asArray(txn).map(asArray);
 }
 
 /** The value that a request adds, if the workload is a set. */
@@ -104,6 +104,6 @@ export function addedValue(workload: WorkloadName, body: PacketContent): unknown
   return adds !== undefined && body["type"] === adds.f ? body[adds.key] : undefined;
 }
 
-function itemsIn(json: unknown): readonly unknown[] {
+function asArray(json: unknown): readonly unknown[] {
   return Array.isArray(json) ? json : [];
 }

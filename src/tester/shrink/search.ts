@@ -32,9 +32,9 @@ export interface SearchOptions<Run> {
   /** The number of candidates to run at once. */
   concurrency(): number;
   /** Ends the search for a starting point. */
-  readonly giveUp: AbortSignal;
+  readonly startDeadline: AbortSignal;
   /** Ends the reduction, leaving time to confirm its result. */
-  readonly hurry: AbortSignal;
+  readonly reduceDeadline: AbortSignal;
   /** Ends everything. The smallest plan so far is returned unconfirmed. */
   readonly signal: AbortSignal;
   /** Resolves with undefined if aborted. */
@@ -44,7 +44,7 @@ export interface SearchOptions<Run> {
 export interface Minimal<Run> {
   /** The run to show: one that `eddy test` rejects, if there is any. */
   readonly shown: FailedAttempt<Run>;
-  /** The same plan with other seeds. */
+  /** How often the plan was rerun with different seeds to confirm the failure. */
   readonly tryCount: number;
   readonly failedCount: number;
   readonly rejectedCount: number;
@@ -97,8 +97,8 @@ class Search<Run> {
   }
 
   async run(): Promise<Minimal<Run> | NoMinimal> {
-    const { recorded, failures, isVirtual, giveUp, hurry } = this.#options;
-    const deadline = AbortSignal.any([giveUp, hurry]);
+    const { recorded, failures, isVirtual, startDeadline, reduceDeadline } = this.#options;
+    const deadline = AbortSignal.any([startDeadline, reduceDeadline]);
     const full = this.#fullRecoverySeconds;
     const { recoverySeconds } = recorded.options;
     const short = Math.min(recoverySeconds, SHORT_RECOVERY_SECONDS);
@@ -114,8 +114,9 @@ class Search<Run> {
     }
     if (deadline.aborted) return "out-of-time";
     if (!mayBeSlow || recoverySeconds >= full) return "not-reproduced";
-    if (hasFailedWithShortRecovery || (await this.#firstFailing([recorded], hurry))) return "slow";
-    return hurry.aborted ? "out-of-time" : "not-reproduced";
+    if (hasFailedWithShortRecovery || (await this.#firstFailing([recorded], reduceDeadline)))
+      return "slow";
+    return reduceDeadline.aborted ? "out-of-time" : "not-reproduced";
   }
 
   *#startingPoints(recoverySeconds: number, wholeRecoverySeconds: number): Generator<Plan> {
@@ -138,22 +139,24 @@ class Search<Run> {
     /** Each is simpler than the one before. */
     const chain = [start];
     let minimal = await this.#reduce(chain, 1);
-    // A reduction of a flaky plan may have passed by luck.
+    // If the plan is flaky, a simpler candidate may have passed by chance. Retry with more seeds.
     const isFlaky = minimal.failedCount < minimal.tryCount && minimal.failedCount > 0;
     if (isFlaky && minimal.shown.plan.operations.length > 2) {
       minimal = await this.#reduce(chain, RETRY_COUNT, minimal);
     }
-    // It may also have failed by luck, and have gone too far. Undo half of the reductions.
+    // A candidate may also have failed by chance. If the result hardly recurs, undo half of the
+    // reductions.
     const smallest = minimal;
     while (minimal.failedCount < (isVirtual() ? 1 : 2)) {
       chain.splice(Math.floor(chain.length / 2));
       const previous = chain.at(-1);
       if (previous === undefined || signal.aborted) {
-        // However rare, a wrong result stands. Other failures may have been due to haste or load.
+        // A wrong result counts however rare it is. Other failures may be due to a short recovery
+        // period or a busy machine.
         const { kind } = smallest.shown.failure;
-        const stands =
+        const isConclusive =
           kind === "safety" || kind === "crash" || (kind === "missing" && smallest.failedCount > 0);
-        return stands || smallest.tryCount < 2 ? smallest : undefined;
+        return isConclusive || smallest.tryCount < 2 ? smallest : undefined;
       }
       minimal = await this.#confirm(previous, signal);
     }
@@ -169,16 +172,16 @@ class Search<Run> {
     seedCount: number,
     confirmed?: Minimal<Run>,
   ): Promise<Minimal<Run>> {
-    const { hurry, signal } = this.#options;
+    const { reduceDeadline, signal } = this.#options;
     let firstIndex = 0;
     for (let known = confirmed; ; known = undefined) {
       const current = chain.at(-1);
       if (current === undefined) throw new Error("Cannot reduce an empty chain");
       const superseded = new AbortController();
-      const reductionOf = new Map<Plan, number>();
-      const candidates = this.#candidates(current, firstIndex, seedCount, reductionOf);
-      // In real time, confirming takes long, and a guess is often minimal already: overlap the two.
-      const reducing = this.#firstFailing(candidates, hurry);
+      const reductionIndexes = new Map<Plan, number>();
+      const candidates = this.#candidates(current, firstIndex, seedCount, reductionIndexes);
+      // In real time, confirming takes long, and a tiny plan is often minimal, so confirm while reducing.
+      const reducing = this.#firstFailing(candidates, reduceDeadline);
       const confirm = (): Promise<Minimal<Run>> =>
         this.#confirm(current, AbortSignal.any([signal, superseded.signal]));
       const isEager = !this.#options.isVirtual() && current.plan.operations.length <= 3;
@@ -192,21 +195,21 @@ class Search<Run> {
       ]);
       if (simpler === undefined) return minimal ?? confirm();
       chain.push(simpler);
-      firstIndex = reductionOf.get(simpler.plan) ?? 0;
+      firstIndex = reductionIndexes.get(simpler.plan) ?? 0;
     }
   }
 
   /**
-   * Starts with the first reduction, which uses the latest failure. Continues with the one that last
-   * succeeded, since those in between have just been tried.
+   * Yields simpler plans. `trimToAnomaly` always goes first, because each failure gives it new input.
+   * The reduction that last succeeded is next, since those before it have just been tried.
    */
   *#candidates(
     { plan, failure }: FailedAttempt<Run>,
     firstIndex: number,
     seedCount: number,
-    reductionOf: Map<Plan, number>,
+    reductionIndexes: Map<Plan, number>,
   ): Generator<Plan> {
-    const current = keyOf(plan);
+    const current = planKey(plan);
     const rank = (index: number): number =>
       index > 0 && index < firstIndex ? index + REDUCTIONS.length : index;
     const entries = [...REDUCTIONS.entries()].toSorted(([a], [b]) => rank(a) - rank(b));
@@ -214,9 +217,9 @@ class Search<Run> {
       const seed = round === 0 ? plan.options.seed : ++this.#lastSeed;
       for (const [index, reduce] of entries) {
         for (const reduced of reduce(plan, failure)) {
-          if (keyOf(reduced) === current) continue;
+          if (planKey(reduced) === current) continue;
           const candidate = withOptions(reduced, { seed });
-          reductionOf.set(candidate, index);
+          reductionIndexes.set(candidate, index);
           yield candidate;
         }
       }
@@ -236,7 +239,7 @@ class Search<Run> {
       while (results.length === 0 && !signal.aborted) {
         const { done, value: plan } = queue.next();
         if (done) return;
-        const key = keyOf(plan);
+        const key = planKey(plan);
         if (this.#tried.has(key) || running.has(key)) continue;
         running.add(key);
         const stop = new AbortController();
@@ -257,9 +260,11 @@ class Search<Run> {
   /** Reruns a plan with several seeds, starting with its own, and with enough time to recover. */
   async #confirm(found: FailedAttempt<Run>, signal: AbortSignal): Promise<Minimal<Run>> {
     const { workload, seed, recoverySeconds } = found.plan.options;
-    const least =
+    const minSeconds =
       found.failure.kind === "missing" ? this.#fullRecoverySeconds : FAIR_RECOVERY_SECONDS;
-    const seconds = hasFinalPhase(workload) ? Math.max(recoverySeconds, least) : recoverySeconds;
+    const seconds = hasFinalPhase(workload)
+      ? Math.max(recoverySeconds, minSeconds)
+      : recoverySeconds;
     const plan = withOptions(found.plan, { recoverySeconds: seconds });
     const probe = mapAddedValues(plan, (value) =>
       typeof value === "number" ? value + PROBE_OFFSET : value,
@@ -318,11 +323,11 @@ function failedAmong<Run>(attempts: readonly Attempt<Run>[]): FailedAttempt<Run>
   });
 }
 
-/** Wraps around, so that there is always room for the seeds of a `--test-count`. */
+/** Consecutive seeds, wrapping around at 32 bits. */
 function seedsFrom(first: number, count: number): number[] {
   return Array.from({ length: count }, (_, index) => (first + index) % 2 ** 32);
 }
 
-function keyOf(plan: Plan): string {
+function planKey(plan: Plan): string {
   return toTestArgs(normalizeClients(plan)).join(" ");
 }

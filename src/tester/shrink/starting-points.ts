@@ -7,7 +7,7 @@
 import { type FaultAction } from "../run/faults/scenario.ts";
 import { nodeNames } from "../workloads/test-options.ts";
 import {
-  excerptOf,
+  makeExcerpt,
   isSetPlan,
   keepKeys,
   operationsInvokedAt,
@@ -18,7 +18,7 @@ import {
 } from "./edits.ts";
 import { type Failure } from "./failure.ts";
 import { withOptions, type Plan, type PlannedFault, type PlannedOperation } from "./plan.ts";
-import { keysOf, microOperationsOf, sampleRead, sampleWrite } from "./requests.ts";
+import { requestKeys, microOperations, sampleRead, sampleWrite } from "./requests.ts";
 
 const MAX_GUESS_SECONDS = 10;
 
@@ -118,7 +118,7 @@ function readsDuringReplication(pair: Plan, latencyMs: number): readonly Plan[] 
   const read = sampleRead(workload);
   if (writer === undefined || reader === undefined || read === undefined) return [];
   const writes = [sampleWrite(workload, 0), sampleWrite(workload, 1)];
-  const txn = writes.flatMap(microOperationsOf).filter(([f]) => f !== "r");
+  const txn = writes.flatMap(microOperations).filter(([f]) => f !== "r");
   return [...(txn.length > 0 ? [[{ type: "txn", txn }]] : []), writes].map((bodies) => {
     const operations = [
       ...bodies.map((body) => ({ atMs: 0, node: writer, body, client: "writer" })),
@@ -175,7 +175,7 @@ export function* excerpts(recorded: Plan, failures: readonly Failure[]): Generat
     .slice(0, MAX_EXCERPTED_FAILURES)
     .map(({ invokedMs }) => operationsInvokedAt(recorded, invokedMs));
   for (const witness of witnesses) {
-    const excerpt = excerptOf(recorded, witness);
+    const excerpt = makeExcerpt(recorded, witness);
     yield excerpt;
     if (witness.length > 1) yield withRaceLatency(retime(excerpt, () => 0));
   }
@@ -183,19 +183,19 @@ export function* excerpts(recorded: Plan, failures: readonly Failure[]): Generat
   const [firstWitness = []] = witnesses;
   const anomalyMs = firstWitness.at(-1)?.atMs;
   const prefix = operations.filter(({ atMs }) => atMs <= (anomalyMs ?? Infinity));
-  const keys = new Set(firstWitness.flatMap(({ body }) => keysOf(body)));
+  const keys = new Set(firstWitness.flatMap(({ body }) => requestKeys(body)));
   const relevant =
     keys.size > 0 ? keepKeys({ ...recorded, operations: prefix }, keys).operations : prefix;
   const isAtStart = anomalyMs === undefined && failures.every(({ kind }) => kind !== "crash");
   for (let size = GROWTH; size < relevant.length * GROWTH; size *= GROWTH) {
-    const excerpt = excerptOf(
+    const excerpt = makeExcerpt(
       recorded,
       isAtStart ? relevant.slice(0, size) : relevant.slice(-size),
     );
     yield excerpt;
     if (recorded.options.latencyMs < RACE_LATENCY_MS) yield withRaceLatency(excerpt);
   }
-  yield excerptOf(recorded, prefix);
+  yield makeExcerpt(recorded, prefix);
 }
 
 function withRaceLatency(plan: Plan): Plan {

@@ -16,7 +16,7 @@ import { formatAction } from "../run/faults/scenario.ts";
 import { type PacketContent } from "../run/network.ts";
 import { type Exchange } from "./exchanges.ts";
 import { sortByTime, toTestOptions, type Plan, type PlannedOperation } from "./plan.ts";
-import { microOperationsOf, toRequest } from "./requests.ts";
+import { microOperations, toRequest } from "./requests.ts";
 
 export interface ObservedRun {
   readonly plan: Plan;
@@ -119,7 +119,7 @@ function describeOperation(body: PacketContent, call: Call | undefined): string 
   const result = call?.type === "ok" ? toJson(operationValue(call.completion)) : undefined;
   const { type, ...fields } = body;
   if (type === "txn") {
-    const steps = microOperationsOf(result === undefined ? body : { txn: result });
+    const steps = microOperations(result === undefined ? body : { txn: result });
     const texts = steps.map(([f, key, value]) => {
       if (f !== "r") return `${f} ${show(key)} ${f === "w" ? "=" : "←"} ${show(value)}`;
       return result === undefined ? `r ${show(key)}` : `r ${show(key)} → ${show(value)}`;
