@@ -145,34 +145,38 @@ function afterWarmUp(experiment: Experiment): Recheck {
   };
 }
 
-/** The number of consecutive windows, at the end of a run, that must each contain a message. */
-const BUSY_WINDOWS = 4;
+/** The number of windows, at the end of a run, in which traffic is examined. */
+const WINDOW_COUNT = 8;
 
-/** True if the nodes kept sending to each other until the end, as fast as a chain reaction would. */
+/** Below this many messages per node, growth may only be a value reaching more of the nodes' timers. */
+const MIN_GROWTH_MESSAGES = 50;
+
+/** True if the nodes kept sending to each other until the end. A busy machine can leave some gaps. */
 function isNeverQuiet(run: Run, experiment: Experiment): boolean {
-  return countPerWindow(run, experiment, BUSY_WINDOWS).every((count) => count > 0);
+  const counts = countPerWindow(run, experiment);
+  return counts.filter((count) => count > 0).length >= WINDOW_COUNT / 2;
 }
 
 /** True if the traffic between the nodes more than doubled at the end, with no step to account for it. */
 function isGrowing(run: Run, experiment: Experiment): boolean {
-  const startMs = run.endMs - 2 * BUSY_WINDOWS * windowMs(experiment);
+  const startMs = run.endMs - WINDOW_COUNT * windowMs(experiment);
   if (experiment.steps.some(({ atMs }) => atMs > startMs)) return false;
-  const counts = countPerWindow(run, experiment, 2 * BUSY_WINDOWS);
-  const earlier = sum(counts.slice(BUSY_WINDOWS));
-  return earlier > 0 && sum(counts.slice(0, BUSY_WINDOWS)) > 2 * earlier;
+  const counts = countPerWindow(run, experiment);
+  const later = sum(counts.slice(0, WINDOW_COUNT / 2));
+  const earlier = sum(counts.slice(WINDOW_COUNT / 2));
+  return later > Math.max(2 * earlier, MIN_GROWTH_MESSAGES * run.nodes.length);
 }
 
 /** Counts the messages between nodes in each of the run's last windows, latest first. */
 function countPerWindow(
   { messages, nodes, endMs }: Run,
   experiment: Experiment,
-  windowCount: number,
 ): readonly number[] {
   const byWindow = Map.groupBy(
     messages.filter(({ src, dest }) => nodes.includes(src) && nodes.includes(dest)),
     ({ sendMs }) => Math.floor((endMs - sendMs) / windowMs(experiment)),
   );
-  return Array.from({ length: windowCount }, (_, index) => byWindow.get(index)?.length ?? 0);
+  return Array.from({ length: WINDOW_COUNT }, (_, index) => byWindow.get(index)?.length ?? 0);
 }
 
 /** The time that one hop takes, allowing for processing and for latency that varies. */
