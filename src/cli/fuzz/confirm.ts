@@ -32,6 +32,8 @@ export interface Finding extends Suspect {
     | "slow"
     /** It did not recur, but the one run proves it. */
     | "seen-once";
+  /** True if every copy of the run failed again. */
+  readonly isReliable?: boolean;
   /** For a slow node, the recovery period that was enough. */
   readonly curedAfterSeconds?: number;
 }
@@ -75,7 +77,10 @@ export async function confirm(
 
   if (screensFirst && (await rerun(needsLongRun ? longRun : run, false)) === 0) return unconfirmed;
   if (!needsLongRun) {
-    return (await rerun(run, true)) > 0 ? { ...suspect, status: "confirmed" } : unconfirmed;
+    const count = await rerun(run, true);
+    return count > 0
+      ? { ...suspect, status: "confirmed", isReliable: count === copies }
+      : unconfirmed;
   }
 
   const stopLongRun = new AbortController();
@@ -85,7 +90,7 @@ export async function confirm(
   });
   const long = rerun(longRun, true, AbortSignal.any([context.signal, stopLongRun.signal]));
   const [usualCount, longCount] = await Promise.all([usual, long]);
-  if (longCount > 0) return { ...suspect, status: "confirmed" };
+  if (longCount > 0) return { ...suspect, status: "confirmed", isReliable: usualCount === copies };
   // A rare race also disappears from the long runs, so slowness must show in most of the others.
   const isSlow = failure.kind === "missing" && usualCount > copies / 2 && !context.signal.aborted;
   if (!isSlow) return undefined;

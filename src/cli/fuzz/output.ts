@@ -6,6 +6,7 @@ import { ExitCode } from "../exit.ts";
 import { type Trial } from "../search/pool.ts";
 import { formatCommandLine } from "../self.ts";
 import { testArgs } from "../shrink/plan-command.ts";
+import { exitCodeOf as testExitCodeOf } from "../shrink/reproduce.ts";
 import { type Stream } from "../terminal.ts";
 import { formatTable, wrap } from "../text.ts";
 import { type FuzzCommand } from "./command.ts";
@@ -99,6 +100,9 @@ function explain(conclusion: Conclusion, { test }: FuzzCommand): readonly string
   if (shrunk === undefined && status === "seen-once") {
     paragraphs.push("The failure has not recurred, which suggests a rare race.");
   }
+  if (reproducesOriginal(conclusion)) {
+    paragraphs.push(`The command below repeats run ${runNumber} instead, which failed every time.`);
+  }
   if (status === "slow") {
     paragraphs.push(
       `In run ${runNumber}, the nodes had not converged after a recovery period of ` +
@@ -138,12 +142,24 @@ const REPEAT_MS = 20_000;
 const MIN_REPEATS = 3;
 const MAX_REPEATS = 10;
 
-function reproduceCommand({ shrunk, trial }: Conclusion): string {
+function reproduceCommand(conclusion: Conclusion): string {
+  const shrunk = reproducesOriginal(conclusion) ? undefined : conclusion.shrunk;
+  const { trial } = shrunk ?? conclusion.finding;
   const args = shrunk?.reproduceArgs ?? testArgs(trial.command);
   if (trial.clock === "virtual" || args.includes("--test-count")) return formatCommandLine(args);
   const affordable = Math.floor(REPEAT_MS / minDurationMs(trial.command));
   const count = Math.max(MIN_REPEATS, Math.min(MAX_REPEATS, affordable));
   return formatCommandLine(args.toSpliced(1, 0, "--test-count", `${count}`));
+}
+
+/** Below this failure rate in real time, a small run takes minutes to show the bug. */
+const MIN_FAILURE_RATE = 0.4;
+
+/** True if shrinking has turned a dependable failure into a rare one. */
+function reproducesOriginal({ finding, shrunk }: Conclusion): boolean {
+  if (shrunk?.trial.clock !== "real" || finding.isReliable !== true) return false;
+  const isRare = shrunk.failedCount < MIN_FAILURE_RATE * shrunk.tryCount;
+  return isRare && testExitCodeOf(finding.trial) !== ExitCode.valid;
 }
 
 function countOperations({ outcome }: Trial): number {
