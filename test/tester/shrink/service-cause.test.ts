@@ -32,36 +32,36 @@ function makePlan(workload: Plan["options"]["workload"], deltas: readonly number
 
 const FAILURE: Failure = { kind: "safety", title: "", text: "", invokedMs: [] };
 
-describe("a counter", () => {
-  function explain(deltas: number[], total: number, accesses: Exchange[]): Cause | undefined {
-    const value = deltas.reduce((sum, delta) => sum + delta);
-    const type = total > value ? "overcount" : "wrong-total";
-    const finalRead = exchange("c1", "n0", { type: "read" }, { type: "read_ok", value: total });
-    const failure = { ...FAILURE, type, node: "n0", value };
-    return serviceCause(makePlan("g-counter", deltas), [...accesses, finalRead], failure);
-  }
+function explainTotal(deltas: number[], total: number, accesses: Exchange[]): Cause | undefined {
+  const value = deltas.reduce((sum, delta) => sum + delta);
+  const type = total > value ? "overcount" : "wrong-total";
+  const finalRead = exchange("c1", "n0", { type: "read" }, { type: "read_ok", value: total });
+  const failure = { ...FAILURE, type, node: "n0", value };
+  return serviceCause(makePlan("g-counter", deltas), [...accesses, finalRead], failure);
+}
 
+describe("a counter", () => {
   test("lost an update only if the overwritten amount is what the total lacks", () => {
     const race = [read("n0"), read("n1"), write("n0", 1), write("n1", 2)];
-    expect(explain([1, 2], 2, race)?.title).toBe("lost update");
-    expect(explain([1, 2], 0, race)?.title).toBe("lost update");
+    expect(explainTotal([1, 2], 2, race)?.title).toBe("lost update");
+    expect(explainTotal([1, 2], 0, race)?.title).toBe("lost update");
     const cached = [read("n0"), read("n0"), write("n0", 1), write("n0", 3)];
-    expect(explain([1, 2], 0, cached)).toBeUndefined();
+    expect(explainTotal([1, 2], 0, cached)).toBeUndefined();
   });
 
   test("lost no update if two nodes initialize its key", () => {
     const race = [read("n0"), read("n1"), write("n0", 0), write("n1", 0)];
-    expect(explain([1], 0, race)).toBeUndefined();
+    expect(explainTotal([1], 0, race)).toBeUndefined();
   });
 
   test("applied an add twice only if that explains the total", () => {
     const twice = [write("n0", 1), write("n0", 2)];
-    expect(explain([1], 2, twice)?.text).toEndWith("so it was not safe to retry.");
-    expect(explain([1], 5, twice)).toBeUndefined();
+    expect(explainTotal([1], 2, twice)?.text).toEndWith("so it was not safe to retry.");
+    expect(explainTotal([1], 5, twice)).toBeUndefined();
   });
 
   test("did not retry an add that two nodes applied", () => {
-    expect(explain([1], 2, [write("n0", 1), write("n1", 2)])?.text).toBe(
+    expect(explainTotal([1], 2, [write("n0", 1), write("n1", 2)])?.text).toBe(
       'One add was applied to "k" in lin-kv twice.',
     );
   });
