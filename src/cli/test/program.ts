@@ -39,7 +39,10 @@ export function isLibraryProgram(path: string): boolean {
   if (!SCRIPT_EXTENSION.test(path) || !statSync(path, { throwIfNoEntry: false })?.isFile()) {
     return false;
   }
-  return /makeNode|StdioHost/u.test(readFileSync(path, "utf8"));
+  const source = readFileSync(path, "utf8");
+  if (source.includes("StdioHost")) return true;
+  // A standalone script may have its own function called makeNode.
+  return source.includes("makeNode") && /\bexports?\b|["']eddy["']/u.test(source);
 }
 
 /**

@@ -130,11 +130,19 @@ test.each([
   await expect(loadProgram(write("node.ts", text))).rejects.toThrow(expected);
 });
 
-test("only a script that mentions makeNode or StdioHost counts as a library program", () => {
+test("only a script that uses StdioHost or may export makeNode counts as a library program", () => {
   expect(isLibraryProgram(`${directory}/gone.ts`)).toBe(false);
   expect(isLibraryProgram(directory)).toBe(false);
   expect(isLibraryProgram(write("node.py", "makeNode"))).toBe(false);
   expect(isLibraryProgram(write("plain.js", "process.stdin.resume();"))).toBe(false);
+  expect(isLibraryProgram(write("own.js", "function makeNode() {}\nmakeNode();"))).toBe(false);
+  for (const source of [
+    "export function makeNode() {}",
+    "module.exports = { makeNode };",
+    'import { Node } from "eddy";\nfunction makeNode() {}',
+  ]) {
+    expect(isLibraryProgram(write("library.js", source))).toBe(true);
+  }
   for (const name of ["a.ts", "a.mts", "a.js", "a.cjs", "a.tsx"]) {
     expect(isLibraryProgram(write(name, "StdioHost"))).toBe(true);
   }

@@ -105,7 +105,7 @@ describe("usage errors", () => {
   });
 
   test("prints a template for a program that does not export makeNode", async () => {
-    writeFileSync(`${directory}/node.ts`, "function makeNode() {}\n");
+    writeFileSync(`${directory}/node.ts`, 'import "eddy";\nfunction makeNode() {}\n');
     const { exitCode, errors } = await startIn(directory, [...ECHO, `${directory}/node.ts`]).ended;
     expect([exitCode, errors]).toEqual([
       64,
