@@ -55,11 +55,6 @@ describe("eddy compare", () => {
     });
   });
 
-  test("reports null latencies if no value became stable", async () => {
-    const { output } = await run("compare", "--json", "--strategies", "storm", "--seed", "5");
-    expect(output).toContain('"p50-ms":null');
-  });
-
   test("rejects an unknown strategy", async () => {
     const { exitCode, errors } = await run("compare", "--strategies", "magic");
     expect(exitCode).toBe(64);

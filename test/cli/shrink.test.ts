@@ -7,7 +7,7 @@ import { sharedDirectory } from "../support/directory.ts";
 
 const directory = sharedDirectory();
 
-const LOAD = ["--seed", "3", "--rate", "20", "--time-limit", "5", "--recovery", "10"];
+const LOAD = ["--seed", "3", "--node-count", "3", "--rate", "10", "--time-limit", "2"];
 const PARTITIONS = ["--nemesis", "partition", "--nemesis-interval", "1"];
 
 test("stores the minimal run, prints commands for it, and leaves no temporary files", async () => {
@@ -43,7 +43,7 @@ test("stores the minimal run, prints commands for it, and leaves no temporary fi
 
 test("suggests a larger time budget if the search runs out of time", async () => {
   const store = `${directory}/out-of-time`;
-  const program = ["--command", `'${executable()}'`, "--seed", "3", "--rate", "20"];
+  const program = ["--command", `'${executable()}'`, "--seed", "3", "--node-count", "2"];
   const short = ["--time-limit", "1", "--recovery", "1", "--store", store];
   await runEddy("", ["test", ...program, ...short, "--", "--strategy", "local"]);
   const { exitCode, stdout } = await runEddy("", ["shrink", "--real-time", "--time", "1", store]);

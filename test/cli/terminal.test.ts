@@ -39,6 +39,7 @@ async function runInTerminal(
 }
 
 const TEST = ["test", "--virtual", "--seed", "7", "--time-limit", "2", "--rate", "20"];
+const TINY = [...TEST, "--node-count", "2", "--time-limit", "1", "--recovery", "1"];
 const REAL = ["test", "--node-count", "1", "--time-limit", "1", "--recovery", "0"];
 const GREEN = "\u001b[32m";
 const RED = "\u001b[31m";
@@ -58,18 +59,18 @@ test("opens the browser without a shell, which would execute what follows an & i
 
 describe("on a terminal", () => {
   test("prints the summary with a coloured headline and no EDN", async () => {
-    const output = await runInTerminal(TEST);
+    const output = await runInTerminal(TINY);
     expect(output).toContain(`${GREEN}${VALID}`);
     expect(output).not.toContain("{:perf");
     expect(output).toEndWith("\n");
-    expect(await runInTerminal([...TEST, "--", "--strategy", "local"])).toContain(
+    expect(await runInTerminal([...TINY, "--", "--strategy", "local"])).toContain(
       `${RED}${INVALID}`,
     );
-    expect(await runInTerminal([...TEST, "--rate", "0"])).toContain(`${YELLOW}Unknown:`);
+    expect(await runInTerminal([...TINY, "--rate", "0"])).toContain(`${YELLOW}Unknown:`);
   });
 
   test("NO_COLOR disables colours", async () => {
-    const output = await runInTerminal(TEST, { NO_COLOR: "1" });
+    const output = await runInTerminal(TINY, { NO_COLOR: "1" });
     expect(output).toContain(VALID);
     for (const colour of [GREEN, RED, YELLOW]) expect(output).not.toContain(colour);
   });

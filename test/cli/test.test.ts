@@ -26,7 +26,17 @@ function start(args: readonly string[], script?: string): Run {
   return startIn(directory, args, script);
 }
 
-const VIRTUAL = ["--virtual", "--seed", "7", "--time-limit", "2", "--rate", "20"];
+const VIRTUAL = [
+  "--virtual",
+  "--seed",
+  "7",
+  "--time-limit",
+  "1",
+  "--rate",
+  "20",
+  "--recovery",
+  "2",
+];
 
 describe("--durable", () => {
   const kills = ["--nemesis", "kill", "--kill-groups", "all", "--nemesis-interval", "1"];
@@ -116,7 +126,7 @@ describe("a test in virtual time", () => {
   });
 
   test("prints the full results before the summary with --edn", async () => {
-    const { output } = await start([...VIRTUAL, "--edn"]).ended;
+    const { output } = await start([...VIRTUAL, "--node-count", "1", "--edn"]).ended;
     const results = readFileSync(`${directory}/store/latest/results.edn`, "utf8");
     expect(output).toStartWith(`Seed 7\n${results}\n${VALID}`);
   });
@@ -135,7 +145,7 @@ describe("a test in virtual time", () => {
   });
 
   test("is deterministic: the same seed produces identical files", async () => {
-    const args = [...VIRTUAL, "--nemesis", "partition,kill,loss", "--nemesis-interval", "1"];
+    const args = [...VIRTUAL, "--nemesis", "partition,kill,loss", "--nemesis-interval", "0.3"];
     await start(args).ended;
     await start(args).ended;
     const [first = "", second = ""] = readdirSync(`${directory}/store/broadcast`);
@@ -149,18 +159,19 @@ describe("a test in virtual time", () => {
   });
 
   test("on failure, prints the repeat command and then the verdict as EDN", async () => {
-    const args = ["--virtual", "--time-limit", "5", "--rate=20", "--test-count", "3"];
+    const args = ["--virtual", "--time-limit", "2", "--rate=20", "--test-count", "3"];
     const { exitCode, output } = await start([...args, "--", "--strategy", "local"]).ended;
     expect(exitCode).toBe(1);
     const seed = /^Seed (\d+)\n/.exec(output)?.[1];
     expect(output).toContain(`\n${INVALID}\n  - `);
     expect(output).toContain(
-      `eddy test --virtual --time-limit 5 --rate=20 --store ${directory}/store --seed ${seed} -- --strategy local\n{:valid? false, `,
+      `eddy test --virtual --time-limit 2 --rate=20 --store ${directory}/store --seed ${seed} -- --strategy local\n{:valid? false, `,
     );
   });
 
   test("runs --test-count tests with consecutive seeds", async () => {
-    const { exitCode, output } = await start([...VIRTUAL, "--test-count", "3"]).ended;
+    const { exitCode, output } = await start([...VIRTUAL, "--node-count", "1", "--test-count", "3"])
+      .ended;
     expect(exitCode).toBe(0);
     expect(output.match(/^Seed \d+$/gm)).toEqual(["Seed 7", "Seed 8", "Seed 9"]);
     expect(output.match(/^Valid: /gm)).toHaveLength(3);

@@ -1,6 +1,14 @@
+/** A quick check of the mutation tests. `make soak` runs the explorer on every mutant. */
+
 import { expect, test } from "bun:test";
+import { join } from "node:path";
 import { MUTATIONS, runExplorer } from "./mutations.ts";
 
-test.each(MUTATIONS)("one deviation is enough to catch the mutation: $name", (mutation) => {
+test.each(MUTATIONS)("the mutation matches exactly one place: $name", async ({ file, from }) => {
+  const source = await Bun.file(join(import.meta.dir, "../../src/broadcast", file)).text();
+  expect(source.split(from)).toHaveLength(2);
+});
+
+test.each(MUTATIONS.slice(0, 2))("one deviation catches the mutation: $name", (mutation) => {
   expect(runExplorer(mutation, 1)).toStartWith("bun test/explore.ts --repeat ");
 });

@@ -1,18 +1,14 @@
-/** The `tree` strategy. `bun test/explore.ts` goes further, with two deviations and four nodes. */
+/** The `tree` strategy. `make soak` explores every scenario, with two deviations. */
 
 import { describe, expect, test } from "bun:test";
 import { parseDeviations } from "./deviations.ts";
 import { describeFailures } from "./describe.ts";
 import { explore } from "./explorer.ts";
-import { RELIABLE_SCENARIOS, findScenario } from "./scenarios.ts";
+import { findScenario } from "./scenarios.ts";
 import { runSchedule } from "./schedule.ts";
 
 describe("tree", () => {
-  const scenarios = RELIABLE_SCENARIOS.filter(
-    ({ strategy, nodes }) => strategy === "tree" && nodes < 4,
-  );
-
-  test.each(scenarios.map(({ name }) => name))(
+  test.each(["tree 2", "tree 3", "tree 2 at 1000 ms", "mistaken 2", "durable tree 2"])(
     "%s meets its guarantees in every schedule with one deviation",
     (name) => {
       const exploration = explore(findScenario(name), { deviations: 1 });

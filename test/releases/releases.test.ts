@@ -7,9 +7,9 @@ import { gunzipSync } from "node:zlib";
 import { endOfValue, skipWhitespace } from "../../src/node/scan.ts";
 import { parseFragment } from "../../src/play/url-fragment.ts";
 import { checkFile } from "../../src/tester/system.ts";
-import { isRecord } from "../support/json.ts";
 import { init, line } from "../support/messages.ts";
 import { runEddy } from "../support/process.ts";
+import { testReruns } from "./reruns.ts";
 import { find, type StoredValues, readLines, unpackReleases, runLine } from "./workspace.ts";
 
 const directory = unpackReleases();
@@ -38,49 +38,11 @@ test.each(commands)("%s: %s", async (release, command) => {
   expect([exitCode, errors]).toEqual([0, expect.anything()]);
 });
 
-/** Recorded --json outputs, grouped so that a command shared by several releases runs once. */
-const outputs = Map.groupBy(find(directory, "store/*/output.json"), (file) => {
-  const { repeat } = readOutput(file).run;
-  const [, program] = / --bin (\S+)/u.exec(repeat) ?? [];
-  return program ? `${repeat}\n${read(join(file, "../../..", program))}` : repeat;
-});
+/** `make soak` reruns the other stored runs too (all-reruns.ts). */
+const QUICK_RERUNS =
+  /^0\.2\.0\/store\/(?:broadcast|broadcast-invalid|g-counter|kafka|lin-kv|txn-list-append)$/u;
 
-const titled = [...outputs.values()].map((files) => {
-  return [files.map((file) => dirname(file)).join(", "), files] as const;
-});
-
-test.each(titled)("%s: the command still runs, and --json keeps its keys", async (_, files) => {
-  const [file = ""] = files;
-  const { run } = readOutput(file);
-  const { exitCode, output } = await runLine(join(directory, file, "../../.."), run.repeat);
-  expect(exitCode).toBe(run["exit-code"]);
-  for (const each of files) {
-    expect([each, ...missingKeys(JSON.parse(output), readOutput(each))]).toEqual([each]);
-  }
-});
-
-interface Output {
-  readonly run: { readonly repeat: string; readonly "exit-code": number };
-}
-
-function readOutput(file: string): Output {
-  return JSON.parse(read(file));
-}
-
-/** Paths of keys that were removed or changed type. Null and empty lists match any type. */
-function missingKeys(current: unknown, recorded: unknown, path = ""): readonly string[] {
-  if (recorded === null) return [];
-  if (Array.isArray(recorded) && Array.isArray(current)) {
-    return recorded.length > 0 && current.length > 0
-      ? missingKeys(current[0], recorded[0], `${path}[]`)
-      : [];
-  }
-  if (!isRecord(recorded) || !isRecord(current))
-    return typeof current === typeof recorded ? [] : [path];
-  return Object.keys(recorded).flatMap((key) =>
-    missingKeys(current[key], recorded[key], `${path}.${key}`),
-  );
-}
+testReruns(directory, (run) => QUICK_RERUNS.test(run));
 
 test.each(find(directory, "store/*/history.edn").map((file) => dirname(file)))(
   "%s keeps its recorded verdict",

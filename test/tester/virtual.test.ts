@@ -50,6 +50,7 @@ describe("the relay strategy matches its measurements on Maelstrom", () => {
 describe("partitions", () => {
   const partitioned: Partial<TestOptions> = {
     ...LARGE,
+    nodes: nodeNames(9),
     rate: 40,
     timeLimitSeconds: 10,
     topology: "tree4",
@@ -130,7 +131,7 @@ test("CPU time per line limits a message storm, and makes requests time out", as
   const { timedOut } = await simulate(
     { rate: 10, timeLimitSeconds: 10, seed: 1 },
     strategyNode("storm"),
-    { lineMs: 1, logLevel: "error", stormMessages: Infinity },
+    { lineMs: 5, logLevel: "error", stormMessages: Infinity },
   );
   expect(timedOut).toBeGreaterThan(5);
 });

@@ -5,7 +5,7 @@ import { formatScenario } from "../../../src/tester/run/faults/scenario.ts";
 import { makeGossipNode } from "./gossip.ts";
 import { expectShrunk, shrinkInProcess } from "./in-process.ts";
 
-const LOAD = "--seed 3 --rate 20 --time-limit 5";
+const LOAD = "--seed 3 --rate 10 --time-limit 3";
 const PARTITIONS = `${LOAD} --nemesis partition --nemesis-interval 1`;
 /** For bugs that a shorter workload may miss. */
 const LONGER = `${LOAD} --time-limit 8`;
@@ -55,7 +55,9 @@ describe("shrinking a buggy broadcast node", () => {
       "n0 sent nothing after its gossip to n1. It never replied to a client's broadcast.",
     ],
   ])("finds the minimal run for the %s bug", async (bug, text, nodeCount, scenario, cause) => {
-    const shrunk = await shrink(PARTITIONS, bug);
+    // Two broadcasts rarely overlap at a low rate.
+    const args = bug === "lost-update" ? `${PARTITIONS} --rate 20 --time-limit 5` : PARTITIONS;
+    const shrunk = await shrink(args, bug);
     expect(summarize(shrunk)).toEqual([text, nodeCount, scenario, expect.stringContaining(cause)]);
     expect(shrunk.trial.checked.summary.validity).not.toBe(true);
   });
@@ -82,7 +84,7 @@ describe("shrinking a buggy broadcast node", () => {
   });
 
   test("needs thirteen values for a node that can store only twelve", async () => {
-    const { failure, plan } = await shrink(`${LOAD} --time-limit 3`, "capacity-12");
+    const { failure, plan } = await shrink(`${LOAD} --time-limit 4`, "capacity-12");
     expect([failure.text, plan.options.nodes.length, plan.operations.length]).toEqual([
       "n0 is missing value 12",
       1,

@@ -8,7 +8,14 @@ const directory = sharedDirectory();
 test.skipIf(Bun.which("python3") === null)(
   "shrinks a crashing process to one broadcast, and names its log relative to the stored run",
   async () => {
-    const program = ["--command", `python3 ${join(import.meta.dir, "gossip.py")}`];
+    // On PATH, python3 may be a version manager's shim, which is slow to start.
+    const python = await Bun.$`python3 -c 'import sys; print(sys.executable, end="")'`.text();
+    const program = [
+      "--command",
+      `'${python}' -S ${join(import.meta.dir, "gossip.py")}`,
+      "--node-count",
+      "2",
+    ];
     const store = join(directory, "crashes");
     await runEddy("", ["test", ...program, "--store", store, "--", "crash-on-zero"]);
     const { stdout } = await runEddy("", ["shrink", "--real-time", store]);

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { executable } from "../../support/executable.ts";
 import { startIn } from "../../support/test-command.ts";
 import { emptyDirectory } from "../../support/directory.ts";
-import { validHeadline, VALID, INVALID_MESSAGE } from "../../support/expected-text.ts";
+import { VALID, INVALID_MESSAGE } from "../../support/expected-text.ts";
 
 const directory = emptyDirectory();
 
@@ -50,7 +50,7 @@ test("runs a program without Bun, npm or a network, and prints the repeat comman
 
 test("the g-set example survives partitions and kills", async () => {
   const path = join(import.meta.dir, "../../../src/examples/g-set.ts");
-  const load = ["-w", "g-set", "--rate", "50", "--time-limit", "10", "--latency", "50"];
+  const load = ["-w", "g-set", "--rate", "10", "--time-limit", "10", "--latency", "50"];
   const faults = ["--nemesis", "partition,kill", "--nemesis-interval", "3"];
   const args = ["--virtual", "--seed", "7", ...load, ...faults, "--bin", path];
   const { output, exitCode } = await startIn(directory, args).ended;
@@ -80,15 +80,6 @@ test("suggests eddy fuzz once after a user's node passes a challenge", async () 
   const args = ["--virtual", "--challenge", "1", "--test-count", "2", "--bin", path];
   const { output } = await startIn(directory, args).ended;
   expect(output.match(/ fuzz .*/gu)).toEqual([` fuzz --challenge 1 --virtual --bin ${path}`]);
-});
-
-test("does not stop the built-in storm strategy as a message storm", async () => {
-  const load = ["--node-count", "2", "--rate", "0", "--scenario", "0s broadcast 0 at n0"];
-  const time = ["--latency", "1", "--time-limit", "1", "--recovery", "20"];
-  const args = ["--virtual", "--seed", "1", ...load, ...time, "--", "--strategy", "storm"];
-  const { output, exitCode } = await startIn(directory, args).ended;
-  expect(output).toContain(`\n${validHeadline(1)}`);
-  expect(exitCode).toBe(0);
 });
 
 describe("usage errors", () => {

@@ -66,7 +66,7 @@ describe("a run", () => {
   test("is deterministic given its options and seed", async () => {
     const options: Partial<TestOptions> = {
       faults: FAULTS,
-      nodes: nodeNames(7),
+      rate: 10,
       latencyMs: 50,
       latencyDistribution: "exponential",
       nemesisIntervalSeconds: 1,

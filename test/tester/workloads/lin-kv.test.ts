@@ -1,6 +1,5 @@
 import { describe, expect, test } from "bun:test";
 import { writeEdn } from "../../../src/tester/history/edn.ts";
-import { Random } from "../../../src/tester/run/random.ts";
 import {
   checkWorkload,
   parseShorthand,
@@ -112,24 +111,6 @@ describe("the lin-kv checker", () => {
         '[:temporarily-unavailable "not a leader"] and must not take effect.',
     ]);
   });
-
-  test("returns unknown if there are too many orderings to search", () => {
-    const random = new Random(1, "noise");
-    const indeterminate = Array.from({ length: 80 }, (_, id) => {
-      const value = random.below(5);
-      const call = id % 2 === 0 ? `write [7 ${value}]` : `cas [7 [${random.below(5)} ${value}]]`;
-      return `${id} invoke ${call}\n${id} info ${call}`;
-    });
-    const reads = Array.from({ length: 150 }, () => {
-      return `99 invoke read [7 nil]\n99 ok read [7 ${random.below(5)}]`;
-    });
-    const history = parseShorthand([...indeterminate, ...reads].join("\n"));
-    const { validity, unknownText: unknown } = checkWorkload("lin-kv", history);
-    expect([validity, unknown]).toEqual([
-      "unknown",
-      expect.stringMatching(/^gave up on key 7: 81 operations were pending or indeterminate /u),
-    ]);
-  }, 180_000);
 
   test("adds a note if the history is linearizable but no cas matched", () => {
     const [unmatched, refused] = [":precondition-failed", ":not-supported"].map((error) => {

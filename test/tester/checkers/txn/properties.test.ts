@@ -5,12 +5,13 @@ import {
   checkInjectedAnomaly,
 } from "./properties.ts";
 
+// `make soak` checks many more seeds.
 test.each([
   ["accept every history that an isolation level allows", checkIsolationLevels],
   ["agree with a brute-force search of serial orders", checkAgainstBruteForce],
   ["detect every injected anomaly", checkInjectedAnomaly],
 ] as const)("the transaction checkers %s", (_, checkProperty) => {
-  const failures = Array.from({ length: 120 }, (_, seed) =>
+  const failures = Array.from({ length: 50 }, (_, seed) =>
     checkProperty(seed).map((failure) => `seed ${seed}: ${failure}`),
   );
   expect(failures.flat()).toEqual([]);

@@ -14,7 +14,7 @@ import { strategyNode, interceptAll, interceptRequests } from "../../node-progra
 async function entries(options: Partial<TestOptions>): Promise<readonly Operation[]> {
   const { history } = await runVirtual(
     completeOptions({
-      rate: 1,
+      rate: 0,
       timeLimitSeconds: 60,
       seed: 5,
       nemesisIntervalSeconds: 4,

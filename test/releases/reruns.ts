@@ -1,0 +1,52 @@
+/** Reruns the commands of stored runs, and compares their `--json` output with the recorded one. */
+
+import { expect, test } from "bun:test";
+import { readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { isRecord } from "../support/json.ts";
+import { find, runLine } from "./workspace.ts";
+
+interface Output {
+  readonly run: { readonly repeat: string; readonly "exit-code": number };
+}
+
+/** Registers a test for the command of each selected run. Runs are named like "0.2.0/store/echo". */
+export function testReruns(directory: string, isSelected: (run: string) => boolean): void {
+  const read = (file: string): string => readFileSync(join(directory, file), "utf8");
+  const readOutput = (run: string): Output => JSON.parse(read(join(run, "output.json")));
+  const allRuns = find(directory, "store/*/output.json").map((file) => dirname(file));
+  // A command that several releases share runs once.
+  const byCommand = Map.groupBy(allRuns, (run) => {
+    const { repeat } = readOutput(run).run;
+    const [, program] = / --bin (\S+)/u.exec(repeat) ?? [];
+    return program ? `${repeat}\n${read(join(run, "../..", program))}` : repeat;
+  });
+  const cases = [...byCommand.values()]
+    .filter((runs) => runs.some((run) => isSelected(run)))
+    .map((runs) => [runs.join(", "), runs] as const);
+
+  test.each(cases)("%s: the command still runs, and --json keeps its keys", async (_, runs) => {
+    const [first = ""] = runs;
+    const { run } = readOutput(first);
+    const { exitCode, output } = await runLine(join(directory, first, "../.."), run.repeat);
+    expect(exitCode).toBe(run["exit-code"]);
+    for (const each of runs) {
+      expect([each, ...missingKeys(JSON.parse(output), readOutput(each))]).toEqual([each]);
+    }
+  });
+}
+
+/** Paths of keys that were removed or changed type. Null and empty lists match any type. */
+function missingKeys(current: unknown, recorded: unknown, path = ""): readonly string[] {
+  if (recorded === null) return [];
+  if (Array.isArray(recorded) && Array.isArray(current)) {
+    return recorded.length > 0 && current.length > 0
+      ? missingKeys(current[0], recorded[0], `${path}[]`)
+      : [];
+  }
+  if (!isRecord(recorded) || !isRecord(current))
+    return typeof current === typeof recorded ? [] : [path];
+  return Object.keys(recorded).flatMap((key) =>
+    missingKeys(current[key], recorded[key], `${path}.${key}`),
+  );
+}
