@@ -37,6 +37,8 @@ export interface WorkloadInput extends RunContext {
 
 export interface Reason {
   readonly text: string;
+  /** For Kafka and transactions: the type of the anomaly, such as "lost-write" or "G1c". */
+  readonly anomalyType?: string | undefined;
   /** The operations involved, for the report to link to. */
   readonly calls?: readonly Call[] | undefined;
   /** A dependency cycle to draw below the text. */

@@ -188,7 +188,7 @@ function workloadFailures(verdict: Verdict, calls: readonly Call[]): Failure[] {
   if (verdict.values !== undefined) return setFailures(verdict, calls);
   if (work.validity !== false) return [];
   const safety = (type: string, title: string): Failure => {
-    const reason = work.reasons.find(({ text }) => text.startsWith(`${type}:`)) ?? work.reasons[0];
+    const reason = work.reasons.find(({ anomalyType }) => anomalyType === type) ?? work.reasons[0];
     const invokedMs = invocationTimes(reason?.calls ?? []);
     return { kind: "safety", type, title, text: reason?.text ?? title, invokedMs };
   };

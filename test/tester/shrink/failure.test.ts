@@ -7,6 +7,7 @@ import { runVirtual } from "../../../src/tester/virtual.ts";
 import { completeOptions, type TestOptions } from "../../../src/tester/workloads/test-options.ts";
 import { makeNode as makeProxy } from "../../../src/examples/lin-kv-proxy.ts";
 import { makeNode as makeRegisters } from "../../../src/examples/registers.ts";
+import { parseShorthand } from "../verdict/histories.ts";
 import { strategyNode } from "../node-programs.ts";
 
 async function check(
@@ -41,6 +42,21 @@ test.each([
     expect(failuresIn(checked)).toEqual([]);
   },
 );
+
+test("each Kafka failure has the text of its own anomaly", () => {
+  const history = parseShorthand(`
+    0 invoke send [[:send "a" 1]]
+    0 ok send [[:send "a" [0 1]]]
+    0 invoke send [[:send "a" 2]]
+    0 ok send [[:send "a" [0 2]]]
+    1 invoke poll [[:poll]]
+    1 ok poll [[:poll {"b" [[0 9]]}]]`);
+  const judgedWith = completeOptions({ workload: "kafka" });
+  const failures = failuresIn(checkRun(history, { end: "complete", judgedWith }));
+  const texts = new Map(failures.map(({ type, text }) => [type, text]));
+  expect(texts.get("inconsistent-offsets")).toContain('key "a"');
+  expect(texts.get("phantom")).toContain('key "b"');
+});
 
 function crash(error: string, type?: string): Failure {
   const text = `Node n0 exited.\n  ${error}\n      at handle (node.js:1:2)`;

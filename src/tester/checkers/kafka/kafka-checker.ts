@@ -94,7 +94,7 @@ function describeAnomalies(
       unreported,
       ({ describe, messages }) => {
         const text = describe().replace(/^./u, (letter) => letter.toUpperCase());
-        return { text, calls: involvedOperations(messages) };
+        return { text, anomalyType: type, calls: involvedOperations(messages) };
       },
       (others) => ({ text: `${others.length} more of type :${type}.` }),
     );

@@ -124,7 +124,12 @@ export function checkTransactions(
   });
   const isForbidden = validity === false && reportable.some(({ type }) => !UNKNOWN_TYPES.has(type));
   const hint = `these anomalies violate ${models}; use --consistency-models to check a different model`;
-  const reasons = reported.map(([text, { calls, layout }]) => ({ text, calls, cycle: layout?.() }));
+  const reasons = reported.map(([text, { type, calls, layout }]) => ({
+    text,
+    anomalyType: type,
+    calls,
+    cycle: layout?.(),
+  }));
   const mismatched = findMismatchedReply(transactions);
   // A mismatched reply is usually the cause of the other anomalies, so it comes first.
   const all = [...mismatched, ...reasons, ...(isForbidden ? [{ text: hint }] : [])];
