@@ -32,6 +32,9 @@ export interface RunListener {
 /** If virtual time takes this long to be abandoned, it is not worth trying again after every save. */
 const COSTLY_FALLBACK_MS = 8000;
 
+/** The user is waiting, so abandon a virtual run that has fallen this far behind real time. */
+const MAX_LAG_MS = 4000;
+
 export class PlayRunner {
   /** Set if the last virtual run finished, but took longer than real time would have. */
   #pendingFallback: Fallback | undefined;
@@ -71,6 +74,7 @@ export class PlayRunner {
     try {
       return await pool.run(command, AbortSignal.any([signal, abandoned.signal]), {
         isDetailed: true,
+        maxLagMs: MAX_LAG_MS,
       });
     } finally {
       await pool.close();

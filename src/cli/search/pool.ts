@@ -8,7 +8,7 @@ import { makeRunner, needsTracing, type Runner } from "../test/runner.ts";
 import { type TestCommand } from "../test/settings.ts";
 import { type Lane } from "./lane.ts";
 import { RealTimeLane } from "./real-time-lane.ts";
-import { SpeedMeter } from "./speed.ts";
+import { LagMonitor, SpeedMeter } from "./speed.ts";
 import { toTrial, withClock, type ClockKind, type Trial } from "./trial.ts";
 import { VirtualLane, VirtualTimeFailure } from "./virtual-lane.ts";
 
@@ -32,6 +32,8 @@ export interface TrialOptions {
   readonly isExclusive?: boolean;
   /** Record as many events and log lines as a journal holds, for a run that is shown in full. */
   readonly isDetailed?: boolean;
+  /** Fall back to real time as soon as the virtual clock trails the wall clock by this much. */
+  readonly maxLagMs?: number;
   /** Called when the run leaves the queue, and again if it has to start afresh. */
   readonly onStart?: () => void;
 }
@@ -225,10 +227,16 @@ class TrialPool implements Pool {
     job.signal.addEventListener("abort", abort);
     cleanup.defer(() => job.signal.removeEventListener("abort", abort));
     if (clock === "virtual") cleanup.adopt(this.#watchForOverrun(command), clearTimeout);
+    const lag = cleanup.use(new LagMonitor(job.maxLagMs, () => this.#fallBack(TOO_SLOW)));
 
     const startMs = performance.now();
     try {
-      const options = { directory: path, signal: preemption.signal, isDetailed: job.isDetailed };
+      const options = {
+        directory: path,
+        signal: preemption.signal,
+        isDetailed: job.isDetailed,
+        onProgress: clock === "virtual" ? (reachedMs: number) => lag.report(reachedMs) : undefined,
+      };
       const recording = await this.#laneFor(clock).run(command, options);
       if (recording === undefined) return undefined;
       if (clock === "virtual") {

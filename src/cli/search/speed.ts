@@ -26,3 +26,30 @@ export class SpeedMeter {
     return this.#wallMs >= MIN_SAMPLE_MS && this.#virtualMs < this.#breakEvenMs;
   }
 }
+
+/** Watches a single run, and calls `onLag` if its virtual clock falls too far behind the wall clock. */
+export class LagMonitor implements Disposable {
+  readonly #maxLagMs: number | undefined;
+  readonly #onLag: () => void;
+  /** The wall clock minus the virtual clock at the first report. Startup is slow on either clock. */
+  #offsetMs: number | undefined;
+  #timer: NodeJS.Timeout | undefined;
+
+  /** Without `maxLagMs`, any lag is tolerated. */
+  constructor(maxLagMs: number | undefined, onLag: () => void) {
+    this.#maxLagMs = maxLagMs;
+    this.#onLag = onLag;
+  }
+
+  report(virtualMs: number, wallMs: number = performance.now()): void {
+    if (this.#maxLagMs === undefined) return;
+    this.#offsetMs ??= wallMs - virtualMs;
+    const lagMs = wallMs - virtualMs - this.#offsetMs;
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(this.#onLag, Math.max(0, this.#maxLagMs - lagMs));
+  }
+
+  [Symbol.dispose](): void {
+    clearTimeout(this.#timer);
+  }
+}

@@ -39,6 +39,8 @@ export interface LaneOptions {
   readonly directory: string;
   readonly signal: AbortSignal;
   readonly isDetailed?: boolean | undefined;
+  /** Called periodically with the run's clock, once the load has begun. */
+  readonly onProgress?: ((reachedMs: number) => void) | undefined;
 }
 
 interface RecordOptions extends LaneOptions {
@@ -53,16 +55,19 @@ const LIMITS = { events: 200_000, logCharacters: 4_000_000 } as const;
 /** As much as a journal holds. */
 const DETAILED_LIMITS = { events: 1_000_000, logCharacters: 17_000_000 } as const;
 
+const PROGRESS_INTERVAL_MS = 500;
+
 export async function record(
   runner: Runner,
   command: TestCommand,
-  { directory, signal, coreIndex, isDetailed, onLoad }: RecordOptions,
+  { directory, signal, coreIndex, isDetailed, onLoad, onProgress }: RecordOptions,
 ): Promise<Recording> {
   const events: NetworkEvent[] = [];
   const logs: LogLine[] = [];
   const limits = isDetailed ? DETAILED_LIMITS : LIMITS;
   let logCharacters = 0;
   let omittedEvents = 0;
+  let nextProgressMs = Infinity;
   const outcome = await runner.run(command, {
     directory,
     signal,
@@ -73,11 +78,16 @@ export async function record(
     },
     observer: {
       phase(phase) {
-        if (phase === "load") onLoad?.();
+        if (phase !== "load") return;
+        nextProgressMs = 0;
+        onLoad?.();
       },
       network(type, packet, timeMs) {
         if (events.length < limits.events) events.push({ ...packet, type, timeMs });
         else omittedEvents++;
+        if (timeMs < nextProgressMs) return;
+        nextProgressMs = timeMs + PROGRESS_INTERVAL_MS;
+        onProgress?.(timeMs);
       },
     },
   });

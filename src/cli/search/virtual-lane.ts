@@ -8,7 +8,7 @@ import { nodeCommand } from "../self.ts";
 import { type TestCommand } from "../test/settings.ts";
 import { type Lane } from "./lane.ts";
 import { type LaneOptions, type Recording } from "./trial.ts";
-import { type WorkerReply, type WorkerRequest } from "./worker.ts";
+import { type WorkerProgress, type WorkerReply, type WorkerRequest } from "./worker.ts";
 
 /** Virtual time cannot run this node. That is never the node's fault. */
 export class VirtualTimeFailure extends UsageError {
@@ -106,6 +106,7 @@ class WorkerProcess {
   readonly ready: Promise<WorkerReply>;
   readonly #child: Bun.Subprocess;
   #onReply: (reply: WorkerReply) => void = () => {};
+  #onProgress: LaneOptions["onProgress"];
   #exitReply: WorkerReply | undefined;
 
   constructor(command: TestCommand, coreIndex: number) {
@@ -113,7 +114,10 @@ class WorkerProcess {
       stdio: ["ignore", "ignore", "ignore"],
       // In a process group of its own, Ctrl+C reaches it only through the pool.
       detached: true,
-      ipc: (reply: WorkerReply) => this.#onReply(reply),
+      ipc: (message: WorkerReply | WorkerProgress) => {
+        if (message.type === "progress") this.#onProgress?.(message.reachedMs);
+        else this.#onReply(message);
+      },
       onExit: (_, exitCode, signal) => {
         const status = exitCode === null ? `signal ${signal}` : `code ${exitCode}`;
         this.#exitReply = { type: "failed", message: `its worker process exited with ${status}` };
@@ -128,7 +132,8 @@ class WorkerProcess {
   }
 
   async run(command: TestCommand, options: LaneOptions): Promise<WorkerReply> {
-    const { directory, signal, isDetailed } = options;
+    const { directory, signal, isDetailed, onProgress } = options;
+    this.#onProgress = onProgress;
     let killTimer: NodeJS.Timeout | undefined;
     const abort = (): void => {
       this.#send({ type: "abort" });
@@ -142,6 +147,7 @@ class WorkerProcess {
     } finally {
       signal.removeEventListener("abort", abort);
       clearTimeout(killTimer);
+      this.#onProgress = undefined;
     }
   }
 

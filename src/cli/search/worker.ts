@@ -13,7 +13,7 @@ import { makeRunner, TracingUnavailable, type Runner } from "../test/runner.ts";
 import { type TestCommand } from "../test/settings.ts";
 import { record, type LaneOptions, type Recording } from "./trial.ts";
 
-interface RunRequest extends Omit<LaneOptions, "signal"> {
+interface RunRequest extends Omit<LaneOptions, "signal" | "onProgress"> {
   readonly type: "run";
   readonly command: TestCommand;
 }
@@ -35,6 +35,12 @@ export type WorkerReply =
   /** Virtual time cannot run this node. `reason` is a clause, and `message` the whole error. */
   | { readonly type: "unsupported"; readonly reason: string; readonly message: string }
   | { readonly type: "failed"; readonly message: string };
+
+/** Sent during a run, before its reply. */
+export interface WorkerProgress {
+  readonly type: "progress";
+  readonly reachedMs: number;
+}
 
 export const workerCommand: Command = async () => {
   if (process.send === undefined) {
@@ -80,6 +86,7 @@ class TrialWorker {
       isDetailed,
       signal: this.#current.signal,
       coreIndex: this.#coreIndex,
+      onProgress: (reachedMs: number) => reply({ type: "progress", reachedMs }),
     };
     const recording = await record(this.#runner, command, options);
     const outcome = encodeOutcome(recording.outcome);
@@ -87,7 +94,7 @@ class TrialWorker {
   }
 }
 
-function reply(message: WorkerReply | undefined): void {
+function reply(message: WorkerReply | WorkerProgress | undefined): void {
   if (message !== undefined) process.send?.(message);
 }
 

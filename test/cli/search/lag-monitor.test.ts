@@ -1,0 +1,20 @@
+import { afterEach, beforeEach, expect, jest, test } from "bun:test";
+import { LagMonitor } from "../../../src/cli/search/speed.ts";
+
+beforeEach(() => jest.useFakeTimers());
+afterEach(() => jest.useRealTimers());
+
+/** Reports progress after a slow start, once per second for ten seconds. Returns true if it lagged. */
+function lags(virtualMsPerSecond: number, maxLagMs: number | undefined): boolean {
+  let hasLagged = false;
+  using monitor = new LagMonitor(maxLagMs, () => (hasLagged = true));
+  for (let second = 0; second < 10; second++) {
+    monitor.report(second * virtualMsPerSecond, 60_000 + second * 1000);
+    jest.advanceTimersByTime(1000);
+  }
+  return hasLagged;
+}
+
+test("reports a run only if it falls behind the wall clock by more than the limit", () => {
+  expect([lags(500, 4000), lags(900, 4000), lags(0, undefined)]).toEqual([true, false, false]);
+});
