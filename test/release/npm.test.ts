@@ -3,73 +3,19 @@
 import { beforeAll, expect, test } from "bun:test";
 import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import packageJson from "../../package.json";
-import { tarGz } from "../../src/release/archive.ts";
-import { mainPackage, platformPackage, type Package } from "../../src/release/npm.ts";
+import { platformPackage } from "../../src/release/npm.ts";
 import { TARGETS } from "../../src/release/build.ts";
-import { executable } from "../support/executable.ts";
 import { sharedDirectory } from "../support/directory.ts";
-import { INVALID } from "../support/expected-text.ts";
-
-/** The targets that match this machine; on Linux, both glibc and musl. */
-const HOST_TARGETS = TARGETS.filter(
-  ({ os, cpu }) => os === process.platform && cpu === process.arch,
-);
-
-const OFFLINE = ["--offline", "--no-audit", "--no-fund", "--cache", "cache"];
+import { installPackages, run } from "./npm-install.ts";
 
 const directory = sharedDirectory();
-
-beforeAll(async () => {
-  writeFileSync(join(directory, "package.json"), "{}");
-  // A wrapper script behaves like the executable and is much faster to pack.
-  const script = Buffer.from(`#!/bin/sh\nexec '${executable()}' "$@"\n`);
-  const targets = HOST_TARGETS.filter(({ libc }) => libc !== "musl");
-  const packages = [
-    await mainPackage([]),
-    ...targets.map((target) => platformPackage(target, script, [])),
-  ];
-  const archives = packages.map(write);
-  run("npm", "install", ...OFFLINE, ...archives);
-});
-
-function write({ archive, files }: Package): string {
-  writeFileSync(join(directory, archive), tarGz(files));
-  return `./${archive}`;
-}
-
-/** Runs a command and returns its stdout. Throws with its output if it fails. */
-function run(...command: readonly string[]): string {
-  const { stdout, stderr, exitCode } = Bun.spawnSync([...command], { cwd: directory });
-  if (exitCode === 0) return stdout.toString();
-  throw new Error(`${command.join(" ")}: ${stdout.toString()}${stderr.toString()}`);
-}
-
-test("npx eddy forwards arguments and the exit code", () => {
-  const args = [
-    "test",
-    "--virtual",
-    "--seed",
-    "1",
-    "--time-limit",
-    "2",
-    "--",
-    "--strategy",
-    "local",
-  ];
-  const command = ["npx", "--offline", "--cache", "cache", "eddy", ...args];
-  const { stdout, exitCode } = Bun.spawnSync(command, { cwd: directory });
-  const output = stdout.toString();
-  expect(output).toContain("Seed 1\n");
-  expect(output).toContain(`\n${INVALID}`);
-  expect(exitCode).toBe(1);
-});
+beforeAll(() => installPackages(directory));
 
 test("the package includes examples that pass eddy test", () => {
   const example = "node_modules/eddy/examples/counter-seq-kv.ts";
   const options = ["--virtual", "-w", "g-counter", "--time-limit", "5", "--bin", example];
   const eddy = join(directory, "node_modules/.bin/eddy");
-  expect(run(eddy, "test", ...options)).toContain("\nValid: ");
+  expect(run(directory, eddy, "test", ...options)).toContain("\nValid: ");
 });
 
 test("the command also runs as a node, and exits at end of input", () => {
@@ -92,7 +38,7 @@ const { lost, operations } = await simulate({ workload: "g-set", timeLimitSecond
 console.log(lost, operations > 10);
 `,
   );
-  expect(run(process.execPath, "try.ts")).toBe("0 true\n");
+  expect(run(directory, process.execPath, "try.ts")).toBe("0 true\n");
 });
 
 test("the type declarations are complete, and need neither Bun's types nor special options", () => {
@@ -124,14 +70,7 @@ export const code: number = new RpcError(10, "").code;
     join(directory, "tsconfig.json"),
     JSON.stringify({ compilerOptions, files: ["types.ts"] }),
   );
-  expect(run(process.execPath, "check")).toBe("");
-});
-
-test("npm ci reinstalls the packages without needing a registry", () => {
-  run("npm", "ci", ...OFFLINE);
-  expect(run(join(directory, "node_modules/.bin/eddy"), "--version")).toStartWith(
-    packageJson.version,
-  );
+  expect(run(directory, process.execPath, "check")).toBe("");
 });
 
 test("each platform package declares its os, cpu and libc", () => {

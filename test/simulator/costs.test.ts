@@ -49,7 +49,5 @@ test.each<[string, SpreadLimits]>([
   ["1 % lost, rate 10", { messages: 9, p50: 450, p99: 1600 }],
   ["10 % lost, rate 10", { messages: 11, p50: 1300, p99: 2600 }],
   ["n0 dies, rate 100", { messages: 2.4, p50: 310, p99: 1650 }],
-  ["n0 pauses, rate 40", { messages: 6.9, p50: 380, p99: 1700 }],
-  ["values of 20,000 characters", { messages: 12.5, p50: 330, p99: 450 }],
   ["a value, then silence for 300 s", { messages: 1100, p50: 220, p99: 220 }],
 ])("%s: stays within its limits", expectSpreadWithin);

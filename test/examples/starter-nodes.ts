@@ -1,0 +1,51 @@
+/** The starter nodes, and a test of the commands in their header comments. */
+
+import { expect, test } from "bun:test";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { tarGz } from "../../src/release/archive.ts";
+import { examples } from "../../src/release/npm.ts";
+import { executable } from "../support/executable.ts";
+import { VALID } from "../support/expected-text.ts";
+
+interface StarterNode {
+  readonly language: string;
+  readonly file: string;
+  readonly interpreters: readonly string[];
+}
+
+export const STARTER_NODES: readonly StarterNode[] = [
+  { language: "Python", file: "broadcast.py", interpreters: ["python3"] },
+  { language: "JavaScript", file: "broadcast.mjs", interpreters: ["node", "bun"] },
+  { language: "Go", file: "broadcast.go", interpreters: ["go"] },
+  { language: "Ruby", file: "broadcast.rb", interpreters: ["ruby"] },
+];
+
+/** `directory` must be empty when the test starts. */
+export function testHeaderCommands(
+  { language, file, interpreters }: StarterNode,
+  directory: string,
+): void {
+  test.skipIf(interpreters.some((name) => Bun.which(name) === null))(
+    `the ${language} starter node passes the commands in its header comment`,
+    async () => {
+      writeFileSync(join(directory, "archive"), tarGz(examples()));
+      Bun.spawnSync(["tar", "-xzf", "archive"], { cwd: directory });
+      const cwd = join(directory, "examples");
+      const source = await Bun.file(join(cwd, file)).text();
+      const commands = source.match(/(?<=^[ \t/*#]*)(?:go build|eddy test|maelstrom test) .*$/gmu);
+      // eddy accepts Maelstrom's options, so it can run the `maelstrom` commands too. Starting the
+      // interpreters is most of the cost, and three nodes are enough to need forwarding.
+      const script = `
+        eddy() { "$0" "$@" --node-count 3 --time-limit 1 --recovery 1 --seed 1; }
+        maelstrom() { eddy "$@"; }
+        ${commands?.join(" &&\n") ?? "false"}`;
+      const child = Bun.spawn(["sh", "-c", script, executable()], { cwd });
+      const lines = (await child.stdout.text()).split("\n");
+      const valid = lines.filter((text) => text.startsWith(VALID));
+      expect(valid.length).toBe(interpreters.length + 1);
+      expect(await child.exited).toBe(0);
+    },
+    90_000,
+  );
+}

@@ -1,0 +1,46 @@
+/** Installs the npm packages offline into a directory. */
+
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { tarGz } from "../../src/release/archive.ts";
+import { mainPackage, platformPackage, type Package } from "../../src/release/npm.ts";
+import { TARGETS } from "../../src/release/build.ts";
+import { executable } from "../support/executable.ts";
+
+/** The targets that match this machine; on Linux, both glibc and musl. */
+const HOST_TARGETS = TARGETS.filter(
+  ({ os, cpu }) => os === process.platform && cpu === process.arch,
+);
+
+export const OFFLINE: readonly string[] = [
+  "--offline",
+  "--no-audit",
+  "--no-fund",
+  "--cache",
+  "cache",
+];
+
+export async function installPackages(directory: string): Promise<void> {
+  writeFileSync(join(directory, "package.json"), "{}");
+  // A wrapper script behaves like the executable and is much faster to pack.
+  const script = Buffer.from(`#!/bin/sh\nexec '${executable()}' "$@"\n`);
+  const targets = HOST_TARGETS.filter(({ libc }) => libc !== "musl");
+  const packages = [
+    await mainPackage([]),
+    ...targets.map((target) => platformPackage(target, script, [])),
+  ];
+  const archives = packages.map((each) => write(directory, each));
+  run(directory, "npm", "install", ...OFFLINE, ...archives);
+}
+
+function write(directory: string, { archive, files }: Package): string {
+  writeFileSync(join(directory, archive), tarGz(files));
+  return `./${archive}`;
+}
+
+/** Runs a command and returns its stdout. Throws with its output if it fails. */
+export function run(directory: string, ...command: readonly string[]): string {
+  const { stdout, stderr, exitCode } = Bun.spawnSync([...command], { cwd: directory });
+  if (exitCode === 0) return stdout.toString();
+  throw new Error(`${command.join(" ")}: ${stdout.toString()}${stderr.toString()}`);
+}
