@@ -10,7 +10,7 @@ import { type Finding } from "./fuzz/confirm.ts";
 import { describeTrial, exitCodeOf, printResult, toJson, type FuzzResult } from "./fuzz/output.ts";
 import { FOLLOW_UP_MS, Search, WIND_DOWN_MS } from "./fuzz/search.ts";
 import { formatOptions } from "./options.ts";
-import { openPool, type Pool } from "./search/pool.ts";
+import { openPool, type Pool, type Trial } from "./search/pool.ts";
 import { storeTrial } from "./shrink/store-trial.ts";
 import { openInBrowser, printErr, printOut, redraw, stderr, stdout } from "./terminal.ts";
 import { wrap } from "./text.ts";
@@ -96,8 +96,19 @@ async function fuzz(command: FuzzCommand, pool: Pool, signal: AbortSignal): Prom
     (await conclude(finding, { command, pool, signal }, seconds, (text) => {
       redraw(`Shrinking run ${finding.runNumber} (${finding.failure.title}): ${text}`);
     }));
-  const path = conclusion && storeTrial(conclusion.trial);
+  const path = conclusion && store(conclusion.trial);
   return { command, search, searchMs, conclusion, path, signalExitCode: signal.reason };
+}
+
+/** A finding is still worth printing if it cannot be stored. */
+function store(trial: Trial): string | undefined {
+  try {
+    return storeTrial(trial);
+  } catch (error) {
+    redraw("");
+    reportFailure("fuzz", error);
+    return undefined;
+  }
 }
 
 /** A wrong result needs no confirmation to be worth reporting, if the search was cut short. */

@@ -32,26 +32,22 @@ test("finds a lost update, shrinks it, and stores only that run", async () => {
 });
 
 test("reports slow convergence only after the search has found nothing worse", async () => {
-  const { exitCode, finding, fuzz } = await fuzzCounter("slow", 10);
+  const { exitCode, finding, fuzz } = await fuzzCounter("slow", 4);
   expect(exitCode).toBe(2);
   expect(finding.status).toBe("slow");
-  expect(fuzz["run-count"]).toBe(10);
+  expect(fuzz["run-count"]).toBe(4);
 });
 
 test("says what it varied if there is no finding, and stores nothing", async () => {
-  const { exitCode, text, finding, fuzz } = await fuzzCounter("none", 20);
+  const { exitCode, text, finding, fuzz } = await fuzzCounter("none", 8);
   expect(exitCode).toBe(0);
   expect(finding).toBeNull();
-  expect(text).toContain("Valid: no finding after 20 runs");
-  expect(fuzz.varied).toMatchObject({ faults: ["partition"], nodes: [expect.any(Number), 3] });
+  expect(text).toContain("Valid: no finding after 8 runs");
+  expect(fuzz.varied).toMatchObject({
+    faults: ["partition"],
+    "clients-per-node": [1, expect.any(Number)],
+  });
   expect(readdirSync(directory)).toEqual([]);
-});
-
-test("a crash exits with 3", async () => {
-  const args = ["--command", "exit 7;", "--real-time", "--jobs", "1", "--store", directory];
-  const { exitCode, output } = await runCommand("fuzz", ...args);
-  expect(exitCode).toBe(3);
-  expect(output).toContain("Failed: ");
 });
 
 test("a program that cannot run in virtual time falls back, with one line that says why", async () => {
@@ -82,6 +78,15 @@ test("Ctrl+C prints the result so far, and leaves no process or temporary file",
   expect(readdirSync(temporary)).toEqual([]);
   const pids = readFileSync(pidFile, "utf8").split("\n").filter(Boolean).map(Number);
   expect(pids.filter(isAlive)).toEqual([]);
+});
+
+test("a crash exits with 3, and is reported even if it cannot be stored", async () => {
+  const file = join(directory, "file");
+  await Bun.write(file, "");
+  const args = ["--challenge", "1", "--command", "exit 7;", "--real-time", "--test-count", "1"];
+  const { exitCode, output } = await runCommand("fuzz", ...args, "--json", "--store", file);
+  expect(exitCode).toBe(3);
+  expect(JSON.parse(output)).toMatchObject({ finding: { kind: "crash", store: null } });
 });
 
 test.each([

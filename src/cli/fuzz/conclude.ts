@@ -65,13 +65,16 @@ const CONTROL_SEEDS = 3;
 const MAX_NODES_IN_CONTROLS = 10;
 
 async function neededConditions(
-  { run, failure, status }: Finding,
+  { run, failure, status, isReliable }: Finding,
   context: RerunContext,
 ): Promise<readonly Condition[]> {
   // A control proves nothing about a failure that does not recur anyway.
   if (status === "seen-once") return [];
   const { space } = context.command;
-  const conditions = unusualConditions(run, space);
+  // Another cluster or load shifts the timing, which can hide a flaky failure by mere luck.
+  const conditions = unusualConditions(run, space).filter(
+    ({ name }) => isReliable !== false || name === "latency" || name === "partition",
+  );
   if (conditions.length === 0) return [];
   const passes = async (control: FuzzRun): Promise<boolean> => {
     const maxCount = context.pool.clock === "virtual" ? CONTROL_SEEDS : 1;

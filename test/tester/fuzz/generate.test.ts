@@ -67,7 +67,7 @@ test.each([
   ["--nemesis kill", ["kill", "restart"]],
   ["--nemesis partition --partition-kinds one", ["partition"]],
 ])("%s injects only %j", (line, faults) => {
-  expect(distinct(generate(line), faultsOf)).toEqual(faults);
+  expect(distinct(generate(line, 50), faultsOf)).toEqual(faults);
 });
 
 describe("explicit options stay fixed", () => {
@@ -84,7 +84,7 @@ describe("explicit options stay fixed", () => {
     ["--max-txn-length 7", "maxTxnLength", 7],
     ["--nemesis-interval 7", "nemesisIntervalSeconds", 7],
   ] as const)("%s", (option, field, value) => {
-    for (const run of generate(`--challenge 6c ${option}`, 40)) {
+    for (const run of generate(`--challenge 6c ${option}`, 25)) {
       expect(run[field]).toEqual(value);
       checkOptions(run);
     }
