@@ -63,7 +63,7 @@ export interface Shrunk {
   readonly title: string;
   /** "shrunk from 212 operations to 2" */
   readonly summary: string;
-  /** Empty unless the messages prove it. */
+  /** The cause of the failure. Empty unless the messages prove one. */
   readonly cause: string;
   /** The explanation below the headline: the steps, the cause, and how reproducible the failure is. */
   readonly paragraphs: readonly string[];
@@ -106,7 +106,7 @@ class Shrinker {
 
   async shrink(): Promise<Shrunk | NotShrunk> {
     const { pool, onFallback } = this.#options;
-    // A failure that occurred in virtual time is known to show there.
+    // If the original run failed in virtual time, falling back to real time cannot help.
     const canFallBack =
       pool.clock === "virtual" && pool.hasRealTime && !this.#run.command.isVirtual;
     const found = await this.#search(pool.clock === "real", canFallBack);
@@ -259,13 +259,13 @@ class Shrinker {
   }
 }
 
-/** A pool in virtual time suggests one run per core, but runs in real time mostly sleep. */
+/** Real-time runs mostly sleep, so they can exceed the pool's virtual-time limit of one per core. */
 const REAL_TIME_CONCURRENCY = 16;
 
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
 const FALLBACK_TEXTS = {
-  "not-reproduced": "The failure does not show in virtual time",
+  "not-reproduced": "The failure does not occur in virtual time",
   "out-of-time": "No run has failed in virtual time so far",
 } as const;
 

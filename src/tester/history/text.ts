@@ -59,6 +59,17 @@ export function formatSection(heading: string, lines: readonly string[]): string
   return [heading, ...lines.map((line) => `  ${excerpt(line)}`)].join("\n");
 }
 
+/**
+ * Capitalises a one-line clause and adds a full stop. Node names and identifiers such as
+ * `garbage-read:` keep their case, and text of several lines keeps its ending.
+ */
+export function toSentence(text: string, nodes: readonly string[]): string {
+  const sentence = text.replace(/^[a-z]+(?= )/u, (word) =>
+    nodes.includes(word) ? word : word.charAt(0).toUpperCase() + word.slice(1),
+  );
+  return /\n|[.?!…]$/u.test(sentence) ? sentence : `${sentence}.`;
+}
+
 export function pluralize(amount: number, noun: string): string {
   return `${amount} ${noun}${amount === 1 ? "" : "s"}`;
 }

@@ -1,5 +1,6 @@
 /** Explains a minimal run: its steps, what went wrong and, if the messages prove it, why. */
 
+import { toSentence } from "../history/text.ts";
 import { type Outcome } from "../run/run-test.ts";
 import { isSetPlan } from "./edits.ts";
 import { findExchanges, type NetworkEvent } from "./exchanges.ts";
@@ -20,7 +21,7 @@ export interface Explanation<Run> {
   readonly shown: FailedAttempt<Run>;
   /** A short noun phrase: "lost update". */
   readonly title: string;
-  /** Empty unless the messages prove it. */
+  /** The cause of the failure. Empty unless the messages prove one. */
   readonly cause: string;
   /** The steps, the failure and the cause. */
   readonly paragraphs: readonly string[];
@@ -43,11 +44,15 @@ export function explain<Run extends RecordedRun>(minimal: Minimal<Run>): Explana
     { ...run.outcome, plan, exchanges },
     isEnding ? failure.text : undefined,
   );
-  const paragraphs = [timeline, isEnding ? "" : failure.text, cause].filter((text) => text !== "");
+  const description = isEnding ? "" : toSentence(failure.text, plan.options.nodes);
+  const paragraphs = [timeline, description, cause].filter((text) => text !== "");
   return { shown, title: proven?.title ?? failure.title, cause, paragraphs };
 }
 
-/** A phantom may be derived from a value, so it is shown with values that cannot be mistaken for it. */
+/**
+ * A phantom value is often a corrupted real one. That is easier to see in a probe, whose large values
+ * cannot be confused with message IDs or counters.
+ */
 function pickShown<Run>({ shown, probes }: Minimal<Run>): FailedAttempt<Run> {
   if (shown.failure.type !== "phantom") return shown;
   for (const probe of probes) {
@@ -57,7 +62,7 @@ function pickShown<Run>({ shown, probes }: Minimal<Run>): FailedAttempt<Run> {
   return shown;
 }
 
-/** A small value could be any counter in a message, so it is traced in a probe that failed alike. */
+/** A small value looks like any counter in a message, so trace it in a probe with the same failure. */
 function explainSet<Run extends RecordedRun>(
   { probes, failedCount, tryCount, isDeterministic }: Minimal<Run>,
   { plan, failure, run }: FailedAttempt<Run>,

@@ -4,7 +4,7 @@ import { isObject } from "../../node/json.ts";
 import { isClient } from "../../node/message.ts";
 import { isServer } from "../../node/services.ts";
 import { type Json } from "../history/edn.ts";
-import { excerpt, formatList, formatTimes } from "../history/text.ts";
+import { excerpt, formatList } from "../history/text.ts";
 import { type PacketContent } from "../run/network.ts";
 import { ADD_OPERATIONS } from "../workloads/index.ts";
 import { type NetworkEvent } from "./exchanges.ts";
@@ -36,7 +36,7 @@ export function setCause(
   return explainLoss(events, { node, value, add }, display);
 }
 
-/** Describes the last thing that a node did, if it left a read unanswered. */
+/** Describes the last thing that a node did before it failed to reply to a read. */
 function explainSilence(events: Events, node: string): string {
   const incarnation = sinceLastStart(events, node);
   const sent = incarnation.filter(({ type, src }) => type === "send" && src === node);
@@ -70,7 +70,7 @@ function explainBadRead(events: Events, { type, value }: Failure, display: Displ
   // A restarted node may have recovered the value from its disk.
   if (hasRestarted(earlier, node) && (occurrences === 2 ? second : first) === undefined) return "";
   const shown = excerpt(JSON.stringify(display(value)));
-  const returned = `${node} returned ${shown}`;
+  const returned = `${node} returned value ${shown}`;
   if (first === undefined) return `${returned}, but received no message that contains it.`;
   const source = describeEndpoint(first.src);
   if (type === "phantom") {
@@ -80,7 +80,7 @@ function explainBadRead(events: Events, { type, value }: Failure, display: Displ
   const other = describeEndpoint(second.src);
   const sources = source === other ? `twice from ${source}` : `from ${source} and from ${other}`;
   const apartMs = Number((second.timeMs - first.timeMs).toPrecision(2));
-  return `${node} received ${shown} ${sources}, ${apartMs} ms apart.`;
+  return `${node} received value ${shown} ${sources}, ${apartMs} ms apart.`;
 }
 
 interface Loss {
@@ -106,11 +106,11 @@ function explainLoss(events: Events, { node, value, add }: Loss, display: Displa
     );
     const earlier = reads.some((read) => read.includes(value)) ? " (an earlier read had it)" : "";
     const last = excerpt(JSON.stringify(reads.at(-1)?.map(display) ?? []));
-    return `${node} received ${shown} from ${describeEndpoint(ignored.src)}, but its final read returned ${last}${earlier}.`;
+    return `${node} received value ${shown} from ${describeEndpoint(ignored.src)}, but its final read returned ${last}${earlier}.`;
   }
   const [forgotten] = delivered;
   if (forgotten !== undefined) {
-    const lost = `${node} received ${shown} from ${describeEndpoint(forgotten.src)}, lost it when it was killed`;
+    const lost = `${node} received value ${shown} from ${describeEndpoint(forgotten.src)}, lost it when it was killed`;
     // A protocol that encodes its values may have sent this one back in an unrecognizable form.
     const mayBeEncoded =
       !carriers.some(({ src }) => !isClient(src)) &&
@@ -127,22 +127,23 @@ function explainLoss(events: Events, { node, value, add }: Loss, display: Displa
       before.some(isDelivery(origin, "topology")) && !atOrigin.some(isDelivery(origin, "topology"));
     return lacksTopology
       ? `${origin} was killed, received no topology after restarting, and sent nothing to its peers.`
-      : `${origin} received ${shown} from a client and never forwarded it.`;
+      : `${origin} received value ${shown} from a client and never forwarded it.`;
   }
   const sent = toNode.filter(({ type }) => type === "send");
   if (sent.length === 0) {
     const receivers = carriers.flatMap(({ src, dest }) => (isServer(src) ? dest : []));
     // A protocol that encodes its values, for example as ranges, seems to send them to no one.
     if (receivers.length === 0) return "";
-    return `${shown} was sent to ${formatList([...new Set(receivers)])}, but never to ${node}.`;
+    return `Value ${shown} was sent to ${formatList([...new Set(receivers)])}, but never to ${node}.`;
   }
   const isInFlight = !sent.every(({ id }) =>
     toNode.some((event) => event.type === "drop" && event.id === id),
   );
   if (isInFlight) return "";
   const senders = formatList([...new Set(sent.map(({ src }) => src))]);
-  const subject = sent.length === 1 ? "That message was" : "All of those messages were";
-  return `${senders} sent ${shown} to ${node} ${formatTimes(sent.length)}. ${subject} dropped, with no further retry.`;
+  const attempts =
+    sent.length === 1 ? "once. That message was" : `in ${sent.length} messages. All of them were`;
+  return `${senders} sent value ${shown} to ${node} ${attempts} dropped, with no further retry.`;
 }
 
 function receivedBy(node: string, events: Events): Events {

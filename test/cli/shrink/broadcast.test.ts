@@ -28,23 +28,47 @@ function summarize({ failure, command, cause }: Shrunk): readonly unknown[] {
 
 describe("shrinking a buggy broadcast node", () => {
   test.each([
-    ["no-retry", "n1 is missing value 0", 2, CUT, "n0 sent 0 to n1 once. That message was dropped"],
-    ["retry-limit", "n1 is missing value 0", 2, CUT, "n0 sent 0 to n1 3 times. All of those"],
+    [
+      "no-retry",
+      "n1 is missing value 0",
+      2,
+      CUT,
+      "n0 sent value 0 to n1 once. That message was dropped",
+    ],
+    [
+      "retry-limit",
+      "n1 is missing value 0",
+      2,
+      CUT,
+      "n0 sent value 0 to n1 in 3 messages. All of them",
+    ],
     [
       "lost-update",
       "n0 is missing value 0",
       1,
       TWO,
-      "n0 received 0 from a client, but its final read returned [1].",
+      "n0 received value 0 from a client, but its final read returned [1].",
     ],
-    ["dedup-by-msg-id", "n0 is missing value 1", 1, TWO, "n0 received 1 from a client, but its"],
-    ["ack-before-store", "n0 is missing value 0", 1, TWO, "n0 received 0 from a client, but its"],
+    [
+      "dedup-by-msg-id",
+      "n0 is missing value 1",
+      1,
+      TWO,
+      "n0 received value 1 from a client, but its",
+    ],
+    [
+      "ack-before-store",
+      "n0 is missing value 0",
+      1,
+      TWO,
+      "n0 received value 0 from a client, but its",
+    ],
     [
       "children-only",
       "n0 is missing value 0",
       2,
       "0s broadcast 0 at n1",
-      "n1 received 0 from a client and never forwarded it.",
+      "n1 received value 0 from a client and never forwarded it.",
     ],
     ["falsy-zero", "n0 is missing value 0", 1, ONE, "The failure depends on the values"],
     [
@@ -79,7 +103,7 @@ describe("shrinking a buggy broadcast node", () => {
     ];
     const { cause } = await shrink(args, "value-in-ack");
     expect(cause).toBe(
-      "n0 received 0 from a client, lost it when it was killed, and never received it again.",
+      "n0 received value 0 from a client, lost it when it was killed, and never received it again.",
     );
   });
 
@@ -96,7 +120,7 @@ describe("shrinking a buggy broadcast node", () => {
     const { failure, plan, cause } = await shrink(`${LOAD} --time-limit 1`, "no-dedup");
     expect(failure.text).toBe("A read returned value 0 twice");
     expect([plan.options.nodes.length, plan.operations.length]).toEqual([4, 1]);
-    expect(cause).toMatch(/^n\d received 0 from n\d and from n\d, \d\S* ms apart\.$/u);
+    expect(cause).toMatch(/^n\d received value 0 from n\d and from n\d, \d\S* ms apart\.$/u);
   });
 
   test("quotes the message that a phantom value came from", async () => {
@@ -104,7 +128,7 @@ describe("shrinking a buggy broadcast node", () => {
       "A read returned value 1, which was never broadcast",
       2,
       "0s broadcast 7000000 at n0",
-      'n1 returned 1 after receiving this from n0:\n    {"type":"gossip","message":7000000,"msg_id":1}',
+      'n1 returned value 1 after receiving this from n0:\n    {"type":"gossip","message":7000000,"msg_id":1}',
     ]);
   });
 
@@ -148,7 +172,7 @@ describe("real time", () => {
     expect(result).toMatchObject({ reason: "not-reproduced" });
   });
 
-  test("takes over if the failure does not show in virtual time", async () => {
+  test("takes over if the failure does not occur in virtual time", async () => {
     const lines: string[] = [];
     const shrunk = expectShrunk(
       await shrinkInProcess(SMALL_CUT, gossip(), {
@@ -158,7 +182,7 @@ describe("real time", () => {
     );
     expect([shrunk.needsRealTime, formatScenario(shrunk.command.scenario)]).toEqual([true, CUT]);
     expect(shrunk.reproduceArgs).not.toContain("--virtual");
-    expect(lines).toEqual([expect.stringMatching(/^The failure does not show in virtual time/u)]);
+    expect(lines).toEqual([expect.stringMatching(/^The failure does not occur in virtual time/u)]);
   });
 
   test("does not take over, or blame the time budget, after an interrupt", async () => {

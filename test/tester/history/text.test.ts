@@ -1,5 +1,11 @@
 import { describe, expect, test } from "bun:test";
-import { excerpt, printable, shellQuote, formatValue } from "../../../src/tester/history/text.ts";
+import {
+  excerpt,
+  printable,
+  shellQuote,
+  formatValue,
+  toSentence,
+} from "../../../src/tester/history/text.ts";
 
 describe("displaying untrusted text", () => {
   test("escapes control characters and bidi overrides", () => {
@@ -32,4 +38,15 @@ test("a shell argument is quoted only if necessary", () => {
     "'a b'",
     `'it'\\''s'`,
   ]);
+});
+
+test.each([
+  ["key 0 is not linearizable", "Key 0 is not linearizable."],
+  ["n1 did not reply to txn", "n1 did not reply to txn."],
+  ["alpha did not reply to txn", "alpha did not reply to txn."],
+  ["garbage-read: 7 was never appended", "garbage-read: 7 was never appended."],
+  ["Node n1 exited.", "Node n1 exited."],
+  ["Node n1 wrote:\n    hello", "Node n1 wrote:\n    hello"],
+])("toSentence formats %j as %j", (clause, sentence) => {
+  expect(toSentence(clause, ["n1", "alpha"])).toBe(sentence);
 });

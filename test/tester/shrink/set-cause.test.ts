@@ -38,14 +38,18 @@ test("reports a dropped message when the sender forwarded the value before it wa
     { ...received("n1", "read_ok"), type: "send", src: "n1", dest: "c3" },
   ];
   expect(setCause(events, MISSING)).toBe(
-    "n0 sent 7001 to n1 once. That message was dropped, with no further retry.",
+    "n0 sent value 7001 to n1 once. That message was dropped, with no further retry.",
   );
 });
 
 test.each([
   ["before the restart only", ["init", "topology", "init"], "n0 was killed, received no topology"],
-  ["again after the restart", ["init", "topology", "init", "topology"], "n0 received 7001 from a"],
-  ["never, as in g-set", ["init", "init"], "n0 received 7001 from a"],
+  [
+    "again after the restart",
+    ["init", "topology", "init", "topology"],
+    "n0 received value 7001 from a",
+  ],
+  ["never, as in g-set", ["init", "init"], "n0 received value 7001 from a"],
 ])("explains a silent node that got its topology %s", (_, types, start) => {
   const atOrigin = [...types.map((type) => received("c0", type)), received("c1", "add", 7001)];
   const events = [
