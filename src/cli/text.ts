@@ -55,11 +55,11 @@ export type Paint = (tone: "success" | "failure" | "warning", text: string) => s
 
 /** Formats a run's summary for 80 columns, without a trailing newline. */
 export function formatSummary(summary: Summary, paint: Paint = (_, text) => text): string {
-  const { headline, reasons, caveats: doubts, rows } = summary;
+  const { headline, reasons, caveats, rows } = summary;
   const width = Math.max(0, ...rows.map(([name]) => name.length));
   return [
     paint(toneFor(summary), wrap(headline)),
-    ...[...reasons.map(({ text }) => text), ...doubts].map((text) => hangingIndent("  - ", text)),
+    ...[...reasons.map(({ text }) => text), ...caveats].map((text) => hangingIndent("  - ", text)),
     "",
     ...rows.map(([name, text]) => hangingIndent(`  ${name.padEnd(width)}  `, text)),
   ].join("\n");
@@ -69,7 +69,7 @@ export function formatSummary(summary: Summary, paint: Paint = (_, text) => text
 export const NODE_EXITED =
   "A node exited prematurely, so the test failed regardless of the verdict.";
 
-function toneFor({ validity, caveats: doubts }: Summary): Parameters<Paint>[0] {
+function toneFor({ validity, caveats }: Summary): Parameters<Paint>[0] {
   if (validity === false) return "failure";
-  return validity === true && doubts.length === 0 ? "success" : "warning";
+  return validity === true && caveats.length === 0 ? "success" : "warning";
 }

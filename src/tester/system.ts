@@ -1,15 +1,37 @@
-/** The other door of the tester, beside tester.ts: what needs a system with processes and files. */
+/** The entry point for the parts of the harness that need processes or files. The rest is in tester.ts. */
 
-export * from "./run/nodes/failures.ts";
-export { engine } from "./run/engine.bun.ts";
-export { SpawnError } from "./run/nodes/processes.ts";
-export { makeProgress } from "./run/progress.ts";
-export * from "./store/run-writer.ts";
-export { makeJournal } from "./store/journal.ts";
-export { formatResults, type Results } from "./store/results.ts";
-export * from "./store/text-file.ts";
-export { BrokenInput, checkFile, type CheckedFile } from "./store/check.ts";
+// Running nodes as processes.
 export { runReal, type LogListener } from "./real.ts";
-export { runTraced, TracerLimit, checkTracing } from "./tracing.ts";
-export { startWatchdog, type Watchdog } from "./run/nodes/watchdog.ts";
-export { type EventJournal } from "./store/journal.ts";
+export { engine } from "./run/engine.bun.ts";
+export {
+  checkExecutable,
+  checkPlatform,
+  checkSymlink,
+  describeLog,
+  explainLimit,
+} from "./run/nodes/failures.ts";
+export { SpawnError } from "./run/nodes/processes.ts";
+export { startWatchdog } from "./run/nodes/watchdog.ts";
+export { makeProgress } from "./run/progress.ts";
+export { checkTracing, runTraced, TracerLimit } from "./tracing.ts";
+
+// Writing and reading stored runs.
+export { BrokenInput, checkFile, type CheckedFile } from "./store/check.ts";
+export { makeJournal, type EventJournal } from "./store/journal.ts";
+export { formatResults, type Results } from "./store/results.ts";
+export {
+  HISTORY_FORMATS,
+  historySizeWarnings,
+  Store,
+  writeHistory,
+  type HistoryFormat,
+} from "./store/run-writer.ts";
+export {
+  findFile,
+  readText,
+  readUtf8,
+  replaceText,
+  TextFile,
+  writeText,
+  type ProgressCallback,
+} from "./store/text-file.ts";

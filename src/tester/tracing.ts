@@ -30,7 +30,7 @@ export async function checkTracing(
   }
 }
 
-/** See traced.ts. Check `checkTracing` first. */
+/** See traced.ts. Call `checkTracing` first. */
 export const runTraced: typeof RunTraced = async (...args) => {
   const traced = await import("./traced.ts");
   return traced.runTraced(...args);

@@ -212,7 +212,7 @@ function generateEnvironment(
 ): Omit<Environment, "isCalm"> {
   const extraDelayMs = knobs.number("slow", [0, 0, 0, 0, 0, 0, 0, 0, 50, 400]);
   const jumpMs = knobs.number("jump", [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 700, 10_000, 3_600_000]);
-  // One lie can trigger a message to every node, which takes too long in a large cluster.
+  // One forged message can trigger a message to every node, which takes too long in a large cluster.
   const worstLines = nodes.length > 25 ? "none" : "lies";
   const badLines = knobs.oneOf<BadLineKind>("bad-lines", [
     "none",

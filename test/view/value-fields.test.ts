@@ -8,7 +8,7 @@ import { exchange, type Sent } from "./exchange.ts";
 
 const { record: base } = await recordRun({ nodes: nodeNames(2), timeLimitSeconds: 0 }, "local");
 
-/** Clients give 1 and 2 to n0, and 0 to n1. Then n0 sends `payload` to n1, `later` follows, and n1 is read. */
+/** Clients broadcast 1 and 2 at n0, and 0 at n1. Then n0 sends `payload` to n1, `later` follows, and n1 is read. */
 function runWith(
   payload: Body,
   read: readonly number[] = [0, 1, 2],

@@ -7,7 +7,7 @@ import { makeInstance } from "../test/instance.ts";
 import { OPTIONS } from "../test/options.ts";
 import { type TestCommand } from "../test/settings.ts";
 
-/** Options that a plan leaves open, and that are repeated as the user gave them. */
+/** Options that a plan does not set. They are passed on as the user gave them. */
 const INHERITED_OPTIONS: ReadonlySet<string> = new Set([
   "bin",
   "command",

@@ -46,8 +46,8 @@ export function parseTestArgs(args: readonly string[]): SeededCommand | undefine
 }
 
 /**
- * Makes sure that a challenge with partitions gets one. A given seed must keep its run, so it only gets
- * a note.
+ * Picks a seed that cuts a link, if the challenge has partitions. An explicit seed is never replaced;
+ * if it cuts no link, the user gets a note.
  */
 function checkSeed(command: TestCommand, isSeedGiven: boolean): SeededCommand {
   if (command.challenge === undefined) return command;

@@ -24,16 +24,16 @@ export async function executeTest(
   onStoreCreated: (path: string) => void = () => {},
 ): Promise<number> {
   const { command, run, out } = instance;
-  const { storeDir, workload, historyForm } = command;
+  const { storeDir, workload, historyFormat } = command;
   out.print(`Seed ${command.seed}`);
   let store: Store | undefined;
   let outcome: Outcome | undefined;
   let result: TestResult;
   try {
-    store = new Store(storeDir, workload, new Date(), historyForm);
+    store = new Store(storeDir, workload, new Date(), historyFormat);
     store.writeRun({ ...run, pid: process.pid });
     onStoreCreated(store.path);
-    const notes = [...store.warnings, ...historySizeWarnings(historyForm, command)];
+    const notes = [...store.warnings, ...historySizeWarnings(historyFormat, command)];
     for (const text of notes) printErr(`eddy test: ${text}`);
     outcome = await runAndRecord(instance, store, runner, signal);
     result = conclude(instance, store, outcome, signal.reason);

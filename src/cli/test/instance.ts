@@ -73,7 +73,7 @@ function describeSettings(command: TestCommand): StoredRun["settings"] {
     ["latency", `${latencyMs} ms, ${command.latencyDistribution}`],
     ["nemesis", faults.length === 0 ? "none" : faults.join(", ")],
     ["scenario", scenario.length === 0 ? "none" : formatScenario(scenario)],
-    ["history", command.historyForm],
+    ["history", command.historyFormat],
     ["time", command.isVirtual ? "virtual" : "real"],
     ["seed", `${command.seed}`],
   ];

@@ -305,7 +305,7 @@ const OUTPUT: readonly Option<Draft>[] = [
     "--history FORMAT",
     "full (Maelstrom's format), compact (for long runs: set reads record only what is new), " +
       "or none",
-    set("historyForm", oneOf(HISTORY_FORMATS)),
+    set("historyFormat", oneOf(HISTORY_FORMATS)),
   ),
   defineOption("--edn", "print the results as EDN before the summary", set("printsEdn", enable)),
   defineOption(

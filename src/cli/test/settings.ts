@@ -18,7 +18,7 @@ export interface TestCommand extends TestOptions {
   readonly challenge: string | undefined;
   /** The parent directory of all run directories. */
   readonly storeDir: string;
-  readonly historyForm: HistoryFormat;
+  readonly historyFormat: HistoryFormat;
   /** If true, stdout carries a single JSON object and nothing else. */
   readonly isJson: boolean;
   /** If true, the results are printed as EDN before the summary. */
@@ -49,7 +49,7 @@ export const DEFAULTS: TestCommand = {
   isDurable: false,
   challenge: undefined,
   storeDir: "store",
-  historyForm: "full",
+  historyFormat: "full",
   isJson: false,
   printsEdn: false,
   opensReport: false,

@@ -21,7 +21,7 @@
  * reaches the end of the history, the history is linearizable; otherwise the verdict is unknown.
  */
 
-import { distinct, keyOf, type Edn } from "../history/edn.ts";
+import { distinct, toMapKey, type Edn } from "../history/edn.ts";
 
 export type RegisterCall =
   /** The value is null if the key was absent or the result is unknown. As in Knossos, null always matches. */
@@ -103,12 +103,12 @@ function findCandidateValues(
   const live = new Set(
     writes
       .filter(({ completed = Infinity }) => completed > lastSettledWrite)
-      .map(({ call }) => keyOf(call.kind === "cas" ? call.to : call.value)),
+      .map(({ call }) => toMapKey(call.kind === "cas" ? call.to : call.value)),
   );
   const mentioned = operations.flatMap(({ call }) =>
     call.kind === "cas" ? [call.from, call.to] : [call.value],
   );
-  return distinct([null, ...mentioned.filter((value) => live.has(keyOf(value)))]);
+  return distinct([null, ...mentioned.filter((value) => live.has(toMapKey(value)))]);
 }
 
 /** Returns true if the history up to `failed` would be linearizable had it read `value`. */
@@ -167,7 +167,7 @@ class Search {
   /** A bitset of the pending reads of each value. */
   readonly #reads = new Map<Key, bigint>();
   #configurations: readonly Configuration[] = [
-    { value: keyOf(null), done: 0n, free: 0n, usedCount: 0 },
+    { value: toMapKey(null), done: 0n, free: 0n, usedCount: 0 },
   ];
 
   constructor(budget: SearchBudget) {
@@ -205,8 +205,8 @@ class Search {
   #invoke(operation: RegisterOperation): void {
     const { call, completed } = operation;
     const needed = call.kind === "read" ? call.value : call.kind === "cas" ? call.from : undefined;
-    const from = needed === undefined ? undefined : keyOf(needed);
-    const to = keyOf(call.kind === "cas" ? call.to : call.value);
+    const from = needed === undefined ? undefined : toMapKey(needed);
+    const to = toMapKey(call.kind === "cas" ? call.to : call.value);
     const bit = this.#unusedBits.pop() ?? 1n << BigInt(this.#pending.size);
     let twin = 0n;
     if (completed === undefined) {

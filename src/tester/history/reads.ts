@@ -4,7 +4,7 @@
  * order of first appearance, and each read is stored as a delta from its node's previous read.
  */
 
-import { EdnMap, SharedVector, Tagged, ednMap, itemsOf, keyOf, type Edn } from "./edn.ts";
+import { EdnMap, SharedVector, Tagged, ednMap, itemsOf, toMapKey, type Edn } from "./edn.ts";
 
 /** The difference between a read and its node's previous read, in value IDs. */
 interface Delta {
@@ -47,12 +47,12 @@ export class ReadStore {
     return this.#values;
   }
 
-  valueOf(id: number): Edn {
+  getValue(id: number): Edn {
     return this.#values[id] ?? null;
   }
 
-  idOf(value: Edn): number {
-    const key = keyOf(value);
+  getId(value: Edn): number {
+    const key = toMapKey(value);
     let id = this.#ids.get(key);
     if (id === undefined) {
       id = this.#values.push(value) - 1;
@@ -63,7 +63,7 @@ export class ReadStore {
 
   /** Records the invocation or completion of an add. */
   recordAdd(type: string, value: Edn): void {
-    const id = this.idOf(value);
+    const id = this.getId(value);
     if (type === "invoke") this.#unconfirmed.add(id);
     else if (type === "ok") this.#unconfirmed.delete(id);
   }
@@ -95,7 +95,7 @@ export class ReadStore {
     if (value.length < shared.length) return undefined;
     const appended = value.list.items
       .slice(shared.length, value.length)
-      .map((item) => this.idOf(item));
+      .map((item) => this.getId(item));
     const isNew = appended.every((id) => !ranks[id]) && new Set(appended).size === appended.length;
     if (!isNew) return undefined;
     const isReordered = last?.isReordered ?? false;
@@ -113,7 +113,7 @@ export class ReadStore {
     let previousRank = 0;
     let isReordered = false;
     for (const item of items) {
-      const id = this.idOf(item);
+      const id = this.getId(item);
       if (this.#lastScan[id] === scan) {
         repeats.set(id, (repeats.get(id) ?? 1) + 1);
         continue;
@@ -186,7 +186,7 @@ export function valueIds(last: SetRead): Set<number> {
 
 /** Returns the original list if it was kept, or else the distinct values in order of appearance. */
 export function readToEdn(read: SetRead): Edn {
-  return read.exact ?? [...valueIds(read)].map((id) => read.store.valueOf(id));
+  return read.exact ?? [...valueIds(read)].map((id) => read.store.getValue(id));
 }
 
 /**
@@ -208,13 +208,13 @@ export function makeCompactWriter(): (read: SetRead, index: number) => Edn {
     const since = previous && indexes.get(previous);
     if (previous !== undefined) indexes.delete(previous);
     indexes.set(read, index);
-    const valuesOf = (ids: Int32Array): Edn[] | undefined =>
-      ids.length === 0 ? undefined : Array.from(ids, (id) => store.valueOf(id));
-    const repeated = [...repeats].map(([id, count]) => [store.valueOf(id), count] as const);
+    const toValues = (ids: Int32Array): Edn[] | undefined =>
+      ids.length === 0 ? undefined : Array.from(ids, (id) => store.getValue(id));
+    const repeated = [...repeats].map(([id, count]) => [store.getValue(id), count] as const);
     const delta = ednMap({
       since,
-      new: valuesOf(added),
-      gone: valuesOf(removed),
+      new: toValues(added),
+      gone: toValues(removed),
       reordered: isReordered ? true : undefined,
       repeated: repeated.length === 0 ? undefined : new EdnMap(repeated),
     });
@@ -238,13 +238,13 @@ export function makeCompactReader(
     nodes.delete(Number(since));
     nodes.set(index, node);
     const idsAt = (name: string): Int32Array =>
-      toIdArray((itemsOf(map.get(name) ?? null) ?? []).map((item) => store.idOf(item)));
+      toIdArray((itemsOf(map.get(name) ?? null) ?? []).map((item) => store.getId(item)));
     const repeated = map.mapAt("repeated")?.entries ?? [];
     return store.restore(`read ${node}`, {
       added: idsAt("new"),
       removed: idsAt("gone"),
       isReordered: map.get("reordered") === true,
-      repeats: new Map(repeated.map(([item, count]) => [store.idOf(item), Number(count)])),
+      repeats: new Map(repeated.map(([item, count]) => [store.getId(item), Number(count)])),
     });
   };
 }

@@ -9,7 +9,7 @@ import { type Clock } from "./time.ts";
 
 /** An exception that one or more nodes logged. Member names are part of the stored format. */
 export interface LoggedException {
-  /** The first node's message, truncated and escaped. The other nodes' may differ in their numbers. */
+  /** The first node's message, truncated and escaped. The other nodes' messages may contain other numbers. */
   readonly reason: string;
   readonly nodes: readonly string[];
   /** When it was first logged, on the test's clock. */

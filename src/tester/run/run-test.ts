@@ -16,7 +16,7 @@ import { Load } from "./load.ts";
 import { ExceptionCollector, type LoggedException } from "./logged-exceptions.ts";
 import { type FaultContext } from "./faults/kinds.ts";
 import { makeNemesis } from "./faults/nemesis.ts";
-import { makeScenarioPlayer } from "./faults/scenario-player.ts";
+import { ScenarioPlayer } from "./faults/scenario-player.ts";
 import { type RunOptions } from "./options.ts";
 import { describeLag, type Pace } from "./pace.ts";
 import { addServices, type ServiceUse } from "./services.ts";
@@ -114,7 +114,7 @@ export async function runTest(
     ask: (node, body, client) => load.sendScenarioRequest(node, body, client),
     failed: stop.reject,
   };
-  const scenario = makeScenarioPlayer(faultContext, adds);
+  const scenario = new ScenarioPlayer(faultContext, adds);
 
   async function runPhases(): Promise<"complete"> {
     const enter = (phase: Phase): void => observer.phase?.(phase, clock.now());

@@ -6,7 +6,7 @@
 import { ErrorCode } from "../../node/errors.ts";
 import { isObject } from "../../node/json.ts";
 import { SERVICE_NAMES, type ServiceName } from "../../node/services.ts";
-import { type Edn, EdnMap, EdnSymbol, fromJson, keyOf, writeEdn } from "../history/edn.ts";
+import { type Edn, EdnMap, EdnSymbol, fromJson, toMapKey, writeEdn } from "../history/edn.ts";
 import { type Overwrite, OverwriteDetector } from "../history/overwrites.ts";
 import { type Network, type Packet, type PacketContent } from "./network.ts";
 import { Random } from "./random.ts";
@@ -223,7 +223,7 @@ function equals(a: unknown, b: unknown): boolean {
 }
 
 function toKey(value: unknown): Key {
-  return keyOf(toClojure(value));
+  return toMapKey(toClojure(value));
 }
 
 /** Formats like Clojure's `pr-str`. */

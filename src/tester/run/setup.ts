@@ -97,7 +97,7 @@ export function makeSetup(context: SetupContext): Setup {
       );
     },
     giveUp,
-    stateOf(name) {
+    getState(name) {
       const state = states.get(name) ?? "down";
       return typeof state === "object" ? "starting" : state;
     },

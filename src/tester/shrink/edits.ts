@@ -1,4 +1,4 @@
-/** Edits that turn one plan into another. The guesses and the reductions are built from them. */
+/** Edits that turn one plan into another. The starting points and the reductions use them. */
 
 import { WORKLOADS } from "../workloads/index.ts";
 import { nodeNames } from "../workloads/test-options.ts";
@@ -18,7 +18,7 @@ export const RACE_LATENCY_MS = 10;
 /** Enough time for a node to restart, or for a write to spread. */
 export const SETTLE_MS = 500;
 
-/** Replaces steps, and moves the time limit so that it follows the last step as closely as before. */
+/** Replaces steps, and adjusts the time limit to keep the same gap after the last step. */
 export function withSteps(plan: Plan, steps: Partial<Omit<Plan, "options">>): Plan {
   const { timeLimitSeconds } = plan.options;
   const edited = { ...plan, ...steps };
@@ -42,7 +42,7 @@ export function retime(plan: Plan, move: (atMs: number) => number): Plan {
 /** A fault that starts this long after an operation can still hit one of its messages. */
 const IN_FLIGHT_MS = 1000;
 
-/** Keeps some operations and the faults that can affect them, and starts with the first of these. */
+/** Keeps the given operations and the faults that can affect them, shifted to start at once. */
 export function makeExcerpt(plan: Plan, operations: readonly PlannedOperation[]): Plan {
   const fromMs = operations[0]?.atMs ?? 0;
   const untilMs = (operations.at(-1)?.atMs ?? 0) + IN_FLIGHT_MS;

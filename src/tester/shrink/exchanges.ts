@@ -1,4 +1,4 @@
-/** Reconstructs from a run's network events what each node asked of its peers and the services. */
+/** Reconstructs each node's requests to its peers and to the services from a run's network events. */
 
 import { isClient } from "../../node/message.ts";
 import { type NetworkEventType, type Packet, type PacketContent } from "../run/network.ts";

@@ -24,7 +24,7 @@ export type FailureKind =
   /** The final reads lack an acknowledged write. A longer recovery period may cure it. */
   | "missing";
 
-/** Plain JSON. */
+/** A failure, as plain JSON data. */
 export interface Failure {
   readonly kind: FailureKind;
   /** The anomaly or violation, such as "G1c" or "early-exit". Undefined if it is not known. */
@@ -43,7 +43,7 @@ export interface Failure {
 
 /**
  * Returns the failures, most informative first. Missed performance limits and artefacts of short
- * runs are not failures. Without `violations`, a run that was stopped by one has an untyped failure.
+ * runs are not failures. If a violation stopped the run but `violations` is omitted, the failure has no type.
  */
 export function failuresIn(
   { run, history, verdict }: Omit<CheckedRun, "summary">,
@@ -73,8 +73,8 @@ export function failuresIn(
 }
 
 /**
- * All hangs are alike, because whether one ends the run depends on the load. Crashes differ if they
- * quote different exceptions.
+ * All types of hang count as the same failure, because the type depends on the load. Crashes differ if
+ * they quote different exceptions.
  */
 export function isSameFailure(a: Failure, b: Failure): boolean {
   const [one, other] = [a, b].map((failure) =>
@@ -124,7 +124,7 @@ function violationFailure(
   return { kind, type, title, text, node, invokedMs: [] };
 }
 
-/** A malformed reply only leaves its operation indeterminate, unless no such reply is ever valid. */
+/** Malformed replies count as a failure only if no operation of the same type ever succeeded. */
 function malformedReplies(calls: readonly Call[]): Failure[] {
   return [...Map.groupBy(calls, ({ invocation }) => invocation.f)].flatMap(([f, group]) => {
     const malformed = group.find(({ completion }) => completion.exception !== undefined);
@@ -145,7 +145,7 @@ function hangs({ workload, faults }: Verdict, calls: readonly Call[]): Failure[]
     const [first] = silence;
     if (first === undefined) return [];
     const final = silence.find(({ invocation }) => invocation.isFinal);
-    // One burst of timeouts may be contention. A request that follows it finds the node idle.
+    // One burst of timeouts may be due to contention, so look for a later request that timed out too.
     const later = silence.find(({ invocation }) => invocation.index > first.completion.index);
     if (final === undefined && !(mustReply && (later !== undefined || isSilentCluster))) return [];
     const text =

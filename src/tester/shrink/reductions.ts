@@ -95,7 +95,7 @@ function* removeOperations(plan: Plan): Generator<Plan> {
   for (const operations of sublists(plan.operations)) yield withSteps(plan, { operations });
 }
 
-/** The list without each of its halves, then its quarters, and so on (delta debugging, Zeller 2002). */
+/** Yields the list with each half removed, then each quarter, and so on (delta debugging, Zeller 2002). */
 function* sublists<Item>(items: readonly Item[]): Generator<readonly Item[]> {
   for (let size = items.length; size > 1;) {
     size = Math.ceil(size / 2);

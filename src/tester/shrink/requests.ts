@@ -1,4 +1,4 @@
-/** What the shrinker knows about the request bodies of each workload. */
+/** Builds and inspects the request bodies of each workload. */
 
 import { toJson } from "../history/edn.ts";
 import { type Operation } from "../history/history.ts";

@@ -1,6 +1,6 @@
 /**
  * Searches for the smallest plan that fails like a recorded run: it finds a failing starting point,
- * reduces it for as long as it still fails, and measures how reliably the result does. Candidates
+ * reduces it for as long as it still fails, and measures the result's failure rate. Candidates
  * run concurrently. How they run is up to the caller.
  */
 
@@ -50,7 +50,7 @@ export interface Minimal<Run> {
   readonly rejectedCount: number;
   /** For sets: runs of the plan with `PROBE_OFFSET` added to its values. */
   readonly probes: readonly Attempt<Run>[];
-  /** True if the runs were in virtual time, so that only their plans can make them differ. */
+  /** True if the runs were in virtual time, where the same plan always gives the same run. */
   readonly isDeterministic: boolean;
 }
 
@@ -226,7 +226,7 @@ class Search<Run> {
     }
   }
 
-  /** Runs plans concurrently, and returns the first in their order that fails. */
+  /** Runs plans concurrently, and returns the earliest one in the sequence that fails. */
   async #firstFailing(
     plans: Iterable<Plan>,
     signal: AbortSignal,

@@ -168,7 +168,7 @@ function leaves(json: unknown, path = ""): readonly string[] {
   return Object.entries(json).flatMap(([key, item]) => leaves(item, `${path}/${key}`));
 }
 
-/** The only add of the run raised a key by its delta several times, which explains the wrong total. */
+/** Detects that the run's only add was applied to a key several times, which explains the total. */
 function repeatedAdd(
   { operations }: Plan,
   accesses: readonly Access[],
@@ -193,7 +193,7 @@ function repeatedAdd(
   return { title: "add applied twice", text: applied + advice };
 }
 
-/** A counter's final read used an old value, and with the newest ones it would have been right. */
+/** Detects that a counter's final read was wrong only because it used a stale value. */
 function staleFinalRead(
   accesses: readonly Access[],
   { finalRead, shortfall }: Miscount,

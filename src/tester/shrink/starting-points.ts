@@ -22,7 +22,7 @@ import { requestKeys, microOperations, sampleRead, sampleWrite } from "./request
 
 const MAX_GUESS_SECONDS = 10;
 
-/** The writes of a trickle arrive while earlier ones wait in a batch or are in flight. */
+/** A trickle is a series of writes that arrive while earlier ones are batched or in flight. */
 const TRICKLE_LENGTH = 6;
 const TRICKLE_INTERVAL_MS = 70;
 
@@ -80,7 +80,7 @@ function minimalLoads(plan: Plan, recorded: Plan): readonly Load[] {
   const [first = "", second = first] = nodes;
   const writesAt = (targets: readonly string[]): Load =>
     targets.map((node, index) => ({ atMs: 0, node, body: sampleWrite(workload, index) }));
-  // Two at each node at once expose both a wrong forwarding rule and a race within a node.
+  // Two concurrent writes per node expose both a wrong forwarding rule and a race within a node.
   const burst = writesAt([...nodes, ...nodes]);
   if (isSetPlan(plan)) return [writesAt([first]), burst];
   const pair = writesAt([first, second]);
@@ -90,7 +90,7 @@ function minimalLoads(plan: Plan, recorded: Plan): readonly Load[] {
   ][nodes.length - 1] ?? [burst];
   const body = sampleRead(workload);
   if (body === undefined) {
-    // The run ends with its final reads, so they cannot show what goes wrong after a read.
+    // Nothing follows the final reads, so a bug that a read triggers needs an earlier one.
     const read = recorded.operations.find((operation) => operation.body["type"] === "read");
     const isUseful = read !== undefined && nodes.length === 2;
     return isUseful ? [[{ atMs: 0, node: first, body: read.body }], ...loads] : loads;

@@ -21,7 +21,7 @@ import { microOperations, toRequest } from "./requests.ts";
 export interface ObservedRun {
   readonly plan: Plan;
   readonly history: readonly Operation[];
-  /** The time of the network events at which the history starts. */
+  /** The start of the history, on the clock of the network events. */
   readonly originMs: number;
   readonly exchanges: readonly Exchange[];
 }

@@ -3,10 +3,10 @@
 import { pairCalls, type NodeName } from "../history/calls.ts";
 import { findLimits, type Limits } from "./challenge.ts";
 import { makeKillLookup, groupByIncarnation, collectReads } from "../checkers/sets/incarnations.ts";
-import { elementsOf } from "../checkers/sets/set-full.ts";
+import { getElements } from "../checkers/sets/set-full.ts";
 import { type Reason, type ValuesVerdict } from "../checkers/checker.ts";
 import { type CheckOptions } from "./verdict.ts";
-import { toJsonString, keyOf, type Edn } from "../history/edn.ts";
+import { toJsonString, toMapKey, type Edn } from "../history/edn.ts";
 import { extractFaults, type FaultRecord } from "../run/faults/fault-records.ts";
 import { isClientOperation, type Operation } from "../history/history.ts";
 import { type CheckedRun, type StoredRun } from "./checked-run.ts";
@@ -193,12 +193,16 @@ function toValuesRecord(
   history: readonly Operation[],
   verdict: ValuesVerdict | undefined,
 ): ValuesRecord {
-  const outcomes = new Map(verdict?.outcomes.map((outcome) => [keyOf(outcome.element), outcome]));
-  const lostWithNode = new Set(verdict?.lostWithNode.map(keyOf));
+  const outcomes = new Map(
+    verdict?.outcomes.map((outcome) => [toMapKey(outcome.element), outcome]),
+  );
+  const lostWithNode = new Set(verdict?.lostWithNode.map(toMapKey));
   const adds = history.filter(({ f, type }) => type === "invoke" && ADD_OPERATIONS.has(f));
-  const values = [...Map.groupBy(adds, ({ value }) => keyOf(value))].flatMap(([key, [first]]) => {
-    return first === undefined ? [] : [{ key, first, outcome: outcomes.get(key) }];
-  });
+  const values = [...Map.groupBy(adds, ({ value }) => toMapKey(value))].flatMap(
+    ([key, [first]]) => {
+      return first === undefined ? [] : [{ key, first, outcome: outcomes.get(key) }];
+    },
+  );
   return {
     texts: values.map(({ first }) => toJsonString(first.value)),
     broadcastMs: values.map(({ first }) => first.timeNs / 1e6),
@@ -214,7 +218,7 @@ const FATES = { stable: "stable", lost: "lost", "never-read": "unread" } as cons
 
 /** Returns the non-empty groups, most severe first. */
 function groupSuspects(verdict: ValuesVerdict): Suspects[] {
-  const lost = toJsonSet(elementsOf(verdict.lost));
+  const lost = toJsonSet(getElements(verdict.lost));
   const slowestFirst = verdict.stale.toSorted((a, b) => b.latencyMs - a.latencyMs);
   const values: Record<Suspects["id"], ReadonlySet<string>> = {
     lost,
@@ -223,8 +227,8 @@ function groupSuspects(verdict: ValuesVerdict): Suspects[] {
     phantom: toJsonSet(verdict.phantoms),
     duplicate: toJsonSet(verdict.duplicates.map(([value]) => value)),
     vanished: toJsonSet(verdict.vanished.map(({ element }) => element)),
-    stale: toJsonSet(elementsOf(slowestFirst)),
-    "never-read": toJsonSet(elementsOf(verdict.neverRead)),
+    stale: toJsonSet(getElements(slowestFirst)),
+    "never-read": toJsonSet(getElements(verdict.neverRead)),
   };
   return SUSPECT_GROUPS.filter(({ id }) => values[id].size > 0).map(({ id, name, explanation }) => {
     return { id, name, explanation, values: [...values[id]] };
@@ -251,7 +255,7 @@ function findObservations(
     .toSorted((a, b) => a.completion.index - b.completion.index);
   const observations = readDeltas.values().flatMap(({ node, completion, added }) => {
     const timeMs = Math.round(completion.timeNs / 1e5) / 10;
-    return added.values().map((id) => ({ timeMs, node, value: store.valueOf(id) }));
+    return added.values().map((id) => ({ timeMs, node, value: store.getValue(id) }));
   });
   // Take one extra to detect truncation.
   const taken = observations.take(MAX_OBSERVATIONS + 1).toArray();

@@ -10,7 +10,7 @@ import {
   singleFloat,
   EdnList,
   itemsOf,
-  keyOf,
+  toMapKey,
   type Edn,
   isVector,
   writeEdn,
@@ -134,7 +134,7 @@ export function availabilityToEdn({ validity, okFraction }: Availability): EdnMa
  */
 export function checkExceptions(history: readonly Operation[]): EdnMap {
   const thrown = history.filter(({ type, exception }) => type === "info" && exception);
-  const byClass = Map.groupBy(thrown, ({ exception }) => keyOf(exceptionClass(exception)));
+  const byClass = Map.groupBy(thrown, ({ exception }) => toMapKey(exceptionClass(exception)));
   const exceptions = [...byClass.values()]
     .toSorted((a, b) => b.length - a.length)
     .flatMap((group) => {

@@ -7,7 +7,7 @@
 import { type MetricId, type Reason, type ValuesVerdict } from "../checkers/checker.ts";
 import { validityToEdn, type Validity } from "../checkers/validity.ts";
 import { formatNode, formatNodes, formatSeconds, hasTimedOut } from "../history/calls.ts";
-import { compare, isVector, keyOf, writeEdn } from "../history/edn.ts";
+import { compare, isVector, toMapKey, writeEdn } from "../history/edn.ts";
 import {
   pluralize,
   describeFirstFew,
@@ -163,7 +163,7 @@ function validHeadline(verdict: Verdict): Headline {
 function missingHeadline({ maelstromValidity, faults }: Verdict, values: ValuesVerdict): Headline {
   const nodes = values.missing.map(({ node }) => node);
   const byKey = new Map(
-    values.missing.flatMap(({ values }) => values.map((value) => [keyOf(value), value])),
+    values.missing.flatMap(({ values }) => values.map((value) => [toMapKey(value), value])),
   );
   const missing = [...byKey.values()].toSorted(compare);
   const isSameEverywhere = values.missing.every(({ values }) => values.length === missing.length);

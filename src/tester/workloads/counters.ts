@@ -6,7 +6,7 @@
  */
 
 import { INTEGER } from "../run/clients.ts";
-import { EdnList, ednMap, fromJson, keyOf, type Edn } from "../history/edn.ts";
+import { EdnList, ednMap, fromJson, toMapKey, type Edn } from "../history/edn.ts";
 import { HistoryError, toEdnLine, type Operation } from "../history/history.ts";
 import { type StaleRead } from "../run/services.ts";
 import { formatList, formatValue, pluralize } from "../history/text.ts";
@@ -160,7 +160,7 @@ function explainWrongReads(
 ): Reason[] {
   const totals = acceptable.map(([low, high]) => (low === high ? `${low}` : `${low} to ${high}`));
   const addsByNode = Map.groupBy(adds, ({ node }) => formatNode(node));
-  const byValue = Map.groupBy(wrong, ({ completion }) => keyOf(completion.value));
+  const byValue = Map.groupBy(wrong, ({ completion }) => toMapKey(completion.value));
   const details = [...byValue.values()].flatMap((reads): Reason[] => {
     const nodes = [...new Set(reads.map(({ node }) => node))]
       .toSorted(compareNodes)

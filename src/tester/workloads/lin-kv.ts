@@ -14,7 +14,7 @@ import {
   fromJson,
   isEqual,
   isVector,
-  keyOf,
+  toMapKey,
   type Edn,
 } from "../history/edn.ts";
 import { HistoryError, toEdnLine, type Operation } from "../history/history.ts";
@@ -145,7 +145,7 @@ function checkLinKv({ calls }: WorkloadInput): WorkloadVerdict {
     .toSorted((a, b) => a.invocation.index - b.invocation.index)
     .map(toKeyOperation);
   const budget = newSearchBudget();
-  const keys = [...Map.groupBy(operations, ({ key }) => keyOf(key)).values()]
+  const keys = [...Map.groupBy(operations, ({ key }) => toMapKey(key)).values()]
     // All keys share one search budget. Check the expensive ones last so they cannot starve the rest.
     .toSorted((a, b) => countIndeterminate(a) - countIndeterminate(b))
     .map((keyOps): KeyVerdict => {

@@ -3,7 +3,7 @@
  * request must receive a globally unique ID.
  */
 
-import { EdnMap, areComparable, compare, ednMap, keyOf, type Edn } from "../history/edn.ts";
+import { EdnMap, areComparable, compare, ednMap, toMapKey, type Edn } from "../history/edn.ts";
 import {
   formatList,
   formatValue,
@@ -43,7 +43,7 @@ interface Duplicate {
 function checkUniqueIds({ calls }: WorkloadInput): WorkloadVerdict {
   const acknowledged = calls.filter(({ type }) => type === "ok");
   const duplicates = [
-    ...Map.groupBy(acknowledged, ({ completion }) => keyOf(completion.value)).values(),
+    ...Map.groupBy(acknowledged, ({ completion }) => toMapKey(completion.value)).values(),
   ]
     .filter(({ length }) => length > 1)
     .map((same): Duplicate => ({ id: same[0]?.completion.value ?? null, calls: same }));

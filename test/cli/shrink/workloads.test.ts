@@ -63,7 +63,7 @@ async function shrink(args: string, makeNode: NodeFactory): Promise<Shrunk> {
   return shrunk;
 }
 
-function bodiesOf({ plan }: Shrunk): readonly unknown[] {
+function requestBodies({ plan }: Shrunk): readonly unknown[] {
   return plan.operations.map(({ body }) => body);
 }
 
@@ -216,7 +216,7 @@ describe("transactions", () => {
       ["w", key, expect.any(Number)],
       ["r", key, null],
     ];
-    expect(bodiesOf(shrunk)).toEqual([{ type: "txn", txn }]);
+    expect(requestBodies(shrunk)).toEqual([{ type: "txn", txn }]);
   });
 
   test("missed availability shrinks to one partition and one request", async () => {

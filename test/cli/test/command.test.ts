@@ -38,7 +38,7 @@ describe("defaults", () => {
       isDurable: false,
       challenge: undefined,
       storeDir: "store",
-      historyForm: "full",
+      historyFormat: "full",
       opensReport: false,
       isJson: false,
       printsEdn: false,

@@ -16,7 +16,7 @@ import {
   fromBody,
   fromJson,
   isEqual,
-  keyOf,
+  toMapKey,
   prettyEdn,
   readAllEdn,
   readEdn,
@@ -156,7 +156,7 @@ describe("printing", () => {
         for (const written of [writeEdn(value), prettyEdn(value)]) {
           const read = readEdn(written);
           expect(writeEdn(read)).toBe(writeEdn(value));
-          expect(keyOf(read)).toBe(keyOf(value));
+          expect(toMapKey(read)).toBe(toMapKey(value));
         }
       }),
       { numRuns: 300 },

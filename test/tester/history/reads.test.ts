@@ -10,7 +10,7 @@ function formatDeltas(values: readonly Edn[], store: ReadStore = new ReadStore()
     const read = store.recordRead("n1", value);
     if (read === undefined) return "not a list";
     const formatIds = (ids: Int32Array): string =>
-      writeEdn(Array.from(ids, (id) => store.valueOf(id)));
+      writeEdn(Array.from(ids, (id) => store.getValue(id)));
     const added = formatIds(read.added);
     const removed = formatIds(read.removed);
     const repeats = [...read.repeats].map(([id, count]) => `${id}×${count}`).join();
@@ -65,9 +65,9 @@ test("reconstructs any read, and stores shared vectors exactly like plain ones",
         list.items.push(...values);
         const read = store.recordRead(node, new SharedVector(list, list.items.length));
         const same = plain.recordRead(node, [...list.items]);
-        const valuesOf = (ids: Iterable<number> = []): Edn[] =>
-          [...ids].map((id) => store.valueOf(id));
-        expect(valuesOf(read && valueIds(read)).toSorted()).toEqual(
+        const toValues = (ids: Iterable<number> = []): Edn[] =>
+          [...ids].map((id) => store.getValue(id));
+        expect(toValues(read && valueIds(read)).toSorted()).toEqual(
           [...new Set(list.items)].toSorted(),
         );
         expect(read && [read.added, read.removed, read.isReordered, read.repeats]).toEqual(

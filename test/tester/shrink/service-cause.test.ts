@@ -40,8 +40,8 @@ function explainTotal(deltas: number[], total: number, accesses: Exchange[]): Ca
   return serviceCause(makePlan("g-counter", deltas), [...accesses, finalRead], failure);
 }
 
-describe("a counter", () => {
-  test("lost an update only if the overwritten amount is what the total lacks", () => {
+describe("the cause of a wrong counter total", () => {
+  test("is a lost update only if the overwritten amount equals the shortfall", () => {
     const race = [read("n0"), read("n1"), write("n0", 1), write("n1", 2)];
     expect(explainTotal([1, 2], 2, race)?.title).toBe("lost update");
     expect(explainTotal([1, 2], 0, race)?.title).toBe("lost update");
@@ -49,18 +49,18 @@ describe("a counter", () => {
     expect(explainTotal([1, 2], 0, cached)).toBeUndefined();
   });
 
-  test("lost no update if two nodes initialize its key", () => {
+  test("is not a lost update if two nodes initialize the key", () => {
     const race = [read("n0"), read("n1"), write("n0", 0), write("n1", 0)];
     expect(explainTotal([1], 0, race)).toBeUndefined();
   });
 
-  test("applied an add twice only if that explains the total", () => {
+  test("is a repeated add only if that explains the total", () => {
     const twice = [write("n0", 1), write("n0", 2)];
     expect(explainTotal([1], 2, twice)?.text).toEndWith("so it was not safe to retry.");
     expect(explainTotal([1], 5, twice)).toBeUndefined();
   });
 
-  test("did not retry an add that two nodes applied", () => {
+  test("is not a retry if two nodes applied the add", () => {
     expect(explainTotal([1], 2, [write("n0", 1), write("n1", 2)])?.text).toBe(
       'One add was applied to "k" in lin-kv twice.',
     );

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import fc from "../../support/properties.ts";
-import { itemsOf, keyOf, readEdn, writeEdn } from "../../../src/tester/history/edn.ts";
+import { itemsOf, toMapKey, readEdn, writeEdn } from "../../../src/tester/history/edn.ts";
 import {
   checkWorkload,
   parseShorthand,
@@ -15,7 +15,7 @@ describe("recorded counter histories", () => {
   )("%s matches the recorded verdict", (_name, history, result) => {
     // Operations in the hand-written histories have no EDN tag.
     const text = writeEdn(workloadResults(checkWorkload("pn-counter", history)));
-    expect(keyOf(readEdn(untagged(text)))).toBe(keyOf(readEdn(untagged(writeEdn(result)))));
+    expect(toMapKey(readEdn(untagged(text)))).toBe(toMapKey(readEdn(untagged(writeEdn(result)))));
   });
 
   test("invalid ones report the expected and actual totals", () => {

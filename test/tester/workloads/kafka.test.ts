@@ -14,7 +14,7 @@ import {
 } from "../../../src/tester/run/runnable-workload.ts";
 import { DEFAULT_OPTIONS } from "../../../src/tester/workloads/test-options.ts";
 
-function entriesOf(value: unknown): [string, unknown][] {
+function toEntries(value: unknown): [string, unknown][] {
   if (!isObject(value)) throw new Error(`Expected an object, got ${JSON.stringify(value)}`);
   return Object.entries(value);
 }
@@ -32,7 +32,7 @@ function logNode(isLossy: boolean): SendRequest {
         return Promise.resolve({ offset: log.length - 1 });
       }
       case "poll": {
-        const msgs = entriesOf(offsets).flatMap(([key, from]) => {
+        const msgs = toEntries(offsets).flatMap(([key, from]) => {
           const entries = (logs.get(key) ?? []).map((message, offset) => [offset, message]);
           const read = entries.slice(Number(from)).filter(([, message]) => message !== undefined);
           return read.length > 0 ? [[key, read] as const] : [];
@@ -40,7 +40,7 @@ function logNode(isLossy: boolean): SendRequest {
         return Promise.resolve({ msgs: Object.fromEntries(msgs) });
       }
       case "commit_offsets":
-        for (const [key, offset] of entriesOf(offsets)) committed.set(key, offset);
+        for (const [key, offset] of toEntries(offsets)) committed.set(key, offset);
         return Promise.resolve({});
       case "list_committed_offsets": {
         const known = [...committed].filter(([key]) => Array.isArray(keys) && keys.includes(key));

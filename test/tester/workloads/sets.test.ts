@@ -24,7 +24,7 @@ function run(options: Partial<TestOptions> = {}): Promise<Outcome> {
   return runVirtual(completeOptions({ ...OPTIONS, ...options }), makeProgram);
 }
 
-function validityOf({ history }: Outcome): unknown {
+function checkValidity({ history }: Outcome): unknown {
   return checkHistory(history, { workload: "g-set" }).validity;
 }
 
@@ -32,12 +32,12 @@ describe("the g-set workload", () => {
   test("adds and reads elements, and passes with a correct node", async () => {
     const outcome = await run();
     expect(new Set(outcome.history.map(({ f }) => f))).toEqual(new Set(["add", "read"]));
-    expect(validityOf(outcome)).toBe(true);
+    expect(checkValidity(outcome)).toBe(true);
   });
 
   test("converges after partitions without being sent a topology", async () => {
     const outcome = await run({ faults: ["partition"], nemesisIntervalSeconds: 1 });
-    expect(validityOf(outcome)).toBe(true);
+    expect(checkValidity(outcome)).toBe(true);
   });
 
   test("records timeouts as indeterminate, never as failed", async () => {

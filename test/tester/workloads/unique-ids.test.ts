@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import {
   areComparable,
   ednMap,
-  keyOf,
+  toMapKey,
   readEdn,
   writeEdn,
 } from "../../../src/tester/history/edn.ts";
@@ -23,7 +23,7 @@ describe("recorded unique-ids histories", () => {
     (_name, history, result) => {
       const verdict = checkWorkload("unique-ids", history);
       const edn = workloadResults(verdict);
-      expect(keyOf(edn)).toBe(keyOf(result));
+      expect(toMapKey(edn)).toBe(toMapKey(result));
       // This is a sorted map, so the order of its entries must match too.
       expect(writeEdn(edn.get("duplicated") ?? null)).toBe(
         writeEdn(result.get("duplicated") ?? null),

@@ -40,7 +40,7 @@ async function runAndCheck(
   return checkHistory(outcome.history, { ...test, ...outcome });
 }
 
-function headlineOf({ validity, work }: Verdict): unknown {
+function getHeadline({ validity, work }: Verdict): unknown {
   return [validity, validity === true ? work.validText : work.reasons[0]?.text];
 }
 
@@ -61,14 +61,14 @@ describe("unique-ids", () => {
   const options = { workload: "unique-ids", nodes: nodeNames(2) } as const;
 
   test("passes if IDs combine the node's name with a counter", async () => {
-    expect(headlineOf(await runAndCheck(options, idGenerator(true)))).toEqual([
+    expect(getHeadline(await runAndCheck(options, idGenerator(true)))).toEqual([
       true,
       "no duplicates among 265 IDs",
     ]);
   });
 
   test("reports both nodes that returned a duplicate", async () => {
-    expect(headlineOf(await runAndCheck(options, idGenerator(false)))).toEqual([
+    expect(getHeadline(await runAndCheck(options, idGenerator(false)))).toEqual([
       false,
       expect.stringMatching(
         /^ID 0 was returned twice: by n[01] \(process [01], .* and by n[01] \(/,
@@ -93,12 +93,12 @@ function counter(isLossy: boolean): Record<string, Handler> {
 describe.each(["g-counter", "pn-counter"] as const)("%s", (workload) => {
   test("passes if every add is counted", async () => {
     expect(
-      headlineOf(await runAndCheck({ workload, concurrency: 3 }, () => counter(false))),
+      getHeadline(await runAndCheck({ workload, concurrency: 3 }, () => counter(false))),
     ).toEqual([true, "3 final reads returned the expected total"]);
   });
 
   test("reports the expected total if adds are lost", async () => {
-    expect(headlineOf(await runAndCheck({ workload }, () => counter(true)))).toEqual([
+    expect(getHeadline(await runAndCheck({ workload }, () => counter(true)))).toEqual([
       false,
       expect.stringMatching(/^expected a final value of -?\d+$/),
     ]);
@@ -149,7 +149,7 @@ describe("lin-kv", () => {
   test("passes on a single node, and exercises every operation", async () => {
     const options = { workload, concurrency: 4, rate: 100 } as const;
     const verdict = await runAndCheck(options, () => store(false));
-    expect(headlineOf(verdict)).toEqual([true, "all operations on 2 keys are linearizable"]);
+    expect(getHeadline(verdict)).toEqual([true, "all operations on 2 keys are linearizable"]);
     expect(verdict.stats.byF.map(([f, { ok }]) => [f, ok > 0])).toEqual([
       ["cas", true],
       ["read", true],
@@ -158,7 +158,7 @@ describe("lin-kv", () => {
   });
 
   test("detects an aborted update that took effect", async () => {
-    expect(headlineOf(await runAndCheck({ workload, rate: 100 }, () => store(true)))).toEqual([
+    expect(getHeadline(await runAndCheck({ workload, rate: 100 }, () => store(true)))).toEqual([
       false,
       expect.stringMatching(/^key 0 is not linearizable: n0 (?:read|acknowledged) /),
     ]);
@@ -203,7 +203,7 @@ describe.each([
   ["txn-rw-register", "G2-item"],
 ] as const)("%s", (workload, anomaly) => {
   test("passes on a single node", async () => {
-    expect(headlineOf(await runAndCheck({ workload, concurrency: 3 }, database))).toEqual([
+    expect(getHeadline(await runAndCheck({ workload, concurrency: 3 }, database))).toEqual([
       true,
       "no anomalies found under strong-serializable",
     ]);

@@ -12,9 +12,9 @@ import {
   type Message,
   type Log,
   isSendOrPoll,
-  messagesOf,
+  getMessages,
   type KafkaOperation,
-  observationsOf,
+  getObservations,
 } from "./log.ts";
 
 export interface LogAnomaly extends Anomaly {
@@ -111,7 +111,7 @@ function* findLostWrites(messages: readonly Message[], log: Log): Generator<LogA
           "max-read": reader === undefined ? null : completionToEdn(reader),
         }),
       describe: () =>
-        `${formatMessage(message)} was lost: ${formatCaller(send)} sent it and got offset ${observationsOf(send)[0]?.offset}, and ` +
+        `${formatMessage(message)} was lost: ${formatCaller(send)} sent it and got offset ${getObservations(send)[0]?.offset}, and ` +
         `${reader === undefined ? "a client" : formatCaller(reader)} polled up to offset ${log[highest]?.offset}, ` +
         "but no poll returned it.",
     };
@@ -125,7 +125,7 @@ function lastIndex({ slots }: Message): number {
 /** Finds polls of failed sends (G1a) and of unsent messages. Jepsen crashes on the latter. */
 export function* findInvalidReads(operations: readonly KafkaOperation[]): Generator<LogAnomaly> {
   for (const poll of operations.filter(({ kind }) => kind === "poll")) {
-    for (const message of messagesOf(poll)) {
+    for (const message of getMessages(poll)) {
       const { key, value, send } = message;
       const isInvalid =
         send === undefined ? message.poll === poll : poll.type === "ok" && send.type === "fail";
@@ -168,10 +168,10 @@ export function* findUnseen(
   const earlierKeys = new Set(
     acknowledged.slice(0, -1).flatMap(({ entries }) => entries.map(({ key }) => key)),
   );
-  const sent = acknowledged.filter(({ kind }) => kind === "send").flatMap(messagesOf);
+  const sent = acknowledged.filter(({ kind }) => kind === "send").flatMap(getMessages);
   const unseenMessages = new Set([
     ...sent.filter(({ isPolled }) => !isPolled),
-    ...messagesOf(last).filter(
+    ...getMessages(last).filter(
       ({ key, isPolled }) => matchJepsen && isPolled && !earlierKeys.has(key),
     ),
   ]);

@@ -28,8 +28,8 @@ import {
   buildLogs,
   isSendOrPoll,
   parseKafkaOperations,
-  messagesOf,
-  observationsOf,
+  getMessages,
+  getObservations,
   type KafkaOperation,
   type Message,
   maxOffset,
@@ -116,7 +116,7 @@ function findOffsetShift(
   const sends = operations.filter(({ kind }) => kind === "send");
   // A single poll may be the first to return every message, so each is indexed only once.
   const offsetsByPoll = new Map<KafkaOperation, ReadonlyMap<Message, Offset | undefined>>();
-  const shifted = sends.flatMap(messagesOf).flatMap((message) => {
+  const shifted = sends.flatMap(getMessages).flatMap((message) => {
     const { send, poll } = message;
     if (send === undefined || poll === undefined) return [];
     const sent = observedOffsets(send).get(message);
@@ -139,13 +139,13 @@ function findOffsetShift(
 
 /** The offset at which an operation first observed each of its messages. */
 function observedOffsets(operation: KafkaOperation): ReadonlyMap<Message, Offset | undefined> {
-  const observations = observationsOf(operation).toReversed();
+  const observations = getObservations(operation).toReversed();
   return new Map(observations.map(({ message, offset }) => [message, offset]));
 }
 
 function predictMaelstromCrash(operations: readonly KafkaOperation[]): string | undefined {
   const polls = operations.filter(({ kind }) => kind === "poll");
-  if (polls.some((poll) => messagesOf(poll).some(({ send }) => send === undefined))) {
+  if (polls.some((poll) => getMessages(poll).some(({ send }) => send === undefined))) {
     return "its checker crashes when a poll returns a message that was never sent";
   }
   const reads = polls.filter(({ type }) => type === "ok").flatMap(({ entries }) => entries);
@@ -248,7 +248,7 @@ function findWorstLag(operations: readonly KafkaOperation[]): Lag {
   };
   for (const operation of operations.filter(({ type }) => type !== "fail")) {
     const { process, invocation, completion, type, kind, keys, entries } = operation;
-    for (const { offset = NO_OFFSET, message } of observationsOf(operation)) {
+    for (const { offset = NO_OFFSET, message } of getObservations(operation)) {
       const marks = highWaterMarks.getOrInsertComputed(message.key, () => []);
       const isHigher = offset > (marks.at(-1)?.offset ?? NO_OFFSET);
       if (isHigher) marks.push({ offset, timeNs: completion.timeNs });

@@ -1,6 +1,6 @@
 /** Parses the operations of the kafka workload and reconstructs each key's log from them. */
 
-import { EdnMap, Keyword, isVector, keyOf, type Edn } from "../../history/edn.ts";
+import { EdnMap, Keyword, isVector, toMapKey, type Edn } from "../../history/edn.ts";
 import { HistoryError, toEdnLine } from "../../history/history.ts";
 import { type Call, formatProcess, formatSeconds } from "../../history/calls.ts";
 
@@ -58,12 +58,12 @@ export function isSendOrPoll({ kind }: KafkaOperation): boolean {
   return kind === "send" || kind === "poll";
 }
 
-export function observationsOf({ entries }: KafkaOperation): Observation[] {
+export function getObservations({ entries }: KafkaOperation): Observation[] {
   return entries.flatMap(({ observations }) => observations);
 }
 
-export function messagesOf(operation: KafkaOperation): Message[] {
-  return observationsOf(operation).map(({ message }) => message);
+export function getMessages(operation: KafkaOperation): Message[] {
+  return getObservations(operation).map(({ message }) => message);
 }
 
 /** `process 3 on n1 at 0.004 s`. The report turns the invocation time into a link. */
@@ -76,12 +76,12 @@ export function formatCaller({ process, node, invocation }: KafkaOperation): str
 export function parseKafkaOperations(calls: readonly Call[]): KafkaOperation[] {
   const messages = new Map<string, Message>();
   const internMessage = (key: string, value: Edn): Message =>
-    messages.getOrInsertComputed(`${key} ${keyOf(value)}`, () => {
+    messages.getOrInsertComputed(`${key} ${toMapKey(value)}`, () => {
       return { key, value, isPolled: false, slots: [] };
     });
   return calls.map((call) => {
     const operation = parseKafkaOperation(call, internMessage);
-    for (const message of messagesOf(operation)) {
+    for (const message of getMessages(operation)) {
       if (operation.kind === "send") message.send = operation;
       else message.poll ??= operation;
       message.isPolled ||= operation.kind === "poll" && operation.type === "ok";
@@ -155,7 +155,7 @@ export function buildLogs(operations: readonly KafkaOperation[]): Map<string, Lo
   const logs = new Map<string, Map<Offset, Map<Message, KafkaOperation>>>();
   for (const operation of operations) {
     const { kind, type } = operation;
-    for (const { offset, message } of observationsOf(operation)) {
+    for (const { offset, message } of getObservations(operation)) {
       const isInLog = kind === "poll" || type === "ok" || (type === "info" && message.isPolled);
       if (!isInLog || offset === undefined || offset < 0) continue;
       const log = logs.getOrInsertComputed(message.key, () => new Map());

@@ -18,7 +18,7 @@ import {
   isSendOrPoll,
   type KafkaOperation,
   type Message,
-  messagesOf,
+  getMessages,
 } from "./log.ts";
 
 type Logs = ReadonlyMap<string, Log>;
@@ -129,7 +129,7 @@ export function findCycles(operations: readonly KafkaOperation[]): LogAnomaly[] 
   const hasEdges = nodes.some(
     (node) =>
       node.invocation.index > firstCompletion ||
-      (node.kind === "poll" && messagesOf(node).some(({ send }) => send !== undefined)),
+      (node.kind === "poll" && getMessages(node).some(({ send }) => send !== undefined)),
   );
   if (!hasEdges) return [{ ...EMPTY_GRAPH, messages: [] }];
   if (nodes.flatMap(findEarlyPolls).length === 0) return [];
@@ -137,7 +137,7 @@ export function findCycles(operations: readonly KafkaOperation[]): LogAnomaly[] 
   const graph = new Graph(nodes.length);
   for (const [number, node] of nodes.entries()) {
     if (node.kind === "send") continue;
-    for (const { send } of messagesOf(node)) {
+    for (const { send } of getMessages(node)) {
       const sent = send && numbers.get(send);
       if (sent !== undefined) graph.add(sent, number, EDGE_TYPES.wr);
     }
@@ -153,7 +153,7 @@ export function findCycles(operations: readonly KafkaOperation[]): LogAnomaly[] 
 /** Finds messages whose send was invoked only after this poll completed. */
 function findEarlyPolls(poll: KafkaOperation): LogAnomaly[] {
   if (poll.kind === "send" || poll.type !== "ok") return [];
-  return messagesOf(poll).flatMap((message) => {
+  return getMessages(poll).flatMap((message) => {
     const { key, value, send } = message;
     if (send === undefined || send.invocation.index < poll.completion.index) return [];
     const steps = [

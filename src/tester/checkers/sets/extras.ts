@@ -107,7 +107,7 @@ export function findPhantoms(
       if (attempted === undefined || attempted.index > completion.index) phantoms.add(id);
     }
   }
-  return Array.from(phantoms, (id) => store.valueOf(id)).toSorted(compare);
+  return Array.from(phantoms, (id) => store.getValue(id)).toSorted(compare);
 }
 
 export function findDuplicates(
@@ -119,7 +119,7 @@ export function findDuplicates(
     counts.set(id, Math.max(count, counts.get(id) ?? 0));
   }
   return [...counts]
-    .map(([id, count]) => [store.valueOf(id), count] as const)
+    .map(([id, count]) => [store.getValue(id), count] as const)
     .toSorted(([left], [right]) => compare(left, right));
 }
 
@@ -143,7 +143,7 @@ export function findVanished(
         const seen = firstSeen.get(id);
         if (seen === undefined || seen.completion.index > delta.invocation.index) continue;
         found.push({
-          element: store.valueOf(id),
+          element: store.getValue(id),
           node,
           presentAt: seen.completion,
           missingAt: delta.completion,

@@ -104,7 +104,7 @@ export function survivingValues(
   for (const { node, type, invocation, completion } of adds) {
     // An add that is concurrent with a kill may have been applied before it.
     const isAlive = type === "ok" && (findKills(node).at(-1)?.to ?? -1) <= invocation.index;
-    if (isAlive) surviving.add(store.idOf(completion.value));
+    if (isAlive) surviving.add(store.getId(completion.value));
   }
   const survivors = incarnations.filter(({ end }) => end === Infinity);
   for (const { added } of survivors.flatMap(({ deltas }) => deltas)) {

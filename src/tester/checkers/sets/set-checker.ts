@@ -31,7 +31,7 @@ import {
   collectReads,
 } from "./incarnations.ts";
 import {
-  elementsOf,
+  getElements,
   checkSetFull,
   setFullToEdn,
   buildTimelines,
@@ -62,7 +62,7 @@ export function checkSet(input: WorkloadInput): WorkloadVerdict {
     duplicates: findDuplicates(reads, store),
     // A durable node must still return its values after a restart.
     vanished: findVanished(isDurable ? mergedNodes : incarnations, store),
-    lostWithNode: elementsOf(lostWithNode),
+    lostWithNode: getElements(lostWithNode),
     heals: measureConvergence(history, incarnations, [...expected], nodes?.length ?? concurrency),
     missing: findMissingAtEnd(mergedNodes, [...expected]),
     serverMessagesPerBroadcast:
@@ -97,7 +97,7 @@ function explainStricterVerdict({ phantoms, duplicates }: ValuesVerdict, verb: s
 
 function describeAnomalies(values: ValuesVerdict, verb: string): string[] {
   const { outcomes, lost, phantoms, duplicates, vanished } = values;
-  const sent = new Set(elementsOf(outcomes));
+  const sent = new Set(getElements(outcomes));
   const isStringified = (value: Edn): boolean =>
     typeof value === "string" && sent.has(Number(value));
   const stringified = new Set(phantoms.filter(isStringified));
@@ -109,7 +109,7 @@ function describeAnomalies(values: ValuesVerdict, verb: string): string[] {
     return `reads returned the string ${formatValue(text)}, but the client sent the number ${Number(text)}${more}`;
   });
   // A number that came back as a string was reported above, so it is neither lost nor a phantom.
-  const lostValues = elementsOf(lost).filter((value) => !stringified.has(`${value}`));
+  const lostValues = getElements(lost).filter((value) => !stringified.has(`${value}`));
   const phantomValues = phantoms.filter((value) => !stringified.has(value));
   const duplicatedValues = duplicates.map(([value]) => value);
   const lostCount =

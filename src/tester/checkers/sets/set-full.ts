@@ -97,21 +97,21 @@ export function setFullToEdn(verdict: SetFullVerdict): EdnMap {
     "duplicated-count": 0,
     "valid?": validityToEdn(validity),
     "lost-count": lost.length,
-    lost: new EdnList(elementsOf(lost)),
+    lost: new EdnList(getElements(lost)),
     "stable-count": stable.length,
     "stale-count": stale.length,
-    stale: new EdnList(elementsOf(stale)),
+    stale: new EdnList(getElements(stale)),
     "never-read-count": neverRead.length,
     "stable-latencies": quantilesToEdn(verdict.stableLatenciesMs),
     "attempt-count": outcomes.length,
     "lost-latencies": quantilesToEdn(sortedLatencies(lost)),
-    "never-read": new EdnList(elementsOf(neverRead)),
+    "never-read": new EdnList(getElements(neverRead)),
     // Jepsen's duplicate check never fires (a known bug). extras.ts has a working one.
     duplicated: new EdnMap([]),
   });
 }
 
-export function elementsOf(outcomes: readonly ElementOutcome[]): Edn[] {
+export function getElements(outcomes: readonly ElementOutcome[]): Edn[] {
   return outcomes.map(({ element }) => element);
 }
 
@@ -176,12 +176,12 @@ export function buildTimelines(
   const timelines: (Timeline | undefined)[] = store.values.map(() => undefined);
   const invocations = adds.map(({ invocation }) => invocation);
   for (const lastAttempt of invocations.toSorted((a, b) => a.index - b.index)) {
-    const id = store.idOf(lastAttempt.value);
+    const id = store.getId(lastAttempt.value);
     const firstAttempt = timelines[id]?.firstAttempt ?? lastAttempt;
     timelines[id] = { id, element: lastAttempt.value, firstAttempt, lastAttempt };
   }
   for (const { type, completion } of adds) {
-    if (type === "ok") markKnown(timelines[store.idOf(completion.value)], completion);
+    if (type === "ok") markKnown(timelines[store.getId(completion.value)], completion);
   }
   for (const { deltas } of nodes) {
     const invokedAt = Int32Array.from(deltas, ({ invocation }) => invocation.index);

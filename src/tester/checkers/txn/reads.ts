@@ -1,6 +1,6 @@
 /** Non-cycle anomalies common to lists and registers: internal, G1a, G1b and lost update. */
 
-import { EdnSymbol, ednMap, isEqual, isVector, keyOf, type Edn } from "../../history/edn.ts";
+import { EdnSymbol, ednMap, isEqual, isVector, toMapKey, type Edn } from "../../history/edn.ts";
 import { formatValue } from "../../history/text.ts";
 import { type Anomaly } from "../checker.ts";
 import { completionToEdn } from "../../history/calls.ts";
@@ -30,10 +30,10 @@ export function* internalRead(transaction: Transaction): Generator<Anomaly> {
   const state = new Map<number | string, Edn>();
   for (const [index, mop] of transaction.mops.entries()) {
     const [{ name }, key, value] = mop;
-    const expected = state.get(keyOf(key));
+    const expected = state.get(toMapKey(key));
     if (name === "append") {
       const before = expected === undefined ? [UNKNOWN_PREFIX] : isVector(expected) ? expected : [];
-      state.set(keyOf(key), [...before, value]);
+      state.set(toMapKey(key), [...before, value]);
       continue;
     }
     if (isRead(mop) && isClojureTruthy(expected) && !matches(value, expected)) {
@@ -42,7 +42,7 @@ export function* internalRead(transaction: Transaction): Generator<Anomaly> {
       yield readAnomaly("internal", { transaction, index }, what, { expected });
       return;
     }
-    state.set(keyOf(key), value);
+    state.set(toMapKey(key), value);
   }
 }
 
@@ -96,7 +96,7 @@ export function* lostUpdates({ key, committed }: Versions): Generator<Anomaly> {
     const write = accesses.findLast(({ isRead }) => !isRead);
     return read !== undefined && write !== undefined && write.index > read.index ? [read] : [];
   });
-  for (const reads of Map.groupBy(updates, ({ value }) => keyOf(value)).values()) {
+  for (const reads of Map.groupBy(updates, ({ value }) => toMapKey(value)).values()) {
     if (reads.length === 1) continue;
     const value = reads[0]?.value ?? null;
     const writers = reads.map(({ transaction }) => transaction);

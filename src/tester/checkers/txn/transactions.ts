@@ -3,7 +3,7 @@
  * key with their writers, readers and successors, and the dependencies that follow from them.
  */
 
-import { Keyword, isVector, keyOf, type Edn } from "../../history/edn.ts";
+import { Keyword, isVector, toMapKey, type Edn } from "../../history/edn.ts";
 import { formatValue } from "../../history/text.ts";
 import { HistoryError, type Operation } from "../../history/history.ts";
 import { type Call } from "../../history/calls.ts";
@@ -57,7 +57,7 @@ export function groupByKey(transactions: readonly Transaction[]): Map<number | s
   for (const transaction of transactions) {
     for (const mops of [transaction.requested, transaction.mops]) {
       for (const [, key] of mops) {
-        const use = uses.getOrInsertComputed(keyOf(key), () => ({ key, transactions: [] }));
+        const use = uses.getOrInsertComputed(toMapKey(key), () => ({ key, transactions: [] }));
         if (use.transactions.at(-1) !== transaction) use.transactions.push(transaction);
       }
     }
@@ -132,7 +132,7 @@ export class Versions {
   }
 
   of(value: Edn): Version {
-    return this.#versions.getOrInsertComputed(keyOf(value), () => {
+    return this.#versions.getOrInsertComputed(toMapKey(value), () => {
       return { value, writers: [], readers: [], successors: [], attemptCount: 0 };
     });
   }
@@ -194,7 +194,7 @@ export function isClojureTruthy(value: Edn | undefined): value is Exclude<Edn, n
 }
 
 export function hasKey([, other]: MicroOp, key: Edn): boolean {
-  return other === key || (typeof key !== "number" && keyOf(other) === keyOf(key));
+  return other === key || (typeof key !== "number" && toMapKey(other) === toMapKey(key));
 }
 
 /** The history cannot be checked, because some version cannot be traced to a single writer. */

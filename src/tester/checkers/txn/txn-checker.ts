@@ -11,7 +11,7 @@ import {
   ednMap,
   isEqual,
   isVector,
-  keyOf,
+  toMapKey,
   toJsonString,
   type Edn,
   type EdnMap,
@@ -71,7 +71,7 @@ function analyzeHistory(
   if (forbidden.has("G0-realtime")) addRealtimeOrder(transactions, graph);
   else if (forbidden.has("G0-process")) addProcessOrder(transactions, graph);
   const explain: Explain = (edgeType, source, target) => {
-    for (const name of new Set(target.mops.map(([, key]) => keyOf(key)))) {
+    for (const name of new Set(target.mops.map(([, key]) => toMapKey(key)))) {
       const use = uses.get(name);
       if (!use?.transactions.includes(source)) continue;
       const found = findDependencies(analysis.inferVersions(use)).find(

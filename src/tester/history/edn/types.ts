@@ -133,40 +133,40 @@ export function itemsOf(value: Edn): readonly Edn[] | undefined {
 }
 
 /** A key for Map and Set: two values are equal if and only if their keys are. */
-export function keyOf(value: Edn): number | string {
-  return typeof value === "number" ? value : stringKeyOf(value);
+export function toMapKey(value: Edn): number | string {
+  return typeof value === "number" ? value : toStringKey(value);
 }
 
-function stringKeyOf(value: Edn): string {
+function toStringKey(value: Edn): string {
   if (value === null || typeof value === "boolean" || typeof value === "number") return `${value}`;
   if (typeof value === "bigint") return `${value}`;
   if (typeof value === "string") return JSON.stringify(value);
-  if (value instanceof EdnSet) return `#{${value.items.map(stringKeyOf).toSorted().join(" ")}}`;
+  if (value instanceof EdnSet) return `#{${value.items.map(toStringKey).toSorted().join(" ")}}`;
   if (value instanceof EdnMap) {
-    const entries = value.entries.map(([key, item]) => `${stringKeyOf(key)} ${stringKeyOf(item)}`);
+    const entries = value.entries.map(([key, item]) => `${toStringKey(key)} ${toStringKey(item)}`);
     return `{${entries.toSorted().join(" ")}}`;
   }
   if (value instanceof Float) return `float ${value.value}`;
   if (value instanceof Keyword) return `:${JSON.stringify(value.name)}`;
   if (value instanceof EdnSymbol) return `symbol ${JSON.stringify(value.name)}`;
-  if (value instanceof Tagged) return `#${JSON.stringify(value.tag)} ${stringKeyOf(value.value)}`;
-  return `[${(itemsOf(value) ?? []).map(stringKeyOf).join(" ")}]`;
+  if (value instanceof Tagged) return `#${JSON.stringify(value.tag)} ${toStringKey(value.value)}`;
+  return `[${(itemsOf(value) ?? []).map(toStringKey).join(" ")}]`;
 }
 
 /** Removes duplicates, keeping the order of first occurrence. */
 export function distinct(values: readonly Edn[]): Edn[] {
-  return [...new Map(values.map((value) => [keyOf(value), value])).values()];
+  return [...new Map(values.map((value) => [toMapKey(value), value])).values()];
 }
 
 export function isEqual(left: Edn, right: Edn): boolean {
-  return keyOf(left) === keyOf(right);
+  return toMapKey(left) === toMapKey(right);
 }
 
 /**
  * Clojure's `compare`: nil first, numbers numerically, false before true, strings and keywords
  * lexicographically, vectors by length and then item by item. Clojure throws on values of different
  * or unordered types. This order is total, so that any history can be checked: such values are
- * ordered by the rank of their type (see `sortKey`), then by `keyOf`.
+ * ordered by the rank of their type (see `sortKey`), then by `toMapKey`.
  */
 export function compare(left: Edn, right: Edn): number {
   if (typeof left === "number" && typeof right === "number") return left - right;
@@ -205,5 +205,5 @@ function sortKey(value: Edn): readonly [rank: number, order: number | bigint | s
   if (value instanceof Float) return [2, value.value];
   if (typeof value === "string") return [3, value];
   if (value instanceof Keyword) return [4, value.name];
-  return isVector(value) ? [5, value.length] : [UNORDERED, stringKeyOf(value)];
+  return isVector(value) ? [5, value.length] : [UNORDERED, toStringKey(value)];
 }

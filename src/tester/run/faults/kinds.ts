@@ -80,7 +80,7 @@ export interface NodeControl {
   /** Has no effect unless the node is paused. */
   resume(name: string): void;
   /** A node is "starting" until it replies to `init`. */
-  stateOf(name: string): "starting" | "up" | "paused" | "down";
+  getState(name: string): "starting" | "up" | "paused" | "down";
 }
 
 /** The test options that control fault injection. */
@@ -172,7 +172,7 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
       start() {
         const kind = random.pick(pauseGroups);
         const paused = pickTargets(kind, nodes, random).filter((name) =>
-          ["up", "paused"].includes(control.stateOf(name)),
+          ["up", "paused"].includes(control.getState(name)),
         );
         for (const name of paused) control.pause(name);
         return [targetKindToEdn(kind), nodeResultsToEdn(paused, () => "paused")];
@@ -271,7 +271,7 @@ export async function restart(
   killed: readonly string[],
   reported: readonly string[] = killed,
 ): Promise<Edn> {
-  const started = new Set(killed.filter((name) => control.stateOf(name) === "down"));
+  const started = new Set(killed.filter((name) => control.getState(name) === "down"));
   await Promise.all([...started].map((name) => control.restart(name)));
   return nodeResultsToEdn(reported, (name) => (started.has(name) ? "started" : "already-running"));
 }

@@ -57,14 +57,6 @@ export const SCENARIO_FAULTS: Readonly<Record<NetworkAction, NetworkFault>> = {
 /** The `:f` of the history entries for a single dropped message. */
 export const DROP = "drop";
 
-/** `adds` describes the workload's request for adding a value, which `broadcast` steps send. */
-export function makeScenarioPlayer(
-  context: FaultContext,
-  adds: RunnableWorkload["adds"],
-): ScenarioPlayer {
-  return new ScenarioPlayer(context, adds);
-}
-
 export class ScenarioPlayer {
   readonly #context: FaultContext;
   readonly #adds: RunnableWorkload["adds"];
@@ -73,6 +65,7 @@ export class ScenarioPlayer {
   /** `drop` steps that are still waiting for their message, keyed likewise. */
   readonly #pendingDrops = new Map<string, DropAction>();
 
+  /** `adds` describes the workload's request for adding a value, which `broadcast` steps send. */
   constructor(context: FaultContext, adds: RunnableWorkload["adds"]) {
     this.#context = context;
     this.#adds = adds;
@@ -95,9 +88,9 @@ export class ScenarioPlayer {
     const { control, options } = this.#context;
     if (this.#networkFaults.size > 0) this.#heal();
     for (const [id, drop] of this.#pendingDrops) this.#finishDrop(id, drop, "no-message");
-    const paused = options.nodes.filter((node) => control.stateOf(node) === "paused");
+    const paused = options.nodes.filter((node) => control.getState(node) === "paused");
     if (paused.length > 0) this.#applyToNodes(FAULT_KINDS.pause.stopName, paused, resumeNode);
-    const down = options.nodes.filter((node) => control.stateOf(node) === "down");
+    const down = options.nodes.filter((node) => control.getState(node) === "down");
     if (down.length > 0) await this.#restart(down);
   }
 
@@ -212,13 +205,13 @@ export class ScenarioPlayer {
 type NodeAction = (control: NodeControl, node: string) => string;
 
 function killNode(control: NodeControl, node: string): string {
-  if (control.stateOf(node) === "down") return "already-down";
+  if (control.getState(node) === "down") return "already-down";
   control.kill(node);
   return "killed";
 }
 
 function pauseNode(control: NodeControl, node: string): string {
-  const state = control.stateOf(node);
+  const state = control.getState(node);
   if (state === "paused") return "already-paused";
   // A node that is down has no process to pause, and one that is starting must not miss its init timeout.
   if (state !== "up") return state;
@@ -227,7 +220,7 @@ function pauseNode(control: NodeControl, node: string): string {
 }
 
 function resumeNode(control: NodeControl, node: string): string {
-  if (control.stateOf(node) !== "paused") return "not-paused";
+  if (control.getState(node) !== "paused") return "not-paused";
   control.resume(node);
   return "resumed";
 }

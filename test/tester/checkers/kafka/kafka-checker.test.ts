@@ -14,7 +14,7 @@ import {
   Keyword,
   Tagged,
   isEqual,
-  keyOf,
+  toMapKey,
   itemsOf,
   readAllEdn,
   writeEdn,
@@ -82,7 +82,7 @@ describe("agreement with Maelstrom's kafka checker", () => {
     for (const key of ["valid?", "info-txn-causes", "worst-realtime-lag"]) {
       const ours = workloadResults(verdict).get(key);
       const theirs = result.get(key);
-      expect([key, keyOf(ours ?? null)]).toEqual([key, keyOf(theirs ?? null)]);
+      expect([key, toMapKey(ours ?? null)]).toEqual([key, toMapKey(theirs ?? null)]);
     }
   });
 

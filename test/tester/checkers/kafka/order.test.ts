@@ -7,7 +7,7 @@ import { findCycles } from "../../../../src/tester/checkers/kafka/order.ts";
 import {
   isSendOrPoll,
   parseKafkaOperations,
-  messagesOf,
+  getMessages,
   type KafkaOperation,
 } from "../../../../src/tester/checkers/kafka/log.ts";
 
@@ -41,7 +41,7 @@ function bruteForceComponents(operations: readonly KafkaOperation[]): string[] {
   const nodes = operations.filter(isSendOrPoll);
   const reaches = nodes.map((left) =>
     nodes.map((right) => {
-      const isRead = messagesOf(right).some(({ send }) => send === left && right.kind === "poll");
+      const isRead = getMessages(right).some(({ send }) => send === left && right.kind === "poll");
       const isEarlier = left.completion.index < right.invocation.index && isCompleted(right);
       return isRead || (left.type === "ok" && isEarlier);
     }),

@@ -5,7 +5,7 @@ import {
   nodeNames,
   type TestOptions,
 } from "../../../../src/tester/workloads/test-options.ts";
-import { elementsOf } from "../../../../src/tester/checkers/sets/set-full.ts";
+import { getElements } from "../../../../src/tester/checkers/sets/set-full.ts";
 import { checkHistory } from "../../../../src/tester/verdict/verdict.ts";
 import { runVirtual } from "../../../../src/tester/virtual.ts";
 import { strategyNode } from "../../node-programs.ts";
@@ -78,7 +78,7 @@ async function simulateLosses(
   const test = completeOptions({ faults: ["kill"], ...options });
   const { history } = await runVirtual(test, strategyNode(strategy));
   const { values } = checkHistory(history, { ...test, isDurable: false });
-  return { excused: values?.lostWithNode ?? [], lost: elementsOf(values?.lost ?? []) };
+  return { excused: values?.lostWithNode ?? [], lost: getElements(values?.lost ?? []) };
 }
 
 test("nodes that do not replicate lose values when they are killed", async () => {

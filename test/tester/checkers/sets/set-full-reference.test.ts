@@ -33,9 +33,9 @@ function referenceOutcome(value: number, history: readonly Operation[]): string 
     -1,
     ...reads.filter(({ shows: contains }) => !contains).map((read) => read.invocation),
   );
-  const timeOf = (index: number): number => (history[index]?.timeNs ?? -1) + 1;
+  const timeAt = (index: number): number => (history[index]?.timeNs ?? -1) + 1;
   const latencyMs = (settled: number): number =>
-    Math.trunc(Math.max(0, timeOf(settled) - (history[known]?.timeNs ?? 0)) / 1e6);
+    Math.trunc(Math.max(0, timeAt(settled) - (history[known]?.timeNs ?? 0)) / 1e6);
   if (present !== -1 && absent < present) return `stable ${latencyMs(absent)}`;
   if (known < Infinity && absent !== -1 && present < absent && known < absent) {
     return `lost ${latencyMs(present)}`;
@@ -113,14 +113,14 @@ function referenceWorkload(history: readonly Operation[]): Record<string, string
   const outcomes = new Map(
     attemptedValues(history).map((value) => [value, referenceOutcome(value, history)] as const),
   );
-  const valuesOf = (pattern: RegExp): number[] =>
+  const valuesMatching = (pattern: RegExp): number[] =>
     [...outcomes].flatMap(([value, outcome]) => (pattern.test(outcome) ? [value] : []));
-  const latenciesOf = (kind: string): string =>
+  const formatLatencies = (kind: string): string =>
     formatQuantiles([...outcomes.values()].filter((outcome) => outcome.startsWith(kind)));
-  const stable = valuesOf(/^stable/u);
-  const stale = valuesOf(/^stable [1-9]/u);
-  const lost = valuesOf(/^lost/u);
-  const neverRead = valuesOf(/^never-read/u);
+  const stable = valuesMatching(/^stable/u);
+  const stale = valuesMatching(/^stable [1-9]/u);
+  const lost = valuesMatching(/^lost/u);
+  const neverRead = valuesMatching(/^never-read/u);
   return {
     "valid?": lost.length > 0 ? "false" : stable.length > 0 ? "true" : ":unknown",
     "attempt-count": `${outcomes.size}`,
@@ -131,8 +131,8 @@ function referenceWorkload(history: readonly Operation[]): Record<string, string
     lost: `(${lost.join(" ")})`,
     "never-read-count": `${neverRead.length}`,
     "never-read": `(${neverRead.join(" ")})`,
-    "stable-latencies": latenciesOf("stable"),
-    "lost-latencies": latenciesOf("lost"),
+    "stable-latencies": formatLatencies("stable"),
+    "lost-latencies": formatLatencies("lost"),
   };
 }
 

@@ -7,7 +7,7 @@ import {
   Keyword,
   isEqual,
   isVector,
-  keyOf,
+  toMapKey,
   readEdn,
   type Edn,
 } from "../../../../src/tester/history/edn.ts";
@@ -110,10 +110,10 @@ function apply(state: Map<number | string, Edn>, transaction: Edn): boolean {
   return transaction.every((mop) => {
     if (!isVector(mop)) return false;
     const [f = null, key = null, value = null] = mop;
-    const before = state.get(keyOf(key)) ?? null;
+    const before = state.get(toMapKey(key)) ?? null;
     if (f === Keyword.of("r")) return isEqual(before, value);
     const isList = f === Keyword.of("append");
-    state.set(keyOf(key), isList ? [...(isVector(before) ? before : []), value] : value);
+    state.set(toMapKey(key), isList ? [...(isVector(before) ? before : []), value] : value);
     return true;
   });
 }

@@ -30,7 +30,7 @@ async function play(
   );
 }
 
-function pollOf(...messages: readonly number[]): Json {
+function pollReturning(...messages: readonly number[]): Json {
   return [["poll", { k: messages.map((msg) => [expect.any(Number), msg]) }]];
 }
 
@@ -70,5 +70,10 @@ test("a kafka session polls from its position, and the final polls cover what wa
   const polled = calls
     .filter(({ invocation }) => invocation.f === "poll")
     .map(({ completion }) => toJson(completion.value));
-  expect(polled).toEqual([pollOf(7), pollOf(8), pollOf(7, 8), pollOf(7, 8)]);
+  expect(polled).toEqual([
+    pollReturning(7),
+    pollReturning(8),
+    pollReturning(7, 8),
+    pollReturning(7, 8),
+  ]);
 });
