@@ -47,7 +47,7 @@ export function readValues({ host, node }: TestNode): unknown[] {
   return values;
 }
 
-/** A `MemoryHost` whose random numbers differ for each `seed`, and so does its incarnation. */
+/** A `MemoryHost` whose random numbers, and therefore its incarnation, differ for each `seed`. */
 export function seededHost(seed: number): MemoryHost {
   const host = new MemoryHost();
   for (let i = 0; i < seed; i++) host.random();

@@ -3,7 +3,7 @@
  * reader falls too far behind.
  */
 
-/** The most characters that may be queued. A burst of bad input logs a few hundred thousand. */
+/** The limit on queued characters. A burst of bad input logs a few hundred thousand. */
 const MAX_QUEUED_LENGTH = 1024 * 1024;
 
 /** How long an exiting process waits for the reader. */

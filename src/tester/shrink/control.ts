@@ -1,6 +1,6 @@
 /**
- * Maelstrom's checkers reject some tiny runs even of a correct node: one in which no cas or no read
- * succeeded, or in which no transaction depends on another. Control operations prevent that, so that
+ * Maelstrom's checkers reject a run in which no cas or no read succeeded, or in which no transaction
+ * depends on another, even if the node is correct. Control operations prevent that in tiny runs, so that
  * the command for a minimal run passes once the bug is fixed.
  */
 
@@ -37,7 +37,7 @@ function controlRequests({ options: { workload }, operations }: Plan): readonly 
   ];
 }
 
-/** Whatever such a read returns, one of the two transactions depends on the other. */
+/** True if one transaction reads a key that another writes, which always creates a dependency. */
 function hasReadOfAnotherWrite(bodies: readonly PacketContent[]): boolean {
   const steps = bodies.flatMap((body, txn) =>
     microOperations(body).map(([f, key]) => ({ txn, f, key })),

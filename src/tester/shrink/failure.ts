@@ -301,7 +301,7 @@ function setFailures({ values, isDurable }: Verdict, calls: readonly Call[]): Fa
     ...(isDurable ? values.lostWithNode : []).map((value) =>
       missing(value, `Value ${formatValue(value)} was lost when every node that had it was killed`),
     ),
-    // A vanished value counts as missing, which is how it shows in a run with only final reads.
+    // A vanished value counts as missing, which is how it appears in a run with only final reads.
     ...values.vanished.map(({ node, element }) =>
       missing(element, `${formatNode(node)} lost value ${formatValue(element)}`, node),
     ),

@@ -35,7 +35,7 @@ export const REDUCTIONS: readonly Reduction[] = [
   renumberValues,
 ];
 
-/** Edits of single steps are tried only in plans with at most this many. */
+/** Individual steps are edited only in plans with at most this many steps. */
 const MAX_FINE_GRAINED_STEPS = 12;
 
 /** Keeps only the operations that show the anomaly or lead up to it, and skips an idle start. */
@@ -119,7 +119,7 @@ function* removeSessions(plan: Plan): Generator<Plan> {
 function* shortenWaits(plan: Plan): Generator<Plan> {
   const steps = toScenario(plan);
   const lastMs = lastStepMs(plan);
-  // A node that has just been restarted needs a moment.
+  // A restarted node needs time to start up, so the wait after a restart is never removed.
   const restartTimes = steps.filter(({ action }) => action === "restart").map(({ atMs }) => atMs);
   if (restartTimes.length === 0) yield retime(plan, () => 0);
   for (const factor of lastMs > 2 * SETTLE_MS ? [SETTLE_MS / lastMs, 0.5] : []) {

@@ -164,7 +164,7 @@ const GROWTH = 4;
 
 /**
  * Parts of the recorded run: the operations that show a failure, then ever longer stretches that
- * end with its first anomaly. A failure that shows only at the end gets the start of the run.
+ * end with its first anomaly. For a failure in the final reads, the stretches begin at the run's start.
  */
 export function* excerpts(recorded: Plan, failures: readonly Failure[]): Generator<Plan> {
   const { operations } = recorded;

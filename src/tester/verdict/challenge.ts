@@ -109,7 +109,7 @@ export function checkChallenge(
   const latency = (fraction: number): number | undefined =>
     latenciesMs.length > 0 ? quantile(latenciesMs, fraction) : undefined;
   // A lagging harness inflates latencies. It also delays acknowledgements, which makes correct nodes
-  // retry, and sends fewer operations for their periodic messages to be divided by.
+  // retry, and sends fewer operations, which raises the number of messages per operation.
   const ifExceeded = lateFraction > MAX_LATE_FRACTION ? "unknown" : false;
   const limits = [
     checkLimit(

@@ -47,7 +47,7 @@ interface VerdictRecord extends Pick<Summary, "headline" | "title" | "text" | "r
   readonly hadOnlyNoOpFaults: boolean;
 }
 
-/** The summary's counts. The journal cannot supply them, because an operation may take several requests. */
+/** Taken from the summary rather than the journal, where one operation may appear as several requests. */
 interface ServerMessageCounts {
   readonly total: number;
   /** Undefined if there were no operations. */

@@ -14,7 +14,7 @@ export function partitionsNetwork(options: TestOptions): boolean {
   return willPartition(options, options.timeLimitSeconds * 1000, 0);
 }
 
-/** Returns the first seed from `options.seed` up that partitions the network for a tenth of the test. */
+/** Searches upwards from `options.seed` for a seed that partitions the network for a tenth of the test. */
 export function findPartitioningSeed(options: TestOptions): number | undefined {
   const endMs = options.timeLimitSeconds * 1000;
   for (let attempt = 0; attempt < MAX_SEED_ATTEMPTS; attempt++) {

@@ -18,7 +18,7 @@ export async function runTrial(command: TestCommand, makeNode: NodeFactory): Pro
 }
 
 interface ShrinkSetup {
-  /** Stands in for the node in real time, where the original run then takes place. */
+  /** Replaces the node in real time. If set, the original run is in real time. */
   readonly realTimeNode?: NodeFactory;
   /** Stands in for the node in the original run. */
   readonly originalNode?: NodeFactory;

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 export interface ProcessOptions {
   /** The absolute path of the executable, and its arguments. */
   readonly command: readonly [path: string, ...args: string[]];
-  /** The most that a process may write to stderr. Defaults to 512 MiB. */
+  /** The limit on a process's stderr output. Defaults to 512 MiB. */
   readonly maxLogBytes?: number;
   /** The nodes' working directory. Defaults to the system's temporary directory. */
   readonly workDir?: string | undefined;

@@ -48,7 +48,7 @@ const ERROR_HEADER =
 /** Introduces the frames of an exception that the previous one wraps. */
 const NESTED_HEADER = /^\s*(?:Caused by:|Suppressed:|\[cause\]:|--->)/u;
 
-/** The most lines between a header and the first frame, or between Python's preamble and traceback. */
+/** Maximum distance between a header and the first frame, or between Python's preamble and traceback. */
 const MAX_HEADER_LINES = 8;
 
 /** Scans one log, a line at a time, in constant memory. */

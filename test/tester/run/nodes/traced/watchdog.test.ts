@@ -9,7 +9,7 @@ interface Behaviour {
   readonly activity?: Sample["activity"];
   /** The virtual time that passes per heartbeat. */
   readonly virtualMs?: number;
-  /** What the node does between two heartbeats. */
+  /** The node's activity between two heartbeats. */
   readonly between?: (watchdog: Watchdog) => void;
 }
 
