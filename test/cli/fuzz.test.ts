@@ -51,9 +51,9 @@ test("says what it varied if there is no finding, and stores nothing", async () 
 });
 
 test("a program that cannot run in virtual time falls back, with one line that says why", async () => {
-  // It mentions makeNode, so it passes for a program built on the library.
+  // It mentions StdioHost, so it passes for a program built on the library.
   const script = join(directory, "node.js");
-  await Bun.write(script, `#!/bin/sh\n# makeNode\nexec '${executable()}'\n`);
+  await Bun.write(script, `#!/bin/sh\n# StdioHost\nexec '${executable()}'\n`);
   Bun.spawnSync(["chmod", "+x", script]);
   const args = ["--challenge", "1", "--bin", script, "--time-limit", "0", "--test-count", "1"];
   const { exitCode, output, errors } = await runCommand("fuzz", ...args);
