@@ -53,7 +53,7 @@ const HELP = `usage: eddy compare [options]
 
 Runs every strategy in virtual time, using the settings from the broadcast
 chapter of Maelstrom's tutorial, and prints a table. Latencies are stable
-latencies in ms: the time from a value's acknowledgement until every read
+latencies in ms: the time from a value's acknowledgement until every later read
 returns it.
 
 ${formatOptions(OPTIONS, 21)}

@@ -88,7 +88,7 @@ export interface ShrinkResult {
   /** The kind of failure, and how far the run was shrunk. */
   readonly heading: string;
   readonly cause: string;
-  /** The clock on which the failure shows. */
+  /** The clock on which the failure occurs. */
   readonly clock: ClockKind;
 }
 

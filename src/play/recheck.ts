@@ -1,6 +1,6 @@
 /**
  * The playground's runs of a user's node are short and have few operations, so their verdicts can mislead.
- * This file recognises those cases, and describes a second run that settles each of them.
+ * This file recognises those cases, and describes a second run that confirms or corrects the verdict.
  */
 
 import { FULL_RECOVERY_SECONDS } from "../tester/tester.ts";
@@ -72,8 +72,9 @@ function withFullRecovery(experiment: Experiment): Recheck {
 /** Timer-driven gossip sends about as much without latency as with it. A chain reaction sends far more. */
 const SURGE_FACTOR = 4;
 
-/** A latency that limits a chain reaction on any machine, and the range that hardly limits it at all. */
+/** This much latency slows a chain reaction down on any machine. */
 const THROTTLING_LATENCY_MS = 100;
+/** Up to this latency, a chain reaction runs at nearly full speed. */
 const MAX_NEGLIGIBLE_LATENCY_MS = 10;
 
 const STORM_PROGRESS =
@@ -95,7 +96,7 @@ function withOtherLatency(experiment: Experiment, first: Run): Recheck {
       const throttled = isThrottled ? first : second;
       const unthrottled = isThrottled ? second : first;
       const isSurge = unthrottled.messages.length > SURGE_FACTOR * throttled.messages.length;
-      // A slow machine has no capacity left for a surge if the storm grows even with latency.
+      // A saturated machine shows no surge, so also check whether the throttled traffic was growing.
       const isStorm = isSurge || isGrowing(throttled, isThrottled ? experiment : other);
       return isStorm ? withTimeToReachThreshold(experiment) : undefined;
     },
@@ -118,7 +119,7 @@ const SUSPECTED_STORM =
   "the nodes appear to be in a message storm, but this machine may be too slow to confirm it. " +
   "Forward a value only the first time you see it, and do not reply to replies.";
 
-/** In real time, a slow machine can keep a storm below the threshold for ever. */
+/** In real time, a slow machine can keep a storm below the threshold forever. */
 function withdrawValidVerdict(run: OwnRun): OwnRun {
   const { record, details } = run;
   if (details.clock === "virtual" || record.verdict.validity !== "valid") return run;
@@ -148,7 +149,7 @@ function afterWarmUp(experiment: Experiment): Recheck {
 /** The number of windows, at the end of a run, in which traffic is examined. */
 const WINDOW_COUNT = 8;
 
-/** Below this many messages per node, growth may only be a value reaching more of the nodes' timers. */
+/** Below this many messages per node, growth may just mean that more nodes are gossiping a value. */
 const MIN_GROWTH_MESSAGES = 50;
 
 /** True if the nodes kept sending to each other until the end. A busy machine can leave some gaps. */

@@ -1,7 +1,7 @@
 /** The jobs that the playground can request for a user's node: run a test, or shrink a failed one. */
 
 import { type RunDetails, type ServerUpdate } from "../../play/own-node.ts";
-import { formatList, toRunRecord } from "../../tester/tester.ts";
+import { formatList, toRunRecord, toSentence } from "../../tester/tester.ts";
 import { makeJournal } from "../../tester/system.ts";
 import { openPool } from "../search/pool.ts";
 import { shrinkRun, type Shrunk } from "../shrink/shrink-run.ts";
@@ -20,7 +20,7 @@ const OUT_OF_TIME =
   `No smaller run failed in the same way within ${SHRINK_SECONDS} s. To search for longer, run the test ` +
   "command under Share, and then eddy shrink with its --time option.";
 
-/** Bounds the memory that failed runs take. It covers a tab's undo history. */
+/** Bounds the memory used by failed runs, while still covering a tab's undo history. */
 const MAX_FAILED_RUNS = 24;
 
 export class Jobs {
@@ -116,9 +116,9 @@ export class Jobs {
   }
 }
 
-function describeCause({ cause, failure, failedCount, tryCount }: Shrunk): string {
+function describeCause({ plan, cause, failure, failedCount, tryCount }: Shrunk): string {
   const [symptom = ""] = failure.text.split("\n");
-  const sentence = cause || symptom.replace(/[.:]?$/u, ".");
+  const sentence = cause || toSentence(symptom.replace(/:$/u, ""), plan.options.nodes);
   if (failedCount >= tryCount) return sentence;
   return `${sentence} The failure is flaky (${failedCount} of ${tryCount} runs), so another seed may be needed.`;
 }

@@ -89,7 +89,7 @@ class LessonView {
   readonly #answer = element("div", { class: "answer", "aria-live": "polite", tabindex: -1 });
   readonly #source = element("details");
   #guess: number | string | undefined;
-  /** The answer for the lesson's own experiment. A link to a modified one never runs that. */
+  /** The answer for the unmodified experiment, which a link to a modified one never runs. */
   #original: Answer | undefined;
 
   constructor(lesson: Lesson, code: SourceCode, onGuess: () => void) {
