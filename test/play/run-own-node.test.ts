@@ -170,7 +170,7 @@ test("shrinks a run of another workload to a link that fails the same way", asyn
 test("falls back to real time, and says why, if the node cannot run in virtual time", async () => {
   const path = join(directory, "node.js");
   // It looks like a program built on eddy's library, but only runs as a shell script.
-  writeFileSync(path, "#!/bin/sh\n# makeNode\nexit 7\n", { mode: 0o755 });
+  writeFileSync(path, "#!/bin/sh\n# StdioHost\nexit 7\n", { mode: 0o755 });
   const { run, initial } = await serve("--bin", path);
   const updates: ServerUpdate[] = [];
   const { record, details } = await run(initial, (update) => updates.push(update));
