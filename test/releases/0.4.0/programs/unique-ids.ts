@@ -1,0 +1,19 @@
+/**
+ * Generates unique IDs without coordination. An ID combines the node's ID, a random incarnation
+ * number and a counter. The incarnation is needed because the counter resets when the node restarts.
+ */
+
+import { type Host, Node, StdioHost } from "eddy";
+
+export function makeNode(host: Host): Node {
+  const node = new Node(host);
+  const incarnation = node.random();
+  let counter = 0;
+  node.on("generate", (request) => {
+    counter++;
+    node.reply(request, { type: "generate_ok", id: `${node.id}-${incarnation}-${counter}` });
+  });
+  return node;
+}
+
+if (import.meta.main) await new StdioHost().run(makeNode);
