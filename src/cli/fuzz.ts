@@ -7,7 +7,13 @@ import { abortOnSignal, ExitCode, reraiseSigintOnExit } from "./exit.ts";
 import { FUZZ_OPTIONS, parseFuzzArgs, type FuzzCommand } from "./fuzz/command.ts";
 import { conclude } from "./fuzz/conclude.ts";
 import { type Finding } from "./fuzz/confirm.ts";
-import { describeTrial, exitCodeOf, printResult, toJson, type FuzzResult } from "./fuzz/output.ts";
+import {
+  describeTrial,
+  fuzzExitCode,
+  printResult,
+  toJson,
+  type FuzzResult,
+} from "./fuzz/output.ts";
 import { FOLLOW_UP_MS, Search, WIND_DOWN_MS } from "./fuzz/search.ts";
 import { formatOptions } from "./options.ts";
 import { openPool, type Pool, type Trial } from "./search/pool.ts";
@@ -69,7 +75,7 @@ export const fuzzCommand: Command = async (args) => {
     if (test.opensReport && result.path !== undefined) {
       openInBrowser(join(result.path, "report.html"));
     }
-    return exitCodeOf(result);
+    return fuzzExitCode(result);
   } catch (error) {
     return reportFailure("fuzz", error);
   }
@@ -111,7 +117,7 @@ function store(trial: Trial): string | undefined {
   }
 }
 
-/** A wrong result needs no confirmation to be worth reporting, if the search was cut short. */
+/** If the search was cut short, a wrong result is reported even though it is unconfirmed. */
 function bestFinding({ finding, pending }: Search): Finding | undefined {
   if (finding !== undefined && finding.status !== "slow") return finding;
   const evident = pending.values().find(({ failure }) => isSelfEvident(failure));
@@ -127,7 +133,7 @@ function describeProgress({ seconds }: FuzzCommand, search: Search, elapsedMs: n
   return search.finding?.status === "slow" ? `${effort}: slow convergence so far` : effort;
 }
 
-/** Prints a line on stderr without leaving the status line in it. */
+/** Clears the status line, then prints a line on stderr. */
 function note(line: string): void {
   redraw("");
   printErr(line);

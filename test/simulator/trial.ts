@@ -70,7 +70,7 @@ export async function runTrial(
   const outcome = await runVirtual(options, withEnvironment(makeProgram, trial), {
     observer: combine(monitors.map(({ observer }) => observer)),
     hasDisks,
-    // Lies can cause enough traffic to look like a message storm. limits.ts applies instead.
+    // Forged messages can cause enough traffic to look like a message storm. limits.ts applies instead.
     stormMessages: Infinity,
     log: (name, _level, text) => failures.push(`${name} logged an error: ${text}`),
   });

@@ -51,9 +51,9 @@ export const FUZZ_OPTIONS: readonly Option<FuzzSettings>[] = [
     "time budget for the search; confirming and shrinking take at most another minute",
     set("seconds", number(1, MAX_SECONDS, "seconds")),
   ),
-  defineOption("--jobs N", "the most runs at once", {
+  defineOption("--jobs N", "maximum number of concurrent runs", {
     ...set("jobs", integer(1)),
-    default: "as many as the machine can take",
+    default: "as many as the machine can sustain",
   }),
   defineOption("--real-time", "never use virtual time", set("isRealTime", enable)),
   defineOption(

@@ -54,7 +54,7 @@ export async function conclude(
   if (!isUsable) {
     return { ...unshrunk, conditions: needed, realTime: await replay(finding, timed) };
   }
-  // The shrinker may have got rid of a condition after all.
+  // The shrinker may have removed a condition that seemed necessary.
   const remaining = unusualConditions(result.trial.command, context.command.space);
   const conditions = needed.filter(({ name }) => remaining.some((other) => other.name === name));
   return { finding, shrunk: result, trial: result.trial, conditions, realTime: result.realTime };
@@ -71,7 +71,7 @@ async function neededConditions(
   // A control proves nothing about a failure that does not recur anyway.
   if (status === "seen-once") return [];
   const { space } = context.command;
-  // Another cluster or load shifts the timing, which can hide a flaky failure by mere luck.
+  // Another cluster or load shifts the timing, which can hide a flaky failure by chance.
   const conditions = unusualConditions(run, space).filter(
     ({ name }) => isReliable !== false || name === "latency" || name === "partition",
   );

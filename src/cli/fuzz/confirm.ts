@@ -1,4 +1,4 @@
-/** Reruns a suspect with the other runs stopped, to tell a bug from bad luck on a busy machine. */
+/** Reruns a suspect with the other runs stopped, to distinguish a bug from an overloaded machine. */
 
 import {
   dependsOnSpeed,
@@ -30,7 +30,7 @@ export interface Finding extends Suspect {
     | "confirmed"
     /** It recurs, but a longer recovery period cures it. */
     | "slow"
-    /** It did not recur, but the one run proves it. */
+    /** It did not recur, but a single occurrence proves a bug. */
     | "seen-once";
   /** True if every copy of the run failed again. */
   readonly isReliable?: boolean;
@@ -49,18 +49,18 @@ const MAX_COPIES = 3;
 const MAX_NODES_IN_COPIES = 10;
 
 /**
- * Returns undefined for a false alarm. With `screensFirst`, the other runs are stopped only after the
- * failure has recurred beside them.
+ * Returns undefined for a false alarm. With `shouldScreenFirst`, the other runs are stopped only after the
+ * failure has recurred while they are running.
  */
 export async function confirm(
   suspect: Suspect,
   context: RerunContext,
-  screensFirst: boolean,
+  shouldScreenFirst: boolean,
 ): Promise<Finding | undefined> {
   const { run, trial, failure } = suspect;
   const isRealTime =
     context.pool.hasRealTime && (trial.clock === "real" || dependsOnSpeed(failure));
-  // Copies would be the very load that a timeout must not be due to.
+  // A timeout gets a single rerun, because the load of several copies could itself cause one.
   const copies = isRealTime && !dependsOnSpeed(failure) ? copyCount(run, context) : 1;
   const rerun = async (variant: FuzzRun, isExclusive: boolean, signal = context.signal) => {
     const options = { isRealTime, isExclusive };
@@ -75,7 +75,8 @@ export async function confirm(
   const needsLongRun = mayRecover(failure, run) && !suspect.hadLongRecovery;
   const longRun = withLongRecovery(run, !isRealTime);
 
-  if (screensFirst && (await rerun(needsLongRun ? longRun : run, false)) === 0) return unconfirmed;
+  if (shouldScreenFirst && (await rerun(needsLongRun ? longRun : run, false)) === 0)
+    return unconfirmed;
   if (!needsLongRun) {
     const count = await rerun(run, true);
     return count > 0
@@ -91,7 +92,7 @@ export async function confirm(
   const long = rerun(longRun, true, AbortSignal.any([context.signal, stopLongRun.signal]));
   const [usualCount, longCount] = await Promise.all([usual, long]);
   if (longCount > 0) return { ...suspect, status: "confirmed", isReliable: usualCount === copies };
-  // A rare race also disappears from the long runs, so slowness must show in most of the others.
+  // A rare race may also miss the long runs, so report slowness only if most normal reruns failed.
   const isSlow = failure.kind === "missing" && usualCount > copies / 2 && !context.signal.aborted;
   if (!isSlow) return undefined;
   return { ...suspect, status: "slow", curedAfterSeconds: longRun.recoverySeconds };

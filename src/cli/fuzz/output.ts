@@ -1,12 +1,12 @@
 /** Prints the result of a search, for people and for scripts. */
 
 import { join } from "node:path";
-import { formatList, minDurationMs, pluralize } from "../../tester/tester.ts";
+import { formatList, minDurationMs, pluralize, toSentence } from "../../tester/tester.ts";
 import { ExitCode } from "../exit.ts";
 import { type Trial } from "../search/pool.ts";
 import { formatCommandLine } from "../self.ts";
 import { testArgs } from "../shrink/plan-command.ts";
-import { exitCodeOf as testExitCodeOf } from "../shrink/reproduce.ts";
+import { trialExitCode } from "../shrink/reproduce.ts";
 import { type Stream } from "../terminal.ts";
 import { formatTable, wrap } from "../text.ts";
 import { type FuzzCommand } from "./command.ts";
@@ -25,7 +25,7 @@ export interface FuzzResult {
   readonly signalExitCode: number | undefined;
 }
 
-export function exitCodeOf(result: FuzzResult): number {
+export function fuzzExitCode(result: FuzzResult): number {
   return result.signalExitCode ?? verdictCode(result);
 }
 
@@ -87,15 +87,20 @@ function headline({ finding, shrunk }: Conclusion): string {
 }
 
 const REAL_TIME_TEXTS = {
-  reproduced: "The failure was found in virtual time, and recurred in real time.",
+  reproduced: "Found in virtual time, and reproduced in real time.",
   "not-reproduced":
-    "The failure was found in virtual time, and did not recur in real time. Its schedule is rare, but legal.",
+    "Found in virtual time. It did not reproduce in real time, where this schedule is rare but possible.",
 } as const;
 
 function explain(conclusion: Conclusion, { test }: FuzzCommand): readonly string[] {
   const { finding, shrunk, trial, conditions, realTime } = conclusion;
   const { failure, status, run, runNumber, curedAfterSeconds } = finding;
-  const paragraphs = [...(shrunk?.paragraphs ?? [failure.text, "No smaller run failed in time."])];
+  const paragraphs = [
+    ...(shrunk?.paragraphs ?? [
+      toSentence(failure.text, run.nodes),
+      "No smaller run failed in time.",
+    ]),
+  ];
   if (shrunk === undefined && realTime !== undefined) paragraphs.push(REAL_TIME_TEXTS[realTime]);
   if (shrunk === undefined && status === "seen-once") {
     paragraphs.push("The failure has not recurred, which suggests a rare race.");
@@ -106,7 +111,7 @@ function explain(conclusion: Conclusion, { test }: FuzzCommand): readonly string
   if (status === "slow") {
     paragraphs.push(
       `In run ${runNumber}, the nodes had not converged after a recovery period of ` +
-        `${run.recoverySeconds} s, but had after ${curedAfterSeconds} s. Nothing worse turned up.`,
+        `${run.recoverySeconds} s, but had after ${curedAfterSeconds} s. The search found no other failure.`,
     );
   }
   if (
@@ -152,14 +157,14 @@ function reproduceCommand(conclusion: Conclusion): string {
   return formatCommandLine(args.toSpliced(1, 0, "--test-count", `${count}`));
 }
 
-/** Below this failure rate in real time, a small run takes minutes to show the bug. */
+/** Below this failure rate, a small run takes minutes of real time to reproduce the bug. */
 const MIN_FAILURE_RATE = 0.4;
 
 /** True if shrinking has turned a dependable failure into a rare one. */
 function reproducesOriginal({ finding, shrunk }: Conclusion): boolean {
   if (shrunk?.trial.clock !== "real" || finding.isReliable !== true) return false;
   const isRare = shrunk.failedCount < MIN_FAILURE_RATE * shrunk.tryCount;
-  return isRare && testExitCodeOf(finding.trial) !== ExitCode.valid;
+  return isRare && trialExitCode(finding.trial) !== ExitCode.valid;
 }
 
 function countOperations({ outcome }: Trial): number {
@@ -191,7 +196,7 @@ export function toJson(result: FuzzResult): object {
   return {
     "valid?": isComplete ? validity : null,
     fuzz: {
-      "exit-code": exitCodeOf(result),
+      "exit-code": fuzzExitCode(result),
       seed: command.test.seed,
       "run-count": search.coverage.runCount,
       "real-time-run-count": search.realTimeRunCount,

@@ -5,7 +5,7 @@ import { tokenize } from "../options.ts";
 import { OPTIONS as TEST_OPTIONS } from "../test/options.ts";
 import { type TestCommand } from "../test/settings.ts";
 
-/** Options that are written afresh for each run, or that concern only this invocation of eddy. */
+/** Options that are regenerated for each run, or that concern only this invocation of eddy. */
 const REPLACED_OPTIONS: ReadonlySet<string> = new Set([
   "challenge",
   "node-count",

@@ -18,7 +18,7 @@ import { toTestCommand } from "./run-command.ts";
 /** Confirming and shrinking may continue for this long after the search budget is spent. */
 export const FOLLOW_UP_MS = 60_000;
 
-/** These first runs start however short the budget is. The search lasts until one of them finishes. */
+/** The first few runs ignore the time budget, and the search continues until one of them finishes. */
 const MIN_RUNS = 4;
 
 /**
@@ -35,8 +35,8 @@ const QUEUED_RUNS_PER_WORKER = 3;
 const MAX_SKIPPED_RUNS = 200;
 
 /**
- * Confirming stops the other runs, which is costly in real time. So the runs that are about to finish get
- * a moment to do so, and a few suspects are confirmed together, in case one is a rare race.
+ * Confirming stops the other runs, which is costly in real time. The search therefore waits briefly for
+ * runs that are about to finish, and confirms several suspects together, in case one is a rare race.
  */
 const MAX_GATHER_MS = 3000;
 const BATCH_SIZE = 3;
@@ -73,7 +73,7 @@ export class Search {
   readonly #idle = Promise.withResolvers<void>();
   /** The cheapest suspects of each kind that wait to be confirmed. */
   readonly #backlog = new Map<FailureKind, readonly Suspect[]>();
-  /** Kinds that have stopped the other runs in vain. */
+  /** Kinds of failure for which the other runs were stopped without confirming anything. */
   readonly #falseAlarms = new Set<FailureKind>();
   #isTimeUp = false;
   #taskCount = 0;
@@ -137,7 +137,7 @@ export class Search {
       const isSideRun = isVirtual && this.#hasRoomForSideRun(index);
       const isRealTime = !isVirtual || isSideRun;
       const generated = generateRun(this.#command.space, index);
-      // Once the node is known to be slow, only a failure that outlasts a long recovery is news.
+      // Once the node is known to be slow, look only for failures that outlast a long recovery period.
       const hadLongRecovery = this.finding?.status === "slow";
       const run = hadLongRecovery ? withLongRecovery(generated, !isRealTime) : generated;
       const fits = index < MIN_RUNS || performance.now() + minDurationMs(run) < this.#deadlineMs;
@@ -158,7 +158,7 @@ export class Search {
 
   #hasRoomForSideRun(index: number): boolean {
     const { hasRealTime, concurrency } = this.#pool;
-    // With --jobs, a sleeping run takes the place of many virtual ones.
+    // With --jobs, a real-time run holds a slot that could have served many virtual ones.
     const limit = Math.min(
       REAL_TIME_RUNS_PER_WORKER * concurrency,
       Math.floor((this.#command.jobs ?? Infinity) / 2),
@@ -205,7 +205,10 @@ export class Search {
     const { signal } = this.#end;
     if (signal.aborted) return;
     const waiting = [...(this.#backlog.get(kind) ?? []), suspect];
-    this.#backlog.set(kind, waiting.toSorted((a, b) => costOf(a) - costOf(b)).slice(0, BATCH_SIZE));
+    this.#backlog.set(
+      kind,
+      waiting.toSorted((a, b) => confirmationCost(a) - confirmationCost(b)).slice(0, BATCH_SIZE),
+    );
     if (this.pending.has(kind)) return;
 
     this.pending.set(kind, suspect);
@@ -226,7 +229,8 @@ export class Search {
     const { signal } = this.#end;
     const context = { command: this.#command, pool: this.#pool, signal };
     const finding = await confirm(suspect, context, this.#falseAlarms.has(kind));
-    if (finding !== undefined && rankOf(finding) > rankOf(this.finding)) this.finding = finding;
+    if (finding !== undefined && statusRank(finding) > statusRank(this.finding))
+      this.finding = finding;
     if (finding?.status === "confirmed") this.#stop();
     else if (finding?.status === "slow" || !canStopOthersAgain(suspect))
       this.#falseAlarms.add(kind);
@@ -236,12 +240,12 @@ export class Search {
 /** Time to stop the runs and to store a finding before the follow-up period ends. */
 export const WIND_DOWN_MS = 3000;
 
-function rankOf(finding: Finding | undefined): number {
+function statusRank(finding: Finding | undefined): number {
   return finding === undefined ? 0 : STATUS_RANKS[finding.status];
 }
 
 /** Short runs are confirmed sooner, and runs with few operations shrink sooner. */
-function costOf({ trial }: Suspect): number {
+function confirmationCost({ trial }: Suspect): number {
   return trial.outcome.durationMs + COST_PER_ENTRY_MS * trial.outcome.history.length;
 }
 

@@ -102,7 +102,7 @@ async function runInRealTime(
   const outcome = await runner.run(command, {
     directory: directory.path,
     signal,
-    logged: journal.log,
+    onLog: journal.log,
     observer: {
       phase(phase) {
         if (phase === "load") onLoad();

@@ -8,7 +8,7 @@ export interface Lane {
   readonly concurrency: number;
   /** True if the command can start now without overloading the machine. */
   hasRoomFor(command: TestCommand): boolean;
-  /** Takes up its room synchronously. Resolves with undefined if aborted. */
+  /** Reserves capacity synchronously. Resolves with undefined if aborted. */
   run(command: TestCommand, options: LaneOptions): Promise<Recording | undefined>;
   /** Call only after every run has ended. */
   close(): Promise<void>;

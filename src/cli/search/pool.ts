@@ -19,22 +19,22 @@ export interface PoolOptions {
   readonly isRealTime?: boolean | undefined;
   /** Never use real time. Where the pool would fall back, it rejects with a UsageError. */
   readonly isVirtualOnly?: boolean | undefined;
-  /** The most runs at once. By default, the pool adapts to the machine. */
+  /** The maximum number of concurrent runs. By default, the pool adapts to the machine. */
   readonly jobs?: number | undefined;
-  /** Called at most once, with a sentence that says why the pool has turned to real time. */
+  /** Called at most once, with a sentence that says why the pool has fallen back to real time. */
   readonly onFallback?: (line: string) => void;
 }
 
 export interface TrialOptions {
   /** Run in real time even if the pool uses virtual time, provided that it `hasRealTime`. */
   readonly isRealTime?: boolean;
-  /** Stop every run that is not exclusive. They start afresh when the last exclusive run ends. */
+  /** Stop every run that is not exclusive. They restart when the last exclusive run ends. */
   readonly isExclusive?: boolean;
   /** Record as many events and log lines as a journal holds, for a run that is shown in full. */
   readonly isDetailed?: boolean;
   /** Fall back to real time as soon as the virtual clock trails the wall clock by this much. */
   readonly maxLagMs?: number;
-  /** Called when the run leaves the queue, and again if it has to start afresh. */
+  /** Called when the run leaves the queue, and again if it is restarted. */
   readonly onStart?: () => void;
 }
 
@@ -46,7 +46,7 @@ export interface Pool {
   /** False with `isVirtualOnly`, or for a library program that is not executable. */
   readonly hasRealTime: boolean;
   /**
-   * Runs a test of the pool's node, whatever its `isVirtual`. Resolves with undefined if aborted, once
+   * Runs a test of the pool's node, ignoring `command.isVirtual`. Resolves with undefined if aborted, once
    * the nodes have stopped. Rejects only if the harness fails.
    */
   run(
@@ -85,7 +85,7 @@ async function makeRealTimeRunner(
 }
 
 interface Job extends TrialOptions {
-  /** Jobs start in this order, also after they have been stopped. */
+  /** Jobs start in this order, even after they have been preempted. */
   readonly id: number;
   readonly command: TestCommand;
   readonly signal: AbortSignal;
@@ -175,7 +175,7 @@ class TrialPool implements Pool {
     await Promise.all([this.#real?.close(), this.#virtual?.close()]);
   }
 
-  /** Drops the aborted jobs, and starts those that there is room for, in order on each clock. */
+  /** Drops aborted jobs, then starts queued ones in order for as long as their lane has capacity. */
   #dispatch(): void {
     const isDropped = (job: Job): boolean => this.#isClosed || job.signal.aborted;
     for (const job of this.#queue.filter(isDropped)) job.result.resolve(undefined);
@@ -263,7 +263,7 @@ class TrialPool implements Pool {
     if (this.#speed.isSlowerThanRealTime) this.#fallBack(TOO_SLOW);
   }
 
-  /** Turns to real time for good. Unfinished virtual runs start afresh. */
+  /** Switches to real time permanently, and restarts the unfinished virtual runs. */
   #fallBack(reason: string): void {
     if (this.#clock === "real" || !this.hasRealTime) return;
     this.#clock = "real";

@@ -72,7 +72,7 @@ export async function record(
     directory,
     signal,
     coreIndex,
-    logged(node, text, timeMs) {
+    onLog(node, text, timeMs) {
       logCharacters += text.length + 1;
       if (logCharacters <= limits.logCharacters) logs.push({ node, text, timeMs });
     },

@@ -112,7 +112,7 @@ class WorkerProcess {
   constructor(command: TestCommand, coreIndex: number) {
     this.#child = Bun.spawn([...nodeCommand(), "search-worker"], {
       stdio: ["ignore", "ignore", "ignore"],
-      // In a process group of its own, Ctrl+C reaches it only through the pool.
+      // A separate process group keeps Ctrl+C from reaching the worker directly.
       detached: true,
       ipc: (message: WorkerReply | WorkerProgress) => {
         if (message.type === "progress") this.#onProgress?.(message.reachedMs);

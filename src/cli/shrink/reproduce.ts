@@ -18,7 +18,7 @@ export interface Reproduction {
 }
 
 /** The exit code that `eddy test` gives this run. */
-export function exitCodeOf({ outcome, checked }: Trial): number {
+export function trialExitCode({ outcome, checked }: Trial): number {
   const hasExitedEarly = outcome.violations.some(({ kind }) => kind === "early-exit");
   return hasExitedEarly ? ExitCode.failed : exitCodeFor(checked.summary.validity);
 }

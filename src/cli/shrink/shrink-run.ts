@@ -23,7 +23,7 @@ import { ExitCode } from "../exit.ts";
 import { type Pool, type Trial } from "../search/pool.ts";
 import { type TestCommand } from "../test/settings.ts";
 import { planCommand } from "./plan-command.ts";
-import { exitCodeOf, makeReproduction } from "./reproduce.ts";
+import { trialExitCode, makeReproduction } from "./reproduce.ts";
 
 export interface FailedRun {
   readonly command: TestCommand;
@@ -168,7 +168,7 @@ class Shrinker {
     if (failures.length > 0) {
       this.#fewestOperations = Math.min(this.#fewestOperations, plan.operations.length);
     }
-    return { plan, run: trial, failures, isRejected: exitCodeOf(trial) !== ExitCode.valid };
+    return { plan, run: trial, failures, isRejected: trialExitCode(trial) !== ExitCode.valid };
   }
 
   /** Replays a run from virtual time in real time. Returns undefined if it cannot, or time runs out. */

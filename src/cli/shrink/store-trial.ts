@@ -6,7 +6,7 @@ import { operationValue } from "../../tester/tester.ts";
 import { formatResults, Store, writeText } from "../../tester/system.ts";
 import { writeReportAndPlots } from "../report.ts";
 import { type Trial } from "../search/pool.ts";
-import { exitCodeOf } from "./reproduce.ts";
+import { trialExitCode } from "./reproduce.ts";
 
 /** Writes the run with its logs, report and plots to the command's store. Returns its directory. */
 export function storeTrial(trial: Trial): string {
@@ -30,7 +30,7 @@ export function storeTrial(trial: Trial): string {
   }
 
   if (checked.verdict !== undefined) store.writeResults(formatResults(checked.verdict));
-  store.writeRun({ ...checked.run, exitCode: exitCodeOf(trial) });
+  store.writeRun({ ...checked.run, exitCode: trialExitCode(trial) });
   writeReportAndPlots(store.path, checked);
   return store.path;
 }

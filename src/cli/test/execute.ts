@@ -64,7 +64,7 @@ async function runAndRecord(
   try {
     const outcome = runner.run(command, {
       directory: path,
-      logged(name, line, timeMs) {
+      onLog(name, line, timeMs) {
         journal.log(name, line, timeMs);
         if (logsStderr) progress.log(`${name}\t${line}`);
       },

@@ -75,10 +75,10 @@ const PROGRAM_ENGINE: typeof engine = {
 
 /** A node's writes call these listeners synchronously, and they may need real timers and clocks. */
 function withRealGlobals(context: RunContext): RunContext {
-  const { logged, observer } = context;
+  const { onLog, observer } = context;
   return {
     ...context,
-    logged: logged && outsideProcess(logged),
+    onLog: onLog && outsideProcess(onLog),
     observer: {
       ...observer,
       ...(observer.phase && { phase: outsideProcess(observer.phase.bind(observer)) }),
@@ -113,7 +113,7 @@ function virtualRunner(
   rejections = new Map<string, string>(),
 ): Runner {
   return {
-    async run(test, { directory, logged, observer, signal }) {
+    async run(test, { directory, onLog, observer, signal }) {
       const logDir = join(directory, "node-logs");
       mkdirSync(logDir);
       const logs = new Map(
@@ -122,7 +122,7 @@ function virtualRunner(
       function log(name: string, level: LogLevel, text: string, timeMs: number): void {
         const line = `${timeMs.toFixed(3)} ms ${level} ${text}`;
         logs.get(name)?.add(line);
-        for (const part of line.split("\n")) logged?.(name, part, timeMs);
+        for (const part of line.split("\n")) onLog?.(name, part, timeMs);
       }
       rejections.clear();
       try {

@@ -51,7 +51,7 @@ function processRunner(command: TestCommand, run: typeof runTraced): Runner {
   const needsWorkDir = command.isDurable && !isBuiltIn;
   const hasDataDir = command.nodeArgs.some((arg) => arg.startsWith("--data-dir"));
   return {
-    run(test, { directory, logged, observer, signal, coreIndex }) {
+    run(test, { directory, onLog, observer, signal, coreIndex }) {
       const logDir = resolve(directory, "node-logs");
       const dataDir = resolve(directory, "node-data");
       mkdirSync(logDir);
@@ -66,7 +66,7 @@ function processRunner(command: TestCommand, run: typeof runTraced): Runner {
           command: [...program, ...(needsDataArgs ? dataArgs : [])],
           logDir,
           workDir: needsWorkDir ? dataDir : undefined,
-          onLog: logged,
+          onLog,
           coreIndex,
         },
         { observer, signal, stormMessages: isBuiltIn ? Infinity : undefined },

@@ -13,7 +13,7 @@ export interface RunContext {
   /** The run directory. Logs go to node-logs/NAME.log, and durable nodes' files to node-data/. */
   readonly directory: string;
   /** Called for each line that a node logs. */
-  readonly logged?: LogListener | undefined;
+  readonly onLog?: LogListener | undefined;
   readonly observer: RunObserver;
   readonly signal: AbortSignal;
   /** For parallel workers: the core to which a traced run pins itself, modulo the number of cores. */

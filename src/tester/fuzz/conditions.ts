@@ -17,7 +17,7 @@ export interface Condition {
   readonly control: FuzzRun;
 }
 
-/** A fault that outlasts the last operation by this much is something that steady load never has. */
+/** Under steady load, a fault never outlasts the last operation by this much. */
 const MIN_IDLE_MS = 2000;
 
 export function unusualConditions(run: FuzzRun, { base }: SearchSpace): readonly Condition[] {
@@ -29,7 +29,7 @@ export function unusualConditions(run: FuzzRun, { base }: SearchSpace): readonly
     conditions.push({
       name: "latency",
       text:
-        latencyMs > 0 ? `a latency other than a ${latencyDistribution} ${latencyMs} ms` : "latency",
+        latencyMs > 0 ? `a latency other than ${latencyMs} ms (${latencyDistribution})` : "latency",
       args: ["--latency", `${latencyMs}`, ...distributionArgs],
       control: { ...run, latencyMs, latencyDistribution },
     });
@@ -75,7 +75,7 @@ export function unusualConditions(run: FuzzRun, { base }: SearchSpace): readonly
   return conditions;
 }
 
-/** Long enough for a common race to show, and short enough to run while the finding is shrunk. */
+/** Long enough for a common race to occur, and short enough to run while the finding is shrunk. */
 const CONTROL_SECONDS = 5;
 
 /** A short version of the user's own test. If it fails too, the failure needs no unusual condition. */

@@ -1,7 +1,7 @@
 /** Tracks what a search has varied, in constant memory. */
 
 import { formatList, pluralize } from "../history/text.ts";
-import { type Observation } from "./judge.ts";
+import { type Observation } from "./suspects.ts";
 import { clientsPerNode, usesKeys } from "./space.ts";
 
 type Range = readonly [min: number, max: number];

@@ -15,7 +15,7 @@ export interface FaultWindow {
 
 /**
  * The last fault often outlasts the operations by many seconds. A node that stops gossiping when idle,
- * gives up on retries or backs off without limit passes under steady load, but not this.
+ * gives up on retries or backs off without limit passes under steady load, but fails such a run.
  */
 const LONG_FAULT_PROBABILITY = 0.5;
 const LONG_TAILS_MS = [
@@ -46,7 +46,7 @@ export function generateFaults(
       ? random.pick(LONG_TAILS_MS)
       : TIMEOUT_TAIL_MS;
     times[times.length - 1] = spanMs + minMs + random.float() * (limitMs - minMs);
-    // The operations must fall within the fault for it to leave anything to repair.
+    // The fault must overlap the operations, or the nodes have nothing to repair.
     times[times.length - 2] = Math.max(
       times.at(-3) ?? 0,
       Math.min(times.at(-2) ?? 0, lastOperationMs / 2),

@@ -21,7 +21,7 @@ const FULL_TEST_PERIOD = 100;
 const RANDOM_LOAD_PROBABILITY = 0.25;
 const FAULT_PROBABILITY = 0.6;
 
-/** Up to a round trip that exceeds the retry timeouts that people usually choose. */
+/** The highest latencies give an RTT that exceeds common retry timeouts. */
 const LATENCIES_MS = [0, 2, 5, 10, 20, 50, 100, 150, 200, 300] as const;
 
 /** Bounds latency times node count, so that a correct node can converge within the recovery period. */

@@ -10,7 +10,7 @@ export {
   mayRecover,
   suspectsIn,
   withLongRecovery,
-} from "./judge.ts";
+} from "./suspects.ts";
 export {
   makeSearchSpace,
   minDurationMs,

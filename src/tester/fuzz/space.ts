@@ -20,7 +20,7 @@ export type Dimension =
   | "latencyDistribution"
   | "keyCount"
   | "maxTxnLength"
-  /** When faults strike and whom they hit. If fixed, they are left to the nemesis. */
+  /** The timing and targets of faults. If fixed, they are left to the nemesis. */
   | "faultSchedule"
   | "scenario";
 
@@ -55,7 +55,7 @@ export function withNodes(run: FuzzRun, nodes: readonly string[]): FuzzRun {
   return { ...run, nodes, concurrency: Math.ceil(clientsPerNode(run) * nodes.length) };
 }
 
-/** The least time that a run takes in real time. */
+/** The minimum duration of a run in real time. */
 export function minDurationMs({
   workload,
   timeLimitSeconds,

@@ -4,7 +4,7 @@
  * order of first appearance, and each read is stored as a delta from its node's previous read.
  */
 
-import { EdnMap, SharedVector, Tagged, ednMap, itemsOf, toMapKey, type Edn } from "./edn.ts";
+import { EdnMap, SharedVector, Tagged, ednMap, getItems, toMapKey, type Edn } from "./edn.ts";
 
 /** The difference between a read and its node's previous read, in value IDs. */
 interface Delta {
@@ -103,7 +103,7 @@ export class ReadStore {
   }
 
   #scanDelta(value: Edn, { ranks, size }: NodeState): Delta | undefined {
-    const items = value === null ? [] : itemsOf(value);
+    const items = value === null ? [] : getItems(value);
     if (items === undefined) return undefined;
     const added: number[] = [];
     const removed: number[] = [];
@@ -238,7 +238,7 @@ export function makeCompactReader(
     nodes.delete(Number(since));
     nodes.set(index, node);
     const idsAt = (name: string): Int32Array =>
-      toIdArray((itemsOf(map.get(name) ?? null) ?? []).map((item) => store.getId(item)));
+      toIdArray((getItems(map.get(name) ?? null) ?? []).map((item) => store.getId(item)));
     const repeated = map.mapAt("repeated")?.entries ?? [];
     return store.restore(`read ${node}`, {
       added: idsAt("new"),

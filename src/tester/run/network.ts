@@ -62,7 +62,7 @@ export interface MessageCounts {
 export interface FaultCounts {
   /** Dropped by a partition or by packet loss, or addressed to a killed node. */
   readonly dropped: number;
-  /** Duplicated. */
+  /** Delivered twice by a duplication fault. */
   readonly doubled: number;
 }
 

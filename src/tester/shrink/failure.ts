@@ -5,7 +5,7 @@
  */
 
 import { formatNode, pairCalls, type Call, type NodeName } from "../history/calls.ts";
-import { isVector, itemsOf, Keyword, toJson, type Edn, type Json } from "../history/edn.ts";
+import { isVector, getItems, Keyword, toJson, type Edn, type Json } from "../history/edn.ts";
 import { formatTimes, formatValue, pluralize } from "../history/text.ts";
 import { type Violation } from "../run/incidents.ts";
 import { findStackTraces } from "../run/nodes/stack-traces.ts";
@@ -228,14 +228,14 @@ const KAFKA_TITLES: Readonly<Record<string, string>> = {
 };
 
 function keywordsAt({ work }: Verdict, key: string): string[] {
-  return (itemsOf(work.toEdn().get(key) ?? null) ?? []).map((keyword) => `${toJson(keyword)}`);
+  return (getItems(work.toEdn().get(key) ?? null) ?? []).map((keyword) => `${toJson(keyword)}`);
 }
 
 /** Jepsen can also count a message as unseen although its send was never acknowledged. */
 function hasUnseenSend({ work }: Verdict, calls: readonly Call[]): boolean {
   const unseenKeys = work.toEdn().mapAt("unseen")?.mapAt("unseen")?.entries ?? [];
   return calls.some(({ type, invocation: { f, value } }) => {
-    const [send = null] = itemsOf(value) ?? [];
+    const [send = null] = getItems(value) ?? [];
     return (
       f === "send" && type === "ok" && unseenKeys.some(([key]) => isVector(send) && key === send[1])
     );

@@ -5,7 +5,7 @@
 
 import {
   EdnError,
-  itemsOf,
+  getItems,
   makeListReader,
   readAllEdn,
   readEdn,
@@ -103,7 +103,7 @@ class HistoryParser {
 
   /** A top-level form is one operation or a collection of them. */
   #addForm(form: Edn): void {
-    for (const item of itemsOf(form) ?? [form]) {
+    for (const item of getItems(form) ?? [form]) {
       this.#add(toOperation(item, this.operations.length));
     }
   }

@@ -1,6 +1,6 @@
 /** Parses Maelstrom's jepsen.log for the test's options and for signs that it ended abnormally. */
 
-import { EdnError, itemsOf, readAllEdn } from "../history/edn.ts";
+import { EdnError, getItems, readAllEdn } from "../history/edn.ts";
 import { printable } from "../history/text.ts";
 import { parseModels } from "../checkers/txn/models.ts";
 import { type RunMetadata } from "../verdict/checked-run.ts";
@@ -38,7 +38,7 @@ export function parseTestOptions(
 function readStringList(text: string): readonly string[] {
   try {
     const { value } = readAllEdn(text).next();
-    return (itemsOf(value ?? null) ?? []).filter((item) => typeof item === "string");
+    return (getItems(value ?? null) ?? []).filter((item) => typeof item === "string");
   } catch (error) {
     // The log was truncated in the middle of the list.
     if (error instanceof EdnError) return [];

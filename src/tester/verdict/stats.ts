@@ -9,7 +9,7 @@ import {
   ednMap,
   singleFloat,
   EdnList,
-  itemsOf,
+  getItems,
   toMapKey,
   type Edn,
   isVector,
@@ -153,7 +153,7 @@ export function checkExceptions(history: readonly Operation[]): EdnMap {
 /** The class of the outermost exception, which is the `:type` of the first entry in `:via`. */
 function exceptionClass(exception: Edn | undefined): Edn {
   const via = exception instanceof EdnMap ? exception.get("via") : undefined;
-  const [first] = itemsOf(via ?? null) ?? [];
+  const [first] = getItems(via ?? null) ?? [];
   return first instanceof EdnMap ? (first.get("type") ?? null) : null;
 }
 

@@ -6,7 +6,7 @@
  * (Maelstrom records the exception text), and final reads are marked with `:final? true`.
  */
 
-import { fromJson, isIntegerArray, itemsOf } from "../history/edn.ts";
+import { fromJson, isIntegerArray, getItems } from "../history/edn.ts";
 import { LIST } from "../run/clients.ts";
 import { checkSet } from "../checkers/sets/set-checker.ts";
 import { type Invocation } from "../run/runnable-workload.ts";
@@ -54,7 +54,7 @@ function setWorkload({ adds, key, readKey, handlesErrors }: SetProtocol): Worklo
     operations: [adds, "read"],
     // A read is invoked with nil and returns a list, or nil, which Maelstrom also accepts.
     accepts: ({ f, type, value }) =>
-      f !== "read" || value === null || (type === "ok" && itemsOf(value) !== undefined),
+      f !== "read" || value === null || (type === "ok" && getItems(value) !== undefined),
     adds: { f: adds, key },
     invocationFor: ({ type, [key]: value }) => {
       if (type === adds && (typeof value === "string" || Number.isSafeInteger(value))) {

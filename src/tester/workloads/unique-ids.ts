@@ -61,7 +61,7 @@ function checkUniqueIds({ calls }: WorkloadInput): WorkloadVerdict {
     validity: duplicates.length === 0,
     validText: `no duplicates among ${pluralize(acknowledged.length, "ID")}`,
     reasons: describeDuplicates(duplicates),
-    maelstromCrash: maelstromCrash,
+    maelstromCrash,
     toEdn: () =>
       ednMap({
         "valid?": duplicates.length === 0,
@@ -86,7 +86,7 @@ function duplicatesToEdn(duplicates: readonly Duplicate[]): EdnMap {
   return new EdnMap(listed.map(({ id, calls }) => [id, calls.length]));
 }
 
-/** A node may return one ID to every request, and the report searches the journal for each call. */
+/** Bounds the report's journal searches, because a node may return the same ID to every request. */
 const MAX_LINKED_CALLS = 8;
 
 /** Describes the duplicates in order of first appearance, with the nodes that returned them. */

@@ -10,7 +10,7 @@ function echoTest(seconds: number) {
   return parseTestArgs([...args, "--bin", executable()])!;
 }
 
-test("an exclusive run stops the others, which start afresh after it", async () => {
+test("an exclusive run stops the others, which restart after it", async () => {
   const pool = await openPool(echoTest(0), { isRealTime: true });
   const events: string[] = [];
   const restarted = Promise.withResolvers<void>();

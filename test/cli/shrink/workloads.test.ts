@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { Node, type Body } from "eddy";
 import { parseRecordedArgs } from "../../../src/cli/shrink/plan-command.ts";
-import { exitCodeOf, testCountFor } from "../../../src/cli/shrink/reproduce.ts";
+import { trialExitCode, testCountFor } from "../../../src/cli/shrink/reproduce.ts";
 import { type Shrunk } from "../../../src/cli/shrink/shrink-run.ts";
 import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
 import { expectShrunk, runTrial, shrinkInProcess } from "./in-process.ts";
@@ -59,7 +59,7 @@ async function shrink(args: string, makeNode: NodeFactory): Promise<Shrunk> {
     await shrinkInProcess(`--seed 1 --time-limit 1 --rate 50 ${args}`, makeNode),
   );
   const rerun = await runTrial(parseRecordedArgs(shrunk.reproduceArgs.slice(1)), makeNode);
-  expect(exitCodeOf(rerun)).not.toBe(0);
+  expect(trialExitCode(rerun)).not.toBe(0);
   return shrunk;
 }
 
@@ -237,7 +237,7 @@ describe("transactions", () => {
       parseRecordedArgs(reproduceArgs.slice(1)),
       registers(async () => {}),
     );
-    expect(exitCodeOf(fixed)).toBe(0);
+    expect(trialExitCode(fixed)).toBe(0);
     expect(paragraphs[0]).toContain("ping to n0 (dropped)");
     expect(reproduceArgs.join(" ")).toContain(
       "--consistency-models read-uncommitted --availability total",

@@ -23,7 +23,7 @@ function distinct<Value>(runs: readonly FuzzRun[], of: (run: FuzzRun) => Value |
   return [...new Set(runs.flatMap(of))].toSorted() as Value[];
 }
 
-function faultsOf({ scenario, faults }: FuzzRun): string[] {
+function listFaults({ scenario, faults }: FuzzRun): string[] {
   const actions = scenario.map(({ action }) => action);
   return [...faults, ...actions.filter((action) => action !== "ask" && action !== "broadcast")];
 }
@@ -67,7 +67,7 @@ test.each([
   ["--nemesis kill", ["kill", "restart"]],
   ["--nemesis partition --partition-kinds one", ["partition"]],
 ])("%s injects only %j", (line, faults) => {
-  expect(distinct(generate(line, 50), faultsOf)).toEqual(faults);
+  expect(distinct(generate(line, 50), listFaults)).toEqual(faults);
 });
 
 describe("explicit options stay fixed", () => {

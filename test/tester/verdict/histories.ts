@@ -6,7 +6,13 @@ import {
   type CheckOptions,
   type Verdict,
 } from "../../../src/tester/verdict/verdict.ts";
-import { EdnMap, itemsOf, Keyword, readAllEdn, writeEdn } from "../../../src/tester/history/edn.ts";
+import {
+  EdnMap,
+  getItems,
+  Keyword,
+  readAllEdn,
+  writeEdn,
+} from "../../../src/tester/history/edn.ts";
 import { type WorkloadVerdict } from "../../../src/tester/checkers/checker.ts";
 import { type WorkloadName } from "../../../src/tester/workloads/index.ts";
 import { toOperation, type Operation } from "../../../src/tester/history/history.ts";
@@ -57,7 +63,7 @@ export function reasonTexts({ reasons }: Pick<WorkloadVerdict, "reasons">): stri
 /** Parses a history.edn: a sequence of operation maps, or one vector of them. */
 export function readHistory(source: string | Uint8Array): readonly Operation[] {
   const forms = [...readAllEdn(Buffer.from(source).toString())].flatMap(
-    (form) => itemsOf(form) ?? [form],
+    (form) => getItems(form) ?? [form],
   );
   return forms.map(toOperation);
 }
@@ -70,7 +76,7 @@ export function workloadResults(verdict: WorkloadVerdict): EdnMap {
 /** The anomaly types that a verdict reports. */
 export function anomalyTypes(verdict: WorkloadVerdict): string[] {
   const result = workloadResults(verdict);
-  const types = itemsOf(result.get("anomaly-types") ?? result.get("error-types") ?? null) ?? [];
+  const types = getItems(result.get("anomaly-types") ?? result.get("error-types") ?? null) ?? [];
   return types.map((type) => (type instanceof Keyword ? type.name : writeEdn(type)));
 }
 

@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import {
   EdnMap,
-  itemsOf,
+  getItems,
   readAllEdn,
   writeEdn,
   type Edn,
@@ -27,7 +27,9 @@ export function readRecorded(workload: string): readonly Recorded[] {
     const name = form.get("name");
     const result = form.mapAt("result");
     if (typeof name !== "string" || result === undefined) throw new Error("Missing name or result");
-    const lines = (itemsOf(form.get("history") ?? null) ?? []).map((entry: Edn) => writeEdn(entry));
+    const lines = (getItems(form.get("history") ?? null) ?? []).map((entry: Edn) =>
+      writeEdn(entry),
+    );
     return { name, history: readHistory(lines.join("\n")), result };
   });
 }

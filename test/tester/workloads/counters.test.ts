@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import fc from "../../support/properties.ts";
-import { itemsOf, toMapKey, readEdn, writeEdn } from "../../../src/tester/history/edn.ts";
+import { getItems, toMapKey, readEdn, writeEdn } from "../../../src/tester/history/edn.ts";
 import {
   checkWorkload,
   parseShorthand,
@@ -55,8 +55,8 @@ describe("the counter checker", () => {
         const result = workloadResults(
           checkWorkload("pn-counter", parseShorthand(lines.join("\n"))),
         );
-        const acceptable = (itemsOf(result.get("acceptable") ?? null) ?? []).map(
-          (range) => itemsOf(range)?.map(Number) ?? [],
+        const acceptable = (getItems(result.get("acceptable") ?? null) ?? []).map(
+          (range) => getItems(range)?.map(Number) ?? [],
         );
         const totals = acceptable.flatMap(([low = 0, high = 0]) =>
           Array.from({ length: high - low + 1 }, (_, offset) => low + offset),

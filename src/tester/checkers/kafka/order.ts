@@ -113,7 +113,7 @@ function checkStep(logs: Logs, before: Position | undefined, after: Position): L
   ];
 }
 
-/** The highest index at which this message was the first one observed. */
+/** The message's index in its log: the last slot in which it was the first message observed. */
 function findLogIndex(message: Message): number | undefined {
   return message.slots.findLast((slot) => slot.message === message)?.index;
 }

@@ -5,7 +5,7 @@
  * node's first complete read.
  */
 
-import { EdnMap, isVector, itemsOf, type Edn } from "../../history/edn.ts";
+import { EdnMap, isVector, getItems, type Edn } from "../../history/edn.ts";
 import { HEALED } from "../../run/faults/kinds.ts";
 import { isClientOperation, type Operation } from "../../history/history.ts";
 import { type NodeName } from "../../history/calls.ts";
@@ -118,5 +118,5 @@ function findHeals(history: readonly Operation[]): Operation[] {
  */
 function isEmptyPartition(value: Edn): boolean {
   const cuts = isVector(value) ? value[1] : undefined;
-  return cuts instanceof EdnMap && cuts.entries.every(([, from]) => itemsOf(from)?.length === 0);
+  return cuts instanceof EdnMap && cuts.entries.every(([, from]) => getItems(from)?.length === 0);
 }

@@ -4,7 +4,7 @@
  * lets the checkers run in time proportional to the changes rather than to the size of the reads.
  */
 
-import { EdnMap, itemsOf, type Edn } from "../../history/edn.ts";
+import { EdnMap, getItems, type Edn } from "../../history/edn.ts";
 import { FAULT_KINDS } from "../../run/faults/kinds.ts";
 import { HistoryError, isClientOperation, type Operation } from "../../history/history.ts";
 import { valueIds, ReadStore, type SetRead } from "../../history/reads.ts";
@@ -32,7 +32,7 @@ export interface Incarnation {
   readonly deltas: ReadDelta[];
 }
 
-/** A kill took effect between two history indexes, those of the nemesis's two entries for it. */
+/** The nemesis records each kill twice. It took effect between those two history indexes. */
 interface Kill {
   readonly from: number;
   readonly to: number;
@@ -141,6 +141,6 @@ export function makeKillLookup(history: readonly Operation[]): KillLookup {
 /** Extracts node names from Jepsen's `{"n1" :killed}` or from a plain list of names. */
 function extractNodeNames(value: Edn): ReadonlySet<string> {
   if (typeof value === "string") return new Set([value]);
-  const items = value instanceof EdnMap ? value.entries.map(([key]) => key) : itemsOf(value);
+  const items = value instanceof EdnMap ? value.entries.map(([key]) => key) : getItems(value);
   return new Set((items ?? []).flatMap((item) => [...extractNodeNames(item)]));
 }

@@ -11,7 +11,7 @@ import {
   Float,
   Keyword,
   Tagged,
-  itemsOf,
+  getItems,
   type Edn,
   type EdnEntry,
 } from "./types.ts";
@@ -69,7 +69,7 @@ export function toJson(value: Edn): Json {
   if (value instanceof Keyword || value instanceof EdnSymbol) return value.name;
   if (value instanceof Tagged) return toJson(value.value);
   if (value instanceof EdnMap) return toJsonObject(value);
-  return (itemsOf(value) ?? []).map(toJson);
+  return (getItems(value) ?? []).map(toJson);
 }
 
 /** Serializes a value as JSON, the way it appears in a message. */

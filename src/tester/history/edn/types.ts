@@ -127,7 +127,7 @@ export function isVector(value: Edn): value is readonly Edn[] {
 }
 
 /** The items of a vector, a list or a set; undefined for anything else. */
-export function itemsOf(value: Edn): readonly Edn[] | undefined {
+export function getItems(value: Edn): readonly Edn[] | undefined {
   if (isVector(value)) return value;
   return value instanceof Items || value instanceof SharedVector ? value.items : undefined;
 }
@@ -150,7 +150,7 @@ function toStringKey(value: Edn): string {
   if (value instanceof Keyword) return `:${JSON.stringify(value.name)}`;
   if (value instanceof EdnSymbol) return `symbol ${JSON.stringify(value.name)}`;
   if (value instanceof Tagged) return `#${JSON.stringify(value.tag)} ${toStringKey(value.value)}`;
-  return `[${(itemsOf(value) ?? []).map(toStringKey).join(" ")}]`;
+  return `[${(getItems(value) ?? []).map(toStringKey).join(" ")}]`;
 }
 
 /** Removes duplicates, keeping the order of first occurrence. */

@@ -10,7 +10,7 @@ import {
   Float,
   Keyword,
   isVector,
-  itemsOf,
+  getItems,
   writeEdn,
   type Edn,
 } from "../../history/edn.ts";
@@ -132,7 +132,7 @@ class FaultTracker {
       for (const [endMs, nodes] of byRequestTime) this.#release(startName, nodes, endMs);
     } else {
       const allNodes = this.#startedBy(startName).flatMap(({ nodes }) => nodes);
-      for (const node of itemsOf(value)?.map(formatValue) ?? allNodes) {
+      for (const node of getItems(value)?.map(formatValue) ?? allNodes) {
         this.#stopRequestedMs.set(`${f} ${node}`, timeMs);
       }
     }
@@ -178,7 +178,7 @@ function makeFault(type: EntryType, request: Edn, result: Edn, startMs: number):
     endMs: stopName === undefined ? startMs : null,
     nodes: result instanceof EdnMap ? affectedNodes(result) : [],
     cuts: (cuts instanceof EdnMap ? cuts.entries : []).map(([receiver, sources]) => {
-      return [formatValue(receiver), (itemsOf(sources) ?? []).map(formatValue)];
+      return [formatValue(receiver), (getItems(sources) ?? []).map(formatValue)];
     }),
     ...(request instanceof Float && { probability: request.value }),
     ...(type.startName === DROP && { drop: parseDrop(request) }),

@@ -15,7 +15,7 @@ import {
   Tagged,
   isEqual,
   toMapKey,
-  itemsOf,
+  getItems,
   readAllEdn,
   writeEdn,
   type Edn,
@@ -37,7 +37,7 @@ function parseCases(source: Uint8Array): Map<string, Case> {
   const cases = [...readAllEdn(Buffer.from(source).toString())].map((form): [string, Case] => {
     if (!(form instanceof EdnMap)) throw new Error("Expected each case to be a map");
     const name = String(form.get("name"));
-    const operations = (itemsOf(form.get("history") ?? null) ?? []).map(toOperation);
+    const operations = (getItems(form.get("history") ?? null) ?? []).map(toOperation);
     const result = form.mapAt("result");
     if (result === undefined) throw new Error(`Case ${name} has no :result`);
     return [name, { name, verdict: checkWorkload("kafka", operations, NODES), result }];
@@ -62,7 +62,7 @@ function withoutTags(form: Edn): Edn {
   if (form instanceof EdnMap) {
     return new EdnMap(form.entries.map(([key, value]) => [key, withoutTags(value)]));
   }
-  return form instanceof EdnSet ? form : (itemsOf(form)?.map(withoutTags) ?? form);
+  return form instanceof EdnSet ? form : (getItems(form)?.map(withoutTags) ?? form);
 }
 
 function checkRecorded(name: string): WorkloadVerdict {

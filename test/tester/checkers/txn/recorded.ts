@@ -6,7 +6,7 @@
 import {
   EdnMap,
   Keyword,
-  itemsOf,
+  getItems,
   readAllEdn,
   type Edn,
 } from "../../../../src/tester/history/edn.ts";
@@ -46,7 +46,7 @@ export async function smallHistories(
   workload: TransactionWorkload,
   origin: "handmade" | "drawn",
 ): Promise<RecordedCase[]> {
-  const cases = (await read(`${workload}-${origin}`)).flatMap((form) => itemsOf(form) ?? [form]);
+  const cases = (await read(`${workload}-${origin}`)).flatMap((form) => getItems(form) ?? [form]);
   return cases.map((form) => {
     if (!(form instanceof EdnMap)) throw new Error("Expected each case to be a map");
     const models = form.mapAt("models") ?? form.mapAt("result")?.mapAt("models");
@@ -64,5 +64,5 @@ function parseCase(name: Edn = null, operations: Edn = null, models: Edn = null)
     }
     return [model.name, verdict] as const;
   });
-  return { name, history: (itemsOf(operations) ?? []).map(toOperation), verdicts };
+  return { name, history: (getItems(operations) ?? []).map(toOperation), verdicts };
 }

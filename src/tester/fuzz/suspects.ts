@@ -5,7 +5,7 @@
 
 import { isClient } from "../../node/message.ts";
 import { pairCalls, type Call } from "../history/calls.ts";
-import { EdnMap, itemsOf, Keyword } from "../history/edn.ts";
+import { EdnMap, getItems, Keyword } from "../history/edn.ts";
 import { type Operation } from "../history/history.ts";
 import { type NetworkEventType, type Packet } from "../run/network.ts";
 import { type Outcome } from "../run/run-test.ts";
@@ -56,7 +56,7 @@ export function isSelfEvident({ kind, type }: Failure): boolean {
   return kind === "safety" || type === "early-exit";
 }
 
-/** True if the failure shows in the final reads, so that a longer recovery period may cure it. */
+/** True if the failure is in the final reads, so that a longer recovery period may cure it. */
 export function mayRecover({ kind, type }: Failure, { workload }: TestOptions): boolean {
   return kind === "missing" || (type === "no-reply" && hasFinalPhase(workload));
 }
@@ -68,7 +68,7 @@ const MIN_VIRTUAL_LONG_RECOVERY_SECONDS = 90;
 
 /**
  * The same run with a recovery period that a slow node should find sufficient. It exceeds the time
- * limit, because exponential backoff can wait as long again as the fault lasted.
+ * limit, because exponential backoff can delay a retry for as long as the fault lasted.
  */
 export function withLongRecovery(run: FuzzRun, isVirtual: boolean): FuzzRun {
   const hasFaults = run.faults.length > 0 || run.scenario.some((step) => !("node" in step));
@@ -86,13 +86,13 @@ function hasTimedOut({ completion }: Call): boolean {
   return completion.error === NET_TIMEOUT;
 }
 
-function timeMsOf({ timeNs }: Operation): number {
+function getTimeMs({ timeNs }: Operation): number {
   return timeNs / 1e6;
 }
 
 function timedOutDuringFault({ verdict }: CheckedRun, calls: readonly Call[]): boolean {
   return calls.filter(hasTimedOut).some(({ invocation, completion }) => {
-    const middleMs = (timeMsOf(invocation) + timeMsOf(completion)) / 2;
+    const middleMs = (getTimeMs(invocation) + getTimeMs(completion)) / 2;
     return verdict?.faults.some(
       ({ startMs, endMs }) => startMs <= middleMs && middleMs <= (endMs ?? Infinity),
     );
@@ -111,7 +111,7 @@ const LATE_REPLY_MS = 5000;
 /** A node counts as working on a request if it received an RPC reply this recently. */
 const RECENT_REPLY_MS = 1000;
 
-/** True if the nodes did reply, only too late, or were still working through RPCs on a slow network. */
+/** True if the nodes replied too late, or were still working through RPCs on a slow network. */
 function isOverloaded(
   { command, outcome, events }: Observation,
   calls: readonly Call[],
@@ -122,7 +122,7 @@ function isOverloaded(
   }
   const last = calls.findLast(hasTimedOut);
   if (last === undefined || command.latencyMs <= base.latencyMs) return false;
-  const endMs = outcome.originMs + timeMsOf(last.completion);
+  const endMs = outcome.originMs + getTimeMs(last.completion);
   const startMs = endMs - RECENT_REPLY_MS - 6 * command.latencyMs;
   return events.some(({ type, dest, content, timeMs }) => {
     const isRpcReply = type === "recv" && !isClient(dest) && content["in_reply_to"] !== undefined;
@@ -145,15 +145,15 @@ function wasStillPolling(calls: readonly Call[]): boolean {
   const polls = calls.filter(({ invocation }) => invocation.isFinal && invocation.f === "poll");
   const last = polls.at(-1);
   if (last === undefined) return false;
-  const recentMs = timeMsOf(last.completion) - LATE_REPLY_MS;
+  const recentMs = getTimeMs(last.completion) - LATE_REPLY_MS;
   return polls.some((poll) => {
-    return hasTimedOut(poll) || (timeMsOf(poll.completion) > recentMs && hasMessages(poll));
+    return hasTimedOut(poll) || (getTimeMs(poll.completion) > recentMs && hasMessages(poll));
   });
 }
 
 /** A completed poll has the value `[[:poll {key [[offset message] …]}]]`. */
 function hasMessages({ completion }: Call): boolean {
-  const [step = null] = itemsOf(completion.value) ?? [];
-  const [, messages] = itemsOf(step) ?? [];
-  return messages instanceof EdnMap && messages.entries.some(([, list]) => itemsOf(list)?.length);
+  const [step = null] = getItems(completion.value) ?? [];
+  const [, messages] = getItems(step) ?? [];
+  return messages instanceof EdnMap && messages.entries.some(([, list]) => getItems(list)?.length);
 }
