@@ -17,6 +17,7 @@ import { ProcessTree } from "./process-tree.ts";
 import { type Choice, Scheduler } from "./scheduler.ts";
 import { readTrappedClock } from "./syscalls/clocks.ts";
 import { InvalidArgument, type NodeContext } from "./syscalls/handler.ts";
+import { isHousekeeping, MAX_HOUSEKEEPING_CALLS } from "./syscalls/housekeeping.ts";
 import { HANDLERS } from "./syscalls/index.ts";
 import { deletePosixTimers } from "./syscalls/timers.ts";
 import { TimerTable } from "./timer-table.ts";
@@ -40,6 +41,7 @@ export class Tracer {
   #running: Thread | undefined;
   /** Set once a heartbeat has interrupted this turn. */
   #isLongTurn = false;
+  #housekeepingCalls = 0;
 
   constructor(options: TracerOptions) {
     const { random } = options;
@@ -184,6 +186,10 @@ export class Tracer {
       case ptrace.EVENT_SECCOMP:
         thread.loadRegisters();
         thread.hasNewSyscall = true;
+        if (!isHousekeeping(thread.registers)) this.#housekeepingCalls = 0;
+        else if (++this.#housekeepingCalls <= MAX_HOUSEKEEPING_CALLS) {
+          this.#resume({ thread, reason: "runnable" });
+        }
         break;
       case ptrace.EVENT_FORK:
       case ptrace.EVENT_CLONE:

@@ -523,6 +523,16 @@ static void entropy(void) {
   puts("");
 }
 
+static void cleanup_then_entropy(void) {
+  for (int i = 0; i < 300; i++) {
+    int fd = open(program, O_RDONLY);
+    flock(fd, LOCK_SH | LOCK_NB);
+    kill(getpid(), 0);
+    close(fd);
+  }
+  entropy();
+}
+
 static void long_sleep(void) {
   int64_t start = now_ns(CLOCK_REALTIME);
   sleep(24 * HOUR_S);
@@ -564,6 +574,7 @@ static const struct {
     CASE(random_sources), CASE(entropy),         CASE(long_sleep),  CASE(write_to_full_pipe),
     CASE(timers_across_exec), CASE(after_exec),  CASE(start_time),  CASE(many_clock_reads),
     CASE(stop_itself),   CASE(duplicated_timerfd),
+    CASE(cleanup_then_entropy),
 };
 
 int main(int argc, char **argv) {

@@ -58,6 +58,10 @@ describe.if(canTrace && isInstalled("cc", "the system call tests"))("traced syst
     expect((await run("long_sleep")).stdout).toBe("86400\n");
   });
 
+  test("cleaning up files, as a JVM does, does not affect the rest of the run", async () => {
+    expect(await run("cleanup_then_entropy")).toEqual(await run("entropy"));
+  });
+
   test("the seed and the node's name determine random bytes and thread order", async () => {
     const { stdout } = await run("entropy");
     expect((await run("entropy")).stdout).toBe(stdout);

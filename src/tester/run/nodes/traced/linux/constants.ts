@@ -25,6 +25,7 @@ export const POLLPRI = 0x2;
 export const POLLOUT = 0x4;
 
 export const WNOHANG = 1;
+export const LOCK_NB = 4;
 
 /** Layout of struct sigevent. */
 export const SIGEVENT = { bytes: 64, value: 0, signal: 8, notify: 12, tid: 16 } as const;

@@ -1,7 +1,7 @@
 /** System calls that block on a single file. Writes are not intercepted: see the design doc. */
 
 import { SYS } from "../arch/index.ts";
-import { EAGAIN, ENOSYS, POLLIN } from "../linux/constants.ts";
+import { EAGAIN, ENOSYS, LOCK_NB, POLLIN } from "../linux/constants.ts";
 import { close, isAnyReady, isNonBlocking } from "../linux/files.ts";
 import { syscall } from "../linux/libc.ts";
 import { type NodeClock } from "../node-clock.ts";
@@ -12,7 +12,6 @@ import { isRandomDevice, writeRandomBytes } from "./random.ts";
 
 const STDERR_FD = 2;
 const MSG_DONTWAIT = 0x40;
-const LOCK_NB = 4;
 
 /** A lock's holder may be another node, so there is no event to wait for. */
 const LOCK_RETRY_NS = 1e6;

@@ -7,7 +7,7 @@ import { TracerLimit } from "../limit.ts";
 import { EAGAIN, SIGCHLD, SIGCONT, SIGURG, SIGWINCH, WORD_BYTES } from "../linux/constants.ts";
 import { type ProcessMemory } from "../linux/memory.ts";
 import { readSignalState } from "../linux/procfs.ts";
-import { type Observe, type Process, type Thread } from "../tracee.ts";
+import { type Observe, PASS_THROUGH, type Process, type Thread } from "../tracee.ts";
 import { type Handlers, type NodeContext } from "./handler.ts";
 import { readTime, TIMESPEC } from "./time-structs.ts";
 
@@ -16,7 +16,8 @@ const IGNORED_BY_DEFAULT = [SIGCHLD, SIGCONT, SIGURG, SIGWINCH]
   .reduce((set, bit) => set | bit);
 
 export const SIGNAL_HANDLERS: Handlers = {
-  kill: send,
+  kill: (thread, node) =>
+    thread.registers.intArgument(1) === 0 ? PASS_THROUGH : send(thread, node),
   tkill: send,
   tgkill: send,
   rt_sigqueueinfo: send,
