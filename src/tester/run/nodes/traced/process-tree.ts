@@ -66,7 +66,7 @@ export class ProcessTree {
   }
 
   /**
-   * Reaps the other threads of a process that have died. The kernel holds back the leader's exit, and
+   * Reaps the dead siblings of a thread. The kernel holds back the leader's exit, and
    * any exec, until the tracer has done so.
    */
   reapDeadSiblings(survivor: Thread): void {

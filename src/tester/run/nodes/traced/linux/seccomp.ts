@@ -22,7 +22,7 @@ const HEADER_BYTES = 2 * WORD_BYTES;
 interface Instruction {
   readonly code: number;
   readonly operand: number;
-  /** How many instructions to skip when a comparison is true, or false. */
+  /** The number of instructions to skip if the comparison is true, and if it is false. */
   readonly skipIfTrue?: number;
   readonly skipIfFalse?: number;
 }

@@ -25,8 +25,10 @@ import { buildFilter, SECCOMP_RET_TRACE } from "./seccomp.ts";
 const SHELL = "/bin/sh";
 
 /**
- * If eddy dies before it has attached, `read` sees the end of input and the shell exits. The unset
- * variables record how eddy was invoked. Even their length can shift a runtime's garbage collections.
+ * If eddy dies before it has attached, `read` sees the end of input and the shell exits.
+ *
+ * The launcher unsets the variables that record how eddy was invoked, because even their length can
+ * shift a runtime's garbage collections.
  */
 const LAUNCHER =
   'read -r attached && kill -s USR1 $$ && cd "$0" && unset _ OLDPWD SHLVL && exec "$@"';

@@ -1,4 +1,4 @@
-/** System calls that block on a single file. Writes are not intercepted: see the design doc. */
+/** System calls that block on a single file. Writes are not intercepted: see ../README.md. */
 
 import { SYS } from "../arch/index.ts";
 import { EAGAIN, ENOSYS, LOCK_NB, POLLIN } from "../linux/constants.ts";

@@ -6,7 +6,7 @@ import { type ProcessMemory, transferBuffer } from "../linux/memory.ts";
 import { MONOTONIC_ORIGIN_SECONDS, REALTIME_ORIGIN_SECONDS } from "../node-clock.ts";
 import { InvalidArgument } from "./handler.ts";
 
-/** The structs differ only in the unit of their second field. These are its size in nanoseconds. */
+/** The structs differ only in the unit of their second field. Each constant is that unit in nanoseconds. */
 export const TIMESPEC = 1;
 export const TIMEVAL = 1000;
 export type TimeFormat = typeof TIMESPEC | typeof TIMEVAL;
