@@ -22,8 +22,11 @@ import { Tracer } from "./tracer.ts";
 /** A node that started instantly would send to peers that have not joined the network yet. */
 const STARTUP_MS = 50;
 
-/** Even without jitter, nodes that seed a generator from the clock must not get the same seed. */
-const STARTUP_SPREAD_MS = 1;
+/**
+ * Real processes do not start together: 25 of them take about this long on two cores. If they did, their
+ * timers would fire in phase, and generators seeded from the clock would collide.
+ */
+const STARTUP_SPREAD_MS = 250;
 
 /** The exit codes with which the launching shell reports a failed exec. */
 const EXEC_ERRORS: Readonly<Record<number, string>> = { 126: "ENOEXEC", 127: "ENOENT" };
