@@ -1,12 +1,14 @@
 /**
- * `bun test/speed/virtual.ts`: how much faster `--virtual` runs a traced node than real time does, and
- * how closely the two agree on challenge 3d. It takes about five minutes.
+ * `bun test/speed/virtual.ts`: how much faster `--virtual` runs a traced node than real time does,
+ * how closely the two agree on challenge 3d, and how many more runs `eddy fuzz` makes.
+ * It takes about four minutes.
  */
 
 import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { checkTracing } from "../../src/tester/system.ts";
+import { runCommand } from "../support/process.ts";
 import { runTest, type TestRun } from "../traced/run.ts";
 import { RUNTIMES } from "../traced/runtimes.ts";
 
@@ -16,6 +18,7 @@ const CASES = [
 ];
 
 const VIRTUAL_ROUNDS = 3;
+const FUZZ_SECONDS = 20;
 
 interface Results {
   readonly net: { readonly servers: { readonly "msgs-per-op": number } };
@@ -26,6 +29,13 @@ function formatMetrics(run: TestRun): string {
   const { net, workload }: Results = JSON.parse(run.results);
   const messages = net.servers["msgs-per-op"].toFixed(2);
   return `${messages} messages per operation, p50 ${workload["stable-latencies"]["0.5"]} ms`;
+}
+
+async function countFuzzRuns(...args: readonly string[]): Promise<number> {
+  const search = ["--json", "--challenge", "3c", "--seed", "1", "--time", `${FUZZ_SECONDS}`];
+  const { output } = await runCommand("fuzz", ...search, ...args);
+  const result: { readonly fuzz: { readonly "run-count": number } } = JSON.parse(output);
+  return result.fuzz["run-count"];
 }
 
 const obstacle = await checkTracing();
@@ -49,4 +59,15 @@ for (const { challenge, runtime: name } of CASES) {
   console.log(`${label} ${ratio.padStart(5)}×  (${times})`);
   if (challenge !== "3d") continue;
   console.log(`  real time:    ${formatMetrics(real)}\n  virtual time: ${formatMetrics(median)}`);
+}
+
+const go = RUNTIMES.find(({ name }) => name === "Go")!;
+if (Bun.which(go.tool) !== null) {
+  const args = ["--store", directory.path, ...go.prepare(directory.path)];
+  const real = await countFuzzRuns("--real-time", ...args);
+  const virtual = await countFuzzRuns("--virtual", ...args);
+  const ratio = (virtual / real).toFixed(1).padStart(5);
+  console.log(
+    `fuzz, Go     ${ratio}×  (${real} real and ${virtual} virtual runs in ${FUZZ_SECONDS} s)`,
+  );
 }

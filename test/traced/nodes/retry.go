@@ -1,9 +1,10 @@
-// A broadcast node that sends each neighbour its unacknowledged values every 250 ms.
+// A broadcast node that sends each neighbour its unacknowledged values about every 250 ms.
 package main
 
 import (
 	"bufio"
 	"encoding/json"
+	"math/rand"
 	"os"
 	"sync"
 	"time"
@@ -83,7 +84,10 @@ func handle(message Message) {
 
 func main() {
 	go func() {
-		for range time.Tick(250 * time.Millisecond) {
+		// With a fixed period, latency would depend on the phases in which the nodes happened to start.
+		random := rand.New(rand.NewSource(time.Now().UnixNano()))
+		for {
+			time.Sleep(time.Duration(200+random.Intn(100)) * time.Millisecond)
 			mutex.Lock()
 			for neighbour, pending := range unacked {
 				if len(pending) > 0 {
