@@ -26,10 +26,10 @@ demo: dist/eddy ## build, then run a short test of 25 nodes with partitions
 		--nemesis partition --nemesis-interval 2 --recovery 5
 
 test: dist/eddy ## run the test suite
-	@# Many tests wait on child processes, so it takes six workers to keep two cores busy. They start with
+	@# Many tests wait on child processes, so it takes eight workers to keep two cores busy. They start with
 	@# the slowest files, and share loaded modules between files, as plain `bun test` does.
 	@# Most tests end before JavaScriptCore's top-tier compiler pays off, so it only costs CPU time.
-	BUN_JSC_useFTLJIT=0 $(BUN) test --parallel=6 --no-isolate --timings=test/timings.json $(ARGS)
+	BUN_JSC_useFTLJIT=0 $(BUN) test --parallel=8 --no-isolate --timings=test/timings.json $(ARGS)
 
 check: node_modules/.installed ## check types, formatting and lint rules
 	$(BUN) check
