@@ -209,6 +209,8 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     const note = page.locator(".diagram", { hasText: "Not to scale" });
     await page.fill('input[placeholder="a value"]', "7");
     await page.keyboard.press("Enter");
+    // The page may already show this note for another value, and redraws only on the next frame.
+    await page.evaluate("new Promise(requestAnimationFrame)");
     await note.waitFor();
     // Even an instantaneous trace can be played, because playback starts just before it.
     const now = page.locator(".now");
