@@ -1,4 +1,4 @@
-/** The interface between the pool and its two ways of running trials. */
+/** A lane runs trials for the pool on one kind of clock, real or virtual. */
 
 import { type TestCommand } from "../test/settings.ts";
 import { type LaneOptions, type Recording } from "./trial.ts";

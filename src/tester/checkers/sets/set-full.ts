@@ -28,7 +28,7 @@ export interface SetFullVerdict {
   readonly stable: readonly ElementOutcome[];
   /** Stable values that were absent from some read after they were known. */
   readonly stale: readonly ElementOutcome[];
-  /** Excludes excused losses. */
+  /** Excludes the values that only killed nodes held. */
   readonly lost: readonly ElementOutcome[];
   readonly neverRead: readonly ElementOutcome[];
   /** In ascending order. */
@@ -43,7 +43,7 @@ interface ElementOutcome extends Timeline {
 
 const MAX_WORST_STALE = 8;
 
-/** The result is invalid if any loss is not excused, and unknown if no value is stable. */
+/** Invalid if any value is lost, apart from those that `isExcused` accepts. Unknown if none is stable. */
 export function checkSetFull(
   timelines: Iterable<Timeline>,
   isExcused: (value: Timeline) => boolean,

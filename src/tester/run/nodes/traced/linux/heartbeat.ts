@@ -7,7 +7,7 @@ import { SYS } from "../arch/index.ts";
 import { SIGEV_THREAD_ID, SIGEVENT, TIME_BYTES, WORD_BYTES } from "./constants.ts";
 import { allocate, check, libc, syscall, writeInt64 } from "./libc.ts";
 
-/** Also bounds how long a node waits for the tracer to drain a full output pipe. */
+/** The period of the signal. It also bounds how long a node waits for the tracer to drain a full output pipe. */
 export const HEARTBEAT_MS = 10;
 
 /** A real-time signal that neither glibc nor Bun uses. */
