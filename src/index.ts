@@ -9,5 +9,5 @@ export { type ServiceName } from "./node/services.ts";
 export { StdioHost } from "./node/stdio/host.ts";
 export { type Timer } from "./node/timers.ts";
 
-// The original name of `NodeProgram`, kept for compatibility.
+// An alias of `NodeProgram`, kept for compatibility with earlier releases.
 export { type NodeProgram as Guest } from "./node/host.ts";

@@ -1,4 +1,7 @@
-/** The executable. With no arguments it runs a node, and skips loading the CLI to start faster. */
+/**
+ * The entry point of the executable. With no arguments it runs a node. The command-line interface
+ * is loaded only if there are arguments, so that a node starts faster.
+ */
 
 import { serve } from "./cli/serve.ts";
 

@@ -30,7 +30,8 @@ export {
 } from "./tester/tester.ts";
 export { MemoryHost } from "./testing/memory-host.ts";
 
-// Users type-check these sources along with their own, and TypeScript 5.9 lacks these methods.
+// TypeScript 5.9 has no types for these methods. They are declared here because a project that
+// imports this module type-checks eddy's sources along with its own.
 declare global {
   interface Map<K, V> {
     getOrInsert(key: K, value: V): V;

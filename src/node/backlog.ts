@@ -1,29 +1,33 @@
 /**
  * Tracks the input that queued up while the process was stalled, for example by SIGSTOP.
  *
- * After a long stall, the clients that sent this input have timed out and left the network, and
- * Maelstrom stops reading from a node that replies to such a client. Messages carry no timestamps,
- * so all input is treated as stale for a short window after the stall.
+ * After a long stall, the clients that sent this input have timed out and left the network. The
+ * node must not reply to them, because Maelstrom stops reading from a node that does. Messages
+ * carry no timestamps, so all input is treated as stale for a short time after the stall. That time
+ * is called the window.
  */
 
 /**
- * The shortest stall that opens the window. Maelstrom's clients time out after 5 s, which leaves
- * 500 ms to reply to the oldest request after any shorter stall.
+ * The shortest stall that opens the window. Maelstrom's clients time out after 5 s, so after any
+ * shorter stall the node still has at least 500 ms to reply to the oldest request.
  */
 export const MIN_STALL_MS = 4500;
 
 /**
- * How long the window stays open for the next chunk. A pipe holds only 64 KiB, so the rest of a
- * large backlog arrives as the sender refills it.
+ * How long the window stays open after a stall, and after each read that fills its buffer. A pipe
+ * holds only 64 KiB, so a large backlog arrives in several chunks as the sender refills the pipe.
  */
 const WINDOW_MS = 200;
 
-/** The window closes after this long even under sustained input, so that clients are served again. */
+/**
+ * The window closes after this long even under sustained input, so that clients are served again.
+ */
 const MAX_WINDOW_MS = 5000;
 
 /**
- * A gap this long while the window is open means that the process stalled again, perhaps before
- * reading anything. Must lie between BACKLOG_TICK_MS and WINDOW_MS.
+ * If the process is not seen running for this long while the window is open, it has stalled again,
+ * perhaps before reading any of the backlog. The value must lie between BACKLOG_TICK_MS and
+ * WINDOW_MS.
  */
 const MIN_REPEAT_STALL_MS = 100;
 
@@ -32,6 +36,7 @@ export const BACKLOG_TICK_MS = 50;
 
 export class Backlog {
   #closesAtMs = -Infinity;
+  /** The time beyond which the window cannot be extended. */
   #latestCloseMs = -Infinity;
 
   /** Records an interval in which the process was not seen running. */

@@ -1,6 +1,7 @@
 /**
- * Serialized envelopes: the start of a message, `{"src":"n1","dest":"n2","body":`. Formatting one
- * for every reply took 11 % of the samples in a profile of a broadcast burst, so they are cached.
+ * An envelope is the serialised start of a message, such as `{"src":"n1","dest":"n2","body":`.
+ * Envelopes are cached, because formatting one for every reply took 11% of the samples in a CPU
+ * profile of a burst of broadcasts.
  */
 
 /** The cache is bounded because clients come and go and can have any name. */
@@ -27,6 +28,7 @@ export class EnvelopeCache {
 }
 
 export function formatEnvelope(src: string, dest: string): string {
-  // `join` builds a flat string. A template would build a rope, which every flush has to traverse.
+  // `join` builds a flat string. A template literal would build a rope (a tree of substrings),
+  // which the engine would have to traverse each time output containing it is flushed.
   return ['{"src":', JSON.stringify(src), ',"dest":', JSON.stringify(dest), ',"body":'].join("");
 }

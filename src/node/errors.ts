@@ -1,4 +1,4 @@
-/** Maelstrom's error codes (its doc/protocol.md, "Errors"). */
+/** Maelstrom's error codes. See "Errors" in Maelstrom's doc/protocol.md. */
 export const ErrorCode = {
   timeout: 0,
   nodeNotFound: 1,
@@ -11,6 +11,7 @@ export const ErrorCode = {
   keyAlreadyExists: 21,
   preconditionFailed: 22,
   txnConflict: 30,
+  /** An alias of `txnConflict`. */
   transactionConflict: 30,
 } as const;
 

@@ -14,8 +14,9 @@ export interface Host {
   /**
    * Sends one message per line. Lines are separated by line feeds, with none after the last.
    *
-   * `canExpire` marks a reply to a client. A host that delays output, for example to commit to
-   * disk, withholds such a reply if the client has timed out in the meantime.
+   * `canExpire` marks a reply to a client, which must not be sent once the client has timed out. A
+   * host that delays output, for example to commit to disk, drops such a reply if the delay was too
+   * long.
    */
   write(lines: string, canExpire?: boolean): void;
 
@@ -29,8 +30,9 @@ export interface Host {
   wakeAt(timeMs: number): void;
 
   /**
-   * True while the host delivers input that may have queued up during a stall long enough for
-   * clients to time out. A host that never stalls can omit it.
+   * True while the host is delivering input that may have queued up during a long stall of the
+   * process. The clients that sent such input may have timed out, so the node does not reply to
+   * them. A host that never stalls can omit this property.
    */
   readonly isBacklog?: boolean;
 
@@ -52,7 +54,7 @@ export interface Host {
 }
 
 /**
- * Appends a record, which must not contain control characters. The host holds back all later output
+ * Appends a record, which must not contain control characters. The host delays all later output
  * until the record is durable.
  */
 export type AppendRecord = (record: string) => void;

@@ -1,4 +1,6 @@
-/** Helpers that work on JSON source text, to preserve details that `JSON.parse` loses, such as 1.0. */
+/**
+ * Helpers that work on JSON source text, to preserve details that `JSON.parse` loses, such as 1.0.
+ */
 
 import { endOfString, endOfValue, skipWhitespace } from "./scan.ts";
 
@@ -53,7 +55,9 @@ export function stripWhitespace(text: string): string {
   }
 }
 
-/** Returns the source text of the last member called `name`, if `text` is an object that has one. */
+/**
+ * Returns the source text of the last member called `name`, if `text` is an object that has one.
+ */
 function findMember(text: string, name: string): string | undefined {
   let at = skipWhitespace(text, 0);
   if (text[at] !== "{") return undefined;

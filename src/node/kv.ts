@@ -1,13 +1,14 @@
 /**
- * Clients for Maelstrom's services (its doc/services.md): three key-value stores and a timestamp
- * oracle. The services are shared by all nodes and are never crashed or partitioned.
+ * Clients for Maelstrom's services: three key-value stores and a timestamp oracle (see Maelstrom's
+ * doc/services.md). The services are shared by all nodes, and never crash or get partitioned.
  *
  *     const store = new KV(node, "lin-kv");
  *     await store.write("name", ["any", "JSON"]);
  *     await store.compareAndSet("count", 1, 2);
  *
- * Failures reject with an RpcError: `ErrorCode.keyDoesNotExist`, `ErrorCode.preconditionFailed`, or
- * `ErrorCode.timeout`, after which the outcome is indeterminate.
+ * A failed call rejects with an RpcError. Its code is `ErrorCode.keyDoesNotExist`,
+ * `ErrorCode.preconditionFailed` or `ErrorCode.timeout`. After a timeout, the operation may or may
+ * not have taken effect.
  */
 
 import { ErrorCode, RpcError } from "./errors.ts";
@@ -44,15 +45,15 @@ export class KV {
     this.#options = options;
   }
 
-  /** Reads a key. Rejects with error 20 if it does not exist. */
+  /** Reads a key. Rejects with `ErrorCode.keyDoesNotExist` if the key is missing. */
   async read(key: unknown): Promise<unknown> {
     const { value } = await this.#request({ type: "read", key });
     return value;
   }
 
   /**
-   * Reads a key that holds an integer. Resolves with `fallback`, if given, when the key does not
-   * exist. Rejects with error 13 if the value is not an integer.
+   * Reads a key that holds an integer. If the key is missing and `fallback` is given, resolves with
+   * `fallback`. Rejects with `ErrorCode.crash` if the value is not an integer.
    */
   async readInteger(key: unknown, fallback?: number): Promise<number> {
     const value = await this.read(key).catch((error: unknown) => {
@@ -71,8 +72,9 @@ export class KV {
   }
 
   /**
-   * Atomically changes a key's value from `from` to `to`. Rejects with error 22 if the key holds
-   * another value, and with error 20 if it does not exist.
+   * Atomically changes a key's value from `from` to `to`. Rejects with
+   * `ErrorCode.preconditionFailed` if the key holds another value, and with
+   * `ErrorCode.keyDoesNotExist` if the key is missing.
    */
   async compareAndSet(
     key: unknown,

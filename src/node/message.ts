@@ -1,6 +1,6 @@
 /**
- * Maelstrom's message format (its doc/protocol.md, "Messages"). `parseMessage` validates the
- * envelope once, so the rest of the node can trust it.
+ * Maelstrom's message format (see "Messages" in Maelstrom's doc/protocol.md). `parseMessage`
+ * validates the fields that all messages share, so the rest of the node can rely on them.
  */
 
 import { getErrorMessage } from "./errors.ts";
@@ -11,7 +11,7 @@ import { truncateNesting, MAX_NESTING_DEPTH } from "./nesting.ts";
 /** Longer lines are truncated in the log. */
 const MAX_EXCERPT_LENGTH = 200;
 
-/** The payload of a message. All other keys are defined by the workload. */
+/** The payload of a message. Any keys besides the three below are defined by the workload. */
 export interface Body {
   readonly type: string;
   /** Set if the sender expects a reply. Unique per sender. */
@@ -56,10 +56,12 @@ export function isClient(name: string): boolean {
 
 /**
  * Parses one line of the form `{"src", "dest", "body": {"type", …}}`, or throws a MalformedMessage.
- * A null `msg_id` or `in_reply_to` is accepted, because some serializers write absent fields as null.
+ * A null `msg_id` or `in_reply_to` is accepted, because some serialisers write absent fields as
+ * null.
  */
 export function parseMessage(line: string): Message {
-  // Truncate first: JSON.parse needs about 100 bytes of memory per level of nesting.
+  // Cut off excessive nesting before parsing, because JSON.parse needs about 100 bytes of memory
+  // per level.
   const truncated = truncateNesting(MAX_NESTING_DEPTH, line);
   const envelope = parseJson(truncated);
   if (!isObject(envelope)) throw new MalformedMessage("a message must be an object");
@@ -100,7 +102,10 @@ function describeInvalidBody(body: { readonly [key: string]: unknown }): string 
   return `${isOptionalId(body["msg_id"]) ? "in_reply_to" : "msg_id"} must be an integer below 2^53`;
 }
 
-/** `JSON.parse` rounds integers beyond 2^53, so a reply would refer to the wrong request. */
+/**
+ * True if a message ID is absent or is a safe integer. Larger integers are rejected because
+ * `JSON.parse` rounds them, so a reply would refer to the wrong request.
+ */
 function isOptionalId(value: unknown): boolean {
   return value === undefined || value === null || Number.isSafeInteger(value);
 }

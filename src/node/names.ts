@@ -18,8 +18,8 @@ export function compareNames(a: string, b: string): number {
 }
 
 /**
- * The last result of `parseNames`, shared by all nodes in this process. Without it, a simulated
- * cluster of 10,000 nodes would hold 100 million names.
+ * The last result of `parseNames`, shared by all nodes in this process. If each node kept its own
+ * copy, a simulated cluster of 10,000 nodes would hold 100 million names.
  */
 let cached = NO_NAMES;
 

@@ -36,7 +36,10 @@ export interface RpcOptions {
 /** The same timeout as Maelstrom's clients use. */
 const DEFAULT_RPC_TIMEOUT_MS = 5000;
 
-/** A failed init cannot be retried, because the listeners that succeeded would run twice. */
+/**
+ * The error text for requests that arrive after `init` has failed. A failed `init` cannot be
+ * retried, because the `onInit` listeners that succeeded would run twice.
+ */
 const INIT_FAILED = "this node failed to initialize; restart its process";
 
 export class Node {
@@ -48,7 +51,7 @@ export class Node {
 
   #id: string | undefined;
   #names: Names = NO_NAMES;
-  /** Set once every `onInit` listener has returned. Stays false for good if one throws. */
+  /** Set once every `onInit` listener has returned. If a listener throws, it is never set. */
   #isInitialized = false;
   #isUp = false;
   #wasUp = false;
@@ -95,16 +98,17 @@ export class Node {
   /**
    * True once every node is known to have joined the network.
    *
-   * Maelstrom adds nodes one at a time, and stops reading from a node that sends to a peer too
-   * early. It sends only `init` until all have joined, so any other message proves that they have.
+   * Maelstrom adds nodes to the network one at a time, and stops reading from a node that sends to
+   * a peer that has not joined yet. Until all nodes have joined, Maelstrom sends only `init`
+   * messages. Receiving any other message therefore proves that the cluster is up.
    */
   get isUp(): boolean {
     return this.#isUp;
   }
 
   /**
-   * Declares that an earlier incarnation saw the cluster up, so this one may send as soon as it has
-   * replied to `init`. Call it from an `onInit` listener.
+   * Declares that the cluster was already up before this node restarted, so the node may send as
+   * soon as it has replied to `init`. Call it from an `onInit` listener.
    */
   wasUp(): void {
     this.#wasUp = true;
@@ -120,7 +124,10 @@ export class Node {
     return this.#host.random();
   }
 
-  /** Registers the handler for a message type. Throws if there is one already, as for `init`. */
+  /**
+   * Registers the handler for a message type. Throws if the type already has a handler. `init` has
+   * a built-in handler, so use `onInit` for it.
+   */
   on(type: string, handler: Handler): void {
     if (this.#handlers.has(type)) throw new Error(`A handler for ${type} is already registered`);
     this.#handlers.set(type, handler);
@@ -134,15 +141,18 @@ export class Node {
     this.#initListeners.push(listener);
   }
 
-  /** Calls `listener` when `isUp` becomes true, before the message that proved it is handled. */
+  /**
+   * Calls `listener` when `isUp` becomes true. If a message caused the change, the listener runs
+   * before that message is handled.
+   */
   onUp(listener: () => void): void {
     this.#upListeners.push(listener);
   }
 
   /**
-   * Opens this node's durable storage and replays the records of earlier incarnations through
-   * `restore`. Returns a function that appends a record, or undefined if the host has no storage.
-   * Call it from an `onInit` listener.
+   * Opens this node's durable storage, and calls `restore` with each record saved before the node
+   * last stopped. Returns a function that appends a record, or undefined if the host has no
+   * storage. Call it from an `onInit` listener.
    */
   openDisk(restore: (record: string) => void): AppendRecord | undefined {
     return this.#host.openDisk?.(this.id, this.nodeIds, restore);
@@ -150,8 +160,8 @@ export class Node {
 
   /**
    * Sends a body, given as an object or as JSON, to one or more destinations. Throws if a
-   * destination is neither a node nor a service, or if the cluster is not up yet: in both cases
-   * Maelstrom would stop reading from this node.
+   * destination is neither a node nor a service, or if the cluster is not up yet. Sending in either
+   * case would make Maelstrom stop reading from this node.
    */
   send(dest: string | Iterable<string>, body: Body | string): void {
     const json = serialize(body);
@@ -159,7 +169,7 @@ export class Node {
       this.#write(`${this.#sendEnvelope(dest)}${json}}`, false);
       return;
     }
-    // All lines end alike, so the ending is built once and shared.
+    // The lines differ only in their envelope (`src` and `dest`), so the rest is built once.
     const lineEnd = `${json}}\n`;
     let lines = "";
     for (const name of dest) {
@@ -171,7 +181,8 @@ export class Node {
 
   /**
    * Replies to a request with a body, given as an object or as JSON. Sends nothing if the request
-   * has no `msg_id` or has expired. Throws on a second reply to the same request.
+   * has no `msg_id`, or if its client may have timed out (see `Message.isExpired`). Throws on a
+   * second reply to the same request.
    */
   reply(request: Message, body: Body | string): void {
     const json = serialize(body);
@@ -181,8 +192,8 @@ export class Node {
   }
 
   /**
-   * Like `reply`, for a body whose JSON is `head`, `bytes` and `tail` concatenated. This avoids
-   * copying a large payload that is already encoded.
+   * Like `reply`, for a body whose JSON is the concatenation of `head`, `bytes` and `tail`. This
+   * avoids copying a large payload that is already encoded.
    */
   replyAround(request: Message, head: string, bytes: Uint8Array, tail: string): void {
     if (!this.#claimReply(request)) return;
@@ -325,7 +336,10 @@ export class Node {
     }
   }
 
-  /** A separate method, because a closure in `#dispatch` would allocate a scope for every message. */
+  /**
+   * Reports the failure of an async handler. This is a separate method because a closure inside
+   * `#dispatch` would allocate a scope for every message.
+   */
   #failOnRejection(message: Message, result: Promise<void>): void {
     result.catch((error: unknown) => this.#fail(message, error));
   }
@@ -390,7 +404,10 @@ export class Node {
     return envelope;
   }
 
-  /** Before `init`, the node replies under the name that the request was addressed to. */
+  /**
+   * Returns the envelope for a reply. Before `init` the node has no name, so it uses the name to
+   * which the request was addressed.
+   */
   #replyEnvelope({ src, dest }: Message): string {
     return this.#replyEnvelopes?.get(src) ?? formatEnvelope(dest, src);
   }
@@ -414,7 +431,10 @@ export class Node {
   }
 }
 
-/** True for client requests, which time out after 5 s. The client that sends `init` waits longer. */
+/**
+ * True for a request whose sender gives up after 5 s. That applies to every client request except
+ * `init`, which has a longer timeout.
+ */
 function canExpire({ src, body }: Message): boolean {
   return isClient(src) && body.type !== "init";
 }

@@ -8,7 +8,7 @@ const CLOSE_BRACE = 125;
 /** Setting this bit maps `[` to `{` and `]` to `}`, so one comparison matches both. */
 const BRACE_BIT = 32;
 
-/** Matches just past a number, `true`, `false` or `null`. */
+/** Matches the position at which a number, `true`, `false` or `null` ends. */
 const END_OF_SCALAR = /[\s,\]}]|$/u;
 
 /** True for the character code of `[` or `{`. */

@@ -1,4 +1,4 @@
-/** The built-in services on Maelstrom's network (its doc/services.md). */
+/** The built-in services on Maelstrom's network. See Maelstrom's doc/services.md. */
 
 import { isClient } from "./message.ts";
 

@@ -38,8 +38,8 @@ export class Timers {
   }
 
   /**
-   * Fires the timers that are due at `nowMs`. Timers set by their callbacks wait for the next call,
-   * even if already due, which guarantees termination.
+   * Fires the timers that are due at `nowMs`. A timer that a callback sets does not fire until the
+   * next call, even if it is already due. This guarantees that the loop terminates.
    */
   run(nowMs: number, onError: (error: unknown) => void): void {
     const sequenceLimit = this.#sequence;
@@ -52,7 +52,10 @@ export class Timers {
     }
   }
 
-  /** Fires the earliest timer, whether or not it is due. Missed periods are skipped. */
+  /**
+   * Fires the earliest timer, whether or not it is due. A periodic timer is rescheduled, skipping
+   * any periods that it has missed.
+   */
   runNext(nowMs: number): void {
     const entry = this.#queue.take();
     if (entry !== undefined && entry.periodMs > 0) {

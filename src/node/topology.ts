@@ -1,6 +1,6 @@
 /**
- * Maelstrom's broadcast topologies (its workload/broadcast.clj). Each function maps every node to
- * its neighbours, listed in the same order as in Maelstrom.
+ * Maelstrom's broadcast topologies (see Maelstrom's workload/broadcast.clj). Each function maps
+ * every node to its neighbours, listed in the same order as in Maelstrom.
  */
 
 export type Topology = ReadonlyMap<string, readonly string[]>;

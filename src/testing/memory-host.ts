@@ -12,7 +12,10 @@ export class MemoryHost implements Host {
   readonly logged: string[] = [];
   nowMs = 0;
   isBacklog = false;
-  /** Durable records, or undefined for no storage. Pass them to a new host to simulate a restart. */
+  /**
+   * The records in durable storage, or undefined if there is no storage. To simulate a restart,
+   * assign the same array to a new host.
+   */
   disk: string[] | undefined;
   /** The requested wake-up time, or Infinity if there is none. */
   wakeMs: number = Infinity;

@@ -1,3 +1,8 @@
+/**
+ * After a long stall, `Backlog` opens a window: a short time during which input is treated as
+ * stale, because it may have queued up during the stall.
+ */
+
 import { expect, test } from "bun:test";
 import { Backlog } from "../../src/node/backlog.ts";
 

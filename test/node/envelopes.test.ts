@@ -1,7 +1,10 @@
 import { expect, spyOn, test } from "bun:test";
 import { EnvelopeCache } from "../../src/node/envelopes.ts";
 
-/** Looks up `dest`. Returns true if that serialized nothing. */
+/**
+ * Looks up `dest`. Returns true if the lookup was a cache hit, that is, it made no call to
+ * `JSON.stringify`.
+ */
 function isCached(cache: EnvelopeCache, dest: string): boolean {
   const stringify = spyOn(JSON, "stringify");
   const envelope = cache.get(dest);
@@ -11,7 +14,7 @@ function isCached(cache: EnvelopeCache, dest: string): boolean {
   return callCount === 0;
 }
 
-test("serializes an envelope only the first time", () => {
+test("serialises an envelope only the first time", () => {
   const cache = new EnvelopeCache("n1");
   expect([isCached(cache, "c1"), isCached(cache, "c1")]).toEqual([false, true]);
 });

@@ -79,7 +79,7 @@ test("KV ignores replies from other senders and honours its timeout", async () =
   expect((await result)[1]).toEqual(timeout);
 });
 
-test("KV rejects requests until the cluster is up", () => {
+test("KV rejects requests until all nodes are known to have joined the network", () => {
   const node = new Node(new MemoryHost());
   node.receive(init());
   expect(new KV(node, "lin-kv").read("a")).rejects.toThrow(

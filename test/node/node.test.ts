@@ -5,7 +5,10 @@ import { Node } from "../../src/node/node.ts";
 import { MemoryHost } from "../../src/testing/memory-host.ts";
 import { init, INIT_OK, line, message } from "../support/messages.ts";
 
-/** Creates node n1 in a cluster of five, initialized and up. */
+/**
+ * Creates node n1 in a cluster of five. It has received `init` and one message from a peer, so it
+ * knows that the cluster is up and may send.
+ */
 function startNode(): { host: MemoryHost; node: Node } {
   const host = new MemoryHost();
   const node = new Node(host);
@@ -119,7 +122,7 @@ test("a second reply to the same request throws and is not sent", () => {
   expect(host.logged[0]).toContain("Cannot reply twice");
 });
 
-test("returns a handler's RpcError as is, and any other exception as error 13", async () => {
+test("replies with the code of an RpcError that a handler throws, or else with error 13", async () => {
   const { host, node } = startNode();
   node.on("a", () => {
     throw new RpcError(ErrorCode.preconditionFailed, "no such thing");
@@ -145,7 +148,8 @@ test("returns a handler's RpcError as is, and any other exception as error 13", 
   ];
   const written = new Set(host.lines);
   expect(written).toEqual(new Set(errors.map((body) => JSON.stringify(message("c1", body)))));
-  // Only the crashes are logged. Codes from 20 up are routine outcomes.
+  // Only the crashes are logged. Error codes from 20 up are routine outcomes, so they are logged
+  // only at debug level.
   expect(host.logged.map((text) => text.split(" ", 1)[0])).toEqual(Array(4).fill("error"));
 });
 
@@ -234,7 +238,7 @@ test("logs an exception from a timer callback", () => {
   expect(host.logged[0]).toStartWith("error Timer callback failed: Error: tick");
 });
 
-test("logs every message at debug level and initialization at info level", () => {
+test("logs every message at debug level and initialisation at info level", () => {
   const host = new MemoryHost("debug");
   const node = new Node(host);
   node.receive(init(["n1"]));
@@ -313,7 +317,7 @@ test("truncates long lines in the log", () => {
   expect(host.logged[0]?.length).toBeLessThan(600);
 });
 
-test("replies with error 13 if a reply cannot be serialized", () => {
+test("replies with error 13 if a reply cannot be serialised", () => {
   const { host, node } = startNode();
   node.on("big", (request) => node.reply(request, { type: "big_ok", n: 1n }));
   node.receive(line("c1", { type: "big", msg_id: 2 }));
@@ -330,7 +334,7 @@ test("survives any value that a handler throws", () => {
   expect(host.take().length).toBe(5);
 });
 
-test("handles every message in a backlog, but withholds client replies other than init_ok", () => {
+test("handles messages queued during a stall, but sends clients no reply except init_ok", () => {
   const host = new MemoryHost();
   const node = new Node(host);
   const handled: string[] = [];

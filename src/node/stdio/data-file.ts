@@ -5,9 +5,10 @@
  * SQLite rolls back interrupted commits but does not detect flipped bits, so each row carries a
  * running CRC-32 of all rows up to and including it.
  *
- * The database uses a rollback journal, although that syncs four times per commit and a write-ahead
- * log only once. A killed process leaves up to 4 MiB of values in a write-ahead log, and SQLite
- * silently discards everything after a flipped bit there.
+ * The database uses a rollback journal rather than a write-ahead log, even though the journal needs
+ * four syncs per commit instead of one. The reason is that a killed process can leave up to 4 MiB
+ * of values in a write-ahead log. If a bit flips in that log, SQLite silently discards everything
+ * after it.
  */
 
 import { Database, SQLiteError } from "bun:sqlite";
@@ -42,7 +43,10 @@ const CORRUPTION_CODES: ReadonlySet<unknown> = new Set([
 /** Separates the records in a row. Records never contain control characters. */
 const SEPARATOR = "\t";
 
-/** Bounds the buffer of a node that only receives, and so has no output to trigger a commit. */
+/**
+ * Buffered records are committed once they exceed this many characters. Commits are normally
+ * triggered by output, so the buffer of a node that only receives would otherwise grow forever.
+ */
 const MAX_UNCOMMITTED_LENGTH = 1024 * 1024;
 
 export interface DataOptions {
@@ -59,8 +63,9 @@ export interface DataFileOptions {
   readonly restore: (record: string) => void;
   readonly warn: (text: string) => void;
   /**
-   * The node's file in the legacy format, if it has one. An older eddy may have appended to it since
-   * the last start, so any commits missing from the database are imported every time.
+   * The path of the node's file in the legacy format (see legacy-file.ts), if it has one. An older
+   * version of eddy may have appended to that file since the last start, so every start imports the
+   * commits that the database does not have yet.
    */
   readonly legacyPath?: string | undefined;
 }
@@ -99,7 +104,8 @@ export class DataFile implements Disk {
     const { path } = options;
     this.#options = options;
     mkdirSync(dirname(path), { recursive: true });
-    // Fail early. SQLite would report only that it cannot open its journal, at the first commit.
+    // Check now that the directory is writable. Otherwise the problem would surface only at the
+    // first commit, where SQLite reports merely that it cannot open its journal.
     accessSync(dirname(path), constants.W_OK);
     const existed = existsSync(path);
     this.#database = this.#translateErrors(() => new Database(path));
@@ -129,7 +135,8 @@ export class DataFile implements Disk {
   #recover(existed: boolean): void {
     const { path, header, legacyPath, warn } = this.#options;
     this.#database.run(PRAGMAS);
-    // An older eddy locks this file while it runs. Attaching it makes the transaction lock both.
+    // Older versions of eddy lock the legacy `.lock` file while they run. Attaching that file makes
+    // the exclusive transaction lock it as well as the database.
     if (legacyPath !== undefined) this.#database.run("ATTACH ? AS legacy", [`${legacyPath}.lock`]);
     this.#database.run("BEGIN EXCLUSIVE");
 
@@ -152,7 +159,10 @@ export class DataFile implements Disk {
     this.#database.run("COMMIT");
   }
 
-  /** Must run inside a transaction, where SQLite has already created the first page. */
+  /**
+   * True if the database has never been written to. Call this inside a transaction, because it
+   * expects SQLite to have created the first page already.
+   */
   #isEmpty(): boolean {
     return this.#queryValue("PRAGMA page_count") === 1 && this.#readSchema() === null;
   }

@@ -1,5 +1,5 @@
 /**
- * Group commit for a node with durable storage. Output is held back until every record appended
+ * Group commit for a node with durable storage. Output is buffered until every record appended
  * before it is on disk, so the node never acknowledges a value that a crash could lose.
  */
 
@@ -7,7 +7,10 @@ import { type AppendRecord } from "../host.ts";
 import { excerpt } from "../message.ts";
 import { joinLine, MIN_ZERO_COPY_BYTES, type Output } from "./output.ts";
 
-/** Larger than a plain batch, so that one commit covers the replies to a whole chunk of input. */
+/**
+ * Buffered output is flushed early once it exceeds this many characters. The limit is higher than
+ * the one in output.ts, so that a single commit covers the replies to a whole chunk of input.
+ */
 const MAX_HELD_LENGTH = 1024 * 1024;
 
 /** Durable storage for one node. Both methods throw on failure. */
@@ -28,7 +31,7 @@ export type OpenDisk = (
 
 export interface DurableOutputContext {
   readonly openDisk: OpenDisk;
-  /** True if the current turn has taken so long that clients may have timed out. */
+  /** True if the event loop has been blocked for so long that clients may have timed out. */
   isStalled(): boolean;
   warn(text: string): void;
   /** Exits the process. A node that cannot store values must not keep serving. */
@@ -78,7 +81,8 @@ export class DurableOutput implements Output {
       this.write(joinLine(head, bytes, tail), canExpire);
       return;
     }
-    // Holding a payload this large would mean copying it, so commit early instead.
+    // Buffering a payload this large would require a copy. Commit now and write it directly
+    // instead.
     this.flush();
     this.commit();
     if (canExpire && this.#context.isStalled()) this.#logWithheld(head);

@@ -11,7 +11,7 @@ export interface FileHeader {
 
 const FORMAT_VERSION = 2;
 
-/** The text format that legacy-file.ts reads. */
+/** The version of the text format that legacy-file.ts reads. */
 const LEGACY_FORMAT_VERSION = 1;
 
 export function formatHeader({ node, nodes, run }: FileHeader): string {

@@ -1,7 +1,7 @@
 /**
- * Reads the text format, such as n1.values, that eddy used before SQLite. The first line is the
- * header and each further line is a commit. Every line starts with its payload's length in bytes
- * and CRC-32:
+ * Reads a data file, such as n1.values, in the text format of older eddy releases. The first line
+ * is the header, and each further line is a commit. Every line starts with two hexadecimal numbers:
+ * the length of its payload in bytes, and the payload's CRC-32.
  *
  *     0000000d 9c1185a5 {"life":4711}
  */
@@ -10,6 +10,7 @@ import { readFileSync } from "node:fs";
 import { checkHeader, type FileHeader } from "./file-header.ts";
 
 const LINE_FEED = 10;
+/** The length of the two numbers that start a line, each of eight digits followed by a space. */
 const PREFIX_BYTES = 18;
 
 /**

@@ -1,8 +1,9 @@
 /** Splits a byte stream into lines. Both lines and UTF-8 characters may span chunks. */
 
 /**
- * Longer lines are skipped. The limit is above the largest gossip message and the topology of a
- * fully connected cluster of 1,000 nodes. Parsing any line of this size takes less than 300 MiB.
+ * The maximum length of a line. Longer lines are skipped. The limit leaves room for the largest
+ * gossip message, and for the `topology` message of a fully connected cluster of 1,000 nodes.
+ * Parsing any line of this size takes less than 300 MiB of memory.
  */
 export const MAX_LINE_BYTES: number = 8 * 1024 * 1024;
 
@@ -20,7 +21,10 @@ export class LineSplitter {
   readonly #onOverlong: () => void;
   /** Holds the start of a line whose line feed has not arrived yet. */
   #partial = Buffer.alloc(0);
-  /** The length of that line so far. Above MAX_LINE_BYTES, the line is being discarded. */
+  /**
+   * The length of the incomplete line so far. If it exceeds MAX_LINE_BYTES, the rest of the line is
+   * discarded as it arrives.
+   */
   #partialLength = 0;
 
   /**
@@ -74,8 +78,9 @@ export class LineSplitter {
   }
 
   /**
-   * Each line is decoded separately. A slice of a decoded chunk would keep the whole chunk in memory
-   * for as long as the node stores a value from it.
+   * Decodes one line and passes it to `onLine`. Lines are decoded one at a time because a substring
+   * of a decoded chunk would keep the whole chunk in memory for as long as the node stores a value
+   * from it.
    */
   #emit(bytes: Buffer, start: number, end: number): void {
     // Trimming also removes a carriage return and a byte order mark.

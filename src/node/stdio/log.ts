@@ -3,7 +3,10 @@
  * reader falls too far behind.
  */
 
-/** The limit on queued characters. A burst of bad input logs a few hundred thousand. */
+/**
+ * Lines are dropped while more than this many characters are waiting to be written. The limit
+ * leaves room for a burst of bad input, which logs a few hundred thousand characters.
+ */
 const MAX_QUEUED_LENGTH = 1024 * 1024;
 
 /** How long an exiting process waits for the reader. */

@@ -1,7 +1,7 @@
 /**
- * Batched, blocking output. Writing line by line costs about twenty times as much CPU as writing in
- * batches. Blocking provides backpressure: a slow reader pauses this process instead of filling its
- * memory.
+ * Batched, blocking output. Writing line by line takes about twenty times as much CPU time as
+ * writing in batches. Blocking provides backpressure: if the reader is slow, this process pauses
+ * instead of buffering output without limit.
  */
 
 import { writeSync } from "node:fs";
@@ -13,7 +13,10 @@ const MAX_BATCH_LENGTH = 64 * 1024;
 /** A UTF-16 code unit encodes to at most three bytes of UTF-8. */
 const MAX_BYTES_PER_CODE_UNIT = 3;
 
-/** From this size up, a separate write is cheaper than copying the payload into the batch. */
+/**
+ * A payload of at least this size is written directly, which is cheaper than copying it into the
+ * batch.
+ */
 export const MIN_ZERO_COPY_BYTES: number = 32 * 1024;
 
 /** The pause before retrying a write to a full non-blocking pipe. */
@@ -29,11 +32,12 @@ export interface Output {
 }
 
 /**
- * Creates an Output for a file descriptor. `onClose` is called without an argument if the reader has
- * closed the pipe, and with the error if a write fails for any other reason.
+ * Creates an Output for a file descriptor. `onClose` is called without an argument if the reader
+ * has closed the pipe, and with the error if a write fails for any other reason.
  */
 export function makeOutput(fd: number, onClose: (error?: Error) => void): Output {
-  // Reused, because a fresh buffer for each batch costs a page fault every 4 KiB.
+  // All batches are encoded into this one buffer. A fresh buffer for each batch would cause a page
+  // fault every 4 KiB.
   const buffer = Buffer.allocUnsafeSlow(4 * MAX_BATCH_LENGTH);
   let batch = "";
 

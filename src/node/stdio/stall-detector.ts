@@ -7,9 +7,10 @@
 import { Backlog, BACKLOG_TICK_MS, MIN_STALL_MS } from "../backlog.ts";
 
 /**
- * The tick interval of an idle process. A measured gap includes the time since the last tick, so a
- * pause of as little as MIN_STALL_MS - IDLE_TICK_MS can count as a stall. A shorter interval would
- * be more precise, at the cost of idle CPU.
+ * The tick interval while there is no backlog. The gap between two clock readings includes up to
+ * one interval from before the pause began, so a pause as short as MIN_STALL_MS minus IDLE_TICK_MS
+ * can count as a stall. A shorter interval would be more precise, but an idle process would use
+ * more CPU.
  */
 const IDLE_TICK_MS = 250;
 
@@ -26,7 +27,7 @@ export class StallDetector {
     this.#lastSeenMs = now();
   }
 
-  /** Starts the tick, which does not keep the process alive. */
+  /** Starts the periodic tick. Its timer does not keep the process alive. */
   start(): void {
     this.#tick();
   }

@@ -13,9 +13,11 @@ export class WakeTimer {
   }
 
   /**
-   * Makes sure that the timer fires by `timeMs`, on the clock of `performance.now()`. It may fire
-   * earlier, so `onFire` must check the time and re-arm it. That is cheaper than replacing the
-   * timeout whenever a deadline is postponed.
+   * Makes sure that the timer fires no later than `timeMs`, on the clock of `performance.now()`.
+   *
+   * If the timer is already set for an earlier time, it is left as it is, which is cheaper than
+   * replacing the timeout whenever a deadline is postponed. The timer can therefore fire early, so
+   * `onFire` must check the time and call `fireBy` again if necessary.
    */
   fireBy(timeMs: number): void {
     if (timeMs >= this.#armedForMs) return;

@@ -22,7 +22,10 @@ function createSmallFile(): Buffer {
   return data.bytes;
 }
 
-/** Returns the records recovered from `bytes`, or undefined if the file is rejected unmodified. */
+/**
+ * Writes `bytes` to the data file and opens it. Returns the recovered records, or undefined if the
+ * file is rejected. Also checks that a rejected file is left unmodified.
+ */
 function recover(bytes: Buffer): readonly string[] | undefined {
   writeFileSync(data.path, bytes);
   try {
@@ -60,7 +63,7 @@ test("a flipped bit is either detected or leaves every record intact", () => {
     if (records === undefined) rejectedCount++;
     else expect([offset, ...records]).toEqual([offset, ...RECORDS]);
   }
-  // The remaining flips landed in unused space.
+  // At least a third of the flips must be detected. The others landed in unused space.
   expect(rejectedCount).toBeGreaterThan(intact.length / 9);
 });
 

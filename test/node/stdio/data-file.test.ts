@@ -133,7 +133,7 @@ describe("rejects, and does not modify,", () => {
       `${CORRUPT}row 2 is missing or fails its checksum. The file was not modified.`,
     ],
     [
-      "a file with a modified row whose checksum is not chained",
+      "a file with a modified row whose checksum covers only that row",
       () =>
         data.execute(
           `UPDATE commits SET (crc, records) = (${Bun.hash.crc32("5")}, '5') WHERE id = 2`,

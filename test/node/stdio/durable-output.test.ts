@@ -52,7 +52,7 @@ test("commits before writing a large payload that bypasses the batch", () => {
   expect(events).toEqual(["commit 1", "read"]);
 });
 
-test("commits early rather than hold more than 1 Mi characters of output", () => {
+test("commits and flushes early once more than 2^20 characters of output are buffered", () => {
   const { output, append, events } = setUp();
   append("1");
   for (let count = 0; count < 1025; count++) output.write("x".repeat(1024));

@@ -107,7 +107,10 @@ function repliedIds(written: readonly unknown[]): readonly unknown[] {
   return replies.map(({ body }) => isRecord(body) && body["in_reply_to"]);
 }
 
-/** Repeats a request until the backlog window has closed, which can take seconds under load. */
+/**
+ * Repeats a request until it gets a reply. A node withholds client replies for a short time after a
+ * stall, and on a busy machine that can last for seconds.
+ */
 async function requestUntilReply(
   node: Process,
   type: string,
@@ -168,7 +171,8 @@ test("withholds client replies, but not peer messages, after a very slow commit"
     line("n2", { type: "store", msg_id: 4 }),
   );
   await until(() => written.length >= 4);
-  // The next chunk reveals the stall and opens the backlog window. Peers still get replies.
+  // The node notices the stall when it reads this next request, and starts withholding replies to
+  // clients. This request is from a peer, so it still gets a reply.
   node.write(line("n2", { type: "store", msg_id: 5 }));
   await until(() => written.length >= 6);
   const before = written.splice(0);

@@ -22,7 +22,10 @@ const legacyPath = `${dataDir}/n1.values`;
 /** A file written by a release that predates SQLite. */
 const LEGACY_SAMPLE = join(import.meta.dir, "../../releases/388d081/data/odd/n1.values");
 
-/** Close the file before the test ends: Windows cannot remove it while it is open. */
+/**
+ * Opens a node's data file. The test must close it before ending, because Windows cannot remove an
+ * open file.
+ */
 function open(name: string, nodes = [name], runId = "7"): DataFile {
   const file = dataDirectory({ directory: dataDir, runId })(
     name,
@@ -78,7 +81,7 @@ test("imports a legacy file once, in full, without modifying it", () => {
   expect(session()).toEqual({ records, warnings });
 });
 
-test("imports new legacy commits when old and new versions take turns", () => {
+test("imports new legacy commits when old and new versions of eddy run alternately", () => {
   cpSync(LEGACY_SAMPLE, legacyPath);
   const { records } = session("A", '{"life":1}', "1");
   appendLegacy('{"life":2}\t1', "2");
@@ -128,7 +131,7 @@ test("starts without values if the legacy file is empty or ends inside its heade
   }
 });
 
-test("rejects a corrupt legacy file or another run's, and can still import a valid one", () => {
+test("rejects a legacy file that is corrupt or from another run, then imports a valid one", () => {
   writeFileSync(
     legacyPath,
     readFileSync(LEGACY_SAMPLE, "latin1").replace("1e400", "1e401"),

@@ -88,7 +88,8 @@ test("reports an endless line once, and does not hold it in memory", () => {
   for (let sent = 0; sent < 12 * MAX_LINE_BYTES; sent += chunkBytes) {
     splitter.push(Buffer.alloc(chunkBytes, "x"));
   }
-  // The buffer for a partial line can grow to twice the limit. The rest is slack for the collector.
+  // The buffer for a partial line can grow to twice MAX_LINE_BYTES. The bound is higher than that
+  // to allow for memory that the garbage collector has not freed yet.
   expect(liveBytes() - before).toBeLessThan(6 * MAX_LINE_BYTES);
   // Using the splitter here also keeps it alive during the measurement.
   splitter.end();

@@ -28,7 +28,7 @@ test("buffers lines until they are flushed", () => {
   expect(written()).toBe("a\nb\nc\n");
 });
 
-test("never buffers more than 64 Ki characters", () => {
+test("never buffers more than 65,536 characters", () => {
   const line = "x".repeat(1023);
   for (let count = 0; count < 200; count++) output.write(line);
   expect(200 * 1024 - written().length).toBeLessThanOrEqual(64 * 1024);

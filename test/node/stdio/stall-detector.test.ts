@@ -4,7 +4,10 @@ import { StallDetector } from "../../../src/node/stdio/stall-detector.ts";
 const SMALL_CHUNK_BYTES = 100;
 const FULL_CHUNK_BYTES = 64 * 1024;
 
-/** Pauses start at each of these times, to cover every phase of the detector's tick. */
+/**
+ * The times at which a test starts its pause. They are spread out so that a pause begins at every
+ * point between two of the detector's periodic clock readings.
+ */
 const PAUSE_STARTS_MS = Array.from({ length: 101 }, (_, index) => 10 * index);
 
 beforeEach(() => {
@@ -33,7 +36,10 @@ class FakeProcess {
   }
 }
 
-/** True if input that arrives right after this pause is treated as backlog. */
+/**
+ * True if input that arrives right after the pause is treated as backlog, that is, as having queued
+ * up during a stall.
+ */
 function isBacklogAfterPause(startMs: number, durationMs: number): boolean {
   const fake = new FakeProcess();
   fake.run(startMs);

@@ -8,7 +8,10 @@ import { type FileHeader } from "../../../src/node/stdio/file-header.ts";
 
 export const HEADER: FileHeader = { node: "n1", nodes: ["n1", "n2"], run: "7" };
 
-/** The tests sync hundreds of times, so use a RAM disk if there is one. */
+/**
+ * The parent of the temporary directories. It is a RAM disk if there is one, because the tests call
+ * fsync hundreds of times.
+ */
 const TEMP_ROOT = existsSync("/dev/shm") ? "/dev/shm" : tmpdir();
 
 /** The records replayed and the warnings logged while a file was opened. */
