@@ -1,4 +1,7 @@
-/** Matches JSON that could be written in another way: objects, escapes and surrogates. */
+/**
+ * Matches JSON text that may have an equivalent spelling, because it contains an object, a string
+ * escape or a surrogate. Any other text is already canonical.
+ */
 const MAY_HAVE_VARIANTS = /[{\\\ud800-\udfff]/;
 
 /**

@@ -1,14 +1,16 @@
 /**
- * Persists a node's values and neighbours across restarts, as a log of JSON records:
+ * Persists a node's values and neighbours across restarts, as a log of JSON records. Each start of
+ * the node's process begins a new incarnation, which is identified by a random number.
  *
- *     {"life":4711}           starts an incarnation
- *     5  or  "[1,2]"          the next value that this incarnation accepted, encoded as in a push
- *     ["n3",4712,0,[7,8]]     a log segment received from another node
+ *     {"life":4711}           starts incarnation 4711
+ *     5  or  "[1,2]"          the next value that this incarnation accepted (see `encodeValue`)
+ *     ["n3",4712,0,[7,8]]     values from another node: [node, incarnation, first index, values]
  *     {"neighbours":["n2"]}   the neighbours from `topology`, which Maelstrom sends only once
  *
- * Values keep their origin and index (see gossip/logs.ts), so a restarted node has the same version
- * vector as before and peers need not resend anything. Every start begins a new incarnation. Even a
- * node restored from a stale backup therefore never reuses an index for a different value.
+ * A value is identified by the incarnation that accepted it and by its index in that incarnation's
+ * log (see gossip/logs.ts). The records preserve both, so a restarted node has the same version
+ * vector as before and its peers need not resend anything. New values go into the new incarnation's
+ * log, so even a node restored from a stale backup never reuses an index for a different value.
  */
 
 import { type AppendRecord } from "../node/host.ts";
@@ -32,15 +34,19 @@ export class DurableLog {
   readonly restoredNeighbours: readonly string[] | undefined;
   readonly #append: AppendRecord;
   #restoredSegments: readonly LogSegment[];
+  /** The last neighbours record on disk, kept so that an unchanged list is not written again. */
   #lastNeighboursRecord: string;
 
-  /** Replays the node's disk and starts a new incarnation. Returns undefined if there is no disk. */
+  /**
+   * Replays the node's disk and starts a new incarnation. Returns undefined if there is no disk.
+   */
   static open(node: Node): DurableLog | undefined {
     const replay = new Replay(node);
     const append = node.openDisk((record) => replay.apply(record));
     if (append === undefined) return undefined;
-    // Restored state proves that the cluster was up, so the node may send without waiting for a
-    // first message. If every node was restarted, that message would never come.
+    // A node normally sends nothing until a message other than `init` shows that all nodes have
+    // joined. Restored state proves that they joined before the restart, so the node need not wait.
+    // This matters if every node was restarted, because such a message might then never arrive.
     if (replay.segments.length > 0 || replay.neighbours !== undefined) node.wasUp();
     return new DurableLog(append, replay, randomIncarnation(node));
   }
@@ -54,7 +60,7 @@ export class DurableLog {
     append(JSON.stringify({ life: incarnation }));
   }
 
-  /** Hands over the segments saved by earlier incarnations. Later calls return nothing. */
+  /** Returns the segments saved by earlier incarnations. Later calls return an empty array. */
   takeRestored(): readonly LogSegment[] {
     const segments = this.#restoredSegments;
     this.#restoredSegments = [];
@@ -90,10 +96,14 @@ class Replay {
   readonly segments: LogSegment[] = [];
   neighbours: readonly string[] | undefined;
   readonly #node: Node;
-  /** The incarnation that wrote the current record, and the length of its own log so far. */
+  /** The incarnation that wrote the current record. */
   #incarnation = 0;
+  /** The number of values that this incarnation has accepted in the records so far. */
   #localLength = 0;
-  /** The values of the last segment, while consecutive local values are being added to it. */
+  /**
+   * Consecutive value records are collected into one segment, and this is its array of values.
+   * Undefined if the previous record was of another kind.
+   */
   #openSegment: Value[] | undefined;
 
   constructor(node: Node) {

@@ -5,7 +5,10 @@ import { isObject } from "../node/json.ts";
 import { type Node } from "../node/node.ts";
 import { grid } from "../node/topology.ts";
 
-/** Maelstrom sends `topology` right after the last `init`. If it takes this long, none is coming. */
+/**
+ * How long to wait for a `topology` message. Maelstrom sends it right after the last `init`, so if
+ * it has not arrived by then, it never will.
+ */
 const TOPOLOGY_TIMEOUT_MS = 1000;
 
 /** Limits the length of the warning about invalid neighbours. */

@@ -1,6 +1,6 @@
 /**
- * Serves the broadcast and g-set workloads (Maelstrom's doc/workloads.md). Each value is stored, then
- * acknowledged, then handed to the strategy, which propagates it to the other nodes.
+ * Serves the broadcast and g-set workloads (Maelstrom's doc/workloads.md). Each value is stored,
+ * then acknowledged, then handed to the strategy, which propagates it to the other nodes.
  */
 
 import { malformed } from "../node/errors.ts";
@@ -15,8 +15,8 @@ export const SERVED_WORKLOADS = ["broadcast", "g-set"] as const;
 export type ServedWorkload = (typeof SERVED_WORKLOADS)[number];
 
 /**
- * The two workloads send identical `read` requests but expect different replies, so the workload
- * has to be configured.
+ * The start of the reply to a `read`, by workload. The two workloads send identical requests but
+ * expect different replies, so the node has to be told which one it is serving.
  */
 const READ_OK_PREFIX: Readonly<Record<ServedWorkload, string>> = {
   broadcast: '{"type":"read_ok","messages":[',
@@ -98,8 +98,8 @@ export class BroadcastServer {
   }
 
   /**
-   * Loads the values on disk, unless the strategy has claimed them. They are propagated again,
-   * because the node may have crashed before forwarding them.
+   * Loads the values saved on disk, unless the strategy has already taken them with `takeRestored`.
+   * The values are propagated again, because the node may have crashed before forwarding them.
    */
   #restoreValues(): void {
     for (const segment of this.#durableLog?.takeRestored() ?? []) {
@@ -111,7 +111,8 @@ export class BroadcastServer {
 
   #accept(request: Message, value: Value, reply: string): void {
     const isNew = this.values.add(value);
-    // Persist first: the host holds back all later output until the record is on disk.
+    // Append to the disk before replying. The host then delays the reply until the value is
+    // durable.
     if (isNew) this.#durableLog?.appendLocal(value);
     this.#acknowledge(request, reply);
     if (this.#pending === undefined) {
@@ -121,7 +122,10 @@ export class BroadcastServer {
     }
   }
 
-  /** A request with a `msg_id` gets `reply`. One with a `g_id`, from `resend`, gets `gossip_ok`. */
+  /**
+   * Sends `reply` if the request has a `msg_id`. The `resend` strategy sends a `g_id` instead, and
+   * expects a `gossip_ok` message in return.
+   */
   #acknowledge(request: Message, reply: string): void {
     this.#node.reply(request, reply);
     const gossipId = request.body["g_id"];
@@ -130,7 +134,10 @@ export class BroadcastServer {
     }
   }
 
-  /** The first topology releases the pending values. A later one brings added neighbours up to date. */
+  /**
+   * On the first topology, passes the pending values to the strategy. On a later topology, passes
+   * it all stored values, to be sent to the added neighbours only.
+   */
   #onNeighboursChanged(neighbours: Neighbours, added: Neighbours): void {
     if (!this.#usesTopology) return;
     const pending = this.#pending;

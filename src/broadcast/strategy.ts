@@ -1,6 +1,6 @@
 /**
- * The interface between the server and a strategy. The server (server.ts) stores values, acknowledges
- * them and serves reads. The strategy decides how values reach the other nodes. See
+ * The interface between the server and a strategy. The server (server.ts) stores values,
+ * acknowledges them and serves reads. The strategy decides how values reach the other nodes. See
  * strategies/flood.ts for a minimal example.
  */
 
@@ -29,9 +29,10 @@ export type ValueHandler = (
 /** The facilities that the server provides to a strategy. */
 export interface StrategyContext {
   /**
-   * Sets the handler for broadcast values. Values are held back until the topology is known. If a
-   * later topology adds neighbours, every stored value is handled again as new, with just the added
-   * neighbours and with this node as its source.
+   * Sets the handler for broadcast values. The handler is not called until the topology is known,
+   * and values that arrive earlier are queued. If a later topology adds neighbours, the handler is
+   * called again for every stored value. In those calls `isNew` is true, `neighbours` contains only
+   * the added neighbours, and `source` is this node.
    */
   onValue(handler: ValueHandler): void;
   /** Sends a value to the given nodes, without asking for an acknowledgement. */

@@ -7,16 +7,22 @@ import { truncateNesting } from "../node/nesting.ts";
 import { canonicalText } from "./canonical-text.ts";
 
 /**
- * Any JSON value. A safe integer that was written as an integer is held as a number. Everything else
- * is held as its JSON text without whitespace, so that it is never rounded or reformatted. Either
- * way, `${value}` is valid JSON that contains no raw control characters.
+ * Any JSON value. A safe integer that was written as an integer is held as a number. Everything
+ * else is held as its JSON text without whitespace, so that it is never rounded or reformatted.
+ * Either way, `${value}` is valid JSON that contains no raw control characters.
  */
 export type Value = number | string;
 
-/** Longest value, in characters of JSON. A push that carries one still fits in an input line. */
+/**
+ * The maximum length of a value, in characters of JSON. A gossip message that carries a value of
+ * this length still fits within a node's limit on input lines.
+ */
 const MAX_VALUE_CHARS = 2 ** 19;
 
-/** Deepest nesting in a value. Below the limit for messages, to leave room for the envelope. */
+/**
+ * The maximum nesting depth of a value. It is lower than the limit for a whole message, because the
+ * message adds levels of its own around the value.
+ */
 const MAX_VALUE_DEPTH = 900;
 
 /** New values are encoded in batches of this size, which is cheaper than one at a time. */
@@ -36,7 +42,10 @@ const BROADCAST_BODY_PREFIX = ',"body":{"type":"broadcast","message":';
 const MSG_ID_PREFIX = ',"msg_id":';
 const INTEGER = /^(?:0|-?[1-9]\d*)$/;
 
-/** Declared here because the core is compiled without platform types. Every host provides it. */
+/**
+ * `TextEncoder` is declared here because this directory is compiled without the types of any
+ * platform. Every supported runtime provides it.
+ */
 declare const TextEncoder: new () => {
   encodeInto(text: string, bytes: Uint8Array): { written: number };
 };
@@ -81,7 +90,10 @@ export class ValueSet {
     yield* this.#texts.values();
   }
 
-  /** All values as comma-separated JSON, in insertion order. Valid until the next `add`. */
+  /**
+   * Returns all values as comma-separated JSON, in insertion order. The result is a view of the
+   * internal buffer, and is valid only until the next `add`.
+   */
   bytes(): Uint8Array {
     this.#encodeBatch();
     return this.#buffer.subarray(0, this.#byteLength);
@@ -117,15 +129,16 @@ export function toValue(json: string): Value {
   return INTEGER.test(compact) && isExactInteger(number) ? number : compact;
 }
 
-/** True for an integer that survives a round trip through JSON, which -0 does not. */
+/** True for a safe integer other than -0. `JSON.stringify` would turn -0 into 0. */
 export function isExactInteger(value: unknown): value is number {
   return Number.isSafeInteger(value) && !Object.is(value, -0);
 }
 
 /**
- * Throws a malformed-request error if JSON text exceeds the limits for a value. Clients and peers
- * must be held to the same limits: a node that rejected a value accepted by a peer would also reject
- * every other value in the same push.
+ * Throws a malformed-request error if JSON text exceeds the limits for a value.
+ *
+ * The same limits must apply to values from clients and from peers. Otherwise a node could reject a
+ * value that a peer had accepted, and with it every other value in the same gossip message.
  */
 export function validateValueText(json: string): void {
   // UTF-8 cannot encode a lone surrogate, so reads would return a different value.
@@ -152,7 +165,10 @@ export function parseAddElement({ line }: Message): Value | undefined {
   return parseField(line, "element");
 }
 
-/** Takes a body field from the source text, since the parsed body has lost the form of its numbers. */
+/**
+ * Reads a value from a field of the body. It uses the source text, because the parsed body no
+ * longer shows how numbers were written (1.0 or 1, for example).
+ */
 function parseField(line: string, field: string): Value | undefined {
   const json = memberText(line, ["body", field]);
   if (json === undefined) return undefined;
@@ -161,13 +177,17 @@ function parseField(line: string, field: string): Value | undefined {
 }
 
 /**
- * Fast path for the layout that Maelstrom and most nodes write, with or without the `msg_id`:
+ * True if the line ends in the layout that Maelstrom and most nodes use for a broadcast, with or
+ * without the `msg_id`:
  *
  *     …,"body":{"type":"broadcast","message":7,"msg_id":1}}
  *
- * A match proves that the value was written as an integer, rather than as 7.0 or 7e0. It cannot be
- * a nested or duplicate "body" key, because the last two braces close the real body and the message.
- * This takes 50 ns, against 150 ns for a regular expression and more for `parseField`.
+ * A match proves that the value was written as an integer, rather than as 7.0 or 7e0, so the caller
+ * can use the parsed number. The match cannot come from a nested "body" key or from an overridden
+ * duplicate, because the last two braces of the line close the real body and the message.
+ *
+ * This fast path takes 50 ns, compared with 150 ns for a regular expression and more for
+ * `parseField`.
  */
 function endsWithIntegerBroadcast(line: string, body: Body): boolean {
   let index = integerStart(line, line.length - "}}".length);

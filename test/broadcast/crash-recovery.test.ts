@@ -1,4 +1,6 @@
-/** Crash recovery of whole clusters, in virtual time. A crash discards writes that were not synced. */
+/**
+ * Crash recovery of whole clusters, in virtual time. A crash discards writes that were not synced.
+ */
 
 import { expect, test } from "bun:test";
 import { FAULTS } from "../../src/tester/run/faults/kinds.ts";
@@ -13,7 +15,7 @@ const BASE_OPTIONS: Partial<TestOptions> = {
   rate: 50,
   timeLimitSeconds: 20,
   nemesisIntervalSeconds: 3,
-  // `make soak` covers other seeds.
+  // One fixed seed keeps these tests fast. `make soak` covers other seeds.
   seed: 1,
 };
 

@@ -1,4 +1,7 @@
-/** Persistence: acknowledged values survive a restart, and keep their origin and index. */
+/**
+ * Tests that acknowledged values survive a restart, and keep their position in the log of the node
+ * that accepted them. An incarnation is one run of a node's process, from start to exit.
+ */
 
 import { describe, expect, test } from "bun:test";
 import { STRATEGY_NAMES, type StrategyName } from "../../src/broadcast/strategies/index.ts";
@@ -138,7 +141,7 @@ test.each(["null", "1.5", '"{"', '["n9",1,0,[1]]', '{"life":"x"}', "[]"])(
 );
 
 test.each(["tree", "direct", "retry"] as const)(
-  "%s retains every acknowledged value, whichever record it crashes after",
+  "%s retains every acknowledged value after a crash at any point in its log",
   (strategy) => {
     const values = new Map<number, unknown>([
       [10, 1],
@@ -188,7 +191,7 @@ test("converges after a restart from a stale backup", () => {
   expect(readValues(boot(backup)).toSorted()).toEqual(all);
 });
 
-test("is sent only the values it lacks after a restart", () => {
+test("after a restart, receives only the values that it lacks", () => {
   const disk: string[] = [];
   const first = boot(disk);
   const peer = boot([], "tree", "n2");
@@ -214,7 +217,7 @@ test("republishes values that an older release stored beyond a gap", () => {
   expect(readValues(boot(disk)).toSorted()).toEqual([7, 9]);
 });
 
-test("keeps its log consistent across a restart after republishing such values", () => {
+test("keeps its log consistent across a restart after republishing values from beyond a gap", () => {
   const disk = ['{"life":1}', '["n3",4712,0,[7]]', '["n3",4712,5,[9]]'];
   const first = boot(disk);
   const peer = boot([], "tree", "n2");

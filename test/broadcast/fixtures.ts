@@ -47,7 +47,10 @@ export function readValues({ host, node }: TestNode): unknown[] {
   return values;
 }
 
-/** A `MemoryHost` whose random numbers, and therefore its incarnation, differ for each `seed`. */
+/**
+ * Creates a `MemoryHost` whose random numbers depend on `seed`. Nodes on hosts with different seeds
+ * therefore choose different incarnation numbers.
+ */
 export function seededHost(seed: number): MemoryHost {
   const host = new MemoryHost();
   for (let i = 0; i < seed; i++) host.random();

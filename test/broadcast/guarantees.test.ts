@@ -1,4 +1,6 @@
-/** Checks each cell of the table of delivery guarantees in the strategies' documentation. */
+/**
+ * Checks each cell of the table of delivery guarantees in src/broadcast/strategies/GUARANTEES.md.
+ */
 
 import { describe, expect, test } from "bun:test";
 import { type FaultName } from "../../src/tester/run/faults/kinds.ts";
@@ -17,7 +19,10 @@ interface Guarantee {
   readonly tolerates: readonly Fault[];
 }
 
-/** `storm` is left out because it never quiesces, which test/explore/explorer.test.ts checks. */
+/**
+ * `storm` is left out because it never stops sending. test/explore/explorer.test.ts checks that
+ * behaviour.
+ */
 const GUARANTEES: readonly Guarantee[] = [
   { strategy: "local", tolerates: [] },
   { strategy: "flood", tolerates: ["none", "duplicate", "pause"] },
@@ -28,9 +33,16 @@ const GUARANTEES: readonly Guarantee[] = [
   { strategy: "tree", tolerates: ALL_FAULTS },
 ];
 
-/** With this seed, every fault that can defeat a strategy does. `make soak` covers other seeds. */
+/**
+ * This seed was chosen so that each strategy does fail under every fault that it does not tolerate.
+ * `make soak` covers other seeds.
+ */
 const SEED = 2;
 
+/** How long the nodes have to converge. */
+const CONVERGENCE_LIMIT_MS = 14_000;
+
+/** Simulates a cluster under one kind of fault, and returns the checks that failed. */
 async function runWithFault(strategy: StrategyName, fault: Fault): Promise<readonly string[]> {
   const trial: Trial = {
     ...CALM,
@@ -48,7 +60,7 @@ async function runWithFault(strategy: StrategyName, fault: Fault): Promise<reado
     node: { strategy },
     hasDisks: false,
   };
-  const { failures } = await runTrial(trial, 14_000);
+  const { failures } = await runTrial(trial, CONVERGENCE_LIMIT_MS);
   return failures;
 }
 

@@ -1,4 +1,6 @@
-/** Property tests of a whole node: values keep their exact JSON, however the request is formatted. */
+/**
+ * Property tests of a whole node: values keep their exact JSON, however the request is formatted.
+ */
 
 import { expect, test } from "bun:test";
 import fc from "../support/properties.ts";
@@ -54,7 +56,8 @@ const CARRIERS: readonly ((value: string, id: number) => string)[] = [
   (value, id) => rawLine("c1", `{"type":"broadcast","message":${value},"msg_id":${id}}`),
   (value) => rawLine("n2", `{"type":"broadcast","message":${value}}`),
   (value) => rawLine("n2", `{"type":"broadcast","g_id":${value},"message":${value}}`),
-  // A new incarnation each time, so that index 0 is always the next one.
+  // A gossip push. It uses `id` as the sender's incarnation number, so that each value starts a new
+  // log at index 0.
   (value, id) => push([["n2", id, 0, [value]]]),
 ];
 

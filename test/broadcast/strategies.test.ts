@@ -42,13 +42,13 @@ test("retry does not treat an error reply as an acknowledgement", async () => {
   expect(host.take()).toEqual([message("n2", { type: "broadcast", message: 5, msg_id: 2 })]);
 });
 
-test("acknowledges a broadcast that has a g_id with gossip_ok", () => {
+test("replies with gossip_ok to a broadcast that has a g_id", () => {
   const { host, node } = startNode("flood", []);
   node.receive(line("n2", { type: "broadcast", message: 1, g_id: 7 }));
   expect(host.take()).toEqual([message("n2", { type: "gossip_ok", g_id: 7 })]);
 });
 
-test("resend retries every second until that neighbour acknowledges that g_id", () => {
+test("resend retries every second until the recipient acknowledges the matching g_id", () => {
   const { host, node } = startNode("resend", ["n2", "n3"]);
   node.receive(line("c2", { type: "broadcast", message: 5 }));
   const toN2 = message("n2", { type: "broadcast", message: 5, g_id: 1 });
@@ -91,7 +91,7 @@ function forwarded(dest: string): unknown {
   return message(dest, { type: "broadcast", message: 5 }, "n2");
 }
 
-test("falls back to the grid after a second without a topology, then updates added neighbours", () => {
+test("uses the grid if no topology arrives within a second, and switches when one does", () => {
   const host = new MemoryHost();
   const node = new Node(host);
   new BroadcastServer(node, STRATEGIES.relay.make);

@@ -26,7 +26,7 @@ test("parses a plain integer as a number, whatever the key order and whitespace"
   ]).toEqual([undefined, "null"]);
 });
 
-test("keeps everything but plain safe integers as text", () => {
+test("keeps a value as text unless it is a safe integer written in plain digits", () => {
   const texts = [
     "1.0",
     "-0",
@@ -45,7 +45,7 @@ test("keeps everything but plain safe integers as text", () => {
   }
 });
 
-test("is not fooled by a decoy body at the end of the line", () => {
+test("reads the real body when the line ends with text that looks like a body", () => {
   const decoy = '"x":{"body":{"type":"broadcast","message":1,"msg_id":2}}';
   const line = `{"src":"c1","dest":"n1","body":{"type":"broadcast","message":1.0,"msg_id":2},${decoy}}`;
   expect(parseBroadcastValue(parseMessage(line))).toBe("1.0");

@@ -1,14 +1,19 @@
 /**
- * Tuning constants of the gossip protocol, each with the reason for its value.
+ * Tuning constants of the gossip protocol, each with the reason for its value. Nodes exchange
+ * `push` messages. A push either carries new values, or is part of a sync, in which two nodes
+ * compare what they have in order to repair a loss. See README.md for details.
  *
- * Repair timeouts are counted in ticks. A tick lasts one retransmission timeout, as TCP derives it
- * from the measured round-trip time (RTT), so the timeouts adapt to the network. Counting ticks also
- * keeps a stalled process from suspecting its peers: a stall of any length is a single tick.
+ * Repair timeouts are counted in ticks of a periodic timer. A tick lasts one retransmission
+ * timeout, which is derived from the measured round-trip time (RTT) as in TCP, so the timeouts
+ * adapt to the network. Counting ticks also keeps a process from suspecting its peers after it was
+ * stalled, because a stall of any length counts as a single tick.
  */
 
 // Ticks and RTT
 
-/** Shortest tick. Keeps an idle node on a fast network from waking more than four times a second. */
+/**
+ * Shortest tick. Keeps an idle node on a fast network from waking more than four times a second.
+ */
 export const MIN_TICK_MS = 250;
 
 /**
@@ -24,28 +29,30 @@ export const MAX_TICK_MS = 3500;
 export const INITIAL_RTT_MS = 140;
 
 /**
- * RTT samples needed before the estimate is trusted to detect a failure early. Fewer samples could
- * all be fast by chance.
+ * The number of RTT samples needed before the estimate is trusted to detect a failure early. With
+ * fewer samples, all of them could be short by chance.
  */
 export const MIN_RTT_SAMPLES = 4;
 
 /**
- * A tick that is overdue by more than this means that the process was stalled. It is well above
- * ordinary timer jitter, and a shorter stall barely affects the RTT estimate.
+ * The process is considered to have stalled if a tick is overdue by more than this. The threshold
+ * is well above ordinary timer jitter, and a shorter stall barely affects the RTT estimate.
  */
 export const STALL_THRESHOLD_MS = 250;
 
 // Loss and failure detection
 
 /**
- * Ticks to wait for an acknowledgement before starting a sync: one for the value to reach the
- * parent, one for the parent's batching window, and one for the batch to come back.
+ * Ticks to wait for an acknowledgement before starting a sync. In a tree, this allows one tick for
+ * the value to reach the parent, one for the parent's batching window, and one for the batch that
+ * carries the acknowledgement to come back.
  */
 export const ACK_TIMEOUT_TICKS = 3;
 
 /**
- * A peer is suspected when a sync request is unanswered after this many ticks. The request may go
- * out at the very end of the first tick, so only the second guarantees a full timeout.
+ * A peer is suspected of having failed when a sync request is unanswered after this many ticks. The
+ * request may be sent at the very end of the first tick, so it takes two ticks to be sure that a
+ * full retransmission timeout has passed.
  */
 export const SUSPECT_TICKS = 2;
 
@@ -57,12 +64,16 @@ export const DEAD_TICKS = 6;
 
 // Retry backoff
 
-/** A sync request is retried on each of its first ticks, because most losses are isolated. */
+/**
+ * For this many ticks, an unanswered sync request is retried on every tick. Most losses are
+ * isolated, so an early retry usually succeeds.
+ */
 export const EAGER_RETRY_TICKS = 3;
 
 /**
- * After that, the retry interval grows with the outage, up to its length divided by this number. A
- * heal is therefore noticed with a delay that is small relative to the outage.
+ * After `EAGER_RETRY_TICKS`, the retry interval grows to at most the length of the outage so far,
+ * divided by this number. When the network heals, the delay until the next retry is therefore small
+ * compared with the outage.
  */
 export const BACKOFF_DIVISOR = 16;
 
@@ -74,18 +85,22 @@ export const MAX_BACKOFF_MS = 7000;
 
 // Message sizes, in characters of JSON
 
-/** A segment ends with the value that reaches this size. The receiver requests the remainder. */
+/**
+ * A log segment is cut off after the value that brings it to this size. The receiver then requests
+ * the remaining values.
+ */
 export const MAX_SEGMENT_CHARS: number = 2 ** 19;
 
 /**
- * Budget for the values in one push. It holds the largest possible segment, and keeps the push
- * within the line length that a node accepts.
+ * Limit on the total size of the values in one push. It is large enough for the largest possible
+ * segment, and small enough to keep the push within the line length that a node accepts.
  */
 export const MAX_PUSH_CHARS: number = 2 ** 21;
 
 /**
- * Budget for the values in a sync request. It is small because requests are retried and the peer
- * may already have the values. If it does not, its response shows that and the rest follows.
+ * Limit on the total size of the values in a sync request. It is small because requests are
+ * retried, and because the peer may already have the values. If the peer's response shows that it
+ * lacks some, they are sent in a later push.
  */
 export const MAX_SYNC_REQUEST_CHARS: number = 2 ** 14;
 
@@ -97,39 +112,51 @@ export const MAX_SYNC_REQUEST_CHARS: number = 2 ** 14;
  */
 export const MAX_STAR_NODES = 64;
 
-/** Children per node in larger clusters. It spreads the root's load, yet two levels hold 1,057 nodes. */
+/**
+ * Children per node in larger clusters. This is few enough to limit the root's load, and enough for
+ * a root with two levels below it to cover 1,057 nodes.
+ */
 export const LARGE_CLUSTER_FANOUT = 32;
 
 /**
- * The default batching window is `WINDOW_RTT_FACTOR` × RTT + `WINDOW_SLACK_MS`. A client that reacts
- * to one batch gets its next value to the root one RTT later. A slightly longer window lets that
- * value join the next batch instead of just missing it.
+ * The default batching window is `WINDOW_RTT_FACTOR` × RTT + `WINDOW_SLACK_MS`. Suppose that a
+ * client broadcasts its next value as soon as a batch reaches its node. That value arrives at the
+ * root one RTT after the batch left. The window is slightly longer than one RTT so that the value
+ * joins the next batch instead of just missing it.
  */
 export const WINDOW_RTT_FACTOR = 1.04;
 export const WINDOW_SLACK_MS = 2;
 
-/** Cap on the default batching window, which bounds the latency that batching adds on slow networks. */
+/**
+ * Cap on the default batching window, which bounds the latency that batching adds on slow networks.
+ */
 export const MAX_WINDOW_MS = 1000;
 
 /**
- * After this long without a batch, a node syncs with the tree neighbours that seem to be behind.
- * A lost batch is normally revealed by the next one, which does not work for the last. Twice
- * `MAX_WINDOW_MS`, so that it does not trigger under load.
+ * After this long without a batch, a node syncs with its parent and children if they seem to be
+ * behind. A node normally notices a lost batch when the next batch arrives, so the loss of the last
+ * batch would otherwise go unnoticed. The delay is twice `MAX_WINDOW_MS`, so that it never elapses
+ * under steady load.
  */
 export const TAIL_LOSS_PROBE_MS = 2000;
 
 /**
- * Longest time for which a parent sends a child nothing. A restarted node must not send until it has
- * received a message, so this bounds how long it stays empty. It also sets the idle message rate.
+ * A parent sends a heartbeat to any child to which it has sent nothing for this long. A restarted
+ * node must not send until it has received a message, so this interval bounds how long a restarted
+ * child stays without values. It also determines the message rate of an idle cluster.
  */
 export const HEARTBEAT_MS = 8000;
 
-/** A child probes a parent that has been silent this long: one heartbeat, plus slack for its delay. */
+/**
+ * A child sends a sync request to a parent that has been silent for this long. The timeout is one
+ * heartbeat interval, plus a margin for the heartbeat's delivery.
+ */
 export const PARENT_TIMEOUT_MS = 10_000;
 
 /**
- * A node without a parent probes this many nodes from the start of the sorted list. All orphans
- * probe the same nodes, so they converge on one root without an election.
+ * A node that has lost its parent looks for a new one among this many nodes, taken from the start
+ * of the sorted node IDs. All such nodes try the same candidates, so they converge on one root
+ * without an election.
  */
 export const ROOT_CANDIDATES = 4;
 
@@ -142,7 +169,8 @@ export const ROOT_CANDIDATES = 4;
 export const DIRECT_ACK_DELAY_MS = 3000;
 
 /**
- * Interval between syncs with a random peer. These only matter after a crash, to spread values that
- * reached part of the cluster, so the interval is long to keep an idle cluster quiet.
+ * Interval between syncs with a random peer. These syncs are needed only when a node crashes after
+ * its values have reached part of the cluster. The interval is therefore long, which keeps an idle
+ * cluster quiet.
  */
 export const ANTI_ENTROPY_INTERVAL_MS = 6000;

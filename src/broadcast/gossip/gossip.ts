@@ -2,9 +2,11 @@
  * Anti-entropy with version vectors, after Scuttlebutt (van Renesse et al., "Efficient
  * Reconciliation and Flow Control for Anti-Entropy Protocols", 2008).
  *
- * New values travel in deltas, which are sent once. If a peer reports values that this node lacks,
- * or an acknowledgement is overdue, the two nodes sync: they exchange version vectors, and each sends
- * what the other is missing. Only sync requests are retried.
+ * Nodes exchange one type of message, `push`. New values travel in a kind of push called a delta,
+ * which is sent only once. If a peer reports values that this node lacks, or if an acknowledgement
+ * is overdue, the two nodes sync: they exchange version vectors, and each sends what the other is
+ * missing. Only sync requests are retried. Timeouts are counted in ticks of a periodic timer, and
+ * each tick lasts one retransmission timeout.
  *
  * This file is the mechanism. Which peers get deltas, and when, is decided by a `GossipPolicy`: see
  * strategies/tree.ts and strategies/direct.ts.
@@ -44,9 +46,12 @@ import {
 export interface GossipPolicy {
   /** True if deltas include values from other nodes, and not just from this node's own clients. */
   readonly relays: boolean;
-  /** How long a peer may hold back an acknowledgement in order to piggyback it on a delta. */
+  /** How long a peer may delay an acknowledgement in order to piggyback it on a delta. */
   readonly ackDelayMs: number;
-  /** The tree root to advertise, if peers may adopt this node as their parent. */
+  /**
+   * Returns the root of this node's tree, to be advertised in every push. Returns undefined if
+   * peers must not adopt this node as their parent.
+   */
   advertisedRoot?(): string | undefined;
   /** Called after new values were stored. `source` is undefined if they came from a client. */
   onNewValues(source?: Peer): void;
@@ -56,7 +61,10 @@ export interface GossipPolicy {
 }
 
 export class Gossip {
-  /** One estimate for all peers, so that a rarely contacted peer gets a sensible timeout too. */
+  /**
+   * The round-trip time estimate. All peers share it, so that even a rarely contacted peer gets a
+   * sensible timeout.
+   */
   readonly rtt: RttEstimator = new RttEstimator(INITIAL_RTT_MS);
   readonly peers: Map<string, Peer> = new Map();
   readonly #node: Node;
@@ -91,7 +99,8 @@ export class Gossip {
   peer(name: string): Peer {
     let peer = this.peers.get(name);
     if (peer === undefined) {
-      // Without relaying, only the origin can notice a lost delta, so every peer must acknowledge.
+      // If nodes do not relay values, a peer has no other way to learn of a lost delta. The sender
+      // must detect the loss, so it requires acknowledgements from every peer.
       const mustAck = !this.#policy.relays;
       peer = new Peer(name, mustAck, this.#node.now());
       this.peers.set(name, peer);
@@ -110,11 +119,13 @@ export class Gossip {
   }
 
   /** True if the peer is waiting for this node to acknowledge values. */
-  owesAck(peer: Peer): boolean {
+  hasAcksFor(peer: Peer): boolean {
     return this.logs.some((log) => this.#needsAck(log, peer));
   }
 
-  /** Sends the peer its unsent values and pending acknowledgements. An empty delta is a heartbeat. */
+  /**
+   * Sends the peer its unsent values and pending acknowledgements. An empty delta is a heartbeat.
+   */
   sendDelta(peer: Peer): void {
     this.#push(peer, "delta");
   }
@@ -130,7 +141,10 @@ export class Gossip {
     return peer.nextIndex(log) < log.length && (this.#policy.relays || log === this.#store.local);
   }
 
-  /** True if the peer has all of `log` but has not been informed that this node does too. */
+  /**
+   * True if this node should acknowledge `log` to the peer. That is the case when the peer wants
+   * acknowledgements, already has the whole log, and has not been sent its current length.
+   */
   #needsAck(log: Log, peer: Peer): boolean {
     if (!peer.wantsAcks || (peer.sent.get(log) ?? 0) >= log.length) return false;
     return (peer.has.get(log) ?? 0) >= log.length;
@@ -166,7 +180,8 @@ export class Gossip {
         segments.push(segment.json);
         budget -= segment.json.length;
       }
-      // Always convey the log's full length. If values were left out, the peer syncs to get them.
+      // Every push reports the log's full length, even if some values did not fit. The peer then
+      // sees that it is behind, and starts a sync to get them.
       if (!fits || segment.end < log.length) segments.push(log.encodeLength());
       peer.recordSent(log, segment !== undefined);
     }
@@ -219,7 +234,8 @@ export class Gossip {
   #sampleRtt(nowMs: number, echoMs: number): void {
     // After a stall, the sample would measure the stall rather than the network.
     if (nowMs > this.#nextTickMs + STALL_THRESHOLD_MS) return;
-    // A timestamp from the future was taken from the clock of an earlier incarnation.
+    // An echoed timestamp that lies in the future came from the clock of an earlier incarnation of
+    // this node, that is, from before a restart.
     if (echoMs > nowMs) return;
     this.rtt.addSample(Math.min(nowMs - echoMs, MAX_TICK_MS));
   }
@@ -252,8 +268,9 @@ export class Gossip {
   }
 
   /**
-   * Like `#merge`, for the complete version vector in a sync. It replaces the old one, because a peer
-   * that restarted has less than it reported before.
+   * Like `#merge`, but for the segments of a sync, which carry the peer's complete version vector.
+   * The recorded vector is replaced rather than advanced, because a peer that has restarted may
+   * have fewer values than it reported before.
    */
   #reconcile(peer: Peer, segments: readonly LogSegment[]): boolean {
     peer.has.clear();
@@ -264,7 +281,10 @@ export class Gossip {
 
   // Timeouts and failure detection
 
-  /** True if the peer is dead, or is overdue with a sync response and has sent nothing for a tick. */
+  /**
+   * True if the peer is suspected of having failed. Either it is presumed dead, or its sync
+   * response is overdue and it has sent nothing else for a whole tick.
+   */
   isSuspect(peer: Peer): boolean {
     if (this.isDead(peer)) return true;
     return (
@@ -274,14 +294,20 @@ export class Gossip {
     );
   }
 
-  /** True if the peer is presumed dead. It still gets sync requests, and revives when it responds. */
+  /**
+   * True if the peer is presumed dead. Sync requests are still sent to it, and it counts as alive
+   * again as soon as it responds.
+   */
   isDead(peer: Peer): boolean {
     return peer.syncWaitTicks > DEAD_TICKS;
   }
 
   /**
-   * Exponential backoff: true if a pending sync request should be retried on this tick. Intervals
-   * are powers of two, so their schedules line up and a change of interval cannot open a longer gap.
+   * Exponential backoff: true if a pending sync request should be retried on this tick.
+   *
+   * Every interval is a power of two, so a tick that is due under a longer interval is also due
+   * under every shorter one. When the interval changes, the gap between two retries therefore never
+   * exceeds the longer of the two intervals.
    */
   isRetryDue({ syncWaitTicks }: Peer): boolean {
     if (syncWaitTicks <= EAGER_RETRY_TICKS) return true;
@@ -309,7 +335,8 @@ export class Gossip {
   #isSyncDue(peer: Peer): boolean {
     const isAhead = peer.isAhead(this.total);
     if (peer.isSyncPending) {
-      // A one-off probe is not retried unless this node has a reason to reach that peer.
+      // Retry only if this node still needs to reach the peer, because the peer has values that
+      // this node lacks or because one of them expects acknowledgements from the other.
       return (isAhead || peer.mustAck || peer.wantsAcks) && this.isRetryDue(peer);
     }
     const ackTimeoutTicks = ACK_TIMEOUT_TICKS + Math.ceil(this.#policy.ackDelayMs / this.#tickMs);

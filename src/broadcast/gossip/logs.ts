@@ -1,8 +1,11 @@
 /**
- * The replicated state: one append-only log per origin. A value is identified by its origin and its
- * index in that origin's log. Logs have no gaps, because a value that arrives out of order is
- * buffered until its predecessors arrive. The log lengths therefore form a version vector that
- * describes exactly which values a node has.
+ * The replicated state: one append-only log per origin. An origin is one incarnation of a node,
+ * that is, one process from start to exit. A value is identified by the origin that accepted it
+ * from a client, and by its index in that origin's log.
+ *
+ * Logs have no gaps, because a value that arrives out of order is buffered until its predecessors
+ * arrive. The log lengths therefore form a version vector that describes exactly which values a
+ * node has.
  */
 
 import { type DurableLog, randomIncarnation } from "../durable-log.ts";
@@ -22,10 +25,13 @@ export interface EncodedSegment {
 /** The values from one origin, in the order in which it accepted them. */
 export class Log {
   readonly origin: Origin;
-  /** Values that arrived ahead of a gap, by index. */
+  /** Values that arrived before some of their predecessors, by index. */
   readonly outOfOrder: Map<number, Value> = new Map();
   readonly #values: Value[] = [];
-  /** The last result of `encodeFrom`, until the log grows. Most peers need the same segment. */
+  /**
+   * The last result of `encodeFrom`, cached because most peers need the same segment. It is
+   * discarded when the log grows.
+   */
   #cachedSegment: EncodedSegment | undefined;
 
   constructor(origin: Origin) {
@@ -52,7 +58,10 @@ export class Log {
     this.#cachedSegment = undefined;
   }
 
-  /** Merges in the values that start at index `first`, and any buffered values that they unblock. */
+  /**
+   * Adds consecutive values, starting at index `first`. Values that the log already has are
+   * ignored, and values beyond a gap are buffered until the gap is filled.
+   */
   merge(first: number, values: readonly Value[]): void {
     let index = first;
     for (const value of values) {
@@ -94,7 +103,10 @@ export class Log {
   }
 }
 
-/** All of a node's logs. Keeps the set that clients read, and the disk, in step with them. */
+/**
+ * All of a node's logs. When a log grows by merging, the store also adds the new values to the set
+ * that clients read, and writes them to disk.
+ */
 export class LogStore {
   /** Every log, in order of creation. */
   readonly logs: Log[] = [];
@@ -102,7 +114,10 @@ export class LogStore {
   readonly local: Log;
   /** Sum of the lengths of all logs. */
   total = 0;
-  /** By node, then by incarnation. Nested, so that a lookup need not build a string key. */
+  /**
+   * The logs by node name, then by incarnation. The maps are nested so that a lookup need not build
+   * a string key.
+   */
   readonly #logsByOrigin = new Map<string, Map<number, Log>>();
   readonly #values: ValueSet;
   readonly #durableLog: DurableLog | undefined;
@@ -113,7 +128,8 @@ export class LogStore {
     for (const segment of durableLog?.takeRestored() ?? []) {
       this.merge(this.logFor(segment), segment);
     }
-    // Assigned only now, so that restored segments are not written back to disk.
+    // This field is assigned after the loop, so that `merge` does not write the restored segments
+    // back to disk.
     this.#durableLog = durableLog;
     const incarnation = durableLog?.incarnation ?? randomIncarnation(node);
     this.local = this.logFor({ name: node.id, incarnation });
@@ -142,7 +158,10 @@ export class LogStore {
     this.total++;
   }
 
-  /** Merges a segment into its log, and stores and persists what is new. True if the log grew. */
+  /**
+   * Merges a segment into its log, and stores and persists the new values. Returns true if the log
+   * grew.
+   */
   merge(log: Log, { first, values }: LogSegment): boolean {
     const oldLength = log.length;
     log.merge(first, values);
@@ -158,8 +177,9 @@ export class LogStore {
   }
 
   /**
-   * Data directories from older releases can contain values beyond a gap. The gap may never be
-   * filled, so these values are republished in the local log.
+   * Appends to the local log any restored values that lie beyond a gap in their own log. Older
+   * releases wrote such values to disk. The gap may never be filled, so the values would otherwise
+   * never be read or reach other nodes.
    */
   #adoptStrandedValues(): void {
     for (const log of this.logs) {

@@ -1,16 +1,25 @@
 import { type Log } from "./logs.ts";
 
-/** This node's view of another node: its replication progress and its liveness. */
+/**
+ * This node's view of another node: its replication progress and its liveness. The two nodes
+ * exchange `push` messages, and timeouts are counted in ticks of the gossip timer (see gossip.ts).
+ */
 export class Peer {
   readonly name: string;
 
-  /** The length of each log as last sent to the peer. Optimistic: the push may have been lost. */
+  /**
+   * The length of each log when it was last sent to the peer. The push may have been lost, so the
+   * peer does not necessarily have these values.
+   */
   readonly sent: Map<Log, number> = new Map();
   /** The peer's version vector: the length of each log that it has reported having. */
   readonly has: Map<Log, number> = new Map();
-  /** The total that the peer reported in its last push. */
+  /** The number of values in all of the peer's logs, as reported in its last push. */
   total = 0;
-  /** The root that the peer advertised in its last push. Undefined if it cannot be a parent. */
+  /**
+   * The tree root that the peer advertised in its last push. Undefined if the peer must not be
+   * adopted as a parent.
+   */
   root: string | undefined;
 
   /** True if this node expects the peer to acknowledge values. */
@@ -31,7 +40,10 @@ export class Peer {
 
   /** Logs with values that were sent to the peer and not yet acknowledged. */
   readonly #unackedLogs = new Set<Log>();
-  /** Logs that may be longer at the peer than here. Saves `isAhead` from scanning every log. */
+  /**
+   * Logs that may be longer at the peer than here, tracked so that `isAhead` need not scan every
+   * log.
+   */
   readonly #longerLogs = new Set<Log>();
 
   constructor(name: string, mustAck: boolean, nowMs: number) {
@@ -46,7 +58,9 @@ export class Peer {
     return this.syncWaitTicks > 0;
   }
 
-  /** Index of the first value in `log` that the peer neither has nor was sent. */
+  /**
+   * Index of the next value in `log` to send, skipping those that the peer has or was already sent.
+   */
   nextIndex(log: Log): number {
     return Math.max(this.sent.get(log) ?? 0, this.has.get(log) ?? 0);
   }
@@ -82,8 +96,8 @@ export class Peer {
   }
 
   /**
-   * Treats the unacknowledged values in `logs` as lost, so that the next push resends them. Any that
-   * were still in flight arrive twice, which is harmless.
+   * Treats the unacknowledged values in `logs` as lost, so that the next push resends them. A value
+   * that was in fact still in flight arrives twice, which is harmless.
    */
   rewindToAcked(logs: Iterable<Log> = this.#unackedLogs): void {
     for (const log of logs) this.sent.set(log, this.has.get(log) ?? 0);

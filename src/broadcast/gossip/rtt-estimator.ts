@@ -1,12 +1,17 @@
-/** Estimates the round-trip time and a retransmission timeout from samples, as TCP does (RFC 6298). */
+/**
+ * Estimates the round-trip time and a retransmission timeout from samples, as TCP does (RFC 6298).
+ */
 export class RttEstimator {
   sampleCount = 0;
   /** Moving average of the samples (SRTT). */
   smoothedMs: number;
-  /** Moving average of their deviation from it (RTTVAR). */
+  /** Moving average of the samples' deviation from `smoothedMs` (RTTVAR). */
   #deviationMs: number;
 
-  /** The deviation starts out as large as the guess, since early samples may be fast by chance. */
+  /**
+   * `initialMs` is the round-trip time to assume until the first sample. The deviation starts at
+   * the same value, which keeps the timeout generous in case the first samples are short by chance.
+   */
   constructor(initialMs: number) {
     this.smoothedMs = initialMs;
     this.#deviationMs = initialMs;
@@ -20,11 +25,15 @@ export class RttEstimator {
       return;
     }
     const errorMs = sampleMs - this.smoothedMs;
+    // The gains of 1/8 and 1/4 are those of RFC 6298.
     this.smoothedMs += errorMs / 8;
     this.#deviationMs += (Math.abs(errorMs) - this.#deviationMs) / 4;
   }
 
-  /** The retransmission timeout (RTO). It keeps a margin of 25% even if all samples are equal. */
+  /**
+   * The retransmission timeout (RTO). It is at least 25% above the average, even if all samples are
+   * equal.
+   */
   get timeoutMs(): number {
     return this.smoothedMs + Math.max(4 * this.#deviationMs, this.smoothedMs / 4);
   }

@@ -6,11 +6,13 @@
  * - `runs`: log segments, as `[node, incarnation, first index, values]`. This sender has 42 values
  *   from incarnation 4711 of n3, of which the last two are 7 and 9. The second segment is empty, and
  *   only reports that the sender has two values from n8.
- * - `ask` marks a sync request and `re` a sync response. A push with neither is a delta.
+ * - `ask` marks a sync request and `re` a sync response. A push with neither is a delta. See
+ *   `PushKind`.
  * - `total`, `at`, `echo`, `root` and `ack`: see `PushHeader`.
  *
  * Integers are sent as numbers. Any other value is sent as a string containing its JSON, so that
- * parsing cannot round it. Unknown keys are ignored. One invalid field rejects the whole push.
+ * parsing the push cannot round the numbers in it. Unknown keys are ignored. If any field is
+ * invalid, the whole push is rejected.
  */
 
 import { malformed } from "../../node/errors.ts";
@@ -21,7 +23,7 @@ import { isExactInteger, toValue, validateValueText, type Value } from "../value
 /** Bump this when the meaning of a push changes. Nodes ignore pushes of any other version. */
 export const PROTOCOL_VERSION = 2;
 
-/** One incarnation of a node, that is, one process from start to exit. */
+/** The owner of a log: one incarnation of a node, that is, one process from start to exit. */
 export interface Origin {
   readonly name: string;
   /** Chosen at random when the process starts. */
@@ -36,8 +38,9 @@ export interface LogSegment extends Origin {
 }
 
 /**
- * A delta covers only the logs with something new to report. A sync request and its response cover
- * every non-empty log, so each carries the sender's complete version vector.
+ * A delta spreads new values and acknowledgements, and covers only the logs with something new to
+ * report. A sync request and its response repair losses. They cover every non-empty log, so each
+ * carries the sender's complete version vector.
  */
 export type PushKind = "delta" | "syncRequest" | "syncResponse";
 
@@ -47,7 +50,10 @@ export interface PushHeader {
   readonly total: number;
   /** The sender's clock, in ms. */
   readonly at: number;
-  /** The last `at` that the sender received, plus the time since then. Yields an RTT sample. */
+  /**
+   * Echoes the `at` of the last push in the opposite direction, plus the time since that push
+   * arrived. The receiver subtracts this from its own clock to measure the round-trip time.
+   */
   readonly echo: number | undefined;
   /** Root of the tree that the receiver would join by adopting the sender as its parent. */
   readonly root: string | undefined;
@@ -117,7 +123,9 @@ export function encodeValue(value: Value): string {
   return JSON.stringify(value);
 }
 
-/** The length of `encodeValue(value)`. For an integer, it is computed without creating the string. */
+/**
+ * The length of `encodeValue(value)`. For an integer, it is computed without creating the string.
+ */
 export function encodedLength(value: Value): number {
   if (typeof value === "string") return encodeValue(value).length;
   const magnitude = Math.abs(value);

@@ -42,10 +42,11 @@ class DirectMail implements GossipPolicy {
 
   onTick(): void {
     const now = this.#node.now();
-    // Send the acknowledgements that found no value to piggyback on.
+    // Acknowledgements are normally piggybacked on values. If nothing has been sent to a peer for a
+    // while, send them on their own.
     for (const peer of this.#peers) {
       const isIdle = now - peer.lastSentMs > DIRECT_ACK_DELAY_MS;
-      if (isIdle && this.gossip.owesAck(peer)) this.gossip.sendDelta(peer);
+      if (isIdle && this.gossip.hasAcksFor(peer)) this.gossip.sendDelta(peer);
     }
     if (now - this.#lastAntiEntropyMs >= ANTI_ENTROPY_INTERVAL_MS) {
       this.#lastAntiEntropyMs = now;

@@ -3,8 +3,8 @@ import { type Value } from "../values.ts";
 import { RETRY_MS } from "./retry.ts";
 
 /**
- * Like `retry`, in the message format of the tutorial's Clojure node: a broadcast carries a `g_id`
- * instead of a `msg_id`, and is acknowledged with `gossip_ok`.
+ * Like `retry`, but uses the message format of the Clojure node in Maelstrom's tutorial. A
+ * broadcast carries a `g_id` instead of a `msg_id`, and is acknowledged with `gossip_ok`.
  */
 export const resend: Strategy = ({ node, onValue, sleep }) => {
   /** The recipient of each unacknowledged message, by `g_id`. */

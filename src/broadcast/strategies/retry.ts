@@ -1,6 +1,9 @@
 import { type Strategy } from "../strategy.ts";
 
-/** The tutorial's interval: well above an RTT (200 ms), and well below a partition (10 s). */
+/**
+ * The retry interval used in Maelstrom's tutorial. It is well above a round trip (200 ms) and well
+ * below the length of a partition (10 s).
+ */
 export const RETRY_MS = 1000;
 
 /** Like `relay`, but retries until each neighbour acknowledges, so values survive partitions. */

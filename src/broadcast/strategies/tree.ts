@@ -1,10 +1,15 @@
 /**
- * Gossip over a self-healing spanning tree. Values go up to the root at once and come down in
- * batches, so few messages carry many values.
+ * Gossip over a self-healing spanning tree. Each value is sent up to the root immediately. The root
+ * collects values during a batching window and sends them down in batches, so a few messages carry
+ * many values.
  *
- * There is no election. Every node derives the same tree from the sorted node IDs, which gives it a
- * preferred parent. While that parent is unreachable, the node adopts the peer that advertises the
- * lowest root, or becomes a root itself.
+ * There is no election. Every node derives the same tree from the sorted node IDs, and its parent
+ * in that tree is its preferred parent. Nodes also advertise the root of their current tree. While
+ * a node's preferred parent is unreachable, it adopts a substitute parent: the peer that advertises
+ * the root with the lowest ID. If it finds no such peer, it becomes a root itself.
+ *
+ * See gossip/gossip.ts for the messages that this strategy uses: deltas, which carry new values,
+ * and syncs, which repair losses and test whether a peer is alive.
  */
 
 import { compareNames } from "../../node/names.ts";
@@ -27,7 +32,7 @@ import { RttEstimator } from "../gossip/rtt-estimator.ts";
 import { type StrategyContext } from "../strategy.ts";
 
 export interface TreeOptions {
-  /** Batching window for parent-to-child gossip. Defaults to about one RTT. */
+  /** Batching window for parent-to-child gossip. Defaults to about one round-trip time (RTT). */
   readonly flushMs?: number | undefined;
   /** Children per node. The default depends on the size of the cluster. */
   readonly fanout?: number | undefined;
@@ -56,7 +61,10 @@ class Tree implements GossipPolicy {
   #flushTimer: Timer | undefined;
   #lastFlushMs = -Infinity;
 
-  /** Applies the RTT estimator to the interval between the parent's batches, to notice when they stop. */
+  /**
+   * Estimates the interval between the parent's batches, in order to notice when they stop. It
+   * reuses the RTT estimator, with intervals as its samples.
+   */
   readonly #batchInterval = new RttEstimator(0);
   #lastBatchMs: number;
   #nextBatchDeadlineMs = Infinity;
@@ -69,7 +77,8 @@ class Tree implements GossipPolicy {
     this.gossip = new Gossip(context, this);
     this.#lastBatchMs = node.now();
 
-    // The sorted IDs are laid out like an array-backed heap.
+    // The sorted IDs form a tree in the same way as an array-backed heap, with `width` children per
+    // node.
     const ids = node.nodeIds.toSorted(compareNames);
     const index = ids.indexOf(node.id);
     const width = fanout ?? (ids.length <= MAX_STAR_NODES ? ids.length : LARGE_CLUSTER_FANOUT);
@@ -101,7 +110,9 @@ class Tree implements GossipPolicy {
     this.#flushTimer ??= this.#node.after(this.#flushDelayMs(), () => this.#flush());
   }
 
-  /** Forwards the parent's batch at once, so that a value waits for only one window on its way down. */
+  /**
+   * Forwards the parent's batch at once, so that a value waits for only one window on its way down.
+   */
   #onParentBatch(): void {
     const now = this.#node.now();
     this.#batchInterval.addSample(Math.min(now - this.#lastBatchMs, PARENT_TIMEOUT_MS));
@@ -113,10 +124,11 @@ class Tree implements GossipPolicy {
   #flushDelayMs(): number {
     const adaptiveMs = WINDOW_RTT_FACTOR * this.gossip.rtt.smoothedMs + WINDOW_SLACK_MS;
     const windowMs = this.#flushMs ?? Math.min(adaptiveMs, MAX_WINDOW_MS);
-    // After an idle period there is probably nothing to batch with.
+    // After an idle period, send at once. More values are unlikely to arrive within the window.
     const wasIdle = this.#node.now() - this.#lastFlushMs > 2 * windowMs;
     if (wasIdle) return 0;
-    // An inner node normally flushes with its parent's next batch. Its own timer is a fallback.
+    // A node that has a parent normally flushes when the parent's next batch arrives. Its own timer
+    // is only a fallback, so it waits twice as long.
     return this.#parent === undefined ? windowMs : 2 * windowMs;
   }
 
@@ -135,8 +147,8 @@ class Tree implements GossipPolicy {
   // Tree maintenance
 
   /**
-   * A node with a substitute parent advertises no root, so it is never adopted as a substitute
-   * itself. This keeps the tree free of cycles.
+   * Returns the root of this node's tree. A node with a substitute parent advertises no root, so it
+   * is never adopted as a substitute itself. This keeps the tree free of cycles.
    */
   advertisedRoot(): string | undefined {
     if (this.#parent === undefined) return this.#node.id;
@@ -146,7 +158,7 @@ class Tree implements GossipPolicy {
   onSynced(peer: Peer): void {
     if (this.#isBetterParent(peer)) {
       this.#setParent(peer);
-      // Even an empty delta carries the `ack` flag, from which the peer learns of its new child.
+      // Send a delta even if it is empty. Its `ack` flag tells the peer that it has a new child.
       this.gossip.sendDelta(peer);
     } else if (this.gossip.hasValuesFor(peer)) {
       this.gossip.sendDelta(peer);
@@ -158,7 +170,10 @@ class Tree implements GossipPolicy {
     this.#probeLinks();
   }
 
-  /** Leaves a parent that has failed, and keeps looking for a better one. */
+  /**
+   * Leaves a parent that has failed. While this node is not attached to its preferred parent, it
+   * keeps trying to reach that parent, and searches for a substitute if it has none.
+   */
   #checkParent(): void {
     const preferred = this.#preferredParent;
     if (this.#parent !== undefined && this.#shouldLeave(this.#parent)) {
@@ -178,7 +193,10 @@ class Tree implements GossipPolicy {
     return isRootless || this.gossip.isSuspect(parent);
   }
 
-  /** Probes the first few nodes, plus a random one in case all of those are unreachable. */
+  /**
+   * Sends a sync request to the first few nodes in ID order, and to a random node in case they are
+   * all unreachable. `onSynced` then decides whether to adopt a node that responds.
+   */
   #searchForParent(): void {
     const ids = this.#sortedIds;
     const randomId = ids[this.#node.random() % ids.length];
@@ -201,9 +219,10 @@ class Tree implements GossipPolicy {
     const previous = this.#parent;
     this.#parent = parent;
     if (parent !== undefined) parent.mustAck = true;
-    // The preferred parent keeps `mustAck`, so that syncs with it are retried until it is back.
+    // If the previous parent is the preferred one, leave its `mustAck` set, so that syncs with it
+    // are retried until it is reachable again.
     if (previous === undefined || previous === this.#preferredParent || previous === parent) return;
-    // A push without the `ack` flag stops the previous parent from sending batches.
+    // Otherwise send it a push without the `ack` flag, which tells it to stop sending batches.
     previous.mustAck = false;
     this.gossip.sendDelta(previous);
   }
@@ -224,7 +243,7 @@ class Tree implements GossipPolicy {
     }
   }
 
-  /** True if the parent has missed its next batch or its heartbeat. */
+  /** True if the parent's next batch or its heartbeat is overdue. */
   #isOverdue(parent: Peer, nowMs: number): boolean {
     const deadlineMs = this.#nextBatchDeadlineMs;
     const missedBatch = nowMs > deadlineMs && parent.lastReceivedMs < deadlineMs;
@@ -232,7 +251,10 @@ class Tree implements GossipPolicy {
   }
 }
 
-/** There is no join message: a node declares itself a child by setting `ack` in its pushes. */
+/**
+ * True if the peer is a child of this node. There is no join message. Instead, a node declares
+ * itself a child by setting the `ack` flag in the pushes that it sends to its parent.
+ */
 function isChild(peer: Peer): boolean {
   return peer.wantsAcks;
 }

@@ -42,7 +42,7 @@ export class Cluster {
     this.takeTrace();
   }
 
-  /** Starts a new incarnation of a node, with no state. */
+  /** Starts or restarts a node, with no state. */
   start(id: string): void {
     const host = seededHost(this.#startCount++);
     host.nowMs = this.#nowMs;
@@ -114,8 +114,12 @@ export class Cluster {
 }
 
 /**
- * Formats a push without its incarnations and timestamps. `n3 → n0  delta n3 0:[7] n8 2, ack` carries
- * the value 7 at index 0 of n3's log, reports that n8's log has length 2, and sets the `ack` flag.
+ * Formats a gossip message for the trace, without its incarnation numbers and timestamps:
+ *
+ *     n3 → n0  delta n3 0:[7] n8 2, ack
+ *
+ * This message carries the value 7 at index 0 of n3's log, reports that n8's log has length 2, and
+ * sets the `ack` flag, which asks for an acknowledgement.
  */
 function formatPush({ src, dest, body }: Envelope): string {
   const { runs, ask, re, ack } = body;

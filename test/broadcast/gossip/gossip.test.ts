@@ -1,4 +1,8 @@
-/** One gossiping node, n1, tested against scripted pushes from its peers. */
+/**
+ * Tests one gossiping node, n1, by feeding it scripted `push` messages from its peers. In those
+ * messages, `ask` marks a sync request, `re` marks a sync response, and `runs` holds log segments
+ * as `[node, incarnation, first index, values]`.
+ */
 
 import { describe, expect, test } from "bun:test";
 import { MAX_TICK_MS } from "../../../src/broadcast/gossip/config.ts";
@@ -15,7 +19,7 @@ interface TreeNode extends TestNode {
   readonly gossip: Gossip;
 }
 
-/** Starts n1 with `tree`. It has sent its initial sync request, at time 0. */
+/** Starts n1 with the `tree` strategy, and discards the sync request that it sends at time 0. */
 function startTree(nodeIds: readonly string[] = ["n1", "n2"]): TreeNode {
   const host = new MemoryHost();
   const node = new Node(host);
@@ -44,7 +48,7 @@ function sentDuring({ host, node }: TestNode, durationMs: number): Envelope[] {
 }
 
 describe("RTT estimate", () => {
-  test("samples the echoed timestamp", () => {
+  test("takes a sample from an echoed timestamp", () => {
     const { host, node, gossip } = startTree();
     host.pass(200, node);
     node.receive(push([], { re: true, echo: 0 }));
@@ -93,7 +97,7 @@ describe("backoff", () => {
 describe("size limits", () => {
   const anyIncarnation = expect.any(Number);
 
-  test("a sync request reports the length of a large backlog instead of resending it", () => {
+  test("a sync request reports only the log's length if its values are too large to resend", () => {
     const child = startTree(["n0", "n1"]);
     child.node.receive(broadcast("x".repeat(20_000)));
     child.host.take();
@@ -114,7 +118,7 @@ describe("size limits", () => {
 });
 
 describe("tree", () => {
-  test("sends no batches to a dead child, and catches it up when it responds", () => {
+  test("sends no batches to a dead child, and sends the missed values when it responds", () => {
     const root = startTree();
     sentDuring(root, 10_000);
     root.node.receive(broadcast(7));

@@ -1,4 +1,10 @@
-/** The message exchanges of `tree` and `direct`, as described in src/broadcast/gossip/README.md. */
+/**
+ * Tests the message exchanges of the `tree` and `direct` strategies, as described in
+ * src/broadcast/gossip/README.md.
+ *
+ * In a trace, `n3 0:[7]` is the value 7 at index 0 of n3's log, and `n3 1` reports that n3's log
+ * has length 1. A trailing `ack` means that the sender asks for an acknowledgement.
+ */
 
 import { expect, test } from "bun:test";
 import { Cluster } from "./cluster.ts";
@@ -71,7 +77,7 @@ test("buffers an out-of-order value, and syncs to fill the gap", () => {
   ]);
 });
 
-test("detects a lost batch from the total in the next one, even from another origin", () => {
+test("detects a lost batch from the value count in the next batch, which has another origin", () => {
   const cluster = new Cluster(FOUR_NODES);
   cluster.shouldDrop = (_, dest) => dest === "n1";
   cluster.broadcast("n3", 7);
@@ -94,7 +100,7 @@ test("recovers a lost final batch by probing the children", () => {
   expect(cluster.readAll()).toEqual([[7], [7], [7], [7]]);
 });
 
-test("fails over to the lowest live node when the root dies, and returns when it restarts", () => {
+test("uses the lowest live node as the root until the original root restarts", () => {
   const cluster = new Cluster(FOUR_NODES);
   cluster.kill("n0");
   cluster.broadcast("n3", 7);

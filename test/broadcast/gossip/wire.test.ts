@@ -11,7 +11,7 @@ interface PushResult {
   readonly values: unknown[];
 }
 
-/** Sends a fresh node a push with the given fields. */
+/** Sends a `push` message with the given fields to a fresh node. */
 function sendPush({ runs, ...fields }: { readonly runs?: unknown }): PushResult {
   const { host, node } = startNode("tree");
   node.receive(push(runs, { msg_id: 1, ...fields }));
@@ -32,7 +32,7 @@ test.each([
   [{ runs: [["n2", 1, 0, [7]]], at: "now" }],
   [{ runs: [["n2", 1, 0, [7]]], total: -1 }],
   [{ runs: [["n2", 1, 0, [7]]], echo: {} }],
-])("rejects the whole of the invalid push %j", (body) => {
+])("stores nothing from the invalid push %j, and replies with an error", (body) => {
   expect(sendPush(body)).toEqual({ errorCode: 12, values: [] });
 });
 
