@@ -1,4 +1,4 @@
-/** The starter nodes, as shipped in a release archive. */
+/** Tests the starter nodes: the example broadcast nodes that a release ships in four languages. */
 
 import { expect, test } from "bun:test";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { STARTER_NODES, testHeaderCommands } from "./starter-nodes.ts";
 
 const directory = emptyDirectory();
 
-// heavy-broadcast.ts covers the other languages.
+// This test is slow, so it runs here for only one language. heavy-broadcast.ts covers the others.
 for (const node of STARTER_NODES.slice(0, 1)) testHeaderCommands(node, directory);
 
 for (const { language, file, interpreters } of STARTER_NODES) {

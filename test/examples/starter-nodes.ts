@@ -1,4 +1,7 @@
-/** The starter nodes, and a test of the commands in their header comments. */
+/**
+ * Lists the starter nodes, which are the example broadcast nodes in four languages, and defines a
+ * test of the commands in their header comments.
+ */
 
 import { expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
@@ -21,7 +24,10 @@ export const STARTER_NODES: readonly StarterNode[] = [
   { language: "Ruby", file: "broadcast.rb", interpreters: ["ruby"] },
 ];
 
-/** `directory` must be empty when the test starts. */
+/**
+ * Registers a test that unpacks the examples into `directory` and runs the commands in the node's
+ * header comment. `directory` must be empty when the test starts.
+ */
 export function testHeaderCommands(
   { language, file, interpreters }: StarterNode,
   directory: string,
@@ -35,7 +41,8 @@ export function testHeaderCommands(
       const source = await Bun.file(join(cwd, file)).text();
       const commands = source.match(/(?<=^[ \t/*#]*)(?:go build|eddy test|maelstrom test) .*$/gmu);
       // eddy accepts Maelstrom's options, so it can run the `maelstrom` commands too. Starting the
-      // interpreters is most of the cost, and three nodes are enough to need forwarding.
+      // interpreters takes most of the time, so the cluster is reduced to three nodes, which is
+      // still enough to require forwarding.
       const script = `
         eddy() { "$0" "$@" --node-count 3 --time-limit 1 --recovery 1 --seed 1; }
         maelstrom() { eddy "$@"; }
