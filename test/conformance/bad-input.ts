@@ -32,7 +32,7 @@ function raw(src: string, dest: string, body: string): string {
 const INIT_LINE = init(["n1", "n2", "n3"]);
 const READ_BODY = '{"type":"read","msg_id":7}';
 
-/** Cases for an initialized node. */
+/** Cases for a node that has already received `init`. */
 const AFTER_INIT: readonly Row[] = [
   row("invalid JSON, or a NUL byte", "none", [
     "hello",
@@ -161,7 +161,10 @@ const AFTER_INIT: readonly Row[] = [
   ]),
 ];
 
-/** Surrounds the bad input with a broadcast and a read, to check that the node still works. */
+/**
+ * Builds a case that sends a broadcast before the bad input and a read after it, to check that the
+ * node still works.
+ */
 function row(
   input: string,
   reply: string,

@@ -56,7 +56,7 @@ describe.each(HOSTS)("%s", (_name, run) => {
   );
 });
 
-test("the manual documents every bad-input case", async () => {
+test("src/node/README.md documents every bad-input case", async () => {
   const manual = await Bun.file(`${import.meta.dir}/../../src/node/README.md`).text();
   const rows = manual.split("\n").map((row) => row.replace(/ +/g, " "));
   for (const { input, reply } of BAD_INPUT) expect(rows).toContain(`| ${input} | ${reply} |`);

@@ -41,7 +41,8 @@ test("a restarted node still has the values it acknowledged", async () => {
 
 test("commits values at exit even if no output depends on them", async () => {
   const args = ["--strategy", "local", "--data-dir", dataDir, "--run-id", "7"];
-  // Without a msg_id there is no reply, and without a line feed the line gets a turn of its own.
+  // The broadcast has no msg_id, so it gets no reply. It also has no line feed, so it is handled at
+  // end of input, after the commit that precedes init_ok. Only the exit can commit it.
   const first = await runEddy(`${INIT_SINGLE_NODE}\n${broadcast(1)}`, args);
   expect(parseMessages(first)).toEqual([INIT_OK]);
   expect(parseMessages(await runNode([read(2)]))).toEqual([INIT_OK, readOk([1], 2)]);
@@ -69,6 +70,10 @@ test("exits with code 3 on a full disk, without losing an acknowledged value", a
   expect(parseMessages(await runNode([read(2)]))).toEqual([INIT_OK, readOk(stored, 2)]);
 });
 
+/**
+ * Runs `prepare`, then expects a node to exit with `message` and leave its data file unchanged.
+ * "FILE" in the message stands for the file's path.
+ */
 async function expectInitFailure(prepare: () => void, message: string): Promise<void> {
   prepare();
   const before = readFileSync(file);
@@ -117,7 +122,7 @@ test.each([
   expect(stderr).toContain(message);
 });
 
-test("loses no acknowledged value when killed at random points in a flood", async () => {
+test("loses no acknowledged value when killed at random times during a burst of broadcasts", async () => {
   const random = new Random(1, "moments of kills");
   const acknowledged = new Set<number>();
   let value = 0;
@@ -157,7 +162,7 @@ const SHORT_RUN = ["-n", "n1", "--rate", "50", "--time-limit", "1", "--recovery"
 
 describe("eddy test --durable", () => {
   test("survives killing all nodes at once, and uses fresh files for each run", async () => {
-    // No background load, because its clients would wait for replies from killed nodes.
+    // Use a rate of 0, because clients that generate load would wait for replies from killed nodes.
     const load = ["--node-count", "3", "--rate", "0", "--time-limit", "1", "--recovery", "1"];
     const steps =
       "0s broadcast 1 at n0; 0s broadcast 2 at n1; 1s kill n0,n1,n2; 1s restart n0,n1,n2";

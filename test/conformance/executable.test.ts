@@ -110,8 +110,9 @@ test("blocks on a stalled reader, with bounded memory and no lost output", async
   expect(resident).toBeLessThan(150);
 });
 
-test("timers are served while input keeps coming", async () => {
-  // A regular file is always readable, so Bun fires none of its own timers until the end of it.
+test("fires timers while input keeps arriving", async () => {
+  // Stdin is a regular file, which is always readable. Bun therefore fires none of its own timers
+  // until the whole file has been read.
   const inputPath = join(directory, "input");
   const flood = `${line("n2", { type: "broadcast_ok", in_reply_to: 77 })}\n`.repeat(30_000);
   const lastRequest = line("n2", { type: "read", msg_id: 2 });
@@ -240,7 +241,8 @@ test("runs from any directory with an empty environment", async () => {
 });
 
 test("keeps running when its log is not being read", async () => {
-  // The holder keeps the log's pipe open, without reading it, until the node has replied.
+  // The `holder` command keeps the node's stderr pipe open, without reading from it, until the node
+  // has replied.
   const replied = join(directory, "replied");
   const holder = `while [ -d ${directory} ] && [ ! -e ${replied} ]; do sleep 0.1; done`;
   const bad = "x".repeat(150);

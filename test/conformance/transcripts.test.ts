@@ -1,7 +1,7 @@
 /**
- * Replays input recorded from real Maelstrom runs of a relay node, and expects the recorded output.
- * The comparison ignores ordering across destinations, the order of values in a read, and the
- * optional `msg_id` on replies.
+ * Replays the input that a node with the `relay` strategy received in real Maelstrom runs, and
+ * expects the output that was recorded with it. The comparison ignores the order of messages to
+ * different destinations, the order of values in a read, and the optional `msg_id` on replies.
  */
 
 import { expect, test } from "bun:test";
