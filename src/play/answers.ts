@@ -9,6 +9,7 @@ import { holdersAt } from "../view/run/trace.ts";
 export interface Answer {
   /** The correct answer, to compare with the guess. */
   readonly value: number | string;
+  /** The answer in words, as the lesson displays it. */
   readonly text: string;
 }
 
@@ -30,7 +31,10 @@ export function countHolders(run: Run, value: string): number {
   return holdersAt(run, findValue(run, value)).size;
 }
 
-/** For example, "12.3 messages per operation, median latency 100 ms, max 200 ms". */
+/**
+ * Summarises a run's cost, for example:
+ * "12.3 messages per operation, median latency 100 ms, max 200 ms".
+ */
 export function describeCost(run: Run): string {
   const { perOperation = 0, medianLatencyMs = 0, maxLatencyMs = 0 } = computeMetrics(run);
   return (

@@ -1,6 +1,8 @@
 /**
- * An experiment is an immutable description of a run in the web UI. The SETTINGS table drives its URL
- * encoding, the settings form and the equivalent `eddy test` command.
+ * An experiment is an immutable description of a run in the web UI. Its URL encoding, the settings
+ * form and the equivalent `eddy test` command are all generated from the SETTINGS table.
+ *
+ * An experiment can compare two strategies. A "contender" is the experiment for just one of them.
  */
 
 import {
@@ -16,15 +18,20 @@ import {
 import { STRATEGIES, STRATEGY_NAMES, type StrategyName } from "../broadcast/strategies/index.ts";
 
 export interface Experiment extends Settings {
+  /** Scripted faults and requests, each at a given time. */
   readonly steps: Scenario;
 }
 
-/** The pseudo-strategy that selects the user's own node, which the server runs. */
+/**
+ * A placeholder strategy name that selects the user's own node, which the `eddy play` server runs.
+ */
 export const OWN = "own";
 
 interface Settings {
   readonly strategy: StrategyName | typeof OWN;
-  /** `flushMs` and `fanout` apply only to `tree`, which tunes them automatically if they are unset. */
+  /**
+   * `flushMs` and `fanout` apply only to `tree`, which tunes them automatically if they are unset.
+   */
   readonly flushMs?: number | undefined;
   readonly fanout?: number | undefined;
   /** A second strategy to run side by side, under the same load and faults. */
@@ -46,7 +53,7 @@ interface Settings {
   readonly nemesisIntervalSeconds: number;
 }
 
-/** Small enough to follow every message, and long enough to inject a fault. */
+/** The default run is small enough to follow every message, and long enough to inject a fault. */
 export const DEFAULT_EXPERIMENT: Experiment = {
   strategy: "flood",
   nodeCount: 9,
@@ -83,10 +90,10 @@ export interface Codec<Value> {
 }
 
 interface FieldOptions {
-  /** Shown after the field. */
+  /** The unit, which is shown after the field. */
   readonly unit?: string;
   readonly hint?: string;
-  /** Shown while the field is empty. A field with a placeholder is optional. */
+  /** The text to show while the field is empty. A field with a placeholder is optional. */
   readonly placeholder?: string;
   /** True if the setting applies, given the other settings. By default it always does. */
   readonly applies?: (others: Partial<Settings>) => boolean;
@@ -139,7 +146,10 @@ const DISKS: Codec<boolean> = {
 
 type Table = { readonly [Name in keyof Settings]-?: Setting<NonNullable<Settings[Name]>> };
 
-/** Units match those of `eddy test`. The upper limits keep runs small enough to display. */
+/**
+ * Every setting, in the same units as `eddy test` uses. The upper limits keep runs small enough to
+ * display.
+ */
 export const SETTINGS: Table = {
   strategy: defineSetting("strategy", "--strategy", "Strategy", FIRST_STRATEGY),
   flushMs: defineSetting("flush", "--flush-ms", "Batch window", FLUSH_MS, {
@@ -234,7 +244,7 @@ function subsetOf<Name extends string>(names: readonly Name[]): Codec<readonly N
   };
 }
 
-/** Pairs each setting that is set and applicable with its value as a string. */
+/** Lists the settings that have a value and that apply, each paired with its value as a string. */
 export function formatSettings(
   values: Partial<Settings>,
 ): readonly (readonly [Setting<unknown>, string])[] {
@@ -251,12 +261,16 @@ export function commandArgs(contender: Experiment): readonly string[] {
   return ["test", "--virtual", ...testArgs(contender), "--", ...formatOptions(contender, true)];
 }
 
-/** Returns the `eddy test` options for the cluster, load and faults, omitting the node's own options. */
+/**
+ * Returns the `eddy test` options for the cluster, load and faults, omitting the node's own
+ * options.
+ */
 export function testArgs({ steps, ...contender }: Experiment): readonly string[] {
   const scenario = steps.length === 0 ? [] : ["--scenario", formatScenario(steps)];
   return [...formatOptions(contender, false), ...scenario];
 }
 
+/** The settings that are passed to the node under test, and not to `eddy test`. */
 const NODE_SETTINGS: ReadonlySet<unknown> = new Set([
   SETTINGS.strategy,
   SETTINGS.flushMs,

@@ -1,6 +1,7 @@
 /**
- * The lessons, which follow and extend the broadcast chapter of Maelstrom's guide. Each asks a question
- * whose answer is measured from the run, never hard-coded.
+ * The playground's lessons, which follow and extend the broadcast chapter of Maelstrom's guide.
+ * Each lesson asks a question. The answer is measured from the lesson's run, and is never
+ * hard-coded.
  */
 
 import { computeMetrics } from "../view/run/metrics.ts";
@@ -28,13 +29,16 @@ export interface Lesson {
   /** The form of the guess: a number with a unit, or multiple choice. */
   readonly guess: { readonly unit: string } | { readonly choices: readonly string[] };
   readonly experiment: Experiment;
-  /** The value to trace, as JSON. */
+  /** The broadcast value, as JSON, whose path through the cluster the viewer highlights. */
   readonly tracedValue?: string;
   /** The challenge whose limits the latency chart should show. */
   readonly challenge?: string;
-  /** Computes the answer from the contenders' runs. With a single contender, `other` is the same as `run`. */
+  /**
+   * Computes the answer from the runs of the two strategies that the lesson compares. If the lesson
+   * has only one strategy, `other` is the same as `run`.
+   */
   readonly measure: (run: Run, other: Run) => Answer;
-  /** Explains the result of the unmodified experiment. Shown together with the answer. */
+  /** Explains the result of the unmodified experiment. It is shown together with the answer. */
   readonly explanation: string;
   /** A follow-up exercise. Text between asterisks is shown in bold. */
   readonly exercise: string;
@@ -56,7 +60,10 @@ const DOES_NOT_SURVIVE = "No, it is lost";
 /** The value broadcast by the lessons that trace a single value. */
 export const VALUE = 1000;
 
-/** A single broadcast at n0 with no other load. Kept short because lessons play at one tenth speed. */
+/**
+ * A single broadcast at n0 with no other load. The run is short because lessons play at one tenth
+ * of real speed.
+ */
 const ONE_VALUE: Experiment = {
   ...DEFAULT_EXPERIMENT,
   nodeCount: 5,
@@ -396,6 +403,7 @@ export const LESSONS: readonly Lesson[] = [
   },
 ];
 
+/** Values count as late if the run's maximum latency exceeds this. */
 const LATE_THRESHOLD_MS = 1000;
 
 /** Picks the multiple-choice answer that describes what happened to the run's values. */

@@ -1,4 +1,7 @@
-/** Support for `eddy play --bin`: describes the user's own node, and streams its runs from the server. */
+/**
+ * Support for `eddy play --bin`: describes the user's own node, and streams its runs from the
+ * server.
+ */
 
 import {
   parseScenario,
@@ -13,12 +16,12 @@ import { DEFAULT_EXPERIMENT, OWN, type Experiment } from "./experiment.ts";
 
 /** The description of the user's node that the server embeds in the page. */
 export interface OwnNode {
-  /** Its file name, or the command that runs it. */
+  /** The node's file name, or the command that runs it. */
   readonly name: string;
   readonly workload: WorkloadName;
   /** The URL fragment of the initial experiment. */
   readonly fragment: string;
-  /** The challenge it should pass, with the URL fragment of the full challenge run. */
+  /** The challenge that the node should pass, with the URL fragment of the full challenge run. */
   readonly goal?: { readonly name: string; readonly fragment: string } | undefined;
   /** The clock to start with. */
   readonly clock: ClockKind;
@@ -30,11 +33,14 @@ export interface OwnNode {
 
 export type ClockKind = "real" | "virtual";
 
-/** The server has fallen back from virtual to real time. */
+/** A notice that the server could not use virtual time, and has fallen back to real time. */
 export interface Fallback {
   /** The reason, as a sentence. */
   readonly text: string;
-  /** True if the attempt in virtual time took too long to repeat after every save. */
+  /**
+   * True if the failed attempt in virtual time took so long that it should not be repeated after
+   * every save.
+   */
   readonly isCostly: boolean;
 }
 
@@ -43,11 +49,17 @@ export interface RunDetails {
   /** The URL fragment of the experiment that ran. */
   readonly fragment: string;
   readonly clock: ClockKind;
-  /** The kinds of failure in the run. Shrinking needs at least one; missed performance limits do not count. */
+  /**
+   * The kinds of failure in the run. A run can be shrunk only if it has at least one. Exceeding a
+   * performance limit does not count as a failure.
+   */
   readonly failures: readonly FailureKind[];
   /** True if the run is the result of shrinking. */
   readonly isShrunk: boolean;
-  /** Shell commands that repeat the run, split where they may be wrapped. */
+  /**
+   * The `eddy play` and `eddy test` commands that repeat the run. Each is split into pieces at the
+   * points where a line may wrap.
+   */
   readonly playCommand: readonly string[];
   readonly testCommand: readonly string[];
 }
@@ -61,7 +73,10 @@ export interface OwnRun extends Run {
 /** A run of either the built-in node or the user's. */
 export type ShownRun = Run & Partial<OwnRun>;
 
-/** The initial experiment for a user's node. It is short, so recheck.ts verifies doubtful verdicts. */
+/**
+ * The initial experiment for a user's node. It is so short that its verdict can mislead, so
+ * recheck.ts confirms a doubtful verdict with a second run.
+ */
 export const DEFAULT_OWN_EXPERIMENT: Experiment = {
   ...DEFAULT_EXPERIMENT,
   strategy: OWN,
@@ -72,11 +87,15 @@ export const DEFAULT_OWN_EXPERIMENT: Experiment = {
   recoverySeconds: 1,
 };
 
-/** True if the workload has an operation that adds a value, as the built-in node's does. */
+/**
+ * True if the node's workload has an operation that adds a value, such as `broadcast`. If `own` is
+ * undefined, the node is the built-in one, which runs the broadcast workload.
+ */
 export function acceptsValues(own: OwnNode | undefined): boolean {
   return WORKLOADS[own?.workload ?? "broadcast"].adds !== undefined;
 }
 
+/** Returns the workload's initial scenario, in which LAST is a placeholder for the last node. */
 export function firstSteps(workload: WorkloadName, nodes: readonly string[]): Scenario {
   const { initialScenario = "" } = WORKLOADS[workload];
   return parseScenario(initialScenario.replace("LAST", nodes.at(-1) ?? ""), nodes);
@@ -94,7 +113,7 @@ export interface ShrinkResult {
 
 /** A progress update or result, which the server sends as one line of JSON. */
 export interface ServerUpdate {
-  /** Progress of the run, measured from the start of the workload. */
+  /** The time that the run has reached, measured from the start of the workload. */
   readonly reachedMs?: number;
   /** A status message, if the server is waiting on something slow. */
   readonly status?: string | undefined;
@@ -107,14 +126,19 @@ export interface ServerUpdate {
   readonly problem?: string;
 }
 
+/**
+ * Matches a line of the run's journal of network events. The server sends these lines in the same
+ * stream as its updates.
+ */
 const JOURNAL_LINE = /^\{"(?:time|event)":/u;
 
 export const DISCONNECTED =
   "Lost the connection to eddy. Restart eddy play to run your node again.";
 
 /**
- * Posts an experiment's URL fragment to the server and yields its updates. Journal lines are passed to `onJournalLine`
- * instead. Ends without an error if the connection is lost or `signal` aborts.
+ * Posts an experiment's URL fragment to the server and yields the server's updates. Journal lines
+ * are not yielded, but passed to `onJournalLine`. If the connection is lost or `signal` aborts, the
+ * generator ends without throwing.
  */
 export async function* streamUpdates(
   url: string,

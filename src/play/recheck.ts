@@ -1,6 +1,7 @@
 /**
- * The playground's runs of a user's node are short and have few operations, so their verdicts can mislead.
- * This file recognises those cases, and describes a second run that confirms or corrects the verdict.
+ * The playground's runs of a user's node are short and have few operations, so their verdicts can
+ * mislead. This file recognises those cases, and describes a second run that confirms or corrects
+ * the verdict.
  */
 
 import { FULL_RECOVERY_SECONDS } from "../tester/tester.ts";
@@ -9,11 +10,14 @@ import { type Experiment } from "./experiment.ts";
 import { hasAutomaticRecovery, isRequestStep } from "./steps.ts";
 import { type OwnNode, type OwnRun } from "./own-node.ts";
 
+/** A second run that checks a doubtful verdict. */
 export interface Recheck {
   readonly experiment: Experiment;
-  /** Shown while the second run is in progress. */
+  /** The status message to show while the second run is in progress. */
   readonly progress: string;
-  /** True if the second run contradicts the first, and is shown instead. */
+  /**
+   * True if the second run contradicts the first, in which case it is shown instead of the first.
+   */
   overrules(second: OwnRun): boolean;
   /** Explains why the second run is shown. */
   readonly note: string;
@@ -23,10 +27,15 @@ export interface Recheck {
   next?(second: OwnRun): Recheck | undefined;
 }
 
-/** Long enough for a few rounds of leader election with the timeouts of Maelstrom's Raft tutorial. */
+/**
+ * How long nodes get to elect a leader. It is enough for a few rounds of election with the timeouts
+ * of Maelstrom's Raft tutorial.
+ */
 const WARM_UP_SECONDS = 10;
 
-/** Returns undefined if the run's verdict can be trusted. */
+/**
+ * Chooses a second run that checks the verdict of `run`. Returns undefined if no check is needed.
+ */
 export function chooseRecheck(
   own: OwnNode,
   experiment: Experiment,
@@ -45,7 +54,10 @@ export function chooseRecheck(
   return mayLackLeader ? afterWarmUp(experiment) : undefined;
 }
 
-/** Returns a caveat for a failure that may only be due to a short recovery period that the user chose. */
+/**
+ * Returns a note for the user if the run may have failed only because the user chose a short
+ * recovery period.
+ */
 export function describeShortRecovery(experiment: Experiment, run: OwnRun): string | undefined {
   if (run.details.isShrunk || !mayNeedLongerRecovery(experiment, run)) return undefined;
   return (
@@ -69,20 +81,26 @@ function withFullRecovery(experiment: Experiment): Recheck {
   };
 }
 
-/** Timer-driven gossip sends about as much without latency as with it. A chain reaction sends far more. */
+/**
+ * Nodes that send this many times more messages without latency than with it are in a message
+ * storm. In a storm, each message triggers the next, so lower latency means more messages. Gossip
+ * on a timer sends about the same number either way.
+ */
 const SURGE_FACTOR = 4;
 
-/** This much latency slows a chain reaction down on any machine. */
+/** This much latency slows a message storm down on any machine. */
 const THROTTLING_LATENCY_MS = 100;
-/** Up to this latency, a chain reaction runs at nearly full speed. */
+/** Up to this latency, a message storm runs at nearly full speed. */
 const MAX_NEGLIGIBLE_LATENCY_MS = 10;
 
 const STORM_PROGRESS =
   "The nodes were still sending when the run ended. Checking for a message storm…";
 
 /**
- * A short run can keep a message storm below the harness's threshold, especially if latency throttles it.
- * Comparing runs with and without latency distinguishes it from gossip on a timer.
+ * Checks for a message storm by repeating the run with a different latency. The harness detects a
+ * storm when the message count passes a threshold, and a short run may not get that far, especially
+ * if latency slows the storm down. Comparing runs with and without latency distinguishes such a
+ * storm from gossip on a timer.
  */
 function withOtherLatency(experiment: Experiment, first: Run): Recheck {
   const isThrottled = experiment.latencyMs > MAX_NEGLIGIBLE_LATENCY_MS;
@@ -96,14 +114,18 @@ function withOtherLatency(experiment: Experiment, first: Run): Recheck {
       const throttled = isThrottled ? first : second;
       const unthrottled = isThrottled ? second : first;
       const isSurge = unthrottled.messages.length > SURGE_FACTOR * throttled.messages.length;
-      // A saturated machine shows no surge, so also check whether the throttled traffic was growing.
+      // An overloaded machine cannot send any faster without latency. So a storm is also suspected
+      // if the traffic in the run with latency was growing.
       const isStorm = isSurge || isGrowing(throttled, isThrottled ? experiment : other);
       return isStorm ? withTimeToReachThreshold(experiment) : undefined;
     },
   };
 }
 
-/** A storm that passes one message back and forth needs several seconds to reach the threshold. */
+/**
+ * Repeats the run with no latency and a full recovery period. A storm that passes a single message
+ * back and forth needs several seconds to reach the harness's threshold.
+ */
 function withTimeToReachThreshold(experiment: Experiment): Recheck {
   const recoverySeconds = Math.max(experiment.recoverySeconds, FULL_RECOVERY_SECONDS);
   return {
@@ -119,7 +141,10 @@ const SUSPECTED_STORM =
   "the nodes appear to be in a message storm, but this machine may be too slow to confirm it. " +
   "Forward a value only the first time you see it, and do not reply to replies.";
 
-/** In real time, a slow machine can keep a storm below the threshold forever. */
+/**
+ * Changes a valid verdict in real time to unknown. A storm is already suspected at this point, and
+ * on a slow machine it may never reach the harness's threshold.
+ */
 function withdrawValidVerdict(run: OwnRun): OwnRun {
   const { record, details } = run;
   if (details.clock === "virtual" || record.verdict.validity !== "valid") return run;
@@ -133,6 +158,7 @@ function withdrawValidVerdict(run: OwnRun): OwnRun {
   return { ...run, record: { ...record, verdict } };
 }
 
+/** Repeats the run with every step delayed, which gives the nodes time to elect a leader. */
 function afterWarmUp(experiment: Experiment): Recheck {
   const steps = experiment.steps.map((step) => {
     return { ...step, atMs: step.atMs + WARM_UP_SECONDS * 1000 };
@@ -146,19 +172,28 @@ function afterWarmUp(experiment: Experiment): Recheck {
   };
 }
 
-/** The number of windows, at the end of a run, in which traffic is examined. */
+/** Traffic at the end of a run is examined in this many time windows, each about one hop long. */
 const WINDOW_COUNT = 8;
 
-/** Below this many messages per node, growth may just mean that more nodes are gossiping a value. */
+/**
+ * Growing traffic counts as a storm only above this many messages per node. Below that, it may just
+ * mean that a value has reached more nodes, which now gossip it too.
+ */
 const MIN_GROWTH_MESSAGES = 50;
 
-/** True if the nodes kept sending to each other until the end. A busy machine can leave some gaps. */
+/**
+ * True if the nodes kept sending to each other until the end of the run. Only half of the windows
+ * need to contain a message, because a busy machine can leave gaps.
+ */
 function isNeverQuiet(run: Run, experiment: Experiment): boolean {
   const counts = countPerWindow(run, experiment);
   return counts.filter((count) => count > 0).length >= WINDOW_COUNT / 2;
 }
 
-/** True if the traffic between the nodes more than doubled at the end, with no step to account for it. */
+/**
+ * True if the traffic between the nodes more than doubled at the end of the run, and no scenario
+ * step happened then that could explain the increase.
+ */
 function isGrowing(run: Run, experiment: Experiment): boolean {
   const startMs = run.endMs - WINDOW_COUNT * windowMs(experiment);
   if (experiment.steps.some(({ atMs }) => atMs > startMs)) return false;
@@ -180,7 +215,10 @@ function countPerWindow(
   return Array.from({ length: WINDOW_COUNT }, (_, index) => byWindow.get(index)?.length ?? 0);
 }
 
-/** The time that one hop takes, allowing for processing and for latency that varies. */
+/**
+ * The length of a window: the time that one hop takes, with a margin for processing time and
+ * variable latency.
+ */
 function windowMs({ latencyMs }: Experiment): number {
   return 1.5 * Math.max(latencyMs, THROTTLING_LATENCY_MS);
 }

@@ -20,14 +20,19 @@ import { makeMessageReader } from "../view/run/messages.ts";
 import { makeRun, type Run } from "../view/run/run.ts";
 import { OWN, type Experiment } from "./experiment.ts";
 
-/** A few seconds of CPU time. For scale, 25 `retry` nodes produce 240,000 events in 20 s at rate 100. */
+/**
+ * The default limit on network events in a run, which amounts to a few seconds of CPU time. For
+ * scale, 25 `retry` nodes produce 240,000 events in 20 s at rate 100.
+ */
 const MAX_EVENTS = 500_000;
 
-/** Reports progress every few tens of milliseconds of CPU time. */
+/** At this interval, progress is reported every few tens of milliseconds of CPU time. */
 const EVENTS_PER_PROGRESS_REPORT = 5000;
 
 interface PlayOptions {
-  /** Stops the run after this many network events. A message storm would otherwise exhaust memory. */
+  /**
+   * Stops the run after this many network events. A message storm would otherwise exhaust memory.
+   */
   readonly maxEvents?: number;
   /** Called periodically with the virtual time reached so far. */
   readonly onProgress?: (timeMs: number) => void;
@@ -48,7 +53,8 @@ export async function play(experiment: Experiment, options: PlayOptions = {}): P
   const network: NetworkObserver = (event, packet, timeMs) => {
     const { id, src, dest, body, content } = packet;
     const isKept = event === "send" && keepsBody(packet);
-    // Keep this a single literal: an object spread is 100 times slower in V8 (1.6 µs per event).
+    // Keep this a plain object literal. With an object spread, it is 100 times slower in V8 (1.6 µs
+    // per event).
     reader.addEvent({
       timeMs: toJournalTime(timeMs),
       event,
@@ -90,7 +96,9 @@ export async function play(experiment: Experiment, options: PlayOptions = {}): P
   return makeRun(toRunRecord(strategy, { run, history, summary }), reader);
 }
 
-/** Converts an experiment to the test options that `eddy test` would parse from its command line. */
+/**
+ * Converts an experiment to the test options that `eddy test` would parse from its command line.
+ */
 export function toTestOptions(contender: Experiment): TestOptions {
   const { topology, latencyMs, latencyDistribution, rate, timeLimitSeconds, seed } = contender;
   const { nodeCount, recoverySeconds, faults, nemesisIntervalSeconds, steps } = contender;

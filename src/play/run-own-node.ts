@@ -1,4 +1,7 @@
-/** Runs the user's node through the server of `eddy play --bin`, and builds the model that the viewer displays. */
+/**
+ * Runs the user's node through the server of `eddy play --bin`, and builds the model that the
+ * viewer displays.
+ */
 
 import { formatList, WORKLOADS } from "../tester/tester.ts";
 import { makeJournalReader } from "../view/run/journal.ts";
@@ -22,7 +25,10 @@ export interface OwnRunOptions {
   readonly clock: ClockKind;
 }
 
-/** Runs the experiment, and a variant of it if its verdict may mislead. Rejects if the node cannot run. */
+/**
+ * Runs the experiment. If the verdict could be misleading, also runs a variant of the experiment to
+ * check it. Rejects if the node cannot run.
+ */
 export function runOwnNode(
   experiment: Experiment,
   { own, server, clock }: OwnRunOptions,
@@ -37,7 +43,10 @@ export function runOwnNode(
   return runWithRechecks(own, experiment, run);
 }
 
-/** `run` computes one variant of the experiment, and shows `progress` meanwhile. */
+/**
+ * Runs the experiment and any rechecks that it needs, and returns the run to show. The `run`
+ * callback computes one variant of the experiment, and shows the `progress` message meanwhile.
+ */
 export async function runWithRechecks(
   own: OwnNode,
   experiment: Experiment,
@@ -74,7 +83,10 @@ async function fetchRun(
   throw new Error(DISCONNECTED);
 }
 
-/** Explains missing values if a restarted node sent only replies, which suggests that it has no neighbours. */
+/**
+ * Returns a note if values are missing and a restarted node sent nothing but replies. Such a node
+ * has probably lost its list of neighbours.
+ */
 function describeLostTopology({ workload }: OwnNode, run: OwnRun): string | undefined {
   const isMissingValues = run.details.failures.includes("missing");
   if (!WORKLOADS[workload].hasTopology || !isMissingValues) return undefined;
@@ -91,7 +103,7 @@ function describeLostTopology({ workload }: OwnNode, run: OwnRun): string | unde
   );
 }
 
-/** True if the node sent another node something other than a reply after this time. */
+/** True if, after `timeMs`, the node sent another node a message that was not a reply. */
 function hasInitiatedAfter({ messages, nodes }: Run, node: string, timeMs: number): boolean {
   return messages.some(({ src, dest, sendMs, request }) => {
     return src === node && sendMs > timeMs && request < 0 && nodes.includes(dest);

@@ -1,6 +1,6 @@
 /**
- * The playground's state and its transitions. Transitions are pure functions, and everything on the page is
- * derived from the state that they return.
+ * The playground's state and its transitions. Transitions are pure functions, and everything on the
+ * page is derived from the state that they return.
  */
 
 import { type Run } from "../view/run/run.ts";
@@ -17,7 +17,10 @@ import {
 import { formatFragment, formatPageFragment, parseFragment } from "./url-fragment.ts";
 
 export interface AppState extends Environment {
-  /** Replaced whenever a link is opened, even if it is for the same lesson. */
+  /**
+   * The link that was last opened. It is a new object each time, even for the same lesson, so that
+   * views know when to reset.
+   */
   readonly visit: Visit;
   /** True while a lesson waits for a guess. Only the nodes are shown until then. */
   readonly isAwaitingGuess: boolean;
@@ -30,7 +33,7 @@ export interface AppState extends Environment {
   /** The playback position, or undefined during playback. */
   readonly positionMs: number | undefined;
   readonly isAtEnd: boolean;
-  /** In both stacks, the top is the last element. */
+  /** The undo history. In both stacks, the top is the last element. */
   readonly undoStack: readonly Snapshot[];
   readonly redoStack: readonly Snapshot[];
   /** True once the user has asked to shrink the current run. */
@@ -56,16 +59,19 @@ interface Visit {
 /** The clock that the user's node runs on. */
 interface Clock {
   readonly kind: ClockKind;
-  /** Set if the server chose real time, rather than the user. */
+  /** Set if the server fell back to real time. It is absent if the user chose real time. */
   readonly fallback?: Fallback;
 }
 
 /** An entry in the undo history. */
 interface Snapshot {
   readonly experiment: Experiment;
-  /** Runs to show instead of computing new ones. Kept only for a user's node, which may have changed since. */
+  /**
+   * Runs to show instead of computing new ones. The undo history keeps them only for a user's node,
+   * because the node's code may have changed since they ran.
+   */
   readonly runs?: readonly ShownRun[] | undefined;
-  /** Defaults to the current clock. */
+  /** The clock to run on. Defaults to the current clock. */
   readonly clock?: Clock;
   /** Replaces the default heading once the run is shown. */
   readonly heading?: string | undefined;
@@ -87,21 +93,30 @@ export type Result =
   | {
       readonly phase: "done";
       readonly heading: string | undefined;
-      /** One run per contender. */
+      /** One run for each strategy being compared. */
       readonly runs: readonly ShownRun[];
       readonly hasOutcomeChanged: boolean;
     };
 
 /**
- * "incomplete" is a valid run in which a node lacks a value, "stopped" a run without a verdict, and "broken"
- * a run that could not start.
+ * The outcome of a run. Besides the three verdicts, it can be:
+ *
+ * - "incomplete": the run is valid, but some node lacks a value.
+ * - "stopped": the run ended without a verdict.
+ * - "broken": the run could not start.
  */
 type Outcome = "valid" | "incomplete" | "invalid" | "unknown" | "stopped" | "broken";
 
-/** Playback starts this long before the first step, which is three seconds at the default speed. */
+/**
+ * Playback starts this long before the first step. At the default speed, the lead-in takes three
+ * seconds to play.
+ */
 const LEAD_IN_MS = 300;
 
-/** Bounds the memory that the undo history's runs take. */
+/**
+ * The maximum length of the undo history for a user's node. Each entry holds a run, so this bounds
+ * memory use.
+ */
 export const MAX_CACHED_RUNS = 10;
 
 /** Returns the state for a newly opened link, with an empty undo history. */
@@ -142,7 +157,10 @@ export function reveal(state: AppState): AppState {
   return { ...start(state, request), positionMs: leadInMs(experiment) };
 }
 
-/** Runs an edited experiment. `editedAtMs` is the time of an edit made on the map, which is then shown. */
+/**
+ * Runs an edited experiment. For an edit made on the map, `editedAtMs` is the time at which it
+ * takes effect, and the playback position moves there.
+ */
 export function edit(state: AppState, experiment: Experiment, editedAtMs?: number): AppState {
   if (isSame(experiment, state.request.experiment)) return state;
   return switchTo(pushUndo(state), { experiment }, editedAtMs);
@@ -175,7 +193,8 @@ export function redo(state: AppState): AppState {
 /** Reruns the user's node after a change such as "main.go saved". */
 export function rerunAfterSave(state: AppState, change: string): AppState {
   const { fallback } = state.clock;
-  // The change may have fixed whatever prevented virtual time.
+  // The change may have fixed whatever prevented virtual time, so try it again unless the last
+  // attempt was slow.
   const clock: Clock = fallback?.isCostly === false ? { kind: "virtual" } : state.clock;
   return rerun(state, clock, change);
 }
@@ -217,12 +236,17 @@ export function currentExperiment({ request }: AppState): Experiment {
   return request.experiment;
 }
 
-/** The runs that are shown, or undefined while they are being computed or if that failed. */
+/**
+ * The runs that are shown. Undefined while they are being computed, or if computing them failed.
+ */
 export function shownRuns({ result }: AppState): readonly ShownRun[] | undefined {
   return result.phase === "done" ? result.runs : undefined;
 }
 
-/** Remarks on the clock and on the run that is shown. */
+/**
+ * The notes to show above the run: why it is in real time, why it fails if it was shrunk, and how
+ * to interpret its verdict.
+ */
 export function shownNotes(state: AppState): readonly string[] {
   const [run] = shownRuns(state) ?? [];
   const notes = [state.clock.fallback?.text, run && state.request.cause, ...(run?.notes ?? [])];
@@ -244,7 +268,7 @@ export function isLessonModified({ visit: { lesson }, request }: AppState): bool
 function rerun(state: AppState, clock: Clock, change: string): AppState {
   const { experiment } = state.request;
   if (experiment.strategy !== OWN) return state;
-  // An unfinished run is not worth an undo step.
+  // Add the current run to the undo history only if it has finished.
   const base = state.result.phase === "done" ? pushUndo(state) : state;
   return start(base, { experiment, clock, autoplay: false, change });
 }
@@ -263,8 +287,9 @@ function start(state: AppState, request: Request): AppState {
 }
 
 /**
- * Starts another experiment, and decides where its playback begins. The position is normally kept, but at the
- * end of a run that would show only the new final state, so the new run is replayed.
+ * Starts another experiment, and decides where its playback begins. The playback position is
+ * normally kept. If playback had reached the end, keeping it would show only the new run's final
+ * state, so the new run is replayed instead.
  */
 function switchTo(state: AppState, target: Snapshot, editedAtMs?: number): AppState {
   const { own, isAtEnd, prefersReducedMotion, request, result } = state;

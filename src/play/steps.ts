@@ -1,4 +1,7 @@
-/** Builds the scenario steps that the user adds interactively: node actions, dropped messages and partitions. */
+/**
+ * Builds the scenario steps that the user adds interactively: node actions, dropped messages and
+ * partitions.
+ */
 
 import { formatStep, type Scenario, type ScenarioAction } from "../tester/tester.ts";
 import { type Message } from "../view/run/messages.ts";
@@ -6,7 +9,10 @@ import { type Point } from "../view/page/map-layout.ts";
 import { type Run } from "../view/run/run.ts";
 import { type Experiment } from "./experiment.ts";
 
-/** Merges in new steps by time. A new step goes after any existing steps with the same time. */
+/**
+ * Merges new steps into a scenario, in time order. A new step goes after any existing steps with
+ * the same time.
+ */
 export function withSteps(steps: Scenario, added: Scenario): Scenario {
   return [...steps, ...added].toSorted((a, b) => a.atMs - b.atMs);
 }
@@ -16,7 +22,10 @@ export function formatLines(steps: Scenario): string {
   return steps.map(formatStep).join("\n");
 }
 
-/** Rounds the playback position up to a whole millisecond, so a new step cannot alter events already shown. */
+/**
+ * Rounds the playback position up to a whole millisecond, so a new step cannot alter events already
+ * shown.
+ */
 export function toStepTime(cursorMs: number): number {
   return Math.max(0, Math.ceil(cursorMs));
 }
@@ -29,7 +38,10 @@ interface FaultState {
   readonly hasNetworkFault: boolean;
 }
 
-/** True if a scripted network fault is active at `atMs`. Random faults are ignored: a step cannot heal them. */
+/**
+ * True if a scripted network fault is active at `atMs`. Faults that the nemesis injects at random
+ * are ignored, because a `heal` step cannot end them.
+ */
 export function hasNetworkFaultAt(steps: Scenario, atMs: number): boolean {
   const last = steps.findLast((step) => step.atMs <= atMs && NETWORK_ACTIONS.has(step.action));
   return last !== undefined && last.action !== "heal";
@@ -62,9 +74,9 @@ export function availableActions(
 }
 
 /**
- * Returns a step that drops the message. The step selects it by its position among messages of the same
- * type on the same link, because real-time runs are not deterministic. Returns no step if the message was
- * already lost, involves a client, or was sent outside the time limit.
+ * Returns a step that drops the message. Timing varies between real-time runs, so the step
+ * identifies the message by count: the nth message of its type on its link. Returns no step if the
+ * message was already lost, involves a client, or was sent outside the time limit.
  */
 export function dropSteps({ messages, nodes }: Run, message: Message, endMs: number): Scenario {
   const { index, src, dest, type, sendMs, end } = message;
@@ -81,7 +93,8 @@ export type AskStep = Extract<Scenario[number], { action: "ask" }>;
 
 /** Describes the reply to the request that an `ask` step sent. */
 export function describeReply({ messages }: Run, { atMs, node, body }: AskStep): string {
-  // Allow 1 ms of slack, because the run's clock is aligned to its first message.
+  // The request can appear up to 1 ms early, because the run's times are measured from its first
+  // message.
   const sent = messages.find(({ dest, type, sendMs }) => {
     return dest === node && type === body["type"] && sendMs >= atMs - 1;
   });
@@ -93,20 +106,21 @@ export function isRequestStep({ action }: ScenarioAction): boolean {
   return action === "broadcast" || action === "ask";
 }
 
-/** The initial recovery period of a run without faults. */
+/** The base recovery period for a run without faults. */
 const SYNC_SECONDS = 1;
 
-/** The initial recovery period of a run with faults, which leaves time to resend lost messages. */
+/** The base recovery period for a run with faults. It leaves time to resend lost messages. */
 const REPAIR_SECONDS = 3;
 
 /**
- * Adds steps that take effect at `atMs` to an experiment with the user's node. The time limit is extended to
- * include them, and the recovery period so that the nodes can converge.
+ * Adds steps to an experiment that runs the user's node. The steps take effect at `atMs`. The time
+ * limit is extended to include them, and the recovery period is extended to let the nodes converge.
  */
 export function extendWith(experiment: Experiment, added: Scenario, atMs: number): Experiment {
   const { timeLimitSeconds, recoverySeconds } = experiment;
   const endMs = timeLimitSeconds * 1000;
-  // Faults end at the old time limit, so end them there explicitly to keep earlier events unchanged.
+  // The harness ends all faults at the time limit. If the limit is about to move, add steps that
+  // end the faults at the old limit, so that the events already shown do not change.
   const endings = atMs >= endMs ? endFaultsAt(experiment.steps, endMs) : [];
   const steps = withSteps(experiment.steps, [...endings, ...added]);
   const baseSeconds = steps.every(isRequestStep) ? SYNC_SECONDS : REPAIR_SECONDS;
@@ -118,7 +132,10 @@ export function extendWith(experiment: Experiment, added: Scenario, atMs: number
   };
 }
 
-/** True if the recovery period is the initial one, or one that `extendWith` chooses. */
+/**
+ * True if the recovery period is the default or a value that `extendWith` would choose, which
+ * suggests that the user has not set it.
+ */
 export function hasAutomaticRecovery(experiment: Experiment): boolean {
   const transit = transitSeconds(experiment);
   const automatic = [SYNC_SECONDS, SYNC_SECONDS + transit, REPAIR_SECONDS + transit];
@@ -149,7 +166,10 @@ function endFaultsAt(steps: Scenario, atMs: number): Scenario {
   return endings.map((action) => ({ atMs, ...action }));
 }
 
-/** Suggests an unused value to broadcast, starting at a power of ten above all of the workload's values. */
+/**
+ * Suggests an unused value to broadcast. Suggestions count up from a power of ten that is larger
+ * than any value the workload generates.
+ */
 export function nextValue({ rate, timeLimitSeconds, steps }: Experiment): number {
   const first = 10 ** Math.max(3, Math.ceil(Math.log10(rate * timeLimitSeconds + 1)));
   const known = steps.map((step) =>
@@ -161,8 +181,8 @@ export function nextValue({ rate, timeLimitSeconds, steps }: Experiment): number
 type CutAction = Extract<ScenarioAction, { action: "cut" }>;
 
 /**
- * Returns the partition made by the line through two points: the smaller side is cut off from the rest.
- * Returns undefined if all nodes are on the same side.
+ * Returns the partition made by the line through two points: the smaller side is cut off from the
+ * rest. Returns undefined if all nodes are on the same side.
  */
 export function partitionByLine(
   from: Point,

@@ -3,8 +3,8 @@
  *
  *     #strategy=relay&versus=retry&nodes=25&…&steps=2s+cut+n1,n2+from+rest;+6s+heal
  *
- * Links spell out every setting, so they survive changes to the defaults. Parsing is lenient: it keeps the
- * valid parameters and reports the rest.
+ * Links spell out every setting, so they survive changes to the defaults. Parsing is lenient: it
+ * keeps the valid parameters and reports the rest.
  */
 
 import { formatScenario, nodeNames, parseScenario, ScenarioError } from "../tester/tester.ts";
@@ -28,7 +28,10 @@ interface ViewState {
 
 const LESSON = choice(LESSONS.map(({ name }) => name));
 
-/** The upper bound is the maximum time limit plus the maximum recovery period. */
+/**
+ * The playback position in ms. Its upper bound is the maximum time limit plus the maximum recovery
+ * period.
+ */
 const AT = number(0, 360_000);
 
 /** Formats the experiment, lesson and playback position as a fragment, without the leading `#`. */
@@ -40,7 +43,10 @@ export function formatPageFragment(experiment: Experiment, { lesson, atMs }: Vie
   ].join("&");
 }
 
-/** Formats a fragment without the leading `#`. The result is canonical, so it can be used to test equality. */
+/**
+ * Formats an experiment as a fragment, without the leading `#`. The result is canonical, so two
+ * experiments can be compared by comparing their fragments.
+ */
 export function formatFragment(experiment: Experiment): string {
   const { steps } = experiment;
   const pairs = formatSettings(experiment).map(([{ key }, text]) => [key, text] as const);
@@ -64,8 +70,8 @@ interface ParsedFragment extends ViewState {
 }
 
 /**
- * Parses a fragment. Missing or invalid settings take their default values, except that a fragment with
- * only a lesson selects that lesson's experiment.
+ * Parses a fragment. Missing or invalid settings take their default values, except that a fragment
+ * with only a lesson selects that lesson's experiment.
  */
 export function parseFragment(fragment: string): ParsedFragment {
   // URLSearchParams decodes plus signs as spaces.

@@ -6,7 +6,7 @@ import { type Run } from "../../view/run/run.ts";
 import { formatTime } from "../../view/run/format.ts";
 import { countMissing } from "../answers.ts";
 
-/** Lower is better in every column. */
+/** A column of the table. Lower is better in every column. */
 type Column = readonly [name: string, metric: keyof RunMetrics, format: (value: number) => string];
 
 const COLUMNS: readonly Column[] = [
@@ -33,7 +33,7 @@ export function comparison(names: readonly string[], runs: readonly Run[]): HTML
       const value = metrics[index]?.[metric];
       const text = value === undefined ? "–" : format(value);
       const isLowest = value === Math.min(...all) && new Set(all).size > 1;
-      // A run that failed to deliver every value never wins a column.
+      // A run that failed to deliver every value is never marked as better.
       const isBetter = isLowest && missing[index] === 0;
       return element("td", isBetter ? { class: "is-better", text: `${text} ✓ better` } : { text });
     });

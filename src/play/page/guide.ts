@@ -1,4 +1,7 @@
-/** The lesson panel: shows a question, takes a guess, then reveals the measured answer and an exercise. */
+/**
+ * The lesson panel: shows a question, takes a guess, then reveals the measured answer and an
+ * exercise.
+ */
 
 import { type Run } from "../../view/run/run.ts";
 import { button, element, select } from "../../view/page/dom.ts";
@@ -18,7 +21,10 @@ const LEGEND: Glossary = [
   ["Rings", "fill up as a node receives values. Each side of a partition has its own colour."],
 ];
 
-/** Listed after the lessons, because a newcomer does not need them right away. */
+/**
+ * Further terms. The introduction lists them last, because a newcomer does not need them right
+ * away.
+ */
 const TERMS: Glossary = [
   [
     "The top line",
@@ -34,7 +40,7 @@ const TERMS: Glossary = [
 /** The source code of each strategy, by name. */
 type SourceCode = Readonly<Record<string, string>>;
 
-/** Opens a lesson, or the introduction if it is undefined. */
+/** Opens a lesson, or opens the introduction if `lesson` is undefined. */
 type OpenLesson = (lesson: Lesson | undefined) => void;
 
 export function lessonPanel(store: Store, code: SourceCode): HTMLElement {
@@ -89,7 +95,10 @@ class LessonView {
   readonly #answer = element("div", { class: "answer", "aria-live": "polite", tabindex: -1 });
   readonly #source = element("details");
   #guess: number | string | undefined;
-  /** The answer for the unmodified experiment, which a link to a modified one never runs. */
+  /**
+   * The answer for the lesson's unmodified experiment. It stays undefined if the user opened a link
+   * to a modified experiment, because the unmodified one has not run.
+   */
   #original: Answer | undefined;
 
   constructor(lesson: Lesson, code: SourceCode, onGuess: () => void) {
@@ -117,7 +126,10 @@ class LessonView {
     if (this.#guess === undefined) this.#answer.hidden = isAwaiting;
   }
 
-  /** `isModified` is true if the user has changed the lesson's experiment. */
+  /**
+   * Measures the answer and shows it. `isModified` is true if the user has changed the lesson's
+   * experiment.
+   */
   showResult(run: Run, other: Run, isModified: boolean): void {
     const measured = this.#lesson.measure(run, other);
     if (!isModified) this.#original = measured;
@@ -156,7 +168,10 @@ class LessonView {
   }
 }
 
-/** Cycles through the lessons. Undefined is the introduction, which comes first and follows the last lesson. */
+/**
+ * Returns the lesson that follows `lesson`. Undefined stands for the introduction, which comes
+ * before the first lesson and again after the last.
+ */
 function nextLesson(lesson: Lesson | undefined): Lesson | undefined {
   return LESSONS[lesson === undefined ? 0 : LESSONS.indexOf(lesson) + 1];
 }

@@ -1,4 +1,6 @@
-/** The header: a heading that says what is happening, and the buttons that apply to the whole page. */
+/**
+ * The header: a heading that says what is happening, and the buttons that apply to the whole page.
+ */
 
 import { brand, button, element, select } from "../../view/page/dom.ts";
 import { OWN } from "../experiment.ts";
@@ -57,7 +59,9 @@ function ownNodeButtons(store: Store, { goal }: OwnNode): readonly HTMLElement[]
   return [challenge, shrink, clockSwitch(store)];
 }
 
-/** Shows the clock that the user's node runs on, and switches it. */
+/**
+ * Builds the control that shows and selects whether the user's node runs in virtual or real time.
+ */
 function clockSwitch(store: Store): HTMLElement {
   const options = [
     ["virtual", "Virtual time"],
@@ -99,7 +103,10 @@ function undoButtons(store: Store): readonly HTMLElement[] {
   return [undoButton, redoButton];
 }
 
-/** Text fields have an undo history of their own. */
+/**
+ * True for a text field, where Ctrl+Z should undo the typing and not the last edit to the
+ * experiment.
+ */
 function isTextField(target: EventTarget | null): boolean {
   return target instanceof Element && target.matches("input[type=text], .guess input, textarea");
 }

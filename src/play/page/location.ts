@@ -1,9 +1,15 @@
-/** Keeps the URL fragment and the state in sync, so that the address bar always holds a link to the view. */
+/**
+ * Keeps the URL fragment and the state in sync, so that the address bar always holds a link to the
+ * view.
+ */
 
 import { currentFragment, navigate } from "../state.ts";
 import { type Store } from "./store.ts";
 
-/** Browsers rate-limit URL changes, so the playback position is written only once it stops moving. */
+/**
+ * The playback position is written to the URL only once it has been still for this long, because
+ * browsers rate-limit URL changes.
+ */
 const DEBOUNCE_MS = 250;
 
 export function syncLocation(store: Store): void {

@@ -1,4 +1,7 @@
-/** Makes the cluster map interactive: adds actions for nodes and messages, and drag-to-partition. */
+/**
+ * Lets the user edit the scenario on the cluster map, by choosing an action for a node or a
+ * message, or by dragging a line to partition the network.
+ */
 
 import { type Scenario, type ScenarioAction, type ScenarioValue } from "../../tester/tester.ts";
 import { getErrorMessage } from "../../node/errors.ts";
@@ -18,15 +21,20 @@ import {
 } from "../steps.ts";
 
 export interface EditorOptions {
-  /** The existing steps. */
+  /** The scenario's existing steps. */
   readonly steps: Scenario;
-  /** The time limit. Unless it can be extended, a later step is moved back to it. */
+  /**
+   * The run's time limit. Unless `canExtend` is true, a step that is added after the limit is moved
+   * to just before it.
+   */
   readonly endMs: number;
   /** True if the time limit is extended automatically to fit new steps. */
   readonly canExtend: boolean;
   /** The suggested value to broadcast, or undefined if the workload has no broadcast operation. */
   readonly value: number | undefined;
-  /** Called with new steps, the time they take effect, and the node they were chosen for, if any. */
+  /**
+   * Called with new steps, the time they take effect, and the node they were chosen for, if any.
+   */
   readonly onAdd: (steps: Scenario, atMs: number, node?: string) => void;
   /** Called with the reason when an edit is rejected. */
   readonly onReject: (text: string) => void;
@@ -54,7 +62,7 @@ export function panelActions(options: EditorOptions): PanelActions {
       const onDrop = (): void => onAdd(drop, selected.sendMs);
       return drop.length === 0 ? [] : [button("Drop this message", {}, onDrop)];
     }
-    // Faults cannot be injected into services.
+    // Faults can be injected only into nodes, and not into services such as lin-kv.
     if (node === undefined || !run.nodes.includes(node)) return [];
     const atMs = stepMs(state, options);
     const { killed, paused } = clusterStatusAt(run, atMs);
@@ -117,7 +125,9 @@ export function enableDragToPartition(
   const line = svgElement("line");
   /** The start of the current drag. */
   let dragStart: Point | undefined;
-  /** True if the last press became a drag, in which case the click that follows it is suppressed. */
+  /**
+   * True if the last press became a drag, in which case the click that follows it is suppressed.
+   */
   let wasDrag = false;
 
   frame.classList.add("is-editable");
@@ -140,6 +150,7 @@ export function enableDragToPartition(
     else options.onReject("All nodes are on the same side of that line. Draw it between nodes.");
   });
   frame.addEventListener("pointercancel", endLine);
+  // A click made with the keyboard has a `detail` of 0, and is never suppressed.
   const isDragClick = (event: MouseEvent): boolean => wasDrag && event.detail > 0;
   frame.addEventListener("click", (event) => isDragClick(event) && event.stopPropagation(), true);
 

@@ -19,7 +19,9 @@ export function problemList(store: Store): HTMLElement {
   return root;
 }
 
-/** Says why the run is in real time, and how to interpret its verdict. */
+/**
+ * Builds the list of notes, which say why a run is in real time and how to interpret its verdict.
+ */
 export function noteList(store: Store): HTMLElement {
   const root = element("div", { class: "run-notes", role: "status" });
   const render = (): void => {
@@ -28,7 +30,7 @@ export function noteList(store: Store): HTMLElement {
   };
   store.watch(({ clock }) => clock, render);
   store.watch(shownRuns, render);
-  // The viewer fills the rest of the window.
+  // The stylesheet needs the height of the notes to make the viewer fill the rest of the window.
   new ResizeObserver(() => {
     document.body.style.setProperty("--notes-height", `${root.offsetHeight}px`);
   }).observe(root);

@@ -1,4 +1,7 @@
-/** Connects the state to the server of `eddy play --bin`: reruns on save, and shrinking. */
+/**
+ * Connects the page to the server of `eddy play --bin`: reruns the user's node when a file is
+ * saved, and asks the server to shrink failing runs.
+ */
 
 import { streamUpdates } from "../own-node.ts";
 import { rerunAfterSave, shownRuns, showShrunk } from "../state.ts";
@@ -10,11 +13,14 @@ export function listenForSaves(store: Store): void {
     store.dispatch(rerunAfterSave, JSON.parse(data)),
   );
   events.addEventListener("error", () => store.set({ isDisconnected: true }));
-  // The browser reconnects automatically, which helps when the port is forwarded.
+  // The browser reconnects automatically, for example after a forwarded port was briefly down.
   events.addEventListener("open", () => store.set({ isDisconnected: false }));
 }
 
-/** Searches for a minimal failing run whenever the state asks for one. Starting another run cancels the search. */
+/**
+ * Asks the server for a minimal failing run whenever `isShrinkRequested` becomes true. Starting
+ * another run resets that flag, which cancels the search.
+ */
 export function shrinkOnRequest(store: Store): void {
   let search: AbortController | undefined;
   store.watch(

@@ -1,6 +1,6 @@
 /**
- * The settings form and the step editor. Form fields are named after their URL parameters, so the form is
- * parsed by the same code as a shared link.
+ * The settings form and the step editor. Form fields are named after their URL parameters, so the
+ * form is parsed by the same code as a shared link.
  */
 
 import { nodeNames, parseScenario, ScenarioError } from "../../tester/tester.ts";
@@ -11,12 +11,12 @@ import { edit, currentExperiment } from "../state.ts";
 import { formatLines } from "../steps.ts";
 import { type Store } from "./store.ts";
 
-/** Random seeds stay below this, so that they are easy to read out. */
+/** The "New seed" button picks seeds below this limit, so that they are short and easy to share. */
 const SEED_LIMIT = 10_000;
 
 /**
- * Builds the form, which reruns the experiment after each edit. The strategy fields are hidden for workloads
- * other than broadcast, which eddy's strategies do not support.
+ * Builds the form, which reruns the experiment after each edit. eddy's strategies support only the
+ * broadcast workload, so the strategy fields are hidden for any other workload.
  */
 export function settingsForm(store: Store): HTMLElement {
   const { own } = store.state;
@@ -44,7 +44,7 @@ export function settingsForm(store: Store): HTMLElement {
   root.addEventListener("change", () => {
     if (!root.reportValidity()) return;
     store.dispatch(edit, { ...readForm(root), steps: currentExperiment(store.state).steps });
-    // Normalise the fields even if the edit changed nothing.
+    // Refill the form even if the experiment is unchanged, so that "05", for example, becomes "5".
     fillForm(root, currentExperiment(store.state));
   });
   store.watch(currentExperiment, (experiment) => fillForm(root, experiment));
@@ -55,7 +55,10 @@ function change(store: Store, fields: Partial<Experiment>): void {
   store.dispatch(edit, { ...currentExperiment(store.state), ...fields });
 }
 
-/** Fields that do not apply are disabled, and the stylesheet hides them. */
+/**
+ * Copies the experiment into the form. Fields that do not apply are disabled, and the stylesheet
+ * hides disabled fields.
+ */
 function fillForm(form: HTMLFormElement, experiment: Experiment): void {
   const texts = new Map(formatSettings(experiment).map(([{ key }, text]) => [key, text]));
   for (const { key, applies } of Object.values(SETTINGS)) {

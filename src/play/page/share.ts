@@ -15,7 +15,10 @@ const VIRTUAL_RUN_NOTE =
 const OWN_NODE_NOTE =
   "The first command reopens this page. The second runs the same test without the browser.";
 
-/** The panel's contents. A user's own node gets no link, since it would not work for anyone else. */
+/**
+ * Builds the panel's contents. The link is omitted for a user's own node, because it would not work
+ * for anyone else.
+ */
 export function sharePanel(store: Store): readonly HTMLElement[] {
   const isOwn = store.state.own !== undefined;
   const onStatus = (status: string): void => store.set({ status });

@@ -1,4 +1,7 @@
-/** The main area: computes the requested experiment, and shows one run, or two side by side. */
+/**
+ * The main area: computes the requested experiment, and shows one run, or two side by side. Each
+ * side shows a "contender", which is the experiment for one of the strategies being compared.
+ */
 
 import { getErrorMessage } from "../../node/errors.ts";
 import { type Scenario } from "../../tester/tester.ts";
@@ -27,7 +30,7 @@ import { type Store } from "./store.ts";
 export class Stage {
   readonly root: HTMLElement = element("div", { class: "sides" });
   readonly #store: Store;
-  /** One per contender. The first one controls playback. */
+  /** One side for each strategy being compared. The first side controls playback. */
   readonly #sides: Side[] = [];
 
   constructor(store: Store) {
@@ -65,7 +68,8 @@ export class Stage {
     for (const side of this.#sides.splice(contenders.length)) side.close();
     this.root.classList.toggle("are-two", contenders.length > 1);
     this.root.classList.toggle("is-waiting", isAwaitingGuess);
-    // Without a load, nearly all operations are final reads, so per-operation metrics are meaningless.
+    // At rate 0, nearly all operations are final reads. Per-operation metrics are then meaningless,
+    // so the stylesheet hides them.
     this.root.classList.toggle("is-without-load", request.experiment.rate === 0);
     const server = location.origin + location.pathname;
     const ownOptions = own && { own, server, clock: clock.kind };
@@ -84,7 +88,7 @@ export class Stage {
     if (store.state.request === request) store.dispatch(finishRun, runs);
   }
 
-  /** The previous runs stay on screen until new ones are done. */
+  /** Shows the new runs once they are done. Until then, the previous runs stay on screen. */
   #render(result: Result): void {
     this.root.dataset["run"] = result.phase;
     if (result.phase !== "done") return;
@@ -114,7 +118,10 @@ export class Stage {
     this.#store.set({ isAtEnd: first.state.isAtEnd });
   }
 
-  /** Plays the new run, unless the user's node has a failure or a changed outcome to show instead. */
+  /**
+   * Starts playing the new run if autoplay was requested. For a user's node, the viewer instead
+   * highlights what happened if a new experiment is not valid or a rerun has changed the outcome.
+   */
   #startPlayback(viewer: ViewerState, hasOutcomeChanged: boolean): void {
     const { state } = this.#store;
     const { autoplay } = state.request;
@@ -143,7 +150,8 @@ export class Stage {
         else store.dispatch(fallBack, fallback);
       },
       onSeek: ({ view, isAtEnd }) => {
-        // A side that was just closed still reports that its playback has stopped.
+        // Only the first side controls playback. This check also ignores a side that has just been
+        // closed, which still reports that its playback has stopped.
         if (side !== this.#sides[0]) return;
         store.set({ positionMs: view.isPlaying ? undefined : view.cursorMs, isAtEnd });
       },
@@ -169,15 +177,23 @@ export class Stage {
   }
 }
 
-/** Every operation of a minimal run matters, so narrow the view only to a lost value or a crash. */
+/**
+ * Sets the initial view of a shrunk run. If the run stopped early or broadcast a value, the view
+ * focuses on that failure or value. Otherwise it shows the whole run, because every operation in a
+ * minimal run matters.
+ */
 function focusShrunkRun(viewer: ViewerState): void {
   const { stopped, values } = viewer.run.record;
   if (stopped !== undefined || values.texts.length > 0) showInitialFocus(viewer);
-  // On a linear time axis, the recovery period would squeeze a race into a single line.
+  // Space the events evenly. On a linear time axis, the long recovery period would take up most of
+  // the width, and the operations of a race would be drawn on top of each other.
   else viewer.change({ isEvenlySpaced: true });
 }
 
-/** Shows the start of the run and disables the viewer, so that it cannot give away a lesson's answer. */
+/**
+ * Shows the start of the run and disables the viewer, so that it cannot give away a lesson's
+ * answer.
+ */
 function freezeAtStart({ state, close }: Viewer): void {
   state.change({ cursorMs: state.run.startMs });
   close();

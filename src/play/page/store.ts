@@ -23,14 +23,18 @@ export class Store {
     for (const watcher of this.#watchers) watcher();
   }
 
-  /** Sets fields that no other field depends on. */
+  /**
+   * Sets fields directly. Use this only for fields that can change without affecting the rest of
+   * the state.
+   */
   set(fields: Partial<AppState>): void {
     this.dispatch((state) => ({ ...state, ...fields }));
   }
 
   /**
-   * Calls `render` now, and again whenever `select` returns a different value, compared by identity. Watchers
-   * run synchronously in the order in which they were added, and may dispatch.
+   * Calls `render` now, and again whenever `select` returns a different value, compared by
+   * identity. Watchers run synchronously, in the order in which they were added. A watcher may
+   * itself call `dispatch`.
    */
   watch<Value>(select: (state: AppState) => Value, render: (value: Value) => void): void {
     let rendered = select(this.#state);

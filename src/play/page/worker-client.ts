@@ -1,4 +1,7 @@
-/** The page's end of the web worker, which computes runs off the main thread to keep the page responsive. */
+/**
+ * The page's client for the web worker. Runs are computed in the worker so that the page stays
+ * responsive.
+ */
 
 import { type ShownRun } from "../own-node.ts";
 import { type RunProgress, type RunRequest, type WorkerUpdate } from "./worker.ts";
@@ -13,11 +16,14 @@ const SCRIPT = document.getElementById("worker")?.textContent ?? "";
 const SCRIPT_URL = URL.createObjectURL(new Blob([SCRIPT], { type: "text/javascript" }));
 
 export class WorkerClient {
-  /** Started on demand, and reused while it is idle. */
+  /** The worker is started on demand, and is reused for later runs unless a run is cancelled. */
   #worker: Worker | undefined;
   #job: Job | undefined;
 
-  /** Rejects if the run fails, and never settles if it is cancelled. */
+  /**
+   * Computes a run, cancelling any previous one. The promise rejects if the run fails, and never
+   * settles if the run is cancelled.
+   */
   run(request: RunRequest, onProgress: ProgressListener): Promise<ShownRun> {
     this.cancel();
     this.#job = { ...Promise.withResolvers<ShownRun>(), onProgress };
@@ -26,7 +32,10 @@ export class WorkerClient {
     return this.#job.promise;
   }
 
-  /** Stops the current run, if there is one. A busy worker cannot be interrupted, only terminated. */
+  /**
+   * Stops the current run, if there is one. A busy worker cannot be interrupted, so this terminates
+   * it.
+   */
   cancel(): void {
     if (this.#job !== undefined) this.close();
   }
