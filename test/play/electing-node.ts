@@ -1,4 +1,7 @@
-/** A single-node register that, like a Raft node without a leader, rejects requests at first. */
+/**
+ * A single-node register that rejects requests for its first three seconds, as a Raft node does
+ * until a leader is elected.
+ */
 
 import { type Host, Node, StdioHost } from "eddy";
 

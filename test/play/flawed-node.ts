@@ -1,10 +1,15 @@
-/** A broadcast node for the playground's tests. Its argument selects how it spreads values. */
+/**
+ * A broadcast node for the playground's tests. Its argument selects how it spreads values: `flood`,
+ * `storm` or `timer`. With no argument, it never forwards them.
+ */
 
 import { type Host, Node, StdioHost } from "eddy";
 
 const [mode] = process.argv.slice(2);
 
-/** Longer than the playground's initial recovery period. */
+/**
+ * The gossip interval in `timer` mode. It is longer than the playground's initial recovery period.
+ */
 const SYNC_INTERVAL_MS = 2000;
 
 export function makeNode(host: Host): Node {

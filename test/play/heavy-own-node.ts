@@ -58,7 +58,8 @@ describe.skipIf(!hasBrowser)("a user's node in the browser", () => {
     expect(await lines.nth(-2).textContent()).toContain("NameError: name 'nowhere' is not defined");
     expect(await page.locator(".verdict-line p").textContent()).toStartWith("Node n0 exited with");
     await page.getByText("n0 is stopped.").waitFor();
-    // The log file is deleted with its temporary directory, so the output is quoted instead.
+    // The page quotes the node's stderr. It cannot refer to the log file, which is deleted along
+    // with the run's temporary directory.
     expect(await page.locator("main").textContent()).toContain("Error in stderr:");
     writeFileSync(path, `#!/bin/sh\necho '\u001b[31m<b>hello' >&2\necho hi\n`);
     await page.getByText("node.py saved: still stopped").waitFor();

@@ -47,7 +47,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     }
   });
 
-  test("lessons take part in the browser history, and each has its own undo stack", async () => {
+  test("opening a lesson adds a browser history entry and starts a new undo stack", async () => {
     const page = await open("", { viewport: { width: 1280, height: 720 } });
     const lesson = page.getByLabel("Lesson", { exact: true });
     const undo = page.getByRole("button", { name: "Undo" });
@@ -117,7 +117,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
         requestAnimationFrame(sample);
       };
       sample();`);
-    // It restarts even if the new run is longer, so that the old position is no longer the end.
+    // Playback restarts even though the new run is longer and the old position is not its end.
     await page.getByRole("spinbutton", { name: "Time limit" }).fill("4");
     await page.keyboard.press("Enter");
     await page.locator(".now", { hasText: /^\d{1,3}(?:\.\d+)? ms$/u }).waitFor();

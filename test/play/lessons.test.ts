@@ -57,7 +57,7 @@ describe("lessons", () => {
     });
   });
 
-  test("storm: sends over 1,000 messages, and far fewer than half as many in half the rounds", async () => {
+  test("storm: sends over 1,000 messages, and under a fifth as many at twice the latency", async () => {
     const { experiment } = lesson("storm");
     const [run] = await playContenders(experiment);
     const [slower] = await playContenders({ ...experiment, latencyMs: 200 });
@@ -76,7 +76,7 @@ describe("lessons", () => {
     });
   });
 
-  test("partition and retry: relay loses values, and retry avoids that with more messages", async () => {
+  test("partition and retry: relay loses values, and retry sends more messages but loses none", async () => {
     expect(await measured("partition")).toEqual({
       value: "Some nodes never get them",
       text: "5 of 16 values did not reach every node. The checker reports 2 of them as lost.",
@@ -167,7 +167,7 @@ describe("lessons", () => {
     expect(missing).toEqual([null]);
   });
 
-  test("disk: a value that only a killed node had survives only with a disk", async () => {
+  test("disk: a value survives the crash of its only holder only if nodes have disks", async () => {
     const { experiment } = lesson("disk");
     const [without] = await playContenders(experiment);
     expect([countHolders(without, `${VALUE}`), without.record.verdict.validity]).toEqual([

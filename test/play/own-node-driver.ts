@@ -35,7 +35,10 @@ export async function serve(
   return { ...(await start("--bin", path, ...args)), path };
 }
 
-/** Virtual time is tested in run-own-node.test.ts, which needs no tracing. */
+/**
+ * Starts `eddy play` in real time. Virtual time is tested in run-own-node.test.ts instead, with
+ * nodes that can run in it without being traced.
+ */
 export async function start(...args: readonly string[]): Promise<Started> {
   const line = Promise.withResolvers<string>();
   const server = new Process(["play", "--real-time", ...args], line.resolve);

@@ -70,7 +70,8 @@ describe("the server for a user's node", () => {
     expect(JSON.parse(await run("bin=/bin/sh"))).toEqual({
       problem: 'Unknown parameter "bin".',
     });
-    // A single node gets the grid topology, which correctly gives it no neighbours.
+    // With a single node, the server uses the grid topology, which correctly gives the node no
+    // neighbours.
     const alone = EXPERIMENT.replace("nodes=3", "nodes=1");
     expect(await run(alone)).toContain('"1, topology grid"');
   });

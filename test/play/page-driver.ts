@@ -9,7 +9,10 @@ import { sharedPage, type DisplayOptions } from "../support/browser.ts";
 export const SMALL: string =
   "strategy=flood&nodes=5&topology=grid&latency=50&distribution=constant&rate=10&time=3&recovery=1&seed=1";
 
-/** Stores the latest worker message in `globalThis.workerMessage`. */
+/**
+ * A script to inject into the page. It stores the latest message from the web worker in
+ * `globalThis.workerMessage`.
+ */
 const SPY = `
   const { addEventListener } = Worker.prototype;
   Worker.prototype.addEventListener = function (name, listener, options) {
@@ -68,7 +71,10 @@ export function readFragment(page: Page): string {
   return new URL(page.url()).hash.slice(1).replace(/&at=\d+$/u, "");
 }
 
-/** Shares one tab between the tests of a scope. The result opens a link and waits for its first run. */
+/**
+ * Shares one browser tab between the tests of a `describe` block. Returns a function that opens a
+ * link in that tab and waits for its first run.
+ */
 export function sharedPlayground(
   path: string,
 ): (fragment: string, display?: DisplayOptions) => Promise<Page> {

@@ -34,7 +34,8 @@ test("the CSP of play.html allows only its own hashed script and style, and blob
   expect(policy).toMatch(
     /^default-src 'none'; script-src 'sha256-[^ ]+'; style-src 'sha256-[^ ]+'; worker-src blob:; base-uri 'none'; form-action 'none'$/u,
   );
-  // An unescaped </script> would cut the embedded worker short, and <!-- would change how it is parsed.
+  // An unescaped </script> would cut the embedded worker short, and <!-- would change how it is
+  // parsed.
   const worker = /<script type="text\/plain" id="worker">([^]*?)<\/script>/u.exec(html)?.[1] ?? "";
   expect(worker.length).toBeGreaterThan(50_000);
   expect(worker).not.toContain("<!--");
@@ -214,7 +215,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     ]);
     const badges = page.locator(".verdict-line .badge");
     expect(await badges.allTextContents()).toEqual(["Invalid", "Valid"]);
-    // Flood sends fewer messages, but wins no column because it loses values.
+    // Flood sends fewer messages, but it is not marked as better because it loses values.
     const marks = page.locator(".comparison tbody tr").first().locator(".is-better");
     expect(await marks.count()).toBe(0);
     // A single slider controls both runs.

@@ -1,4 +1,7 @@
-/** Message storms that stay below the harness's threshold, as they do on a slow machine. */
+/**
+ * Tests the playground's detection of message storms that send too few messages for the harness to
+ * detect, as happens on a slow machine.
+ */
 
 import { expect, test } from "bun:test";
 import { type Experiment } from "../../src/play/experiment.ts";
@@ -26,14 +29,18 @@ const STORM: Experiment = {
   steps: [{ atMs: 100, action: "broadcast", value: 7, node: "n0" }],
 };
 
-/** Returns the validity that the page shows if the machine needs at least `hopMs` per hop. */
+/**
+ * Returns the validity that the page would show on a machine that takes at least `hopMs` to deliver
+ * a message.
+ */
 async function shownValidity(
   experiment: Experiment,
   hopMs: number,
   clock: ClockKind = "real",
 ): Promise<string> {
   const run = async (variant: Experiment): Promise<OwnRun> => {
-    // The built-in node is exempt from the threshold, so a long run of it would never end.
+    // Keep the recovery period short. `play` does not stop a storm at the harness's threshold, so a
+    // long run would take far too long.
     const slowed = {
       ...variant,
       latencyMs: Math.max(variant.latencyMs, hopMs),
@@ -46,18 +53,18 @@ async function shownValidity(
   return (await runWithRechecks(OWN_NODE, experiment, run)).record.verdict.validity;
 }
 
-test("a storm that grows is not valid, even if it is no faster without latency", async () => {
+test("a growing storm is not reported as valid, even if removing latency does not speed it up", async () => {
   expect(await shownValidity(STORM, 100)).toBe("unknown");
 });
 
 test.each([100, 0])(
-  "a storm between two nodes is not valid at %d ms of latency",
+  "a storm between two nodes is not reported as valid at %d ms of latency",
   async (latencyMs) => {
     expect(await shownValidity({ ...STORM, nodeCount: 2, latencyMs }, 10)).toBe("unknown");
   },
 );
 
-test("the harness's verdict stands in virtual time, where the machine's speed is irrelevant", async () => {
+test("keeps the harness's verdict in virtual time, where the machine's speed is irrelevant", async () => {
   expect(await shownValidity(STORM, 100, "virtual")).toBe("valid");
 });
 

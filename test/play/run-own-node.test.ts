@@ -1,4 +1,7 @@
-/** Tests the page's runs of a user's node against a real server, in virtual time and without a browser. */
+/**
+ * Tests how the playground runs a user's node. The tests use a real `eddy play` server in virtual
+ * time, but no browser.
+ */
 
 import { afterEach, expect, test } from "bun:test";
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -99,7 +102,7 @@ test("a node that syncs slowly gets the full recovery period, unless the user ch
   expect(short.notes).toEqual([expect.stringContaining("had only 0.5 s")]);
 });
 
-test("a message storm that latency throttles is still reported", async () => {
+test("reports a message storm even if latency slows it down", async () => {
   const { run } = await serve("--bin", NODE, "--node-count", "2", "--", "storm");
   expect((await run()).record.stopped).toStartWith("Message storm");
 });
@@ -130,7 +133,7 @@ test("explains that a restarted node has no topology, and keeps --build in the c
   expect(details.testCommand).not.toContain("--build true");
 });
 
-test("shrinks a failed run, picks up an edited node, and reports a missing one", async () => {
+test("shrinks a failed run, reloads the node after an edit, and reports if it is deleted", async () => {
   const path = join(directory, "node.ts");
   copyFileSync(NODE, path);
   const { url, own, run } = await serve("--bin", path, "--recovery", "10");
@@ -152,7 +155,7 @@ test("shrinks a failed run, picks up an edited node, and reports a missing one",
   await expect(run()).rejects.toThrow(problem);
 });
 
-test("shrinks a run of another workload to a link that fails the same way", async () => {
+test("shrinks a unique-ids run to a link that fails in the same way", async () => {
   const path = join(directory, "ids.ts");
   const handler =
     'node.on("generate", (request) => node.reply(request, { type: "generate_ok", id: 1 }));';
@@ -169,7 +172,8 @@ test("shrinks a run of another workload to a link that fails the same way", asyn
 
 test("falls back to real time, and says why, if the node cannot run in virtual time", async () => {
   const path = join(directory, "node.js");
-  // It looks like a program built on eddy's library, but only runs as a shell script.
+  // The word StdioHost makes the file look like a program built on eddy's library, but it can run
+  // only as a shell script.
   writeFileSync(path, "#!/bin/sh\n# StdioHost\nexit 7\n", { mode: 0o755 });
   const { run, initial } = await serve("--bin", path);
   const updates: ServerUpdate[] = [];

@@ -63,7 +63,7 @@ describe("the undo history", () => {
     expect(withSeed(state, 2)).toBe(state);
   });
 
-  test("keeps a bounded number of runs, and only those of a user's node", () => {
+  test("caches runs only for a user's node, and only a bounded number of them", () => {
     expect(undo(withSeed(shown(""), 2)).request.runs).toBeUndefined();
     let state = shown("", OWN_NODE);
     for (let count = 0; count < 2 * MAX_CACHED_RUNS; count++) {
@@ -102,7 +102,7 @@ test("a save reports how the outcome changed", () => {
   });
 });
 
-test("a save tries virtual time again, unless that was costly or the user chose real time", () => {
+test("a save retries virtual time, unless the last attempt was slow or the user chose real time", () => {
   const state = shown("", OWN_NODE);
   const afterFallback = (isCostly: boolean): AppState => fallBack(state, { text: "", isCostly });
   expect(withSeed(afterFallback(false), 2).clock.kind).toBe("real");
@@ -128,7 +128,7 @@ function offersShrinking(failures: RunDetails["failures"], isShrunk = false): bo
   return canShrink(finishRun(shown("", OWN_NODE), invalid));
 }
 
-test("offers shrinking for a failure, but not for a run that only misses a performance limit", () => {
+test("offers shrinking for a failure, but not for a run that only exceeds a performance limit", () => {
   expect([
     offersShrinking(["crash"]),
     offersShrinking([]),

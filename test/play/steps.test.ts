@@ -72,7 +72,7 @@ describe("a line across the map", () => {
     { x: 10, y: 10 },
   ];
 
-  test("cuts off the smaller side, regardless of its direction", () => {
+  test("cuts off the smaller side, whichever way the line is drawn", () => {
     const cut = { action: "cut", nodes: ["n0"], from: "rest" } as const;
     expect(partitionByLine({ x: 5, y: -5 }, { x: 5, y: 5 }, nodes, points)).toEqual(cut);
     expect(partitionByLine({ x: 5, y: 5 }, { x: 5, y: -5 }, nodes, points)).toEqual(cut);
@@ -86,7 +86,8 @@ describe("a line across the map", () => {
 test("drops exactly the selected server message", async () => {
   const experiment = { ...DEFAULT_EXPERIMENT, timeLimitSeconds: 4, recoverySeconds: 0 };
   const run = await play(experiment);
-  // Messages 118 and 120 are both sent from n8 to n5 at the same instant.
+  // Messages 118 and 120 are both sent from n8 to n5 at the same instant, so dropping 120 shows
+  // that a step can tell such messages apart.
   const dropped = [60, 100, 120].map(async (index) => {
     const steps = dropSteps(run, itemAt(run.messages, index), 4000);
     const { messages } = await play({ ...experiment, steps });
@@ -116,7 +117,7 @@ test.each([
   },
 );
 
-test("a step added during recovery keeps its time, and earlier faults still end when they did", () => {
+test("adding a step after the time limit extends the limit, but ends active faults at the old one", () => {
   const steps = parseScenario("0s isolate n0; 0s pause n1,n2; 150ms kill n1", nodeNames(3));
   const read = { atMs: 2000, action: "ask", node: "n2", body: { type: "read" } } as const;
   const extended = extendWith({ ...DEFAULT_OWN_EXPERIMENT, steps }, [read], read.atMs);
