@@ -1,4 +1,7 @@
-/** Checks the safety, convergence and quiescence properties that must hold in every schedule. */
+/**
+ * Checks the safety, convergence and quiescence properties that must hold in every schedule. A
+ * schedule is one run of a small cluster, with a particular order of events and faults.
+ */
 
 import { isRecord } from "../support/json.ts";
 import { type ExploredNode } from "./explored-node.ts";
@@ -11,7 +14,10 @@ export class Checker {
   readonly #scenario: Scenario;
   readonly #nodes: readonly ExploredNode[];
   readonly #broadcast: ReadonlySet<unknown>;
-  /** Acknowledged values, except those lost when the only node that held them was killed. */
+  /**
+   * The values that every node must end up with: all acknowledged values, except any that were lost
+   * because the only node that held them was killed.
+   */
   readonly #required = new Set<unknown>();
   readonly #idleMessages: string[] = [];
   #isCheckingQuiescence = false;
@@ -45,7 +51,10 @@ export class Checker {
     else if (type === "error") this.fail(`${node.name} replied with an error: ${line}`);
   }
 
-  /** Call before killing a node. Without disks, values that no other node holds may legitimately be lost. */
+  /**
+   * Call before killing a node. Without disks, a value that only the victim holds may legitimately
+   * be lost, so it is no longer required.
+   */
   beforeKill(victim: ExploredNode): void {
     if (this.#scenario.hasDisks === true) return;
     const others = this.#nodes.filter((node) => node !== victim && !node.isDown);
@@ -81,7 +90,10 @@ export class Checker {
     return `${lists.join(", ")}; expected ${[...this.#required].join(" ") || "nothing"}`;
   }
 
-  /** Starts counting messages against the idle limit. */
+  /**
+   * Starts counting messages between nodes, which must stay within the scenario's limit for an idle
+   * cluster.
+   */
   startQuiescenceCheck(): void {
     this.#isCheckingQuiescence = true;
   }
@@ -93,7 +105,10 @@ export class Checker {
     }
   }
 
-  /** Fails if the cluster exceeded the idle limit during the observation period. */
+  /**
+   * Fails if the cluster has sent more messages since `startQuiescenceCheck` than an idle cluster
+   * may.
+   */
   endQuiescenceCheck(): void {
     this.#isCheckingQuiescence = false;
     const { maxIdleMessagesPerSecond, nodes } = this.#scenario;

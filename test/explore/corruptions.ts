@@ -1,6 +1,6 @@
 /**
- * Corrupts what a `tree` node believes about a peer, as a bug or a forged message might. This is the only part of
- * the explorer that depends on protocol internals.
+ * Corrupts what a `tree` node believes about a peer, as a bug or a forged message might. This is
+ * the only part of the explorer that depends on protocol internals.
  */
 
 import { type Gossip } from "../../src/broadcast/gossip/gossip.ts";
@@ -13,6 +13,7 @@ interface Corruption {
   readonly corrupt: (gossip: Gossip, peer: string) => void;
 }
 
+/** A log length far beyond that of any real log. */
 const HUGE_LENGTH = 2 ** 40;
 
 export const CORRUPTIONS: Readonly<Record<CorruptionKind, Corruption>> = {

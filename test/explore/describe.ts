@@ -1,4 +1,7 @@
-/** Formats a schedule as a list of steps, with the command that reproduces it. */
+/**
+ * Formats a schedule as a list of steps, with the command that reproduces it. A schedule is a run
+ * that is identified by its deviations from the fault-free run, such as a dropped message.
+ */
 
 import { isRecord } from "../support/json.ts";
 import { type Deviation, formatDeviations, describeDeviation } from "./deviations.ts";
@@ -10,7 +13,7 @@ import { shrink } from "./shrink.ts";
 /** Number of steps shown after the last deviation. */
 const TRAILING_STEPS = 60;
 
-/** The one-line form that `--repeat` accepts. */
+/** Formats a schedule in the one-line form that `--repeat` accepts. */
 function formatSchedule(scenario: Scenario, deviations: readonly Deviation[]): string {
   return `${scenario.name}: ${formatDeviations(deviations)}`;
 }

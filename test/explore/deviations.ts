@@ -1,6 +1,10 @@
 /**
- * The ways a schedule can deviate from the fault-free one, in which every event happens as early as possible. A
- * schedule is written as its deviations, each with the step it applies to: `tree 3: 12 drop, 17 late`.
+ * A schedule is the sequence of steps in one run of a cluster. In the fault-free schedule, every
+ * event happens as early as possible. This file defines the ways in which a schedule can deviate
+ * from that one.
+ *
+ * A schedule is written as a scenario's name and a list of deviations, each with the number of the
+ * step that it applies to: `tree 3: 12 drop, 17 late`.
  */
 
 import { type CorruptionKind, CORRUPTIONS } from "./corruptions.ts";
@@ -25,7 +29,7 @@ type FaultKind =
 export type DeviationKind = FaultKind | CorruptionKind;
 
 interface Fault {
-  /** The kinds of step it can apply to. */
+  /** The kinds of step that the fault can apply to. */
   readonly appliesTo: readonly StepKind[];
   readonly text: string;
 }
@@ -48,7 +52,10 @@ const FAULTS: Readonly<Record<FaultKind, Fault>> = {
 
 export const DUPLICATE_DELAY_MS = 150;
 export const LATE_MS = 700;
-/** Short enough not to be detected as a stall. The `pause` deviation covers longer delays. */
+/**
+ * The delay of a late timer. It is short enough that the node does not detect a stall. The `pause`
+ * deviation covers longer delays.
+ */
 export const LATE_TIMER_MS = 300;
 export const CUT_MS = 4000;
 export const KILL_MS = 50;

@@ -1,4 +1,7 @@
-/** Strategies other than `tree`. `bun test/explore.ts` goes further, with two deviations and four nodes. */
+/**
+ * Explores the strategies other than `tree`, with one fault ("deviation") per run.
+ * `bun test/explore.ts` goes further, with two deviations and four nodes.
+ */
 
 import { describe, expect, test } from "bun:test";
 import { describeFailures } from "./describe.ts";

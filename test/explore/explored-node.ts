@@ -1,4 +1,7 @@
-/** One node of the explored cluster, across restarts. Implements `Host` so that the explorer controls its IO and clock. */
+/**
+ * One node of the cluster that the explorer runs. The same object represents the node across
+ * restarts. It implements `Host`, so that the explorer controls the node's IO and clock.
+ */
 
 import { drainMicrotasks } from "bun:jsc";
 import { type Gossip } from "../../src/broadcast/gossip/gossip.ts";
@@ -29,7 +32,10 @@ export class ExploredNode implements Host {
   #server: BroadcastServer;
   /** Set only for the `tree` strategy. */
   #gossip: Gossip | undefined;
-  /** The simulated disk, which survives restarts. A step's records are durable before its messages are sent. */
+  /**
+   * The simulated disk, which survives restarts. A record is durable as soon as it is written, and
+   * so before any message from the same step is sent.
+   */
   readonly #records: string[] = [];
   #incarnation = 0;
   #randomState = 0;
@@ -39,7 +45,7 @@ export class ExploredNode implements Host {
   /** The node's timers are delayed until this time. */
   timersDelayedUntilMs: number = -Infinity;
   isDown: boolean = false;
-  /** Number of values it held after its last step. */
+  /** The number of values that the node held after its last step. */
   lastSize: number = 0;
 
   constructor(
@@ -56,7 +62,9 @@ export class ExploredNode implements Host {
     [this.#node, this.#server] = this.#createIncarnation();
   }
 
-  /** Starts or restarts the node and sends it `init`. A restarted node gets no `topology` message. */
+  /**
+   * Starts or restarts the node and sends it `init`. A restarted node gets no `topology` message.
+   */
   start(): void {
     if (this.isDown) [this.#node, this.#server] = this.#createIncarnation();
     this.isDown = false;
@@ -133,6 +141,7 @@ export class ExploredNode implements Host {
 
   #createIncarnation(): [Node, BroadcastServer] {
     this.#incarnation++;
+    // Mix the index and incarnation with arbitrary odd constants, so that each gets its own seed.
     this.#randomState =
       0x9e3779b9 ^ ((this.#index + 1) * 0x85ebca6b) ^ (this.#incarnation * 0xc2b2ae35);
     const node = new Node(this);

@@ -1,4 +1,7 @@
-/** Tests the explorer itself, mostly against strategies with known flaws. */
+/**
+ * Tests the explorer itself, mostly against strategies with known flaws. The explorer runs
+ * schedules, which are runs that deviate from the fault-free run at given steps.
+ */
 
 import { describe, expect, test } from "bun:test";
 import { formatDeviations, DEVIATION_KINDS, parseDeviations } from "./deviations.ts";
@@ -63,7 +66,7 @@ describe("a schedule", () => {
     );
   });
 
-  test("shrinks by removing, weakening and moving deviations earlier", () => {
+  test("shrinks by removing deviations, weakening them and moving them earlier", () => {
     const deviations = parseDeviations("0 behind, 2 part");
     expect(runSchedule(findScenario("relay 2"), deviations).failure).toBeDefined();
     expect(formatDeviations(shrink(findScenario("relay 2"), deviations))).toBe("1 drop");

@@ -1,4 +1,7 @@
-/** Exhaustively runs a scenario's schedules, up to a given number of deviations. */
+/**
+ * Runs every schedule of a scenario, up to a given number of deviations. A schedule is one run of
+ * the cluster, and a deviation is a fault at one of its steps, such as a dropped message.
+ */
 
 import { type Deviation, type DeviationKind, canApply, type StepKind } from "./deviations.ts";
 import { runSchedule } from "./schedule.ts";
@@ -14,7 +17,7 @@ export interface Exploration {
   readonly schedules: number;
   /** The longest convergence time of any schedule. */
   readonly maxConvergenceMs: number;
-  /** In the order found, up to `maxFailures`. */
+  /** The failing schedules in the order in which they were found, up to `maxFailures` of them. */
   readonly failures: readonly Failure[];
   /** False if the exploration stopped early. */
   readonly isComplete: boolean;
@@ -29,9 +32,10 @@ export interface Bounds {
 }
 
 /**
- * Explores by iterative deepening: no deviations, then one, and so on, so the first failure found is a short one.
- * Each depth reruns the shallower schedules to find their choice points, which is cheap because there are far
- * fewer of them.
+ * Explores by iterative deepening: first with no deviations, then with one, and so on. The first
+ * failure found therefore has as few deviations as possible. Each depth reruns the shallower
+ * schedules to find the steps at which another deviation could apply. That is cheap, because there
+ * are far fewer shallow schedules than deep ones.
  */
 export function explore(scenario: Scenario, bounds: Bounds): Exploration {
   return new Explorer(scenario, bounds).explore();

@@ -9,6 +9,6 @@ test.each(MUTATIONS)("the mutation matches exactly one place: $name", async ({ f
   expect(source.split(from)).toHaveLength(2);
 });
 
-test.each(MUTATIONS.slice(0, 2))("one deviation catches the mutation: $name", (mutation) => {
+test.each(MUTATIONS.slice(0, 2))("a single fault exposes the mutation: $name", (mutation) => {
   expect(runExplorer(mutation, 1)).toStartWith("bun test/explore.ts --repeat ");
 });

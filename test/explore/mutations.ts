@@ -1,11 +1,12 @@
 /**
- * Mutation testing for the explorer: injects one protocol bug at a time and checks that the explorer catches it.
+ * Mutation testing for the explorer: injects one protocol bug at a time and checks that the
+ * explorer catches it.
  *
  *     bun test/explore/mutations.ts            all mutations
  *     bun test/explore/mutations.ts parent     only those with "parent" in their name
  *
- * A mutation replaces a snippet of source code. No file is modified: the explorer runs in a child process, where a
- * Bun plugin applies the replacement on load.
+ * A mutation replaces a snippet of source code. No file is modified: the explorer runs in a child
+ * process, where a Bun plugin applies the replacement on load.
  */
 
 import { join } from "node:path";
@@ -17,7 +18,9 @@ export interface Mutation {
   readonly file: string;
   readonly from: string;
   readonly to: string;
-  /** A scenario that exposes the bug, if searching all of them would be slow. */
+  /**
+   * A scenario that exposes the bug. It is given only if searching every scenario would be slow.
+   */
   readonly scenario?: string;
 }
 
@@ -97,7 +100,10 @@ function mutate(source: string, { name, from, to }: Mutation): string {
   return pieces.join(to);
 }
 
-/** Runs the explorer on a mutant. Returns the command that reproduces the first failure, else stderr or "not caught". */
+/**
+ * Runs the explorer on a mutant, and returns the command that reproduces the first failure. If
+ * there is no failure, returns the explorer's stderr, or "not caught" if that is empty.
+ */
 export function runExplorer(mutation: Mutation, deviations = 2): string {
   const preload = ["--preload", import.meta.path];
   const args = ["test/explore.ts", "--first", "--deviations", String(deviations)];
@@ -131,7 +137,10 @@ function main(): void {
   process.exit(missed > 0 ? 1 : 0);
 }
 
-/** Registers the plugin that applies the mutation. Runs in the child process, which preloads this file. */
+/**
+ * Registers the plugin that applies the mutation. Runs in the child process, which preloads this
+ * file.
+ */
 function registerMutation(mutation: Mutation): void {
   const path = join(ROOT, "src/broadcast", mutation.file);
   plugin({

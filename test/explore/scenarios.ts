@@ -1,4 +1,7 @@
-/** The small clusters to explore, and the guarantees each must meet. */
+/**
+ * The small clusters to explore, and the guarantees that each must meet. The explorer runs each
+ * cluster many times with different deviations, which are faults injected at chosen steps.
+ */
 
 import { type StrategyName } from "../../src/broadcast/strategies/index.ts";
 import { repairLimitMs, MAX_IDLE_MESSAGES_PER_SECOND } from "../simulator/limits.ts";
@@ -30,7 +33,10 @@ export interface Scenario {
   readonly broadcasts: readonly Broadcast[];
   /** True if nodes persist their state, in which case a kill must not lose any value. */
   readonly hasDisks?: boolean;
-  /** Further deviations may occur up to this long after the previous one's effects end. */
+  /**
+   * Bounds the search: a deviation may occur at most this long after the last broadcast or the end
+   * of the previous fault, whichever is later.
+   */
   readonly horizonMs: number;
   /** The deviations that the strategy claims to tolerate. */
   readonly kinds: readonly DeviationKind[];
@@ -42,7 +48,10 @@ export interface Scenario {
   readonly maxIdleMessagesPerSecond: number;
 }
 
-/** The first value is broadcast before any RTT has been measured, the later ones while estimates form. */
+/**
+ * Returns three broadcasts. The first happens before any RTT has been measured, and the other two
+ * while the nodes are collecting their first RTT samples.
+ */
 function standardBroadcasts(nodes: number, latencyMs: number): readonly Broadcast[] {
   return [
     { atMs: 0, node: 1, value: 1 },
@@ -53,10 +62,16 @@ function standardBroadcasts(nodes: number, latencyMs: number): readonly Broadcas
 
 const DEFAULT_LATENCY_MS = 100;
 
-/** Long enough for delayed messages and requests from paused nodes to get their replies. */
+/**
+ * The time allowed for a cluster to quiesce. It is long enough for delayed messages, and requests
+ * from paused nodes, to get their replies.
+ */
 const SETTLE_MS = 10_000;
 
-/** How long each deviation delays a message. Peers mistake the delay for RTT, which lengthens their timeouts. */
+/**
+ * How long each deviation delays a message. Peers measure the delay as RTT and lengthen their
+ * timeouts, so the convergence deadline has to allow for it.
+ */
 const DELAYS_MS: Partial<Record<DeviationKind, number>> = {
   late: LATE_MS,
   pause: PAUSE_MS,
@@ -82,7 +97,10 @@ function convergenceDeadlineMs(
   );
 }
 
-/** All network and process faults. Two-node clusters skip `sever`, since they could never converge after it. */
+/**
+ * Lists all network and process faults. `sever`, which cuts a link permanently, is omitted for two
+ * nodes because they could never converge after it.
+ */
 function faultKinds(nodes: number): readonly DeviationKind[] {
   return DEVIATION_KINDS.filter((kind) => !isCorruption(kind) && (kind !== "sever" || nodes > 2));
 }
@@ -99,7 +117,8 @@ function treeScenario(
     strategy: "tree",
     nodes,
     latencyMs,
-    // Chains skip `sever` too: an orphan that can reach only its own descendants cannot rejoin the tree.
+    // With a fanout of 1, the tree is a chain. Chains get the same faults as two nodes, which omits
+    // `sever`. A node that can reach only its own descendants cannot rejoin the tree.
     kinds: faultKinds(fanout === undefined ? nodes : 2),
     ...(fanout !== undefined && { fanout }),
     broadcasts: standardBroadcasts(nodes, latencyMs),
@@ -111,7 +130,10 @@ function treeScenario(
   };
 }
 
-/** Corrupted peer state combined with message loss. The cluster must still converge within a minute. */
+/**
+ * A scenario that combines message loss with corrupting what nodes believe about their peers. The
+ * cluster must still converge within a minute.
+ */
 function corruptedScenario(nodes: number): Scenario {
   const losses = new Set<DeviationKind>(["drop", "cut", "part"]);
   return {
@@ -143,8 +165,9 @@ function directScenario(nodes: number): Scenario {
 }
 
 /**
- * A scenario for one of the tutorial strategies. `retry` and `resend` retransmit every second. Kills are excluded,
- * because a killed node loses values that it has already acknowledged to its peers.
+ * A scenario for one of the tutorial strategies. `retry` and `resend` retransmit every second.
+ * Kills are excluded, because a killed node loses values that it has already acknowledged to its
+ * peers.
  */
 function tutorialScenario(strategy: StrategyName, nodes: number): Scenario {
   return {

@@ -1,6 +1,8 @@
 /**
- * Runs one schedule. Events happen in time order, apart from the given deviations, until the cluster converges and
- * has been observed to quiesce. Nodes are deterministic, so the deviations fully determine the run.
+ * Runs one schedule, which is a run of a scenario with a given list of deviations (faults at
+ * numbered steps). Apart from those deviations, events happen in time order. The run ends once the
+ * cluster has converged and quiesced. Nodes are deterministic, so the deviations fully determine
+ * the run.
  */
 
 import { Checker, QUIESCENCE_CHECK_MS } from "./checker.ts";
@@ -54,18 +56,26 @@ export interface ExecutedEvent {
 export interface ScheduleResult {
   /** The first violation, if any. */
   readonly failure: string | undefined;
-  /** True if every deviation applied to a step of a suitable kind, within the scenario's horizon. */
+  /**
+   * True if every deviation applied to a step of a suitable kind, within the scenario's horizon.
+   */
   readonly isApplicable: boolean;
-  /** The steps after the last deviation that could take another. */
+  /** The steps after the last deviation at which another deviation could be applied. */
   readonly choices: readonly ChoicePoint[];
   /** Time from the end of the last fault to convergence. */
   readonly convergenceMs: number;
 }
 
-/** Once a link is severed, clients read every node this long after the failure and after each restart. */
+/**
+ * In a cluster with a severed link, a client reads from every node this long after the link fails,
+ * and again this long after each restart.
+ */
 const READ_DELAY_MS = 5000;
 
-/** Longer schedules are treated as non-terminating. Terminating ones take fewer than 400 steps. */
+/**
+ * A schedule with more steps than this is treated as non-terminating. Those that terminate take
+ * fewer than 400 steps.
+ */
 const MAX_STEPS = 2000;
 
 /** Timer events have no sender. */
@@ -188,7 +198,10 @@ class Schedule implements Environment {
     return this.#deviationsApplied === this.#deviations.length && this.nowMs >= this.#faultsEndMs;
   }
 
-  /** Runs the next event. Returns false if none is due by `untilMs`, or if the schedule has already failed. */
+  /**
+   * Runs the next event. Returns false if none is due by `untilMs`, or if the schedule has already
+   * failed.
+   */
   #advance(untilMs: number): boolean {
     if (this.#checker.failure !== undefined) return false;
     const event = this.#dequeue(untilMs);
@@ -205,7 +218,10 @@ class Schedule implements Environment {
     return true;
   }
 
-  /** Dequeues the next event and advances the clock. As in a real process, messages win ties with timers. */
+  /**
+   * Dequeues the next event and advances the clock. If a message and a timer are due at the same
+   * time, the message goes first, as it does in a real process.
+   */
   #dequeue(untilMs: number): PendingEvent | undefined {
     let index = -1;
     let nextMs = Infinity;
@@ -299,7 +315,10 @@ class Schedule implements Environment {
     }
   }
 
-  /** Schedules a read on every node. A restarted node may stay silent until it gets a message, and its peers may send none. */
+  /**
+   * Schedules a read on every node. A restarted node may stay silent until it receives a message,
+   * and its peers may never send it one. The read makes sure that it receives one.
+   */
   #readAll(): void {
     for (const node of this.#nodes) {
       const line = request(node.name, { type: "read", msg_id: 1 });
@@ -323,7 +342,10 @@ class Schedule implements Environment {
     this.#enqueue(this.#extendFaults(delayMs), kind, node, source, line);
   }
 
-  /** Reschedules a message to just after its node's next event, or one latency later if there is none. */
+  /**
+   * Delays a message until just after its receiver's next event. If the receiver has no event
+   * pending, delays the message by the network latency.
+   */
   #reorder(event: PendingEvent): void {
     const { node } = event;
     let nextMs = nextTimerMs(node);
@@ -331,7 +353,8 @@ class Schedule implements Environment {
       if (other.node === node) nextMs = Math.min(nextMs, deliveryMs(other));
     }
     if (nextMs === Infinity) nextMs = this.nowMs + this.#scenario.latencyMs;
-    // Add a fraction of a millisecond, because a message would win a tie with a timer.
+    // Add a fraction of a millisecond. At exactly the same time, the message would still be
+    // delivered before a timer.
     this.#redeliver(event, nextMs - this.nowMs + 1 / 1024);
   }
 

@@ -1,4 +1,7 @@
-/** Shrinks a failing schedule. */
+/**
+ * Shrinks a failing schedule. A schedule is a list of deviations, each of which is a fault at a
+ * numbered step of the run.
+ */
 
 import { type Deviation, type DeviationKind } from "./deviations.ts";
 import { runSchedule } from "./schedule.ts";
@@ -13,15 +16,18 @@ const MILDER: Partial<Record<DeviationKind, readonly DeviationKind[]>> = {
   freeze: ["pause"],
 };
 
-/** Removing a deviation renumbers the later steps, so try each of these offsets. */
+/**
+ * Offsets to try on the step numbers of the later deviations when one is removed. Removing a
+ * deviation can change how the steps after it are numbered.
+ */
 const SHIFTS = [0, -1, 1, -2, 2];
 
-/** Budget of schedules to run while shrinking one failure. */
+/** The maximum number of schedules to run while shrinking one failure. */
 const MAX_RUNS = 2000;
 
 /**
- * Repeatedly removes deviations, replaces them with milder ones or moves them earlier, as long as the schedule
- * still fails. The failure need not be the original one.
+ * Repeatedly removes deviations, replaces them with milder ones or moves them earlier, as long as
+ * the schedule still fails. The failure need not be the original one.
  */
 export function shrink(scenario: Scenario, deviations: readonly Deviation[]): Deviation[] {
   let best = [...deviations];
@@ -35,7 +41,7 @@ export function shrink(scenario: Scenario, deviations: readonly Deviation[]): De
   }
 }
 
-/** A failure counts only if every deviation applied to a suitable step. */
+/** True if the schedule fails and every one of its deviations applied to a suitable step. */
 function isGenuineFailure(scenario: Scenario, deviations: readonly Deviation[]): boolean {
   const { failure, isApplicable } = runSchedule(scenario, deviations);
   return failure !== undefined && isApplicable;

@@ -1,4 +1,7 @@
-/** The `tree` strategy. `make soak` explores every scenario, with two deviations. */
+/**
+ * Explores a few scenarios of the `tree` strategy, with one fault ("deviation") per run.
+ * `make soak` explores every scenario, with two deviations.
+ */
 
 import { describe, expect, test } from "bun:test";
 import { parseDeviations } from "./deviations.ts";

@@ -1,4 +1,7 @@
-/** Samples random schedules, for depths that are too large to explore exhaustively. */
+/**
+ * Samples schedules at random, for when there are too many to explore exhaustively. A schedule is a
+ * list of deviations, each of which is a fault at a numbered step of the run.
+ */
 
 import { Random } from "../../src/tester/run/random.ts";
 import { type Deviation } from "./deviations.ts";
@@ -12,8 +15,9 @@ export interface WalkResult {
 }
 
 /**
- * Builds schedules by appending one random deviation at a time, up to `deviations`. Starts over for as long as
- * `shouldContinue` returns true, and stops at the first failure.
+ * Builds a schedule by appending one random deviation at a time, until it has `deviations` of them,
+ * and runs it after each addition. Repeats this with new schedules for as long as `shouldContinue`
+ * returns true, and stops at the first failure.
  */
 export function walk(
   scenario: Scenario,
