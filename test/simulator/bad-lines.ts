@@ -1,6 +1,7 @@
 /**
- * Generates bad input by mutating the lines that a node has received. Garbage is malformed and must
- * be rejected. Lies are well-formed messages with wrong contents.
+ * Generates bad input by mutating the lines that a node has received. There are two kinds.
+ * "Garbage" is malformed, and the node must reject it. "Lies" are well-formed messages with wrong
+ * contents.
  */
 
 import { isClient } from "../../src/node/message.ts";
@@ -9,7 +10,10 @@ import { isRecord } from "../support/json.ts";
 
 export type BadLineKind = "none" | "garbage" | "lies";
 
-/** The sender of bad lines that do not come from a node. Replies to it are discarded. */
+/**
+ * The client ID that bad lines use unless they claim to come from a node. Replies to this client
+ * are discarded.
+ */
 export const BAD_CLIENT = "c999999";
 
 /** Number of recent lines kept as material for mutation. */
@@ -19,11 +23,17 @@ const MAX_RECENT_LINES = 100;
 const GARBAGE_ODDS = 10;
 const LIES_PER_LINE = 3;
 
-/** Lies trigger messages, which trigger more lies. Without a limit, the run would never end. */
+/**
+ * The limit on lies per node. Lies trigger messages, which trigger more lies, so without a limit
+ * the run would never end.
+ */
 const MAX_LIES = 1000;
 const MAX_MUTATIONS_PER_LIE = 4;
 
-/** One repeated array element in this many is repeated a thousand times. */
+/**
+ * A mutation that repeats an array element usually adds one copy. One time in this many, it adds a
+ * thousand.
+ */
 const FLOOD_ODDS = 200;
 
 const NUMBERS = [0, 1, 2, 7, 999, 2 ** 30, 2 ** 31, 2 ** 53 - 1, 2 ** 53, 1e308, -0, -1, 0.5];

@@ -17,7 +17,7 @@ export const CHALLENGE_3D: Partial<TestOptions> = {
   seed: 1,
 };
 
-/** Percentiles are of the stable latency, in ms. */
+/** Upper bounds for one run. The percentiles are stable latencies, in ms. */
 export interface LatencyLimits {
   /** Server messages per operation, assuming that half of all operations are broadcasts. */
   readonly messages: number;
@@ -42,7 +42,10 @@ export async function expectLatencyWithin(
   expect(lost).toBe(0);
 }
 
-/** Percentiles are of the time that a value takes from the first node to the last, in ms. */
+/**
+ * Upper bounds for one run. The percentiles are of the spread, which is the time in ms from the
+ * first node receiving a value until the last node does.
+ */
 export interface SpreadLimits {
   /** Server messages per operation. */
   readonly messages: number;
@@ -50,12 +53,13 @@ export interface SpreadLimits {
   readonly p99: number;
 }
 
-/** Runs the benchmark called `name` in measure/rows.ts. */
+/** Runs the benchmark called `name` in measure/rows.ts, and checks the results against `limits`. */
 export async function expectSpreadWithin(name: string, limits: SpreadLimits): Promise<void> {
   const row = ROWS.find((candidate) => candidate.name === name);
   if (row === undefined) throw new Error(`Unknown benchmark: ${name}`);
   const { strategy = "tree", isPartitioned } = row;
-  // The first 50 steps are representative, and keep the test fast.
+  // Run only the first 50 steps of the scenario. They are representative, and this keeps the test
+  // fast.
   const options = { ...row.options, scenario: row.options.scenario?.slice(0, 50) ?? [] };
   const nodes = inspectableNodes({ strategy });
   const spread = watchSpread(nodes, { ...options, isPartitioned });

@@ -1,6 +1,7 @@
 /**
  * Upper bounds on the message counts and latencies of `tree` and `direct`, with and without faults.
- * The expensive cases are in heavy-costs.ts. `bun test/measure/tree.ts` prints the full measurements.
+ * The expensive cases are in heavy-costs.ts. `bun test/measure/tree.ts` prints the full
+ * measurements.
  */
 
 import { test } from "bun:test";

@@ -64,8 +64,8 @@ test("fires a timer late if the clock jumps while it is pending", () => {
 });
 
 test.each([
-  ["marked", CALM],
-  ["replaced with payloads", { ...CALM, isCalm: false, hasPayloads: true }],
+  ["prefixed with a marker", CALM],
+  ["replaced with other JSON values", { ...CALM, isCalm: false, hasPayloads: true }],
 ])("values are %s on input, and restored to integers on output", (_, environment) => {
   const host = new MemoryHost();
   const received: string[] = [];

@@ -1,7 +1,7 @@
 /**
- * Faults beyond those of the nemesis: slow links, overlapping cuts, clock jumps, arbitrary JSON values
- * and bad input. They are injected by a proxy between a node and its host, so the harness is unaware
- * of them and its clients still broadcast and read plain integers.
+ * Faults that the nemesis cannot inject: slow links, overlapping partitions, clock jumps, arbitrary
+ * JSON values and bad input. A proxy between each node and its host injects them. The harness is
+ * therefore unaware of them, and its clients still broadcast and read plain integers.
  */
 
 import {
@@ -35,9 +35,15 @@ export interface Environment {
   readonly slowMs: Readonly<Record<string, number>>;
   readonly cuts: readonly Cut[];
   readonly jumps: readonly ClockJump[];
-  /** If true, the clients' integers are replaced with assorted JSON values. */
+  /**
+   * If true, each integer that a client broadcasts is replaced with a "payload": a JSON value of
+   * some other shape.
+   */
   readonly hasPayloads: boolean;
-  /** True for a run without faults. Its values are marked, so that they can be traced in messages. */
+  /**
+   * True for a run without faults. In such a run, each value is prefixed with VALUE_MARKER, so that
+   * the messages that carry values can be recognised.
+   */
   readonly isCalm: boolean;
   readonly badLines: BadLineKind;
 }
@@ -68,9 +74,9 @@ class EnvironmentProxy implements NodeProgram, Host {
   /** The node's ID, taken from incoming messages. */
   #name = "";
   readonly #badLines: BadLines;
-  /** Messages held back by a slow link, ordered by delivery time. */
+  /** Messages that a slow link has delayed, ordered by delivery time. */
   readonly #delayed: { readonly atMs: number; readonly line: string }[] = [];
-  /** When the node wants to be woken, on the host's clock. */
+  /** The time at which the node has asked to be woken, on the host's clock. */
   #wakeMs = Infinity;
 
   constructor(host: Host, makeProgram: ProgramFactory, environment: Environment) {
@@ -140,7 +146,9 @@ class EnvironmentProxy implements NodeProgram, Host {
     this.#host.write(head + (isCalm ? stripMarkers(list) : toIntegers(list)) + tail);
   }
 
-  /** A timer set before a clock jump fires late, as it does in a real process that was suspended. */
+  /**
+   * A timer set before a clock jump fires late, as it does in a real process that was suspended.
+   */
   wakeAt(timeMs: number): void {
     this.#wakeMs = timeMs - this.#clockOffsetMs(this.#host.now());
     this.#scheduleWake();
@@ -194,14 +202,17 @@ class EnvironmentProxy implements NodeProgram, Host {
 
 const TO_BAD_CLIENT = `"dest":"${BAD_CLIENT}"`;
 
-/** Prefixed to each value in a run without faults. */
+/** The prefix that is added to each value in a run without faults. */
 export const VALUE_MARKER = "value ";
 
 function stripMarkers(list: string): string {
   return list.replaceAll(`"${VALUE_MARKER}`, "").replaceAll('"', "");
 }
 
-/** Each payload must survive `JSON.parse` and `JSON.stringify` unchanged, so that it can be mapped back. */
+/**
+ * Functions that turn an integer into the JSON text of a payload. The text must survive
+ * `JSON.parse` and `JSON.stringify` unchanged, so that it can be mapped back to the integer.
+ */
 const PAYLOADS: readonly ((value: number) => string)[] = [
   (value) => String(value),
   (value) => JSON.stringify(`text ${value}`),
@@ -219,7 +230,7 @@ function toPayload(value: number): string {
   return text;
 }
 
-/** The integer behind each payload, by the payload's JSON. */
+/** Maps each payload's JSON text to the integer that it replaced. */
 const integersByPayload = new Map<string, number>();
 
 /** Maps comma-separated payloads back to their integers. Unknown values pass through. */

@@ -1,6 +1,7 @@
 /**
- * Generates a trial from a seed. Each parameter is a knob with its own random stream, so fixing one
- * knob on the command line does not disturb the others.
+ * Generates a trial (a cluster with its load and faults) from a seed. Each parameter of the trial
+ * is called a knob. Every knob has its own random stream, so setting one on the command line does
+ * not change the others.
  */
 
 import { type NodeOptions } from "../../src/broadcast/make-node.ts";
@@ -20,7 +21,7 @@ import { type Trial } from "./trial.ts";
 export interface Knob {
   readonly name: string;
   readonly value: string;
-  /** Ordered from mildest to harshest. Repeating a choice makes it more likely. */
+  /** The possible values, from mildest to harshest. Repeating a choice makes it more likely. */
   readonly choices: readonly string[];
 }
 
@@ -31,9 +32,12 @@ export interface GeneratedTrial {
   readonly settings: Settings;
 }
 
-/** Bounds the run time, which is quadratic in operations because each read returns every value. */
+/**
+ * Limits the operations in a trial. The run time is quadratic in their number, because each read
+ * returns every value.
+ */
 const MAX_OPERATIONS = 5000;
-/** Bounds the run time in large clusters, where every value has to reach every node. */
+/** Limits the operations further in large clusters, where every value has to reach every node. */
 const MAX_OPERATIONS_TIMES_NODES = 20_000;
 
 const STRATEGY_CHOICES = ["tree", "tree", "tree", "direct", "direct", "retry", "resend"] as const;
@@ -47,10 +51,11 @@ export function generateTrial(seed: number, settings: Settings = {}): GeneratedT
   const hasDisks = knobs.flag("disks", [false, false, false, true]);
   const nemesisIntervalSeconds = knobs.number("interval", [1, 3, 10]);
 
-  // The remaining knobs control faults, which are off in a calm run unless they are set explicitly.
+  // The remaining knobs control faults. A calm run has no faults, unless they are set explicitly.
   knobs.prefersMildest = isCalm;
   const outage = generateOutage(knobs, strategy, completeOptions({ ...load, seed }));
-  // The nemesis would stay active for the whole outage, and end it at its first heal.
+  // Turn the nemesis off if there is an outage. It would otherwise keep injecting faults for the
+  // whole outage, and its first heal would end the outage early.
   knobs.prefersMildest = isCalm || outage !== undefined;
   const nemesis = generateNemesis(knobs, strategy);
   knobs.prefersMildest = isCalm;
@@ -86,7 +91,10 @@ export async function narrow(
   return narrowed;
 }
 
-/** Takes the value of each knob from the settings or else at random, and records it. */
+/**
+ * Chooses a value for each knob, and records the choice. The value comes from the settings if they
+ * have one, and is otherwise random.
+ */
 class Knobs {
   readonly used: Knob[] = [];
   /** While set, a knob that is absent from the settings gets its mildest choice. */
@@ -99,7 +107,7 @@ class Knobs {
     this.#settings = settings;
   }
 
-  /** The settings may give any non-negative number, not just one of `choices`. */
+  /** Chooses a number. The settings may give any non-negative number, not just one of `choices`. */
   number(name: string, choices: readonly number[]): number {
     const value = Number(this.#choose(name, choices.map(String)));
     if (!(value >= 0)) throw new Error(`--${name} must be a number, such as ${choices.join(", ")}`);
@@ -131,7 +139,8 @@ const SOMETIMES = [false, false, true];
 
 function generateLoad(knobs: Knobs, isCalm: boolean): Partial<TestOptions> {
   const nodeCount = knobs.number("nodes", [1, 2, 3, 3, 5, 5, 7, 7, 12, 12, 25, 25, 25, 120, 200]);
-  // In a large cluster, a line takes minutes to cross and a full mesh overloads `retry`.
+  // Large clusters avoid two topologies: a value takes minutes to cross a line, and a full mesh
+  // overloads `retry`.
   const topology = knobs.oneOf(
     "topology",
     nodeCount > 12 ? ["tree4", "grid", "tree2"] : TOPOLOGIES,
@@ -187,7 +196,8 @@ function generateOutage(
   strategy: StrategyName,
   { nodes, timeLimitSeconds, seed }: TestOptions,
 ): Outage | undefined {
-  // `retry` and `resend` have no backoff, and never refill a restarted node.
+  // Outages are only for strategies with anti-entropy. `retry` and `resend` have no backoff, and
+  // never resend old values to a restarted node.
   const kinds = hasAntiEntropy(strategy) ? (["pause", "kill"] as const) : [];
   const kind = knobs.oneOf("outage", [...Array<"none">(8).fill("none"), ...kinds]);
   const seconds = knobs.number(
@@ -212,7 +222,8 @@ function generateEnvironment(
 ): Omit<Environment, "isCalm"> {
   const extraDelayMs = knobs.number("slow", [0, 0, 0, 0, 0, 0, 0, 0, 50, 400]);
   const jumpMs = knobs.number("jump", [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 700, 10_000, 3_600_000]);
-  // One forged message can trigger a message to every node, which takes too long in a large cluster.
+  // Clusters of over 25 nodes get no "lies" (forged messages). One forged message can trigger a
+  // message to every node, which would take too long to simulate.
   const worstLines = nodes.length > 25 ? "none" : "lies";
   const badLines = knobs.oneOf<BadLineKind>("bad-lines", [
     "none",
@@ -223,7 +234,9 @@ function generateEnvironment(
     "garbage",
     worstLines,
   ]);
-  // A forged value could collide with a payload, and be mistaken for the integer behind it.
+  // Payloads, the JSON values that replace the clients' integers, are not combined with lies. A
+  // forged value could equal a payload, and would then be mistaken for a value that a client
+  // broadcast.
   const hasPayloads = knobs.flag("payloads", badLines === "lies" ? [false] : SOMETIMES);
   // `retry` and `resend` have no backoff, so a long cut takes too long to simulate.
   const worstCuts = hasAntiEntropy(strategy) ? "long" : "two";
@@ -256,7 +269,8 @@ function generateEnvironment(
     none: () => [],
     first: () => [cut(0, 3000)],
     two: () => [cut(cutStartMs, 3000), cut(cutStartMs + 300, 8000)],
-    // Outlasts the load by `longCutSeconds`, so that retries back off.
+    // This cut outlasts the load by at least `longCutSeconds`, so that retries have time to back
+    // off.
     long: () => [cut(cutStartMs, loadMs + longCutSeconds * 1000)],
   };
   const slowNodes = extraDelayMs === 0 ? [] : randomNodes();
@@ -270,7 +284,10 @@ function generateEnvironment(
   };
 }
 
-/** Large clusters get shorter faults, because `direct` keeps retrying every unreachable peer. */
+/**
+ * The possible durations of a long fault, in seconds. Large clusters get shorter ones, because
+ * `direct` keeps retrying every unreachable peer, which is slow to simulate.
+ */
 function longFaultChoices(nodeCount: number): number[] {
   if (nodeCount > 25) return [60];
   if (nodeCount > 12) return [60, 400];

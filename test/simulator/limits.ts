@@ -18,20 +18,24 @@ export function hasKills({ options, outage }: Trial): boolean {
   return options.faults.includes("kill") || outage?.kind === "kill";
 }
 
-/** The delays on the path to convergence. In the worst case, a value incurs all of them. */
+/**
+ * The delays on the path to convergence. In the worst case, a value incurs all of them. A tick is
+ * one period of the gossip protocol's timer.
+ */
 interface RepairDelays {
-  /** Noticing a loss, plus waiting for the next retry of a sync request. */
+  /** The time to notice a lost message, plus the wait for the next retry of a sync request. */
   readonly retryMs: (tickMs: number) => number;
-  /** Bringing a node up to date after a restart or a clock jump. */
+  /** The time to bring a node up to date after a restart or a clock jump. */
   readonly catchUpMs: (nodeCount: number) => number;
   /** The batching window at each level of the tree. */
   readonly windowMs: number;
-  /** Routing around a link that never heals. */
+  /** The time to route around a link that never heals. */
   readonly failoverMs: (tickMs: number, nodeCount: number) => number;
 }
 
 const REPAIR_DELAYS: Readonly<Record<AntiEntropyStrategy, RepairDelays>> = {
   tree: {
+    // Four ticks to notice the loss, and eight until the next retry.
     retryMs: (tickMs) => (4 + 8) * tickMs,
     // A parent sends a heartbeat every 8 s, and is probed after 10 s of silence.
     catchUpMs: () => 10_000,
@@ -40,7 +44,8 @@ const REPAIR_DELAYS: Readonly<Record<AntiEntropyStrategy, RepairDelays>> = {
     failoverMs: (tickMs) => (7 + 4) * tickMs,
   },
   direct: {
-    // An acknowledgement may be delayed by 3 s.
+    // An acknowledgement may be delayed by 3 s. Then allow five ticks to notice the loss, and eight
+    // until the next retry.
     retryMs: (tickMs) => 3000 + (5 + 8) * tickMs,
     catchUpMs: epidemicMs,
     windowMs: 0,
@@ -51,7 +56,7 @@ const REPAIR_DELAYS: Readonly<Record<AntiEntropyStrategy, RepairDelays>> = {
 /** The retry interval of `retry` and `resend`. */
 const RETRY_MS = 1000;
 
-/** The CPU time that the virtual harness charges for one line of input. */
+/** The CPU time that the harness simulates, in virtual time, for handling one line of input. */
 const CPU_MS_PER_LINE = 0.015;
 
 /** Allowance per message for queueing in the node and the network. */
@@ -81,7 +86,7 @@ export function repairLimitMs(strategy: AntiEntropyStrategy, conditions: RepairC
   const { retryMs, catchUpMs, windowMs, failoverMs } = REPAIR_DELAYS[strategy];
   const tickMs = Math.min(Math.max(3 * hopMs, 600), 2000);
   const depth = strategy === "tree" ? Math.ceil(Math.log2(nodeCount + 1)) : 0;
-  // Two round trips, with 100 ms to spare.
+  // One sync takes two round trips. Allow another 100 ms to spare.
   const syncMs = 4 * hopMs + 100;
   return (
     retryMs(tickMs) +
@@ -92,7 +97,10 @@ export function repairLimitMs(strategy: AntiEntropyStrategy, conditions: RepairC
   );
 }
 
-/** The time after a heal within which every node must have all values that any node had then. */
+/**
+ * The deadline for convergence after a heal. By then, every node must have all the values that any
+ * node had at the heal.
+ */
 export function convergenceLimitMs(trial: Trial): number {
   const { options, node, slowMs, jumps } = trial;
   const { nodes, latencyMs, latencyDistribution } = options;
@@ -110,8 +118,8 @@ export function convergenceLimitMs(trial: Trial): number {
 }
 
 /**
- * The time for `direct` to spread a value by anti-entropy alone. Every node syncs with a random peer
- * every 6 s, and each such round roughly doubles the number of nodes that have the value.
+ * The time for `direct` to spread a value by anti-entropy alone. Every node syncs with a random
+ * peer every 6 s, and each such round roughly doubles the number of nodes that have the value.
  */
 function epidemicMs(nodeCount: number): number {
   return (3 + Math.ceil(Math.log2(nodeCount))) * 6000;
@@ -132,18 +140,22 @@ function retryBacklogMs({ nodes, rate, timeLimitSeconds, topology }: TestOptions
 }
 
 /**
- * Messages per node per second in an idle cluster. `direct` syncs every 6 s, and `tree` sends a
- * heartbeat every 8 s.
+ * The limit on messages per node per second in an idle cluster. It allows for `direct`, which syncs
+ * every 6 s, and for `tree`, which sends a heartbeat every 8 s.
  */
 export const MAX_IDLE_MESSAGES_PER_SECOND = 0.4;
 
-/** Messages per node per second in an idle, partitioned cluster. `direct` retries every peer. */
+/**
+ * The limit on messages per node per second in an idle cluster that is partitioned. For `direct` it
+ * grows with the cluster's size, because `direct` retries every unreachable peer.
+ */
 export function maxPartitionedRate({ options, node }: Trial): number {
   return node.strategy === "direct" ? 4 + options.nodes.length / 10 : 3;
 }
 
 /**
- * Messages per value and recipient in a run without faults. The delta, a sync request and its
- * response make three. `direct` also retries the request if the RTT is longer than a tick.
+ * The limit on messages to deliver one value to one node in a run without faults. Three are
+ * expected: the message that carries the value, a sync request and its response. The rest allow for
+ * `direct`, which retries the sync request if the RTT is longer than a tick.
  */
 export const MAX_MESSAGES_PER_DELIVERY = 7;

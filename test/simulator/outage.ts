@@ -7,26 +7,33 @@ import { type TestOptions } from "../../src/tester/workloads/test-options.ts";
 export interface Outage {
   readonly kind: "pause" | "kill";
   readonly names: readonly string[];
-  /** Measured from the start of the load, as is `untilMs`. */
+  /** The start and end of the outage, both measured from the start of the load. */
   readonly fromMs: number;
   readonly untilMs: number;
 }
 
-/** Each broadcast is a scenario step with a client of its own. */
+/**
+ * Limits the number of scripted broadcasts, because each is a scenario step that needs a client of
+ * its own.
+ */
 const MAX_BROADCASTS = 200;
 
-/** One more value is broadcast this long before the outage ends, and another this long after. */
+/**
+ * An extra value is broadcast this long before the outage ends, and another this long after it
+ * ends.
+ */
 export const LATE_BROADCAST_MS = 1000;
 
 /**
- * Scripts the outage as a scenario. A scenario cannot outlast the time limit, so this extends the
- * limit, and scripts the broadcasts too: otherwise the load would go on for the whole outage.
+ * Returns test options that script the outage as a scenario. A scenario cannot outlast the time
+ * limit, so the limit is extended. The generated load would then continue for the whole outage, so
+ * it is turned off and replaced with scripted broadcasts.
  */
 export function withOutage(options: TestOptions, outage: Outage): TestOptions {
   const { nodes, rate, timeLimitSeconds, seed } = options;
   const { kind, names, fromMs, untilMs } = outage;
   const random = new Random(seed, "broadcasts");
-  // Half of the usual operations are broadcasts.
+  // Script as many broadcasts as the load would have generated, which is half of its operations.
   const length = Math.min(Math.ceil((rate * timeLimitSeconds) / 2), MAX_BROADCASTS);
   const timesMs = [
     ...Array.from({ length }, () => random.below(timeLimitSeconds * 1000)),

@@ -1,4 +1,7 @@
-/** Regression tests for bugs that the simulator found. */
+/**
+ * Regression tests for bugs that the simulator found. Each runs a trial: a cluster with its load
+ * and faults.
+ */
 
 import { describe, expect, test } from "bun:test";
 import {
@@ -93,7 +96,8 @@ test.each(REGRESSIONS)("%s", async (_, trial) => {
 });
 
 describe.each(["tree", "direct"] as const)("%s", (strategy) => {
-  // With no RTT samples, retries used to back off to 22 s, longer than the recovery period.
+  // If the link is cut from the start, the nodes have no RTT samples. Their retry backoff must
+  // still stay below the recovery period of 10 s.
   test.each([
     { seconds: 362, isOneWay: false },
     { seconds: 1000, isOneWay: true },

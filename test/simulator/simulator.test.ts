@@ -1,4 +1,7 @@
-/** Runs a few seeds, and checks that the simulator detects failures. `make soak` runs thousands. */
+/**
+ * Runs the simulator on a few seeds, and checks that it detects failures. `make soak` runs
+ * thousands of seeds.
+ */
 
 import { describe, expect, test } from "bun:test";
 import { parseScenario } from "../../src/tester/run/faults/scenario.ts";
@@ -44,7 +47,7 @@ test("reports slow convergence after a heal, even if the final reads are complet
   expect(failures.join("\n")).toMatch(/lacks \d+ values.* 1500 ms after the heal at \d+ ms$/m);
 });
 
-test("reports a change of parent in a run that is supposed to be calm", async () => {
+test("reports that the tree changed shape in a run that is supposed to have no faults", async () => {
   const cut = { faults: ["partition"], partitionKinds: ["one"], isolatedNode: "n0" } as const;
   const options = { nodes: nodeNames(5), rate: 20, timeLimitSeconds: 8, latencyMs: 10, seed: 1 };
   const { failures } = await runTrial({
@@ -56,7 +59,7 @@ test("reports a change of parent in a run that is supposed to be calm", async ()
   expect(failures.join("\n")).toMatch(/^Values used \d+ directed links in a tree of 5 nodes$/m);
 });
 
-test("narrows a failing trial to the knobs that matter", async () => {
+test("shrinks a failing trial to the settings that cause the failure", async () => {
   const harsh = { strategy: "retry", loss: "0.3", pause: "true", nodes: "25", rate: "50" };
   const narrowed = await narrow(1, { calm: "false", ...harsh }, ({ options }) =>
     Promise.resolve(options.faults.includes("loss") && options.nodes.length > 2),
@@ -66,7 +69,7 @@ test("narrows a failing trial to the knobs that matter", async () => {
 });
 
 test.each([undefined, 900])(
-  "pausing all nodes for a second costs at most 30 %% more messages (--flush-ms %p)",
+  "pausing all nodes for a second adds at most 30 %% to the message count (--flush-ms %p)",
   async (flushMs) => {
     const nodes = nodeNames(25);
     const load = { nodes, latencyMs: 100, rate: 100, timeLimitSeconds: 5, seed: 1 };

@@ -1,4 +1,7 @@
-/** Runs one trial, a cluster with its load and faults, in virtual time and checks the outcome. */
+/**
+ * Runs one trial in virtual time, and checks the outcome. A trial is a cluster with its load and
+ * faults.
+ */
 
 import { type NodeOptions } from "../../src/broadcast/make-node.ts";
 import { type Value } from "../../src/broadcast/values.ts";
@@ -22,7 +25,10 @@ import {
 import { LATE_BROADCAST_MS, type Outage, withOutage } from "./outage.ts";
 
 export interface Trial extends Environment {
-  /** Includes the nemesis's faults. `recoverySeconds` is ignored, and derived from the limits. */
+  /**
+   * The test options, including the nemesis's faults. `recoverySeconds` is ignored: the recovery
+   * period is derived from the convergence deadline in limits.ts.
+   */
   readonly options: TestOptions;
   readonly node: NodeOptions;
   /** With disks, no acknowledged value may be lost, even if its node is killed. */
@@ -70,7 +76,8 @@ export async function runTrial(
   const outcome = await runVirtual(options, withEnvironment(makeProgram, trial), {
     observer: combine(monitors.map(({ observer }) => observer)),
     hasDisks,
-    // Forged messages can cause enough traffic to look like a message storm. limits.ts applies instead.
+    // Turn off storm detection, because forged messages can cause enough traffic to trigger it.
+    // Traffic is checked against the bounds in limits.ts instead.
     stormMessages: Infinity,
     log: (name, _level, text) => failures.push(`${name} logged an error: ${text}`),
   });
@@ -87,7 +94,8 @@ export async function runTrial(
   if (duplicates.length > 0) failures.push(`${duplicates.length} values were duplicated in reads`);
   if (vanished.length > 0) failures.push(`${vanished.length} values vanished from a node`);
   if (badLines === "lies") {
-    // A lying peer can add values and disrupt replication, but it cannot remove a stored value.
+    // Forged messages ("lies") can add values and disrupt replication, so only check that they did
+    // not remove a stored value.
     const mayLoseState = hasKills(trial) && !hasDisks;
     if (!mayLoseState) failures.push(...checkRetention(outcome.history, servers));
   } else {
@@ -106,8 +114,9 @@ function cutOverhangMs(cuts: readonly Cut[], options: TestOptions): number {
 }
 
 /**
- * The heal monitor sees time pass only through events. If the nodes are silent when a cut ends, it
- * would date the heal to their next message and miss the wait. This reports the exact time first.
+ * Wraps the heal monitor's observer so that it also receives an event at the exact time when each
+ * cut ends. The monitor learns the time only from events. If the nodes were silent when a cut
+ * ended, it would date the heal to their next message, and so underestimate the time to converge.
  */
 function tickAtCutEnds(observer: RunObserver, cuts: readonly Cut[]): RunObserver {
   const endsMs = cuts.map(({ untilMs }) => untilMs).toSorted((a, b) => a - b);
@@ -204,7 +213,11 @@ function monitorIdleRate(trial: Trial, recoverySeconds: number, withinMs: number
   return { observer, failures };
 }
 
-/** Checks the message count of `tree` or `direct` in a run without faults, and that `tree` is stable. */
+/**
+ * Checks the message count of `tree` or `direct` in a run without faults. For `tree`, also checks
+ * that values travelled over the links of a single tree, which means that no node changed its
+ * parent.
+ */
 function monitorMessageBudget({ options, node, isCalm }: Trial): Monitor {
   if (!isCalm || !hasAntiEntropy(node.strategy)) return { observer: {}, failures: () => [] };
   const nodeCount = options.nodes.length;
