@@ -1,7 +1,7 @@
 /**
  * Measures the cost of `--data-dir`: CPU time for a burst of broadcasts with and without it, and
- * `broadcast_ok` latency at low and high concurrency. Run with `bun test/measure/durable.ts`. It writes to
- * the system's temporary directory, so the results depend on that disk.
+ * `broadcast_ok` latency at low and high concurrency. Run with `bun test/measure/durable.ts`. It
+ * writes to the system's temporary directory, so the results depend on that disk.
  */
 
 import { mkdtempSync } from "node:fs";
@@ -12,11 +12,20 @@ import { executable } from "../support/executable.ts";
 const ROUNDS = 5;
 const BURST = 1_000_000;
 
-/** The sequential load is smaller because each request waits milliseconds for its own fsync. */
+/**
+ * The load with one request in flight is smaller, because each of its requests waits several
+ * milliseconds for its own fsync.
+ */
 const LOADS = [
   { inFlight: 1, total: 1000 },
   { inFlight: 1000, total: 100_000 },
 ];
+
+/**
+ * Added to a broadcast's value to form its `msg_id`, which keeps it clear of the setup messages'
+ * IDs.
+ */
+const MSG_ID_OFFSET = 10;
 
 const STRATEGIES = ["relay", "tree"];
 
@@ -60,7 +69,7 @@ async function measureLatency(
     let text = "";
     for (; sent < Math.min(count, total); sent++) {
       sentAt[sent] = performance.now();
-      text += broadcastLine(sent, sent + 10);
+      text += broadcastLine(sent, sent + MSG_ID_OFFSET);
     }
     if (text === "") return;
     child.stdin.write(text);
@@ -76,7 +85,7 @@ async function measureLatency(
     const now = performance.now();
     for (const line of lines) {
       const id = /broadcast_ok","in_reply_to":(\d+)/u.exec(line)?.[1];
-      if (id !== undefined) latenciesMs.push(now - (sentAt[Number(id) - 10] ?? NaN));
+      if (id !== undefined) latenciesMs.push(now - (sentAt[Number(id) - MSG_ID_OFFSET] ?? NaN));
     }
     if (latenciesMs.length === total) break;
     sendUpTo(latenciesMs.length + inFlight);

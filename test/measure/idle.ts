@@ -1,8 +1,9 @@
 /**
- * Measures the cost of an idle 25-node cluster. Run with `bun test/measure/idle.ts` (about two minutes).
- * Both measurements start one minute after the last broadcast. Server messages are counted over ten
- * minutes of virtual time. CPU time (user and system, all threads) is measured over one real minute for 25
- * dist/eddy processes. It is read from /proc/PID/stat, so this works only on Linux.
+ * Measures the cost of an idle 25-node cluster. Run with `bun test/measure/idle.ts` (about two
+ * minutes). Both measurements start one minute after the last broadcast. Server messages are
+ * counted over ten minutes of virtual time. CPU time (user and system, all threads) is measured
+ * over one real minute for 25 dist/eddy processes. It is read from /proc/PID/stat, so this works
+ * only on Linux.
  */
 
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -26,7 +27,7 @@ const LOAD = { rate: 100, timeLimitSeconds: 5, seed: 1 };
 const VIRTUAL_SECONDS = 600;
 const REAL_SECONDS = 60;
 
-/** Keeps the final reads out of the measured minute. */
+/** Extra recovery time, so that the final reads start only after the measured minute has ended. */
 const SPARE_SECONDS = 5;
 
 /** Counts the server messages that each node sends while idle, in virtual time. */

@@ -1,7 +1,9 @@
 /**
- * Compares the relay strategy's latencies under this harness, in virtual and in real time, with those
- * under Maelstrom. The reference numbers come from one run each on Maelstrom 0.2.5-SNAPSHOT. Its message
- * counts are omitted: it reports them per operation, and the count per broadcast is fixed by the topology.
+ * Compares the relay strategy's latencies under this harness, in virtual and in real time, with
+ * those under Maelstrom. The reference numbers come from one run each on Maelstrom 0.2.5-SNAPSHOT.
+ *
+ * Maelstrom's message counts are omitted. It reports them per operation, not per broadcast, and the
+ * count per broadcast depends only on the topology anyway.
  */
 
 import { nodeNames, type TopologyName } from "../../src/tester/tester.ts";

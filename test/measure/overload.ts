@@ -1,6 +1,6 @@
 /**
- * Overload and endurance measurements. `bun test/measure/overload.ts` runs all four, which takes about 40
- * minutes. To run only some, pass their names: reader, flood, hour, half-hour.
+ * Overload and endurance measurements. `bun test/measure/overload.ts` runs all four, which takes
+ * about 40 minutes. To run only some, pass their names: reader, flood, hour, half-hour.
  */
 
 import { measureFlood } from "./overload/flood.ts";

@@ -1,6 +1,6 @@
 /**
- * Generates `.github/strategies/NAME.svg`, a diagram of one broadcast under each strategy, for the READMEs.
- * Run with `make pictures`. The output is deterministic.
+ * Generates `.github/strategies/NAME.svg`, a diagram of one broadcast under each strategy, for the
+ * READMEs. Run with `make pictures`. The output is deterministic.
  */
 
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -10,7 +10,10 @@ import { messagesSvg } from "../../src/view/pictures/messages.ts";
 import { recordRun } from "../support/view-run.ts";
 import { findValue } from "../../src/view/run/carried-values.ts";
 
-/** A grid with n1, n2, n3 above n4, n5. This seed generates a single broadcast, at n2, and a few reads. */
+/**
+ * The run to draw: a grid with n1, n2 and n3 above n4 and n5. This seed generates a single
+ * broadcast, at n2, and a few reads.
+ */
 const SETTING = {
   nodes: ["n1", "n2", "n3", "n4", "n5"],
   topology: "grid",
@@ -33,12 +36,12 @@ export const PICTURED_STRATEGIES: readonly StrategyName[] = [
 /** The storm never ends, so its diagram is cut off here. */
 const STORM_END_MS = 615;
 
-/** After this time, `direct` sends only periodic syncs. */
+/** The other diagrams end at this time, after which `direct` sends only periodic syncs. */
 const END_MS = 3000;
 
 export async function renderPicture(strategy: StrategyName): Promise<string> {
   const isStorm = strategy === "storm";
-  // Skip the storm's recovery period, during which its queues would exhaust memory.
+  // `storm` gets no recovery period, because its queues would exhaust memory during one.
   const recoverySeconds = isStorm ? 0 : 10;
   const { run } = await recordRun({ ...SETTING, recoverySeconds }, strategy);
   return messagesSvg(run, {

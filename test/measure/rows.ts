@@ -9,7 +9,10 @@ export interface Row {
   readonly options: Partial<TestOptions>;
   readonly strategy?: StrategyName;
   readonly flushMs?: number;
-  /** Measures the spread only for values broadcast during a partition. */
+  /**
+   * If set, the spread (the time that a value takes to reach every node) is measured only for
+   * values that are broadcast during a partition.
+   */
   readonly isPartitioned?: true;
 }
 
@@ -24,7 +27,10 @@ function cluster(nodeCount: number, options: Partial<TestOptions> = {}): Partial
   };
 }
 
-/** Kills one node at a time, so that no value loses all its copies, and never pauses a majority. */
+/**
+ * A 25-node cluster for runs with random faults. The nemesis kills only one node at a time, so that
+ * no value loses all its copies, and it never pauses a majority.
+ */
 function faulty(options: Partial<TestOptions>): Partial<TestOptions> {
   const groups = {
     killGroups: ["one"],
@@ -67,7 +73,8 @@ export const ROWS: readonly Row[] = [
       };
     }),
   ),
-  // Every node parses the whole topology, and a line is the smallest one.
+  // Use a line, because every node parses the whole topology message and a line has the shortest
+  // one.
   { name: "1000 nodes, rate 20", options: cluster(1000, { rate: 20, topology: "line" }) },
   { name: "1 % lost, rate 10", options: scripted(10, "0s lose 1%") },
   { name: "10 % lost, rate 10", options: scripted(10, "0s lose 10%") },

@@ -7,6 +7,7 @@ import { type TestOptions } from "../../src/tester/workloads/test-options.ts";
 import { executable } from "../support/executable.ts";
 import { isRecord } from "../support/json.ts";
 
+/** The `eddy test` flag for each test option that real-time runs support. */
 const OPTIONS: ReadonlyMap<string, string> = new Map([
   ["nodes", "--nodes"],
   ["concurrency", "--concurrency"],
@@ -35,7 +36,9 @@ export interface Result {
   readonly lost: number;
 }
 
-/** Runs the `eddy test` executable in real time. Throws with its output if it cannot run the test. */
+/**
+ * Runs the `eddy test` executable in real time. Throws with its output if it cannot run the test.
+ */
 export async function realRun(
   options: Partial<TestOptions>,
   nodeArgs: readonly string[],
@@ -46,6 +49,7 @@ export async function realRun(
     const command = [executable(), ...args];
     const child = Bun.spawn(command, { stdout: "pipe", stderr: "inherit" });
     const text = await new Response(child.stdout).text();
+    // Exit codes 0 to 2 are verdicts: valid, invalid and unknown.
     if ((await child.exited) > 2) throw new Error(text);
     return toResult(await Bun.file(join(directory, "latest/results.json")).json());
   } finally {

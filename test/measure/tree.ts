@@ -8,14 +8,14 @@
  *     bun test/measure/tree.ts --of ../earlier            the nodes from another checkout
  *     bun test/measure/tree.ts --real --rows "^tree"      real processes, one run at a time
  *
- * The columns, with times in ms and latencies as p50, p95, p99, max:
+ * Times are in ms, and latencies are listed as p50, p95, p99 and max. The columns are:
  *
  * - msgs/op: half the server messages per broadcast, which is the cost per operation when reads and
- *   broadcasts are equally frequent. Rows without reads are not halved.
+ *   broadcasts are equally frequent. For a row without reads, the count is not halved.
  * - spread: the time from the first node receiving a value until the last one does.
  * - stable latency: as reported in the verdict.
- * - convergence: the time from the end of all faults until every node has every value that any node had at
- *   that point. The median and max are taken over all seeds together.
+ * - convergence: the time from the end of all faults until every node has every value that any node
+ *   had at that point. The median and max are taken over all seeds together.
  */
 
 import { join, resolve } from "node:path";
@@ -44,8 +44,9 @@ interface Line {
 }
 
 interface Run extends Result {
-  /** In ascending order. */
+  /** The time that each value took to reach every node, in ascending order. */
   readonly spreadsMs: readonly number[];
+  /** The time to converge after each heal. */
   readonly healsMs: readonly number[];
 }
 

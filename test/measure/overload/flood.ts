@@ -1,4 +1,7 @@
-/** Floods one node of five with broadcasts. The processes are wired together directly, without the harness. */
+/**
+ * Floods one node of five with broadcasts. The processes are wired together directly, without the
+ * harness.
+ */
 
 import { quantile } from "../../../src/tester/checkers/sets/set-full.ts";
 import { FIVE, init, line } from "../../support/messages.ts";
@@ -12,7 +15,10 @@ const STEP_MS = 10;
 /** Latency is sampled for one in this many broadcasts. */
 const SAMPLE_INTERVAL = 100;
 
-/** Routes messages between five node processes, and passes replies to clients to `onReply`. */
+/**
+ * Routes messages between five node processes. Messages addressed to a client are passed to
+ * `onReply`.
+ */
 class Cluster {
   messages = 0;
   readonly #nodes: ReadonlyMap<string, Process>;
@@ -90,6 +96,7 @@ export async function measureFlood(): Promise<void> {
   console.log(`all acknowledged after ${seconds()} s`);
   for (const name of FIVE) {
     const read = line("c1", { type: "read", msg_id: 2 }, name);
+    // Count the values by counting commas. A reply has three more commas than it has values.
     while (((await request(name, read)).match(/,/gu)?.length ?? 0) - 3 < value)
       await Bun.sleep(100);
   }

@@ -1,6 +1,6 @@
 /**
- * Runs `eddy test` for half an hour of real time at rate 100, with five durable node processes and every
- * fault enabled, including kills of the whole cluster. Set `MINUTES=2` for a shorter run.
+ * Runs `eddy test` for half an hour of real time at rate 100, with five durable node processes and
+ * every fault enabled, including kills of the whole cluster. Set `MINUTES=2` for a shorter run.
  */
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
@@ -12,7 +12,8 @@ import { residentMib } from "../../support/process.ts";
 const MINUTES = Number(process.env["MINUTES"] ?? 30);
 const REPORT_MINUTES = Math.min(5, MINUTES / 2);
 
-// A worker blocks for up to 5 s on a dead node, so sustaining the rate with all nodes down takes 500 workers.
+// A client worker waits up to 5 s for a dead node to reply. Sustaining 100 operations per second
+// while all nodes are down therefore takes 500 workers.
 const LOAD = "--node-count 5 --rate 100 --latency 10 --concurrency 500 --recovery 60 --seed 1";
 const FAULTS = "--durable --nemesis partition,kill,pause,loss,duplicate,one-way";
 
@@ -38,7 +39,7 @@ function pidsWith(word: string): number[] {
   return pids.map(Number).filter((pid) => readCommandLine(pid).includes(word));
 }
 
-/** Returns an empty string if the process has already exited. */
+/** Returns a process's command line, or an empty string if the process has already exited. */
 function readCommandLine(pid: number): string {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, "utf8");

@@ -1,6 +1,6 @@
 /**
- * Runs five nodes for up to an hour of virtual time at rate 100, with every fault enabled. Reads return an
- * empty list, because returning every value each time would dominate the measurement.
+ * Runs five nodes for up to an hour of virtual time at rate 100, with every fault enabled. Reads
+ * return an empty list, because returning every value each time would dominate the measurement.
  */
 
 import { heapStats } from "bun:jsc";
@@ -12,7 +12,7 @@ import { type NodeProgram, type Host, type AppendRecord } from "../../../src/nod
 import { isClient } from "../../../src/node/message.ts";
 import { Node } from "../../../src/node/node.ts";
 
-/** Several durations, to show that memory grows only with the number of values. */
+/** The durations to run. Comparing them shows that memory grows only with the number of values. */
 const MINUTES = [10, 30, 60];
 const WINDOW_MS = 10 * 60_000;
 const NOTHING = new Uint8Array();
@@ -81,8 +81,8 @@ async function measure(minutes: number): Promise<void> {
 }
 
 /**
- * Wraps a host so that read replies omit their values. After `detach`, the node no longer references the
- * harness, so its own heap usage can be measured.
+ * Wraps a host so that read replies omit their values. After `detach`, the node no longer
+ * references the harness, so its own heap usage can be measured.
  */
 function detachableHost(host: Host): { readonly wrapper: Host; readonly detach: () => void } {
   let inner: Host | undefined = host;

@@ -1,4 +1,7 @@
-/** Tests backpressure: stops reading a node's stdout for 10 s while input continues, then floods the node. */
+/**
+ * Tests backpressure: stops reading a node's stdout for 10 s while input continues, then floods the
+ * node.
+ */
 
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -51,6 +54,7 @@ export async function measureReader(): Promise<void> {
     await reader.exited;
     const lines = readFileSync(output, "utf8").trimEnd().split("\n");
     const acknowledged = lines.filter((line) => line.includes("broadcast_ok")).length;
+    // Count the values by counting commas. A reply has three more commas than it has values.
     const readCount = (lines.at(-1)?.match(/,/gu)?.length ?? 0) - 3;
     console.log(
       `reader stalled for 10 s at ${RATE} broadcasts/s: RSS ${before} MiB before, ` +
