@@ -1,6 +1,7 @@
 /**
- * Measures the CPU time of every workload's checker on a history and on one ten times as long. A ratio
- * near 10 means that the checker is linear, and one near 100 that it is quadratic.
+ * Measures the CPU time of every workload's checker on two histories, one ten times as long as the
+ * other. A ratio near 10 means that the checker is linear, and a ratio near 100 means that it is
+ * quadratic.
  *
  *     bun test/speed/checkers.ts [WORKLOAD...]
  */
@@ -20,7 +21,10 @@ const SMALL = 2000;
 const LARGE = 10 * SMALL;
 const ROUNDS = 3;
 
-/** The best CPU time to check a history and format its results. Throws unless the history is valid. */
+/**
+ * Returns the lowest CPU time, over several rounds, to check a history and format its results.
+ * Throws unless the history is valid.
+ */
 function measureMs(workload: WorkloadName, operationCount: number): number {
   const history = generateHistory(workload, operationCount);
   const options = { workload, nodes: NODES, concurrency: CONCURRENCY, isDurable: false };

@@ -18,7 +18,10 @@ const STORE = ["--store", join(TEMP_DIR, "store")];
 const THOUSAND_NODES =
   "--node-count 1000 --topology tree4 --latency 10 --rate 10 --time-limit 20".split(" ");
 
-/** Prints the harness's wall time, CPU time and memory (excluding node processes) and its budget. */
+/**
+ * Prints the harness's wall time, CPU time and memory in each benchmark, next to the budget for
+ * that benchmark. CPU time and memory exclude the node processes.
+ */
 export async function printHarnessCosts(): Promise<void> {
   const history = join(TEMP_DIR, "history.edn");
   await Bun.write(history, broadcastHistory());
@@ -67,6 +70,7 @@ export async function printHarnessCosts(): Promise<void> {
       cpu.toFixed(2).padStart(8),
       mebibytes.toFixed(0).padStart(6),
     ];
+    // Exit codes 0 to 2 are verdicts: valid, invalid and unknown.
     const note = exitCode > 2 ? `, failed with exit code ${exitCode}` : "";
     console.log(title.padEnd(50), ...cells, ` ${budget}${note}`);
   }

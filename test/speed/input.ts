@@ -10,7 +10,7 @@ const WRITE_LENGTH = 2 ** 20;
 export const INIT_LINE =
   '{"id":0,"src":"c0","dest":"n1","body":{"type":"init","node_id":"n1","node_ids":["n1","n2","n3","n4","n5"],"msg_id":1}}\n';
 
-/** Initializes n1 and gives it four neighbours. */
+/** Initialises n1 and gives it four neighbours. */
 export const SETUP_LINES: string = INIT_LINE + topologyLine(1);
 
 export function topologyLine(msgId: number): string {
@@ -27,10 +27,10 @@ export function readLine(msgId: number): string {
 
 /** Describes an input file: optional setup lines, then generated lines. */
 export interface InputSpec {
-  /** Defaults to initializing n1 with four neighbours. */
+  /** The setup lines. Defaults to SETUP_LINES. */
   readonly start?: string;
   line(index: number): string;
-  /** Defaults to 1. */
+  /** The number of values that each generated line carries. Defaults to 1. */
   readonly valuesPerLine?: number;
 }
 

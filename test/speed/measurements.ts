@@ -23,8 +23,9 @@ export function burstMicros(count: number): Measurement {
 }
 
 /**
- * Two runs whose difference is the CPU time in milliseconds per read of about `count` values.
- * Broadcasts arrive between the reads, so a node cannot simply repeat its last reply.
+ * Returns two measurements, with and without reads. Their difference is the CPU time in
+ * milliseconds for one read of about `count` values. Broadcasts arrive between the reads, so a node
+ * cannot simply repeat its last reply.
  */
 export function readMillis(count: number): [withReads: Measurement, withoutReads: Measurement] {
   const total = count + READS * BROADCASTS_PER_READ;

@@ -5,9 +5,10 @@
  *
  *     bun test/speed/run.ts [--full] [--against EDDY]
  *
- * The default run takes about two minutes. `--full` runs more rounds, includes the slow baselines in
- * the largest rows, and adds long-run memory, the tree's hub and leaves, and the test harness.
- * `--against` adds columns for another eddy executable, for paired comparisons.
+ * The default run takes about two minutes. `--full` runs more rounds and includes the slow
+ * baselines in the largest rows. It also measures memory over a long run, the CPU time of the
+ * `tree` strategy at the root and at a leaf, and the test harness. `--against` adds columns for
+ * another eddy executable, for paired comparisons.
  */
 
 import { parseArgs } from "node:util";
@@ -50,7 +51,8 @@ async function printComparison(): Promise<void> {
     ...(reference === undefined ? [] : [reference]),
   ];
   const all = [...fast, ...idiomaticRunners()];
-  // The idiomatic baselines would take minutes on the largest inputs.
+  // The idiomatic baselines would take minutes on the largest inputs, so only `--full` includes
+  // them.
   const large = options.full ? all : fast;
 
   async function printRow(
@@ -81,8 +83,9 @@ async function printComparison(): Promise<void> {
 }
 
 /**
- * Runs the programs in turn and keeps each one's lowest result, because noise only adds. Overhead is
- * minimized separately before it is subtracted: the lowest difference would favour a noisy round.
+ * Runs the programs in turn and keeps each one's lowest result, because noise can only increase a
+ * result. The lowest overhead is found separately and then subtracted. Taking the lowest difference
+ * instead would favour a round in which noise inflated the overhead.
  */
 async function measureInterleaved(
   runners: readonly Runner[],

@@ -25,7 +25,10 @@ export function removeTempDir(): void {
   rmSync(TEMP_DIR, { recursive: true });
 }
 
-/** An eddy executable with its default strategy, and with `relay`, which the baselines implement. */
+/**
+ * Returns two runners for an eddy executable: one with its default strategy, and one with `relay`,
+ * which is the strategy that the baselines implement.
+ */
 export function eddyRunners(name: string, path: string): Runner[] {
   return [
     { name: `${name} default`, command: [path] },

@@ -1,7 +1,8 @@
 /**
- * Measures the CPU cost per value of the `tree` strategy, at the hub and at a leaf, against `relay`.
- * Part of the full benchmark. Run directly, it can also compare other eddy executables, such as
- * earlier releases, interleaved and on the same values:
+ * Measures the CPU time per value of the `tree` strategy, at the hub (the root of the tree) and at
+ * a leaf, and compares it with `relay`. It is part of the full benchmark. When run directly, it can
+ * also measure other eddy executables, such as earlier releases, interleaved and on the same
+ * values:
  *
  *     bun test/speed/tree.ts [EDDY …]
  */
@@ -21,19 +22,26 @@ const [LEAF = "", ...SIBLINGS] = CHILDREN;
 /** Values per push from the hub to a leaf. */
 const BATCH_SIZE = 10;
 
+/** The fields of a `push`, the gossip message that carries values between nodes. */
 interface Push {
   readonly src: string;
-  /** The number of values the sender had sent before this push, and including it. */
+  /**
+   * `from` is the number of values that the sender sent before this push. `to` also counts the
+   * values in this push.
+   */
   readonly from: number;
   readonly to: number;
   /** Log segments. `["n3",1003,40,[7]]` means that 7 is at index 40 in incarnation 1003 of n3. */
   readonly runs: string;
 }
 
-/** Serializes the fields of a push in one version of the gossip protocol. */
+/** Serialises the fields of a push in one version of the gossip protocol. */
 type WireFormat = (push: Push) => string;
 
-/** The current format, then the unversioned one, then the one with per-link sequence numbers. */
+/**
+ * The wire formats that eddy releases use, newest first: version 2, the format without a version
+ * number, and the format with per-link sequence numbers.
+ */
 const WIRE_FORMATS: readonly WireFormat[] = [
   ({ src, from, to, runs }) =>
     `"v":2,"runs":[${runs}],"total":${to},"at":${from}${src === HUB ? "" : ',"ack":true'}`,
@@ -95,7 +103,10 @@ function bestMicros({ usages }: Row): number {
   return (Math.min(...usages.map(({ seconds }) => seconds)) * 1e6) / VALUES;
 }
 
-/** Finds the executable's wire format by pushing a value in each and reading it back. */
+/**
+ * Finds the executable's wire format, by pushing a value in each format and checking whether a read
+ * returns it.
+ */
 function detectWireFormat(command: readonly string[]): WireFormat {
   const read = `{"src":"c1","dest":"${HUB}","body":{"type":"read","msg_id":1}}\n`;
   const format = WIRE_FORMATS.find((candidate) => {
@@ -107,7 +118,7 @@ function detectWireFormat(command: readonly string[]): WireFormat {
   return format;
 }
 
-/** Each child in turn pushes one value. */
+/** Input for the hub: each child in turn pushes one value. */
 function hubInput(format: WireFormat): InputSpec {
   return {
     start: initLine(HUB),
@@ -124,7 +135,10 @@ function hubInput(format: WireFormat): InputSpec {
   };
 }
 
-/** The hub pushes batches of values that originated at the leaf's siblings, one batch per line. */
+/**
+ * Input for a leaf: the hub pushes batches of values that originated at the leaf's siblings, one
+ * batch per line.
+ */
 function leafInput(format: WireFormat): InputSpec {
   return {
     start: initLine(LEAF),

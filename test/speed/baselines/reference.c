@@ -1,7 +1,7 @@
 /*
  * A minimal relay node in C, as a lower bound for the benchmark. It assumes input formatted exactly
- * as Maelstrom formats it, stores only integers and has no timers. Its cost is just reading,
- * locating fields, a hash set and writing.
+ * as Maelstrom formats it, stores only integers and has no timers. All that it does is read input,
+ * locate fields, update a hash set and write output.
  */
 #include <stdint.h>
 #include <stdio.h>
@@ -49,7 +49,7 @@ static void put(const char *text, size_t length) {
 
 static void put_text(const char *text) { put(text, strlen(text)); }
 
-/* Writes `number` in decimal so that it ends at `end`. Returns its first character. */
+/* Writes `number` in decimal, ending just before `end`. Returns a pointer to its start. */
 static char *format(char *end, int64_t number) {
   uint64_t rest = number < 0 ? -(uint64_t)number : (uint64_t)number;
   do *--end = (char)('0' + rest % 10); while (rest /= 10);
@@ -63,7 +63,8 @@ static void put_number(int64_t number) {
   put(at, (size_t)(digits + sizeof digits - at));
 }
 
-/* Inserts into an open-addressing hash set. Returns 1 if the value is new. */
+/* Inserts into an open-addressing hash set, in which -1 marks an empty slot. Returns 1 if the value
+   is new. */
 static int add(int64_t value) {
   if (value_count * 2 >= slot_count) {
     size_t old_count = slot_count;

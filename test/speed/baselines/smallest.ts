@@ -1,4 +1,7 @@
-/** The smallest program that replies to `init` using eddy's IO calls: a floor for startup time. */
+/**
+ * The smallest program that replies to `init` using the same IO calls as eddy. It gives a lower
+ * bound on startup time.
+ */
 
 import { writeSync } from "node:fs";
 

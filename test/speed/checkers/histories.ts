@@ -1,4 +1,6 @@
-/** Generates valid histories of any length for every workload, with many indeterminate operations. */
+/**
+ * Generates valid histories of any length for every workload, with many indeterminate operations.
+ */
 
 import {
   EdnMap,
@@ -23,7 +25,10 @@ export const INDETERMINATE_FRACTION = 0.3;
 /** A partition starts and heals once per this many operations. */
 const OPERATIONS_PER_PARTITION = 50;
 
-/** Fixed, because a restarted node returns the whole set again: each kill costs as much as all values. */
+/**
+ * The number of kills, which does not grow with the history. A restarted node's next read stores
+ * the whole set again, so each kill takes time in proportion to the number of values.
+ */
 const KILL_COUNT = 10;
 
 /** Keyed workloads move on to a new key after this many operations. */
@@ -173,7 +178,10 @@ function registerModel(random: Random): Model {
   };
 }
 
-/** Clients only send, until the final polls read every log in full. */
+/**
+ * The model for the kafka workload. Clients only send messages until the end, when the final polls
+ * read every log in full.
+ */
 function logModel(): Model {
   const send = Keyword.of("send");
   const poll = Keyword.of("poll");
