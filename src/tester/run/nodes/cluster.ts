@@ -7,13 +7,13 @@ import { type ProgramWarningKind } from "../incidents.ts";
 
 /** An exit that the harness did not cause. */
 export interface NodeExit {
-  /** Null if the node was killed by a signal. */
+  /** The exit code, or null if the node was killed by a signal. */
   readonly exitCode: number | null;
-  /** For example "SIGSEGV"; null if the node exited by itself. */
+  /** The signal that killed the node, such as "SIGSEGV", or null if the node exited by itself. */
   readonly signal: string | null;
   /** True if the node wrote anything to stdout. */
   readonly hasWritten: boolean;
-  /** Set if the node program never started running, with the reason. */
+  /** The reason why the node program never started running, or undefined if it did start. */
   readonly startError: string | undefined;
   /** Diagnostics for the user: excerpts of stderr and stdout, and the path of the log. */
   readonly details: string;
@@ -22,8 +22,9 @@ export interface NodeExit {
 /** Receives the output and the exits of a cluster's nodes. */
 export interface NodeObserver {
   /**
-   * Called for each line of stdout, without its newline. Returns false if the node is muted, starting
-   * with the line that violated the protocol.
+   * Called for each line of stdout, without its newline. Returns false if the node is muted, which
+   * means that its output is ignored because it has violated the protocol. The first line for which
+   * it returns false is the offending line itself.
    */
   onLine(name: string, line: string): boolean;
 
@@ -40,10 +41,16 @@ export interface NodeObserver {
 }
 
 export interface Cluster {
-  /** Starts a node, or restarts it with the same arguments and no in-memory state. */
+  /**
+   * Starts or restarts a node. A restarted node has the same arguments, but none of its previous
+   * in-memory state.
+   */
   start(name: string): void;
 
-  /** Writes a line, given without its newline, to a node's stdin. Dropped if the node is dead. */
+  /**
+   * Writes a line, given without its newline, to a node's stdin. The line is dropped if the node is
+   * dead.
+   */
   write(name: string, line: string): void;
 
   /** Kills a node immediately (SIGKILL). `onExit` is not called. */

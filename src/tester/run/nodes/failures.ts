@@ -17,7 +17,10 @@ import { getErrorCode, getErrorMessage } from "../../../node/errors.ts";
 import { shellQuote } from "../../history/text.ts";
 import { excerptLog } from "./log-excerpt.ts";
 
-/** Enough for any #! line: kernels read 127 to 255 bytes of it. */
+/**
+ * The number of bytes to read from the start of a file. This covers any #! line, because kernels
+ * read only 127 to 255 bytes of that line.
+ */
 const HEAD_BYTES = 256;
 
 const PAGE_BYTES = 4096;
@@ -69,8 +72,8 @@ function wrapperScript(command: string): string {
 
 /**
  * Returns a warning if `path` is a symlink that would behave differently under Maelstrom. Maelstrom
- * resolves symlinks, which bypasses a Python virtual environment and changes the name that a multi-call
- * binary sees.
+ * resolves symlinks, which bypasses a Python virtual environment and changes the name that a
+ * multi-call binary sees.
  */
 export function checkSymlink(path: string): string | undefined {
   if (!lstatSync(path).isSymbolicLink()) return undefined;
@@ -84,7 +87,9 @@ export function checkSymlink(path: string): string | undefined {
   );
 }
 
-/** Returns the argv to spawn. As in Maelstrom, a text file without a #! line is run by the shell. */
+/**
+ * Returns the argv to spawn. As in Maelstrom, a text file without a #! line is run by the shell.
+ */
 export function withShell(command: readonly [string, ...string[]]): string[] {
   return lacksShebang(command[0]) ? ["/bin/sh", ...command] : [...command];
 }
@@ -116,8 +121,10 @@ const LIMITS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Returns a reason if a node that exited without output never really started, because it has no #! line
- * or env could not find its interpreter. Exit code 127 alone is not enough: a script may use it too.
+ * Diagnoses a node that exited without writing any output. Returns the reason if the program never
+ * really started, either because it has no #! line or because env could not find its interpreter.
+ * Exit code 127 alone does not prove that the interpreter is missing, because a script can also
+ * exit with that code.
  */
 export function explainExitCode(path: string, exitCode: number | null): string | undefined {
   if (exitCode !== 0 && lacksShebang(path)) {
@@ -133,10 +140,16 @@ export function explainExitCode(path: string, exitCode: number | null): string |
   return `${path} starts with ${shebang}, but ${interpreter} is not on the PATH`;
 }
 
-/** Matches only a plain `env NAME` or `env -S NAME`. Other options or variables may change the PATH. */
+/**
+ * Captures the interpreter in a #! line of the form `env NAME` or `env -S NAME`. It does not match
+ * if env has other options or sets variables, because those may change the PATH.
+ */
 const ENV_SHEBANG = /^#!\s*\S*\/env\s+(?:-S\s*)?([^\s=-][^\s=]*)(?:\s|$)/u;
 
-/** Explains ENOENT for a file that exists: its interpreter or its dynamic loader is missing. */
+/**
+ * Explains why running a file failed with ENOENT although the file exists. In that case, its
+ * interpreter or its dynamic loader is missing.
+ */
 function explainMissingFile(path: string): string {
   const shebang = readShebang(path);
   if (shebang !== "") {
@@ -149,7 +162,9 @@ function explainMissingFile(path: string): string {
   return `${path} needs a dynamic loader that does not exist: ${loader}. It was built for another system; rebuild it on this one or link it statically`;
 }
 
-/** Detects a byte order mark or whitespace before `#!`. In UTF-16, `#!` is interleaved with NULs. */
+/**
+ * Detects a byte order mark or whitespace before `#!`. In UTF-16, `#!` is interleaved with NULs.
+ */
 function explainHiddenShebang(path: string): string | undefined {
   const [, mark, space] =
     /^(\xef\xbb\xbf|\xff\xfe|\xfe\xff)?([\s\0]*)#\0?!/.exec(readHead(path)) ?? [];
@@ -160,7 +175,10 @@ function explainHiddenShebang(path: string): string | undefined {
   return `${path} has whitespace before its #! line; remove it so that the file starts with #!`;
 }
 
-/** As in Maelstrom, a bare name is relative to the working directory, but the user may expect a PATH lookup. */
+/**
+ * Suggests the program of the same name on the PATH, if there is one. The user may have expected a
+ * PATH lookup, but as in Maelstrom, a bare name is relative to the working directory.
+ */
 function pathHint(path: string): string {
   const found = Bun.which(basename(path));
   return found === null ? "" : `; did you mean ${found}?`;
@@ -185,10 +203,16 @@ function readHead(path: string, byteCount = HEAD_BYTES): string {
   }
 }
 
-/** How much of the end of a log is searched. Go prints about 300 bytes per goroutine after a panic. */
+/**
+ * The number of bytes at the end of a log that are searched for a stack trace. It is large because
+ * after a panic, Go prints about 300 bytes for every goroutine.
+ */
 const SEARCHED_LOG_BYTES = 64 * 1024 * 1024;
 
-/** Formats the relevant part of a node's log under a heading with its path. "" for an empty log. */
+/**
+ * Formats the relevant part of a node's log, under a heading that gives the log's path. Returns ""
+ * for an empty log.
+ */
 export function describeLog(path: string): string {
   const file = openSync(path, "r");
   const { size } = fstatSync(file);

@@ -1,6 +1,6 @@
 /**
- * A cluster of node programs that run inside this process, in virtual time. Each program does its IO
- * through a `Host`, just as it would over stdin and stdout.
+ * A cluster of node programs that run inside this process, in virtual time. Each program does its
+ * IO through a `Host`, just as it would over stdin and stdout.
  *
  * Nodes share simulated cores. A node with pending input or a due timer waits for its core, then
  * processes its input and runs its timers. `Delays` determines how much virtual time that takes.
@@ -17,12 +17,18 @@ import { excerpt } from "../../history/text.ts";
 import { type Clock, type ScheduledCall } from "../time.ts";
 import { type Delays } from "../jitter.ts";
 
-/** Lets a runner that emulates the node's process report its exit and its warnings. */
+/**
+ * Used by code that emulates a node's OS process inside the harness, to report that process's exit
+ * and any warnings.
+ */
 export interface ProcessControl {
   readonly name: string;
-  /** Ends the node and reports the exit with an excerpt of its log. Pass a code or a signal. */
+  /**
+   * Ends the node and reports the exit with an excerpt of its log. Pass either an exit code or a
+   * signal.
+   */
   exit(exitCode: number | null, signal: string | null): void;
-  /** `problem` completes a sentence that starts with "Node n1". */
+  /** Reports a warning. `problem` completes a sentence that starts with "Node n1". */
   warn(kind: ProgramWarningKind, problem: string): void;
 }
 
@@ -48,10 +54,13 @@ export interface InProcessOptions {
   readonly log?: (name: string, level: LogLevel, text: string, timeMs: number) => void;
 }
 
-/** A real process reads up to 64 KiB of input at a time, which is about this many lines. */
+/**
+ * The most lines that a node processes in one time slice. A real process reads up to 64 KiB of
+ * input at a time, which is about this many lines.
+ */
 const MAX_LINES_PER_SLICE = 650;
 
-/** Log lines kept for the report of an exit. */
+/** The number of recent log lines that are kept, to be quoted if the node exits. */
 const RECENT_LOG_LINES = 200;
 
 interface NodeContext {
@@ -130,7 +139,7 @@ export function makeInProcessCluster(
   };
 }
 
-/** One incarnation of a node. */
+/** One incarnation of a node, from its start until it exits or is killed. */
 class InProcessNode implements Task {
   readonly name: string;
   readonly #context: NodeContext;
@@ -162,7 +171,10 @@ class InProcessNode implements Task {
     this.#scheduleIfRunnable();
   }
 
-  /** Processes input before timers, in the same order as the stdio event loop. */
+  /**
+   * Runs one time slice. Like the event loop of a real node process, it handles input before
+   * timers.
+   */
   run(): number {
     const { clock, running } = this.#context;
     this.#isScheduled = false;
@@ -209,7 +221,10 @@ class InProcessNode implements Task {
     this.#context.core.schedule(this);
   }
 
-  /** A killed program's pending promises may still call the host, so its effects check `#isAlive`. */
+  /**
+   * Builds the program's `Host`. A killed program may still call the host from a pending promise,
+   * so the methods that write output, set timers or append to the disk check `#isAlive`.
+   */
   #makeHost(): SimulatedHost {
     const { name } = this;
     const { clock, observer, random, disk } = this.#context;
@@ -281,7 +296,11 @@ const MAX_UTF8_BYTES_PER_CODE_UNIT = 3;
 /** Scratch space, reused by every call to `concatUtf8`. */
 let scratch = new Uint8Array(0);
 
-/** Concatenates as bytes. Read replies are long, and joining them as strings took a sixth of a long run. */
+/**
+ * Concatenates the three parts as UTF-8 bytes, and decodes the result. This is faster than joining
+ * strings: read replies are long, and joining them as strings took a sixth of the time of a long
+ * run.
+ */
 function concatUtf8(head: string, bytes: Uint8Array, tail: string): string {
   const needed = MAX_UTF8_BYTES_PER_CODE_UNIT * (head.length + tail.length) + bytes.length;
   if (needed > scratch.length) scratch = new Uint8Array(2 * needed);

@@ -5,13 +5,16 @@ export const MAX_LINE_BYTES: number = 64 * 1024 * 1024;
 
 const NEWLINE = 10;
 
-/** The prefix of an overlong line to report. It is longer than any excerpt shown to the user. */
+/**
+ * The number of bytes from the start of an overlong line that are passed to `onTooLong`. This is
+ * more than any excerpt shows to the user.
+ */
 const PREFIX_BYTES = 1024;
 
 /**
- * Reassembles lines from arbitrary chunks. Stricter than the node's own reader
- * (src/node/stdio/lines.ts), because the harness has to report protocol violations: blank lines are
- * delivered, and an unterminated last line is not.
+ * Reassembles lines from arbitrary chunks of bytes. It is stricter than the line reader in eddy's
+ * node (src/node/stdio/lines.ts), because the harness has to report protocol violations. It passes
+ * blank lines to `onLine`, and it never passes on a last line that has no newline.
  */
 export class LineSplitter {
   readonly #onLine: (line: string) => void;
@@ -20,8 +23,8 @@ export class LineSplitter {
   #pendingBytes = 0;
 
   /**
-   * `onLine` receives each line without its newline. When a partial line exceeds `MAX_LINE_BYTES`, it
-   * is discarded and `onTooLong` receives its prefix.
+   * `onLine` receives each line without its newline. When a partial line exceeds `MAX_LINE_BYTES`,
+   * it is discarded and `onTooLong` receives its prefix.
    */
   constructor(onLine: (line: string) => void, onTooLong?: (prefix: string) => void) {
     this.#onLine = onLine;
@@ -38,7 +41,7 @@ export class LineSplitter {
     return Buffer.concat(this.#pending).toString();
   }
 
-  /** The bytes are not copied, so the caller must not reuse them. */
+  /** Processes the next chunk. The bytes are not copied, so the caller must not reuse them. */
   push(bytes: Uint8Array): void {
     const chunk = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     let start = 0;

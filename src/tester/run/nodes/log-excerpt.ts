@@ -9,15 +9,22 @@ export const TAIL_LINES = 32;
 /** Lines shown from the start of a stack trace. */
 const TRACE_LINES = 20;
 
-/** Lines shown on each side of a reason that is further down, as in a long Python traceback. */
+/**
+ * The number of lines shown before and after the exception's message. This matters if the message
+ * is far below the start of the trace, as in a long Python traceback.
+ */
 const CONTEXT_LINES = 3;
 
-/** A trace at most this far above the last one probably caused it, as with a poisoned mutex. */
+/**
+ * If another stack trace starts within this many lines before the last one, the excerpt starts
+ * there, because the earlier exception probably caused the later one. In Rust, for example, a panic
+ * poisons a mutex and makes other threads panic.
+ */
 const CASCADE_LINES = 32;
 
 /**
- * Formats a log starting at its last stack trace, or its tail if it has none. Returns "" for an
- * empty log. `path` is shown in the heading.
+ * Formats an excerpt of a log. The excerpt starts at the last stack trace, or shows the end of the
+ * log if there is no trace. Returns "" for an empty log. `path` is shown in the heading.
  */
 export function excerptLog(log: readonly string[], path: string): string {
   const lines = log.filter((line) => line !== "");
@@ -32,7 +39,8 @@ export function excerptLog(log: readonly string[], path: string): string {
   for (const { reasonIndex } of [first, last]) {
     ranges.push([reasonIndex - CONTEXT_LINES, reasonIndex + CONTEXT_LINES + 1]);
   }
-  // The node may have survived the exception, and given its real reason for exiting at the end.
+  // Show the end of the log too, because the node may have survived the exception and exited later
+  // for another reason. After a Go panic, the end of the log is only a dump of goroutines.
   if (!last.isGoPanic) ranges.push([lines.length - (TAIL_LINES - TRACE_LINES), lines.length]);
   return formatSection(`Error in stderr (${path}):`, selectLines(lines, first.start, ranges));
 }

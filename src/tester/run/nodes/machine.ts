@@ -20,7 +20,7 @@ export class Core {
   readonly #delays: Delays;
   readonly #runQueue: Task[] = [];
   #isBusy = false;
-  /** The time at which the previous task's CPU time has elapsed. */
+  /** The time at which the core becomes free, having spent the previous task's CPU time. */
   #freeAtMs = 0;
 
   constructor(clock: Clock, delays: Delays) {
@@ -33,7 +33,10 @@ export class Core {
     if (!this.#isBusy) this.#drain();
   }
 
-  /** Loops rather than recurses, because without delays any number of tasks can run in one instant. */
+  /**
+   * Runs the queued tasks in order. It uses a loop instead of recursion, because without delays any
+   * number of tasks can run at the same virtual time, which could overflow the stack.
+   */
   #drain(): void {
     this.#isBusy = true;
     for (;;) {

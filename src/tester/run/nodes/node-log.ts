@@ -4,14 +4,20 @@ import { closeSync, openSync, writeSync } from "node:fs";
 import { LineSplitter } from "./line-splitter.ts";
 import { type ProcessOptions } from "./process-options.ts";
 
-/** A node that logs in a loop would otherwise fill the disk at hundreds of megabytes per second. */
+/**
+ * The default limit on one process's stderr output. Without a limit, a node that logs in a loop
+ * would fill the disk at hundreds of megabytes per second.
+ */
 const DEFAULT_MAX_LOG_BYTES = 512 * 1024 * 1024;
 
 export function logPath(name: string, options: ProcessOptions): string {
   return `${options.logDir}/${name}.log`;
 }
 
-/** Appends one process's stderr to its node's log, so that the log survives restarts. */
+/**
+ * Writes one process's stderr to its node's log file. The file is opened for appending, so the log
+ * survives restarts of the node.
+ */
 export class NodeLog {
   readonly #fd: number;
   readonly #maxBytes: number;
@@ -35,7 +41,7 @@ export class NodeLog {
     this.#onViolation = onViolation;
   }
 
-  /** The caller must not reuse `chunk`. */
+  /** Appends a chunk of stderr. The chunk is not copied, so the caller must not reuse it. */
   write(chunk: Uint8Array): void {
     if (this.#byteCount > this.#maxBytes) return;
     this.#byteCount += chunk.length;

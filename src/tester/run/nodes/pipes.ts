@@ -1,13 +1,15 @@
 /**
  * The pipes for a node's stdin, stdout and stderr.
  *
- * Bun creates socket pairs, which a node on Linux cannot open by path (`/dev/stdin`, `/dev/stderr`)
- * the way it can open Maelstrom's pipes. So Linux gets FIFOs, unlinked as soon as they are open. A
- * line's round trip takes the same time, and starting a node takes 2 ms longer.
+ * Maelstrom gives a node real pipes, which the node can also open by path (`/dev/stdin`,
+ * `/dev/stderr`). Bun creates socket pairs instead, and Linux cannot open those by path. On Linux
+ * the harness therefore uses FIFOs, which it unlinks as soon as they are open. FIFOs do not slow
+ * down a line's round trip, but they add 2 ms to the start of a node.
  *
- * macOS gets the socket pairs. Opening `/dev/stdin` there just duplicates the descriptor, and FIFOs
- * do not work with kqueue: a reader is never told of EOF (oven-sh/bun#40099, golang/go#24164), and
- * the write end polls as readable, which makes Python's asyncio close it (python/cpython#145030).
+ * On macOS the harness uses Bun's socket pairs. They are sufficient there, because opening
+ * `/dev/stdin` just duplicates the descriptor. FIFOs would not work, because of two problems with
+ * kqueue. A reader is never notified of EOF (oven-sh/bun#40099, golang/go#24164), and the write end
+ * polls as readable, which makes Python's asyncio close it (python/cpython#145030).
  */
 
 import { type FileSink } from "bun";
@@ -28,9 +30,15 @@ export interface PipedProcess {
   readonly child: Bun.Subprocess;
   readonly stdin: FileSink;
   readonly stdout: AsyncIterable<Uint8Array>;
-  /** Must be read until EOF, which closes it. That may be after the child has exited. */
+  /**
+   * The caller must read this stream until EOF, because only that closes it. EOF may come after the
+   * child has exited.
+   */
   readonly stderr: AsyncIterable<Uint8Array>;
-  /** Call after the child has exited. Unread input is discarded. */
+  /**
+   * Closes the pipes, and discards any input that the child has not read. Call it after the child
+   * has exited.
+   */
   close(): void;
 }
 
@@ -39,7 +47,10 @@ export type Spawn = <Stdio extends number | "pipe">(
   stdio: [Stdio, Stdio, Stdio],
 ) => Bun.Subprocess<Stdio, Stdio, Stdio>;
 
-/** Throws if the pipes cannot be created, or if `spawn` throws. */
+/**
+ * Starts a process with pipes of the given kind. Throws if the pipes cannot be created, or if
+ * `spawn` throws.
+ */
 export function spawnPiped(kind: PipeKind, spawn: Spawn): PipedProcess {
   return kind === "fifo" ? spawnWithFifos(spawn) : spawnWithSockets(spawn);
 }
@@ -91,7 +102,9 @@ function openFifos(): Fifos {
   const paths = [stdinPath, stdoutPath, stderrPath];
   try {
     makeFifos(paths);
-    // A blocking open waits for the other end, and only a reader can be opened without a peer.
+    // A blocking open of a FIFO waits until the other end is open, and a non-blocking open for
+    // writing fails if there is no reader. So each FIFO is first opened by a non-blocking reader.
+    // For stdin, that reader is only temporary.
     const temporaryReader = openSync(stdinPath, O_RDONLY | O_NONBLOCK);
     const stdinFd = openSync(stdinPath, O_WRONLY | O_NONBLOCK);
     const childStdin = openSync(stdinPath, O_RDONLY);
@@ -102,7 +115,8 @@ function openFifos(): Fifos {
     const childStderr = openSync(stderrPath, O_WRONLY);
     return { childFds: [childStdin, childStdout, childStderr], stdinFd, stdoutFd, stderrFd };
   } finally {
-    // Remove by name: listing the directory needs a file descriptor, and there may be none left.
+    // Remove the FIFOs by name. A recursive removal would need a file descriptor to list the
+    // directory, and the process may have run out of descriptors.
     for (const path of paths) rmSync(path, { force: true });
     rmdirSync(directory);
   }
@@ -113,7 +127,10 @@ async function* readAndClose(fd: number): AsyncIterable<Uint8Array> {
   closeSync(fd);
 }
 
-/** Ending a sink fails if it still holds input for a process that has exited. */
+/**
+ * Ends a sink and ignores any error. Ending fails if the sink still has unwritten input for a
+ * process that has exited.
+ */
 function endQuietly(sink: FileSink): void {
   Promise.resolve(sink.end()).catch(() => {});
 }
@@ -124,15 +141,16 @@ function makeFifos(paths: readonly string[]): void {
 }
 
 /**
- * The most input that may be queued for one node. Pausing a node for 10 s in a busy cluster queues
- * about 1 MB; the `storm` strategy reaches the limit in about 10 s.
+ * The most input that may be queued for one node. For comparison, pausing a node for 10 s in a busy
+ * cluster queues about 1 MB. eddy's `storm` strategy, which floods the network on purpose, reaches
+ * the limit in about 10 s.
  */
 export const MAX_QUEUED_BYTES: number = 64 * 1024 * 1024;
 
 export interface StdinHandlers {
-  /** The node closed its stdin. */
+  /** Called if the node has closed its stdin. */
   readonly onClosed: () => void;
-  /** The queue exceeded `MAX_QUEUED_BYTES`. */
+  /** Called if the queue exceeds `MAX_QUEUED_BYTES`. */
   readonly onOverflow: () => void;
 }
 
@@ -168,7 +186,8 @@ export class StdinWriter {
       while (this.#queued !== "") {
         const text = this.#queued;
         this.#queued = "";
-        // The sink returns a promise only under backpressure. Otherwise, avoid the cost of an await.
+        // The sink returns a promise only under backpressure. Await only then, because an await is
+        // slow.
         const written = this.#sink.write(text);
         if (typeof written !== "number") await written;
         const flushed = this.#sink.flush();
@@ -180,7 +199,10 @@ export class StdinWriter {
     this.#isWriting = false;
   }
 
-  /** Defers the handler, because callers of `write` do not expect to be re-entered. */
+  /**
+   * Stops writing, and calls `handler` in a microtask. The call is deferred because callers of
+   * `write` do not expect to be re-entered.
+   */
   #fail(handler: () => void): void {
     this.stop();
     queueMicrotask(handler);

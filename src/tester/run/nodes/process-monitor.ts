@@ -1,6 +1,6 @@
 /**
- * Turns a node process's stdout and exit status into `NodeObserver` calls and diagnostics. It has no
- * timers and does not depend on how the process is run or how its output is read.
+ * Turns a node process's stdout and exit status into `NodeObserver` calls and diagnostics. It has
+ * no timers and does not depend on how the process is run or how its output is read.
  */
 
 import { appendFileSync } from "node:fs";
@@ -13,13 +13,19 @@ import { logPath, NodeLog } from "./node-log.ts";
 import { MAX_QUEUED_BYTES } from "./pipes.ts";
 import { type ProcessOptions } from "./process-options.ts";
 
-/** A node that closes stdin or stdout is normally exiting. It is reported only if it outlasts this. */
+/**
+ * How long a node may keep running after it closes stdin or stdout before that is reported as a
+ * violation. Such a node is usually just about to exit.
+ */
 export const EXIT_GRACE_MS = 1000;
 
-/** A complete message followed by this much silence is reported as missing its newline. */
+/**
+ * If a node writes a complete message without a newline, and then nothing more for this long, the
+ * missing newline is reported.
+ */
 export const NEWLINE_TIMEOUT_MS = 1000;
 
-/** Monitors one incarnation of a node. */
+/** Monitors one process. A node that is restarted gets a new monitor. */
 export class ProcessMonitor {
   readonly #name: string;
   readonly #options: ProcessOptions;
@@ -57,7 +63,7 @@ export class ProcessMonitor {
     this.#isStopped = true;
   }
 
-  /** Opens the log for this incarnation's stderr. The caller closes it. */
+  /** Opens the log for this process's stderr. The caller must close it. */
   openLog(): NodeLog {
     return new NodeLog(
       this.#name,
@@ -67,12 +73,12 @@ export class ProcessMonitor {
     );
   }
 
-  /** The caller must not reuse `chunk`. */
+  /** Processes a chunk of stdout. The chunk is not copied, so the caller must not reuse it. */
   pushStdout(chunk: Uint8Array): void {
     if (!this.#isStopped) this.#stdout.push(chunk);
   }
 
-  /** `problem` completes a sentence that starts with "Node n1". */
+  /** Reports a protocol violation. `problem` completes a sentence that starts with "Node n1". */
   reportViolation(problem: string): void {
     if (!this.#isStopped) this.#observer.onViolation(this.#name, `Node ${this.#name} ${problem}`);
   }
@@ -91,7 +97,10 @@ export class ProcessMonitor {
     );
   }
 
-  /** Call when stdout has gone idle. Reports a complete message that lacks only its newline. */
+  /**
+   * Reports a violation if stdout ends with a complete message that has no newline. Call it when
+   * stdout has gone idle.
+   */
   checkForMissingNewline(): void {
     const text = this.#stdout.pendingText;
     if (!isJson(text)) return;
@@ -137,15 +146,22 @@ export class ProcessMonitor {
   }
 }
 
-/** Bounds the file, because in faithful mode a muted node keeps running until the test ends. */
+/**
+ * The most output that is saved after a violation. A limit is needed because with `--faithful`, the
+ * node keeps running until the test ends.
+ */
 const MAX_IGNORED_CHARACTERS = 1024 * 1024;
 
-/** Enough lines to recognise where the output came from. */
+/**
+ * The number of lines shown after the invalid one. This is enough to recognise where the output
+ * came from.
+ */
 const IGNORED_LINES_SHOWN = 8;
 
 /**
- * Saves a node's stdout from its first invalid line onwards. The following lines often identify the
- * culprit: a logging library may print an empty line first, and its banner only after that.
+ * Saves a node's stdout from its first invalid line onwards. The following lines often reveal where
+ * the invalid line came from. For example, a logging library may print an empty line and then its
+ * banner.
  */
 class IgnoredOutput {
   readonly #path: string;

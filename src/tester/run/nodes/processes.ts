@@ -1,6 +1,7 @@
 /**
  * A cluster of OS processes that run in real time and communicate over pipes. Output is always read
- * eagerly, with no backpressure: otherwise nodes that use blocking writes could deadlock each other.
+ * eagerly, with no backpressure: otherwise nodes that use blocking writes could deadlock each
+ * other.
  */
 
 import { type Cluster, type NodeObserver } from "./cluster.ts";
@@ -17,15 +18,18 @@ export class SpawnError extends Error {
   override readonly name = "SpawnError";
 }
 
-/** `observer` is only called from the event loop, never synchronously from a cluster method. */
+/**
+ * Creates the cluster. It calls `observer` only from the event loop, and never synchronously from
+ * one of its own methods.
+ */
 export function makeProcessCluster(
   options: ProcessOptions,
   observer: NodeObserver,
   pipeKind: PipeKind = pipeKindFor(process.platform),
 ): ProcessCluster {
-  /** The latest incarnation of each node. */
+  /** The most recently started process of each node. */
   const nodes = new Map<string, NodeProcess>();
-  /** Every process that has not exited yet, including killed incarnations. */
+  /** Every process that has not exited yet, including those that have been sent SIGKILL. */
   const running = new Set<NodeProcess>();
   const watchdog = startWatchdog();
   let isClosed = false;
@@ -63,15 +67,18 @@ export function makeProcessCluster(
 }
 
 /**
- * Time to wait for remaining output after an exit or a violation. EOF may never come, because a child
- * of the node can keep the pipe open.
+ * How long to wait for remaining output after an exit or a violation. The harness cannot simply
+ * wait for EOF, because a child of the node can keep the pipe open indefinitely.
  */
 const DRAIN_TIMEOUT_MS = 250;
 
-/** Extra time for an overloaded harness to read a newline that is already in the pipe. */
+/**
+ * An extra wait before a missing newline is reported. It gives an overloaded harness time to read a
+ * newline that is already in the pipe.
+ */
 const NEWLINE_RECHECK_MS = 100;
 
-/** One incarnation of a node, from spawn to exit. */
+/** One process of a node, from spawn to exit. */
 class NodeProcess {
   /** Resolves when the process has exited and the exit has been reported. */
   readonly exited: Promise<void>;
@@ -81,7 +88,10 @@ class NodeProcess {
   readonly #stdin: StdinWriter;
   #newlineTimer: NodeJS.Timeout | undefined;
   #isPaused = false;
-  /** Once set, the process group must not be signalled: its ID may have been reused. */
+  /**
+   * True once the process has exited. Its group must not be signalled after that, because the ID
+   * may have been reused.
+   */
   #hasExited = false;
 
   /** Throws a `SpawnError` if the executable cannot be run. */

@@ -6,32 +6,49 @@
 export interface StackTrace {
   /** The index of the trace's first line, counting from 0. */
   readonly start: number;
-  /** The index of the line that gives the reason. Python prints it last. */
+  /** The index of the line that gives the reason. In a Python traceback, this is the last line. */
   readonly reasonIndex: number;
-  /** For example "TypeError: Object of type set is not JSON serializable". */
+  /**
+   * The exception's type and message, such as "TypeError: Object of type set is not JSON
+   * serializable".
+   */
   readonly reason: string;
-  /** True if the runtime reported it as uncaught. Otherwise the program may have logged it itself. */
+  /**
+   * True if the runtime reported the exception as uncaught. If false, the program may have caught
+   * and logged it.
+   */
   readonly isUncaught: boolean;
   /** True if the rest of the log is a dump of every goroutine. */
   readonly isGoPanic: boolean;
 }
 
-/** Longer lines are cut before matching, which bounds the cost of the patterns. */
+/**
+ * Lines are truncated to this length before matching, which bounds the running time of the
+ * patterns.
+ */
 const MAX_LINE_LENGTH = 1000;
 
 const GO_PANIC = /^(?:panic|fatal error): /u;
 
-/** Since Rust 1.73, this line ends with a colon and the message follows on the next one. */
+/**
+ * The first line of a Rust panic. Since Rust 1.73, it ends with a colon and the message follows on
+ * the next line.
+ */
 const RUST_PANIC = /^thread '.*' (?:\(\d+\) )?(panicked at .*|has overflowed its stack)/u;
 
-/** Java, .NET and Ruby, which give the reason on the first line. */
+/**
+ * The first line of an uncaught exception in Java, .NET and Ruby. Each pattern captures the reason.
+ */
 const ONE_LINE_REASONS: readonly RegExp[] = [
   /^Exception in thread ".*?" (\S.*)/u,
   /^Unhandled [Ee]xception[.:] (\S.*)/u,
   /^(\S+:\d+:in [`'].*\([A-Z][\w:]*\))$/u,
 ];
 
-/** Python indents the tracebacks of an exception group behind a margin of + and |. */
+/**
+ * The first line of a Python traceback. Inside an exception group, Python prefixes each line with a
+ * margin of + or |.
+ */
 const PYTHON_TRACEBACK = /^(\s+[+|] )?(?:Exception Group )?Traceback \(most recent call last\):/u;
 const PYTHON_MARGIN = /^\s+\| /u;
 const PYTHON_REASON = /^(?:\w+\.[\w.<>]+|_?[A-Z][A-Z\d_]*[a-z]\w*)(?::|$)/u;
@@ -41,14 +58,20 @@ const PYTHON_CHAIN = /^(?:During handling of the above|The above exception was t
 /** A stack frame of JavaScript, Java or .NET. Rust's frames look similar, but name .rs files. */
 const FRAME = /^\s+at (?!.*\.rs:\d).*(?:\)|:\d+|:line \d+)(?: \{)?$/u;
 
-/** The line above the frames, possibly after a logger's prefix. Bun prints `Error` as "error". */
+/**
+ * The header of a trace: the line above the frames, which names the error. A logger's prefix may
+ * precede the name. Bun prints `Error` as "error".
+ */
 const ERROR_HEADER =
   /^error: .*|(?<=^|\s)[\w.$]*(?:Error|Exception|Rejection)(?: \[\w+\])?(?:: .*|$)/u;
 
-/** Introduces the frames of an exception that the previous one wraps. */
+/** The header of a nested exception, such as the cause of the previous one. */
 const NESTED_HEADER = /^\s*(?:Caused by:|Suppressed:|\[cause\]:|--->)/u;
 
-/** Maximum distance between a header and the first frame, or between Python's preamble and traceback. */
+/**
+ * The most lines between a header and its first frame. The same limit applies between a line such
+ * as Python's "Exception in thread" and the traceback that follows it.
+ */
 const MAX_HEADER_LINES = 8;
 
 /** Scans one log, a line at a time, in constant memory. */
@@ -60,11 +83,17 @@ export class StackTraceScanner {
   #latest: StackTrace | undefined;
   /** The Python traceback whose reason is still to come. */
   #traceback: Pick<StackTrace, "start" | "isUncaught"> | undefined;
+  /** True if the next line is the message of a Rust panic. */
   #awaitsRustMessage = false;
-  /** True between a one-line reason and its first frame. */
+  /**
+   * True if a trace has been reported from its first line, and its first frame is still to come.
+   */
   #awaitsFrames = false;
 
-  /** `onTrace` is called again with the same `start` if later lines give a better reason. */
+  /**
+   * `onTrace` is called for each trace. It is called again with the same `start` if later lines
+   * give a better reason.
+   */
   constructor(onTrace: (trace: StackTrace) => void) {
     this.#onTrace = onTrace;
   }
@@ -120,7 +149,10 @@ export class StackTraceScanner {
     return true;
   }
 
-  /** An error's name counts only if a frame follows, since ordinary log lines mention errors too. */
+  /**
+   * Matches a stack frame, and reports the header above it as a trace. A header counts only if a
+   * frame follows it, because ordinary log lines mention errors too.
+   */
   #matchFrame(line: string): boolean {
     if (!FRAME.test(line)) return false;
     const isReported = this.#awaitsFrames;

@@ -1,10 +1,12 @@
 /**
- * Kills the nodes if the harness dies without cleaning up, even by SIGKILL.
+ * Kills the nodes if the harness dies without cleaning up, even if it is killed with SIGKILL. Most
+ * nodes would exit on EOF anyway, but a node that is paused or is not reading stdin would be
+ * orphaned.
  *
- * A detached shell reads a pipe from this process. The OS closes the pipe however the process ends, and
- * the shell then kills the last list of process groups it received. Most nodes exit on EOF anyway, but
- * one that is paused or not reading stdin would be orphaned. That can still happen if the harness is
- * killed between spawning a node and registering it here.
+ * The watchdog is a detached shell that reads lists of process groups from a pipe. The OS closes
+ * the pipe when the harness ends for any reason, and the shell then kills the groups in the last
+ * list that it received. A node can still be orphaned if the harness is killed between spawning the
+ * node and registering it here.
  */
 
 const SCRIPT = `trap "" INT TERM HUP
