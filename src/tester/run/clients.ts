@@ -1,6 +1,7 @@
 /**
- * The harness's clients, named `c0`, `c1`, … in the order in which they are opened. Each is a network
- * endpoint that sends one request at a time and validates the reply (Maelstrom's client.clj).
+ * The harness's clients, named `c0`, `c1`, … in the order in which they are opened. Each is a
+ * network endpoint that sends one request at a time and validates the reply (Maelstrom's
+ * client.clj).
  */
 
 import { ErrorCode, isDefinite } from "../../node/errors.ts";
@@ -60,9 +61,11 @@ export class Client {
   #msgId = 0;
   #lastRequest: Request = { type: "", schema: {}, timeoutMs: 0 };
   #lastReply: PacketContent | undefined;
-  /** An excerpt of the first message that matched no request. */
+  /** An excerpt of the first message whose `in_reply_to` matched none of this client's requests. */
   #firstUnmatched: string | undefined;
-  /** Completes the pending request: with its reply, or without one as a timeout. */
+  /**
+   * Completes the pending request with `reply`. If `reply` is omitted, the request has timed out.
+   */
   #settle: ((reply?: PacketContent) => void) | undefined;
 
   constructor(name: string, node: string, context: ClientContext) {
@@ -93,8 +96,9 @@ export class Client {
         this.#warnAbout(type, reply, result);
       resolve(result);
     };
-    // In virtual time the node can reply, and then throw, within this call. Inside a promise executor
-    // that exception would be swallowed, because the promise is already resolved.
+    // In virtual time, the node can reply and then throw before `send` returns. The call is made
+    // outside a promise executor, because an executor swallows any exception that is thrown after
+    // its promise has been resolved.
     network.send(this.#name, this.node, JSON.stringify(content), content);
     return promise;
   }
@@ -155,7 +159,10 @@ export class Client {
     this.#context.incidents.warn("unmatched-answer", src, text);
   }
 
-  /** Warns about a malformed reply, or about an unknown error code, which makes a write indeterminate. */
+  /**
+   * Warns about a malformed reply, or about an unknown error code. An unknown code makes a write
+   * indeterminate, but is harmless in the reply to a read.
+   */
   #warnAbout(type: string, reply: PacketContent, error: RequestError): void {
     const { node } = this;
     const { incidents } = this.#context;
@@ -172,7 +179,10 @@ export class Client {
   }
 }
 
-/** `go run`, `cargo run` and similar commands compile first, which can take minutes. */
+/**
+ * Advice for a node that wrote nothing before `init` timed out. The node may simply be slow to
+ * start: commands such as `go run` and `cargo run` compile it first, which can take minutes.
+ */
 function slowStartHint(timeoutMs: number): string {
   const suggestedSeconds = Math.max(60, (timeoutMs / 1000) * 6);
   return (
@@ -193,7 +203,7 @@ export interface ReplySchema {
 
 /** A value type from Maelstrom's reply schemas. */
 export interface PayloadType {
-  /** For error messages, such as "a list". */
+  /** The type's name in error messages, such as "a list". */
   readonly name: string;
   /** A sample JSON value for error messages. */
   readonly example: unknown;
@@ -201,7 +211,7 @@ export interface PayloadType {
   includes(value: unknown): boolean;
 }
 
-/** Maelstrom's schemas also accept null as a list. */
+/** A list. As in Maelstrom's schemas, null also counts as a list. */
 export const LIST: PayloadType = {
   name: "a list",
   example: [1, 2],
@@ -218,7 +228,10 @@ function isBigInteger(value: unknown): boolean {
   return JSON.isRawJSON(value) && /^-?\d+$/u.test(JSON.stringify(value));
 }
 
-/** A request that did not get a successful reply. "crash" is a deliberate, simulated client crash. */
+/**
+ * A request that did not get a successful reply. The kind "crash" means that the workload crashed
+ * the client on purpose.
+ */
 export class RequestError extends Error {
   override readonly name = "RequestError";
   readonly kind: "timeout" | "error" | "malformed" | "crash";
@@ -241,8 +254,9 @@ export class RequestError extends Error {
 }
 
 /**
- * Maelstrom's name for each error code, such as `malformed-request`. Reversed so that where
- * `ErrorCode` has an alias, the first name wins.
+ * Maelstrom's name for each error code, such as `malformed-request`. `ErrorCode` can have several
+ * names for one code. A `Map` keeps the last entry for a key, so the entries are reversed to keep
+ * the first name.
  */
 const ERROR_NAMES: ReadonlyMap<unknown, string> = new Map(
   Object.entries(ErrorCode)
@@ -255,8 +269,8 @@ function kebabCase(name: string): string {
 }
 
 /**
- * Returns the reply if it is valid, and otherwise an error for a timeout (no reply), an error reply or
- * a schema mismatch. Follows `check-body` and `with-errors` in Maelstrom's client.clj.
+ * Returns the reply if it is valid, and otherwise an error for a timeout (no reply), an error reply
+ * or a schema mismatch. Follows `check-body` and `with-errors` in Maelstrom's client.clj.
  */
 export function validateReply(
   reply: PacketContent | undefined,
@@ -300,7 +314,10 @@ function findMismatch(
   return `"${payload}" must be ${kind.name}`;
 }
 
-/** An unexpected key together with a missing one is reported as a misnamed payload. */
+/**
+ * Describes a missing or unexpected key. If the reply has both problems, the unexpected key is
+ * reported as the wrong name for the payload.
+ */
 function findKeyMismatch(reply: PacketContent, payload?: string): string | undefined {
   const allowed = ["type", "in_reply_to", "msg_id", ...(payload === undefined ? [] : [payload])];
   const unexpected = Object.keys(reply).find((key) => !allowed.includes(key));

@@ -3,8 +3,9 @@
 import { type Engine } from "./engine.ts";
 
 /**
- * Browsers do not expose the microtask queue. Any client or node that a promise resumes reads the
- * clock within 5 microtasks, so the queue counts as drained after this many without a clock read.
+ * The microtask queue is assumed to be empty once this many microtasks have run without anything
+ * reading the clock. Browsers do not expose the queue, so its state has to be inferred. A client or
+ * node that resumes after an `await` reads the clock within 5 microtasks.
  */
 const IDLE_MICROTASKS = 12;
 
@@ -19,6 +20,7 @@ export const engine: Engine = {
       await chain;
     }
   },
+  /** A browser cannot interrupt running code, so there is no timeout. */
   runInTime(work) {
     work();
     return true;

@@ -5,11 +5,14 @@ import { createContext, Script } from "node:vm";
 import { getErrorCode } from "../../node/errors.ts";
 import { type Engine } from "./engine.ts";
 
-/** Only a `vm` script can be interrupted by a timeout, so the work is called from one. */
+/**
+ * `runInTime` calls its work from a `vm` script, because only such a script can be interrupted by a
+ * timeout.
+ */
 const scope = createContext();
 const script = new Script("work()");
 
-/** Below this RSS, a forced collection is not worth its cost. */
+/** Garbage collection is never forced below this RSS, because it would free too little memory. */
 const MIN_GC_THRESHOLD_BYTES = 200e6;
 
 /** RSS may grow by this factor between forced collections. */
@@ -37,7 +40,7 @@ export const engine: Engine = {
 
 /**
  * Forces a full collection once RSS passes the threshold. Bun rarely collects the old generation by
- * itself, which takes a five-minute run from 200 MB to over 300 MB.
+ * itself. Without this, a five-minute run needs over 300 MB instead of 200 MB.
  */
 function collectGarbage(): void {
   if (process.memoryUsage.rss() < gcThresholdBytes) return;

@@ -4,11 +4,14 @@
  */
 export interface Engine {
   /**
-   * Drains the microtask queue, either synchronously or by returning a promise. `clockReads` returns
-   * the number of times the clock has been read, for engines that must infer when the queue is empty.
+   * Drains the microtask queue, either synchronously or by returning a promise. `clockReads`
+   * returns the number of times that the clock has been read. An engine with no access to the queue
+   * assumes that it is empty once this number stops growing.
    */
   settle(clockReads: () => number): void | Promise<void>;
-  /** Runs `work`, aborting it after `timeoutMs` (10 s by default). Returns false if it was aborted. */
+  /**
+   * Runs `work`, aborting it after `timeoutMs` (10 s by default). Returns false if it was aborted.
+   */
   runInTime(work: () => void, timeoutMs?: number): boolean;
   /** Yields to the event loop, so that signals and output are handled during a long run. */
   eventLoopTurn(): Promise<void>;

@@ -4,7 +4,10 @@ import { excerpt, printable } from "../history/text.ts";
 import { type Clock } from "./time.ts";
 import { type Quirk } from "./wire.ts";
 
-/** The kinds of violations and warnings are public API: `simulate` returns them in its outcome. */
+/**
+ * The kind of a protocol violation. These names and those of the warnings are public API, because
+ * `simulate` returns them in its outcome.
+ */
 export type ViolationKind =
   /** Output that is not a valid message, or other misuse of stdio. */
   | "bad-line"
@@ -16,15 +19,21 @@ export type ViolationKind =
   | "late-answer"
   /** A message storm. */
   | "overload"
+  /** A node's callback did not return in time. */
   | "endless-loop"
+  /** A node exited without being killed by the harness. */
   | "early-exit"
+  /** A node's program could not be started. */
   | "no-start"
   /** No valid reply to `init` or `topology`, so the test cannot proceed. */
   | "no-answer"
   /** No node has ever sent a valid reply to one of the workload's request types. */
   | "unanswered";
 
-/** Calls that behave differently when a program runs inside the harness's process. */
+/**
+ * The kinds of warning about calls that behave differently when a node program runs inside the
+ * harness's process.
+ */
 export type ProgramWarningKind = "stdout-write" | "unsupported-call";
 
 type WarningKind =
@@ -39,16 +48,19 @@ type WarningKind =
 
 export interface Incident<Kind> {
   readonly kind: Kind;
-  /** Undefined if no single node is responsible. */
+  /** The node that caused the incident, or undefined if no single node is responsible. */
   readonly node: string | undefined;
   readonly timeMs: number;
-  /** For the user: the problem, how to fix it, and the offending line. */
+  /**
+   * The text shown to the user. It describes the problem and how to fix it, and quotes the
+   * offending line.
+   */
   readonly message: string;
 }
 
 export type Violation = Incident<ViolationKind>;
 
-/** The first warning of a kind, with the number of occurrences. */
+/** The first warning of its kind. `count` is the number of times that this kind occurred. */
 export interface Warning extends Incident<WarningKind> {
   count: number;
 }
@@ -65,7 +77,10 @@ export class Incidents {
   readonly #muted = new Set<string>();
   #isClosed = false;
 
-  /** `stop` is called when a violation ends the test. */
+  /**
+   * `stop` is called when a violation ends the test. In faithful mode (`isFaithful`), most
+   * violations only mute the node and the test continues, as in Maelstrom.
+   */
   constructor(clock: Clock, isFaithful: boolean, stop: StopTest) {
     this.#clock = clock;
     this.#isFaithful = isFaithful;
@@ -88,11 +103,13 @@ export class Incidents {
     this.#violations.push({ kind, node, timeMs: this.#clock.now(), message });
     const isMissingReply = kind === "no-answer" || kind === "unanswered";
     if (isMissingReply) {
-      // The violation already shows what arrived instead of the reply.
+      // These warnings would be redundant, because the violation's message already shows what
+      // arrived instead of the reply.
       this.#warnings.delete("unmatched-answer");
       this.#warnings.delete("malformed-answer");
     }
-    // These are fatal even in faithful mode. Maelstrom also aborts when a node does not come up.
+    // These violations end the test even in faithful mode. Maelstrom, too, aborts when a node does
+    // not come up.
     const isAlwaysFatal = isMissingReply || kind === "no-start" || kind === "endless-loop";
     if (this.#isFaithful && !isAlwaysFatal) return;
     this.#isClosed = true;

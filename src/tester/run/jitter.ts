@@ -1,4 +1,8 @@
-/** Scheduling delays of a real machine, simulated in virtual time. */
+/**
+ * Simulates the scheduling delays of a real machine in virtual time. "Network thread" refers to the
+ * thread that Maelstrom runs for each receiver, which sleeps until the next message is due and then
+ * delivers it.
+ */
 
 import { makeRandoms } from "./random.ts";
 
@@ -11,10 +15,13 @@ const DEQUEUE_MS = 0.02;
 /** Mean time to schedule a node and receive its reply. */
 const MEAN_SCHEDULING_MS = 0.4;
 
-/** CPU time per line of input. Maelstrom moves about 70,000 messages per second. */
+/**
+ * The CPU time to process one line of input. It is based on Maelstrom's throughput of about 70,000
+ * messages per second.
+ */
 const LINE_MS = 0.015;
 
-/** Matches the number of nodes per core when the means above were measured. */
+/** The number of nodes that share a simulated core. The means above were measured at this ratio. */
 const NODES_PER_CORE = 25;
 
 /** The delays that a machine adds on top of the configured network latency. */
@@ -40,15 +47,19 @@ export const NO_DELAYS: Delays = {
 };
 
 /**
- * Seeded delays that make a virtual run about as noisy as one with real processes. Each receiver and
- * each node has its own random stream.
+ * Seeded delays that make a virtual run about as noisy as one with real processes. Each receiver
+ * and each node has its own random stream.
  *
  * The constants come from `eddy test` journals of 25 processes on two cores (latency 100 ms, rate
- * 100). Delayed messages were delivered up to 1 ms early, because sleeps are truncated to whole
- * milliseconds, and late by 0.9 ms at p90 and 5 ms at p99. On an idle machine a node replied in
- * 0.5 ms at p50. When 24 nodes received a message in the same millisecond they replied one after
- * another, in 5 ms at p50 and 10 ms at p90. Hence the model: nodes share a core, and each time slice
- * costs about 0.4 ms.
+ * 100). In those journals:
+ *
+ * - Delayed messages were delivered up to 1 ms early, because sleeps are truncated to whole
+ *   milliseconds. They were 0.9 ms late at p90 and 5 ms late at p99.
+ * - On an idle machine, a node replied in 0.5 ms at p50.
+ * - When 24 nodes received a message in the same millisecond, they replied one after another, in
+ *   5 ms at p50 and 10 ms at p90.
+ *
+ * In the model, nodes therefore share a core, and each time slice takes about 0.4 ms.
  */
 export function makeJitter(seed: number, lineMs: number = LINE_MS): Delays {
   const randomFor = makeRandoms(seed);

@@ -1,6 +1,7 @@
 /**
  * Drives the workload: decides when each operation is invoked and on which worker, and records its
- * completion. Modelled on Jepsen's generator/interpreter.clj and Maelstrom's core.clj and client.clj.
+ * completion. Modelled on Jepsen's generator/interpreter.clj and Maelstrom's core.clj and
+ * client.clj.
  */
 
 import { type Client, type Clients, RequestError } from "./clients.ts";
@@ -24,10 +25,16 @@ import {
 /** Maelstrom's default client timeout. */
 const REQUEST_TIMEOUT_MS = 5000;
 
-/** The test stops after this many timeouts or malformed replies to a request type that has never worked. */
+/**
+ * The test stops after this many timeouts or malformed replies for one request type, unless some
+ * node has already replied properly to a request of that type.
+ */
 const MAX_INITIAL_FAILURES = 3;
 
-/** Timeouts do not stop the test this early, because nodes may be warming up or electing a leader. */
+/**
+ * Timeouts do not stop the test for this long after the load starts, because nodes may be warming
+ * up or electing a leader.
+ */
 const WARM_UP_MS = 2 * REQUEST_TIMEOUT_MS;
 
 interface LoadContext {
@@ -45,13 +52,17 @@ interface LoadContext {
 
 type Completion = Pick<Entry, "type" | "value" | "error" | "exception">;
 
-/** A scenario client. */
+/** A client that sends the requests of a scenario (a script of timed faults and requests). */
 interface Session {
   readonly node: string;
+  /** True if the scenario gave the client a name, so that later steps can use it again. */
   readonly isNamed: boolean;
-  /** Replaced after an indeterminate operation. */
+  /**
+   * The worker that invokes the session's operations. It is replaced after an indeterminate
+   * operation.
+   */
   worker?: Worker | undefined;
-  /** The last request that was queued, until it completes. */
+  /** Resolves when the most recently queued request completes. Undefined if the session is idle. */
   last?: Promise<void> | undefined;
 }
 
@@ -63,7 +74,10 @@ export class Load {
   readonly #timeoutMs: number;
   /** Request types that have received a valid reply or an error reply from any node. */
   readonly #handledTypes = new Set<string>();
-  /** Timeouts and malformed replies, per request type that is not in `#handledTypes`. */
+  /**
+   * The number of timeouts and malformed replies for each request type that is not in
+   * `#handledTypes`.
+   */
   readonly #failureCounts = new Map<string, number>();
   /** The scenario's named clients, keyed by node and name. */
   readonly #sessions = new Map<string, Session>();
@@ -82,7 +96,9 @@ export class Load {
     this.#timeoutMs = workload.timeoutMs?.(options.latencyMs) ?? REQUEST_TIMEOUT_MS;
   }
 
-  /** The achieved rate against the target. Undefined before the load starts, or if the rate is 0. */
+  /**
+   * The achieved rate against the target. Undefined before the load starts, or if the rate is 0.
+   */
   get pace(): Pace | undefined {
     return this.#schedule?.pace;
   }
@@ -93,8 +109,9 @@ export class Load {
   }
 
   /**
-   * Dispatches operations and faults until the time limit, and resolves when all have completed. Every
-   * completion wakes the loop, since it may free a worker for an operation that is still due in time.
+   * Dispatches operations and faults until the time limit, and resolves when all have completed.
+   * The loop wakes whenever an operation completes, because the freed worker may be able to start
+   * another operation before the time limit.
    */
   async run(nemesis: Nemesis): Promise<void> {
     const { clock, options, onError } = this.#context;
@@ -120,10 +137,11 @@ export class Load {
         schedule.advance(nowMs);
       } else {
         this.#workers.advance();
-        nemesis.turn().then(() => this.#wake?.(), onError);
+        nemesis.step().then(() => this.#wake?.(), onError);
       }
     }
-    // With no operations the loop can finish early, but the load phase still lasts the full time limit.
+    // With no operations the loop can finish early, but the load phase still lasts the full time
+    // limit.
     if (rate === 0) await sleepUntil(clock, endMs);
   }
 
@@ -146,8 +164,8 @@ export class Load {
   }
 
   /**
-   * Sends a scenario's request outside the schedule. Requests to one node with the same `client` name
-   * run one after another. Without a name, the request gets a fresh client and process number.
+   * Sends a scenario's request outside the schedule. Requests to one node with the same `client`
+   * name run one after another. Without a name, the request gets a fresh client and process number.
    */
   async sendScenarioRequest(node: string, body: PacketContent, client?: string): Promise<void> {
     if (client === undefined) return this.#sendInSession({ node, isNamed: false }, body);
@@ -163,14 +181,19 @@ export class Load {
     if (session.last === done) session.last = undefined;
   }
 
-  /** A request that is not part of the workload cannot be checked, so its reply is not awaited. */
+  /**
+   * Sends one request of a session. If the request is not one of the workload's, its reply cannot
+   * be checked, so this function does not wait for it.
+   */
   async #sendInSession(session: Session, body: PacketContent): Promise<void> {
     const { clients, options, workload, record } = this.#context;
     const { node, isNamed } = session;
     const { nodes, rate } = options;
     const process = scenarioProcess(this.#scenarioProcessCount, nodes.indexOf(node), nodes.length);
     const worker = session.worker ?? makeWorker(process, node);
-    // A dedicated client must not affect the operations that a seed generates.
+    // Passing a request to the generator can change its state. An unnamed client's request must not
+    // change the operations that a seed generates, so it bypasses the generator, unless the rate is
+    // 0 and the load generates nothing.
     const generator = isNamed || rate === 0 ? this.#generator : undefined;
     const invocation = generator?.invocationFor?.(body, worker) ?? workload.invocationFor?.(body);
     if (invocation === undefined) {
@@ -184,7 +207,8 @@ export class Load {
     await this.#invoke(worker, invocation, false);
     const isRetired = worker.process !== worker.index;
     if (isRetired) session.worker = undefined;
-    // A session's client stays connected, as a worker's does, so that a late reply is harmless.
+    // A named session keeps its client connected, as a worker does, so that a late reply is
+    // harmless.
     if (!isNamed) worker.client?.close();
   }
 
@@ -231,7 +255,10 @@ export class Load {
     this.#wake?.();
   }
 
-  /** Maps errors to `:fail` or `:info` as Maelstrom's `with-errors` and Jepsen's exception handling do. */
+  /**
+   * Maps errors to `:fail` or `:info` as Maelstrom's `with-errors` and Jepsen's exception handling
+   * do.
+   */
   async #perform({ value, failsOn, perform }: Invocation, client: Client): Promise<Completion> {
     try {
       const result = await perform(async (body, schema = {}) => {
@@ -274,7 +301,7 @@ export interface Worker extends Caller {
   isFree: boolean;
   /** Opened on the worker's first operation. */
   client: Client | undefined;
-  /** Set after an indeterminate operation. */
+  /** True if `client` must be replaced, because its last operation was indeterminate. */
   needsNewClient: boolean;
 }
 
@@ -282,7 +309,10 @@ function makeWorker(index: number, node: string): Worker {
   return { index, node, process: index, isFree: true, client: undefined, needsNewClient: false };
 }
 
-/** The worker pool, with Jepsen's round-robin rule (`next-thread-index` in jepsen.generator.context). */
+/**
+ * The worker pool, with Jepsen's round-robin rule (`next-thread-index` in
+ * jepsen.generator.context).
+ */
 export class Workers {
   readonly all: readonly Worker[];
   #cursor = 0;
@@ -311,8 +341,9 @@ export class Workers {
   }
 
   /**
-   * Moves the cursor. Call on every dispatch, to a worker or to the nemesis. The cycle has an extra
-   * slot for the nemesis, which falls through to worker 0, so that worker is chosen twice per cycle.
+   * Moves the cursor. Call this on every dispatch, whether to a worker or to the nemesis. The
+   * cursor has one position for each worker and an extra one for the nemesis. At that extra
+   * position `next` wraps around to worker 0, so worker 0 is chosen twice per cycle.
    */
   advance(): void {
     this.#cursor = (this.#cursor + 1) % (this.all.length + 1);

@@ -9,7 +9,10 @@ import { type Clock } from "./time.ts";
 
 /** An exception that one or more nodes logged. Member names are part of the stored format. */
 export interface LoggedException {
-  /** The first node's message, truncated and escaped. The other nodes' messages may contain other numbers. */
+  /**
+   * The exception's message as the first of `nodes` logged it, truncated and escaped. The messages
+   * of the other nodes differ at most in the numbers that they contain.
+   */
   readonly reason: string;
   readonly nodes: readonly string[];
   /** When it was first logged, on the test's clock. */
@@ -21,9 +24,13 @@ interface Occurrence {
   readonly timeMs: number;
 }
 
+/** The most distinct exceptions that are reported. */
 const MAX_EXCEPTIONS = 3;
 
-/** Keeps one exception per node: the first that is known to be uncaught, or else the first. */
+/**
+ * Scans the nodes' logs and keeps one exception per node. This is the node's first uncaught
+ * exception or, if none is known to be uncaught, its first exception.
+ */
 export class ExceptionCollector {
   readonly #clock: Pick<Clock, "now">;
   readonly #scanners = new Map<string, StackTraceScanner>();
@@ -43,8 +50,9 @@ export class ExceptionCollector {
   }
 
   /**
-   * Groups the nodes by exception, with uncaught ones first and then in order of time. Omits the
-   * exceptions of `crashedNodes`, whose logs are quoted with the crash.
+   * Returns the distinct exceptions, each with the nodes that logged it. Uncaught exceptions come
+   * first, and otherwise they are in order of time. An exception that one of `crashedNodes` logged
+   * is omitted, because the report of the crash already quotes that node's log.
    */
   list(crashedNodes: readonly (string | undefined)[] = []): LoggedException[] {
     const occurrences = [...this.#occurrences]
@@ -52,7 +60,8 @@ export class ExceptionCollector {
       .toSorted(
         (a, b) => Number(b.trace.isUncaught) - Number(a.trace.isUncaught) || a.timeMs - b.timeMs,
       );
-    // The same bug reports different ids, indices and addresses on each node.
+    // Ignore numbers when grouping, because the same bug reports different ids, indices and
+    // addresses on each node.
     const groups = Map.groupBy(occurrences, ({ trace }) => trace.reason.replaceAll(NUMBER, "0"));
     return [...groups.values()]
       .filter((group) => !group.some(({ node }) => crashedNodes.includes(node)))
@@ -80,8 +89,9 @@ const NUMBER = /0x[\da-f]+|\d+/giu;
 const NUMERIC: Intl.CollatorOptions = { numeric: true };
 
 /**
- * Example: "n0 and n1 logged an exception and kept running (node-logs/n0.log): KeyError: 'x'".
- * `logDir` is the directory of the nodes' logs, by default relative to the run directory.
+ * Describes an exception in one sentence, such as "n0 and n1 logged an exception and kept running
+ * (node-logs/n0.log): KeyError: 'x'". `logDir` is the directory of the nodes' logs. Its default is
+ * relative to the run directory.
  */
 export function describeException(
   { reason, nodes }: LoggedException,

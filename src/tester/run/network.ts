@@ -1,7 +1,7 @@
 /**
- * A simulated network, modelled on Maelstrom's net.clj. Every endpoint has one inbox. Messages between
- * servers are subject to latency and faults. Messages to or from a client are not, but they wait in
- * the same inboxes.
+ * A simulated network, modelled on Maelstrom's net.clj. Every endpoint has one inbox. Messages
+ * between servers are subject to latency and faults. Messages to or from a client are not, but they
+ * wait in the same inboxes.
  */
 
 import { isClient } from "../../node/message.ts";
@@ -37,14 +37,17 @@ export interface FaultEffect {
   readonly duplicateProbability?: number;
   /** Limits loss and duplication to one directed link, such as `n1>n2`. */
   readonly link?: string;
-  /** Limits loss and duplication to matching packets. Called for every candidate, so it may count them. */
+  /**
+   * Limits loss and duplication to matching packets. It is called for every packet that the fault
+   * could affect, so it can count packets.
+   */
   readonly filter?: (packet: Packet) => boolean;
   /** Called each time this fault loses or duplicates a message. */
   readonly onHit?: () => void;
 }
 
 export interface NetworkOptions {
-  /** Determines every random choice. An integer from 0 to 2^53 − 1. */
+  /** The seed for every random choice. It is an integer from 0 to 2^53 − 1. */
   readonly seed: number;
   /** Mean one-way latency between servers. */
   readonly latencyMs: number;
@@ -80,7 +83,10 @@ interface QueuedPacket extends Scheduled {
   readonly packet: Packet;
 }
 
-/** A receiver's queue. Maelstrom serves each with a thread (net.clj `recv!`, process.clj `stdin-thread`). */
+/**
+ * A receiver's queue of incoming messages. In Maelstrom, each queue is served by its own thread
+ * (`recv!` in net.clj and `stdin-thread` in process.clj).
+ */
 interface Inbox {
   readonly deliver: (packet: Packet) => void;
   readonly queue: TimeQueue<QueuedPacket>;
@@ -218,7 +224,8 @@ export class Network {
     for (const [name, fault] of this.#faults) {
       const probability = fault[effect] ?? 0;
       if (probability === 0 || (fault.link ?? link) !== link) continue;
-      // Keep going after a hit: every filter must see the packet, because it may be counting.
+      // Call the filter even if an earlier fault has already hit the packet, because the filter may
+      // be counting packets.
       const matches = fault.filter?.(packet) ?? true;
       if (isHit || !matches || !this.#randomFor(`${name} ${link}`).chance(probability)) continue;
       fault.onHit?.();
@@ -227,7 +234,10 @@ export class Network {
     return isHit;
   }
 
-  /** Packets that are due at the same time are delivered in send order. */
+  /**
+   * Queues a packet for delivery at `dueMs`. Packets that are due at the same time are delivered in
+   * the order in which they were sent.
+   */
   #enqueue(inbox: Inbox, packet: Packet, dueMs: number): void {
     if (inbox.isClosed) {
       this.#drop(packet);
@@ -238,8 +248,8 @@ export class Network {
   }
 
   /**
-   * Mimics Maelstrom's receiver thread, which dequeues the earliest message, sleeps until it is due,
-   * delivers it, and only then dequeues the next. This has two consequences:
+   * Mimics Maelstrom's receiver thread, which dequeues the earliest message, sleeps until it is
+   * due, delivers it, and only then dequeues the next. This has two consequences:
    *
    * - Head-of-line blocking: a message that arrives during the sleep waits, even if it is due sooner.
    * - Partitions apply when a message is dequeued, which may be long before it is due.
@@ -253,7 +263,7 @@ export class Network {
         continue;
       }
       const nowMs = this.#clock.now();
-      // Java's Thread.sleep takes whole milliseconds.
+      // Round down, as Maelstrom does, because Java's Thread.sleep takes whole milliseconds.
       const sleepMs = Math.floor(dueMs - nowMs - this.#delays.dequeueMs);
       if (sleepMs <= 0) {
         this.#deliver(inbox, packet);

@@ -14,7 +14,9 @@ export interface RunOptions extends OperationOptions, NetworkOptions, FaultOptio
   readonly recoverySeconds: number;
   /** Time allowed for a node to reply to `init`. */
   readonly initTimeoutSeconds: number;
-  /** Operations per second across the cluster. 0 disables the load. */
+  /**
+   * The target number of operations per second across the cluster. A rate of 0 disables the load.
+   */
   readonly rate: number;
   /** Number of workers. Worker i sends to node i mod n, one request at a time. */
   readonly concurrency: number;

@@ -1,6 +1,8 @@
 /**
  * Validates every line that a node writes before it enters the network. The rules are Maelstrom's
- * (process.clj, and `validate-msg` in net.clj), but problems that it passes over silently are reported.
+ * (process.clj, and `validate-msg` in net.clj), but this validator also reports problems that
+ * Maelstrom silently ignores. A node that breaks a rule is muted, which means that its further
+ * output is ignored.
  */
 
 import { isClient } from "../../node/message.ts";
@@ -30,10 +32,10 @@ interface ValidatorContext {
   readonly detectStorm: () => boolean;
 }
 
-/** The start of a message anywhere but at the start of the line. */
+/** Matches the start of a message in the middle of a line. */
 const EMBEDDED_MESSAGE = /(?!^)\{\s*"(?:src|dest|body)"\s*:/u;
 
-/** Characters to show before an embedded message. */
+/** The number of characters to quote before a message that starts in the middle of a line. */
 const CONTEXT_LENGTH = 40;
 
 const LOOKS_LIKE_MESSAGE = /^\s*\{.*"body"/u;
@@ -53,7 +55,10 @@ export class OutputValidator implements NodeObserver {
     this.#parse = makeMessageParser(context.readKey);
   }
 
-  /** A restart unmutes the node, because Maelstrom starts a new reader thread for each process. */
+  /**
+   * Called when a node starts or restarts. A restart unmutes the node, as it does in Maelstrom,
+   * which starts a new reader thread for each process.
+   */
   onStart(name: string): void {
     this.#context.incidents.unmute(name);
     this.#startCounts.set(name, (this.#startCounts.get(name) ?? 0) + 1);
@@ -156,7 +161,8 @@ export class OutputValidator implements NodeObserver {
 
   /** If an invalid line was caused by unsynchronised writes, returns the output that shows it. */
   #findInterleaving(name: string, line: string): string | undefined {
-    // Python's print writes the newline separately, so two threads can produce "AB\n" and then "\n".
+    // Python's print writes the newline separately from the text. Two threads can therefore produce
+    // one line with both messages, followed by an empty line.
     if (line === "") return this.#joinedLines.get(name);
     const start = line.search(EMBEDDED_MESSAGE);
     return start < 0 ? undefined : line.slice(Math.max(0, start - CONTEXT_LENGTH));

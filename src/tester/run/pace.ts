@@ -1,8 +1,8 @@
 /**
  * Schedules operations at the target rate, and measures how far the load falls behind it.
  *
- * The load is closed-loop, as with Jepsen's `stagger`: an operation that cannot start on time delays
- * all later ones, so slow nodes or a slow harness lower the achieved rate.
+ * The load is closed-loop, as with Jepsen's `stagger`: an operation that cannot start on time
+ * delays all later ones, so slow nodes or a slow harness lower the achieved rate.
  */
 
 import { ednMap, type EdnMap, singleFloat } from "../history/edn.ts";
@@ -10,7 +10,10 @@ import { type Operation } from "../history/history.ts";
 import { type RunOptions } from "./options.ts";
 import { type Random } from "./random.ts";
 
-/** Lateness up to this is ordinary timer inaccuracy, and does not delay later operations. */
+/**
+ * An operation that starts at most this late does not delay later ones. Such a delay is ordinary
+ * timer inaccuracy.
+ */
 const TIMER_SLACK_MS = 10;
 
 /** Warn if the achieved rate is below this fraction of the target. */
@@ -24,7 +27,10 @@ export interface Pace {
   readonly reachedRate: number;
   /** The fraction of time during which an operation was due but every worker was busy. */
   readonly busyFraction: number;
-  /** The fraction of time during which an operation was due and a worker free, but the harness lagged. */
+  /**
+   * The fraction of time during which an operation was due and a worker free, but the harness
+   * lagged.
+   */
   readonly lateFraction: number;
 }
 
@@ -54,7 +60,7 @@ export class LoadSchedule {
     return this.#nextMs;
   }
 
-  /** Undefined if the rate or the duration is 0. */
+  /** The pace over the whole load, or undefined if the rate or the duration is 0. */
   get pace(): Pace | undefined {
     const durationMs = this.#endMs - this.#startMs;
     if (this.#rate === 0 || durationMs === 0) return undefined;
@@ -66,7 +72,10 @@ export class LoadSchedule {
     };
   }
 
-  /** Postpones an operation that fell due while all workers were busy until one becomes free. */
+  /**
+   * Tells the schedule whether any worker is free. If an operation fell due while all workers were
+   * busy, it is postponed to the time at which a worker becomes free.
+   */
   updateWorkers(hasFreeWorker: boolean, nowMs: number): void {
     const becameFree = hasFreeWorker && !this.#hadFreeWorker;
     this.#hadFreeWorker = hasFreeWorker;
@@ -81,6 +90,7 @@ export class LoadSchedule {
       this.#lateMs += nowMs - this.#nextMs;
       this.#nextMs = nowMs;
     }
+    // 2000 / rate is twice the mean interval, in milliseconds.
     this.#nextMs += (this.#random.float() * 2000) / this.#rate;
     this.#operationCount++;
   }
@@ -90,9 +100,10 @@ export class LoadSchedule {
 export type LoadTarget = Pick<RunOptions, "rate" | "timeLimitSeconds" | "concurrency">;
 
 /**
- * Estimates the pace from a history alone, such as one recorded by Maelstrom. Where the gap between two
- * invocations exceeds the longest scheduled interval, the excess is attributed to the nodes if all
- * workers were busy, and to the harness otherwise.
+ * Estimates the pace from a history alone, such as one recorded by Maelstrom. The schedule never
+ * leaves more than twice the mean interval between two invocations, so any time beyond that is a
+ * delay. The delay is attributed to the nodes if all workers were busy, and to the harness
+ * otherwise.
  */
 export function estimatePace(history: readonly Operation[], target: LoadTarget): Pace | undefined {
   const { rate, timeLimitSeconds, concurrency } = target;
@@ -131,8 +142,9 @@ export function estimatePace(history: readonly Operation[], target: LoadTarget):
 }
 
 /**
- * Explains why the load missed its target rate, or returns undefined if it kept up. A short run can fall
- * below the target by chance, so the shortfall counts only if delays account for at least half of it.
+ * Explains why the load missed its target rate, or returns undefined if it kept up. A short run can
+ * fall below the target by chance, so the shortfall counts only if delays account for at least half
+ * of it.
  */
 export function describeLag(pace: Pace): string | undefined {
   const { askedRate, reachedRate, busyFraction, lateFraction } = pace;
@@ -142,6 +154,7 @@ export function describeLag(pace: Pace): string | undefined {
   const sentences = [
     `The test reached only ${formatRate(reachedRate)} operations per second (target ${askedRate}).`,
   ];
+  // Mention each cause unless it is less than a quarter as large as the other.
   if (busyFraction >= lateFraction / 4) {
     sentences.push(
       `All clients were waiting for replies ${formatPercent(busyFraction)} of the time: either the nodes ` +

@@ -1,4 +1,7 @@
-/** Live output during a test: the requested operation and network logs, and a status line on a terminal. */
+/**
+ * Live output during a test. It logs operations and messages if the user asked for that, and shows
+ * a status line on a terminal.
+ */
 
 import { extractFaults } from "./faults/fault-records.ts";
 import { isClientOperation, toTextLine, type Operation } from "../history/history.ts";

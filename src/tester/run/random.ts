@@ -4,12 +4,14 @@
  * latencies regardless of what the nodes do.
  */
 
-/** The number of outputs that PractRand discards after seeding sfc32. */
+/** The number of outputs to discard after seeding. PractRand's sfc32 discards the same number. */
 const WARM_UP_ROUNDS = 12;
 
 const TWO_POW_32 = 0x1_0000_0000;
 
-/** Chris Doty-Humphrey's sfc32 ("small fast chaotic"; PractRand, RNG/sfc.h), with 128 bits of state. */
+/**
+ * Chris Doty-Humphrey's sfc32 ("small fast chaotic"; PractRand, RNG/sfc.h), with 128 bits of state.
+ */
 export class Random {
   #a: number;
   #b: number;

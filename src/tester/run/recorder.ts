@@ -12,7 +12,10 @@ export class Recorder {
   readonly operations: Operation[] = [];
   /** The clock time at which the history starts. Timestamps are relative to it. */
   originMs = 0;
-  /** The number of add operations invoked so far or, if the workload is not a set, of all operations. */
+  /**
+   * The number of add operations invoked so far. In a workload that does not add values to a set,
+   * every operation counts.
+   */
   addCount = 0;
   readonly #clock: Clock;
   readonly #adds: RunnableWorkload["adds"];
@@ -29,7 +32,10 @@ export class Recorder {
     this.originMs = this.#clock.now();
   }
 
-  /** `node` is the client's node. To save memory, a set read is stored as a delta. */
+  /**
+   * Appends an entry to the history. For a client's entry, `node` is the node that the client is
+   * connected to. To save memory, a read of a set is stored as its difference from an earlier read.
+   */
   record(entry: Entry, node?: string): void {
     const timeNs = Math.round((this.#clock.now() - this.originMs) * 1e6);
     const operation = { index: this.operations.length, timeNs, ...entry };
@@ -42,6 +48,9 @@ export class Recorder {
 }
 
 export interface OperationObserver {
-  /** Called for each history entry, with its full value and in the compact form that is stored. */
+  /**
+   * Called for each history entry. `operation` has the full value, and `stored` is the compact form
+   * that the history keeps.
+   */
   operation?(operation: Operation, stored: Operation): void;
 }

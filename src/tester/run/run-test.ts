@@ -1,7 +1,7 @@
 /**
  * Runs one test from start to finish: setup, load with faults, recovery, final reads. Modelled on
- * jepsen.core and Maelstrom's core.clj. Real and virtual runs share this code, and differ only in the
- * clock and the cluster.
+ * jepsen.core and Maelstrom's core.clj. Real and virtual runs share this code, and differ only in
+ * the clock and the cluster.
  */
 
 import { type FaultCounts, type NetCounts, Network, type NetworkObserver } from "./network.ts";
@@ -41,21 +41,32 @@ export interface Environment {
   readonly observer?: RunObserver | undefined;
   /** Simulated scheduling delays, for virtual time only. */
   readonly delays?: Delays;
-  /** Excess messages that count as a storm. Infinity disables detection, as for eddy's `storm` strategy. */
+  /**
+   * The number of server messages beyond the expected budget that counts as a message storm.
+   * Infinity disables detection, so that a deliberate storm (the `storm` strategy) can run.
+   */
   readonly stormMessages?: number | undefined;
   /** Aborts the test. */
   readonly signal?: AbortSignal | undefined;
 }
 
 export interface Outcome extends ServiceUse {
-  /** "unanswered" means that no node ever replied validly to one of the workload's request types. */
+  /**
+   * How the test ended. "unanswered" means that no node ever sent a valid reply to one of the
+   * workload's request types.
+   */
   readonly end: "complete" | "violation" | "unanswered" | "aborted";
   readonly history: readonly Operation[];
-  /** The clock time at which the history starts. Its timestamps are relative to this; others are not. */
+  /**
+   * The clock time at which the history starts. Timestamps in `history` are relative to this time.
+   * All other times in the outcome are clock times.
+   */
   readonly originMs: number;
   readonly net: NetCounts;
   readonly faultCounts: FaultCounts;
-  /** Undefined if the rate was 0 or the load never started. */
+  /**
+   * The achieved rate of operations. Undefined if the target rate was 0 or the load never started.
+   */
   readonly pace: Pace | undefined;
   readonly violations: readonly Violation[];
   readonly warnings: readonly Readonly<Warning>[];
@@ -65,7 +76,10 @@ export interface Outcome extends ServiceUse {
   readonly durationMs: number;
 }
 
-/** Node misbehaviour is reported in the outcome. The promise rejects only if the harness itself fails. */
+/**
+ * Runs a test. A node's misbehaviour is reported in the outcome, and the promise rejects only if
+ * the harness itself fails.
+ */
 export async function runTest(
   workload: RunnableWorkload,
   options: RunOptions,
@@ -80,7 +94,8 @@ export async function runTest(
   const network = new Network(clock, options, observer.network, delays);
   const clients = new Clients({ clock, network, incidents });
   const detectStorm = makeStormDetector(clock, stormMessages, () => {
-    // Count a few extra values, so that the budget is not zero before the first add.
+    // One round of flooding sends every value over every link. Count a few extra values, so that
+    // the storm detector's message budget is not zero before the first value is added.
     return network.linkCount * (history.addCount + 4);
   });
   const exceptions = new ExceptionCollector(clock);
@@ -112,7 +127,7 @@ export async function runTest(
     options,
     record: (f, value) => history.record({ type: "info", process: "nemesis", f, value }),
     ask: (node, body, client) => load.sendScenarioRequest(node, body, client),
-    failed: stop.reject,
+    onError: stop.reject,
   };
   const scenario = new ScenarioPlayer(faultContext, adds);
 
@@ -171,7 +186,10 @@ export async function runTest(
   }
 }
 
-/** If an invalid line ended the test, appends the output that followed it, which may reveal its source. */
+/**
+ * If an invalid line ended the test, appends the output that followed it, which may reveal its
+ * source.
+ */
 async function withIgnoredOutput(
   violations: readonly Violation[],
   cluster: Cluster,

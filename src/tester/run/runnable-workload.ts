@@ -1,11 +1,15 @@
-/** The interface between a run and a workload: the operations to invoke and the requests they send. */
+/**
+ * The interface between a run and a workload: the operations to invoke and the requests they send.
+ */
 
 import { type Edn, type EdnEntry } from "../history/edn.ts";
 import { type ReplySchema } from "./clients.ts";
 import { type PacketContent } from "./network.ts";
 import { type Random } from "./random.ts";
 
-/** Sends a request to the worker's node. Rejects with a `RequestError` unless a valid reply arrives. */
+/**
+ * Sends a request to the worker's node. Rejects with a `RequestError` unless a valid reply arrives.
+ */
 export type SendRequest = (body: PacketContent, schema?: ReplySchema) => Promise<PacketContent>;
 
 /** A client operation. It usually sends one request; in `kafka` it may send two. */
@@ -16,8 +20,8 @@ export interface Invocation {
   /** Additional fields for its history entries. */
   readonly extraEntries?: readonly EdnEntry[];
   /**
-   * The errors that complete the operation as `:fail`; any other leaves it indeterminate. A read has
-   * no side effects, so it can fail even on a timeout.
+   * The errors that complete the operation as `:fail`. Any other error leaves it indeterminate
+   * (`:info`). A read has no side effects, so it can be recorded as failed even after a timeout.
    */
   readonly failsOn: "errors and timeouts" | "definite errors" | "nothing";
   /** Resolves to the value of the completed operation, or rejects with the error from `send`. */
@@ -33,7 +37,10 @@ export interface Caller {
   readonly process: number;
 }
 
-/** Log and transaction workloads use `keyCount` keys at a time, and retire each after `maxWritesPerKey`. */
+/**
+ * Options for the log and transaction workloads. They use `keyCount` keys at a time, and replace a
+ * key after `maxWritesPerKey` writes to it.
+ */
 export interface KeyOptions {
   readonly keyCount: number;
   readonly maxWritesPerKey: number;
@@ -54,23 +61,27 @@ export interface Generator {
   /** Called when one of this worker's operations completes as indeterminate. */
   onIndeterminate?(caller: Caller): void;
   /**
-   * Called after the recovery period. Returns the worker's next final operation, a time at which to
-   * call again, or undefined when the worker is done. If omitted, the test ends with the load.
+   * Generates the final operations, after the recovery period. Returns the worker's next operation,
+   * or a time at which to call this method again, or undefined when the worker is done. If a
+   * generator does not have this method, the test ends when the load ends.
    */
   final?(caller: Caller, nowMs: number): Invocation | number | undefined;
 }
 
-/** A generator that also takes part in a scenario's requests. */
+/** A generator that can also turn a scenario's scripted requests into operations. */
 export interface ScenarioGenerator extends Generator {
   /**
-   * Like `RunnableWorkload.invocationFor`, for operations that depend on the caller's earlier ones or
-   * that the final phase must know about. Takes precedence if it returns an operation.
+   * Returns the operation that sends this request, like `RunnableWorkload.invocationFor`. Implement
+   * it here for operations that depend on the caller's earlier operations, or that the final phase
+   * must know about. If it returns undefined, the workload's method is used.
    */
   invocationFor?(body: PacketContent, caller: Caller): Invocation | undefined;
 }
 
 export interface RunnableWorkload {
-  /** For set workloads: the request type (and `:f`) that adds a value, and the key that holds it. */
+  /**
+   * For set workloads: the request type (and `:f`) that adds a value, and the key that holds it.
+   */
   readonly adds?: { readonly f: string; readonly key: string };
   /** Returns the operation that sends this request, or undefined if the workload has none. */
   invocationFor?(body: PacketContent): Invocation | undefined;

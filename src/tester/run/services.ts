@@ -31,7 +31,10 @@ export const SERVICES: Readonly<Record<ServiceName, (randomInt: RandomInt) => Se
   "lin-tso": timestamps,
 };
 
-/** A linearizable key-value store. */
+/**
+ * A linearizable key-value store. With `isLww`, it serves as one replica of lww-kv, whose `cas`
+ * differs slightly.
+ */
 function linearizable(isLww = false): Service {
   const values = new Map<Key, unknown>();
   return (_source, request) => {
@@ -42,26 +45,35 @@ function linearizable(isLww = false): Service {
   };
 }
 
-/** Past states that are retained. The buffer in service.clj holds 32, including the newest. */
+/**
+ * The number of past states that seq-kv retains. The buffer in Maelstrom's service.clj holds 32
+ * states, but that includes the newest.
+ */
 const MAX_OLD_STATES = 31;
 
 /**
- * A sequentially consistent store. A request runs against any of the last 32 states, but never an older
- * one than its node has already seen. If it would change that state, it is applied to the newest state
- * instead. A write or cas that is a no-op in the older state succeeds regardless of the newest one.
+ * A sequentially consistent store. A request runs against a random one of the last 32 states, but
+ * never against a state older than one that its node has already seen.
+ *
+ * If the request would change the chosen state, it is applied to the newest state instead. A write
+ * or cas that leaves the chosen state unchanged succeeds without being applied to the newest state.
  */
 function sequential(randomInt: RandomInt): Service {
   /** The newest state. States are numbered from 0. */
   const values = new Map<Key, unknown>();
   let newest = 0;
-  /** An undo log with one entry per retained state. `key` is undefined if nothing changed. */
+  /**
+   * An undo log with one entry per retained state. `key` is undefined if the request that created
+   * the next state changed nothing.
+   */
   const changes: { readonly key: Key | undefined; readonly before: unknown }[] = [];
   /** The last state that each node has seen. */
   const seen = new Map<string, number>();
   return (source, request) => {
     const key = toKey(request["key"] ?? null);
     const oldest = newest - changes.length;
-    // In Maelstrom, by contrast, a node that has been idle for 32 states can go back to an older one.
+    // Never go back before the last state that this node has seen. Maelstrom differs here: if that
+    // state is no longer among the last 32, it may serve an older one.
     const first = Math.max(seen.get(source) ?? 0, oldest);
     const state = first + randomInt(newest - first + 1);
     const missed = changes.slice(state - oldest).filter((change) => change.key === key);
@@ -83,8 +95,8 @@ function sequential(randomInt: RandomInt): Service {
 }
 
 /**
- * Two replicas, chosen at random for each request. They never converge, because Maelstrom computes
- * their merge but discards the result.
+ * A last-write-wins store with two replicas. Each request goes to a random replica. The replicas
+ * never converge, because Maelstrom computes their merged state but then discards it.
  */
 function lastWriteWins(randomInt: RandomInt): Service {
   const replicas = [linearizable(true), linearizable(true)];
@@ -115,15 +127,22 @@ export interface CasCount {
   readonly failedCount: number;
 }
 
-/** Live statistics on the nodes' use of the services. */
+/** Statistics on the nodes' use of the services. They are updated as the test runs. */
 export interface ServiceUse {
-  /** Each node's latest read of each key, if it was stale. At most the last three per node. */
+  /**
+   * The stale reads that were a node's latest read of their key. Only the last three for each node
+   * are listed.
+   */
   readonly staleReads: readonly StaleRead[];
   readonly casCounts: readonly CasCount[];
+  /** Lost updates, in which a node overwrote another node's write without having read it. */
   readonly overwrites: readonly Overwrite[];
 }
 
-/** A node may use thousands of keys, and only its latest reads can explain a final result. */
+/**
+ * The most stale reads that are reported per node. A node may use thousands of keys, but only its
+ * latest reads can explain a final result.
+ */
 const MAX_STALE_READS_PER_NODE = 3;
 
 /** Connects each service to the network under its own name. */
@@ -185,9 +204,10 @@ interface StoreReply extends ServiceReply {
  * Applies a request to a key's current value, which is undefined if the key does not exist. Follows
  * PersistentKV and LWWKV in Maelstrom's service.clj.
  *
- * Keys and values are arbitrary JSON with Clojure's equality: 1 differs from 1.0, and key order is
- * irrelevant. Floats and large integers are raw JSON (`withExactNumbers`) and round-trip unchanged. In
- * LWWKV, cas never creates a key, and the error text is formatted differently.
+ * Keys and values are arbitrary JSON, and are compared as in Clojure: 1 differs from 1.0, and the
+ * order of an object's keys is irrelevant. Floats and large integers arrive as raw JSON (see
+ * `withExactNumbers`) and are returned unchanged. With `isLww`, cas never creates a key, and its
+ * error text is formatted differently.
  */
 function applyRequest(
   current: unknown,
@@ -236,7 +256,10 @@ function str(value: unknown): string {
   return typeof value === "string" ? value : value === null ? "" : prStr(value);
 }
 
-/** Map keys stay strings, as they do when Maelstrom parses values nested in a body. */
+/**
+ * Converts a JSON value to its Clojure equivalent. Map keys stay strings, as they do when Maelstrom
+ * parses values nested in a body.
+ */
 function toClojure(value: unknown): Edn {
   if (Array.isArray(value)) return value.map(toClojure);
   if (isObject(value) && !JSON.isRawJSON(value)) {

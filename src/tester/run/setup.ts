@@ -1,7 +1,7 @@
 /**
  * Starts and controls the nodes, following Maelstrom's db.clj and broadcast.clj. Nodes join the
- * network one at a time in random order, and each must reply to `init` within 10 s by default. Once all
- * have replied, they receive the topology concurrently and must reply within 5 s.
+ * network one at a time in random order, and each must reply to `init` within 10 s by default. Once
+ * all have replied, they receive the topology concurrently and must reply within 5 s.
  */
 
 import { grid, line, total, tree, type Topology } from "../../node/topology.ts";
@@ -21,7 +21,9 @@ const INIT_OK: ReplySchema = { isOpen: true };
 
 const TOPOLOGY_TIMEOUT_MS = 5000;
 
-/** The delay between starting one node and the next: roughly the time it takes to spawn a process. */
+/**
+ * The delay between starting one node and the next: roughly the time it takes to spawn a process.
+ */
 const START_INTERVAL_MS = 1;
 
 interface SetupContext {
@@ -37,7 +39,10 @@ interface SetupContext {
 interface Setup extends NodeControl {
   /** Starts all nodes, and resolves when each has replied to `init`. */
   start(): Promise<void>;
-  /** Opens one client per node, as Jepsen does for every workload, and sends the topology if it has one. */
+  /**
+   * Opens one client per node, as Jepsen does for every workload. If `hasTopology` is true, each
+   * client then sends its node the topology.
+   */
   sendTopology(hasTopology: boolean): Promise<void>;
   /** Stops the test, reporting the reply that the client expected and what it got instead. */
   giveUp(client: Client, error: RequestError, kind?: "no-answer" | "unanswered"): void;
@@ -46,7 +51,10 @@ interface Setup extends NodeControl {
 export function makeSetup(context: SetupContext): Setup {
   const { clock, network, clients, cluster, validator, incidents, options } = context;
   const random = new Random(options.seed, "setup");
-  /** While a node is starting, its state is the client that is waiting for `init_ok`. */
+  /**
+   * The state of each node. While a node is starting, the map holds the client that is waiting for
+   * its `init_ok`.
+   */
   const states = new Map<string, Client | "up" | "paused" | "down">();
 
   /** Starts or restarts a node. Resolves when it has replied to `init` or has been killed. */
@@ -63,7 +71,7 @@ export function makeSetup(context: SetupContext): Setup {
     const wasKilled = states.get(name) !== client;
     if (wasKilled) return;
     if (reply instanceof RequestError) giveUp(client, reply);
-    // Maelstrom also closes this client, so a second reply to init has no recipient.
+    // Close the client, as Maelstrom does. A second reply to init therefore has no recipient.
     client.close();
     states.set(name, "up");
     validator.onInitialized(name);

@@ -1,6 +1,10 @@
 /**
- * Detects a message storm: nodes that send to each other forever, the most common beginner's mistake.
- * The test is stopped early, while the journal is still small enough to inspect.
+ * Detects a message storm, in which nodes keep sending to each other forever. This is the most
+ * common beginner's mistake. The test is stopped early, while its journal of messages is still
+ * small enough to inspect.
+ *
+ * The nodes have a budget of messages, which is measured in rounds of flooding. In one round, every
+ * node sends every value to every neighbour.
  */
 
 import { isClient } from "../../node/message.ts";
@@ -8,23 +12,27 @@ import { isService } from "../../node/services.ts";
 import { excerpt, formatList } from "../history/text.ts";
 import { type Clock } from "./time.ts";
 
-/** Messages tolerated on top of the budget for a correct algorithm. */
+/** The number of messages that are tolerated on top of the budget. */
 export const STORM_MESSAGES = 10_000;
 
-/** Rounds of flooding that the budget allows up front. */
+/** The initial budget, in rounds of flooding. */
 const INITIAL_ROUNDS = 25;
 
-/** The budget then grows by `ROUNDS_PER_REFILL` rounds at this interval, to allow periodic resends. */
+/**
+ * The budget grows by `ROUNDS_PER_REFILL` rounds at this interval, so that nodes may resend their
+ * values periodically.
+ */
 const REFILL_INTERVAL_MS = 50;
 const ROUNDS_PER_REFILL = 2;
 
 /**
- * Returns a function to call for each server message; it returns true once the budget is exceeded.
- * `messagesPerRound` is the cost of one round of flooding, in which every node sends every value to
- * every neighbour.
+ * Returns a function to call for each server message. That function returns true once the nodes
+ * have exceeded the budget by more than `tolerance` messages. `messagesPerRound` returns the
+ * current number of messages in one round of flooding.
  *
- * Refilling on a timer is deliberate. A storm starves the harness's timers, so the budget barely grows
- * during one, whereas unrelated load on the machine hardly delays the timer.
+ * The budget is deliberately refilled by a timer, and not in proportion to the elapsed time. A
+ * storm starves the harness's timers, so the budget barely grows during a storm. Unrelated load on
+ * the machine, by contrast, hardly delays the timer.
  */
 export function makeStormDetector(
   clock: Clock,
@@ -55,10 +63,15 @@ interface ServiceTraffic {
   readonly sinceReply: Map<string, number>;
 }
 
-/** Services know only a few request types. This bounds the tally if a node invents more. */
+/**
+ * The most request types that are counted separately. Services support only a few types, but a
+ * broken node could send any number of different ones.
+ */
 const MAX_REQUEST_TYPES = 8;
 
-/** Tallies the nodes' messages, to distinguish a gossip storm from a retry loop against a service. */
+/**
+ * Tallies the nodes' messages, to distinguish a gossip storm from a retry loop against a service.
+ */
 export class StormDiagnosis {
   /** Keyed by node, then by service. */
   readonly #traffic = new Map<string, Map<string, ServiceTraffic>>();

@@ -8,7 +8,9 @@ export interface Clock {
   /** Milliseconds since the clock was created, possibly fractional. */
   now(): number;
 
-  /** Calls `callback` at `timeMs`, or as soon as possible after it. Ties fire in scheduling order. */
+  /**
+   * Calls `callback` at `timeMs`, or as soon as possible after it. Ties fire in scheduling order.
+   */
   at(timeMs: number, callback: () => void): ScheduledCall;
 
   /** Virtual time only: called when a callback ran for too long and was aborted. */
@@ -52,8 +54,9 @@ export class RealClock implements Clock {
   }
 
   /**
-   * An early wake-up is harmless: nothing is due, and the timeout is re-armed. The delay is rounded up
-   * because Bun truncates it, and would otherwise always fire early.
+   * Sets the timeout for the earliest timer. The delay is rounded up, because Bun truncates it to
+   * whole milliseconds and would otherwise always fire early. If the timeout fires early anyway, no
+   * timer is due and the timeout is simply set again.
    */
   #arm(): void {
     const { next } = this.#timers;
@@ -75,7 +78,9 @@ function rethrow(error: unknown): never {
   throw error;
 }
 
-/** A virtual run yields to the event loop after this much real time, to handle signals and output. */
+/**
+ * A virtual run yields to the event loop after this much real time, to handle signals and output.
+ */
 const SLICE_MS = 50;
 
 /** Virtual time, which jumps straight to the next timer instead of waiting for it. */
@@ -95,7 +100,10 @@ export class VirtualClock implements Clock {
     return this.#nowMs;
   }
 
-  /** Under `run`, the microtasks that `callback` queues are drained before the next timer fires. */
+  /**
+   * Schedules a callback. While `run` drives the clock, the microtasks that `callback` queues are
+   * drained before the next timer fires.
+   */
   at(timeMs: number, callback: () => void): ScheduledCall {
     return this.#timers.set(Math.max(timeMs, this.#nowMs), 0, callback);
   }
@@ -109,7 +117,10 @@ export class VirtualClock implements Clock {
     return true;
   }
 
-  /** Fires timers until `promise` settles, and returns its result. Throws if the timers run out first. */
+  /**
+   * Fires timers until `promise` settles, and returns its result. Throws if the timers run out
+   * first.
+   */
   async run<Result>(promise: Promise<Result>): Promise<Result> {
     const state = { isPending: true };
     const settled = (): void => {

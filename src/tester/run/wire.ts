@@ -1,7 +1,8 @@
 /**
  * Parses and formats the wire protocol. A node writes `{"src", "dest", "body"}` and optionally an
  * `id`, which Maelstrom replaces (`parse-msg` and `check-message` in process.clj and net.clj).
- * Everything that Maelstrom accepts is accepted here too, with a warning if it looks like a mistake.
+ * Everything that Maelstrom accepts is accepted here too, with a warning if it looks like a
+ * mistake.
  */
 
 import { getErrorMessage } from "../../node/errors.ts";
@@ -58,7 +59,10 @@ export function parseMessageLine(line: string): WireMessage {
   return { src, dest, body: sliced ?? memberText(text, ["body"]) ?? "", content: body, quirk };
 }
 
-/** Clojure treats nil, "" and [] as empty sequences, so Maelstrom accepts each as an empty body. */
+/**
+ * True if Maelstrom treats this value as an empty body. It does so for nil, "" and [], because each
+ * is an empty sequence in Clojure.
+ */
 function isEmpty(body: unknown): boolean {
   return (body ?? "") === "" || (Array.isArray(body) && body.length === 0);
 }
@@ -92,7 +96,10 @@ function butIs(value: unknown): string {
   return value === undefined ? "but is missing" : `but is ${JSON.stringify(value)}`;
 }
 
-/** Fast path: most lines have this key order and no whitespace, so the body can be sliced out. */
+/**
+ * A fast path for extracting the body's text. Most lines have the keys src, dest and body in that
+ * order, with no whitespace, so the body can be sliced out. Returns undefined for any other line.
+ */
 function sliceBody(line: string, src: string, dest: string): string | undefined {
   const head = `{"src":"${src}","dest":"${dest}","body":`;
   const isPlain =
@@ -100,28 +107,36 @@ function sliceBody(line: string, src: string, dest: string): string | undefined 
   return isPlain ? line.slice(head.length, -1) : undefined;
 }
 
-/** Matches text that ends by opening a list outside any string. Text with escapes does not match. */
+/**
+ * Matches text that ends with a key and an opening bracket, such as `"messages":[`, where the
+ * bracket is not inside a string. Text that contains backslash escapes does not match.
+ */
 const LIST_START = /^(?:[^"\\]*"[^"\\]*")*\s*:\s*\[$/u;
 
 /** Parses a line from the named node. Throws an `InvalidLineError` if it is not a valid message. */
 export type MessageParser = (name: string, line: string) => WireMessage;
 
 /**
- * Returns a parser that is optimised for set reads, which mostly repeat the node's previous read. A long
- * list of integers under `key` in a reply to a client becomes a `SharedVector`, and only its new suffix
- * is parsed.
+ * Returns a parser that is optimised for replies to reads of a set. Such a reply holds a list under
+ * `key`, and that list usually starts with the list from the node's previous reply. If it is a long
+ * list of integers, only the new items are parsed. The list is returned as a `SharedVector`, which
+ * shares its storage with the previous list.
  */
 export function makeMessageParser(key: string | undefined): MessageParser {
   const readList = makeListReader<string>(/^\s*,(?=\s*[-\d])/u, (items) =>
     JSON.parse(`[${items}]`),
   );
 
-  /** Returns undefined unless the list is under `key` and the rest of the message is ordinary. */
+  /**
+   * The fast path. Returns undefined unless the line is a reply to a client with a long list under
+   * `key`, and has nothing unusual, such as a float or a duplicate key.
+   */
   function parseIncrementally(name: string, line: string): WireMessage | undefined {
     const isUnderKey = (head: string): boolean =>
       LIST_START.test(head) && head.includes(`"${key}"`);
     const long = readList(line, (head) => (isUnderKey(head) ? name : undefined));
     if (key === undefined || long === undefined || long.list.length === 0) return undefined;
+    // `short` is the line with the list's items removed.
     const { list, short } = long;
     const message = parseMessageLine(short);
     const { dest, body, content, quirk } = message;
@@ -138,19 +153,21 @@ export function makeMessageParser(key: string | undefined): MessageParser {
       const message = parseIncrementally(name, line);
       if (message !== undefined) return message;
     } catch {
-      // Fall through, so that the error describes the original line rather than the shortened one.
+      // Fall back to a full parse, so that the error describes the original line and not the line
+      // with the list removed.
     }
     return parseMessageLine(line);
   };
 }
 
+/** The first JSON value on a line. */
 interface FirstValue {
   readonly value: unknown;
   /** The value's text, as valid JSON. */
   readonly text: string;
   /** The remainder of the line, trimmed. */
   readonly rest: string;
-  /** True if its strings contained raw control characters. They are escaped in `text`. */
+  /** True if the value's strings contained raw control characters. They are escaped in `text`. */
   readonly hadControls: boolean;
 }
 
@@ -162,14 +179,18 @@ export class InvalidLineError extends Error {
 /** An escape sequence, or a raw control character (invalid in JSON, but accepted by Jackson). */
 const ESCAPES_AND_CONTROLS = /\\[^]|[^ -\u{10ffff}]/gu;
 
-/** Longer lines have their depth checked before parsing: a long run of brackets takes gigabytes to parse. */
+/**
+ * A line longer than this has its nesting depth checked before it is parsed, because parsing a long
+ * run of opening brackets takes gigabytes of memory.
+ */
 const LONG_LINE_LENGTH = 1024 * 1024;
 
 /**
- * Parses JSON the way Maelstrom does (Jackson 2.17, configured by Cheshire 5.13). Unlike `JSON.parse`,
- * Jackson ignores everything after the first value, allows control characters in strings, limits nesting
- * to 1,000 levels, and distinguishes 1.0 from 1 (see `withExactNumbers`). The two agree on almost every
- * line, so the faster `JSON.parse` is tried first. Throws an `InvalidLineError` where Jackson would throw.
+ * Parses JSON the way Maelstrom does (Jackson 2.17, configured by Cheshire 5.13). Unlike
+ * `JSON.parse`, Jackson ignores everything after the first value, allows control characters in
+ * strings, limits nesting to 1,000 levels, and distinguishes 1.0 from 1 (see `withExactNumbers`).
+ * The two agree on almost every line, so the faster `JSON.parse` is tried first. Throws an
+ * `InvalidLineError` where Jackson would throw.
  */
 export function parseFirstValue(line: string): FirstValue {
   if (line.length > LONG_LINE_LENGTH) checkDepth(line);
@@ -224,10 +245,13 @@ function escapeControl(found: string): string {
   return found.startsWith("\\") ? found : `\\u${found.charCodeAt(0).toString(16).padStart(4, "0")}`;
 }
 
-/** Marks a number as a float in Java. It can also match inside a string. */
+/** Matches a decimal point or an exponent, either of which makes Java parse a number as a float. */
 const FLOAT = /\d[.eE]/u;
 
-/** A float, or an integer that may be too large for a double. */
+/**
+ * Matches a float, or an integer that may be too large for a double. It can also match inside a
+ * string.
+ */
 const INEXACT = /\d[.eE]|\d{16}/;
 
 /** True if `JSON.parse` is certain to preserve every number in `text` as written. */
@@ -236,11 +260,13 @@ function isExact(text: string): boolean {
 }
 
 /**
- * Returns `parsed`, the result of parsing `text`, with `JSON.rawJSON` in place of every number that
- * `JSON.parse` would change: floats, since Maelstrom distinguishes 1.0 from 1, and integers beyond 2^53.
+ * Preserves the numbers that `JSON.parse` would change. `parsed` is the result of parsing `text`.
+ * In the returned copy, floats and integers beyond 2^53 are `JSON.rawJSON` objects that hold their
+ * original text. Floats need this because Maelstrom distinguishes 1.0 from 1.
  */
 export function withExactNumbers(parsed: PacketContent, text: string): PacketContent {
-  // The parser creates a SharedVector only after checking that the body is exact.
+  // A body with a SharedVector needs no change, because `makeMessageParser` creates one only after
+  // checking that all numbers in the body are exact.
   const hasLongList = Object.values(parsed).some((value) => value instanceof SharedVector);
   if (hasLongList || isExact(text)) return parsed;
   const exact: unknown = JSON.parse(text, (_key, value, context) => {

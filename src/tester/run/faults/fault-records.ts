@@ -1,6 +1,7 @@
 /**
- * Reconstructs faults from a history. The nemesis and the scenario player record each start and each
- * stop as two entries: first the request, then the result.
+ * Reconstructs faults from a history. The nemesis and the scenario player record the start of a
+ * fault as two history entries with the same `:f`: first the request, then the result. They record
+ * the end of a fault in the same way.
  */
 
 import { compareNames } from "../../../node/names.ts";
@@ -30,7 +31,7 @@ export interface FaultRecord extends FaultDisplay {
   readonly startMs: number;
   /** Null if the fault was still active when the history ended. */
   readonly endMs: number | null;
-  /** The nodes that were killed or paused. */
+  /** The nodes that were killed or paused. Empty for a network fault. */
   readonly nodes: readonly string[];
   /** For each receiver, the nodes whose messages it could not receive. */
   readonly cuts: readonly (readonly [receiver: string, sources: readonly string[]])[];
@@ -43,7 +44,7 @@ export interface FaultRecord extends FaultDisplay {
 /** Totals over all faults of one kind. */
 export interface FaultTotal {
   readonly name: FaultName;
-  /** Number of times the fault started. */
+  /** The number of times that a fault of this kind started. */
   readonly count: number;
   /** Total time during which at least one such fault was active. */
   readonly durationMs: number;
@@ -53,7 +54,10 @@ export interface FaultTotal {
 
 type MutableFault = { -readonly [Key in keyof FaultRecord]: FaultRecord[Key] };
 
-/** The `:f` names that start and stop a fault. A fault without a `stopName` is instantaneous. */
+/**
+ * How a fault appears in the history: the `:f` of the entries that start it and of those that stop
+ * it. A fault without a `stopName` is instantaneous.
+ */
 interface EntryType
   extends Pick<FaultKind, "startName">, Partial<Pick<FaultKind, "stopName" | "effect">> {
   readonly kind: FaultName;
@@ -65,7 +69,7 @@ const ENTRY_TYPES: readonly EntryType[] = [
   { startName: DROP, kind: "loss", effect: () => "a message is dropped" },
 ];
 
-/** Results which mean that an action had no effect. */
+/** The values of a result entry that mean that the action had no effect. */
 const NO_OP_RESULTS: ReadonlySet<string> = new Set([
   "already-down",
   "already-paused",
@@ -76,7 +80,10 @@ const NO_OP_RESULTS: ReadonlySet<string> = new Set([
   "starting",
 ]);
 
-/** Returns the faults ordered by start time, omitting those with no effect, such as a kill of no nodes. */
+/**
+ * Returns the faults in a history, ordered by start time. Omits faults that had no effect, such as
+ * a partition that cut no links.
+ */
 export function extractFaults(history: readonly Operation[]): readonly FaultRecord[] {
   const tracker = new FaultTracker();
   for (const { process, f, value, timeNs } of history) {
@@ -88,7 +95,7 @@ export function extractFaults(history: readonly Operation[]): readonly FaultReco
 /** Pairs up start and stop entries, which must be added in history order. */
 class FaultTracker {
   readonly faults: MutableFault[] = [];
-  /** Active faults, each with the `:f` that started it. */
+  /** Maps each active fault to the `:f` of the entry that started it. */
   readonly #active = new Map<MutableFault, string>();
   /** Start requests that are waiting for their result entry, keyed by `:f`. */
   readonly #startRequests = new Map<string, Edn>();
@@ -122,7 +129,11 @@ class FaultTracker {
     if (kind === "kill") this.#release(FAULT_KINDS.pause.startName, fault.nodes, timeMs);
   }
 
-  /** A node fault ends at the time of the stop request, but only the result lists the affected nodes. */
+  /**
+   * Handles an entry for a restart or a resume. The kill or pause ends at the time of the request
+   * entry, but only the result entry says which nodes were affected. The time of the request is
+   * therefore saved until the result arrives.
+   */
   #addNodeStop(startName: string, f: string, value: Edn, timeMs: number): void {
     if (value instanceof EdnMap) {
       const byRequestTime = Map.groupBy(
@@ -138,7 +149,11 @@ class FaultTracker {
     }
   }
 
-  /** Ends, for these nodes, the faults begun by `endMs`. A fault that also covers other nodes is split. */
+  /**
+   * Ends the active kills or pauses of `nodes` at `endMs`, except for any that started after
+   * `endMs`. A fault that also covers other nodes is split into two records, and remains active for
+   * those other nodes.
+   */
   #release(startName: string, nodes: readonly string[], endMs: number): void {
     for (const fault of this.#startedBy(startName).filter(({ startMs }) => startMs <= endMs)) {
       const released = fault.nodes.filter((node) => nodes.includes(node));
@@ -191,7 +206,10 @@ function parseDrop(request: Edn): { readonly src: string; readonly dest: string 
   return { src, dest };
 }
 
-/** The nodes that an action changed: only n1 in `{"n1" :killed, "n2" :already-down}`. */
+/**
+ * Returns the nodes that an action changed. For example, the result
+ * `{"n1" :killed, "n2" :already-down}` gives only n1.
+ */
 function affectedNodes({ entries }: EdnMap): readonly string[] {
   return entries
     .filter(([, result]) => !NO_OP_RESULTS.has(formatValue(result)))
@@ -203,7 +221,10 @@ function hasEffect({ hits, nodes, cuts }: FaultRecord): boolean {
   return hits === "messages" || cuts.some(([, sources]) => sources.length > 0);
 }
 
-/** `[:deaf :one]` becomes "deaf, one", and 0.2 becomes "20%". */
+/**
+ * Formats an entry's value as text. For example, `[:deaf :one]` becomes "deaf, one", and 0.2
+ * becomes "20%".
+ */
 function formatValue(value: Edn): string {
   if (value instanceof Keyword) return value.name;
   if (typeof value === "string") return value;
@@ -226,7 +247,10 @@ export function computeFaultTotals(
   });
 }
 
-/** `faults` must be ordered by start time. Overlapping intervals are counted once. */
+/**
+ * Sums up the faults of one kind, which must be ordered by start time. Time during which several
+ * faults overlap is counted once.
+ */
 function totalForKind(
   name: FaultName,
   faults: readonly FaultRecord[],
@@ -242,7 +266,8 @@ function totalForKind(
   const nodes = new Set(faults.flatMap(({ nodes, cuts }) => [...nodes, ...isolatedNodes(cuts)]));
   return {
     name,
-    // A fault is split into several records if its nodes recover at different times.
+    // Count distinct start times, because one fault is split into several records if its nodes
+    // recover at different times.
     count: new Set(faults.map(({ startMs }) => startMs)).size,
     durationMs: Math.round(durationMs),
     nodes: [...nodes].toSorted(compareNames),
@@ -251,8 +276,8 @@ function totalForKind(
 
 /**
  * The nodes that a partition is attributed to: those that lost more than half as many links as the
- * worst-affected node. Isolating one node thus affects only that node, while a majority/minority split
- * affects both sides.
+ * worst-affected node. Isolating one node thus affects only that node, while a majority/minority
+ * split affects both sides.
  */
 function isolatedNodes(cuts: FaultRecord["cuts"]): readonly string[] {
   const lostLinks = new Map<string, number>();
@@ -265,7 +290,7 @@ function isolatedNodes(cuts: FaultRecord["cuts"]): readonly string[] {
   return [...lostLinks].filter(([, lost]) => lost > maxLost / 2).map(([node]) => node);
 }
 
-/** `:nemesis` in the `:eddy` section of results.edn. */
+/** Builds the `:nemesis` entry of the `:eddy` section in results.edn. */
 export function faultTotalsToEdn(totals: readonly FaultTotal[], counts?: FaultCounts): EdnMap {
   const entries = totals.map(({ name, count, durationMs, nodes }) => [
     name,

@@ -1,7 +1,7 @@
 /**
  * Chooses the targets of a fault: the links to cut for Maelstrom's four kinds of partition
- * (jepsen.nemesis.combined/partition-specs) and for one-way partitions, and the nodes to kill or pause
- * (jepsen.nemesis.combined/db-nodes).
+ * (jepsen.nemesis.combined/partition-specs) and for one-way partitions, and the nodes to kill or
+ * pause (jepsen.nemesis.combined/db-nodes).
  */
 
 import { type Cuts } from "../network.ts";
@@ -10,11 +10,17 @@ import { type Random } from "../random.ts";
 export const PARTITION_KINDS = ["one", "majority", "minority-third", "majorities-ring"] as const;
 export type PartitionKind = (typeof PARTITION_KINDS)[number];
 
-/** Group sizes for one-way partitions. They match the two-way partitions of the same name. */
+/**
+ * The sizes of group that a one-way partition can cut off. Each is the same size as the group that
+ * the two-way partition with that name cuts off.
+ */
 export const GROUP_KINDS = ["one", "majority", "minority-third"] as const;
 export type GroupKind = (typeof GROUP_KINDS)[number];
 
-/** Jepsen builds an exact majorities ring for clusters up to this size, and a stochastic one above. */
+/**
+ * The largest cluster for which Jepsen builds an exact majorities ring. Larger clusters get a
+ * stochastic ring.
+ */
 const MAX_PERFECT_RING_SIZE = 5;
 
 export function partition(kind: PartitionKind, nodes: readonly string[], random: Random): Cuts {
@@ -24,7 +30,10 @@ export function partition(kind: PartitionKind, nodes: readonly string[], random:
     : stochasticRing(nodes, random);
 }
 
-/** Picks a random group to cut off. For a majority partition, that group is the minority. */
+/**
+ * Picks a random group to cut off. A "majority" partition splits the cluster into a majority and a
+ * minority, and this function returns the minority.
+ */
 export function pickGroup(
   kind: GroupKind,
   nodes: readonly string[],
@@ -33,7 +42,10 @@ export function pickGroup(
   return pickTargets(kind === "majority" ? "minority" : kind, nodes, random);
 }
 
-/** Cuts the links between `group` and `others`: inbound only if "deaf", outbound only if "mute". */
+/**
+ * Cuts the links between `group` and `others`. A "deaf" group cannot receive from the others, and a
+ * "mute" group cannot send to them. By default, both directions are cut.
+ */
 export function cutLinks(
   nodes: readonly string[],
   group: readonly string[],
@@ -51,7 +63,8 @@ export function cutLinks(
 
 /**
  * Arranges the nodes in a random ring, where each receives only from the ⌊n/2⌋ + 1 nodes centred on
- * itself. Every node sees a majority, and no two see the same one (Jepsen's majorities-ring-perfect).
+ * itself. Every node sees a majority, and no two see the same one (Jepsen's
+ * majorities-ring-perfect).
  */
 function perfectRing(nodes: readonly string[], random: Random): Cuts {
   const ring = random.shuffle(nodes);
@@ -66,8 +79,9 @@ function perfectRing(nodes: readonly string[], random: Random): Cuts {
 }
 
 /**
- * Repeatedly links the two least-connected unlinked nodes, breaking ties at random, until every node
- * sees a majority, counting itself (Jepsen's majorities-ring-stochastic).
+ * Builds a partition in which every node sees a majority, counting itself (Jepsen's
+ * majorities-ring-stochastic). Starting with no links, it repeatedly links the least-connected node
+ * to the least-connected node that is not yet its neighbour. Ties are broken at random.
  */
 function stochasticRing(nodes: readonly string[], random: Random): Cuts {
   const majority = Math.floor(nodes.length / 2) + 1;
@@ -85,7 +99,10 @@ function stochasticRing(nodes: readonly string[], random: Random): Cuts {
   return cutWhere(nodes, (receiver, source) => links.get(receiver)?.has(source) === false);
 }
 
-/** Receivers with no cut links are omitted from the result. */
+/**
+ * Cuts every link for which `isCut` returns true. Receivers with no cut links are omitted from the
+ * result.
+ */
 function cutWhere(
   nodes: readonly string[],
   isCut: (receiver: string, source: string) => boolean,
@@ -98,7 +115,10 @@ function cutWhere(
   return cuts;
 }
 
-/** Group sizes for kills and pauses. `some` is a random non-zero number, which Jepsen writes as nil. */
+/**
+ * The sizes of group that can be killed or paused. `some` means a random, non-zero number of nodes,
+ * and Jepsen writes it as nil.
+ */
 export const TARGET_KINDS = [
   "some",
   "one",

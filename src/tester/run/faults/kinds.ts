@@ -1,9 +1,11 @@
 /**
- * The kinds of fault that the nemesis can inject. `partition`, `kill` and `pause` come from Maelstrom
- * (jepsen.nemesis.combined), and the others follow its naming for history entries.
+ * The kinds of fault that the nemesis can inject. `partition`, `kill` and `pause` come from
+ * Maelstrom (jepsen.nemesis.combined). The other kinds name their history entries in the same
+ * style.
  *
- * To add a kind, extend FAULTS and FAULT_KINDS. The options, the history, the verdict and the web UI
- * all derive from them. To replay it, `eddy shrink` needs a scenario action (../../shrink/recorded-plan.ts).
+ * To add a kind, extend FAULTS and FAULT_KINDS. The options, the history, the verdict and the web
+ * UI all derive from those two tables. `eddy shrink` replays faults as scenario steps, so a new
+ * kind also needs a scenario action (see ../../shrink/recorded-plan.ts).
  */
 
 import { EdnMap, EdnSet, Float, Keyword, type Edn } from "../../history/edn.ts";
@@ -27,6 +29,7 @@ export type FaultName = (typeof FAULTS)[number];
 
 /** How a kind of fault is displayed. */
 export interface FaultDisplay {
+  /** The part of the cluster that the fault affects. */
   readonly hits: "nodes" | "links" | "messages";
   /** A colour from the web UI's palette. */
   readonly colour: "bad" | "cut" | "loss" | "duplicate";
@@ -35,9 +38,12 @@ export interface FaultDisplay {
 }
 
 export interface FaultKind extends FaultDisplay {
-  /** Names one occurrence in the summary. The plural adds an "s". */
+  /** The word for one such fault in the summary. Its plural is formed by adding "s". */
   readonly noun: string;
-  /** Describes the active fault: a clause for network faults, or a state ("down") for node faults. */
+  /**
+   * Describes the fault while it is active. A network fault returns a clause, such as "20% of
+   * server messages are dropped". A node fault returns the node's state, such as "down".
+   */
   effect(detail: string): string;
   /** The `:f` of the history entries that start the fault. */
   readonly startName: string;
@@ -46,11 +52,17 @@ export interface FaultKind extends FaultDisplay {
   make(context: FaultContext, random: Random): Fault;
 }
 
-/** Each start and each stop produces two history entries: the request and the result. */
+/**
+ * A fault that can be started and stopped repeatedly. Each start and each stop produces two history
+ * entries: the request and the result.
+ */
 export interface Fault {
   /** Picks random parameters and injects the fault. Returns the values of both entries. */
   start(): readonly [request: Edn, result: Edn];
-  /** Ends the fault if it is active. Returns only the result; the request is always `:all` or nil. */
+  /**
+   * Ends the fault if it is active, and returns the value of the result entry. The value of the
+   * request entry is not returned, because it is always `:all` or nil.
+   */
   stop(): Edn | Promise<Edn>;
 }
 
@@ -63,18 +75,21 @@ export interface FaultContext {
   /** Appends a nemesis entry to the history. */
   record(f: string, value: Edn): void;
   /**
-   * Sends a request from the named client, or from a dedicated one. Resolves when the operation
-   * completes, or immediately if the workload does not define the request.
+   * Sends a request to a node from the named client, or from a new client if no name is given.
+   * Resolves when the operation completes. If the request is not one of the workload's, it resolves
+   * without waiting for the reply.
    */
   ask(node: string, body: PacketContent, client?: string): Promise<void>;
   /** Reports an internal error in the harness. */
-  failed(error: unknown): void;
+  onError(error: unknown): void;
 }
 
 /** Controls the lifecycle of nodes, identified by name. */
 export interface NodeControl {
   kill(name: string): void;
-  /** Restarts a killed node. Resolves when it replies to `init`, or is killed again before that. */
+  /**
+   * Restarts a killed node. Resolves when the node has replied to `init` or has been killed again.
+   */
   restart(name: string): Promise<void>;
   pause(name: string): void;
   /** Has no effect unless the node is paused. */
@@ -111,7 +126,9 @@ export interface FaultOptions {
 // Result values of network faults in the history.
 export const LOSS_STARTED: Keyword = Keyword.of("loss");
 export const DUPLICATION_STARTED: Keyword = Keyword.of("duplicate");
-/** Marks the end of a partition or of message loss. Convergence time is measured from this entry. */
+/**
+ * Marks the end of a partition or of message loss. Convergence time is measured from this entry.
+ */
 export const HEALED: Keyword = Keyword.of("network-healed");
 export const DUPLICATION_STOPPED: Keyword = Keyword.of("no-duplicates");
 
@@ -128,7 +145,8 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     make: networkFault("partition", HEALED, (options, random) => {
       const { nodes, partitionKinds, isolatedNode } = options;
       const kind = random.pick(partitionKinds);
-      // Generated even if unused, so that `isolatedNode` does not shift the random stream.
+      // The random cuts are generated even when they are not used, so that setting `isolatedNode`
+      // does not change the random numbers that later partitions get.
       const randomCuts = partition(kind, nodes, random);
       const isFixed = kind === "one" && isolatedNode !== undefined;
       const cuts = isFixed ? cutLinks(nodes, [isolatedNode], "rest") : randomCuts;
@@ -230,7 +248,11 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
   },
 };
 
-/** Builds a network fault. `generate` returns the disturbance and the values of its history entries. */
+/**
+ * Builds the `make` function of a network fault. `generate` picks the fault's effect on the
+ * network, and returns it with the values of the two history entries. `endValue` is the result that
+ * is recorded when the fault stops.
+ */
 function networkFault(
   name: FaultName,
   endValue: Keyword,
@@ -241,8 +263,8 @@ function networkFault(
 ): FaultKind["make"] {
   return ({ network, options }, random) => ({
     start() {
-      const [request, disturbance, result] = generate(options, random);
-      network.injectFault(name, disturbance);
+      const [request, effect, result] = generate(options, random);
+      network.injectFault(name, effect);
       return [request, result];
     },
     stop() {
@@ -252,7 +274,10 @@ function networkFault(
   });
 }
 
-/** Jepsen's notation for a partition: `[:isolated {"n1" #{"n2"}}]` means that n1 cannot receive from n2. */
+/**
+ * Converts cuts to Jepsen's notation for a partition. For example, `[:isolated {"n1" #{"n2"}}]`
+ * means that n1 cannot receive from n2.
+ */
 export function cutsToEdn(cuts: Cuts): Edn {
   const receivers = [...cuts].map(
     ([receiver, sources]) => [receiver, new EdnSet([...sources])] as const,
@@ -260,12 +285,15 @@ export function cutsToEdn(cuts: Cuts): Edn {
   return [Keyword.of("isolated"), new EdnMap(receivers)];
 }
 
-/** Jepsen writes nil for a random number of nodes. */
+/** Converts a group size to Jepsen's notation, in which nil means a random number of nodes. */
 function targetKindToEdn(kind: TargetKind): Edn {
   return kind === "some" ? null : Keyword.of(kind);
 }
 
-/** Restarts the `killed` nodes that are still down. Returns the result for every node in `reported`. */
+/**
+ * Restarts the nodes in `killed` that are still down. Returns the value of the result entry, which
+ * says whether each node in `reported` was started or was already running.
+ */
 export async function restart(
   control: NodeControl,
   killed: readonly string[],
@@ -276,7 +304,7 @@ export async function restart(
   return nodeResultsToEdn(reported, (name) => (started.has(name) ? "started" : "already-running"));
 }
 
-/** Jepsen's notation for a result per node: `{"n1" :killed, …}`. */
+/** Builds a result for each node in Jepsen's notation: `{"n1" :killed, …}`. */
 export function nodeResultsToEdn(names: readonly string[], result: (name: string) => string): Edn {
   return new EdnMap(names.map((name) => [name, Keyword.of(result(name))]));
 }

@@ -1,10 +1,12 @@
 /**
- * The nemesis injects faults at random. Each kind of fault starts immediately and then alternates
- * between stopping and starting, at intervals uniformly distributed between 0 and twice the nemesis
- * interval. Each schedule has its own random stream, so faults overlap in every combination.
+ * The nemesis injects faults at random. Each enabled kind of fault follows a schedule: it starts
+ * immediately, and is then alternately stopped and started. The time between two of these steps is
+ * uniformly distributed between 0 and twice the nemesis interval. Each schedule has its own random
+ * stream, so faults overlap in every combination.
  *
- * As in Maelstrom (jepsen.nemesis.combined), the nemesis does one thing at a time, and `pause` and
- * `kill` share a schedule: each turn toggles one of the two.
+ * As in Maelstrom (jepsen.nemesis.combined), the nemesis performs one step at a time, and `pause`
+ * and `kill` share a schedule. Each step of that schedule picks one of the two at random, and
+ * starts or stops it.
  */
 
 import { Keyword } from "../../history/edn.ts";
@@ -20,11 +22,13 @@ import {
 import { partition } from "./groups.ts";
 import { Random } from "../random.ts";
 
+/** Maelstrom's faults, grouped by the schedule that they share. */
 const MAELSTROM_GROUPS: readonly (readonly FaultName[])[] = [["partition"], ["pause", "kill"]];
 
 /**
- * The faults that share a schedule, in the order in which they are stopped at the end of a test.
- * Maelstrom's come first, in its order. Every other fault has a schedule to itself.
+ * All faults, grouped by schedule, in the order in which they are stopped at the end of a test.
+ * Maelstrom's faults come first, in the order that Maelstrom uses. Every other fault has a schedule
+ * of its own.
  */
 const SCHEDULE_GROUPS: readonly (readonly FaultName[])[] = [
   ...MAELSTROM_GROUPS,
@@ -32,11 +36,15 @@ const SCHEDULE_GROUPS: readonly (readonly FaultName[])[] = [
 ];
 
 export interface Nemesis {
-  /** When the next turn is due. Infinity during a turn, or if no faults are enabled. */
+  /**
+   * The time at which the next step is due. It is Infinity while a step is in progress, or if no
+   * faults are enabled.
+   */
   readonly nextMs: number;
+  /** True while a step is in progress. */
   readonly isBusy: boolean;
   /** Starts or stops the next fault. Resolves once the change has taken effect. */
-  turn(): Promise<void>;
+  step(): Promise<void>;
   /** Stops every fault in sequence, even inactive ones, as Jepsen does. */
   end(): Promise<void>;
 }
@@ -85,7 +93,7 @@ export function makeNemesis(context: FaultContext): Nemesis {
     get isBusy() {
       return isBusy;
     },
-    async turn() {
+    async step() {
       const schedule = nextSchedule();
       if (schedule === undefined) return;
       isBusy = true;
@@ -120,9 +128,11 @@ function nextIntervalMs(random: Random, { nemesisIntervalSeconds }: FaultOptions
 }
 
 /**
- * Predicts whether the nemesis keeps some link cut for a total of `minDurationMs` before `endMs`, by
- * replaying the partition schedule's random stream. A partition can be empty: two nodes have no minority
- * third, and their majorities ring is complete.
+ * Predicts whether partitions will be in effect for more than `minDurationMs` in total before
+ * `endMs`. It does so by replaying the partition schedule's random stream.
+ *
+ * A partition that cuts no links does not count. For example, in a cluster of two nodes, a minority
+ * third is empty and a majorities ring leaves both nodes connected.
  */
 export function willPartition(
   options: FaultOptions,
@@ -140,9 +150,13 @@ export function willPartition(
     if (totalMs > minDurationMs) return true;
     nowMs += durationMs + nextIntervalMs(random, options);
   }
-  // With this many partitions, one seed is as good as another.
+  // If the loop stopped at MAX_PREDICTED_PARTITIONS, partitions are so frequent that the seed
+  // hardly matters. In that case it is enough that some partition cut a link.
   return nowMs < endMs && totalMs > 0;
 }
 
-/** Bounds the prediction if the nemesis interval is tiny. */
+/**
+ * The most partitions that `willPartition` simulates. This bounds its running time if the nemesis
+ * interval is tiny.
+ */
 const MAX_PREDICTED_PARTITIONS = 100;

@@ -1,11 +1,15 @@
 /**
- * Runs each step of a scenario at its scheduled time, independently of the workload and the nemesis.
- * It uses no randomness and none of the workload's workers, so a run is unaffected until the first step.
+ * Plays a scenario, which is a script of timed faults and requests. Each step runs at its scheduled
+ * time, independently of the workload and the nemesis. The player uses no randomness and none of
+ * the workload's workers, so the scenario does not affect a run until its first step.
  *
- * Kills, restarts, pauses and resumes are recorded like those of the nemesis and act on the same node
- * state: a scenario can restart a node that the nemesis killed, and vice versa. A step with no effect,
- * such as killing a node that is already down, is recorded as such. Network faults are tracked
- * separately: a scenario's heal does not end the nemesis's partitions, nor the reverse.
+ * Kills, restarts, pauses and resumes are recorded like those of the nemesis, and act on the same
+ * node state. A scenario can therefore restart a node that the nemesis killed, and vice versa. A
+ * step with no effect, such as killing a node that is already down, is recorded with a result that
+ * says so.
+ *
+ * Network faults are tracked separately. A scenario's `heal` step does not end the nemesis's
+ * partitions, and the nemesis does not end a scenario's cuts.
  */
 
 import { Float, Keyword, type Edn } from "../../history/edn.ts";
@@ -62,7 +66,9 @@ export class ScenarioPlayer {
   readonly #adds: RunnableWorkload["adds"];
   /** Active network faults, keyed by the id they are registered under in the network. */
   readonly #networkFaults = new Map<string, NetworkAction>();
-  /** `drop` steps that are still waiting for their message, keyed likewise. */
+  /**
+   * `drop` steps that are still waiting for their message, also keyed by their id in the network.
+   */
   readonly #pendingDrops = new Map<string, DropAction>();
 
   /** `adds` describes the workload's request for adding a value, which `broadcast` steps send. */
@@ -73,12 +79,12 @@ export class ScenarioPlayer {
 
   /** Runs the steps, with times measured from now. Resolves when all of them have completed. */
   async play(): Promise<void> {
-    const { clock, options, failed } = this.#context;
+    const { clock, options, onError } = this.#context;
     const startMs = clock.now();
     await Promise.all(
       options.scenario.map(async (step, index) => {
         await sleepUntil(clock, startMs + step.atMs);
-        await this.#runStep(step, `scenario ${index}`).catch(failed);
+        await this.#runStep(step, `scenario ${index}`).catch(onError);
       }),
     );
   }
@@ -94,7 +100,11 @@ export class ScenarioPlayer {
     if (down.length > 0) await this.#restart(down);
   }
 
-  /** Cuts and drops accumulate, so each has its own `id`. A new loss rate replaces the previous one. */
+  /**
+   * Runs one step. Several cuts and drops can be active at once, so each is registered in the
+   * network under the step's own `id`. Loss and duplication each use a fixed id instead, so that a
+   * new rate replaces the previous one.
+   */
   async #runStep(step: ScenarioAction, id: string): Promise<void> {
     const { nodes } = this.#context.options;
     const { kill, pause } = FAULT_KINDS;
@@ -108,7 +118,7 @@ export class ScenarioPlayer {
       case "drop":
         return this.#startDrop(id, step);
       case "lose":
-        this.#disturb("lose", "scenario lose", { lossProbability: step.probability });
+        this.#inject("lose", "scenario lose", { lossProbability: step.probability });
         return this.#record(
           SCENARIO_FAULTS.lose.startName,
           new Float(step.probability),
@@ -117,7 +127,7 @@ export class ScenarioPlayer {
       case "duplicate": {
         const { probability } = step;
         const { startName } = SCENARIO_FAULTS.duplicate;
-        this.#disturb("duplicate", "scenario duplicate", { duplicateProbability: probability });
+        this.#inject("duplicate", "scenario duplicate", { duplicateProbability: probability });
         return this.#record(startName, new Float(probability), DUPLICATION_STARTED);
       }
       case "heal":
@@ -142,13 +152,13 @@ export class ScenarioPlayer {
   }
 
   #cut(id: string, step: ScenarioAction, cuts: Cuts): void {
-    this.#disturb("cut", id, { cuts });
+    this.#inject("cut", id, { cuts });
     this.#record(SCENARIO_FAULTS.cut.startName, formatAction(step), cutsToEdn(cuts));
   }
 
-  #disturb(action: NetworkAction, id: string, disturbance: FaultEffect): void {
+  #inject(action: NetworkAction, id: string, effect: FaultEffect): void {
     this.#networkFaults.set(id, action);
-    this.#context.network.injectFault(id, disturbance);
+    this.#context.network.injectFault(id, effect);
   }
 
   #heal(): void {
@@ -178,7 +188,8 @@ export class ScenarioPlayer {
   #finishDrop(id: string, { src, dest }: DropAction, result: "dropped" | "no-message"): void {
     this.#pendingDrops.delete(id);
     this.#context.network.heal(id);
-    // The entry is timed at the drop itself, when the target is simply the next message on the link.
+    // The entry omits the step's message type and count. It is timestamped at the moment of the
+    // drop, and at that moment the dropped message is simply the next one on the link.
     this.#record(DROP, formatAction({ action: "drop", src, dest }), Keyword.of(result));
   }
 
@@ -187,14 +198,14 @@ export class ScenarioPlayer {
     this.#record(f, nodes, results);
   }
 
-  /** Records the request immediately, and the result once every node is up. */
+  /** Restarts nodes. The request is recorded immediately, and the result once every node is up. */
   async #restart(nodes: readonly string[]): Promise<void> {
     const { control, record } = this.#context;
     record(FAULT_KINDS.kill.stopName, nodes);
     record(FAULT_KINDS.kill.stopName, await restart(control, nodes));
   }
 
-  /** Every nemesis operation has two history entries: the request and the result. */
+  /** Records a step as two history entries, the request and the result, as the nemesis does. */
   #record(f: string, request: Edn, result: Edn): void {
     this.#context.record(f, request);
     this.#context.record(f, result);
@@ -213,7 +224,8 @@ function killNode(control: NodeControl, node: string): string {
 function pauseNode(control: NodeControl, node: string): string {
   const state = control.getState(node);
   if (state === "paused") return "already-paused";
-  // A node that is down has no process to pause, and one that is starting must not miss its init timeout.
+  // A node that is down has no process to pause. A node that is starting is not paused either,
+  // because its `init` request could then time out.
   if (state !== "up") return state;
   control.pause(node);
   return "paused";

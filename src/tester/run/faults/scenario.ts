@@ -1,18 +1,21 @@
 /**
- * A scenario is a script of timed faults and requests. This file parses and formats the language that
- * `eddy test --scenario` accepts:
+ * A scenario is a script of timed faults and requests. This file parses and formats the language
+ * that `eddy test --scenario` accepts:
  *
  *     2s cut n1,n2 from rest; 6s heal; 7s kill n3; 9s restart n3
  *
- * A step is a time, measured from the start of the workload, followed by an action. Steps are separated
- * by newlines or semicolons, and `#` starts a comment. Names and values that contain whitespace or
- * punctuation are written as JSON strings.
+ * A step is a time, measured from the start of the workload, followed by an action. Steps are
+ * separated by newlines or semicolons, and `#` starts a comment. Names and values that contain
+ * whitespace or punctuation are written as JSON strings.
  */
 
 import { type PacketContent } from "../network.ts";
 import { excerpt } from "../../history/text.ts";
 
-/** Plain JSON, ordered by time. Steps with the same time run in the order in which they were written. */
+/**
+ * A list of steps, ordered by time and serialisable as JSON. Steps with the same time run in the
+ * order in which they were written.
+ */
 export type Scenario = readonly ScenarioStep[];
 
 export type ScenarioStep = {
@@ -27,7 +30,7 @@ export type FaultAction =
   | { readonly action: "cut"; readonly nodes: readonly string[]; readonly from: Others }
   /** Drops messages from these nodes to the others. Written as `cut n1 to n2`. */
   | { readonly action: "cut-one-way"; readonly nodes: readonly string[]; readonly to: Others }
-  /** Cuts each of these nodes off from every other node, including each other. */
+  /** Cuts each of these nodes off from all other nodes, including the others in this list. */
   | { readonly action: "isolate"; readonly nodes: readonly string[] }
   | DropAction
   /** Drops or duplicates each message between nodes with this probability. */
@@ -37,7 +40,7 @@ export type FaultAction =
   | { readonly action: "kill" | "restart" | "pause" | "resume"; readonly nodes: readonly string[] };
 
 type RequestAction =
-  /** Broadcasts this value at a node, from a dedicated client. */
+  /** Asks a node to broadcast this value. The request comes from a new client. */
   | { readonly action: "broadcast"; readonly value: ScenarioValue; readonly node: string }
   | AskAction;
 
@@ -46,8 +49,9 @@ interface AskAction {
   readonly action: "ask";
   readonly node: string;
   /**
-   * Steps with the same node and client name form a session: each waits for the previous one to
-   * complete. Without a name, the request gets a dedicated client.
+   * The name of the client that sends the request. Steps with the same node and client name form a
+   * session, in which each step waits for the previous one to complete. A step without a client
+   * name gets a new client.
    */
   readonly client?: string;
   readonly body: PacketContent;
@@ -58,36 +62,51 @@ export interface DropAction {
   readonly action: "drop";
   readonly src: string;
   readonly dest: string;
-  /** Selects the `count`th message of this type, counting from 1. The default is the next message. */
+  /**
+   * Selects the `count`th message of this type, counting from 1. The default is the next message.
+   */
   readonly picked?: { readonly type: string; readonly count: number };
 }
 
 /** A list of nodes, or "rest" for all nodes that the step does not name. */
 type Others = readonly string[] | "rest";
 
-/** The `:f` recorded for a request that the workload does not define, and whose effect is unknown. */
+/**
+ * The `:f` that is recorded for an `ask` step whose request is not one of the workload's. The
+ * effect of such a request is unknown.
+ */
 export const ASK = "ask";
 
-/** An integer or a string. If the workload generates the same value, it is broadcast twice. */
+/**
+ * A value that a scenario broadcasts: an integer or a string. If the workload happens to generate
+ * the same value, that value is broadcast twice.
+ */
 export type ScenarioValue = number | string;
 
-/** A scenario is invalid. The message identifies the step and the problem. */
+/** Thrown for an invalid scenario. The message identifies the step and the problem. */
 export class ScenarioError extends Error {
   override readonly name = "ScenarioError";
 }
 
-/** Nodes listed in an error message; any further ones are only counted. */
+/** The most nodes that an error message lists by name. Any further nodes are only counted. */
 const MAX_LISTED_NODES = 12;
 
 /** The longest string value that eddy's own node accepts. */
 const MAX_STRING_LENGTH = 524_288;
 
-/** An unrolled loop: with one alternation per character, the regex engine fails on very long strings. */
+/**
+ * Matches a JSON string. It is written as an unrolled loop, because the simpler pattern, with one
+ * alternation per character, makes the regex engine fail on very long strings.
+ */
 const STRING = String.raw`"[^"\\\r\n]*(?:\\.[^"\\\r\n]*)*"`;
 const NAME = String.raw`(?:${STRING}|[^\s,;"]+)`;
 const NAMES = String.raw`${NAME}(?:\s*,\s*${NAME})*`;
 
-/** Captures a string or a separator, then skips any comment after it. A `#` inside a string is literal. */
+/**
+ * Matches a string or a separator (group 1) and any comment that follows it, so replacing each
+ * match with group 1 removes the comments. Strings are matched whole, so a `#` inside a string does
+ * not start a comment.
+ */
 const COMMENT = new RegExp(String.raw`(${STRING}|^|[\s;,])(?:#[^\r\n]*)?`, "gu");
 const STEP = new RegExp(String.raw`(?:${STRING}|[^";\r\n]+|")+`, "gu");
 const TIME = /^(\d+(?:\.\d+)?(?:e[+-]?\d+)?)(ms|s|m)(?!\S)\s*/u;
@@ -96,7 +115,7 @@ const TIME = /^(\d+(?:\.\d+)?(?:e[+-]?\d+)?)(ms|s|m)(?!\S)\s*/u;
 interface Rule {
   /** A regular expression that starts with the action's verb. A space matches any whitespace. */
   readonly pattern: string;
-  /** Shown in syntax errors. */
+  /** An example of the syntax, which is shown in syntax errors. */
   readonly example: string;
   /** Builds the action from the pattern's capture groups. `nodes` are all nodes of the test. */
   parse(groups: readonly string[], nodes: readonly string[]): ScenarioAction;
@@ -193,7 +212,9 @@ function probabilityRule(action: "lose" | "duplicate"): Rule {
   };
 }
 
-/** Parses a scenario for a test with these nodes. Throws a ScenarioError for the first invalid step. */
+/**
+ * Parses a scenario for a test with these nodes. Throws a ScenarioError for the first invalid step.
+ */
 export function parseScenario(text: string, nodes: readonly string[]): Scenario {
   const steps = text.replaceAll(COMMENT, "$1").match(STEP) ?? [];
   return sortByTime(
@@ -246,7 +267,10 @@ function parseNodes(text: string, nodes: readonly string[]): readonly string[] {
   return names;
 }
 
-/** Parses the far side of a cut, which must not overlap `group`. */
+/**
+ * Parses the nodes after `from` or `to` in a cut. None of them may also be in `group`, which is the
+ * other side of the cut.
+ */
 function parseOthers(text: string, group: string, nodes: readonly string[]): Others {
   if (text === "rest") return text;
   const names = parseNodes(text, nodes);
