@@ -74,8 +74,9 @@ function recorded(name: string): readonly Operation[] {
 }
 
 /**
- * Replays a recorded history, pairing the worker that invoked each operation with the one that
- * `Workers` would choose. The nemesis advances the cursor on invocation, not on completion.
+ * Replays a recorded history. For each operation, returns the index of the worker that invoked it
+ * and the index of the worker that `Workers` would choose. A nemesis operation advances the
+ * round-robin cursor when it is invoked, but not when it completes.
  */
 function dispatches(
   history: readonly Operation[],
@@ -126,12 +127,12 @@ describe("assigns operations to the same workers as Maelstrom", () => {
 describe("Workers", () => {
   test("chooses the first worker twice per cycle", () => {
     const workers = new Workers(3, ["n1", "n2", "n3"]);
-    const turns = Array.from({ length: 8 }, () => {
+    const chosen = Array.from({ length: 8 }, () => {
       const index = workers.next()?.index;
       workers.advance();
       return index;
     });
-    expect(turns).toEqual([0, 1, 2, 0, 0, 1, 2, 0]);
+    expect(chosen).toEqual([0, 1, 2, 0, 0, 1, 2, 0]);
   });
 
   test("skips busy workers and wraps around", () => {

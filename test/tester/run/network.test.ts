@@ -25,7 +25,7 @@ describe("latency", () => {
   test("is truncated to whole milliseconds", () => {
     const network = testNetwork();
     network.sendAt(0.75, "n1", "n2", "a");
-    // Dequeued at 100.75 with 99.15 ms left, so the thread sleeps for 99 ms.
+    // This message is dequeued at 100.75 ms and is due 99.15 ms later, so the wait is 99 ms.
     network.sendAt(99.9, "n1", "n2", "b");
     expect(network.run()).toEqual(["100.75 recv n1>n2 a", "199.75 recv n1>n2 b"]);
   });
@@ -48,7 +48,7 @@ describe("latency", () => {
 });
 
 describe("an inbox", () => {
-  test("blocks a client's message while it waits for a server's", () => {
+  test("delays a client's message while it waits for a server's message to become due", () => {
     const network = testNetwork();
     network.sendAt(0, "n1", "n2", "slow");
     network.sendAt(10, "c1", "n2", "fast");
@@ -206,7 +206,7 @@ test("counts the server messages that faults drop or duplicate", () => {
   expect(network.faultCounts).toEqual({ dropped: 4, doubled: 2 });
 });
 
-test("counts client and server messages separately, and a dropped or duplicated one as sent once", () => {
+test("counts client and server messages separately, and counts each send once despite faults", () => {
   const network = testNetwork();
   network.at(0, () => network.injectFault("partition", cuts("n2", "n1")));
   network.sendAt(1, "n1", "n2", "dropped");
@@ -222,7 +222,10 @@ test("counts client and server messages separately, and a dropped or duplicated 
   });
 });
 
-/** The events on the faulty link n1>n2, while `others` messages use the reverse link. */
+/**
+ * Returns the events on the faulty link n1>n2. `others` is the number of messages that are also
+ * sent on the reverse link.
+ */
 function deliveries(others: number): readonly string[] {
   const network = testNetwork({ latencyDistribution: "exponential" });
   network.injectFault("loss", { lossProbability: 0.3 });
@@ -262,7 +265,7 @@ describe("sampleLatencyMs", () => {
     expect(new Set(samples("uniform", 10))).toEqual(new Set(Array.from({ length: 20 }).keys()));
   });
 
-  test("averages the mean, less truncation, when exponential", () => {
+  test("averages 0.5 ms below the mean when exponential, because it rounds down", () => {
     const sum = samples("exponential", 100).reduce((total, latencyMs) => total + latencyMs, 0);
     expect(Math.abs(sum / 2000 - 99.5)).toBeLessThan(5);
   });

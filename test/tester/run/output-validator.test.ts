@@ -10,6 +10,8 @@ function run(makeProgram: NodeFactory, options: Partial<TestOptions> = {}): Prom
   return runVirtual(completeOptions({ ...short, ...options }), makeProgram);
 }
 
+// Faithful mode handles a violation as Maelstrom does: it mutes the node, which means that it
+// ignores the node's further output.
 describe("in faithful mode", () => {
   test("a node that violates the protocol is muted, and the test continues", async () => {
     const { end, violations, history } = await run(nodeThatWrites("not JSON"), {

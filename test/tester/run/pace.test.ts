@@ -8,7 +8,7 @@ import {
 } from "../../../src/tester/run/pace.ts";
 import { Random } from "../../../src/tester/run/random.ts";
 
-/** 10 operations per second for 10 s. */
+/** A schedule of 10 operations per second for 10 s. */
 function makeSchedule(): LoadSchedule {
   return new LoadSchedule(new Random(1, "intervals"), 10, 0, 10_000);
 }
@@ -34,7 +34,7 @@ describe("LoadSchedule", () => {
     expect(Math.max(...gaps)).toBeLessThanOrEqual(200);
   });
 
-  test("absorbs small timer delays", () => {
+  test("is not slowed down by small timer delays", () => {
     expect(runToEnd(10).pace).toEqual(runToEnd().pace);
     expect(runToEnd().pace).toMatchObject({ askedRate: 10, busyFraction: 0, lateFraction: 0 });
   });
@@ -70,7 +70,7 @@ describe("LoadSchedule", () => {
     expect(schedule.pace?.busyFraction).toBe(0);
   });
 
-  test("has no pace when the rate or the duration is 0", () => {
+  test("reports no pace when the rate or the duration is 0", () => {
     const none = new LoadSchedule(new Random(1, "intervals"), 0, 5, 10_000);
     expect(none.nextMs).toBe(10_000);
     expect(none.pace).toBeUndefined();

@@ -55,7 +55,7 @@ test("logs operations in the history's text format", () => {
   ]);
 });
 
-test("logs messages on send, or on delivery and drop", () => {
+test("logs sends with logsNetSend, and deliveries and drops with logsNetRecv", () => {
   const message = '{"id":3,"src":"n1","dest":"n2","body":{"type":"x"}}';
   for (const [options, expected] of [
     [{ logsNetSend: true }, [`0.100 s\tsend\t${message}`]],

@@ -17,7 +17,10 @@ function* reference(a: bigint, b: bigint, c: bigint): Generator<number> {
   }
 }
 
-/** FNV-1a of the empty string, the stream name used in the comparison. */
+/**
+ * The FNV-1a hash of the empty string. `Random` seeds its state with the hash of the stream name,
+ * and the reference test uses an empty name.
+ */
 const EMPTY_STRING_HASH = 0x811c9dc5n;
 
 const seeds = fc.maxSafeNat();
@@ -40,7 +43,7 @@ describe("Random", () => {
     );
   });
 
-  test("is determined by the seed and the stream name, and differs with either", () => {
+  test("repeats for the same seed and stream name, and differs if either one changes", () => {
     expect(firstNumbers(7, "faults")).toEqual(firstNumbers(7, "faults"));
     expect(firstNumbers(7, "faults")).not.toEqual(firstNumbers(8, "faults"));
     expect(firstNumbers(7, "faults")).not.toEqual(firstNumbers(7, "workers"));

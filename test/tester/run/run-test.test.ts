@@ -51,7 +51,8 @@ function clientOperations({ history }: Outcome): readonly Operation[] {
 /** The client invocations and nemesis entries of a run, with their times. */
 async function invocationsWith(strategy: "relay" | "local"): Promise<readonly string[]> {
   const { history } = await run(
-    // The final heal follows the last completion, whose time would vary with jitter.
+    // Jitter is off because the final heal happens when the last operation completes, and jitter
+    // would make that time depend on the node program.
     { faults: ["partition"], nemesisIntervalSeconds: 1, hasJitter: false },
     strategyNode(strategy),
   );
@@ -117,7 +118,7 @@ describe("a run", () => {
     expect((firstFinal?.timeNs ?? 0) - (last?.timeNs ?? 0)).toBe(10e9);
   });
 
-  test("with a rate of 0 waits out the time limit, and performs only final reads", async () => {
+  test("with a rate of 0 lasts until the time limit, and performs only final reads", async () => {
     const { history } = await run({ rate: 0, timeLimitSeconds: 3 });
     expect(history.every(({ isFinal }) => isFinal)).toBeTrue();
     expect(history.length).toBe(10);
@@ -166,7 +167,7 @@ async function firstProcesses(options: Partial<TestOptions>): Promise<readonly u
 }
 
 describe("workers", () => {
-  test("are chosen round-robin, and a fault also advances the cursor", async () => {
+  test("are chosen round-robin, and a fault also advances the round-robin position", async () => {
     expect(await firstProcesses({})).toEqual([0, 1, 0, 0, 1, 0]);
     // The fault fires once, after the first operation.
     const faults = { faults: ["partition"], nemesisIntervalSeconds: 1e6 } as const;
@@ -208,7 +209,7 @@ test("the load phase waits for a restart in progress", async () => {
 });
 
 describe("clients", () => {
-  test("are numbered the same way in the echo workload, which has no topology", async () => {
+  test("get the same names in the echo workload, even though it sends no topology", async () => {
     const outcome = await run({ workload: "echo" }, echoNode);
     expect(outcome.history.some(({ isFinal }) => isFinal)).toBeFalse();
     expect(outcome.history.at(-1)?.type).toBe("ok");
@@ -271,7 +272,7 @@ describe("clients", () => {
     ]);
   });
 
-  test("treat null messages as an empty read", async () => {
+  test("treat a read_ok whose messages field is null as an empty read", async () => {
     const empty = interceptRequests("read", (call) => {
       reply(call, { type: "read_ok", messages: null });
     });
@@ -331,7 +332,9 @@ describe("a request that times out", () => {
   });
 });
 
-/** A single broadcast to five nodes. */
+/**
+ * Options under which the only load is a single broadcast, in the default cluster of five nodes.
+ */
 const ONE_VALUE: Partial<TestOptions> = {
   rate: 0,
   scenario: [{ atMs: 0, action: "broadcast", value: 0, node: "n1" }],
@@ -342,7 +345,7 @@ function runStorm(stormMessages: number): Promise<Outcome> {
   return runVirtual(options, strategyNode("storm"), { stormMessages, lineMs: 1 });
 }
 
-/** Sends all its values to every other node every 50 ms. */
+/** A node that sends all its values to every other node every 50 ms. */
 const periodicResender: NodeFactory = (host) => {
   const node = new Node(host);
   const values = new Set<unknown>();

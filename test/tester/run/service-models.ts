@@ -1,6 +1,7 @@
 /**
- * Naive reference models of the services, with a full map per state. Keys and values are stored as
- * canonical JSON text, so that equivalent values such as reordered objects compare equal.
+ * Naive reference models of Maelstrom's key-value services. Each state of a store is a complete
+ * copy of its map. Keys and values are stored as canonical JSON text, so that equivalent values,
+ * such as objects whose keys are in different orders, compare equal.
  */
 
 import { isObject } from "../../../src/node/json.ts";
@@ -15,7 +16,9 @@ export interface Step {
   readonly reply: readonly [type: string, content?: string | number];
 }
 
-/** Applies a request to a state. */
+/**
+ * Applies a request to a state. `canCreate` is true if the service supports `create_if_not_exists`.
+ */
 export function step(state: State, request: PacketContent, canCreate: boolean): Step {
   const key = canonical(request["key"] ?? null);
   const value = canonical(request["value"] ?? null);
@@ -40,11 +43,19 @@ export function step(state: State, request: PacketContent, canCreate: boolean): 
   return { after: state, reply: ["error", 20] };
 }
 
+/**
+ * A model of seq-kv. A request runs against any of the last 32 states, but never against a state
+ * older than one that its node has already seen.
+ */
 export class SequentialModel {
   readonly #states: State[] = [new Map()];
+  /** The index of the last state that each node has seen. */
   readonly #clients = new Map<string, number>();
 
-  /** The number of states that may serve this node's next request. Choice 0 is the oldest. */
+  /**
+   * The number of states that may serve this node's next request. The `choice` argument of the
+   * other methods selects one of these states, where 0 is the oldest.
+   */
   choices(source: string): number {
     return this.#states.length - this.#first(source);
   }
@@ -72,7 +83,10 @@ export class SequentialModel {
   }
 }
 
-/** True if `state` could have produced this reply, including any integer quoted in its error text. */
+/**
+ * True if `state` could have produced this reply. If the reply is an error that quotes an integer
+ * as the current value, the state must also have that value.
+ */
 export function explains(
   state: State,
   request: PacketContent,

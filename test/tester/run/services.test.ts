@@ -27,12 +27,15 @@ interface Exchange {
   readonly note: string;
   readonly service: ServiceName;
   readonly node: string;
-  /** The bodies, as JSON text. `answer` is null if no reply arrived within 0.7 s. */
+  /**
+   * `request` and `answer` are the two bodies, as JSON text. `answer` is null if no reply arrived
+   * within 0.7 s.
+   */
   readonly request: string;
   readonly answer: string | null;
 }
 
-/** In the order in which the service replied. */
+/** The recorded exchanges, in the order in which the service replied. */
 const RECORDED: readonly Exchange[] = new TextDecoder()
   .decode(
     Bun.zstdDecompressSync(
@@ -54,7 +57,10 @@ function replyText(service: Service, { node, request }: Exchange): string | null
   return reply ? JSON.stringify({ ...reply.body, in_reply_to: body["msg_id"] ?? null }) : null;
 }
 
-/** Removes the formatting of the Python recorder: spaces after separators, and 1e-07 for 1e-7. */
+/**
+ * Removes differences in formatting. The exchanges were recorded by a Python program, which puts
+ * spaces after separators and writes 1e-7 as 1e-07.
+ */
 function normalize(text: string | null): string | null {
   return text && JSON.stringify(parseBody(text.replaceAll("e-07", "e-7")));
 }
@@ -289,7 +295,7 @@ describe("a service on the network", () => {
     ]);
   });
 
-  test("keeps a stale read until the node reads the same key again", () => {
+  test("keeps reporting a stale read until the node reads the same key again", () => {
     const { network, services, send } = withServices();
     for (let value = 1; value <= 30; value++) {
       send(value, "n1", "seq-kv", `{"type":"write","key":"a","value":${value}}`);
@@ -347,6 +353,7 @@ test("partitions never affect services", async () => {
   expect(outcome.end).toBe("complete");
   expect(dropped.length).toBeGreaterThan(0);
   expect(dropped.filter((link) => link.includes("lin-tso"))).toEqual([]);
-  // A round trip takes just over 100 ms.
+  // A round trip takes just over 100 ms, so a node that is never cut off completes more than 170
+  // during the load and the recovery period (10 s each).
   expect([...counts.values()].every((count) => count > 170)).toBeTrue();
 });

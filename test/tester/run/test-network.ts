@@ -9,13 +9,13 @@ import { VirtualClock } from "../../../src/tester/run/time.ts";
 
 interface TestNetwork extends Network {
   at(timeMs: number, action: () => void): void;
-  /** The network never parses bodies, so `body` can be any label. */
+  /** Sends a message at `timeMs`. The network never parses bodies, so `body` can be any label. */
   sendAt(timeMs: number, src: string, dest: string, body: string, content?: PacketContent): void;
   /** Runs all timers, and returns the events in order, formatted as `100 recv n1>n2 BODY`. */
   run(): readonly string[];
 }
 
-/** Connects n1, n2, n3 and c1, with a default latency of 100 ms. */
+/** Creates a network with the endpoints n1, n2, n3 and c1. The latency defaults to 100 ms. */
 export function testNetwork(options: Partial<NetworkOptions> = {}): TestNetwork {
   const clock = new VirtualClock();
   const events: string[] = [];

@@ -39,8 +39,9 @@ describe("VirtualClock", () => {
     const calls: string[] = [];
     clock.at(10, () => {
       void (async () => {
-        for (let turn = 0; turn < 100; turn++) {
-          if (turn % 5 === 0) clock.now();
+        for (let i = 0; i < 100; i++) {
+          // The browser engine keeps draining microtasks only while the clock is being read.
+          if (i % 5 === 0) clock.now();
           await Promise.resolve();
         }
         calls.push(`promise at ${clock.now()}`);

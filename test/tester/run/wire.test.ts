@@ -58,7 +58,7 @@ describe("parseMessageLine", () => {
   });
 });
 
-describe("parseMessageLine accepts, like Maelstrom, but flags", () => {
+describe("parseMessageLine accepts what Maelstrom accepts, but reports a quirk for", () => {
   const message = '{"src":"n1","dest":"n2","body":{"type":"x"}}';
 
   test.each([
@@ -106,10 +106,12 @@ function upTo(count: number): number[] {
   return Array.from({ length: count }, (_, value) => value);
 }
 
+/** A read reply whose `messages` are `list`. `more` is inserted into the body after the list. */
 function line(list: string, dest = "c7", more = ""): string {
   return `{"src":"n1","dest":"${dest}","body":{"type":"read_ok","messages":${list}${more},"in_reply_to":4}}`;
 }
 
+/** A JSON list of the first `count` integers, with spaces around the commas. */
 function spaced(count: number): string {
   return JSON.stringify(upTo(count)).replaceAll(",", " , ").replace("]", " ]");
 }
@@ -124,7 +126,10 @@ function errorFrom(parse: () => unknown): string {
   }
 }
 
-/** Checks that incremental and full parsing agree, and returns whether the list was shared. */
+/**
+ * Checks that incremental and full parsing agree. Returns "shared LENGTH" if the list was parsed
+ * incrementally into a `SharedVector`, and "plain" otherwise.
+ */
 function read(parse: MessageParser, text: string): string {
   const { content, ...others } = parse("n1", text);
   const { content: plain, ...plainOthers } = parseMessageLine(text);

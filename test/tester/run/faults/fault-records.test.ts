@@ -8,7 +8,11 @@ import {
   type FaultTotal,
 } from "../../../../src/tester/run/faults/fault-records.ts";
 
-/** Formats each fault of a shorthand history: `kill n1 1-3` means that n1 was down from 1 to 3 ms. */
+/**
+ * Extracts the faults from a history written in shorthand, and formats each as a string.
+ * `kill n1 1-3` means that n1 was down from 1 to 3 ms. `partition n1<n2 1-3` means that n1 could
+ * not receive from n2 during that time.
+ */
 function faults(lines: string): readonly string[] {
   return extractFaults(parseShorthand(lines)).map(({ kind, nodes, cuts, startMs, endMs }) => {
     const receivers = cuts.map(([receiver, sources]) => `${receiver}<${sources.join("+")}`);

@@ -144,7 +144,7 @@ describe("majorities-ring", () => {
     expect(cuts.size).toBe(3);
   });
 
-  test("5 nodes: each node is cut off in both directions from two connected nodes", () => {
+  test("5 nodes: each node is cut off in both directions from two nodes that can reach each other", () => {
     const cuts = makePartition(kind, nodeNames(5), 1);
     for (const [receiver, sources] of cuts) {
       const [a = "", b = ""] = sources;

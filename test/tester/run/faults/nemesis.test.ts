@@ -105,8 +105,9 @@ describe("history entries match Jepsen's format", () => {
 });
 
 describe("the nemesis", () => {
-  test("starts a fault immediately, then toggles it at random intervals around the mean", async () => {
+  test("starts a fault immediately, then stops and starts it at random intervals with the given mean", async () => {
     const operations = await entries({ faults: ["partition"], timeLimitSeconds: 2000 });
+    // Each step has two entries, the request and the result. The final stop is not scheduled.
     const requests = operations.filter((_, index) => index % 2 === 0).slice(0, -1);
     expect(requests[0]?.timeNs).toBe(0);
     requests.forEach(({ f }, index) => {
@@ -224,6 +225,7 @@ describe("the nemesis", () => {
     const all = history.filter(({ process }) => process === "nemesis");
     const starts = all.filter(({ f }) => f === "start");
     expect(starts.length).toBeGreaterThan(4);
+    // Each request must be followed directly by its own result.
     for (const [index, { f }] of all.entries()) {
       if (index % 2 === 0) expect(all[index + 1]?.f).toBe(f);
     }
@@ -231,13 +233,13 @@ describe("the nemesis", () => {
 
   test("shares one schedule between kill and pause", async () => {
     const operations = await entries({ faults: ["kill", "pause"], timeLimitSeconds: 4000 });
-    const turns = operations.filter((_, index) => index % 2 === 0).slice(0, -2);
-    expect(Math.abs(turns.length - 1000)).toBeLessThan(100);
+    const requests = operations.filter((_, index) => index % 2 === 0).slice(0, -2);
+    expect(Math.abs(requests.length - 1000)).toBeLessThan(100);
     for (const [start, stop] of [
       ["kill", "start"],
       ["pause", "resume"],
     ] as const) {
-      const own = turns.filter(({ f }) => f === start || f === stop);
+      const own = requests.filter(({ f }) => f === start || f === stop);
       expect(Math.abs(own.length - 500)).toBeLessThan(80);
       own.forEach(({ f }, index) => expect(f).toBe(index % 2 === 0 ? start : stop));
     }

@@ -28,7 +28,10 @@ interface NetworkEvent {
 }
 
 interface ScenarioRun extends Outcome {
-  /** The nemesis entries of the history, such as `1000 kill ["n3"]`, with times in whole milliseconds. */
+  /**
+   * The nemesis entries of the history, such as `1000 kill ["n3"]`, with times in whole
+   * milliseconds.
+   */
   readonly entries: readonly string[];
   readonly events: readonly NetworkEvent[];
 }
@@ -58,7 +61,10 @@ async function play(
   return { ...outcome, entries, events };
 }
 
-/** The sorted, distinct links (`n1>n2`) over which a server message was delivered in an interval. */
+/**
+ * The links, such as `n1>n2`, that delivered a server message between `fromMs` and `toMs`. The
+ * result is sorted and has no duplicates.
+ */
 function activeLinks({ events }: ScenarioRun, fromMs: number, toMs: number): readonly string[] {
   const links = events
     .filter(({ event, timeMs }) => event === "recv" && timeMs >= fromMs && timeMs < toMs)
@@ -134,7 +140,7 @@ describe("scenario steps", () => {
     expect(others).toEqual([]);
   });
 
-  test("drop selects a message by type and ordinal, counting dropped messages too", async () => {
+  test("drop can select the nth message of a type, and earlier dropped messages count towards n", async () => {
     const steps =
       "0s drop n1 to n2 broadcast 2; 0s drop n1 to n2 broadcast 3; 0s drop n1 to n2 x 1";
     const run = await play(steps, {}, strategyNode("flood"));
@@ -268,7 +274,7 @@ describe("scenario steps", () => {
     ]);
   });
 
-  test("a broadcast to a dead node times out, and an unforwarded one is lost with its node", async () => {
+  test("a broadcast to a dead node times out, and a value that was never forwarded is lost when its node is killed", async () => {
     const run = await play(
       "1s kill n3; 2s broadcast 5000 at n3; 3s broadcast 6000 at n1; 4s kill n1; 5s restart n1",
       {},
@@ -338,7 +344,7 @@ test("when the workload ends, the network is healed and all nodes are resumed or
   expect(validity).toBeTrue();
 });
 
-test("a step exactly at the time limit still runs, and its broadcast is awaited", async () => {
+test("a step exactly at the time limit still runs, and the test waits for its broadcast to complete", async () => {
   const { history, entries } = await play("10s broadcast 77777 at n2; 10s kill n5", { rate: 1 });
   expect(history.some(({ type, value }) => type === "ok" && value === 77_777)).toBeTrue();
   expect(entries[0]).toBe('10000 kill ["n5"]');

@@ -24,6 +24,7 @@ function parseError(text: string): string {
   return "none";
 }
 
+/** A scenario that broadcasts a string of the given length. */
 function withString(length: number): string {
   return `0s broadcast "${"x".repeat(length)}" at n1; 1s heal`;
 }
@@ -100,7 +101,7 @@ describe("parseScenario", () => {
     expect(parse(" ;; \n# nothing")).toEqual([]);
   });
 
-  test("accepts quoted node names that would otherwise be syntax", () => {
+  test("accepts quoted node names that are keywords or contain punctuation", () => {
     const nodes = ["rest", "a,b", "#1"];
     const text = '1s cut "rest" from rest; 2s kill "a,b","#1"';
     expect(formatScenario(parseScenario(text, nodes))).toBe(text);

@@ -1,3 +1,8 @@
+/**
+ * Tests sessions in scenarios. A session consists of the `ask` steps with the same node and client
+ * name, such as `ask n0 as alice`.
+ */
+
 import { expect, test } from "bun:test";
 import { makeNode as makeProxy } from "../../../../src/examples/lin-kv-proxy.ts";
 import { makeNode as makeLog } from "../../../../src/examples/log.ts";
@@ -10,7 +15,10 @@ import { completeOptions } from "../../../../src/tester/workloads/test-options.t
 const NODES = ["n0", "n1"];
 const WRITE = '{"type":"write","key":0,"value":1}';
 
-/** Returns the calls in the order of their invocations. */
+/**
+ * Runs a scenario with no other load, and returns its operations in the order in which they were
+ * invoked.
+ */
 async function play(
   workload: "kafka" | "lin-kv",
   steps: readonly string[],
@@ -34,7 +42,7 @@ function pollReturning(...messages: readonly number[]): Json {
   return [["poll", { k: messages.map((msg) => [expect.any(Number), msg]) }]];
 }
 
-test("a client name survives formatting", () => {
+test("a client name round-trips through parsing and formatting", () => {
   const text = `0s ask n0 as alice ${WRITE}; 0s ask n1 as "a b" ${WRITE}; 0s ask n1 ${WRITE}`;
   expect(formatScenario(parseScenario(text, NODES))).toBe(text);
 });
@@ -55,7 +63,7 @@ test("a session gets a new process after an indeterminate operation", async () =
   expect(second?.process).not.toBe(first?.process);
 });
 
-test("a kafka session polls from its position, and the final polls cover what was sent", async () => {
+test("a kafka session resumes polling where it left off, and the final polls return all that it sent", async () => {
   const bodies = [
     { type: "send", key: "k", msg: 7 },
     { type: "assign", keys: ["k"] },

@@ -92,7 +92,7 @@ describe("a simulated node", () => {
     expect(sim.events).toEqual(["0 n1 logged info hello"]);
   });
 
-  test("queues input while paused, and on resume processes it before its timers", () => {
+  test("queues input while paused, and handles that input before its timers when resumed", () => {
     const sim = new TestCluster();
     sim.hosts[0]?.wakeAt(10);
     sim.cluster.pause("n1");

@@ -2,7 +2,10 @@ import { expect, test } from "bun:test";
 import { VirtualDisk } from "../../../../src/tester/run/nodes/machine.ts";
 import { Random } from "../../../../src/tester/run/random.ts";
 
-/** Writes three records, syncs the first `synced` of them, crashes, and returns the survivors. */
+/**
+ * Writes three records, syncs the first `synced` of them, and crashes the disk. Returns the records
+ * that survive.
+ */
 function survivors(synced: number, seed: number): readonly string[] {
   const disk = new VirtualDisk(new Random(seed, "disk"));
   for (const [index, record] of ["a", "b", "c"].entries()) {

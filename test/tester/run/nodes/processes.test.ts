@@ -27,7 +27,10 @@ import { isAlive, until } from "../../../support/waiting.ts";
 
 const DEFAULT_PIPE_KIND = pipeKindFor(process.platform);
 
-/** Linux can use both kinds, so it also covers the socket pairs that macOS uses. */
+/**
+ * The kinds of pipe to test. Linux supports both kinds, so a run on Linux also tests the socket
+ * pairs that macOS uses.
+ */
 const PIPE_KINDS = [...new Set<PipeKind>([DEFAULT_PIPE_KIND, "socket"])];
 
 let directory: string;
@@ -70,7 +73,7 @@ function openFiles(): number {
   return readdirSync("/dev/fd").length;
 }
 
-/** Sends a line, and returns true if the node has echoed one since the last call. */
+/** Sends a line to n1, and returns true if the node has echoed any line since the last call. */
 function isStarted(nodes: ProcessCluster): boolean {
   nodes.write("n1", "hello");
   return stdoutLines.splice(0).length > 0;
@@ -112,7 +115,7 @@ describe.each(PIPE_KINDS)("stdio over a %s", (kind) => {
     pipeKind = kind;
   });
 
-  test("is of that kind for stdin, stdout and stderr", async () => {
+  test("uses that kind of pipe for stdin, stdout and stderr", async () => {
     const flag = kind === "fifo" ? "-p" : "-S";
     startScript(
       `for fd in 0 1 2; do [ ${flag} /dev/fd/$fd ] && echo $fd; done; echo end; sleep 60`,
@@ -122,7 +125,7 @@ describe.each(PIPE_KINDS)("stdio over a %s", (kind) => {
   });
 
   test.skipIf(Bun.which("python3") === null)("stays open under Python's asyncio", async () => {
-    // asyncio closes its write pipe as soon as that polls as readable.
+    // asyncio closes its write pipe as soon as the pipe polls as readable.
     const program = `#!/usr/bin/env python3
 import asyncio, sys
 
@@ -442,7 +445,7 @@ describe("a node's exit", () => {
     expect(lines.slice(2)).toEqual(Array.from({ length: 32 }, (_, index) => `  ${68 + index}`));
   });
 
-  test("prevents further signals, because the PID may have been reused", async () => {
+  test("stops the cluster from signalling the process, because its PID may have been reused", async () => {
     const nodes = startScript("exit 1");
     await until(() => exits.length > 0);
     const kill = spyOn(process, "kill").mockReturnValue(true);
@@ -544,7 +547,7 @@ describe("an executable is rejected with advice", () => {
     );
   });
 
-  test("when it needs a wrapper script, which the error includes", () => {
+  test("when it needs a wrapper script, and the advice includes that script", () => {
     const path = `${directory}/my node.ts`;
     for (const mode of [0o644, 0o755]) {
       writeFileSync(path, 'import { Node } from "eddy";\n');
@@ -616,7 +619,10 @@ test("suggests alternatives on Windows", () => {
   }
 });
 
-/** A minimal ELF executable that contains only the path of its loader. */
+/**
+ * Builds a minimal ELF executable: the file header, one PT_INTERP program header, and the path of
+ * the loader. See elf(5) for the offsets.
+ */
 function elfFile(bits: number, loader: string): Buffer {
   const is64 = bits === 64;
   const headerSize = is64 ? 64 : 52;

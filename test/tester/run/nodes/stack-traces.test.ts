@@ -27,7 +27,10 @@ Traceback (most recent call last):
                      ^^^^^^^^^^^^^^^
 TypeError: Object of type set is not JSON serializable`;
 
-/** Shortened output of the real runtimes, except for .NET and the older Rust, which follow their manuals. */
+/**
+ * Sample logs. They are shortened output of the real runtimes, except that the samples for .NET and
+ * for Rust before 1.73 are based on their manuals.
+ */
 const TRACES: [runtime: string, log: string, start: number, reason: string][] = [
   [
     "Go",
@@ -177,7 +180,7 @@ describe("the excerpt of a log", () => {
     expect(shown).toEndWith("\n  line 49");
   });
 
-  test("starts at the panic that caused the last one, but not at a much earlier one", () => {
+  test("starts at a panic shortly before the last one, but not at a much earlier panic", () => {
     const [old, first, second] = ["old", "first", "second"].map(
       (text) => `thread 'a' panicked at ${text}`,
     );
@@ -185,7 +188,7 @@ describe("the excerpt of a log", () => {
     expect(excerptLog(log, "n0.log")).toBe(`Error in stderr (n0.log):\n  ${first}\n  ${second}`);
   });
 
-  test("finds Go's reason above a megabyte of goroutines", () => {
+  test("finds the reason for a Go panic that is followed by a megabyte of goroutine traces", () => {
     const path = join(directory, "n0.log");
     const goroutines = "\ngoroutine 7 [sleep]:\nmain.retry()\n\tmain.go:18\n".repeat(25_000);
     writeFileSync(path, `started\nfatal error: concurrent map writes\n${goroutines}`);
