@@ -14,13 +14,14 @@ import { type Validity } from "./validity.ts";
 export interface RunContext {
   /** Node names in test order. If omitted, each worker is treated as a separate node. */
   readonly nodes?: readonly string[] | undefined;
-  /** Inferred from the history if omitted. */
+  /** The number of workers. It is inferred from the history if omitted. */
   readonly concurrency?: number | undefined;
   /** Message counts. If omitted, the results have no `:net` section. */
   readonly net?: NetCounts | undefined;
   /**
-   * True if values must survive a node being killed; if false, such losses are excused. Undefined
-   * for a run recorded by Maelstrom itself, where every loss counts.
+   * Whether values must survive the killing of a node. If false, losing a value that only killed
+   * nodes held does not make the run invalid. It is undefined for a run recorded by Maelstrom
+   * itself, and then every loss makes the run invalid.
    */
   readonly isDurable?: boolean | undefined;
   /** The models that transactions must satisfy. Defaults to strict serializability. */
@@ -35,6 +36,7 @@ export interface WorkloadInput extends RunContext {
   readonly history: readonly Operation[];
 }
 
+/** One explanation of why a run is invalid. */
 export interface Reason {
   readonly text: string;
   /** For Kafka and transactions: the type of the anomaly, such as "lost-write" or "G1c". */
@@ -71,9 +73,9 @@ export interface WorkloadVerdict {
   readonly validity: Validity;
   /** Maelstrom's verdict on the same history, if it can differ from ours. */
   readonly maelstromValidity?: Validity;
-  /** Set if Maelstrom's checker would crash on this history, and says why. */
+  /** The reason why Maelstrom's checker would crash on this history, if it would. */
   readonly maelstromCrash?: string | undefined;
-  /** The default consistency model, such as "strong-serializable", if the run specified none. */
+  /** The name of the default consistency model. It is set only if the run specified no model. */
   readonly assumedModels?: string | undefined;
   /** The headline of a valid run: "no values lost (87 broadcast)". */
   readonly validText: string;
@@ -89,14 +91,17 @@ export interface WorkloadVerdict {
   readonly metrics?: readonly Metric[];
   /** Per-value results. Only set workloads (broadcast, g-set) have them. */
   readonly values?: ValuesVerdict;
-  /** `:workload` in results.edn. */
+  /** Returns the map under `:workload` in results.edn. */
   toEdn(): EdnMap;
 }
 
 /** A dependency cycle: each transaction precedes the next, and the last precedes the first. */
 export type Cycle = readonly {
   readonly process: number;
-  /** The ranks of its invocation and completion among those of all transactions in the cycle. */
+  /**
+   * The positions of the transaction's invocation and completion, when the invocations and
+   * completions of all the transactions in the cycle are sorted by time.
+   */
   readonly from: number;
   readonly to: number;
   /** The label of the edge to the next transaction: `rw key 2: 1`. */
@@ -106,9 +111,9 @@ export type Cycle = readonly {
 /** An anomaly in a transaction or log history. `type` is its name in Elle or Jepsen. */
 export interface Anomaly {
   readonly type: string;
-  /** Its entry in results.edn. */
+  /** Returns the anomaly's entry in results.edn. */
   readonly toEdn: () => Edn;
-  /** A human-readable explanation: a one-line summary, optionally followed by details. */
+  /** Returns an explanation for people: a one-line summary, optionally followed by details. */
   readonly describe: () => string;
   /** The operations involved. */
   readonly calls?: readonly Call[];

@@ -6,7 +6,8 @@
  * linearizability", 2017), in the just-in-time form of knossos.linear. It scans the history and
  * maintains the set of possible configurations, each a register value plus the set of pending
  * operations already linearized. Operations are linearized as late as possible, so the search
- * branches only at a completion. If no configuration survives one, there is no linearization.
+ * branches only at a completion. If a completion leaves no possible configuration, the history is
+ * not linearizable.
  *
  * Four reductions keep the set small:
  *
@@ -14,17 +15,22 @@
  * 2. A write can be linearized immediately before another write without being observed. After a
  *    write, the other pending writes are therefore "free": they can count as linearized or not.
  * 3. Identical indeterminate operations are linearized in invocation order.
- * 4. A configuration is dropped if another one dominates it.
+ * 4. A configuration is dropped if another one dominates it, meaning that the other one allows
+ *    every continuation that it allows.
  *
  * Dozens of indeterminate operations on one key can still exhaust the search budget. The checker
- * then falls back to a beam search over the configurations that consumed the fewest of them. If that
- * reaches the end of the history, the history is linearizable; otherwise the verdict is unknown.
+ * then falls back to a beam search, which keeps only the configurations that have linearized the
+ * fewest indeterminate operations. If the beam search reaches the end of the history, the history
+ * is linearizable. Otherwise the verdict is unknown.
  */
 
 import { distinct, toMapKey, type Edn } from "../history/edn.ts";
 
 export type RegisterCall =
-  /** The value is null if the key was absent or the result is unknown. As in Knossos, null always matches. */
+  /**
+   * A read's value is null if the key was absent or the result is unknown. As in Knossos, a read of
+   * null is consistent with any state of the register.
+   */
   | { readonly kind: "read"; readonly value: Edn }
   | { readonly kind: "write"; readonly value: Edn }
   | { readonly kind: "cas"; readonly from: Edn; readonly to: Edn };
@@ -55,9 +61,9 @@ export type RegisterVerdict<Operation extends object = RegisterOperation> =
     };
 
 /**
- * The number of configuration comparisons left before the search falls back to a beam search, which
- * gets the same budget again: a few seconds in total. Counting comparisons rather than time keeps
- * the verdict deterministic. Several keys can share one budget.
+ * The number of configuration comparisons left before the search falls back to a beam search. The
+ * beam search may make another MAX_COMPARISONS, and the two together take a few seconds. Counting
+ * comparisons rather than time keeps the verdict deterministic. Several keys can share one budget.
  */
 interface SearchBudget {
   comparisonsLeft: number;
@@ -69,7 +75,7 @@ export function newSearchBudget(): SearchBudget {
   return { comparisonsLeft: MAX_COMPARISONS };
 }
 
-/** The beam search's limits: configurations kept, and configurations expanded, per completion. */
+/** How many configurations the beam search keeps, and how many it expands, at each completion. */
 const BEAM = { width: 30, maxExpansions: 600 } as const;
 
 /** Checks the operations on one register, which is initially nil. They may be in any order. */
@@ -88,8 +94,9 @@ export function checkRegister<Operation extends RegisterOperation>(
 }
 
 /**
- * Returns a superset of the values that `failed` could have read, in order of first mention. Each one
- * costs a search, so values that were never written in time, or were certainly overwritten, are skipped.
+ * Returns a superset of the values that `failed` could have read, in order of first mention.
+ * Testing a candidate takes a whole search, so two kinds of value are left out: those written only
+ * after `failed` completed, and those certainly overwritten before it was invoked.
  */
 function findCandidateValues(
   operations: readonly RegisterOperation[],
@@ -111,7 +118,7 @@ function findCandidateValues(
   return distinct([null, ...mentioned.filter((value) => live.has(toMapKey(value)))]);
 }
 
-/** Returns true if the history up to `failed` would be linearizable had it read `value`. */
+/** Returns true if the history up to `failed` would be linearizable if it had read `value`. */
 function couldRead(
   operations: readonly RegisterOperation[],
   failed: RegisterOperation,
@@ -125,7 +132,7 @@ function couldRead(
         ? { ...operation, completed: undefined }
         : operation,
     );
-  // A read of nil always matches, so probe the register with a no-op cas instead.
+  // A read of nil is consistent with any state, so test the value with a no-op cas instead.
   const call: RegisterCall = { kind: "cas", from: value, to: value };
   const search = new Search({ comparisonsLeft: MAX_COMPARISONS / 10 });
   return search.run([...prefix, { ...failed, call }]) === undefined || search.isBeamSearch;
@@ -134,7 +141,7 @@ function couldRead(
 /** An operation that has been invoked but has not completed. */
 interface Pending {
   readonly operation: RegisterOperation;
-  /** Its bit in the bitsets of operations. */
+  /** The bit that represents this operation in the bitsets. */
   readonly bit: bigint;
   /** The value that the register must hold; undefined for a write. */
   readonly from: Key | undefined;
@@ -161,8 +168,9 @@ class Search {
   readonly #budget: SearchBudget;
   readonly #pending = new Map<RegisterOperation, Pending>();
   readonly #unusedBits: bigint[] = [];
-  /** Bitsets of the pending indeterminate operations and of the pending determinate writes. */
+  /** A bitset of the pending indeterminate operations. */
   #indeterminate = 0n;
+  /** A bitset of the pending writes that are not indeterminate. */
   #writes = 0n;
   /** A bitset of the pending reads of each value. */
   readonly #reads = new Map<Key, bigint>();
@@ -183,7 +191,10 @@ class Search {
     return this.#pending.size;
   }
 
-  /** Returns the first operation that cannot be linearized or at which the search gave up. */
+  /**
+   * Runs the search. Returns the first operation that cannot be linearized, or the operation at
+   * which the search gave up. Returns undefined if the history is linearizable.
+   */
   run<Operation extends RegisterOperation>(
     operations: readonly Operation[],
   ): Operation | undefined {
@@ -239,7 +250,8 @@ class Search {
   #linearize(bit: bigint): readonly Configuration[] {
     const visited: Groups = new Map();
     const survivors: Groups = new Map();
-    // Visit in order of `usedCount`, because a configuration can only dominate those that used more.
+    // Visit configurations in order of `usedCount`. One that has linearized more indeterminate
+    // operations cannot dominate one that has linearized fewer.
     const byUsedCount: Configuration[][] = [];
     for (const configuration of this.#configurations) {
       const { free } = configuration;
@@ -288,7 +300,10 @@ class Search {
     if (from === to) this.#reads.set(to, (this.#reads.get(to) ?? 0n) & ~bit);
   }
 
-  /** Adds a configuration and evicts those it dominates. Returns false if it is itself dominated. */
+  /**
+   * Adds a configuration and removes those that it dominates. If an existing configuration
+   * dominates the new one, nothing changes and the result is false.
+   */
   #add(groups: Groups, configuration: Configuration): boolean {
     const { value, done } = configuration;
     const key = `${value} ${done & ~this.#writes & ~this.#indeterminate}`;
@@ -302,7 +317,7 @@ class Search {
     return true;
   }
 
-  /** Returns true if `one` permits every continuation that `other`, of the same group, permits. */
+  /** Returns true if `one` allows every continuation that `other` does. They must share a group. */
   #dominates(one: Configuration, other: Configuration): boolean {
     return (
       isSubset(one.done, other.done | one.free) &&

@@ -4,7 +4,7 @@ import { Keyword, type Edn } from "../history/edn.ts";
 
 export type Validity = boolean | "unknown";
 
-/** Invalid if any part is, else unknown if any part is, else valid. */
+/** The result is false if any part is false. Otherwise it is unknown if any part is unknown. */
 export function mergeValidity(parts: readonly Validity[]): Validity {
   if (parts.includes(false)) return false;
   return parts.includes("unknown") ? "unknown" : true;

@@ -80,7 +80,7 @@ describe("register semantics", () => {
     });
   });
 
-  test('a read of nil always matches, and 1 is distinct from "1"', () => {
+  test('a read of nil is always legal, and 1 is distinct from "1"', () => {
     expect(checkRegister([write(1, [0, 1]), read(null, [2, 3])])).toEqual(LINEARIZABLE);
     expect(checkRegister([write(1, [0, 1]), read("1", [2, 3])]).validity).toBe(false);
   });
@@ -160,7 +160,7 @@ describe("linearizability search", () => {
   });
 });
 
-/** In `compare` order. */
+/** The values that the generated operations use, sorted by `compare`. */
 const VALUES = [null, 0, 1, 2] as const;
 
 function sorted(verdict: RegisterVerdict): RegisterVerdict {
@@ -217,7 +217,10 @@ function applyCall(value: Edn, call: RegisterCall): Edn | undefined {
   return call.value === null || isEqual(value, call.value) ? value : undefined;
 }
 
-/** Simulates a correct register. Operations take effect at random times; 1 in 1,000 is indeterminate. */
+/**
+ * Simulates a correct register. Each operation takes effect at a random time between its invocation
+ * and its completion, and 1 in 1,000 is indeterminate.
+ */
 function simulateRegister(count: number, clients: number): RegisterOperation[] {
   const random = new Random(1, "linearizable");
   const operations: RegisterOperation[] = [];

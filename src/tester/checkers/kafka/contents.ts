@@ -1,6 +1,6 @@
 /**
  * Anomalies in the contents of a log: conflicting offsets, and duplicated, lost, unseen, aborted or
- * phantom messages. The anomaly names are those of jepsen.tests.kafka.
+ * phantom (polled but never sent) messages. The anomaly names are those of jepsen.tests.kafka.
  */
 
 import { EdnList, EdnMap, EdnSet, compare, ednMap } from "../../history/edn.ts";
@@ -18,9 +18,12 @@ import {
 } from "./log.ts";
 
 export interface LogAnomaly extends Anomaly {
-  /** The sort key for choosing examples: the distance of a jump, or the number of conflicts. */
+  /**
+   * The sort key for choosing examples: how far a process jumped in the log, or how many messages
+   * or offsets are in conflict.
+   */
   readonly size?: number;
-  /** The affected messages. An anomaly is not described if all of them were already reported. */
+  /** The affected messages. The summary omits the anomaly if earlier ones cover all of these. */
   readonly messages: readonly Message[];
 }
 
@@ -87,8 +90,9 @@ function formatObserver(subject: string, operation: KafkaOperation): string {
 }
 
 /**
- * Every acknowledged message below a polled one must also have been polled. To avoid false
- * positives, a duplicate counts at its lowest index when polled and at its highest when unpolled.
+ * Finds acknowledged messages that no poll returned, although a later message in the log was
+ * polled. A duplicated message has several indexes. To avoid false positives, its lowest index is
+ * used if it was polled, and its highest index if it was not.
  */
 function* findLostWrites(messages: readonly Message[], log: Log): Generator<LogAnomaly> {
   const polled = messages.filter(({ isPolled }) => isPolled);
@@ -122,7 +126,10 @@ function lastIndex({ slots }: Message): number {
   return slots.at(-1)?.index ?? -1;
 }
 
-/** Finds polls of failed sends (G1a) and of unsent messages. Jepsen crashes on the latter. */
+/**
+ * Finds polls that returned a message whose send failed (G1a), or a message that was never sent
+ * (a phantom). Jepsen crashes on a phantom.
+ */
 export function* findInvalidReads(operations: readonly KafkaOperation[]): Generator<LogAnomaly> {
   for (const poll of operations.filter(({ kind }) => kind === "poll")) {
     for (const message of getMessages(poll)) {
@@ -152,11 +159,13 @@ export function* findInvalidReads(operations: readonly KafkaOperation[]): Genera
   }
 }
 
+/** results.edn lists at most this many unseen messages of each key. */
 const MAX_UNSEEN_PER_KEY = 32;
 
 /**
- * Finds acknowledged messages that no successful poll returned. `matchJepsen` reproduces a quirk: a
- * key that first appears in the very last operation counts as unseen, even if that poll returned it.
+ * Finds acknowledged messages that no successful poll returned. `matchJepsen` reproduces a quirk of
+ * Jepsen's: if a key first appears in the very last operation, its messages count as unseen, even
+ * if that operation is a poll that returned them.
  */
 export function* findUnseen(
   operations: readonly KafkaOperation[],

@@ -1,8 +1,8 @@
 /**
- * Checks the kafka workload: each key is a log that must not lose acknowledged messages, and clients
- * must consume it in order. This follows jepsen.tests.kafka as Maelstrom configures it, but also
- * handles two cases that crash Jepsen: a message that was never sent is reported as a `phantom`, and
- * a key whose polls were all empty is treated as an empty log.
+ * Checks the kafka workload: each key is a log that must not lose acknowledged messages, and
+ * clients must consume it in order. This follows jepsen.tests.kafka as Maelstrom configures it, but
+ * also handles two cases that crash Jepsen: a message that was never sent is reported as a
+ * `phantom`, and a key whose polls were all empty is treated as an empty log.
  */
 
 import {
@@ -38,9 +38,9 @@ import {
 import { findCycles, findOrderAnomalies } from "./order.ts";
 
 /**
- * Any anomaly makes the run invalid. The types that Jepsen tolerates, such as skips between sends,
- * require multi-send transactions or consumer rebalancing, which this workload does not have.
- * Throws HistoryError if an operation is malformed.
+ * Checks a history, and treats any anomaly as invalid. Jepsen tolerates some types, such as skips
+ * between sends, but they cannot occur here: they require multi-send transactions or consumer
+ * rebalancing, and this workload has neither. Throws HistoryError if an operation is malformed.
  */
 export function checkKafka({ calls }: WorkloadInput): WorkloadVerdict {
   const operations = parseKafkaOperations(calls);
@@ -104,17 +104,24 @@ function describeAnomalies(
     : [{ text: shift.text, calls: involvedOperations(shift.messages) }, ...reasons];
 }
 
-/** The sends and polls of the first few messages. More would overlap in the report. */
+/**
+ * Returns the sends and polls of the first three messages, for the report to link to. With any
+ * more, the operations would overlap in the report.
+ */
 function involvedOperations(messages: readonly Message[]): readonly KafkaOperation[] {
   return messages.slice(0, 3).flatMap(({ send, poll }) => [send ?? [], poll ?? []].flat());
 }
 
-/** Detects a common bug: sends and polls number their offsets from different bases. */
+/**
+ * Detects a common bug: every offset in a poll differs by the same amount from the offset that the
+ * send returned, for example because one counts from 0 and the other from 1.
+ */
 function findOffsetShift(
   operations: readonly KafkaOperation[],
 ): { readonly text: string; readonly messages: readonly Message[] } | undefined {
   const sends = operations.filter(({ kind }) => kind === "send");
-  // A single poll may be the first to return every message, so each is indexed only once.
+  // Cache each poll's offsets. One poll may be the first to return every message, and building its
+  // map again for each message would take quadratic time.
   const offsetsByPoll = new Map<KafkaOperation, ReadonlyMap<Message, Offset | undefined>>();
   const shifted = sends.flatMap(getMessages).flatMap((message) => {
     const { send, poll } = message;
@@ -194,7 +201,7 @@ function toEdn(
   });
   const tail = sorted.map(({ type, all }): EdnEntry => {
     const limit = MAX_EXAMPLES[type] ?? Infinity;
-    // For skips, keep the largest.
+    // For skips, the examples are the largest anomalies. For other types, they are the smallest.
     const examples = type.endsWith("skip") ? all.slice(-limit) : all.slice(0, limit);
     const errs = examples.map((anomaly) => anomaly.toEdn());
     const [only = null] = errs;
@@ -208,14 +215,14 @@ function toEdn(
 }
 
 /**
- * A poll's lag (`realtime-lag` in jepsen.tests.kafka): the age, at the poll's invocation, of the
- * oldest known message that its process still has not seen when the poll completes. Lag is
- * informational and never makes a run invalid.
+ * A poll's lag (`realtime-lag` in jepsen.tests.kafka). Take the oldest known message that the
+ * process still has not seen when the poll completes. The lag is how long that message had been
+ * known when the poll was invoked. Lag is informational and never makes a run invalid.
  */
 interface Lag {
   /** The time of the poll's invocation. */
   readonly timeNs: number;
-  /** Undefined if no process polled a key. */
+  /** The process and the key that lagged. Undefined if no process polled any key. */
   readonly source?: { readonly process: number; readonly key: string };
   readonly lagNs: number;
 }
@@ -230,7 +237,10 @@ function findWorstLag(operations: readonly KafkaOperation[]): Lag {
   /** The invocation time of each process's last poll. */
   const lastPollNs = new Map<number, number>();
   let worst: Lag | undefined;
-  /** Measures a process's latest poll. Lag grows until its position changes, so earlier polls lag less. */
+  /**
+   * Measures the lag of a process's latest poll, and updates `worst`. It is enough to call this
+   * just before a position changes, because until then each poll lags more than the one before.
+   */
   const measure = (process: number, keys?: readonly string[]): void => {
     const timeNs = lastPollNs.get(process);
     const positions = positionsByProcess.get(process);

@@ -7,17 +7,17 @@ import { type Call, formatProcess, formatSeconds } from "../../history/calls.ts"
 /** An integer. Offsets beyond 2^53, such as nanosecond timestamps, are bigints. */
 export type Offset = number | bigint;
 
-/** Messages are interned by key and value, so `===` compares them. */
+/** A message in a log. Messages are interned by key and value, so `===` compares them. */
 export interface Message {
   readonly key: string;
   readonly value: Edn;
-  /** The operation that sent it; the last one if there were several. */
+  /** The operation that sent the message. If several did, this is the last of them. */
   send?: KafkaOperation;
   /** The first poll that returned it, successful or not. */
   poll?: KafkaOperation;
   /** True if a successful poll returned it. */
   isPolled: boolean;
-  /** Its most recent observation, cached so that identical ones share an object. */
+  /** Its most recent observation, cached so that identical observations can share one object. */
   lastObservation?: Observation;
   /** Its positions in the log, in offset order. More than one means it is duplicated. */
   readonly slots: Slot[];
@@ -26,15 +26,18 @@ export interface Message {
 /** A position in a key's log. */
 interface Slot {
   readonly offset: Offset;
-  /** The rank among the observed offsets. Offsets may have gaps; indexes do not. */
+  /** The slot's position among the observed offsets. Offsets may have gaps, but indexes do not. */
   readonly index: number;
   /** The first message observed at this offset. */
   readonly message: Message;
-  /** Each message observed here, with its first observer. More than one is a conflict. */
+  /**
+   * Maps each message observed at this offset to the first operation that observed it there. If
+   * there are several entries, the offset holds conflicting messages.
+   */
   readonly observers: ReadonlyMap<Message, KafkaOperation>;
 }
 
-/** A message and the offset that a node reported for it; undefined if the node did not reply. */
+/** A message and the offset that a node reported for it. Without a reply, there is no offset. */
 interface Observation {
   readonly offset: Offset | undefined;
   readonly message: Message;
@@ -51,6 +54,7 @@ export interface KafkaOperation extends Call {
     readonly key: string;
     readonly observations: readonly Observation[];
   }[];
+  /** The keys of an `assign`. Empty for the other kinds of operation. */
   readonly keys: readonly string[];
 }
 
@@ -66,7 +70,10 @@ export function getMessages(operation: KafkaOperation): Message[] {
   return getObservations(operation).map(({ message }) => message);
 }
 
-/** `process 3 on n1 at 0.004 s`. The report turns the invocation time into a link. */
+/**
+ * Formats who invoked an operation, and when: `process 3 on n1 at 0.004 s`. The report turns the
+ * time into a link.
+ */
 export function formatCaller({ process, node, invocation }: KafkaOperation): string {
   const where = typeof node === "string" ? ` on ${node}` : "";
   return `${formatProcess(process)}${where} at ${formatSeconds(invocation.timeNs)} s`;
@@ -91,8 +98,8 @@ export function parseKafkaOperations(calls: readonly Call[]): KafkaOperation[] {
 }
 
 /**
- * A send is `[:send key value]`, or `[:send key [offset value]]` once its offset is known. A poll is
- * `[:poll]` or `[:poll {key [[offset value] …] …}]`.
+ * Parses one operation. A send is `[:send key value]`, or `[:send key [offset value]]` once its
+ * offset is known. A poll is `[:poll]` or `[:poll {key [[offset value] …] …}]`.
  */
 function parseKafkaOperation(
   call: Call,

@@ -23,7 +23,7 @@ import {
 
 type Logs = ReadonlyMap<string, Log>;
 
-/** A process's position in a log: the last message it sent or polled, and the operation. */
+/** A process's position in a log: the last message that it sent or polled, and in which call. */
 interface Position {
   readonly message: Message;
   readonly operation: KafkaOperation;
@@ -32,11 +32,12 @@ interface Position {
 /**
  * Checks that each process advances through each key correctly:
  *
- * - within a poll, even a failed one, messages must be consecutive;
- * - a poll must resume where the process's previous poll of that key ended (an empty list resets it);
- * - sends only need increasing offsets, because other processes may send in between.
+ * - Within a poll, even a failed one, messages must be consecutive.
+ * - A poll must resume where the process's previous poll of that key ended. If the previous poll
+ *   returned an empty list for the key, the next one may start anywhere.
+ * - Sends only need increasing offsets, because other processes may send in between.
  *
- * An assign keeps the process's position in the keys it retains and forgets the others.
+ * After an assign, a process keeps its positions in the assigned keys and forgets all the others.
  */
 export function findOrderAnomalies(
   operations: readonly KafkaOperation[],
@@ -113,15 +114,18 @@ function checkStep(logs: Logs, before: Position | undefined, after: Position): L
   ];
 }
 
-/** The message's index in its log: the last slot in which it was the first message observed. */
+/**
+ * Returns a message's index in its log. Only slots where it was the first message observed count.
+ * If there are several such slots, the last one is used.
+ */
 function findLogIndex(message: Message): number | undefined {
   return message.slots.findLast((slot) => slot.message === message)?.index;
 }
 
 /**
  * Finds cycles of write-read and real-time edges. These arise only when a poll returns a message
- * before it was sent. As in Elle, each strongly connected component yields one example cycle and
- * one anomaly that lists all its operations.
+ * before it was sent. As in Elle, each strongly connected component yields two anomalies: an
+ * example cycle, and a list of all the operations in the component.
  */
 export function findCycles(operations: readonly KafkaOperation[]): LogAnomaly[] {
   const nodes = operations.filter(isSendOrPoll);

@@ -27,8 +27,9 @@ export interface ExtraResults {
 }
 
 /**
- * A non-monotonic read: a node returned a value, then omitted it from a read invoked after the first
- * one completed, without having been killed in between.
+ * A non-monotonic read. One read of a node returned the value, and a later read of the same node
+ * omitted it. The second read was invoked after the first completed, and the node was not killed
+ * in between.
  */
 interface VanishedValue {
   readonly element: Edn;
@@ -123,7 +124,7 @@ export function findDuplicates(
     .toSorted(([left], [right]) => compare(left, right));
 }
 
-/** A value that reappears and vanishes again is reported twice. */
+/** Finds vanished values. A value that reappears and then vanishes again is reported twice. */
 export function findVanished(
   incarnations: readonly Incarnation[],
   store: ReadStore,
@@ -158,10 +159,12 @@ export function findVanished(
 }
 
 /**
- * Finds values that are absent from a node's final read; empty if no read is marked `:final?`.
+ * Finds values that are absent from a node's final read. The result is empty if no read is marked
+ * `:final?`.
  *
- * Maelstrom counts a value as lost only if a read without it was invoked after every read with it.
- * Final reads are concurrent, so a value that one node never receives can still count as stable.
+ * Maelstrom can miss these values. It counts a value as lost only if a read that omits the value
+ * was invoked after every read that returns it. The final reads are concurrent, so a value that one
+ * node never receives can still count as stable.
  */
 export function findMissingAtEnd(
   nodes: readonly Incarnation[],

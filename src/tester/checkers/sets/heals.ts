@@ -1,8 +1,10 @@
 /**
- * Measures convergence: the time from each heal until every node holds every value that was known
- * before the heal. Reads only sample a node's state, so the result is an interval. The lower bound
- * is the invocation of the last stale read, and the upper bound is the completion of the slowest
- * node's first complete read.
+ * Measures convergence: the time from each heal (the end of a fault) until every node holds every
+ * value that was known before the heal. A value is known once it has been acknowledged or read.
+ *
+ * Reads only sample a node's state, so the result is an interval. A read is complete if it returns
+ * all of those values, and stale otherwise. The lower bound is the invocation of the last stale
+ * read, and the upper bound is the completion of the slowest node's first complete read.
  */
 
 import { EdnMap, isVector, getItems, type Edn } from "../../history/edn.ts";
@@ -18,12 +20,16 @@ export interface Heal {
   readonly timeNs: number;
   /** The number of values known before the heal. */
   readonly knownCount: number;
+  /** The lower bound on the time to converge. */
   readonly atLeastMs: number;
-  /** Undefined if convergence was not observed: some node never returned a complete read. */
+  /** The upper bound. It is undefined if some node never returned a complete read. */
   readonly atMostMs: number | undefined;
 }
 
-/** `expected` lists the known values, except those that were lost with a killed node. */
+/**
+ * Returns the convergence time after each heal. `expected` lists the known values, except those
+ * that were lost with a killed node.
+ */
 export function measureConvergence(
   history: readonly Operation[],
   incarnations: readonly Incarnation[],
@@ -32,7 +38,8 @@ export function measureConvergence(
 ): Heal[] {
   const heals = findHeals(history);
   if (heals.length === 0) return [];
-  // In this order, the values known before any heal form a prefix, so one pass serves all heals.
+  // Sort the values by when they became known. The values known before a given heal are then a
+  // prefix of the list, so one pass over the reads is enough for all heals.
   const ordered = expected.toSorted((a, b) => knownAt(a) - knownAt(b));
   const ranks = new Map(ordered.map(({ id }, rank) => [id, rank]));
   const prefixes = incarnations.map((incarnation) => longestPrefixes(incarnation, ranks));
@@ -65,8 +72,9 @@ function knownAt({ known }: Timeline): number {
 }
 
 /**
- * For each read, the longest prefix of the ranked values that it or an earlier read returned in full.
- * The lengths never decrease, so they can be searched.
+ * Returns, for each read, the length of the longest prefix of the sorted values that this read or
+ * an earlier one returned in full. `ranks` maps a value's ID to its position in the sorted list.
+ * The lengths never decrease, so a binary search can be used on them.
  */
 function longestPrefixes({ deltas }: Incarnation, ranks: ReadonlyMap<number, number>): number[] {
   const isPresent = new Uint8Array(ranks.size);
@@ -87,7 +95,7 @@ function longestPrefixes({ deltas }: Incarnation, ranks: ReadonlyMap<number, num
   });
 }
 
-/** Binary search: the number of items that satisfy `predicate`, all of which must come first. */
+/** Counts the items that satisfy `predicate` by binary search. They must precede all the others. */
 function countLeading<Item>(items: readonly Item[], predicate: (item: Item) => boolean): number {
   let low = 0;
   let high = items.length;
@@ -100,7 +108,10 @@ function countLeading<Item>(items: readonly Item[], predicate: (item: Item) => b
   return low;
 }
 
-/** Finds the heals of faults that took effect. The nemesis's final stop may have nothing to heal. */
+/**
+ * Finds the operations that ended a fault. A stop does not count if no fault was in effect, as can
+ * happen with the nemesis's final stop or after a partition that cut no links.
+ */
 function findHeals(history: readonly Operation[]): Operation[] {
   const started = new Set<string>();
   return history.filter((operation) => {

@@ -1,7 +1,8 @@
 /**
- * Groups the reads of a set by node incarnation. A killed node loses its memory, so its earlier
- * reads imply nothing about its later ones. Each read is represented as a delta of value IDs, which
- * lets the checkers run in time proportional to the changes rather than to the size of the reads.
+ * Groups the reads of a set by incarnation: the period from a node's start until it is killed. A
+ * killed node loses its memory, so its earlier reads imply nothing about its later ones. Each read
+ * is represented as a delta of value IDs, which lets the checkers run in time proportional to the
+ * changes rather than to the size of the reads.
  */
 
 import { EdnMap, getItems, type Edn } from "../../history/edn.ts";
@@ -28,11 +29,14 @@ export interface Incarnation {
   readonly node: NodeName;
   /** The history index of the kill that ended this incarnation, or Infinity if it survived. */
   readonly end: number;
-  /** In completion order. */
+  /** The incarnation's reads, in completion order. */
   readonly deltas: ReadDelta[];
 }
 
-/** The nemesis records each kill twice. It took effect between those two history indexes. */
+/**
+ * A kill by the nemesis. The history records its start and its end, at the indexes `from` and `to`,
+ * and it took effect at some point between them.
+ */
 interface Kill {
   readonly from: number;
   readonly to: number;
@@ -57,7 +61,10 @@ export function collectReads(calls: readonly Call[]): { store: ReadStore; reads:
   return { store, reads };
 }
 
-/** Without kills, each node has one incarnation. A read concurrent with a kill is dropped. */
+/**
+ * Groups reads by the incarnation that served them. A read that is concurrent with a kill of its
+ * node is dropped. If `findKills` is omitted, each node has a single incarnation.
+ */
 export function groupByIncarnation(
   reads: readonly Read[],
   findKills: KillLookup = () => [],
@@ -91,8 +98,9 @@ function diffReads(last: SetRead | undefined, read: SetRead): Pick<ReadDelta, "a
 
 /**
  * Returns the IDs of the values that were acknowledged or read on a node that was not killed
- * afterwards. Any other value may have died with its node, which no in-memory protocol can prevent.
- * Messages between nodes are not used as evidence: a number in one may be a counter, not a value.
+ * afterwards. Any other value may have been lost when a node was killed, which no in-memory
+ * protocol can prevent. Messages between nodes are not used as evidence that a node held a value,
+ * because a number in a message could just as well be a counter.
  */
 export function survivingValues(
   adds: readonly Call[],
@@ -102,7 +110,8 @@ export function survivingValues(
 ): ReadonlySet<number> {
   const surviving = new Set<number>();
   for (const { node, type, invocation, completion } of adds) {
-    // An add that is concurrent with a kill may have been applied before it.
+    // An add that is concurrent with a kill may have been applied before the kill, so only adds
+    // invoked after the node's last kill count.
     const isAlive = type === "ok" && (findKills(node).at(-1)?.to ?? -1) <= invocation.index;
     if (isAlive) surviving.add(store.getId(completion.value));
   }
@@ -114,8 +123,9 @@ export function survivingValues(
 }
 
 /**
- * Returns a lookup of the kills that may have hit a node. Ambiguous kills are attributed to every
- * node: overlooking a loss is better than blaming a node that was killed.
+ * Returns a function that lists the kills that may have hit a node. If it is unclear which nodes a
+ * kill hit, it is attributed to all of them. Overlooking a real loss is better than reporting one
+ * that a kill caused.
  */
 export function makeKillLookup(history: readonly Operation[]): KillLookup {
   const entries = history.filter(
@@ -124,13 +134,13 @@ export function makeKillLookup(history: readonly Operation[]): KillLookup {
   const kills = entries.flatMap((started, index): Kill[] => {
     if (index % 2 === 1) return [];
     const ended = entries[index + 1];
-    // The target group can be empty, such as a minority third of three nodes.
+    // A kill can hit no nodes at all. For example, a minority third of three nodes is empty.
     if (ended?.value instanceof EdnMap && ended.value.entries.length === 0) return [];
     const names = extractNodeNames([started.value, ended?.value ?? null]);
-    // Without its second entry, the kill may have happened at any later time.
+    // If the end of the kill was not recorded, it may have taken effect at any later time.
     return [{ from: started.index, to: ended?.index ?? Number.MAX_SAFE_INTEGER, names }];
   });
-  // The lookup runs once per operation.
+  // Cache the result for each node, because the lookup is called for every operation.
   const byNode = new Map<NodeName, readonly Kill[]>();
   return (node) =>
     byNode.getOrInsertComputed(node, () =>

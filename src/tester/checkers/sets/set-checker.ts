@@ -4,7 +4,7 @@
  *
  *     stable          from some point on, every read returned it
  *     lost            acknowledged or read, but absent from the final reads
- *     lost with node  lost because only killed nodes held it; excused unless nodes are durable
+ *     lost with node  lost, but only killed nodes held it; an error only if nodes must be durable
  *     never read      none of the above, for example because its broadcast failed
  *
  * A stable value can also be missing (absent from one node's final read) or vanished (a node
@@ -68,18 +68,19 @@ export function checkSet(input: WorkloadInput): WorkloadVerdict {
     serverMessagesPerBroadcast:
       net && adds.length > 0 ? net.servers.messages / adds.length : undefined,
   };
-  // set-full also files an indeterminate add that was read once, but not later, under never-read.
+  // set-full's never-read category also includes an indeterminate add whose value was read once and
+  // never again. Count only the values that no read returned.
   const unread = neverRead.filter(({ lastPresent }) => lastPresent === undefined);
   const verb = adds[0]?.invocation.f === "add" ? "added" : "broadcast";
   const counts = [`${outcomes.length} ${verb}`];
   if (unread.length > 0) counts.push(`${unread.length} never read`);
-  const excused =
+  const exception =
     lostWithNode.length === 0 ? "" : `, except ${lostWithNode.length} held only by killed nodes`;
   return {
     validity: mergeValidity([setFull.validity, areExtrasValid(values)]),
-    // Maelstrom excuses no loss, not even of a value that only killed nodes had.
+    // Maelstrom rejects every loss, even if only killed nodes held the value.
     maelstromValidity: lostWithNode.length > 0 ? false : setFull.validity,
-    validText: `no values lost${excused} (${counts.join(", ")})`,
+    validText: `no values lost${exception} (${counts.join(", ")})`,
     reasons: describeAnomalies(values, verb).map((text) => ({ text })),
     unknownText: "no value became stable, so there is nothing to check",
     stricterText: explainStricterVerdict(values, verb),
@@ -108,7 +109,8 @@ function describeAnomalies(values: ValuesVerdict, verb: string): string[] {
         : "";
     return `reads returned the string ${formatValue(text)}, but the client sent the number ${Number(text)}${more}`;
   });
-  // A number that came back as a string was reported above, so it is neither lost nor a phantom.
+  // A number that came back as a string was reported above. Do not list it again as a lost value or
+  // as a phantom.
   const lostValues = getElements(lost).filter((value) => !stringified.has(`${value}`));
   const phantomValues = phantoms.filter((value) => !stringified.has(value));
   const duplicatedValues = duplicates.map(([value]) => value);

@@ -20,7 +20,7 @@ import { toTaggedOperation, type Call } from "../../history/calls.ts";
 import { validityToEdn, type Validity } from "../validity.ts";
 import { type Incarnation } from "./incarnations.ts";
 
-/** All lists of outcomes are sorted by value. */
+/** The result of the check. Every list of outcomes is sorted by value. */
 export interface SetFullVerdict {
   readonly validity: Validity;
   /** One outcome per attempted value. */
@@ -28,25 +28,30 @@ export interface SetFullVerdict {
   readonly stable: readonly ElementOutcome[];
   /** Stable values that were absent from some read after they were known. */
   readonly stale: readonly ElementOutcome[];
-  /** Excludes the values that only killed nodes held. */
+  /** The lost values, except those whose loss is tolerated because only killed nodes held them. */
   readonly lost: readonly ElementOutcome[];
   readonly neverRead: readonly ElementOutcome[];
-  /** In ascending order. */
+  /** The latencies of the stable values, in ascending order. */
   readonly stableLatenciesMs: readonly number[];
 }
 
-/** The fate of one value. Latency is in whole milliseconds from the time it became known. */
+/** The outcome of one value. */
 interface ElementOutcome extends Timeline {
   readonly kind: "stable" | "lost" | "never-read";
+  /** The whole milliseconds from when the value became known until it became stable or lost. */
   readonly latencyMs: number;
 }
 
+/** The number of entries under `:worst-stale` in results.edn. */
 const MAX_WORST_STALE = 8;
 
-/** Invalid if any value is lost, apart from those that `isExcused` accepts. Unknown if none is stable. */
+/**
+ * Classifies every value. The verdict is invalid if a value is lost and `isLossTolerated` returns
+ * false for it. Otherwise the verdict is unknown if no value is stable, and valid if some value is.
+ */
 export function checkSetFull(
   timelines: Iterable<Timeline>,
-  isExcused: (value: Timeline) => boolean,
+  isLossTolerated: (value: Timeline) => boolean,
 ): SetFullVerdict {
   const outcomes = Array.from(timelines, classify).toSorted((a, b) =>
     compare(a.element, b.element),
@@ -54,7 +59,7 @@ export function checkSetFull(
   const ofKind = (wanted: ElementOutcome["kind"]): ElementOutcome[] =>
     outcomes.filter(({ kind }) => kind === wanted);
   const stable = ofKind("stable");
-  const lost = ofKind("lost").filter((value) => !isExcused(value));
+  const lost = ofKind("lost").filter((value) => !isLossTolerated(value));
   return {
     validity: lost.length > 0 ? false : stable.length === 0 ? "unknown" : true,
     outcomes,
@@ -69,7 +74,8 @@ export function checkSetFull(
 /**
  * A value is stable if the last read that returned it was invoked after the last read that omitted
  * it. It is lost if the last read that omitted it was invoked after it was known, and no later read
- * returned it. Otherwise it is never-read: a read concurrent with the add may legally omit it.
+ * returned it. Otherwise it is never-read. That includes a value that was omitted only by reads
+ * concurrent with its add, since such reads may legally omit it.
  */
 function classify(timeline: Timeline): ElementOutcome {
   const { known, lastPresent, lastAbsent } = timeline;
@@ -77,7 +83,8 @@ function classify(timeline: Timeline): ElementOutcome {
   const absent = lastAbsent?.index ?? -1;
   const isStable = present > absent;
   const isLost = absent > Math.max(present, known?.index ?? Infinity);
-  // The value settled just after the last read that contradicts its final state, if any.
+  // A value became stable just after the last read that omitted it, or was lost just after the last
+  // read that returned it.
   const settled = isStable ? lastAbsent : lastPresent;
   const latencyNs = (settled?.timeNs ?? -1) + 1 - (known?.timeNs ?? 0);
   return {
@@ -149,7 +156,7 @@ function quantilesToEdn(sorted: readonly number[]): EdnMap | undefined {
   return new EdnMap(entries);
 }
 
-/** The key events in the history of one attempted value. */
+/** The events that determine the outcome of one value that a client tried to add. */
 export interface Timeline {
   readonly id: number;
   readonly element: Edn;
@@ -157,17 +164,24 @@ export interface Timeline {
   readonly firstAttempt: Operation;
   /** The last such invocation. As in Jepsen, adding a value again restarts its timeline. */
   readonly lastAttempt: Operation;
-  /** The first completion that proves the value exists: its add, or a read that returned it. */
+  /**
+   * The completion at which the value became known: the acknowledgement of its add or a read that
+   * returned it, whichever came first.
+   */
   known?: Operation;
-  /** The latest invocations of a read that returned the value and of one that omitted it. */
+  /** The invocation of the last read that returned the value. */
   lastPresent?: Operation;
+  /** The invocation of the last read that omitted the value. */
   lastAbsent?: Operation;
 }
 
-/** Indexed by value ID; undefined for a value that no client tried to add. */
+/** Timelines indexed by value ID. The entry is undefined if no client tried to add the value. */
 export type Timelines = readonly (Timeline | undefined)[];
 
-/** `nodes` has one incarnation per node, ignoring kills, so that it covers every read. */
+/**
+ * Builds the timeline of every value. `nodes` must group the reads by node alone, ignoring kills,
+ * so that no read is left out.
+ */
 export function buildTimelines(
   adds: readonly Call[],
   nodes: readonly Incarnation[],
@@ -186,18 +200,21 @@ export function buildTimelines(
   for (const { deltas } of nodes) {
     const invokedAt = Int32Array.from(deltas, ({ invocation }) => invocation.index);
     const completedAt = Int32Array.from(deltas, ({ completion }) => completion.index);
-    /** Per value ID: whether the current run of reads contains it, and where that run starts. */
+    // For each value ID, split the node's reads into runs: consecutive reads that all contain the
+    // value, or all omit it. These arrays describe each value's current run.
     const isPresent = new Uint8Array(timelines.length);
     const runStart = new Int32Array(timelines.length);
-    /** Records a run of consecutive reads that all contain a value, or all omit it. */
+    /** Updates a value's timeline from its current run, which ends before the read at `until`. */
     const recordRun = (id: number, until: number): void => {
       const timeline = timelines[id];
       if (timeline === undefined) return;
       const start = timeline.lastAttempt.index;
       const from = runStart[id] ?? 0;
+      // Search backwards for the read in the run that was invoked last.
       let latest = -1;
       for (let index = until - 1; index >= from; index--) {
-        // Reads are in completion order, so neither this one nor an earlier one was invoked later.
+        // Stop at a read that completed before `latest` or the add was invoked. Reads are in
+        // completion order, so the same is true of every earlier read.
         if ((completedAt[index] ?? 0) <= Math.max(invokedAt[latest] ?? -1, start)) break;
         if (latest < 0 || (invokedAt[index] ?? 0) > (invokedAt[latest] ?? 0)) latest = index;
       }

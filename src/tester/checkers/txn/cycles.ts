@@ -1,11 +1,13 @@
 /**
- * Finds and classifies cycles in a transaction dependency graph. A consistency model is violated if
- * the subgraph of the edge types it constrains has a strongly connected component, which takes linear
- * time to detect. A breadth-first search then extracts a shortest cycle as the witness.
+ * Finds and classifies cycles in a transaction dependency graph. Each consistency model forbids
+ * cycles of certain edge types, so it is violated if the subgraph of those edges has a strongly
+ * connected component. That takes linear time to detect. A breadth-first search then extracts a
+ * shortest cycle as the witness.
  *
- * The anomaly names are those of elle.txn. Adya (1999) defines G0 (ww edges only), G1c (ww and wr),
- * G-single (one anti-dependency, or rw edge) and G2-item (several). Snapshot isolation allows only
- * cycles with two adjacent rw edges (Cerone and Gotsman 2016), hence G-nonadjacent.
+ * The anomaly names are those of elle.txn. Adya (1999) defines G0 (ww edges only), G1c (ww and wr
+ * edges), G-single (exactly one rw edge, also called an anti-dependency) and G2-item (several rw
+ * edges). Snapshot isolation allows a cycle only if it has two adjacent rw edges (Cerone and
+ * Gotsman 2016), so a cycle with several rw edges, no two adjacent, is named G-nonadjacent.
  */
 
 import { ALL_EDGES, Graph, EDGE_TYPES, cyclicComponents, type EdgeType } from "./graph.ts";
@@ -13,9 +15,10 @@ import { CYCLE_TESTS, violatedModels, type CycleTest } from "./models.ts";
 
 type BaseCycleType = "G0" | "G1c" | "G-single-item" | "G-nonadjacent-item" | "G2-item";
 
-/** The suffix `-process` or `-realtime` means that the cycle includes an edge of that order. */
+/** The suffix `-process` or `-realtime` means that the cycle includes an edge of that type. */
 type CycleType = `${BaseCycleType}${"" | "-process" | "-realtime"}`;
 
+/** A cycle that demonstrates an anomaly. */
 export interface Witness {
   /** `cycle-search-timeout` means that the search for a G-single-item cycle was inconclusive. */
   readonly type: CycleType | "cycle-search-timeout";
@@ -31,12 +34,15 @@ export interface Step {
   readonly target: number;
 }
 
-/** The budget of edge traversals for improving on a cycle that has already been found. */
+/** Once a cycle is found, the search for a shorter one stops after this many edge traversals. */
 const SHORTEST_CYCLE_BUDGET = 1_000_000;
-/** The budget of edge traversals for finding a cycle with exactly one rw edge. */
+/** The search for a cycle with exactly one rw edge gives up after this many edge traversals. */
 const SINGLE_RW_BUDGET = 20_000_000;
 
-/** Finds, in each strongly connected component, a cycle for each of the weakest models it violates. */
+/**
+ * Searches each strongly connected component for cycles. A model is not tested if the cycles
+ * already found in the component violate it, so the witnesses are for the weakest violated models.
+ */
 export function findWitnesses(graph: Graph): Witness[] {
   // As in Elle, a self-loop counts only within a larger component.
   const components = cyclicComponents(graph, ALL_EDGES).filter(({ length }) => length > 1);
@@ -49,7 +55,8 @@ export function findWitnesses(graph: Graph): Witness[] {
       if (cycle === undefined) continue;
       const witness = toWitness(component, cycle, test);
       found.push(witness);
-      // Models such as consistent view forbid only cycles with a single rw edge.
+      // Models such as consistent view allow this cycle, but forbid a cycle with a single rw edge.
+      // Search for one of those too.
       if (witness.type === "G-nonadjacent-item") found.push(...findSingleRwCycle(component, test));
     }
     return found.map(({ steps, ...witness }) => ({
@@ -61,7 +68,10 @@ export function findWitnesses(graph: Graph): Witness[] {
   });
 }
 
-/** Returns a shortest cycle of the smallest component that violates the model, if there is one. */
+/**
+ * Finds the smallest strongly connected component that violates the model, and returns a shortest
+ * cycle in it. Returns undefined if the model is not violated.
+ */
 function findViolation(
   graph: Graph,
   { mask, allowsNonAdjacentRw }: CycleTest,
@@ -93,7 +103,7 @@ function withNonAdjacentRw(graph: Graph, mask: number): Graph {
   return result;
 }
 
-/** The graph must be strongly connected by the given edge types. */
+/** Returns a shortest cycle. The edges in `mask` must make the graph strongly connected. */
 function shortestCycle(graph: Graph, mask: number): number[] {
   const budget = { left: SHORTEST_CYCLE_BUDGET };
   let shortest: number[] = [];
@@ -120,7 +130,10 @@ function findSingleRwCycle(graph: Graph, test: CycleTest): Witness[] {
   return [];
 }
 
-/** Breadth-first search. Returns a shortest path without its last node; empty if there is none. */
+/**
+ * Finds a shortest path by breadth-first search, and returns its nodes except the last. The result
+ * is empty if there is no path.
+ */
 function shortestPath(
   graph: Graph,
   mask: number,
@@ -175,7 +188,8 @@ function toWitness(graph: Graph, cycle: readonly number[], test: CycleTest): Wit
 
 /**
  * Collapses consecutive process or real-time edges, since those orders are transitive. Then rotates
- * the cycle so that it ends with the contradiction: an order edge if it has one, or else an rw edge.
+ * the cycle so that it ends with the edge that the explanation presents as the contradiction. That
+ * is a process or real-time edge if the cycle has one, and otherwise an rw edge.
  */
 function normalizeCycle(steps: readonly Step[]): Step[] {
   const needed = steps.filter(

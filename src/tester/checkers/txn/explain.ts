@@ -13,7 +13,7 @@ export function formatExplanation(summary: string, lines: readonly string[]): st
   return [summary, ...lines.map((line) => `  ${line}`)].join("\n");
 }
 
-/** `append 5 to key 3, read key 8 = [1 2] (process 0, 1.204 to 1.310 s)` */
+/** Formats a transaction: `append 5 to key 3, read key 8 = [1 2] (process 0, 1.204 to 1.310 s)`. */
 export function formatTransaction(transaction: Transaction): string {
   const mops = transaction.mops.map(([{ name }, key, value]) => {
     if (name === "append") return `append ${formatValue(value)} to ${formatKey(key)}`;
@@ -27,7 +27,10 @@ export function formatKey(key: Edn): string {
   return `key ${formatValue(key)}`;
 }
 
-/** `what` completes "a transaction …", for example "read 3 in key 2, which was never written". */
+/**
+ * Builds an anomaly about a single read. Its description is "a transaction" followed by `what`, for
+ * example "read 3 in key 2, which was never written".
+ */
 export function readAnomaly(
   type: string,
   { transaction: reader, index }: Pick<Access, "transaction" | "index">,
@@ -69,7 +72,10 @@ export interface CycleAnomaly extends Anomaly {
   readonly layout?: () => Cycle;
 }
 
-/** Edges are explained lazily, because most cycles of a badly broken run are never displayed. */
+/**
+ * Converts a cycle to an anomaly. Its edges are explained only on demand, because most cycles of a
+ * badly broken run are never displayed.
+ */
 export function cycleToAnomaly(
   { type, steps, componentSize }: Witness,
   transactions: readonly Transaction[],

@@ -12,9 +12,12 @@ export type EdgeType = keyof typeof EDGE_TYPES;
 
 type Edge = readonly [target: number, type: number];
 
-/** Nodes are the integers from 0 to `size - 1`. */
+/** A directed multigraph whose nodes are the integers from 0 to `size - 1`. */
 export class Graph {
-  /** Adjacency lists. An edge is packed as `32 * target + type`; objects take several times the memory. */
+  /**
+   * The adjacency list of each node. An edge is packed into one number, `32 * target + type`,
+   * because objects would take several times as much memory.
+   */
   readonly #edges: readonly number[][];
 
   constructor(size: number) {
@@ -57,13 +60,14 @@ export class Graph {
 export const ALL_EDGES: number = Object.values(EDGE_TYPES).reduce((sum, type) => sum | type, 0);
 
 /**
- * Returns the strongly connected components that contain a cycle, following only edges whose type is
- * in `mask`. This is Tarjan's algorithm (1972) with an explicit stack.
+ * Returns the strongly connected components that contain a cycle, following only edges whose type
+ * is in `mask`. This is Tarjan's algorithm (1972) with an explicit stack.
  */
 export function cyclicComponents(graph: Graph, mask: number): number[][] {
   const components: number[][] = [];
-  /** Each node's discovery time, from 1, and the earliest one on the stack that it can reach. */
+  /** Each node's discovery time, counted from 1. It is 0 until the node is visited. */
   const discovery = new Int32Array(graph.size);
+  /** For each node, the earliest discovery time among the nodes on the stack that it can reach. */
   const lowLink = new Int32Array(graph.size);
   const isOnStack = new Uint8Array(graph.size);
   let clock = 0;
@@ -105,7 +109,10 @@ function lowerTo(values: Int32Array, at: number, value: number): void {
   if (value < (values[at] ?? 0)) values[at] = value;
 }
 
-/** Links each successful call to its process's next one. `calls` must be in completion order. */
+/**
+ * Adds an edge from each successful call to the next successful call of the same process. `calls`
+ * must be in completion order.
+ */
 export function addProcessOrder(calls: readonly Call[], graph: Graph): void {
   const latest = new Map<number, number>();
   for (const [node, { process, type }] of calls.entries()) {
@@ -117,8 +124,8 @@ export function addProcessOrder(calls: readonly Call[], graph: Graph): void {
 }
 
 /**
- * Links each successful call to the calls invoked after it completed, omitting transitive edges.
- * A call therefore has at most one incoming real-time edge per process.
+ * Adds an edge from each successful call to the calls invoked after it completed. Edges that follow
+ * by transitivity are omitted, so a call has at most one incoming real-time edge per process.
  */
 export function addRealtimeOrder(calls: readonly Call[], graph: Graph): void {
   const invokedAt = (node: number): number => calls[node]?.invocation.index ?? 0;

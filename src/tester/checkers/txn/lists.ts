@@ -1,7 +1,7 @@
 /**
- * Dependency analysis for txn-list-append, following elle.list-append. Each element is appended only
- * once and a read returns the whole list, so the longest read of a key reveals its version order
- * (Kingsbury and Alvaro, "Elle", VLDB 2020).
+ * Dependency analysis for txn-list-append, following elle.list-append. Each element is appended
+ * only once and a read returns the whole list, so the longest read of a key reveals its version
+ * order (Kingsbury and Alvaro, "Elle", VLDB 2020).
  */
 
 import { EdnMap, EdnSymbol, ednMap, isEqual, isVector, type Edn } from "../../history/edn.ts";
@@ -26,9 +26,13 @@ import {
 
 type List = readonly Edn[];
 
+/** The versions of a key whose order is known, from first to last. */
 type Order = ReadonlySet<Version>;
 
-/** Throws AmbiguousHistoryError if an element is appended twice or a reply omits an append. */
+/**
+ * Adds the data dependencies to `graph`, and finds the anomalies that are not cycles. Throws
+ * AmbiguousHistoryError if an element is appended twice or a reply omits an append.
+ */
 export function analyzeLists(
   transactions: readonly Transaction[],
   uses: Iterable<KeyUse>,
@@ -61,7 +65,10 @@ export function analyzeLists(
   };
 }
 
-/** Infers the version order from the longest read. Unobserved appends follow all observed ones. */
+/**
+ * Infers a key's version order from its longest read. Appends that are missing from that read are
+ * placed after all the appends in it.
+ */
 function inferVersions(use: KeyUse): { readonly versions: Versions; readonly order: Order } {
   const versions = new Versions(use);
   let longest: List = [];
@@ -107,8 +114,9 @@ function* findKeyAnomalies(versions: Versions, order: Order): Generator<Anomaly>
   yield* dirtyUpdates(key, order);
   for (const { access, list } of reads) {
     const observed = list.map((element) => versions.of(element));
-    // Elle crashes on a garbage element only in a longest read. In a shorter read, such an element
-    // is already reported as an incompatible order.
+    // Report a garbage element (one that was never appended) only in a read of the greatest length,
+    // which is where Elle crashes on it. In a shorter read, such an element is already reported as
+    // an incompatible order.
     yield* invalidReads(access, key, observed, list.length === lists.at(-1)?.length);
   }
   yield* lostUpdates(versions);

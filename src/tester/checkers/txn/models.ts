@@ -119,7 +119,11 @@ const IMPLIED: Relation = new Map(
   }),
 );
 
-/** Each cycle type implies its `-process` variant, which implies its `-realtime` variant. */
+/**
+ * Returns the entries of IMPLIED for one type of cycle and for its `-process` and `-realtime`
+ * variants. The plain type implies the `-process` variant, which implies the `-realtime` variant.
+ * Each of the three also implies the same variant of every type in `implied`.
+ */
 function withVariants(type: string, ...implied: string[]): Record<string, readonly string[]> {
   return {
     [type]: [...implied, `${type}-process`],
@@ -128,18 +132,18 @@ function withVariants(type: string, ...implied: string[]): Record<string, readon
   };
 }
 
-/** A model, and the edge types in which a cycle violates it. */
+/** A test for one model: any cycle that consists of the given edge types violates the model. */
 export interface CycleTest {
   readonly model: string;
   /** A bit mask of EDGE_TYPES. */
   readonly mask: number;
-  /** For snapshot isolation: rw edges count too, as long as no two of them are adjacent. */
+  /** If true, the cycle may also contain rw edges, provided that no two of them are adjacent. */
   readonly allowsNonAdjacentRw: boolean;
 }
 
 const { ww, wr, rw, process, realtime } = EDGE_TYPES;
 
-/** Ordered so that each model comes before all stronger ones. */
+/** The tests, ordered so that each model comes before all stronger models. */
 export const CYCLE_TESTS: readonly CycleTest[] = [
   cycleTest("read-uncommitted", ww),
   cycleTest("read-committed", ww | wr),
@@ -172,7 +176,7 @@ const MODELS: ReadonlyMap<string, ReadonlySet<string>> = new Map(
   }),
 );
 
-/** A consistency model name is missing or unknown. */
+/** Thrown if the name of a consistency model is missing or unknown. */
 export class ModelError extends Error {
   override readonly name = "ModelError";
 }
@@ -219,7 +223,10 @@ export function violatedModels(types: Iterable<string>): Set<string> {
   return new Set(violated.map(([model]) => model));
 }
 
-/** Splits the violated models into Elle's `:not` (the weakest) and `:also-not`, both sorted. */
+/**
+ * Returns the models that these anomalies rule out, in two sorted lists. As in Elle, `not` holds
+ * the weakest of those models and `alsoNot` holds the rest.
+ */
 export function modelBoundary(types: Iterable<string>): { not: string[]; alsoNot: string[] } {
   const violated = violatedModels(types);
   const isWeakest = (model: string): boolean =>

@@ -18,7 +18,10 @@ import {
 export interface Analysis {
   /** Anomalies found without the dependency graph. */
   readonly anomalies: readonly Anomaly[];
-  /** Recomputes a key's versions to explain a cycle. Keeping them for all keys costs too much memory. */
+  /**
+   * Recomputes a key's versions, which are needed to explain a cycle. Keeping the versions of all
+   * keys would take too much memory.
+   */
   readonly inferVersions: (use: KeyUse) => Versions;
 }
 
@@ -54,7 +57,8 @@ function matches(value: Edn, expected: Edn): boolean {
 
 /**
  * Finds aborted reads (G1a), intermediate reads (G1b) and reads of values that were never written.
- * `observed` is the register's version, or one version per list element, ending with the one read.
+ * For a register, `observed` holds the single version that was read. For a list, it holds one
+ * version per element, and the last of them is the version that was read.
  */
 export function* invalidReads(
   access: Access,

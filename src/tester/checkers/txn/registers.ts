@@ -1,8 +1,9 @@
 /**
  * Dependency analysis for txn-rw-register, following elle.rw-register. Each value is written only
- * once, but a read does not reveal earlier values, so the version order is partial: nil precedes
- * everything, and the version that a transaction read precedes the one it wrote ("writes follow
- * reads", which Maelstrom enables).
+ * once, but a read does not reveal earlier values, so the version order is only partly known. Two
+ * rules define it: nil precedes every other version, and the version that a transaction read
+ * precedes the version that it wrote. The second rule is Elle's "writes follow reads" assumption,
+ * which Maelstrom enables.
  */
 
 import { EdnSet, Keyword, ednMap } from "../../history/edn.ts";
@@ -20,7 +21,10 @@ import {
   type Transaction,
 } from "./transactions.ts";
 
-/** Throws AmbiguousHistoryError if a value that was read was written by several transactions. */
+/**
+ * Adds the data dependencies to `graph`, and finds the anomalies that are not dependency cycles.
+ * Throws AmbiguousHistoryError if a read returned a value that several transactions wrote.
+ */
 export function analyzeRegisters(
   transactions: readonly Transaction[],
   uses: Iterable<KeyUse>,
@@ -45,7 +49,8 @@ export function analyzeRegisters(
 function inferVersions(use: KeyUse, writesFollowReads: boolean): Versions {
   const versions = new Versions(use);
   for (const accesses of versions.committed) {
-    // Only external accesses matter: a read that precedes any write, and the last write.
+    // Only a transaction's external accesses matter: a read before any of its own writes, and its
+    // last write.
     const [first] = accesses;
     const before = first?.isRead ? versions.of(first.value) : undefined;
     const write = accesses.findLast(({ isRead }) => !isRead);

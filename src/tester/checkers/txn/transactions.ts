@@ -10,10 +10,11 @@ import { type Call } from "../../history/calls.ts";
 import { EDGE_TYPES, type Graph } from "./graph.ts";
 
 export interface Transaction extends Call {
-  /** Its node in the dependency graph, which is its rank in completion order. */
+  /** The transaction's position in completion order, used as its node in the dependency graph. */
   readonly number: number;
-  /** The micro-operations of the invocation and of the completion; equal if there was no reply. */
+  /** The micro-operations of the invocation. */
   readonly requested: readonly MicroOp[];
+  /** The micro-operations of the completion. They equal `requested` if there was no reply. */
   readonly mops: readonly MicroOp[];
 }
 
@@ -26,7 +27,10 @@ export function isRead([f]: MicroOp): boolean {
   return f === READ;
 }
 
-/** Throws HistoryError unless every call consists of reads and this kind of write. */
+/**
+ * Parses each call as a transaction. Throws HistoryError if a call contains anything but reads and
+ * the kind of write that `write` names.
+ */
 export function parseTransactions(calls: readonly Call[], write: "append" | "w"): Transaction[] {
   const isMicroOp = (mop: Edn): mop is MicroOp => {
     if (!isVector(mop) || mop.length !== 3) return false;
@@ -68,16 +72,23 @@ export function groupByKey(transactions: readonly Transaction[]): Map<number | s
 /** A version of a key: a register's value, or a list identified by its last element. */
 export interface Version {
   readonly value: Edn;
-  /** Committed or indeterminate writes. If faulty replies claim several, the last one counts. */
+  /**
+   * The committed or indeterminate writes of this version. There are several only if a node sent
+   * faulty replies, and then the last one is treated as the writer.
+   */
   readonly writers: Access[];
   readonly readers: Access[];
-  /** Successors in the version order. Their transitive closure gives all later versions. */
+  /** The versions that directly follow this one in the version order. */
   successors: Version[];
   /** The number of invocations that write this version, whatever their outcome. */
   attemptCount: number;
   /** A failed transaction that wrote this version. */
   failed?: Transaction;
-  /** Set for an intermediate version: the writer that overwrote it, and the operation that shows this. */
+  /**
+   * Set if this is an intermediate version, meaning that its writer wrote the key again in the same
+   * transaction. `by` is that transaction, and `in` is its invocation or completion, whichever
+   * lists both writes.
+   */
   overwritten?: { readonly by: Transaction; readonly in: Operation };
 }
 
@@ -131,6 +142,7 @@ export class Versions {
     return this.accesses.filter(([first]) => first?.transaction.type === "ok");
   }
 
+  /** Returns the version with this value, creating it on first use. */
   of(value: Edn): Version {
     return this.#versions.getOrInsertComputed(toMapKey(value), () => {
       return { value, writers: [], readers: [], successors: [], attemptCount: 0 };
@@ -172,9 +184,10 @@ export function* findDependencies({ key, all }: Versions): Generator<Dependency,
 }
 
 /**
- * Adds the dependencies of one key to the graph. With `allowSelfLoops`, a transaction that read its
- * own later write gets a wr self-loop. Its other dependencies on itself become untyped edges, which
- * only keep the graph from counting as empty.
+ * Adds the dependencies of one key to the graph. A transaction's dependencies on itself are skipped
+ * unless `allowSelfLoops` is set. In that case, a transaction that read its own later write gets a
+ * wr self-loop. A ww or rw dependency on itself becomes an edge with no type. Searches never follow
+ * such an edge, but the graph no longer counts as empty.
  */
 export function addDependencies(versions: Versions, graph: Graph, allowSelfLoops: boolean): void {
   for (const { edgeType, source, target } of findDependencies(versions)) {
@@ -188,7 +201,7 @@ export function addDependencies(versions: Versions, graph: Graph, allowSelfLoops
 /** The initial version of a list, as Elle prints it. */
 export const EMPTY_LIST: Keyword = Keyword.of("elle.list-append/init");
 
-/** Elle tests for a value by Clojure truthiness, so it ignores false as well as nil. */
+/** True unless the value is nil or false. Elle uses this test to decide if a value is present. */
 export function isClojureTruthy(value: Edn | undefined): value is Exclude<Edn, null | false> {
   return value !== undefined && value !== null && value !== false;
 }

@@ -42,10 +42,11 @@ interface Findings {
   readonly validity: Validity;
   /** The anomalies that the models forbid, and those that make the verdict unknown. */
   readonly anomalies: readonly CycleAnomaly[];
-  /** The weakest models ruled out by any anomaly found, and the stronger ones; both sorted. */
+  /** The weakest models that the anomalies rule out, sorted. */
   readonly not: readonly string[];
+  /** The remaining, stronger models that they rule out, sorted. */
   readonly alsoNot: readonly string[];
-  /** Set if the history could not be checked. */
+  /** The reason why the history could not be checked, if it could not. */
   readonly error?: string;
 }
 
@@ -100,7 +101,7 @@ function analyzeHistory(
 /** The summary describes at most this many anomalies of each type. */
 const MAX_REPORTED_PER_TYPE = 2;
 
-/** `write` selects the data type: "append" for lists, "w" for registers. */
+/** Checks a history. `write` selects the data type: "append" for lists, "w" for registers. */
 export function checkTransactions(
   write: "append" | "w",
   { calls, consistencyModels }: WorkloadInput,
@@ -160,7 +161,7 @@ function predictMaelstromCrash(
       ? "its checker crashes when a read returns an element that was never appended"
       : undefined;
   }
-  // A node may have turned numeric keys into strings.
+  // Keys can have mixed types if a node's replies turned the numeric keys into strings.
   const mops = transactions.flatMap(({ requested, mops }) => [...requested, ...mops]);
   const kinds = new Set(mops.map(([, key]) => (isVector(key) ? "vector" : typeof key)));
   if (kinds.size < 2) return undefined;

@@ -102,8 +102,8 @@ describe("histories that crash Maelstrom's checker", () => {
     expect(reasonsFor("unknown-message")).toEqual([
       'Process 0 on n0 at 0.004 s polled message 7 of key "1", which was never sent.',
     ]);
-    const { validity, maelstromCrash: breaks } = checkRecorded("unknown-message");
-    expect([validity, breaks]).toEqual([
+    const { validity, maelstromCrash } = checkRecorded("unknown-message");
+    expect([validity, maelstromCrash]).toEqual([
       false,
       "its checker crashes when a poll returns a message that was never sent",
     ]);
@@ -116,11 +116,7 @@ describe("histories that crash Maelstrom's checker", () => {
   });
 
   test("a key whose polls were all empty is valid", () => {
-    const {
-      validity,
-      validText: proof,
-      maelstromCrash: breaks,
-    } = checkWorkload(
+    const { validity, validText, maelstromCrash } = checkWorkload(
       "kafka",
       parseShorthand(`
         0 invoke assign ["1" "2"]
@@ -131,7 +127,7 @@ describe("histories that crash Maelstrom's checker", () => {
         0 ok poll [[:poll {"1" [[0 1]], "2" []}]]
       `),
     );
-    expect([validity, proof, breaks]).toEqual([
+    expect([validity, validText, maelstromCrash]).toEqual([
       true,
       "every acknowledged message was polled, in order (1 sent)",
       'its checker crashes when a key is polled but has no message at offset 0 or above (key "2")',
@@ -145,8 +141,8 @@ describe("histories that crash Maelstrom's checker", () => {
       0 info send [[:send "0" 1]]
       1 invoke poll [[:poll]]
       1 ok poll [[:poll {"0" [[-1 1]]}]]`);
-    const { validity, maelstromCrash: breaks } = checkWorkload("kafka", history);
-    expect([validity, breaks]).toEqual([
+    const { validity, maelstromCrash } = checkWorkload("kafka", history);
+    expect([validity, maelstromCrash]).toEqual([
       true,
       'its checker crashes when a key is polled but has no message at offset 0 or above (key "0")',
     ]);

@@ -13,7 +13,7 @@ import {
 
 const OUTCOMES = ["ok", "ok", "ok", "info", "fail"] as const;
 
-/** Generates randomly interleaved sends and polls. A poll may return any message, even a future one. */
+/** Generates randomly interleaved sends and polls. A poll may return a message not yet sent. */
 function randomOperations(random: Random): KafkaOperation[] {
   const count = 2 + random.below(14);
   const values = Array.from({ length: count }, (_, value) => value);
@@ -36,7 +36,10 @@ function randomOperations(random: Random): KafkaOperation[] {
   return parseKafkaOperations(pairCalls(history));
 }
 
-/** The reference: non-trivial strongly connected components, from the full transitive closure. */
+/**
+ * The reference implementation. It computes the full transitive closure, and returns the strongly
+ * connected components that have more than one operation.
+ */
 function bruteForceComponents(operations: readonly KafkaOperation[]): string[] {
   const nodes = operations.filter(isSendOrPoll);
   const reaches = nodes.map((left) =>

@@ -32,7 +32,7 @@ interface Client {
   process: number;
   /** The next offset to poll, per key. */
   positions: Map<string, number>;
-  /** The offset of the last send per key, forgotten whenever the checker forgets it too. */
+  /** The offset of the last send per key. Like the checker, a crash or an assign drops entries. */
   lastSends: Map<string, number>;
   /** The remaining steps of its pending operation. */
   steps: (() => void)[];
@@ -40,7 +40,8 @@ interface Client {
 
 const CLIENTS = 4;
 const KEYS = ["a", "b", "c"];
-const TURNS = 300;
+/** The number of simulation steps. In each, a random client starts or advances an operation. */
+const STEP_COUNT = 300;
 
 export interface GeneratedHistory {
   readonly history: readonly Operation[];
@@ -70,7 +71,7 @@ class LogSimulator {
   }
 
   run(): GeneratedHistory {
-    for (let turn = 0; turn < TURNS; turn++) {
+    for (let step = 0; step < STEP_COUNT; step++) {
       const client = this.#random.pick(this.#clients);
       if (client.steps.length === 0) this.#invoke(client);
       else client.steps.shift()?.();
@@ -215,7 +216,7 @@ class LogSimulator {
     }
   }
 
-  /** Decides whether to inject `bug` at this opportunity. Returns true at most once per history. */
+  /** Decides whether to inject `bug` at this point. Returns true at most once per history. */
   #shouldInject(bug: Bug, probability = 0.2): boolean {
     if (this.#bug !== bug || this.#isInjected) return false;
     this.#isInjected = this.#random.chance(probability);

@@ -3,6 +3,7 @@ import { describe, expect, test } from "bun:test";
 import { resultField, checkBroadcast, reasonTexts } from "../../verdict/histories.ts";
 import { summarizeVerdict } from "../../../../src/tester/verdict/summary.ts";
 
+/** A history in which two nodes return the value 1, and omit it after `victims` are killed. */
 function afterKill(victims: string): string {
   return `
     0 does broadcast 1
@@ -15,6 +16,7 @@ function afterKill(victims: string): string {
     1 does read []`;
 }
 
+/** Checks a history in which 1 (sent to n1) and 2 (sent to n2) are lost after a kill of `names`. */
 function checkWithKills(names: string, isDurable = false): Verdict {
   return checkBroadcast(
     `
@@ -137,14 +139,14 @@ describe("checks that Maelstrom lacks", () => {
     expect(resultField(checkBroadcast(lines, { nodes }), "eddy", "vanished")).toBe("()");
   });
 
-  test("values lost with a killed node are listed separately, and excused unless nodes are durable", () => {
+  test("a value lost with a killed node fails the run only if nodes must be durable", () => {
     const verdict = checkWithKills('"n1" :killed');
     expect(resultField(verdict, "workload", "lost")).toBe("(2)");
     expect(resultField(verdict, "eddy", "lost-with-node")).toBe("(1)");
     const both = '"n1" :killed, "n2" :killed';
-    const excused = checkWithKills(both);
-    expect(excused.validity).toBe(true);
-    expect(resultField(excused, "workload", "lost-latencies")).toBe("nil");
+    const inMemory = checkWithKills(both);
+    expect(inMemory.validity).toBe(true);
+    expect(resultField(inMemory, "workload", "lost-latencies")).toBe("nil");
     const durable = checkWithKills(both, true);
     expect(durable.validity).toBe(false);
     expect(resultField(durable, "workload", "lost")).toBe("(1 2)");
@@ -181,7 +183,7 @@ function caveatsFor(
 
 const NO_MESSAGES = { sent: 0, received: 0, messages: 0 };
 
-test("numbers that come back as strings are reported as such, not as lost and phantom", () => {
+test("a number returned as a string is reported once, not as a lost value and a phantom", () => {
   const verdict = checkBroadcast(`
     0 does broadcast 7
     0 does broadcast 8
@@ -197,15 +199,15 @@ describe("a value missing from a final read", () => {
     const verdict = checkBroadcast(endingWith("[]", "[7]"), NODES);
     expect(verdict.validity).toBe(true);
     expect(resultField(verdict, "eddy", "missing-at-end")).toBe('{"n1" 1}');
-    const { headline, reasons, caveats: doubts } = summarizeVerdict(verdict);
+    const { headline, reasons, caveats } = summarizeVerdict(verdict);
     expect(headline).toBe("Valid by Maelstrom's rules: n1 never received value 7.");
     expect(reasons).toEqual([]);
-    expect(doubts).toEqual([
+    expect(caveats).toEqual([
       "missing from the final reads: 7 on n1. Maelstrom counts a value as lost only if a read that lacks it began after every read that returned it",
     ]);
   });
 
-  test("is attributed to a node when it is also lost", () => {
+  test("is still reported with its node if Maelstrom counts it as lost", () => {
     const verdict = checkBroadcast(endingWith("[7]", "[]"), NODES);
     expect(verdict.validity).toBe(false);
     expect(summarizeVerdict(verdict).caveats).toEqual(["missing from the final reads: 7 on n2"]);

@@ -16,7 +16,7 @@ describe("convergence time after a heal", () => {
   const heals = (lines: string, options: Partial<CheckOptions> = { nodes }): string =>
     resultField(checkBroadcast(partition + lines, options), "eddy", "heals");
 
-  test("is bounded by the last stale read and the slowest node's first complete read", () => {
+  test("lies between the last read that lacks a value and the slowest node's first complete read", () => {
     const lines = `
       @20 0 invoke read nil
       @21 0 ok read [1]
@@ -37,7 +37,7 @@ describe("convergence time after a heal", () => {
     expect(heals("\n @20 0 invoke read nil\n @21 0 ok read [1]")).toBe(never.replace("9", "0"));
   });
 
-  test("ignores the reads of an incarnation that was killed before the heal", () => {
+  test("ignores a node's earlier reads if it was killed before the heal", () => {
     const killed = `
       @0 1 invoke broadcast 1
       @1 1 ok broadcast 1

@@ -11,7 +11,11 @@ import { runVirtual } from "../../../../src/tester/virtual.ts";
 import { strategyNode } from "../../node-programs.ts";
 import { resultField, checkBroadcast } from "../../verdict/histories.ts";
 
-/** Returns `:lost-with-node`. Process 0 uses n1; process 1 uses n2, whose last read is empty. */
+/**
+ * Appends an empty read of n2 to the history, checks it, and returns `:lost-with-node`. That lists
+ * the lost values that are excused (do not fail the run) because only killed nodes held them.
+ * Process 0 uses n1, and process 1 uses n2.
+ */
 function lostWithNode(...lines: readonly string[]): string {
   const options = { nodes: ["n1", "n2"], concurrency: 2, isDurable: false };
   const verdict = checkBroadcast([...lines, read(1, "")].join("\n"), options);
@@ -28,13 +32,13 @@ function read(process: number, values: string): string {
   return `${process} invoke read nil\n ${process} ok read [${values}]`;
 }
 
-describe("a value lost with a killed node", () => {
-  test("is excused if only the killed node ever held it", () => {
+describe("a lost value", () => {
+  test("is excused if only a killed node ever held it", () => {
     expect(lostWithNode(ACKNOWLEDGED, read(1, "6 8"))).toBe("()");
     expect(lostWithNode(ACKNOWLEDGED, read(1, "6 8"), killed("n1"))).toBe("(7)");
   });
 
-  test("may be a string, as in a scenario", () => {
+  test("is also excused if it is a string, which a scenario can broadcast", () => {
     const text = '0 invoke broadcast "a"\n 0 ok broadcast "a"';
     expect(lostWithNode(text, read(1, '"b"'), killed("n1"))).toBe('("a")');
   });

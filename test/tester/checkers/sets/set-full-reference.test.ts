@@ -5,7 +5,7 @@ import { resultField, readHistory } from "../../verdict/histories.ts";
 
 import fc from "../../../support/properties.ts";
 
-/** A naive reference implementation of set-full for one value, which rescans the whole history. */
+/** A naive reference implementation of set-full for one value. It rescans the whole history. */
 function referenceOutcome(value: number, history: readonly Operation[]): string {
   const attempt = history.findLastIndex(
     ({ type, f, value: sent }) => type === "invoke" && f === "broadcast" && sent === value,
@@ -15,10 +15,10 @@ function referenceOutcome(value: number, history: readonly Operation[]): string 
     const invocation = history.findLastIndex(
       (other, index) => index < completion && other.process === process,
     );
-    return [{ completion, invocation, shows: values.includes(value) }];
+    return [{ completion, invocation, hasValue: values.includes(value) }];
   });
   const confirmations = [
-    ...reads.filter(({ shows: contains }) => contains).map(({ completion }) => completion),
+    ...reads.filter(({ hasValue }) => hasValue).map(({ completion }) => completion),
     ...[...history.keys()].filter((index) => {
       const { type, f, value: sent } = history[index] ?? {};
       return index > attempt && type === "ok" && f === "broadcast" && sent === value;
@@ -27,11 +27,11 @@ function referenceOutcome(value: number, history: readonly Operation[]): string 
   const known = Math.min(...confirmations);
   const present = Math.max(
     -1,
-    ...reads.filter(({ shows: contains }) => contains).map((read) => read.invocation),
+    ...reads.filter(({ hasValue }) => hasValue).map((read) => read.invocation),
   );
   const absent = Math.max(
     -1,
-    ...reads.filter(({ shows: contains }) => !contains).map((read) => read.invocation),
+    ...reads.filter(({ hasValue }) => !hasValue).map((read) => read.invocation),
   );
   const timeAt = (index: number): number => (history[index]?.timeNs ?? -1) + 1;
   const latencyMs = (settled: number): number =>
@@ -64,7 +64,7 @@ const step: fc.Arbitrary<Step> = fc.record({
   afterNs: fc.oneof(fc.constantFrom(0, 999_999, 1_000_000), fc.nat(3_000_000)),
 });
 
-/** Each step invokes an operation if its worker is idle, and otherwise completes the pending one. */
+/** Builds a history. A step completes its worker's pending operation, or else invokes a new one. */
 function buildHistory(steps: readonly Step[]): readonly Operation[] {
   const processes = Array.from({ length: WORKER_COUNT }, (_, worker) => worker);
   const busy = new Map<number, { f: string; value: string }>();

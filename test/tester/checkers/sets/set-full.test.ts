@@ -58,7 +58,7 @@ describe("set-full", () => {
     expect(outcome).toMatchObject({ "valid?": "true", "stable-count": "1" });
   });
 
-  test("a known value absent from the last read is lost, with its latency up to the last sighting", () => {
+  test("a known value that the last read omits is lost, and has a lost latency", () => {
     const verdict = checkBroadcast(`
       @0 0 invoke broadcast 5
       @10 0 ok broadcast 5

@@ -9,7 +9,7 @@ import {
 } from "../../../../src/tester/checkers/txn/graph.ts";
 import { violatedModels } from "../../../../src/tester/checkers/txn/models.ts";
 
-type Edge = readonly [source: number, target: number, reason: EdgeType];
+type Edge = readonly [source: number, target: number, edgeType: EdgeType];
 
 function buildGraph(size: number, all: readonly Edge[]): Graph {
   const graph = new Graph(size);

@@ -55,7 +55,8 @@ class Database {
   /** The committed writes of each key, in commit order. */
   readonly #committed = new Map<number, readonly number[]>();
   readonly #locks = new Map<number, ActiveTransaction>();
-  readonly #written = new Map<number, number>();
+  /** The last value generated for a write to each key. */
+  readonly #lastValues = new Map<number, number>();
   readonly #operations: Operation[] = [];
   readonly #running: ActiveTransaction[] = [];
 
@@ -91,8 +92,8 @@ class Database {
     const mops = Array.from({ length: 1 + this.#random.below(4) }, () => {
       const key = this.#random.below(keyCount);
       if (this.#random.chance(0.5)) return ["r", key, undefined] as const;
-      const value = (this.#written.get(key) ?? 0) + 1;
-      this.#written.set(key, value);
+      const value = (this.#lastValues.get(key) ?? 0) + 1;
+      this.#lastValues.set(key, value);
       return [write, key, value] as const;
     });
     const snapshot = new Map(this.#committed);
@@ -164,9 +165,9 @@ class Database {
   }
 
   /**
-   * Records the completion, and returns false if the reply was lost. A failure is always reported if
-   * others may have read its writes: an observed indeterminate write counts as committed, which would
-   * make the rest of the history look anomalous.
+   * Records the completion, and returns false if the reply was lost. The reply of a failed
+   * transaction is never lost if others may have read its writes. The checker treats an
+   * indeterminate write as committed once it has been read, so it would report false anomalies.
    */
   #reply({ process, mops, results, status }: ActiveTransaction): boolean {
     const { level, losesReplies } = this.#options;

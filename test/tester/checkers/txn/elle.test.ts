@@ -1,6 +1,7 @@
 /**
- * Compares eddy's verdicts with those of Elle, Maelstrom's transaction checker: on recorded runs,
- * under two models each, and on small histories. `make soak` checks the runs under every model.
+ * Compares eddy's verdicts with those of Elle, Maelstrom's transaction checker, on recorded runs
+ * and on small histories. Each run is checked under two models here, and under every model by
+ * `make soak`.
  */
 
 import { describe, expect, test } from "bun:test";
@@ -61,8 +62,8 @@ describe("a reply that does not echo the requested operations", () => {
       0 ok txn [[:append 8 nil] [:append 9 1]]
       0 invoke txn [[:r 9 nil]]
       0 ok txn [[:r 9 [1]]]`);
-    const { validity, caveats: doubts } = checkWorkload("txn-list-append", history);
-    expect([validity, doubts]).toEqual([
+    const { validity, caveats } = checkWorkload("txn-list-append", history);
+    expect([validity, caveats]).toEqual([
       true,
       [
         "n0 sent a mismatched txn reply (the first of 2 such replies): it must echo the requested " +
@@ -86,17 +87,17 @@ describe("a reply that does not echo the requested operations", () => {
     expect([first?.calls?.length, second?.calls?.length]).toEqual([1, 2]);
   });
 
-  test("is taken at face value if it turns numbers into strings", () => {
+  test("is only a caveat if it consistently turns numbers into strings", () => {
     const history = parseShorthand(`
       0 invoke txn [[:append 3 1]]
       0 ok txn [[:append 3 "1"]]
       0 invoke txn [[:r 3 nil]]
       0 ok txn [[:r 3 ["1"]]]`);
-    const { validity, caveats: doubts } = checkWorkload("txn-list-append", history);
-    expect([validity, doubts?.length]).toEqual([true, 1]);
+    const { validity, caveats } = checkWorkload("txn-list-append", history);
+    expect([validity, caveats?.length]).toEqual([true, 1]);
   });
 
-  test("may claim another transaction's append, in which case both count as writers", () => {
+  test("counts as a second write if it claims another transaction's append", () => {
     const history = parseShorthand(`
       0 does txn [[:append 2 1]]
       0 does txn [[:r 2 nil]]
@@ -113,16 +114,12 @@ describe("a reply that does not echo the requested operations", () => {
       0 ok txn []
       0 invoke txn [[:r 1 nil]]
       0 ok txn [[:r 1 [1]]]`);
-    const {
-      validity,
-      unknownText: unknown,
-      caveats: doubts = [],
-    } = checkWorkload("txn-list-append", history);
-    expect([validity, unknown]).toEqual([
+    const { validity, unknownText, caveats = [] } = checkWorkload("txn-list-append", history);
+    expect([validity, unknownText]).toEqual([
       "unknown",
       "the reply omits the append of 1 to key 1, so the outcome of that append is unknown",
     ]);
-    expect(doubts[0]).toStartWith(
+    expect(caveats[0]).toStartWith(
       "n0 sent a mismatched txn reply: it must echo the requested operations",
     );
   });
@@ -142,7 +139,7 @@ describe("conflicting reads of equal length", () => {
     expect([weak, strong]).toEqual([[], ["incompatible-order"]]);
   });
 
-  test("are all checked for garbage", () => {
+  test("are all checked for elements that were never appended", () => {
     const history = parseShorthand(`${HISTORY}\n0 ok txn [[:r 1 [3]] [:r 1 [1]]]`);
     const verdict = checkWorkload("txn-list-append", history, {
       consistencyModels: ["read-uncommitted"],
@@ -151,7 +148,7 @@ describe("conflicting reads of equal length", () => {
   });
 });
 
-test("a read of a transaction's own later write is a cycle only if another transaction read it too", () => {
+test("reading one's own later write is a cycle only if another transaction also read that write", () => {
   const own = "0 invoke txn [[:r 8 nil] [:w 8 13]]\n0 ok txn [[:r 8 13] [:w 8 13]]";
   const other = "1 invoke txn [[:r 8 nil]]\n1 ok txn [[:r 8 13]]";
   const types = [own, `${own}\n${other}`].map((lines) =>

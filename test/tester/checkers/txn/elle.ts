@@ -1,6 +1,6 @@
 /**
- * Compares eddy's verdicts on Maelstrom's recorded runs with those of Elle 0.2.2. To check every run
- * under every model:
+ * Compares eddy's verdicts on Maelstrom's recorded runs with those of Elle 0.2.2. To check every
+ * run under every model:
  *
  *     bun test/tester/checkers/txn/elle.ts
  *
@@ -20,8 +20,9 @@ export function elleCrashed(verdict: EdnMap): boolean {
 }
 
 /**
- * When reads of equal length conflict, Elle takes its version order from whichever comes last in a
- * hash set. That affects the verdict only under models that allow such reads, so skip those cases.
+ * The cases to skip, as `name model`. When reads of equal length conflict, Elle takes its version
+ * order from whichever read comes last in a hash set. Under the weak models that allow such reads,
+ * its verdict therefore depends on the hash order.
  */
 const HASH_ORDER_DEPENDENT: ReadonlySet<string> = new Set([
   "lamid-312 strong-read-uncommitted",
@@ -29,7 +30,7 @@ const HASH_ORDER_DEPENDENT: ReadonlySet<string> = new Set([
   "laodd-242 read-uncommitted",
 ]);
 
-/** Returns both checkers' `:valid?` for each history and selected model, as `name model valid?`. */
+/** Returns both checkers' results, as one line `name model valid?` per history and model. */
 export function compareWithElle(
   workload: TransactionWorkload,
   runs: readonly RecordedCase[],

@@ -1,6 +1,7 @@
 /**
  * Properties of the transaction checkers on random histories: they report no false positives at any
- * isolation level, agree with a brute-force search on small histories, and detect injected anomalies.
+ * isolation level, agree with a brute-force search on small histories, and detect injected
+ * anomalies.
  */
 
 import {
@@ -49,6 +50,7 @@ export function checkSeed(seed: number): string[] {
   ];
 }
 
+/** Checks that a history generated at some isolation level passes at that and all weaker levels. */
 export function checkIsolationLevels(seed: number): string[] {
   const random = new Random(seed, "levels");
   const write = random.pick(["append", "w"] as const);
@@ -68,9 +70,10 @@ export function checkIsolationLevels(seed: number): string[] {
 }
 
 /**
- * A final read of every list reveals the full version order, so the checker must accept a history if
- * and only if it has a serial order. Registers reveal less, so for them only soundness is required:
- * a rejected history must have no serial order.
+ * Compares the checker with a search of all serial orders. A final read of every list reveals the
+ * full version order, so the checker must accept a list history if and only if it has a serial
+ * order. Reads of registers reveal less, so the checker may miss an anomaly there, but it must
+ * never reject a register history that has a serial order.
  */
 export function checkAgainstBruteForce(seed: number): string[] {
   const random = new Random(seed, "orders");
@@ -89,6 +92,7 @@ export function checkAgainstBruteForce(seed: number): string[] {
   });
 }
 
+/** Returns the invocation and completion of a transaction that reads both keys at the end. */
 function finalRead(operations: readonly Operation[]): Operation[] {
   const state = new Map<number | string, Edn>();
   const keys = [0, 1];
@@ -142,6 +146,7 @@ function hasSerialOrder(operations: readonly Operation[], isStrict: boolean): bo
   return search(new Map(), committed);
 }
 
+/** Inserts a known anomaly into a valid history, and checks that the checker reports it. */
 export function checkInjectedAnomaly(seed: number): string[] {
   const random = new Random(seed, "plants");
   const fixture = random.pick(ANOMALY_FIXTURES);
@@ -165,7 +170,8 @@ export function checkInjectedAnomaly(seed: number): string[] {
   const operations = injected.map((operation, index) => ({ ...operation, index }));
   const verdict = check(operations, fixture.write, fixture.model);
   const types = anomalyTypes(verdict);
-  // Real-time edges pull other transactions into the component, which can change the anomaly's type.
+  // Real-time edges can join other transactions to the cycle's component, and the checker may then
+  // find a different type of cycle. Accept any type for the real-time fixtures.
   const hasExpectedType =
     fixture.type.endsWith("-realtime") || types.some((type) => type === fixture.type);
   if (verdict.validity === false && hasExpectedType) return [];
@@ -174,7 +180,7 @@ export function checkInjectedAnomaly(seed: number): string[] {
   ];
 }
 
-/** Parses a fixture's operations, using process numbers that the random history does not. */
+/** Parses a fixture's operations, with process numbers that the random history does not use. */
 function parseFixture({ lines }: AnomalyFixture): Operation[] {
   return lines.map((line) => {
     const [, process = "", type = "", value = ""] = /^(\d) (\w+) (.*)$/.exec(line) ?? [];

@@ -1,6 +1,6 @@
 /**
  * Loads the recorded transaction histories and Maelstrom's verdicts on them under many models. The
- * histories are Maelstrom's own runs (without timestamps) and small handwritten or random ones.
+ * histories are Maelstrom's own runs (without timestamps), and small constructed or random ones.
  */
 
 import {
@@ -28,7 +28,10 @@ export interface RecordedCase {
   readonly verdicts: readonly (readonly [model: string, verdict: EdnMap])[];
 }
 
-/** Loads the runs. Each verdict has `:valid?`, `:anomaly-types`, `:counts`, `:not` and `:also-not`. */
+/**
+ * Loads Maelstrom's own runs. Each verdict has `:valid?`, `:anomaly-types`, `:counts`, `:not` and
+ * `:also-not`.
+ */
 export async function recordedRuns(workload: TransactionWorkload): Promise<RecordedCase[]> {
   const [verdicts] = await read(`${workload}-verdicts`);
   const [histories] = await read(`${workload}-histories`);
@@ -41,7 +44,10 @@ export async function recordedRuns(workload: TransactionWorkload): Promise<Recor
   });
 }
 
-/** Loads the small histories: "handmade", or "drawn" (random, with faults, checked by Elle alone). */
+/**
+ * Loads the small histories. The "handmade" ones were written as test cases. The "drawn" ones were
+ * generated at random, with faults, and their verdicts come from Elle alone.
+ */
 export async function smallHistories(
   workload: TransactionWorkload,
   origin: "handmade" | "drawn",

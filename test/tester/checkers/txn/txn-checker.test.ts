@@ -12,7 +12,10 @@ function resultEdn(workload: TransactionWorkload, models: string, lines: string)
   return writeEdn(workloadResults(verdict));
 }
 
-/** Returns the predicted Maelstrom crash for one transaction followed by a reply of `second`. */
+/**
+ * Returns the predicted Maelstrom crash for a history of two transactions. `first` is both the
+ * request and the reply of the first one, and `second` is the reply of the second one.
+ */
 function predictedCrash(
   workload: TransactionWorkload,
   first: string,
@@ -32,7 +35,7 @@ describe("txn-list-append", () => {
     expect(resultEdn("txn-list-append", "serializable", STALE_READ)).toBe("{:valid? true}");
   });
 
-  test("all models must hold", () => {
+  test("a history is invalid if it violates any one of the requested models", () => {
     const result = resultEdn(
       "txn-list-append",
       "serializable,strong-snapshot-isolation",
