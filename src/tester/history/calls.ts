@@ -1,8 +1,9 @@
 /**
  * Pairs each invocation in a history with its completion, and works out which node served it.
  *
- * A history records only process numbers. Process p runs on worker p mod concurrency, because an
- * `:info` completion increases the process number by the concurrency. Worker w uses node w mod n.
+ * A history records only process numbers. Each worker (a client thread) starts as the process with
+ * its own number, and adds the concurrency to that number after every `:info` completion. Process p
+ * therefore runs on worker p mod concurrency. With n nodes, worker w uses node w mod n.
  */
 
 import { compareNames } from "../../node/names.ts";
@@ -92,7 +93,7 @@ export function compareNodes(one: NodeName, other: NodeName): number {
   return compareNames(`${one}`, `${other}`);
 }
 
-/** As Jepsen prints an operation in results.edn: `#jepsen.history.Op{…}`. */
+/** Converts an operation to the form that Jepsen prints in results.edn: `#jepsen.history.Op{…}`. */
 export function toTaggedOperation(operation: Operation): Tagged {
   return new Tagged("jepsen.history.Op", toEdn(operation));
 }
@@ -125,7 +126,10 @@ export function formatCallTimes({ process, invocation, completion, type }: Call)
   return `${formatProcess(process)}, ${times}`;
 }
 
-/** `process 3`, or `a client` for a scenario client, whose ten-digit number would not help. */
+/**
+ * Formats a process as `process 3`. A client started by a scenario is shown as `a client`, because
+ * its ten-digit process number would mean nothing to the reader.
+ */
 export function formatProcess(process: number): string {
   return process < FIRST_SCENARIO_PROCESS ? `process ${process}` : "a client";
 }
@@ -135,19 +139,23 @@ export function formatSeconds(timeNs: number): string {
 }
 
 /**
- * Process numbers from here up belong to scenario clients, which invoke one operation each. Workers
- * stay far below this, since their numbers grow only after indeterminate operations.
+ * Process numbers from here up belong to scenario clients, which invoke one operation each. The
+ * process numbers of workers stay far below this, since they grow only after indeterminate
+ * operations.
  */
 const FIRST_SCENARIO_PROCESS = 1_000_000_000;
 
-/** The process number of scenario client `count` (from 0), which uses the node at index `node`. */
+/**
+ * Returns the process number for a scenario client. `count` is the number of earlier scenario
+ * clients, and `node` is the index of the node that this one uses.
+ */
 export function scenarioProcess(count: number, node: number, nodeCount: number): number {
   return FIRST_SCENARIO_PROCESS + count * nodeCount + node;
 }
 
 /**
- * Returns a function that maps a process to its node. If the concurrency is unknown, each process is
- * treated as a separate node: one node may then have two names, but two nodes never share one.
+ * Returns a function that maps a process to its node. If the concurrency is unknown, each process
+ * is treated as a separate node. One node may then have two names, but two nodes never share one.
  */
 export function makeNodeResolver(
   nodes: readonly string[] | undefined,
@@ -162,9 +170,10 @@ export function makeNodeResolver(
 }
 
 /**
- * Infers the number of workers. Each worker makes one final read, so their count is tried first.
- * Failing that, the result is the smallest concurrency for which every higher process number
- * succeeds one that crashed with `:info`. Undefined for a history without clients.
+ * Infers the number of workers. A candidate fits the history if every process p at or above it
+ * replaced a process, p − candidate, that crashed with `:info`. The number of final reads is tried
+ * first, because each worker makes one. If it does not fit, the smallest number that does is used.
+ * Returns undefined for a history without clients.
  */
 export function inferConcurrency(history: readonly Operation[]): number | undefined {
   const processes = new Set<number>();

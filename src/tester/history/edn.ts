@@ -1,4 +1,4 @@
-/** EDN, the format of Jepsen's histories and results: types, parser, printers and JSON conversion. */
+/** EDN, the format of Jepsen's histories and results: types, parser, printers, JSON conversion. */
 
 export * from "./edn/types.ts";
 export { GrowingList, isIntegerArray, makeListReader, SharedVector } from "./edn/long-lists.ts";

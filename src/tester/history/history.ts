@@ -42,7 +42,7 @@ export class HistoryError extends Error {
   override readonly name: string = "HistoryError";
 }
 
-/** An EDN form is not an operation at all, which usually means the file is not a history. */
+/** Thrown if an EDN form is not an operation at all. Usually the file is not a history. */
 export class NotAnOperationError extends HistoryError {
   override readonly name = "NotAnOperationError";
 
@@ -56,8 +56,8 @@ export function isClientOperation(operation: Operation): boolean {
 }
 
 /**
- * Returns a client operation of a set workload in compact form, where a read is stored as a delta.
- * `node` can be any key that identifies the node that served it.
+ * Returns a client operation of a set workload in compact form, where a read is stored as a delta
+ * from the node's previous read. `node` can be any key that identifies the node that served it.
  */
 export function compactOperation(
   operation: Operation,
@@ -70,7 +70,10 @@ export function compactOperation(
   return read === undefined ? operation : { ...operation, value: null, read };
 }
 
-/** Throws HistoryError if the form is not an operation. `position` is the default `:index`. */
+/**
+ * Parses an operation. `position` is used as its index if it has no `:index`. Throws HistoryError
+ * if the form is not an operation.
+ */
 export function toOperation(form: Edn, position: number): Operation {
   const map = form instanceof Tagged ? form.value : form;
   if (!(map instanceof EdnMap)) throw new NotAnOperationError(form);

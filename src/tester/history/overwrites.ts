@@ -1,7 +1,7 @@
 /**
  * Detects lost updates at a key-value service: a node reads a key, another node changes it, and the
- * first node then writes it without having seen the change. This is legal, so it only serves as a hint
- * when a run is invalid.
+ * first node then writes it without having seen the change. The services allow this, so a lost
+ * update never fails a run. It is only shown as a hint when the run is invalid for another reason.
  */
 
 import { excerpt } from "./text.ts";
@@ -14,6 +14,7 @@ export interface Overwrite {
   readonly write: KeyWrite;
   /** The ID of that write's message in the journal. */
   readonly messageId: number;
+  /** The earlier write, whose value was lost. */
   readonly overwritten: KeyWrite;
   /** The number of such writes to this service, including the first. */
   readonly count: number;
@@ -26,7 +27,7 @@ interface KeyWrite {
 
 interface KeyState {
   lastWrite?: KeyWrite | undefined;
-  /** The value that each node last read or wrote. Undefined if it found that the key did not exist. */
+  /** The value that each node last read or wrote, or undefined if the node found no such key. */
   readonly seen: Map<string, string | undefined>;
 }
 
@@ -41,20 +42,20 @@ export interface ServiceExchange {
   readonly reply: Body;
 }
 
-/** Bounds memory in long runs. The oldest key is forgotten first. */
+/** The limit on tracked keys, which bounds memory in long runs. The oldest key is dropped first. */
 const MAX_TRACKED_KEYS = 10_000;
 
 export class OverwriteDetector {
-  /** Keyed by service and key. */
+  /** The state of each key, indexed by the service's name and the key. */
   readonly #keys = new Map<string, KeyState>();
   readonly #firstByService = new Map<string, Overwrite>();
 
-  /** In the order in which they happened. */
+  /** The first lost update at each service, in the order in which they happened. */
   get overwrites(): readonly Overwrite[] {
     return [...this.#firstByService.values()];
   }
 
-  /** Call with every exchange, in the order in which the services handled them. */
+  /** Records an exchange. Pass every exchange, in the order that the services handled them. */
   record({ service, node, messageId, request, reply }: ServiceExchange): void {
     // lww-kv's replicas are independent, so a write need not overwrite the previous one.
     if (service === "lww-kv") return;
@@ -70,7 +71,8 @@ export class OverwriteDetector {
     const { lastWrite, seen } = state;
     const write = { node, value: JSON.stringify(request[isWrite ? "value" : "to"] ?? null) };
     const seenValue = seen.get(node);
-    // seq-kv may apply this write to the old state that the node read, where it changes nothing.
+    // The node is writing back the value that it read. seq-kv may apply that write to the old state
+    // that the node saw, where it changes nothing, so the key's current value is no longer known.
     if (isWrite && service === "seq-kv" && write.value === seenValue) {
       state.lastWrite = undefined;
       return;
@@ -104,6 +106,7 @@ export class OverwriteDetector {
   }
 }
 
+/** Keys and values are truncated to this length for display. */
 const MAX_TEXT_LENGTH = 60;
 
 function truncate({ node, value }: KeyWrite): KeyWrite {

@@ -1,7 +1,7 @@
 /**
- * Compact storage for the reads of a set. Every read returns the whole set, so storing reads in full
- * takes memory quadratic in the length of the run. Instead, each value gets a small integer ID in
- * order of first appearance, and each read is stored as a delta from its node's previous read.
+ * Compact storage for the reads of a set. Every read returns the whole set, so storing reads in
+ * full takes memory quadratic in the length of the run. Instead, each value gets a small integer ID
+ * in order of first appearance, and each read is stored as a delta from its node's previous read.
  */
 
 import { EdnMap, SharedVector, Tagged, ednMap, getItems, toMapKey, type Edn } from "./edn.ts";
@@ -12,7 +12,7 @@ interface Delta {
   readonly added: Int32Array;
   /** Values in the previous read but not in this one. */
   readonly removed: Int32Array;
-  /** True if the values were not returned in the order in which they first appeared on the node. */
+  /** True if the values are not in the order in which the node first returned them. */
   readonly isReordered: boolean;
   /** The number of occurrences of each duplicated value. */
   readonly repeats: ReadonlyMap<number, number>;
@@ -25,11 +25,18 @@ const NO_REPEATS: ReadonlyMap<number, number> = new Map();
 /** The state of one node as of its latest read. */
 interface NodeState {
   last: SetRead | undefined;
-  /** The latest read's vector, if it has no duplicates and a later read may extend it. */
+  /**
+   * The latest read's list, if it is a SharedVector without duplicates. The next read takes a fast
+   * path if it extends this list.
+   */
   shared: SharedVector | undefined;
-  /** Per value ID, its order of appearance on this node, from 1; 0 if it is absent. */
+  /**
+   * For each value ID, its position in the order in which this node first returned its values,
+   * counted from 1. It is 0 if the node does not have the value.
+   */
   readonly ranks: number[];
   lastRank: number;
+  /** The number of distinct values in the latest read. */
   size: number;
 }
 
@@ -39,7 +46,10 @@ export class ReadStore {
   readonly #nodes = new Map<number | string, NodeState>();
   /** IDs of the values whose add was invoked, but not yet confirmed by an ack or a read. */
   readonly #unconfirmed = new Set<number>();
-  /** Per value ID, the number of the last full scan, on any node, that contained it. */
+  /**
+   * For each value ID, the number of the last scan that found it. A scan is one call of
+   * `#scanDelta`, and scans are numbered across all nodes.
+   */
   readonly #lastScan: number[] = [];
   #scanCount = 0;
 
@@ -69,8 +79,8 @@ export class ReadStore {
   }
 
   /**
-   * Records a read. `node` can be any key that identifies the node. Null counts as an empty list; for
-   * any other value that is not a list, the result is undefined.
+   * Records a read. `node` can be any key that identifies the node. A null `value` counts as an
+   * empty list. Returns undefined if `value` is anything else that is not a list.
    */
   recordRead(node: number | string, value: Edn): SetRead | undefined {
     const state = this.#getState(node);
@@ -89,7 +99,10 @@ export class ReadStore {
     });
   }
 
-  /** The fast path for a read that only appends new values to the previous one; otherwise undefined. */
+  /**
+   * The fast path: computes the delta of a read that only appends new values to the previous read.
+   * Returns undefined for any other read.
+   */
   #appendDelta(value: Edn, { last, shared, ranks }: NodeState): Delta | undefined {
     if (!(value instanceof SharedVector) || value.list !== shared?.list) return undefined;
     if (value.length < shared.length) return undefined;
@@ -102,6 +115,7 @@ export class ReadStore {
     return { added: toIdArray(appended), removed: NO_IDS, isReordered, repeats: NO_REPEATS };
   }
 
+  /** The slow path: computes the delta by examining every item. Undefined for a non-list. */
   #scanDelta(value: Edn, { ranks, size }: NodeState): Delta | undefined {
     const items = value === null ? [] : getItems(value);
     if (items === undefined) return undefined;
@@ -164,8 +178,9 @@ export interface SetRead extends Delta {
   /** Undefined for a node's first read. */
   readonly previous: SetRead | undefined;
   /**
-   * The original list, kept only if the delta cannot reproduce it (it is reordered or has duplicates)
-   * and results.edn may quote it (it was the first to confirm some value).
+   * The list exactly as the node returned it. It is kept only if two conditions hold. First, the
+   * delta cannot reproduce the list, because it is reordered or has duplicates. Second, results.edn
+   * may quote the read, because it was the first evidence that some value had been added.
    */
   readonly exact: Edn | undefined;
 }
@@ -222,11 +237,14 @@ export function makeCompactWriter(): (read: SetRead, index: number) => Edn {
   };
 }
 
-/** Returns a function that decodes a compact read, or returns undefined for any other value. */
+/**
+ * Returns a function that decodes compact reads, which must be given in history order. The function
+ * returns undefined for a value that is not a compact read.
+ */
 export function makeCompactReader(
   store: ReadStore,
 ): (value: Edn, index: number) => SetRead | undefined {
-  /** Maps the index of a node's latest read to that of its first read, which identifies the node. */
+  /** Maps the index of each node's latest read to the index of its first, used as the node's ID. */
   const nodes = new Map<number, number>();
   return (value, index) => {
     const isCompact = value instanceof Tagged && value.tag === TAG;

@@ -11,7 +11,7 @@ const EXCERPT_LENGTH = 200;
 /** Truncates a string and escapes its unprintable characters. */
 export function excerpt(text: string, maxLength: number = EXCERPT_LENGTH): string {
   if (text.length <= maxLength) return printable(text);
-  // Do not split a surrogate pair: the lone half would be escaped.
+  // Do not split a surrogate pair, because the lone half would be shown as an escape.
   const start = text.slice(0, maxLength).replace(/[\uD800-\uDBFF]$/u, "");
   return `${printable(start)}…`;
 }
@@ -24,7 +24,7 @@ export function formatValue(value: Edn): string {
 /** Control characters except \n and \t, lone surrogates, bidi controls and line separators. */
 const UNPRINTABLE = /(?![\n\t])[\p{Cc}\p{Cs}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu;
 
-/** Replaces characters that could alter the display of the surrounding text with `\uXXXX` escapes. */
+/** Replaces characters that could disrupt the display of nearby text with `\uXXXX` escapes. */
 export function printable(text: string): string {
   return text.replace(UNPRINTABLE, (character) => {
     return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
@@ -61,7 +61,7 @@ export function formatSection(heading: string, lines: readonly string[]): string
 
 /**
  * Capitalises a one-line clause and adds a full stop. Node names and identifiers such as
- * `garbage-read:` keep their case, and text of several lines keeps its ending.
+ * `garbage-read:` keep their case. No full stop is added to text of several lines.
  */
 export function toSentence(text: string, nodes: readonly string[]): string {
   const sentence = text.replace(/^[a-z]+(?= )/u, (word) =>
@@ -79,7 +79,7 @@ export function formatTimes(count: number): string {
   return ["never", "once", "twice"][count] ?? `${count} times`;
 }
 
-/** Rounds down, so that a missed target never looks as if it was met. */
+/** Formats a fraction as a percentage. It rounds down, so a missed target never looks met. */
 export function formatPercentDown(fraction: number): string {
   return `${(Math.floor(fraction * 1000) / 10).toFixed(1)}%`;
 }

@@ -89,7 +89,7 @@ describe("inferConcurrency", () => {
     expect(infer(...polls)).toBe(2);
   });
 
-  test("falls back to the successors of crashed processes", () => {
+  test("uses the process numbers if there are no final reads", () => {
     expect(infer("0 invoke read nil", "2 invoke read nil")).toBe(3);
     expect(infer("0 invoke read nil", "0 info read nil", "5 invoke read nil")).toBe(5);
     expect(

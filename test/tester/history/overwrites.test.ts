@@ -3,7 +3,10 @@ import { OverwriteDetector, type Overwrite } from "../../../src/tester/history/o
 import { summarizeVerdict } from "../../../src/tester/verdict/summary.ts";
 import { checkBroadcast, reasonTexts } from "../verdict/histories.ts";
 
-/** Replays steps such as "n0 read 1; n1 write 2; n0 cas 3" on one key. A read of `nil` finds no key. */
+/**
+ * Replays steps such as "n0 read 1; n1 write 2; n0 cas 3" on one key, and returns the lost updates.
+ * "read nil" means that the key did not exist.
+ */
 function detect(steps: string): readonly Overwrite[] {
   const detector = new OverwriteDetector();
   for (const [messageId, step] of steps.split("; ").entries()) {
@@ -18,7 +21,7 @@ function detect(steps: string): readonly Overwrite[] {
 
 const RACE = "n0 read nil; n1 read nil; n1 write 3; n0 write 2; n1 write 4";
 
-test("reports the first write over a value that its node had not seen, and counts the rest", () => {
+test("reports the first write that overwrites an unseen value, and counts the later ones", () => {
   expect(detect(RACE)).toEqual([
     {
       service: "seq-kv",
@@ -39,8 +42,8 @@ test.each([
   ["a write after reading the latest value", "n0 read nil; n1 write 1; n0 read 1; n0 write 2"],
   ["a node's own writes", "n0 read nil; n0 write 1; n0 write 2"],
   ["writes without a read", "n0 write 1; n1 write 2; n0 write 3"],
-  ["nodes that initialize a key alike", "n0 read nil; n1 read nil; n1 write 0; n0 write 0"],
-  ["a write that seq-kv may skip", "n0 read 1; n1 write 2; n0 write 1"],
+  ["nodes that set the same initial value", "n0 read nil; n1 read nil; n1 write 0; n0 write 0"],
+  ["writing back the value read, which seq-kv may skip", "n0 read 1; n1 write 2; n0 write 1"],
   ["a cas", "n0 read nil; n1 write 1; n0 cas 2"],
 ])("ignores %s", (_, steps) => {
   expect(detect(steps)).toEqual([]);

@@ -39,7 +39,7 @@ test("flags reordering and duplicates without storing the list again", () => {
   ]);
 });
 
-test("keeps a reordered read verbatim if it is the first to confirm a value", () => {
+test("keeps a reordered read verbatim if it is the first evidence that a value was added", () => {
   const store = new ReadStore();
   store.recordAdd("invoke", 1);
   store.recordAdd("invoke", 2);

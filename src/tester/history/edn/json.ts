@@ -48,7 +48,8 @@ function fromNumber(value: number | bigint): Edn {
   const number = Number(value);
   if (Number.isSafeInteger(number)) return number === 0 ? 0 : number;
   if (typeof value === "bigint") return value;
-  // `JSON.parse` loses the notation, so treat a whole number that fits a long as an integer.
+  // `JSON.parse` does not reveal whether a number was written as an integer or as a float. Treat a
+  // whole number as an integer if it fits in a Java long.
   return Number.isInteger(value) && Math.abs(value) < 2 ** 63 ? BigInt(value) : new Float(value);
 }
 
@@ -72,12 +73,12 @@ export function toJson(value: Edn): Json {
   return (getItems(value) ?? []).map(toJson);
 }
 
-/** Serializes a value as JSON, the way it appears in a message. */
+/** Serialises a value as JSON, the way it appears in a message. */
 export function toJsonString(value: Edn): string {
   return JSON.stringify(toJson(value));
 }
 
-/** Keys such as :a and "a" collide; the last one wins. */
+/** Converts a map to an object. Keys such as :a and "a" become the same key; the last one wins. */
 export function toJsonObject({ entries }: EdnMap): { readonly [key: string]: Json } {
   return Object.fromEntries(entries.map(([key, item]) => [toKey(key), toJson(item)]));
 }

@@ -1,13 +1,13 @@
 /**
  * Prefix sharing for long lists of integers. A node with thousands of values returns all of them in
- * every read, usually as its previous read plus a few more, so consecutive reads can share storage,
- * parsing and serialization.
+ * every read, and each read is usually the previous one plus a few more values. Consecutive reads
+ * can therefore share their storage, and the work of parsing and serialising their common prefix.
  */
 
 /** An append-only list of integers, shared by successive reads of one node. */
 export class GrowingList {
   readonly items: number[];
-  /** The cached serialization of the first `#cachedLength` items. */
+  /** The cached text of the first `#cachedLength` items. */
   #cachedText = "";
   #cachedLength = 0;
 
@@ -41,7 +41,7 @@ export class SharedVector {
     return this.list.items.slice(0, this.length);
   }
 
-  /** Serializes as a plain array. */
+  /** Makes `JSON.stringify` write the vector as a plain array. */
   toJSON(): readonly number[] {
     return this.items;
   }
@@ -51,14 +51,14 @@ export class SharedVector {
   }
 }
 
-/** The most recent list parsed from one source. */
+/** The most recent list parsed from one source, such as a node. */
 interface CachedList {
-  /** Its source text, without the closing bracket. */
+  /** The text that the list was parsed from, without the closing bracket. */
   readonly text: string;
   readonly list: GrowingList;
 }
 
-/** Below this line length, parsing is as fast as comparing. */
+/** The fast path is skipped for shorter lines, which are as quick to parse as to compare. */
 const MIN_LINE_LENGTH = 2000;
 
 /** The fast path is skipped for a list that starts later in the line than this. */
@@ -67,17 +67,22 @@ const MAX_HEAD_LENGTH = 500;
 /** A quick filter for the text between the brackets. The real parser validates it. */
 const INTEGERS = /^[-\d,\s]*$/u;
 
-/** Parses the first list in a line. `sourceOf` identifies its source from the text up to the `[`. */
+/**
+ * Parses the first list in a line. `sourceOf` receives the line's text up to the `[`, and returns
+ * the source that the list came from, or undefined to skip the fast path.
+ */
 type ReadList<Source> = (
   line: string,
   sourceOf: (head: string) => Source | undefined,
 ) => { readonly list: SharedVector; readonly short: string } | undefined;
 
 /**
- * Creates a fast path for long lines that contain a list of integers. The prefix that a list shares
- * with the previous one from the same source is compared as text, which is about 100 times faster
- * than parsing it, and only the remainder is parsed. The reader returns the list and `short`, the
- * line with that list emptied, or undefined if the fast path does not apply.
+ * Creates a fast path for long lines that contain a list of integers. If a list starts with the
+ * previous list from the same source, only the remainder is parsed. The shared prefix is compared
+ * as text, which is about 100 times faster than parsing it.
+ *
+ * The returned function gives the list and `short`, which is the line with that list emptied. It
+ * returns undefined if the fast path does not apply.
  *
  * `separator` matches the text between two items; `parse` parses the text between the brackets.
  */

@@ -36,12 +36,15 @@ export function* readAllEdn(text: string): Generator<Edn, void, undefined> {
 /** White space, commas and comments. */
 const SEPARATORS = /(?:[\s,]+|;[^\n]*)*/uy;
 
-/** Histories consist mostly of vectors of small integers, which this fast path parses 10 times faster. */
+/**
+ * Matches a vector of non-negative integers. Histories consist mostly of such vectors, and
+ * `#readIntegers` parses them 10 times faster than the general parser does.
+ */
 const INTEGER_VECTOR = /\[[\d ]+\]/uy;
 
 /**
  * Short vectors and strings, such as `[:append 7 1]` or a log's key, repeat throughout a history.
- * Interning them halves its memory use.
+ * Interning them halves the memory that the parsed history takes.
  */
 const INTERNABLE = /\[[^"()[\]{};\\#]{0,60}\]|"[^"\\]{0,20}"/uy;
 const INTERNED = new Map<string, string | readonly Edn[]>();
@@ -52,7 +55,7 @@ const TOKEN = /[^\s,;"()[\]{}]*/uy;
 const ESCAPE = /\\(u[\da-fA-F]{4}|[^])/gu;
 const ESCAPED: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", b: "\b", f: "\f" };
 
-/** Values are processed recursively, so unbounded nesting would overflow the stack. */
+/** The limit on nesting. Values are processed recursively, so deep ones overflow the stack. */
 const MAX_DEPTH = 5000;
 
 class Reader {
@@ -111,7 +114,10 @@ class Reader {
     return found;
   }
 
-  /** Reads a short, flat vector or a short, unescaped string. Undefined for anything else. */
+  /**
+   * Reads and interns a short, flat vector or a short string without escapes. Returns undefined for
+   * anything else.
+   */
   #readInterned(): string | readonly Edn[] | undefined {
     const start = this.#offset;
     const text = this.#take(INTERNABLE);
@@ -146,7 +152,8 @@ class Reader {
       if (this.#text.startsWith(close, this.#offset)) {
         this.#offset++;
         this.#depth--;
-        // Copy to drop the spare capacity, often four times the length, of an array grown by `push`.
+        // Return a copy. An array grown by `push` often has capacity for four times its length, and
+        // the copy does not.
         return items.slice();
       }
       items.push(this.read());
@@ -176,7 +183,7 @@ class Reader {
     );
   }
 
-  /** Reads a form that starts with `#`: a set, a symbolic value such as `##Inf`, or a tagged literal. */
+  /** Reads a form that starts with `#`: a set, a value such as `##Inf`, or a tagged literal. */
   #readTagged(): Edn {
     const tag = this.#take(TOKEN).slice(1);
     if (tag === "") return new EdnSet(this.#readItems("}"));
@@ -190,7 +197,7 @@ function copyString(text: string): string {
   return `${text} `.slice(0, -1);
 }
 
-/** Any unrecognised token becomes a symbol, which prints back unchanged. */
+/** Parses nil, a boolean, a keyword or a number. Any other token becomes a symbol. */
 function parseAtom(text: string): Edn {
   if (text === "nil") return null;
   if (text === "true" || text === "false") return text === "true";

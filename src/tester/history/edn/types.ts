@@ -33,7 +33,7 @@ export class Float {
   }
 }
 
-/** Keywords are interned, so `===` compares them. */
+/** A keyword, such as `:ok`. Keywords are interned, so `===` compares them. */
 export class Keyword {
   static readonly #interned = new Map<string, Keyword>();
   /** The name without the colon, including any namespace. */
@@ -112,7 +112,10 @@ export function ednMap(fields: Readonly<Record<string, Edn | undefined>>): EdnMa
   return new EdnMap(entries);
 }
 
-/** A 32-bit float, which Maelstrom uses for its fractions: 0.9412674, not 0.9412673879443585. */
+/**
+ * Rounds a number to a 32-bit float, as Maelstrom does with its fractions. The result prints as
+ * 0.9412674 rather than as 0.9412673879443585.
+ */
 export function singleFloat(value: number): Float {
   const single = Math.fround(value);
   let digits = 1;
@@ -163,10 +166,12 @@ export function isEqual(left: Edn, right: Edn): boolean {
 }
 
 /**
- * Clojure's `compare`: nil first, numbers numerically, false before true, strings and keywords
- * lexicographically, vectors by length and then item by item. Clojure throws on values of different
- * or unordered types. This order is total, so that any history can be checked: such values are
- * ordered by the rank of their type (see `sortKey`), then by `toMapKey`.
+ * Compares like Clojure's `compare`: nil first, numbers numerically, false before true, strings and
+ * keywords lexicographically, vectors by length and then item by item.
+ *
+ * Clojure throws on values of different types, and on types that have no order. This function never
+ * throws, so that any history can be checked. It orders such values by the rank of their type (see
+ * `sortKey`), then by `toMapKey`.
  */
 export function compare(left: Edn, right: Edn): number {
   if (typeof left === "number" && typeof right === "number") return left - right;

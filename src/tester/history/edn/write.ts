@@ -40,7 +40,10 @@ function writeItems(items: readonly Edn[], isReadable: boolean): string {
   return items.map((item) => write(item, isReadable)).join(" ");
 }
 
-/** A tag needs a space after it unless a bracket follows. A set's `#` would extend the tag. */
+/**
+ * Returns `#tag`, followed by a space unless the value starts with a bracket. A set needs the space
+ * too, because its leading `#` would be read as part of the tag.
+ */
 function tagPrefix({ tag, value }: Tagged): string {
   const hasBracket = isVector(value) || value instanceof EdnMap || value instanceof EdnList;
   return hasBracket ? `#${tag}` : `#${tag} `;
@@ -59,7 +62,10 @@ function writeFloat(value: number): string {
   return `${digits.includes(".") ? digits : `${digits}.0`}E${exponent.replace("+", "")}`;
 }
 
-// fipp's default width. Commas and closing brackets after a collection do not count towards it.
+/**
+ * The default line width of fipp, the pretty-printer that Jepsen uses. Commas and closing brackets
+ * after a collection do not count towards it.
+ */
 const WIDTH_COLUMNS = 70;
 
 /**
