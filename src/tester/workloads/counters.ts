@@ -68,7 +68,10 @@ function add(delta: number): Invocation {
   return request({ f: "add", value: delta, fields: { delta }, failsOn: "nothing" });
 }
 
-/** Distinguishes counters from g-set, which has the same operation names: here reads return numbers. */
+/**
+ * Returns false for a successful read that did not return a number. This tells a counter's history
+ * from a g-set's, which has the same operation names.
+ */
 function isCounterOperation({ f, type, value }: Operation): boolean {
   return f !== "read" || type !== "ok" || typeof value === "number" || typeof value === "bigint";
 }
@@ -76,7 +79,7 @@ function isCounterOperation({ f, type, value }: Operation): boolean {
 /** An inclusive range of totals. */
 type Range = readonly [low: bigint, high: bigint];
 
-/** Throws a HistoryError if the value of an add is not an integer. */
+/** Checks the final reads. Throws a HistoryError if the value of an add is not an integer. */
 function checkCounter({ calls, staleReads = [] }: WorkloadInput): WorkloadVerdict {
   // Like Maelstrom, ignore adds that never completed.
   const adds = calls.filter(
@@ -122,8 +125,9 @@ function acknowledgedSum(adds: readonly Call[]): bigint {
 }
 
 /**
- * Returns every valid total, given that each indeterminate add may or may not have taken effect. Small
- * deltas soon merge into a single range, whereas a set of totals would make this quadratic.
+ * Returns every valid total, given that each indeterminate add may or may not have taken effect.
+ * The totals are kept as ranges, which soon merge into one because the deltas are small. Keeping a
+ * set of individual totals would take quadratic time.
  */
 function acceptableTotals(adds: readonly Call[]): readonly Range[] {
   const sum = acknowledgedSum(adds);
@@ -181,7 +185,10 @@ function explainWrongReads(
   return [{ text: `expected a final value of ${formatList(totals, "or")}` }, ...details];
 }
 
-/** Describes how far a read is from the nearest valid total, and whose adds it appears to be missing. */
+/**
+ * Describes how far a read is from the nearest valid total. If leaving out some nodes' adds would
+ * explain the difference, the text says so.
+ */
 function describeWrongRead(
   value: Edn,
   nodes: readonly string[],

@@ -1,4 +1,4 @@
-/** The echo workload (Maelstrom's workload/echo.clj): a node must send back the string it receives. */
+/** The echo workload (Maelstrom's workload/echo.clj): a node sends back the string it receives. */
 
 import {
   EdnList,
@@ -15,6 +15,7 @@ import { pluralize } from "../history/text.ts";
 import { type Invocation } from "../run/runnable-workload.ts";
 import { request, type Workload } from "./workload.ts";
 
+/** The number of distinct strings that clients send. */
 const PAYLOAD_COUNT = 128;
 
 export const ECHO: Workload = {
@@ -41,7 +42,10 @@ function echoRequest(echo: string): Invocation {
   });
 }
 
-/** Every `:ok` must echo its request. A `:fail` counts as an error, but an `:info` (a timeout) does not. */
+/**
+ * Checks that every `:ok` echoes its request. A `:fail` also makes the run invalid, but an `:info`,
+ * such as a timeout, does not.
+ */
 function checkEcho({ calls }: WorkloadInput): WorkloadVerdict {
   const wrong = calls
     .filter((call) => call.type !== "info" && !isEchoed(call))

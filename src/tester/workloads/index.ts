@@ -44,9 +44,9 @@ export const ADD_OPERATIONS: ReadonlySet<string> = new Set(
 
 /**
  * Infers the workload of a stored history from its operations and their values. If several match,
- * `directory` (the name of the run's parent directory in the store) breaks the tie. A history with no
- * client operations is treated as broadcast. Throws a HistoryError if the operations match no workload,
- * or do not match the `requested` one.
+ * the one named `directory` is preferred. That is the name of the run's parent directory in the
+ * store. A history with no client operations is treated as broadcast. Throws a HistoryError if the
+ * operations match no workload, or do not match the `requested` one.
  */
 export function inferWorkload(
   operations: readonly Operation[],
@@ -60,7 +60,8 @@ export function inferWorkload(
   const matches = candidates.filter((name) =>
     clientOps.every((op) => WORKLOADS[name].accepts?.(op) ?? true),
   );
-  // If no candidate accepts the values, the first one's checker will report the malformed value.
+  // If no candidate accepts the values, use the first candidate anyway. Its checker will report the
+  // malformed value.
   const found = matches.find((name) => name === directory) ?? matches[0] ?? candidates[0];
   if (found !== undefined) return found;
   const expected = names.map((name) => `${name} (${formatKeywords(WORKLOADS[name].operations)})`);

@@ -1,7 +1,7 @@
 /**
- * The Kafka-style log workload (jepsen.tests.kafka, as Maelstrom configures it). Clients send messages,
- * assign themselves keys, poll those keys and occasionally crash. In the final phase, each client reads
- * every log from the beginning.
+ * The Kafka-style log workload (jepsen.tests.kafka, as Maelstrom configures it). Clients send
+ * messages, assign themselves keys, poll those keys and occasionally crash. In the final phase,
+ * each client reads every log from the beginning.
  */
 
 import { isObject } from "../../node/json.ts";
@@ -28,7 +28,7 @@ const ASSIGN_PROBABILITY = 1 / 64;
 const UNSEEN_PROBABILITY = 1 / 3;
 /** Mean interval between a client's final polls. */
 const FINAL_POLL_MS = 200;
-/** Bounds the final phase, which would otherwise never end if messages were lost. */
+/** Time limit of the final phase, which would otherwise never end if messages were lost. */
 const MAX_FINAL_PHASE_MS = 10_000;
 
 const CRASH: Invocation = {
@@ -54,7 +54,10 @@ export const KAFKA: Workload = {
 
 /** A worker's progress through the final phase. */
 interface FinalPhase {
-  /** The offset that the worker has yet to reach for each key: the highest known when the phase began. */
+  /**
+   * The offset that the worker must reach in each key: the highest one known when its final phase
+   * began. A key is removed once the worker has polled that far.
+   */
   readonly missing: Map<string, Offset>;
   /** Operations to run before polling. */
   readonly setup: Invocation[];
@@ -73,7 +76,8 @@ export function makeKafkaGenerator(
   const clients = new Map<number, KafkaClient>();
   /** The highest offset observed for each key, by a send or a poll. */
   const highest = new Map<string, Offset>();
-  /** The highest sent and polled offsets of each key whose polls have not yet caught up with its sends. */
+  // The highest sent offset and the highest polled offset of each key. A key is in these maps only
+  // while its polls are behind its sends.
   const sent = new Map<string, Offset>();
   const polled = new Map<string, Offset>();
   const finals = new Map<number, FinalPhase>();
@@ -129,7 +133,10 @@ export function makeKafkaGenerator(
       if (value === undefined) return pollNext(caller);
       return send(`${key}`, value, (offset) => recordOffset(sent, `${key}`, offset));
     },
-    /** In a scenario, `assign`, `crash` and a `poll` without offsets use the session's own client. */
+    /**
+     * Handles a request from a scenario. `assign`, `crash` and a `poll` without offsets act on the
+     * caller's client, which keeps its positions from one request to the next.
+     */
     invocationFor({ type, key, msg, keys, offsets }, caller) {
       if (type === "send" && INTEGER.includes(msg)) {
         return send(`${key}`, Number(msg), (offset) => recordOffset(sent, `${key}`, offset));
@@ -141,7 +148,10 @@ export function makeKafkaGenerator(
     onIndeterminate({ index }) {
       clients.delete(index);
     },
-    /** Crashes, assigns all keys, then polls until it has seen every offset known at the start. */
+    /**
+     * Generates a worker's final phase. The worker crashes its client, assigns itself all keys, and
+     * polls until it has seen every offset that was known at the start of the phase.
+     */
     final(caller, nowMs) {
       finalEndMs ??= nowMs + MAX_FINAL_PHASE_MS;
       const final = finals.getOrInsertComputed(caller.index, () => {
@@ -190,7 +200,7 @@ const OFFSETS: PayloadType = {
   includes: (value) => isObject(value) && Object.values(value).every(INTEGER.includes),
 };
 
-/** Maelstrom's schema accepts null in place of a list. */
+/** The `msgs` field of a reply to a poll. Maelstrom's schema accepts null in place of a list. */
 const MESSAGES: PayloadType = {
   name: "an object that maps keys to lists of [offset, message]",
   example: { "7": [[3, 1]] },

@@ -1,8 +1,13 @@
 /**
- * The linearizable key-value workload (Maelstrom's workload/lin_kv.clj, jepsen.tests.linearizable-register).
- * Each key belongs to a group of two workers per node: half of them read, and the rest write and
- * compare-and-set. A group moves to a new key once too many processes have used the current one, which
- * bounds the indeterminate operations per key. In Jepsen only the first group reads; here every group does.
+ * The linearizable key-value workload (Maelstrom's workload/lin_kv.clj and
+ * jepsen.tests.linearizable-register).
+ *
+ * Workers are divided into groups of two workers per node, and each group uses one key at a time.
+ * Half of a group's workers read, and the rest write and compare-and-set. In Jepsen only the first
+ * group has readers, but here every group does.
+ *
+ * Each indeterminate operation starts a new process. A group moves to a new key once a fixed number
+ * of processes have used the current one, which bounds the indeterminate operations per key.
  */
 
 import {
@@ -39,8 +44,10 @@ import { request, type Workload } from "./workload.ts";
 
 /** Register values range from 0 to 4. */
 const VALUE_COUNT = 5;
+/** A group moves to a new key rather than let more than this many processes use the current one. */
 const PROCESSES_PER_KEY = 20;
 const WORKERS_PER_NODE = 2;
+// A request times out after ten times the network latency, but never in less than a second.
 const MIN_TIMEOUT_MS = 1000;
 const LATENCIES_PER_TIMEOUT = 10;
 
@@ -132,21 +139,22 @@ interface KeyOperation extends Call, RegisterOperation {
 
 interface KeyVerdict {
   readonly key: Edn;
-  /** In invocation order, excluding failed operations and reads that returned nothing. */
+  /** The key's operations in invocation order, except failed ones and unsuccessful reads. */
   readonly operations: readonly KeyOperation[];
   /** Writes and compare-and-sets that definitely failed. */
   readonly failed: readonly KeyOperation[];
   readonly verdict: RegisterVerdict<KeyOperation>;
 }
 
-/** Throws a HistoryError if an operation's value is not `[key value]`. */
+/** Checks each key separately. Throws a HistoryError if a value is not `[key value]`. */
 function checkLinKv({ calls }: WorkloadInput): WorkloadVerdict {
   const operations = calls
     .toSorted((a, b) => a.invocation.index - b.invocation.index)
     .map(toKeyOperation);
   const budget = newSearchBudget();
   const keys = [...Map.groupBy(operations, ({ key }) => toMapKey(key)).values()]
-    // All keys share one search budget. Check the expensive ones last so they cannot starve the rest.
+    // All keys share one search budget. Keys with many indeterminate operations are expensive, so
+    // check them last, where they cannot use up the budget of the others.
     .toSorted((a, b) => countIndeterminate(a) - countIndeterminate(b))
     .map((keyOps): KeyVerdict => {
       // A read that did not succeed places no constraint on the register.
@@ -165,7 +173,8 @@ function checkLinKv({ calls }: WorkloadInput): WorkloadVerdict {
     unknownText: unknowns[0],
     caveats: validity === true ? describeUnmatchedCas(calls) : unknowns,
     reasons: keys.flatMap(describeFailure),
-    // Knossos races two algorithms and its per-key output depends on the winner, so it is not reproduced.
+    // The per-key results do not follow Knossos's format. Knossos runs two algorithms at once, and
+    // its output depends on which of them finishes first.
     toEdn: () =>
       ednMap({
         "valid?": validityToEdn(validity),
@@ -175,7 +184,10 @@ function checkLinKv({ calls }: WorkloadInput): WorkloadVerdict {
   };
 }
 
-/** Maelstrom reports a run with no successful cas as invalid, even when the nodes are not at fault. */
+/**
+ * Returns a caveat if every cas failed because it did not find the value that it expected.
+ * Maelstrom reports a run with no successful cas as invalid, even when the nodes are not at fault.
+ */
 function describeUnmatchedCas(calls: readonly Call[]): string[] {
   const all = calls.filter(({ invocation }) => invocation.f === "cas");
   const isUnmatched = all.every(({ completion: { error = null } }) => {
@@ -239,7 +251,10 @@ function describeUnknown({ key, verdict }: KeyVerdict): string[] {
   ];
 }
 
-/** Describes the impossible reply, the values the register could have held, and the writes that set them. */
+/**
+ * Explains why a key is not linearizable. The text gives the impossible reply, the values that the
+ * register could have held, and the writes that set those values.
+ */
 function describeFailure({ key, operations, failed, verdict }: KeyVerdict): Reason[] {
   if (verdict.validity !== false) return [];
   const { operation: wrong, possible } = verdict;

@@ -1,7 +1,8 @@
 /**
- * Generates the micro-operations of the log and transaction workloads (`wr-txns` in elle.txn). Reads
- * and writes are equally likely, and are exponentially distributed over a small pool of active keys.
- * Writes to a key have the values 1, 2, 3, …; a key that reaches its write limit is replaced by a new one.
+ * Generates the micro-operations of the log and transaction workloads (`wr-txns` in elle.txn).
+ * Reads and writes are equally likely. Keys are chosen from a small pool of active keys, with an
+ * exponential distribution. Writes to a key have the values 1, 2, 3, …, and a key that reaches its
+ * write limit is replaced by a new one.
  */
 
 import { type Random } from "../run/random.ts";

@@ -1,12 +1,18 @@
-/** Chooses seeds for challenges. With some seeds every partition is empty, so the run tests no faults. */
+/**
+ * Chooses seeds for the challenges that test partitions. With some seeds, no partition cuts any
+ * link, and such a run would test no faults.
+ */
 
 import { willPartition } from "../run/faults/nemesis.ts";
 import { type TestOptions } from "./test-options.ts";
 
-/** Bounds the search, because some options never partition: a single node, for example. */
+/** The limit on seeds to try. With some options, such as a single node, no seed ever partitions. */
 export const MAX_SEED_ATTEMPTS = 100;
 
-/** A shorter partition may end before it affects any request. */
+/**
+ * The fraction of the test for which the network must be partitioned. A shorter partition may end
+ * before it affects any request.
+ */
 const MIN_PARTITIONED_FRACTION = 0.1;
 
 /** True if the nemesis cuts any link with these options and their seed. */
@@ -14,7 +20,10 @@ export function partitionsNetwork(options: TestOptions): boolean {
   return willPartition(options, options.timeLimitSeconds * 1000, 0);
 }
 
-/** Searches upwards from `options.seed` for a seed that partitions the network for a tenth of the test. */
+/**
+ * Searches upwards from `options.seed` for a seed that partitions the network for at least a tenth
+ * of the test.
+ */
 export function findPartitioningSeed(options: TestOptions): number | undefined {
   const endMs = options.timeLimitSeconds * 1000;
   for (let attempt = 0; attempt < MAX_SEED_ATTEMPTS; attempt++) {

@@ -1,9 +1,9 @@
 /**
- * The grow-only set workloads (Maelstrom's workload/broadcast.clj and g_set.clj). Clients add the next
- * integer or read the whole set, with equal probability. Each worker performs one final read.
+ * The grow-only set workloads (Maelstrom's workload/broadcast.clj and g_set.clj). Clients add the
+ * next integer or read the whole set, with equal probability. Each worker performs one final read.
  *
- * A g-set history differs from Maelstrom's in two details: errors are named as in the other workloads
- * (Maelstrom records the exception text), and final reads are marked with `:final? true`.
+ * A g-set history differs from Maelstrom's in two details: errors are named as in the other
+ * workloads (Maelstrom records the exception text), and final reads are marked with `:final? true`.
  */
 
 import { fromJson, isIntegerArray, getItems } from "../history/edn.ts";
@@ -32,7 +32,10 @@ interface SetProtocol {
   readonly key: string;
   /** The field of a read reply that holds the values. */
   readonly readKey: string;
-  /** If false, every operation without a successful reply is indeterminate. */
+  /**
+   * Whether an error can mark an operation as failed. If false, every operation without a
+   * successful reply is indeterminate.
+   */
   readonly handlesErrors: boolean;
 }
 
@@ -42,7 +45,7 @@ function setWorkload({ adds, key, readKey, handlesErrors }: SetProtocol): Worklo
     value: null,
     expects: { payload: readKey, kind: LIST },
     failsOn: handlesErrors ? "errors and timeouts" : "nothing",
-    // Reads are large and frequent, so skip the conversion for integer lists, which are already valid EDN.
+    // Reads are large and frequent. A list of integers is already valid EDN, so do not convert it.
     toValue: ({ [readKey]: list }) => (isIntegerArray(list) ? list : fromJson(list)),
   });
   const add = (value: number | string): Invocation => {

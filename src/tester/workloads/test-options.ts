@@ -20,10 +20,13 @@ export interface TestOptions extends RunOptions {
 
 const DEFAULT_NODES = ["n1", "n2", "n3", "n4", "n5"] as const;
 
-/** The default of Jepsen's packet nemesis (jepsen.net/all-packet-behaviors). */
+/**
+ * The default probability of losing or duplicating a packet. It is the same as in Jepsen's packet
+ * nemesis (jepsen.net/all-packet-behaviors).
+ */
 const PACKET_PROBABILITY = 0.2;
 
-/** Maelstrom's defaults (core.clj), except that its default workload is lin-kv. */
+/** The same defaults as in Maelstrom's core.clj, except that Maelstrom's workload is lin-kv. */
 export const DEFAULT_OPTIONS: TestOptions = {
   workload: "broadcast",
   nodes: DEFAULT_NODES,
@@ -56,8 +59,8 @@ export const DEFAULT_OPTIONS: TestOptions = {
 };
 
 /**
- * Fills in the defaults. Concurrency defaults to the workload's minimum. Throws on an unknown option or
- * workload, because JavaScript callers are not type-checked.
+ * Fills in the defaults. Concurrency defaults to the workload's minimum. Throws on an unknown
+ * option or workload, because JavaScript callers are not type-checked.
  */
 export function completeOptions(overrides: Partial<TestOptions>): TestOptions {
   const unknown = Object.keys(overrides).find((name) => !Object.hasOwn(DEFAULT_OPTIONS, name));
@@ -105,6 +108,7 @@ function checkScenario({ scenario, nodes, timeLimitSeconds, workload }: TestOpti
       throw new ScenarioError(`${label}: the ${workload} workload has no broadcast operation`);
     }
   }
-  // A scenario built in code has bypassed the parser, so it may refer to an unknown node.
+  // A scenario built in code has not been through the parser, so it may refer to an unknown node.
+  // Format it and parse it to find out.
   parseScenario(scenario.map(formatStep).join(";"), nodes);
 }

@@ -1,6 +1,6 @@
 /**
- * The transactional workloads, over lists and over registers (Maelstrom's workload/txn_list_append.clj
- * and txn_rw_register.clj).
+ * The transactional workloads, over lists and over registers (Maelstrom's
+ * workload/txn_list_append.clj and txn_rw_register.clj).
  */
 
 import { fromJson, isVector, Keyword, type Edn } from "../history/edn.ts";

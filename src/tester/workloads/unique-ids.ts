@@ -77,7 +77,10 @@ function checkUniqueIds({ calls }: WorkloadInput): WorkloadVerdict {
 /** Jepsen lists at most this many duplicates. */
 const MAX_LISTED_DUPLICATES = 48;
 
-/** Lists the most frequent duplicates, sorted by ID. As in Jepsen, ties in frequency go to the higher ID. */
+/**
+ * Lists the most frequent duplicates, sorted by ID. As in Jepsen, the higher ID is preferred when
+ * two are equally frequent.
+ */
 function duplicatesToEdn(duplicates: readonly Duplicate[]): EdnMap {
   const listed = duplicates
     .toSorted((a, b) => b.calls.length - a.calls.length || compare(b.id, a.id))
@@ -86,7 +89,10 @@ function duplicatesToEdn(duplicates: readonly Duplicate[]): EdnMap {
   return new EdnMap(listed.map(({ id, calls }) => [id, calls.length]));
 }
 
-/** Bounds the report's journal searches, because a node may return the same ID to every request. */
+/**
+ * The most calls that the report links to for one duplicated ID. Each link takes a search of the
+ * message journal, and a node may return the same ID to every request.
+ */
 const MAX_LINKED_CALLS = 8;
 
 /** Describes the duplicates in order of first appearance, with the nodes that returned them. */
@@ -102,7 +108,7 @@ function describeDuplicates(duplicates: readonly Duplicate[]): readonly Reason[]
   );
 }
 
-/** Explains why Maelstrom's checker would crash on these two IDs, or returns undefined if it would not. */
+/** Explains why Maelstrom's checker would crash when it compares these two IDs, if it would. */
 function describeMaelstromCrash(id: Edn, other: Edn): string | undefined {
   if (areComparable(other, id)) return undefined;
   return (

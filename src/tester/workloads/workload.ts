@@ -1,6 +1,7 @@
 /**
- * A workload defines the operations that clients invoke, the requests those send, and how the history is
- * checked. Each has a file here, an entry in index.ts and, if it needs one, a checker in ../checkers.
+ * A workload defines the operations that clients invoke, the requests that they send, and how the
+ * history is checked. Each workload has a file in this directory and an entry in index.ts. The
+ * larger checkers are in ../checkers.
  */
 
 import { fromJson, type Edn } from "../history/edn.ts";
@@ -18,20 +19,29 @@ import { type WorkloadInput, type WorkloadVerdict } from "../checkers/checker.ts
 export interface Workload extends RunnableWorkload {
   /** The `:f` values that appear in its histories. */
   readonly operations: readonly string[];
-  /** True if the operation's value is well formed for this workload. By default any value is. */
+  /** Tests whether an operation's value is well formed. If omitted, every value is accepted. */
   accepts?(operation: Operation): boolean;
-  /** A passing node in src/examples. Omitted if eddy's own node serves the workload. */
+  /**
+   * The file in src/examples with a node that passes this workload. It is omitted if eddy's own
+   * node serves the workload.
+   */
   readonly example?: string;
   /**
-   * The short scenario that `eddy play` starts with for a user's own node. LAST is a placeholder for the
-   * last node.
+   * The short scenario that `eddy play` starts with when it runs a user's own node. The word LAST
+   * in it is replaced by the name of the last node.
    */
   readonly initialScenario?: string;
   /** True if nodes can pass without communicating with each other. */
   readonly isLocal?: boolean;
-  /** True if clients issue unconditional writes, so an overwrite at a service does not suggest a bug. */
+  /**
+   * True if clients write without reading first. A node that overwrites a value in a key-value
+   * service is then not suspected of a bug.
+   */
   readonly hasBlindWrites?: boolean;
-  /** The default concurrency per node. The total must be a multiple of this times the node count. */
+  /**
+   * The default number of workers per node. If it is set, the concurrency must be a multiple of
+   * this number times the node count.
+   */
   readonly workersPerNode?: number;
   /** Checks a history. Throws a HistoryError if an operation is malformed. */
   check(input: WorkloadInput): WorkloadVerdict;
@@ -44,8 +54,9 @@ interface RequestOptions extends Pick<Invocation, "f" | "value" | "failsOn"> {
 }
 
 /**
- * Builds an operation that sends a single request of type `f`. It completes with `toValue(reply)`, which
- * defaults to the reply's payload field, or to the invocation's value if the reply has no payload.
+ * Builds an operation that sends a single request of type `f`. Its completion has the value
+ * `toValue(reply)`. By default that is the reply's payload field or, if no payload is expected, the
+ * value of the invocation.
  */
 export function request({
   f,

@@ -13,12 +13,12 @@ describe("recorded counter histories", () => {
   test.each(
     readRecorded("counter").map(({ name, history, result }) => [name, history, result] as const),
   )("%s matches the recorded verdict", (_name, history, result) => {
-    // Operations in the hand-written histories have no EDN tag.
+    // Ignore EDN tags, because the operations of the small, constructed histories have none.
     const text = writeEdn(workloadResults(checkWorkload("pn-counter", history)));
     expect(toMapKey(readEdn(untagged(text)))).toBe(toMapKey(readEdn(untagged(writeEdn(result)))));
   });
 
-  test("invalid ones report the expected and actual totals", () => {
+  test("the verdict on an invalid history gives the expected and actual totals", () => {
     const reasons = readRecorded("counter")
       .filter(({ name }) => ["gc-stale", "pn-double"].includes(name))
       .map(({ history }) => reasonTexts(checkWorkload("pn-counter", history)));

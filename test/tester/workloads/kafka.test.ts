@@ -19,7 +19,7 @@ function toEntries(value: unknown): [string, unknown][] {
   return Object.entries(value);
 }
 
-/** An in-memory log server. With `isLossy`, it acknowledges every fifth message without storing it. */
+/** An in-memory log server. With `isLossy`, it acknowledges but discards every fifth message. */
 function logNode(isLossy: boolean): SendRequest {
   const logs = new Map<string, unknown[]>();
   const committed = new Map<string, unknown>();
@@ -59,7 +59,7 @@ interface Run {
 }
 
 /** Runs the generator with four clients in round-robin order, one operation every 10 ms. */
-async function run(seed: number, ask: SendRequest, operationCount = 1500): Promise<Run> {
+async function run(seed: number, sendRequest: SendRequest, operationCount = 1500): Promise<Run> {
   const callers = [0, 1, 2, 3].map((index) => ({ index, node: "n0", process: index }));
   const generator = makeKafkaGenerator(new Random(seed, "operations"), {
     ...DEFAULT_OPTIONS,
@@ -79,7 +79,7 @@ async function run(seed: number, ask: SendRequest, operationCount = 1500): Promi
     record("invoke", value);
     nowMs += 5;
     try {
-      record("ok", await invocation.perform(ask));
+      record("ok", await invocation.perform(sendRequest));
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       record("info", value);
@@ -88,8 +88,8 @@ async function run(seed: number, ask: SendRequest, operationCount = 1500): Promi
     }
     nowMs += 5;
   };
-  for (let turn = 0; turn < operationCount; turn++) {
-    const caller = callers[turn % callers.length];
+  for (let count = 0; count < operationCount; count++) {
+    const caller = callers[count % callers.length];
     if (caller) await perform(caller, generator.next(caller, nowMs));
   }
   const startMs = nowMs;
@@ -124,8 +124,8 @@ describe("the kafka workload", () => {
     for (const { f, type } of operations) {
       if (type === "invoke") counts.set(f, (counts.get(f) ?? 0) + 1);
     }
-    // Over one minute, about 1 operation in 64 is an assign. There is a crash every 7.5 s on average, plus
-    // one per client in the final phase.
+    // The run lasts one minute. About 1 operation in 64 is an assign. There is a crash every 7.5 s
+    // on average, plus one per client in the final phase.
     expect(Object.fromEntries(counts)).toEqual({ send: 2813, poll: 3077, assign: 110, crash: 12 });
   });
 
@@ -153,39 +153,39 @@ test("a send records its offset exactly, even beyond 2^53", async () => {
   const caller = { index: 0, node: "n0", process: 0 };
   const operations = Array.from({ length: 20 }, () => next(caller, 0));
   const send = operations.find(({ f }) => f === "send");
-  const { ask } = scriptedNode('{"type":"send_ok","offset":1790000000000000001}');
-  expect(writeEdn((await send?.perform(ask)) ?? null)).toMatch(
+  const { sendRequest } = scriptedNode('{"type":"send_ok","offset":1790000000000000001}');
+  expect(writeEdn((await send?.perform(sendRequest)) ?? null)).toMatch(
     /^\[\[:send "\d+" \[1790000000000000001 \d+\]\]\]$/u,
   );
 });
 
-/** A scripted node that returns these JSON replies in order and records the requests it receives. */
-function scriptedNode(...replies: string[]): { ask: SendRequest; requests: string[] } {
+/** A node that returns these JSON replies in order, and records the requests that it receives. */
+function scriptedNode(...replies: string[]): { sendRequest: SendRequest; requests: string[] } {
   const requests: string[] = [];
-  const ask: SendRequest = (body, form = {}) => {
+  const sendRequest: SendRequest = (body, schema = {}) => {
     requests.push(JSON.stringify(body));
     const text = replies.shift() ?? "{}";
     const reply = withExactNumbers(JSON.parse(text), text);
-    const result = validateReply(reply, `${body["type"]}_ok`, form);
+    const result = validateReply(reply, `${body["type"]}_ok`, schema);
     return result instanceof RequestError ? Promise.reject(result) : Promise.resolve(result);
   };
-  return { ask, requests };
+  return { sendRequest, requests };
 }
 
 const COMMITTED = '{"type":"commit_offsets_ok"}';
 
 describe("KafkaClient", () => {
   test("commits the last offset it polled and resumes after it", async () => {
-    const { ask, requests } = scriptedNode(
+    const { sendRequest, requests } = scriptedNode(
       '{"type":"list_committed_offsets_ok","offsets":{"a":3}}',
       '{"type":"poll_ok","msgs":{"a":[[3,"x"],[5,"y"]],"b":[]}}',
       COMMITTED,
       '{"type":"poll_ok","msgs":{}}',
     );
     const client = new KafkaClient();
-    await client.assign(ask, ["a", "b"], false);
-    const { messages, highest } = await client.poll(ask);
-    await client.poll(ask);
+    await client.assign(sendRequest, ["a", "b"], false);
+    const { messages, highest } = await client.poll(sendRequest);
+    await client.poll(sendRequest);
     expect(writeEdn(messages)).toBe('{"a" [[3 "x"] [5 "y"]], "b" []}');
     expect(highest).toEqual(new Map([["a", 5]]));
     expect(requests).toEqual([
@@ -196,8 +196,8 @@ describe("KafkaClient", () => {
     ]);
   });
 
-  test("keeps its position in a reassigned key, and seeks without sending a request", async () => {
-    const { ask, requests } = scriptedNode(
+  test("keeps its position in a key that is assigned again, unless it seeks to the beginning", async () => {
+    const { sendRequest, requests } = scriptedNode(
       '{"type":"poll_ok","msgs":{"a":[[7,1]]}}',
       COMMITTED,
       '{"type":"list_committed_offsets_ok","offsets":{"a":2,"b":4}}',
@@ -205,12 +205,12 @@ describe("KafkaClient", () => {
       '{"type":"poll_ok","msgs":{}}',
     );
     const client = new KafkaClient();
-    await client.assign(ask, ["a"], true);
-    await client.poll(ask);
-    await client.assign(ask, ["b", "a"], false);
-    await client.poll(ask);
-    await client.assign(ask, ["a"], true);
-    await client.poll(ask);
+    await client.assign(sendRequest, ["a"], true);
+    await client.poll(sendRequest);
+    await client.assign(sendRequest, ["b", "a"], false);
+    await client.poll(sendRequest);
+    await client.assign(sendRequest, ["a"], true);
+    await client.poll(sendRequest);
     expect(requests.filter((body) => body.includes('"poll"'))).toEqual([
       '{"type":"poll","offsets":{"a":0}}',
       '{"type":"poll","offsets":{"b":4,"a":8}}',
@@ -219,15 +219,15 @@ describe("KafkaClient", () => {
   });
 
   test("handles offsets beyond 2^53 exactly", async () => {
-    const { ask, requests } = scriptedNode(
+    const { sendRequest, requests } = scriptedNode(
       '{"type":"poll_ok","msgs":{"a":[[1790000000000000001,1]]}}',
       COMMITTED,
       '{"type":"poll_ok","msgs":{}}',
     );
     const client = new KafkaClient();
-    await client.assign(ask, ["a"], true);
-    await client.poll(ask);
-    await client.poll(ask);
+    await client.assign(sendRequest, ["a"], true);
+    await client.poll(sendRequest);
+    await client.poll(sendRequest);
     expect(requests.slice(1)).toEqual([
       '{"type":"commit_offsets","offsets":{"a":1790000000000000001}}',
       '{"type":"poll","offsets":{"a":1790000000000000002}}',
@@ -244,7 +244,7 @@ describe("KafkaClient", () => {
     ['{"type":"poll_ok","msgs":{"a":{}}}', '"msgs" must be'],
     ['{"type":"poll_ok"}', 'missing key "msgs"'],
   ])("rejects the malformed reply %s", async (reply, reason) => {
-    const polled = new KafkaClient().poll(scriptedNode(reply).ask);
+    const polled = new KafkaClient().poll(scriptedNode(reply).sendRequest);
     await expect(polled).rejects.toMatchObject({
       kind: "malformed",
       message: expect.stringContaining(reason),
@@ -253,7 +253,7 @@ describe("KafkaClient", () => {
 
   test("treats null as an empty list, as Maelstrom does", async () => {
     const { messages, highest } = await new KafkaClient().poll(
-      scriptedNode('{"type":"poll_ok","msgs":{"a":null}}').ask,
+      scriptedNode('{"type":"poll_ok","msgs":{"a":null}}').sendRequest,
     );
     expect([writeEdn(messages), highest.size]).toEqual(['{"a" nil}', 0]);
   });

@@ -19,7 +19,7 @@ describe("recorded lin-kv histories", () => {
     ]);
   });
 
-  test("invalid ones report the impossible reply and the preceding write", () => {
+  test("the verdict on an invalid history gives the impossible reply and the preceding write", () => {
     const reasons = readRecorded("lin-kv")
       .filter(({ name }) => ["bad-cas", "goes-back", "lin-liar2", "lin-local"].includes(name))
       .map(({ history }) => reasonTexts(checkWorkload("lin-kv", history)));
@@ -112,7 +112,7 @@ describe("the lin-kv checker", () => {
     ]);
   });
 
-  test("adds a note if the history is linearizable but no cas matched", () => {
+  test("adds a caveat if the history is linearizable but no cas found its expected value", () => {
     const [unmatched, refused] = [":precondition-failed", ":not-supported"].map((error) => {
       const history = parseShorthand(`
         0 does write [0 1]

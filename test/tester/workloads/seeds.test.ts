@@ -24,26 +24,27 @@ async function measurePartitionsMs(options: TestOptions): Promise<number> {
 }
 
 test("predicts which seeds of challenge 6b partition the network", async () => {
-  const empty: number[] = [];
+  const seedsWithoutPartition: number[] = [];
   for (let seed = 1; seed <= 40; seed++) {
     const command = parse("--challenge", "6b", "--seed", `${seed}`);
     const isPartitioned = (await measurePartitionsMs(command)) > 0;
     expect([seed, partitionsNetwork(command)]).toEqual([seed, isPartitioned]);
-    if (!isPartitioned) empty.push(seed);
+    if (!isPartitioned) seedsWithoutPartition.push(seed);
     const chosen = { ...command, seed: findPartitioningSeed(command) ?? NaN };
+    // The chosen seed must partition the network for a tenth of the 20 s test.
     expect(await measurePartitionsMs(chosen)).toBeGreaterThan(1990);
   }
-  expect(empty).toHaveLength(8);
+  expect(seedsWithoutPartition).toHaveLength(8);
 });
 
-test("without --seed, every test of a challenge gets its own seed that partitions", () => {
+test("without --seed, each run of a challenge gets a different seed that partitions the network", () => {
   const first = parse("--challenge", "6b", "--test-count", "30");
   const commands = Array.from({ length: 30 }, (_, index) => makeInstance(first, index + 1).command);
   expect(commands.filter((command) => !partitionsNetwork(command))).toEqual([]);
   expect(new Set(commands.map(({ seed }) => seed)).size).toBe(30);
 });
 
-test("a given seed is kept, with a note if it partitions nothing", () => {
+test("an explicit --seed is kept, with a note if it does not partition the network", () => {
   const command = parse("--challenge", "6b", "--seed", "2");
   expect([1, 2].map((index) => makeInstance(command, index).command.seed)).toEqual([2, 3]);
   const better = findPartitioningSeed(command);

@@ -32,7 +32,7 @@ describe("recorded unique-ids histories", () => {
     },
   );
 
-  test("those that crash Maelstrom's checker still get a verdict, with a note", () => {
+  test("a history that crashes Maelstrom's checker still gets a verdict, with a note", () => {
     const crashing = recorded.filter((run) => !withVerdict.includes(run));
     const results = crashing.map(({ name, history }) => {
       const verdict = checkWorkload("unique-ids", history);
@@ -109,7 +109,7 @@ function crashNote(a: string, b: string): string {
   );
 }
 
-test("an ID that every request receives links only its first few operations", () => {
+test("the reason for a duplicated ID links to at most 8 operations", () => {
   const history = parseShorthand("0 does generate 7\n".repeat(100).trim());
   const [reason] = checkWorkload("unique-ids", history).reasons;
   expect(reason?.text).toStartWith("ID 7 was returned 100 times");

@@ -105,7 +105,10 @@ describe.each(["g-counter", "pn-counter"] as const)("%s", (workload) => {
   });
 });
 
-/** A local key-value store. With `isBuggy`, it applies every seventh update but reports it as aborted. */
+/**
+ * A local key-value store. With `isBuggy`, it reports every seventh update as aborted, although it
+ * has applied the update.
+ */
 function store(isBuggy: boolean): Record<string, Handler> {
   const values = new Map<unknown, unknown>();
   let changes = 0;
