@@ -1,6 +1,6 @@
 /**
- * Builds a self-contained HTML page that works offline. Its content security policy allows only the page's own
- * script and stylesheet, identified by their hashes.
+ * Builds a self-contained HTML page that works offline. Its content security policy allows only the
+ * page's own script and stylesheet, identified by their hashes.
  */
 
 import { packageLicenses } from "./bundle.ts" with { type: "macro" };
@@ -10,7 +10,7 @@ const licenses = packageLicenses();
 interface PageParts {
   readonly script: string;
   readonly style: string;
-  /** Markup for data blocks, placed before the body. */
+  /** HTML elements that embed data for the script to read. They are placed before the body. */
   readonly data?: string;
   /** Additional content security policy directive, such as "worker-src blob:". */
   readonly policy?: string;
@@ -49,7 +49,10 @@ ${data}
 `;
 }
 
-/** Escapes `</`, which would close the enclosing element. JavaScript strings ignore the added backslash. */
+/**
+ * Escapes `</` as `<\/`, so that it cannot close the enclosing element. Inside a JavaScript string,
+ * both forms mean the same.
+ */
 export function escapeEndTags(text: string): string {
   return text.replaceAll("</", String.raw`<\/`);
 }

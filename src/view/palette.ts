@@ -1,8 +1,10 @@
-/** The colour palette shared by the web UI and the SVG files, and the colour of each message kind. */
+/**
+ * The colour palette shared by the web UI and the SVG files, and the colour of each message kind.
+ */
 
 /**
- * Each colour as a [light theme, dark theme] pair. Message kinds use the colour-blind-safe Okabe–Ito palette,
- * darkened where needed for contrast on white.
+ * Each colour as a [light theme, dark theme] pair. Message kinds use the colour-blind-safe
+ * Okabe–Ito palette, darkened where needed for contrast on white.
  */
 export const PALETTE = {
   background: ["#f6f7f9", "#11151c"],
@@ -68,7 +70,10 @@ const ASSIGNABLE_COLOURS = [
   "kind-6",
 ] as const;
 
-/** Assigns each kind its fixed colour, or else the next unused one in order of first appearance. */
+/**
+ * Gives each message kind its fixed colour, if it has one. The other kinds take the unused colours
+ * in order, and share one last colour when those run out.
+ */
 export function assignKindColours(
   kinds: readonly { readonly id: string; colour: ColourName }[],
 ): void {

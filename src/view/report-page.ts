@@ -1,7 +1,7 @@
 /**
- * Builds report.html: a single offline file containing a run and the viewer. Node output cannot execute in it,
- * because the data is embedded as compressed base64 and the content security policy allows only the viewer's own
- * script and stylesheet.
+ * Builds report.html: a single offline file containing a run and the viewer. Node output cannot
+ * execute in it, because the data is embedded as compressed base64 and the content security policy
+ * allows only the viewer's own script and stylesheet.
  */
 
 import { gzipSync } from "node:zlib";
@@ -10,7 +10,10 @@ import { pageHtml } from "./html.ts";
 import { truncateJournal, type Journal } from "./run/journal.ts";
 import { type RunRecord } from "../tester/tester.ts";
 
-/** Longer journals are truncated. This limit keeps the report to about 20 MB. */
+/**
+ * A journal (the record of a run's messages) is truncated at this size, which keeps the report to
+ * about 20 MB after compression.
+ */
 const MAX_JOURNAL_BYTES = 200_000_000;
 
 const { script, style } = reportBundle();
@@ -30,7 +33,9 @@ export function reportHtml({ record, journal }: ReportData): string {
   return pageHtml({ script, style, data, fallbackText: "This report needs JavaScript." });
 }
 
-/** Embeds bytes in a script element that browsers neither run nor display. Base64 needs no escaping. */
+/**
+ * Embeds bytes in a script element that browsers neither run nor display. Base64 needs no escaping.
+ */
 function dataBlock(id: string, bytes: Uint8Array, omittedLines = 0): string {
   const text = Buffer.from(gzipSync(bytes, { level: 3 })).toString("base64");
   const type = "application/octet-stream";

@@ -19,7 +19,9 @@ interface Chart {
   readonly description: string;
   /** Label of the x axis. */
   readonly label: string;
-  /** True if the x axis is run time, in which case faults are shaded. */
+  /**
+   * True if the x axis shows the time within the run. Such charts shade the periods with faults.
+   */
   readonly isTime: boolean;
   readonly unit: string;
   readonly xs: readonly number[];
@@ -45,7 +47,8 @@ interface Charts {
 export function mountCharts(state: ViewerState, scrollToDiagram: () => void): Charts {
   const root = element("div", { class: "charts" });
   let plots: uPlot[] = [];
-  // `before` is undefined on the first render and after a theme change. Rebuild with the current colours.
+  // Build the charts only when there is no previous view: on the first render, and after a theme
+  // change, which needs new colours.
   state.listen((_, before) => {
     if (before !== undefined) return;
     close();
@@ -119,7 +122,8 @@ function stableLatencyCharts(state: ViewerState): readonly Chart[] {
   if (values.texts.length === 0) return [];
   const items = stableLatencies(run.record).toSorted((a, b) => a.atMs - b.atMs);
   const sorted = items.flatMap(({ latencyMs }) => latencyMs ?? []).toSorted((a, b) => a - b);
-  // Cumulative distribution, starting at 0 ms: latency → percentage of values at or below it.
+  // The cumulative distribution maps each latency to the percentage of values at or below it. It
+  // starts at 0 ms.
   const cdf = new Map(sorted.length === 0 ? [] : [[0, 0]]);
   for (const [index, latencyMs] of sorted.entries()) {
     cdf.set(latencyMs, ((index + 1) / sorted.length) * 100);
@@ -198,7 +202,7 @@ function seriesStyle(
   return { label: name, colour: colours[colour] };
 }
 
-/** More buckets than this would be too narrow to distinguish. */
+/** The message rate chart uses at most this many time buckets. More would be too narrow to see. */
 const MAX_BUCKETS = 150;
 
 const BUCKET_WIDTHS_MS = [
@@ -261,7 +265,8 @@ function plotOptions(state: ViewerState, { label, isTime, unit, series }: Chart)
     },
     cursor: {
       points: { size: 7 },
-      // Dragging sets the diagram's range without zooming the chart. Drags under 4 px count as clicks.
+      // Dragging sets the time range of the space-time diagram, and does not zoom the chart itself.
+      // Drags under 4 px count as clicks.
       drag: { x: isTime, y: false, setScale: false, dist: 4 },
       focus: { prox: 24 },
     },

@@ -1,4 +1,7 @@
-/** Controls for choosing the traced value, the time range and the visible messages. */
+/**
+ * Controls for choosing the time range, the visible messages and the traced value. Tracing a value
+ * shows only the messages that carried it.
+ */
 
 import { type Kind } from "../run/messages.ts";
 import { findValue, type Value } from "../run/carried-values.ts";
@@ -39,7 +42,10 @@ export function valueControl(state: ViewerState): HTMLElement {
   ]);
 }
 
-/** The next or previous value in broadcast order. If none is traced yet, the first or last. */
+/**
+ * Returns the value after or before the traced one, in broadcast order. If no value is being
+ * traced, returns the first or the last value.
+ */
 function adjacentValue({ run, view }: ViewerState, direction: number): Value | undefined {
   const { texts } = run.record.values;
   const startIndex = direction > 0 ? -1 : texts.length;
@@ -47,7 +53,7 @@ function adjacentValue({ run, view }: ViewerState, direction: number): Value | u
   return findValue(run, texts[Math.min(texts.length - 1, Math.max(0, index + direction))] ?? "");
 }
 
-/** Zoom buttons, and the toggle that gives each client its own lane. */
+/** Zoom buttons, and the toggle that gives each client its own line in the diagram. */
 export function zoomControl(state: ViewerState): HTMLElement {
   const expand = button("Expand clients", { hidden: state.run.clients.length < 2 }, () =>
     state.change({ areClientsExpanded: !state.view.areClientsExpanded }),
@@ -120,6 +126,7 @@ export function legend(state: ViewerState): HTMLElement {
   ]);
 }
 
+/** A legend button that shows or hides one kind of message. */
 function chip(state: ViewerState, { id, name, colour, count }: Kind): HTMLElement {
   const swatch = element("span", { class: "swatch", "aria-hidden": "true" });
   swatch.style.background = `var(--${colour})`;

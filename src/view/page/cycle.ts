@@ -1,7 +1,8 @@
 /**
- * Draws a dependency cycle. Each client has a lane with its transactions as boxes, and an arrow leads from each
- * transaction to the one that must follow it. The x axis shows event order rather than time, so that even a short
- * transaction is wide enough for its label.
+ * Draws a dependency cycle between transactions. Each client has a horizontal lane, in which its
+ * transactions are boxes. An arrow leads from each transaction to the one that must follow it. The
+ * x axis shows event order rather than time, so that even a short transaction is wide enough for
+ * its label.
  */
 
 import { type Cycle, formatProcess } from "../../tester/tester.ts";
@@ -13,6 +14,8 @@ const LANE_HEIGHT = 84;
 const BOX_HEIGHT = 24;
 /** Arrows curve by this much so that opposite ones do not overlap. */
 const BEND_PX = 30;
+/** Approximate width of one label character. */
+const CHARACTER_WIDTH_PX = 6.4;
 
 interface Box {
   readonly x: number;
@@ -52,8 +55,8 @@ export function cycleDiagram(cycle: Cycle): SVGSVGElement {
 }
 
 /**
- * Downward arrows curve to the left and upward arrows to the right, so they do not overlap. An arrow within one
- * lane arcs above it.
+ * Returns an arrow between two boxes, and its label. Downward arrows curve to the left and upward
+ * arrows to the right, so that they do not overlap. An arrow within one lane arcs above it.
  */
 function arrow(source: Box, target: Box, reason: string): Element[] {
   const side = Math.sign(target.y - source.y);
@@ -68,7 +71,7 @@ function arrow(source: Box, target: Box, reason: string): Element[] {
   // Put the label a third of the way along the curve, clear of the opposite arrow's label.
   const x = (4 * fromX + 4 * bendX + toX) / 9;
   const y = (4 * fromY + 4 * bendY + toY) / 9;
-  const labelX = Math.min(x, WIDTH - 3.2 * reason.length);
+  const labelX = Math.min(x, WIDTH - (CHARACTER_WIDTH_PX / 2) * reason.length);
   return [svgElement("path", { d, "marker-end": "url(#cycle-head)" }), label(labelX, y, reason)];
 }
 

@@ -1,4 +1,7 @@
-/** Draws the diagram's time axis, playback cursor and lane labels. */
+/**
+ * Draws the space-time diagram's time axis, its playback cursor, and the label of each lane (the
+ * horizontal line of a node, client or service).
+ */
 
 import { type ScaleLinear } from "d3-scale";
 import { type Scene } from "../pictures/space-time.ts";
@@ -11,6 +14,7 @@ export function drawAxis(
   { colours, left, right, top, bottom }: Scene,
   x: ScaleLinear<number, number>,
 ): void {
+  // If events are spaced evenly, the scale has a point for each one, and the ticks go there.
   const eventTimes = x.domain().slice(1, -1);
   pen.font = `11px ${colours.font}`;
   pen.fillStyle = colours.muted;
@@ -62,7 +66,8 @@ export function drawLaneLabels(
   const size = laneHeight < 18 ? 10 : 12;
   pen.textAlign = "right";
   pen.textBaseline = "middle";
-  // Draw the filtered and hovered nodes first, so their labels win when space is short.
+  // A label is skipped if it would overlap an earlier one, so draw the labels of the filtered and
+  // hovered nodes first.
   const isEmphasised = (label: string): boolean => label === nodeFilter || label === hoveredNode;
   const usedYs: number[] = [];
   for (const label of [...labels.filter(isEmphasised), ...labels]) {

@@ -1,4 +1,7 @@
-/** The interactive space-time diagram: rendering, zooming, panning, hovering and selection. */
+/**
+ * The interactive space-time diagram: rendering, zooming, panning, hovering and selection. Each
+ * node has a horizontal lane, and each message is an arrow from one lane to another.
+ */
 
 import { scaleLinear, type ScaleLinear } from "d3-scale";
 import { isServer } from "../../node/services.ts";
@@ -31,24 +34,27 @@ import { type ViewerState } from "./state.ts";
 const AXIS_HEIGHT = 26;
 const RIGHT_MARGIN = 10;
 
-/** Lanes can shrink enough for 100 nodes to fit without scrolling. */
+/** Lanes shrink to fit the frame. The minimum height lets 100 nodes fit without scrolling. */
 const MAX_LANE_HEIGHT = 100;
 const MIN_LANE_HEIGHT = 2.5;
 
 /** More arrows than this per frame are unreadable and slow to draw. */
 const MAX_ARROWS = 3000;
 
-/** Arrowheads and labels are omitted beyond these counts, to reduce clutter. */
+/** To reduce clutter, arrowheads and labels are omitted when there are more arrows than this. */
 const MAX_ARROWHEADS = 1200;
 const MAX_LABELS = 60;
 
-/** With shorter hops, arrows would be vertical, so events are spaced evenly instead. */
+/**
+ * If the median message latency is below this, arrows drawn to scale would be vertical. The diagram
+ * then spaces the events evenly instead.
+ */
 const MIN_SCALED_HOP_MS = 1;
 
-/** Automatic even spacing applies only up to this many messages. */
+/** With more visible messages than this, events are spaced evenly only if the user asks for it. */
 const MAX_EVENLY_SPACED_MESSAGES = 100;
 
-/** Maximum distance from the cursor or a lane that still counts as a hit. */
+/** The pointer counts as being on the playback cursor or on a lane within this distance. */
 const HIT_RADIUS_PX = 7;
 
 /** Shorter drags count as clicks. */
@@ -75,11 +81,12 @@ export class Diagram {
   readonly #note = element("p", { class: "note" });
   readonly root: HTMLElement = element("div", { class: "diagram" }, [this.#frame, this.#note]);
 
-  // Layout of the most recent frame, kept for hit testing.
+  // The layout that was last drawn. It is kept to find out what is under the pointer.
   #lanes: Lanes;
   #arrows: readonly Arrow[] = [];
   #timeScale = scaleLinear();
 
+  /** True while the user is dragging the playback cursor. */
   #isScrubbing = false;
   /** True if the last press panned or zoomed, so the click that follows must be ignored. */
   #wasDragged = false;
@@ -139,7 +146,10 @@ export class Diagram {
     }
   }
 
-  /** Horizontal scrolling pans and Ctrl+wheel zooms. Plain vertical scrolling is left to the browser. */
+  /**
+   * Horizontal scrolling pans and Ctrl+wheel zooms. Plain vertical scrolling is left to the
+   * browser.
+   */
   #onWheel(event: WheelEvent): void {
     const { shiftKey, ctrlKey, metaKey, deltaX, deltaY, deltaMode, offsetX } = event;
     const isZoom = ctrlKey || metaKey;
@@ -150,7 +160,9 @@ export class Diagram {
     else this.#pan(deltaX || deltaY);
   }
 
-  /** One pointer pans. Two pointers pinch-zoom around the one that did not move. */
+  /**
+   * Dragging with one pointer pans. With two, it pinch-zooms around the pointer that did not move.
+   */
   #drag({ pointerId, offsetX }: PointerEvent): void {
     const previousX = this.#pressedPointers.get(pointerId) ?? 0;
     if (!this.#wasDragged && Math.abs(offsetX - previousX) < DRAG_THRESHOLD_PX) return;
@@ -191,7 +203,10 @@ export class Diagram {
     this.#state.change({ hovered, hoveredNode });
   }
 
-  /** True over the playback cursor or the time axis, either of which can be dragged to move the cursor. */
+  /**
+   * True if the pointer is over the playback cursor or the time axis. Dragging there moves the
+   * cursor.
+   */
   #canScrubAt({ offsetX, offsetY }: MouseEvent): boolean {
     const { left, right } = this.#edges();
     if (offsetX < left || offsetX > right) return false;
@@ -229,12 +244,16 @@ export class Diagram {
   #sampleMessages(): MessageSample {
     const { run, view } = this.#state;
     const messages = messagesNear(run, view.selection, view.range);
-    // Sampling by global index with a power-of-two stride keeps the sample stable while panning and zooming.
+    // Keep the messages whose index in the whole run is a multiple of a power of two. This way the
+    // same messages stay in the sample while the user pans and zooms.
     const stride = 2 ** Math.max(0, Math.ceil(Math.log2(messages.length / MAX_ARROWS)));
     return { messages: messages.filter(({ index }) => index % stride === 0), stride };
   }
 
-  /** Indices of the visible events if they should be spaced evenly; empty if the axis is to scale. */
+  /**
+   * Returns the indices of the visible events if they should be spaced evenly. Returns an empty
+   * list if the time axis should be drawn to scale.
+   */
   #evenlySpacedEvents(messages: readonly Message[]): readonly number[] {
     const { run, view } = this.#state;
     if (

@@ -1,10 +1,15 @@
-/** DOM helpers. Strings are always inserted as text, never as markup, so node output cannot execute. */
+/**
+ * DOM helpers. Strings are always inserted as text, never as markup, so node output cannot execute.
+ */
 
 import { printable } from "../../tester/tester.ts";
 
 type Tag = keyof HTMLElementTagNameMap;
 
-/** `text` sets the text content. `true` sets a boolean attribute; `false` and undefined omit it. */
+/**
+ * An element's attributes. The special key `text` sets its text content. A value of `true` sets a
+ * boolean attribute, and `false` or undefined omits the attribute.
+ */
 type Attributes = Readonly<Record<string, string | number | boolean | undefined>>;
 
 export function element<Name extends Tag>(
@@ -75,7 +80,10 @@ export function brand(name: string): HTMLElement {
   return element("div", { class: "brand" }, [icon, element("span", { text: name })]);
 }
 
-/** Sizes a canvas for the device pixel ratio, clears it, and returns a context that draws in CSS pixels. */
+/**
+ * Sizes a canvas for the device pixel ratio, clears it, and returns a context that draws in CSS
+ * pixels.
+ */
 export function prepareCanvas(
   canvas: HTMLCanvasElement,
   width: number,
@@ -95,7 +103,10 @@ export function prepareCanvas(
   return context;
 }
 
-/** Copies an element's text and reports the outcome. If the clipboard is unavailable, selects the text instead. */
+/**
+ * Copies an element's text and reports the outcome. If the clipboard is unavailable, selects the
+ * text instead.
+ */
 export async function copyText(
   source: HTMLElement,
   successMessage: string,

@@ -1,4 +1,6 @@
-/** The event log: a searchable list of messages and node stderr that follows the playback cursor. */
+/**
+ * The event log: a searchable list of messages and node stderr that follows the playback cursor.
+ */
 
 import { binarySearch } from "../run/arrays.ts";
 import { formatTime, plural } from "../run/format.ts";
@@ -6,10 +8,16 @@ import { makeEntryLister, type LogEntry } from "../run/log-entries.ts";
 import { button, element, select } from "./dom.ts";
 import { type ViewerState } from "./state.ts";
 
-/** Changing any of these fields changes the entries. The other filters take effect through `selection`. */
+/**
+ * The entries are rebuilt when one of these view fields changes. The other filters need not be
+ * listed, because changing them also changes `selection`.
+ */
 const FILTER_FIELDS = ["selection", "search", "showsEchoes"] as const;
 
-/** `root` is the viewer's root element, which stores the log's width. */
+/**
+ * Builds the event log and its controls. `root` is the viewer's root element, on which the log's
+ * width is stored.
+ */
 export function eventLog(state: ViewerState, root: HTMLElement): readonly HTMLElement[] {
   const { run } = state;
   const names = [["", "all nodes"], ...run.nodes.map((name) => [name, name] as const)] as const;
@@ -47,10 +55,15 @@ export function eventLog(state: ViewerState, root: HTMLElement): readonly HTMLEl
   return [controls, list.root, resizeHandle(root)];
 }
 
-/** Collapsed rows have a fixed height so that only the visible ones need rendering. A run can have a million. */
+/**
+ * The height of a collapsed row. A run can have a million entries, and a fixed height makes it
+ * possible to render only the visible ones.
+ */
 const ROW_HEIGHT = 22;
 
-/** A virtualised list with one line per entry. One entry at a time can be expanded to its full text. */
+/**
+ * A virtualised list with one line per entry. One entry at a time can be expanded to its full text.
+ */
 class EntryList {
   readonly #state: ViewerState;
   readonly #list = element("ol");
@@ -64,7 +77,10 @@ class EntryList {
   #expanded = -1;
   /** How much taller the expanded row is than a collapsed one. */
   #extraHeight = 0;
-  /** The rendered rows by index. They are reused, because replacing one would clear the text selection. */
+  /**
+   * The rendered rows by index. They are reused, because replacing one would clear the text
+   * selection.
+   */
   #rows = new Map<number, HTMLElement>();
 
   constructor(state: ViewerState) {
@@ -84,7 +100,8 @@ class EntryList {
   }
 
   scrollToCursor(): void {
-    // Do not scroll away from an entry that was just clicked, even if later ones have the same time.
+    // Do not scroll away from an entry that was just clicked, even if later ones have the same
+    // time.
     if (this.#entries[this.#expanded]?.timeMs === this.#state.view.cursorMs) return;
     const top = this.#rowTop(this.#currentIndex());
     const { scrollTop, clientHeight } = this.root;
@@ -169,8 +186,9 @@ const MIN_WIDTH_PX = 240;
 const KEY_STEPS_PX: Readonly<Record<string, number>> = { ArrowLeft: -40, ArrowRight: 40 };
 
 /**
- * A handle on the log's right edge, for pages that put the log beside the diagram. It sets `--log-width` on `root`,
- * which outlives the viewer, so the width carries over to the next run.
+ * A resize handle on the log's right edge, for pages that put the log beside the diagram. It stores
+ * the width in the CSS variable `--log-width` on `root`. That element outlives the viewer, so the
+ * width carries over to the next run.
  */
 function resizeHandle(root: HTMLElement): HTMLElement {
   const label = "Resize the event log by dragging or with the arrow keys";
@@ -186,7 +204,7 @@ function resizeHandle(root: HTMLElement): HTMLElement {
   handle.addEventListener("keydown", (event) => {
     const step = KEY_STEPS_PX[event.key];
     if (step === undefined) return;
-    // The viewer also binds the arrow keys.
+    // Keep the key from also triggering the viewer's own arrow key shortcuts.
     event.stopPropagation();
     setWidth(({ width }) => width + step);
   });

@@ -1,4 +1,7 @@
-/** Chooses what the viewer focuses on when it opens: the failure, if there was one. */
+/**
+ * Chooses what the viewer shows when it opens: the failure, if there was one. The viewer can focus
+ * either on a traced value (the messages that carried it) or on a fixed list of pinned messages.
+ */
 
 import { type RunRecord, type Suspects } from "../../tester/tester.ts";
 import { exceedsMessageLimit } from "../run/metrics.ts";
@@ -11,7 +14,10 @@ import { capitalise } from "../run/format.ts";
 import { button, element } from "./dom.ts";
 import { type ViewerState } from "./state.ts";
 
-/** Suspect categories that indicate a real problem, even if Maelstrom would call the run valid. */
+/**
+ * The categories of suspect values that indicate a real problem, even if Maelstrom would call the
+ * run valid.
+ */
 const ANOMALIES: ReadonlySet<Suspects["id"]> = new Set([
   "lost",
   "missing",
@@ -30,12 +36,18 @@ interface FailureMessages {
   readonly messages: readonly Message[];
 }
 
-/** Few enough messages that all of their labels fit in the diagram. */
+/**
+ * How many of an aborted run's last messages to show. With this few, all labels fit in the diagram.
+ */
 const MAX_FINAL_MESSAGES = 20;
 
 /**
- * The messages that explain a failure: the last ones of the node that aborted the run, or else those of the first
- * verdict reason that has any. The text omits the line already shown next to the verdict.
+ * Returns the messages that explain a failure, with a caption. If a node caused the run to abort,
+ * they are that node's last messages. Otherwise they belong to the first of the verdict's reasons
+ * that has any messages.
+ *
+ * The caption omits the first line of the first reason, because the page already shows that line
+ * next to the verdict.
  */
 export function failureMessages(run: Run): FailureMessages | undefined {
   const { stopped, verdict } = run.record;
@@ -54,7 +66,10 @@ export function failureMessages(run: Run): FailureMessages | undefined {
   return candidates.find(({ messages }) => messages.length > 0);
 }
 
-/** A caption for the traced value or pinned messages. While all messages are shown, it links to the failure instead. */
+/**
+ * A caption that describes the traced value or the pinned messages. While the viewer shows all
+ * messages, the caption becomes a link that focuses on the failure.
+ */
 export function focusCaption(state: ViewerState): HTMLElement {
   const { run } = state;
   const anomalous = findValue(run, firstAnomalousValue(run.record) ?? "");
@@ -79,8 +94,10 @@ export function focusCaption(state: ViewerState): HTMLElement {
 }
 
 /**
- * Sets the initial view. An aborted run shows its last messages. Any other run traces an anomalous value, the slowest
- * value or a typical one, and falls back to the failing operations if it has no values.
+ * Sets the initial view. For an aborted run, it shows the last messages. Otherwise it traces a
+ * value: an anomalous one if there is any, else the slowest one if that may be why the run is
+ * invalid, else one from the middle of the run. If the run has no values, it shows the failing
+ * operations.
  */
 export function showInitialFocus(state: ViewerState): void {
   const { run } = state;

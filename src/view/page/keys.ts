@@ -13,6 +13,9 @@ Shift ← →  pan the diagram
 Home End   pan to the start or end
 ?          show this help`;
 
+/** Panning by this multiple of the visible range always reaches the start or end of the run. */
+const WHOLE_RUN = 1e9;
+
 const SHORTCUTS: Readonly<Record<string, (state: ViewerState, root: HTMLElement) => void>> = {
   " ": (state) => state.togglePlaying(),
   ArrowLeft: (state) => state.step(-1),
@@ -26,8 +29,8 @@ const SHORTCUTS: Readonly<Record<string, (state: ViewerState, root: HTMLElement)
   "0": (state) => state.showRange(...state.fullRange),
   "Shift ArrowLeft": (state) => pan(state, -0.25),
   "Shift ArrowRight": (state) => pan(state, 0.25),
-  Home: (state) => pan(state, -1e9),
-  End: (state) => pan(state, 1e9),
+  Home: (state) => pan(state, -WHOLE_RUN),
+  End: (state) => pan(state, WHOLE_RUN),
 };
 
 /** Pans the diagram by a fraction of the visible range. */
@@ -60,7 +63,8 @@ export function bindShortcuts(
   function onKeyDown(event: KeyboardEvent): void {
     const { key, target, shiftKey, ctrlKey, metaKey, altKey } = event;
     if (ctrlKey || metaKey || altKey || !(target instanceof Element)) return;
-    // With two viewers side by side, keys go to the focused one, or to the first if neither has focus.
+    // With two viewers side by side, keys go to the focused one, or to the first if neither has
+    // focus.
     if (!root.contains(target.closest(".board") ?? document.querySelector(".board"))) return;
     if (target.closest(`input, select, textarea${key === " " ? ", button, summary" : ""}`)) return;
     if (key === "?") help.togglePopover();

@@ -23,7 +23,7 @@ interface MapScene {
   readonly radius: number;
   readonly parents: Parents;
   readonly counts: ValueCounts;
-  /** How long a delivery or drop takes to fade out, in run time. */
+  /** How long the trail of a delivered or dropped message takes to fade, on the run's clock. */
   readonly fadeMs: number;
 }
 
@@ -35,19 +35,22 @@ export interface Dot extends Point {
 /** Dots on the same link that are closer than this are merged. */
 const MERGE_DISTANCE_PX = 18;
 
-/** More dots than this are unreadable. */
+/** At most this many messages are drawn, because more would be unreadable. */
 const MAX_DOTS = 1500;
 
-/** Beyond this many links, they are drawn progressively fainter. */
+/** If the run has more links than this, they are drawn fainter the more there are. */
 const MAX_OPAQUE_LINKS = 60;
 
-/** Beyond this many links, only those of the hovered node are drawn. */
+/** If the run has more links than this, only the links of the hovered node are drawn. */
 const MAX_LINKS = 400;
 
-/** Client requests fade this many times more slowly than other messages, to leave time to read their labels. */
+/**
+ * Client requests fade this many times more slowly than other messages, to leave time to read their
+ * labels.
+ */
 const CLIENT_FADE_FACTOR = 8;
 
-/** Smaller nodes are drawn without text. */
+/** Nodes with a smaller radius than this are drawn without text. */
 const MIN_LABELLED_RADIUS = 9;
 
 /** Paints a single frame. Create a new one for each frame. */
@@ -56,7 +59,7 @@ export class MapPainter {
   readonly #scene: MapScene;
   readonly #positions: ReadonlyMap<string, Point>;
   readonly #status: ClusterStatus;
-  /** The nodes that hold the traced value. */
+  /** The nodes that hold the traced value, which is the one value that the user chose to follow. */
   readonly #holders: ReadonlySet<string>;
 
   constructor(state: ViewerState, scene: MapScene) {
@@ -91,7 +94,10 @@ export class MapPainter {
     return dots;
   }
 
-  /** The tree layout shows the current parent links; the others show every link the run uses. Cut links are red. */
+  /**
+   * Draws the links. The tree layout shows only the link from each node to its current parent.
+   * Other layouts show every link that the run uses. Links cut by a partition are red.
+   */
   #drawLinks(): void {
     const { view, links, colours } = this.#state;
     const { context, parents } = this.#scene;
@@ -124,9 +130,11 @@ export class MapPainter {
   }
 
   /**
-   * Draws a fading trail for each message that was just delivered or dropped, and returns those still in flight.
-   * While tracing a value, a trail does not fade if its message first delivered the value, or was dropped on its
-   * way to a node that is still missing it.
+   * Draws a fading trail for each message that was just delivered or dropped. Returns the positions
+   * of the messages that are still in flight.
+   *
+   * While a value is being traced, two kinds of trail stay visible: those of messages that first
+   * brought the value to a node, and those of dropped messages to a node that still lacks it.
    */
   #drawTrails(): readonly Dot[] {
     const { run, view, colours } = this.#state;
@@ -146,7 +154,7 @@ export class MapPainter {
       if (from === undefined || to === undefined) continue;
       const ageMs = cursorMs - endMs;
       if (ageMs < 0) {
-        // A message that never arrives is parked partway along its link.
+        // A message that never arrives is drawn at a fixed point along its link.
         const progress = endMs === Infinity ? 0.3 : (cursorMs - sendMs) / (endMs - sendMs);
         inFlight.push({ ...this.#pointAlongLink(from, to, progress), message });
         continue;
@@ -217,9 +225,11 @@ export class MapPainter {
     const { colours } = this.#state;
     const { context, points, radius } = this.#scene;
     const text = values.length > 0 ? `client: ${truncate(`${values[0]}`)}` : "client";
-    // Offset diagonally towards the centre of the map, where there is space and few links run.
+    // Place the client diagonally from the node, towards the centre of the map. There is free space
+    // in that direction, and few links run diagonally.
     const centre = interpolate(itemAt(points, 0), itemAt(points, points.length - 1), 0.5);
-    // The 1 px tolerance stops rounding errors from flipping the direction for a node at the centre.
+    // The 1 px tolerance stops rounding errors from flipping the direction for a node at the
+    // centre.
     const directionX = node.x > centre.x + 1 ? -1 : 1;
     const directionY = node.y > centre.y + 1 ? -1 : 1;
     const x = node.x + directionX * (radius + 8);
@@ -262,7 +272,8 @@ export class MapPainter {
     if (isDown) context.setLineDash([3, 3]);
     context.stroke();
     context.setLineDash([]);
-    // A progress ring shows the share of all values that the node holds, unless one value is being traced.
+    // A progress ring shows the share of all values that the node holds, unless one value is being
+    // traced.
     if (fraction > 0 && !isDown && view.tracedValue === undefined) {
       context.strokeStyle = ringColour;
       context.lineWidth = Math.max(2, radius / 5);

@@ -36,8 +36,9 @@ function gridCoordinate(index: number, count: number): number {
 }
 
 /**
- * Places the root in the centre and each level of the tree on a ring around it. If there are several roots (killed
- * nodes, or subtrees that have not joined yet), the one with the most children takes the centre.
+ * Places the root in the centre and each level of the tree on a ring around it. There can be
+ * several roots, because killed nodes and subtrees that have not joined yet have no parent. In that
+ * case, the root with the most children goes in the centre.
  */
 export function radialTreeLayout(
   nodes: readonly string[],
@@ -62,7 +63,9 @@ export function radialTreeLayout(
   return nodes.map((node) => points.get(node) ?? { x: 0, y: 0 });
 }
 
-/** True if a node is its own ancestor, which can happen briefly while the tree is being repaired. */
+/**
+ * True if a node is its own ancestor, which can happen briefly while the tree is being repaired.
+ */
 function isInCycle(node: string, parents: ReadonlyMap<string, string | undefined>): boolean {
   let next = parents.get(node);
   for (let steps = 0; next !== undefined && steps < parents.size; steps++) {

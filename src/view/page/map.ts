@@ -1,4 +1,4 @@
-/** The cluster map, which shows the nodes and messages at the playback cursor. */
+/** The cluster map, which shows the nodes and messages at the current playback time. */
 
 import { parentsAt, type Parents } from "../run/cluster.ts";
 import { type Message } from "../run/messages.ts";
@@ -17,11 +17,20 @@ import { PREFERS_REDUCED_MOTION } from "./theme.ts";
 
 const LAYOUTS = { grid: gridLayout, line: serpentineLayout, circle: circleLayout } as const;
 
-/** How long a delivery takes to fade out, as a fraction of a hop. */
+/**
+ * How long the trail of a delivered message takes to fade, as a fraction of the median message
+ * latency.
+ */
 const FADE_HOPS = 0.16;
 
-/** Maximum distance from a message that still counts as a hit. */
+/** The pointer counts as being on a message within this distance. */
 const HIT_RADIUS_PX = 9;
+
+/** In each animation frame, a moving node covers this fraction of its remaining distance. */
+const EASING = 0.22;
+
+/** A moving node jumps to its destination once it is this close. */
+const SNAP_DISTANCE_PX = 0.7;
 
 export interface ClusterMap {
   readonly root: HTMLElement;
@@ -38,7 +47,10 @@ export function clusterMap(state: ViewerState): ClusterMap {
   const canvas = element("canvas", { class: "map-canvas", role: "img" });
   const summary = element("p", { class: "map-summary note" });
   const names = [...run.nodes, ...run.services];
-  /** The buttons are for keyboard access. They can overlap, so pointer events pick the nearest node instead. */
+  /**
+   * The buttons exist for keyboard access. They can overlap, so they ignore mouse clicks (whose
+   * `detail` is not 0), and the frame's click handler picks the nearest node instead.
+   */
   const buttons = names.map((name, index) => {
     const nodeButton = button("", { class: "map-node", "aria-label": name }, ({ detail }) => {
       if (detail === 0) state.open(name);
@@ -131,7 +143,10 @@ export function clusterMap(state: ViewerState): ClusterMap {
     return Math.max(3, Math.min(layout === "tree" ? 15 : 20, fittingRadius));
   }
 
-  /** Moves the nodes one animation step towards their layout positions. Returns true while any is still moving. */
+  /**
+   * Moves the nodes one animation step towards their layout positions. Returns true while any is
+   * still moving.
+   */
   function animate(parents: Parents, isImmediate: boolean): boolean {
     const { clientWidth: width, clientHeight: height } = frame;
     const { layout } = state.view;
@@ -149,9 +164,9 @@ export function clusterMap(state: ViewerState): ClusterMap {
       if (point === undefined || skipsAnimation) return goal;
       const dx = goal.x - point.x;
       const dy = goal.y - point.y;
-      if (Math.hypot(dx, dy) < 0.7) return goal;
+      if (Math.hypot(dx, dy) < SNAP_DISTANCE_PX) return goal;
       isMoving = true;
-      return { x: point.x + dx * 0.22, y: point.y + dy * 0.22 };
+      return { x: point.x + dx * EASING, y: point.y + dy * EASING };
     });
     return isMoving;
   }
@@ -177,7 +192,10 @@ function distance(a: Point, b: Point): number {
   return Math.hypot(a.x - b.x, a.y - b.y);
 }
 
-/** Half the width and height of the drawing area, less the margin. The aspect ratio is capped at 2.5. */
+/**
+ * Half the width and height of the drawing area, less the margin. The aspect ratio is capped at
+ * 2.5.
+ */
 function halfExtents(width: number, height: number, margin: number): readonly [number, number] {
   const shortSide = Math.min(width, height);
   const half = (side: number): number => Math.max(1, Math.min(side, shortSide * 2.5) / 2 - margin);

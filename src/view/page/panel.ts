@@ -1,4 +1,7 @@
-/** The details panel for a hovered message or node. Clicking pins it, and it then follows the playback cursor. */
+/**
+ * The details panel for the message or node under the pointer. A click pins the panel so that it
+ * stays open. A pinned panel updates its contents as the playback time changes.
+ */
 
 import { describeMessage, describeNode } from "../run/descriptions.ts";
 import { button, element } from "./dom.ts";
@@ -13,7 +16,10 @@ const POINTER_OFFSET_PX = 14;
 /** An unpinned panel is kept short so that it does not cover the map or diagram. */
 const MAX_UNPINNED_LINES = 2;
 
-/** Adds the panel to `container` and keeps it within its bounds. `signal` removes the document-level listener. */
+/**
+ * Adds the panel to `container`, and keeps the panel within the container's bounds. Aborting
+ * `signal` removes the key listener that this function adds to the document.
+ */
 export function addPanel(
   state: ViewerState,
   container: HTMLElement,
@@ -27,7 +33,7 @@ export function addPanel(
   const attributes = { class: "panel", role: "group", "aria-label": "Details", tabindex: -1 };
   const root = element("div", attributes, [close, title, text, actions]);
   container.append(root);
-  /** Undefined if the last input came from the keyboard. */
+  /** The pointer's last position; undefined if the last input came from the keyboard. */
   let pointer: Point | undefined;
   container.addEventListener("pointermove", ({ clientX, clientY }) => {
     pointer = { x: clientX, y: clientY };

@@ -8,8 +8,14 @@ import { truncate, formatTime } from "../run/format.ts";
 import { button, prepareCanvas, element, labelled, select } from "./dom.ts";
 import { type ViewerState } from "./state.ts";
 
-/** Playback speeds, in hops per second. */
+/** Playback speeds. At speed 1, a typical message takes one second to arrive. */
 const SPEEDS = [0.25, 0.5, 1, 2, 5, 10, 50] as const;
+
+/**
+ * The most wall-clock time that one frame may advance playback by. Background tabs get no frames,
+ * so without a limit playback would jump ahead when the user returns to the tab.
+ */
+const MAX_FRAME_MS = 250;
 
 /** The play button, time slider and speed selector. */
 export function playbackControls(state: ViewerState): HTMLElement {
@@ -50,8 +56,7 @@ export function playbackControls(state: ViewerState): HTMLElement {
 
   function advance(nowMs: number): void {
     if (!state.view.isPlaying) return;
-    // Background tabs get no frames. Cap the step so that playback does not jump on return.
-    state.advance(Math.min(250, Math.max(0, nowMs - lastFrameMs)));
+    state.advance(Math.min(MAX_FRAME_MS, Math.max(0, nowMs - lastFrameMs)));
     lastFrameMs = nowMs;
     requestAnimationFrame(advance);
   }
@@ -64,16 +69,19 @@ const FAULT_HEIGHT = 6;
 const DRAG_THRESHOLD_PX = 3;
 
 /**
- * The overview strip: faults along the top, above one row per value or, without values, a histogram of messages.
- * Dragging sets the diagram's range. Clicking traces a value, or moves the cursor if there are none.
+ * The overview strip. Faults are drawn along its top. Below them is one row per broadcast value or,
+ * if the run has no values, a histogram of messages.
+ *
+ * Dragging sets the diagram's time range. Clicking a row shows only the messages that carried its
+ * value, and clicking the histogram moves the playback cursor.
  */
 export function overviewStrip(state: ViewerState): readonly HTMLElement[] {
   const { run } = state;
   const { nodes, messages, faults, startMs, endMs } = run;
-  /** In broadcast order, drawn from the bottom up. */
+  /** The values in broadcast order. They are drawn from the bottom up. */
   const values = run.record.values.texts.map(parseValue);
   const hasValues = values.length > 0;
-  // Hidden from screen readers: the slider and keyboard shortcuts offer the same controls.
+  // The strip is hidden from screen readers, because the slider and keyboard shortcuts do the same.
   const canvas = element("canvas", { "aria-hidden": "true" });
   const visibleRange = element("div", { class: "visible-range", hidden: !run.hasJournal });
   const now = element("div", { class: "cursor-line" });
@@ -163,7 +171,10 @@ export function overviewStrip(state: ViewerState): readonly HTMLElement[] {
     }
   }
 
-  /** Draws a row per value, starting at its broadcast and brightening as nodes gain it. Values share rows if needed. */
+  /**
+   * Draws one row per value. A row starts when the value is broadcast, and gets brighter as more
+   * nodes gain it. If there are more values than pixel rows, several values share a row.
+   */
   function drawValues(pen: CanvasRenderingContext2D, width: number): void {
     const plotHeight = HEIGHT - FAULT_HEIGHT;
     const perRow = Math.ceil(values.length / plotHeight);
@@ -188,5 +199,7 @@ export function overviewStrip(state: ViewerState): readonly HTMLElement[] {
   }
 }
 
-/** Maps the fraction of nodes that hold a value to a colour-blind-safe scale from dark to bright. */
+/**
+ * Maps the fraction of nodes that hold a value to a colour-blind-safe scale from dark to bright.
+ */
 const coverageColour = scaleLinear<string>([0, 0.5, 1], ["#00204d", "#7c7b78", "#ffe945"]);

@@ -1,4 +1,7 @@
-/** Entry point of report.html. Shows the verdict immediately, and the full viewer once the journal is parsed. */
+/**
+ * Entry point of report.html. It shows the verdict immediately, and the full viewer once the
+ * journal of messages has been parsed.
+ */
 
 import { getErrorMessage } from "../../node/errors.ts";
 import { type RunRecord } from "../../tester/tester.ts";
@@ -38,14 +41,19 @@ async function showReport(): Promise<void> {
   }
 }
 
-/** Gives the browser time to paint. Uses a timer because background tabs get no animation frames. */
+/**
+ * Gives the browser time to paint. Uses a timer because background tabs get no animation frames.
+ */
 function waitForPaint(): Promise<void> {
   return new Promise((resolve) => {
     setTimeout(resolve, 50);
   });
 }
 
-/** The record needs no validation, because it was written by the same build as this script. */
+/**
+ * Reads the embedded run record. It needs no validation, because the same build of eddy wrote both
+ * the record and this script.
+ */
 async function readRecord(): Promise<RunRecord> {
   const bytes = readDataBlock("record");
   if (bytes === undefined) throw new Error("the run record is missing");
@@ -53,7 +61,10 @@ async function readRecord(): Promise<RunRecord> {
   return record;
 }
 
-/** Streams the journal, since a long run's text can take hundreds of megabytes. */
+/**
+ * Parses the embedded logs and journal. They are streamed, because a long run's journal can be
+ * hundreds of megabytes. Returns undefined if the report has no journal.
+ */
 async function readMessages(): Promise<MessageReader | undefined> {
   const omittedLines = Number(document.getElementById("journal")?.dataset["omittedLines"] ?? 0);
   const [logs, events] = ["logs", "journal"].map((id) =>
@@ -62,7 +73,7 @@ async function readMessages(): Promise<MessageReader | undefined> {
   if (events === undefined) return undefined;
   const journal = makeJournalReader(omittedLines);
   for await (const text of logs ?? []) journal.write(text);
-  // The logs may end in the middle of a line.
+  // The logs may end in the middle of a line, which must not run into the journal's first line.
   journal.write("\n");
   for await (const text of events) journal.write(text);
   return journal.finish();

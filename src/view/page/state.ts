@@ -40,9 +40,9 @@ export interface View extends MessageFilter, MessageSelection {
   readonly search: string;
   /** True if the event log includes log lines that only repeat a message. */
   readonly showsEchoes: boolean;
-  /** True if each client has its own lane in the diagram. */
+  /** True if each client has its own line in the diagram. Otherwise they all share one. */
   readonly areClientsExpanded: boolean;
-  /** True to space the diagram's events evenly, even when their times are far enough apart. */
+  /** True to space the diagram's events evenly even when they could be drawn to scale. */
   readonly isEvenlySpaced: boolean;
   readonly layout: Layout;
   readonly isPlaying: boolean;
@@ -56,6 +56,10 @@ const FILTER_FIELDS = ["hiddenKinds", "nodeFilter", "tracedValue", "pinnedMessag
 /** Limits how far the diagram can zoom in. */
 const MIN_RANGE_MS = 0.05;
 
+/**
+ * `before` is the view at the previous call. It is undefined on the first call and after a theme
+ * change, when everything must be redrawn.
+ */
 type Listener = (state: ViewerState, before: View | undefined) => void;
 
 export class ViewerState {
@@ -74,7 +78,10 @@ export class ViewerState {
   readonly #listeners: Listener[] = [];
   #isScheduled = false;
 
-  /** `before` is the previous run's state. Its view settings carry over where they apply to this run. */
+  /**
+   * `before` is the previous run's state. Its view settings carry over where they apply to this
+   * run.
+   */
   constructor(run: Run, before?: ViewerState) {
     this.run = run;
     this.countsAt = makeValueCounter(run);
@@ -224,7 +231,10 @@ export class ViewerState {
     return this.#view.cursorMs >= this.run.endMs;
   }
 
-  /** The range that playback covers: the pinned messages, the traced value, or else the whole workload. */
+  /**
+   * The time range that playback covers: that of the pinned messages or the traced value if there
+   * are any, and otherwise the whole workload.
+   */
   get #playbackRange(): TimeRange {
     const { run } = this;
     const { tracedValue, pinnedMessages, selection } = this.#view;
@@ -258,7 +268,10 @@ export class ViewerState {
     if (nextMs >= lastMs) this.change({ isPlaying: false });
   }
 
-  /** Pins a node's details panel. Pauses playback, because the panel's actions apply at the cursor. */
+  /**
+   * Opens a node's details panel and keeps it open. This also pauses playback, because the panel's
+   * buttons act on the time at the playback cursor.
+   */
   open(node: string): void {
     this.change({ openNode: node, selected: undefined, isPlaying: false });
   }
@@ -286,7 +299,10 @@ export class ViewerState {
     this.moveTo(next.timeMs);
   }
 
-  /** Traces a value by showing only the messages that carried it. Pass undefined to show all messages again. */
+  /**
+   * Traces a value by showing only the messages that carried it. Pass undefined to show all
+   * messages again.
+   */
   trace(tracedValue: Value | undefined): void {
     this.#focusOn({ tracedValue, pinnedMessages: undefined });
   }
@@ -307,7 +323,8 @@ export class ViewerState {
     const [firstMs, lastMs] = this.#playbackRange;
     // The range is empty if no node received the value.
     if (firstMs > lastMs) return;
-    // Jump to the end, where the map shows which nodes received the value.
+    // Move the cursor to the end of the range, so that the map shows which nodes received the
+    // value.
     this.change({ cursorMs: lastMs });
     const marginMs = (lastMs - firstMs) * 0.1 + 1;
     this.showRange(firstMs - marginMs, lastMs + marginMs);

@@ -9,7 +9,10 @@ type Theme = (typeof THEMES)[number];
 
 const STORAGE_KEY = "eddy-theme";
 
-/** A button that cycles through the themes. `onChange` is also called when the system theme changes. */
+/**
+ * A button that cycles through the themes. `onChange` is called after each click, and also when the
+ * system theme changes.
+ */
 export function themeSwitch(onChange: () => void): HTMLElement {
   let theme = loadTheme();
   const apply = (): void => {
@@ -39,7 +42,10 @@ function isDark(): boolean {
   return colorScheme === "" ? PREFERS_DARK.matches : colorScheme === "dark";
 }
 
-/** Storage may be unavailable on file:// pages. */
+/**
+ * Returns the saved theme, or "system" if there is none. On file:// pages, `localStorage` may
+ * throw.
+ */
 function loadTheme(): Theme {
   try {
     return THEMES.find((theme) => theme === localStorage.getItem(STORAGE_KEY)) ?? "system";

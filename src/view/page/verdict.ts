@@ -11,7 +11,9 @@ import { type ViewerState } from "./state.ts";
 import { firstAnomalousValue } from "./focus.ts";
 import { findValue } from "../run/carried-values.ts";
 
-/** `name` identifies the node program on pages that offer several. */
+/**
+ * The one-line summary. Pages that can run several node programs pass `name` to say which one ran.
+ */
 export function verdictLine(record: RunRecord, run?: Run, name?: string): HTMLElement {
   const { validity, title } = record.verdict;
   const hasAnomalies = validity === "valid" && firstAnomalousValue(record) !== undefined;
@@ -29,14 +31,20 @@ function noOpFaultsBadge(): HTMLElement {
   return element("strong", { class: "caveat", title, text: "No fault took effect" });
 }
 
-/** The first line of the abort error, the first failure reason, or the success message. */
+/**
+ * The first line of the error that aborted the run. If there is none, the first line of the first
+ * failure reason or of the success message.
+ */
 function summaryLine({ stopped, verdict }: RunRecord): string {
   const [reason] = verdict.reasons;
   const [line = ""] = (stopped ?? reason?.text ?? verdict.text).split("\n");
   return capitalise(line);
 }
 
-/** Key evidence to show next to the diagram: a breakdown of excess messages, or a failed node's final log lines. */
+/**
+ * Evidence to show next to the diagram. This is a breakdown of the messages if the run sent too
+ * many, or the final log lines of a node that failed.
+ */
 export function evidence(run: Run): readonly HTMLElement[] {
   if (exceedsMessageLimit(run)) return [usageTable(run)];
   const [, ...lines] = run.record.stopped?.split("\n") ?? [];
@@ -55,7 +63,7 @@ function errorOutput(lines: readonly string[]): HTMLElement {
     reason,
     element("span", { text: ["", ...lines.slice(index + 1)].join("\n") }),
   ]);
-  // The box has no size until it is in the document.
+  // Wait until the box is in the document before scrolling it, because it has no size until then.
   const observer = new ResizeObserver(() => {
     if (box.clientHeight === 0) return;
     box.scrollTop = reason.offsetTop - box.clientHeight / 4;
@@ -88,7 +96,10 @@ function usageTable(run: Run): HTMLElement {
 const MESSAGE_COUNT_TOOLTIP =
   "Messages among nodes and services, including replies, in total and per operation.";
 
-/** Server message counts. Omitted for a single node without services, or if they are unknown. */
+/**
+ * The server message counts. They are omitted if they are unknown, or if the run has a single node
+ * and no services.
+ */
 function messageCounts(run: Run): readonly HTMLElement[] {
   const hasFullJournal = run.hasJournal && run.missingEvents === 0;
   const isKnown = run.record.verdict.serverMessages !== undefined || hasFullJournal;
@@ -138,7 +149,7 @@ export function resultsSection(state: ViewerState, scrollToDiagram: () => void):
 function definitionList(rows: readonly (readonly [string, string])[]): HTMLElement {
   const items = rows.flatMap(([name, text]) => [
     element("dt", { text: name }),
-    // A scenario can be arbitrarily long.
+    // Truncate the text, because a setting such as the fault scenario can be arbitrarily long.
     element("dd", { text: truncate(text, 1000) }),
   ]);
   return element("dl", {}, items);
@@ -149,6 +160,10 @@ const INITIAL_SUSPECT_LINKS = 16;
 /** Further links are added in batches, because a run can lose a hundred thousand values. */
 const SUSPECT_LINKS_PER_BATCH = 2000;
 
+/**
+ * Lists one category of suspect values, such as the lost ones. Each value links to the messages
+ * that carried it.
+ */
 function suspectList(
   state: ViewerState,
   { id, name, explanation, values }: Suspects,

@@ -17,7 +17,7 @@ import { evidence, resultsSection, verdictLine } from "./verdict.ts";
 
 export interface Viewer {
   readonly state: ViewerState;
-  /** Undefined without a journal. */
+  /** The cluster map; undefined if the run's messages were not recorded. */
   readonly map: ClusterMap | undefined;
   /** Playback controls. Side-by-side viewers share one set. */
   readonly playback: HTMLElement;
@@ -26,7 +26,7 @@ export interface Viewer {
 }
 
 interface ViewerOptions {
-  /** Identifies the node program on pages that offer several. */
+  /** The name of the node program, for pages that can run several. */
   readonly name?: string;
   /** Extra usage hint shown below the map and diagram. */
   readonly hint?: string;
@@ -37,8 +37,8 @@ interface ViewerOptions {
 }
 
 /**
- * Replaces the contents of `root` with a viewer. The verdict, map and diagram fill the window, and the detailed
- * sections follow below.
+ * Replaces the contents of `root` with a viewer. The verdict, map and diagram fill the window, and
+ * the detailed sections follow below.
  */
 export function mountViewer(root: HTMLElement, run: Run, options: ViewerOptions = {}): Viewer {
   const state = new ViewerState(run, options.before);

@@ -1,4 +1,4 @@
-/** Draws and hit-tests the message arrows of a space-time diagram. */
+/** Draws the message arrows of a space-time diagram, and finds the arrow under the pointer. */
 
 import { itemAt } from "../run/arrays.ts";
 import { formatLabel } from "../run/labels.ts";
@@ -44,7 +44,10 @@ interface ArrowStyle {
   readonly hasLabels: boolean;
 }
 
-/** Batches arrows of the same style into one path, because a frame can contain thousands. */
+/**
+ * Draws the arrows. Arrows of the same style are batched into one path for speed, because a frame
+ * can contain thousands.
+ */
 export function drawArrows(scene: Scene, arrows: readonly Arrow[], style: ArrowStyle): void {
   const { pen, colours } = scene;
   pen.lineWidth = style.hasHeads ? 1.4 : 1;
@@ -115,10 +118,15 @@ const CHARACTER_WIDTH_PX = 5.2;
 
 const LABEL_HEIGHT_PX = 11;
 
-/** With this few arrows, a label may span its arrow's full length without cluttering the diagram. */
+/**
+ * With up to this many arrows, a label may be as long as its arrow. With more, the arrow must be
+ * longer than the label by a margin, to reduce clutter.
+ */
 const MAX_SPARSE_ARROWS = 12;
 
-/** Labels each arrow that has space for it. Labels sit slightly towards the sender. */
+/**
+ * Labels each arrow that has space for a label. The label is centred slightly nearer the sender.
+ */
 function drawLabels({ pen, colours }: Scene, arrows: readonly Arrow[]): void {
   pen.font = `10px ${colours.font}`;
   pen.textAlign = "center";
@@ -152,7 +160,7 @@ function drawLabels({ pen, colours }: Scene, arrows: readonly Arrow[]): void {
   }
 }
 
-/** Maximum distance from an arrow that still counts as a hit. */
+/** The pointer counts as being on an arrow within this distance. */
 const HIT_RADIUS_PX = 8;
 
 /** The message whose arrow is nearest to a point, if any is within `HIT_RADIUS_PX`. */

@@ -1,4 +1,7 @@
-/** Renders latency.svg: each value's stable latency over time, with faults shaded. */
+/**
+ * Renders latency.svg, which plots each value's stable latency (the time until every read returns
+ * it) over the course of the run. Periods with faults are shaded.
+ */
 
 import { scaleLinear } from "d3-scale";
 import { stableLatencies } from "../run/metrics.ts";

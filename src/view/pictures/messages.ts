@@ -1,6 +1,11 @@
 /**
- * Renders messages.svg, a Lamport diagram in Maelstrom's style. Each node is a vertical line, and each network
- * event moves one step down regardless of the time elapsed.
+ * Renders messages.svg, a Lamport diagram in Maelstrom's style. Each node is a vertical line,
+ * called a lane. Each network event is drawn one step below the previous one, regardless of the
+ * time between them.
+ *
+ * The drawing code is shared with the web UI, where time runs from left to right, and `SvgPen`
+ * swaps the axes. So a `Scene`'s x, left and right are vertical here, and its y, top and bottom are
+ * horizontal.
  */
 
 import { mapPalette } from "../palette.ts";
@@ -23,13 +28,16 @@ import {
 } from "./space-time.ts";
 import { tooltip, svgDocument, SvgPen, tag, text } from "./svg.ts";
 
-/** The same limit as Maelstrom's messages.svg. Browsers render larger files slowly. */
+/**
+ * The default limit on events, which is the same as Maelstrom's. Browsers render larger files
+ * slowly.
+ */
 const MAX_EVENTS = 10_000;
 
 /** With more events than this, arrow labels would overlap. */
 const MAX_LABELLED_EVENTS = 300;
 
-/** With more clients than this, they share one lane. */
+/** If there are more clients than this, they all share one lane. */
 const MAX_CLIENT_LANES = 5;
 
 interface MessagesSvgOptions {
@@ -113,7 +121,10 @@ function eventIndices({ sendIndex, endIndex, copies }: Message): readonly number
   );
 }
 
-/** Spaces the shown events one step apart. Events outside the range are extrapolated at one step per event. */
+/**
+ * Creates a scene that draws into `parts` and places `events` one step apart. Earlier and later
+ * events continue at the same spacing beyond the plot, so that arrows to them have a direction.
+ */
 function makeScene(
   run: Run,
   events: readonly number[],

@@ -1,6 +1,10 @@
 /**
- * Space-time diagram drawing shared by the web UI and messages.svg: node lanes, faults, and when each node held the
- * traced value. Time runs along the x axis; the SVG pen transposes the axes so that it runs downwards.
+ * Drawing code for the space-time diagram, shared by the web UI and messages.svg. It draws a line
+ * (a lane) for each node, the faults, and the periods in which each node held the traced value,
+ * which is the one value that the user chose to follow.
+ *
+ * Time runs along the x axis. For messages.svg, `SvgPen` swaps the axes so that time runs
+ * downwards.
  */
 
 import { isClient } from "../../node/message.ts";
@@ -10,7 +14,10 @@ import { type Fault, type ValueChange, type Run } from "../run/run.ts";
 
 /** The subset of the canvas 2D API that the diagram uses. `SvgPen` implements it to produce SVG. */
 export interface Pen {
-  /** Always a colour, but typed as unknown because a canvas also allows gradients here. */
+  /**
+   * Both styles are always colours. They are typed as unknown because a canvas also allows
+   * gradients.
+   */
   strokeStyle: unknown;
   fillStyle: unknown;
   globalAlpha: number;
@@ -63,10 +70,13 @@ export interface Lanes {
   readonly laneY: (name: string) => number;
 }
 
-/** Label of the lane that all clients share when collapsed. */
+/** Label of the single lane that all clients share when they are not shown individually. */
 export const CLIENTS_LANE = "clients";
 
-/** Lays out lanes for the clients, then the nodes, then the services. Pass `[CLIENTS_LANE]` to collapse the clients. */
+/**
+ * Lays out lanes for the clients, then the nodes, then the services. To put all clients in one
+ * lane, pass `[CLIENTS_LANE]` as `clients`.
+ */
 export function layOutLanes(
   { nodes, services }: Run,
   clients: readonly string[],
@@ -84,7 +94,11 @@ export function layOutLanes(
   return { labels, laneHeight, laneY };
 }
 
-/** Shades a fault: the whole plot for message faults, or each partitioned node's lane, darker the more peers it has lost. */
+/**
+ * Shades the period of a fault. A fault that affects all messages, such as loss, shades the whole
+ * plot. A partition shades the lane of each affected node, and the more peers a node is cut off
+ * from, the darker its lane is.
+ */
 export function drawFault(scene: Scene, fault: Fault): void {
   const { pen, colours, run, left, right, top, bottom, laneHeight } = scene;
   const { hits, colour, effect, cuts } = fault;

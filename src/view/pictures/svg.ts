@@ -1,6 +1,6 @@
 /**
- * Helpers for generating SVG. Coordinates are rounded to one decimal so that output is identical across platforms.
- * All text is escaped, because it can come from the nodes under test.
+ * Helpers for generating SVG. Coordinates are rounded to one decimal so that output is identical
+ * across platforms. All text is escaped, because it can come from the nodes under test.
  */
 
 import { mapPalette, PALETTE } from "../palette.ts";
@@ -41,7 +41,10 @@ const ESCAPES: Readonly<Record<string, string>> = {
   '"': "&quot;",
 };
 
-/** Escapes markup, and replaces what XML cannot represent: most control characters and lone surrogates. */
+/**
+ * Escapes markup, and replaces the characters that XML cannot represent, such as lone surrogates
+ * and most control characters.
+ */
 function escapeXml(content: string): string {
   return printable(content)
     .replaceAll(/[\uFFFE\uFFFF]/gu, "\uFFFD")
@@ -49,8 +52,8 @@ function escapeXml(content: string): string {
 }
 
 /**
- * A pen that appends SVG elements to `parts`, swapping x and y so that time runs downwards. Its colours are palette
- * names, which become CSS classes so that they follow the theme.
+ * A pen that appends SVG elements to `parts`, swapping x and y so that time runs downwards. Its
+ * colours are palette names, which become CSS classes so that they follow the theme.
  */
 export class SvgPen implements Pen {
   strokeStyle: unknown = "";
@@ -63,7 +66,10 @@ export class SvgPen implements Pen {
   readonly #parts: string[];
   #path = "";
   #dashes = "";
-  /** The transform for the next text. It does not apply to shapes. */
+  /**
+   * The position and rotation of the next `fillText`. Unlike on a canvas, they do not affect
+   * shapes.
+   */
   #textX = 0;
   #textY = 0;
   #textDegrees = 0;
@@ -155,7 +161,10 @@ text{font:12px ui-sans-serif,system-ui,sans-serif}
 .middle{text-anchor:middle}
 .on{font-size:10px;text-anchor:middle}`;
 
-/** Uses classes because some SVG renderers do not support CSS custom properties. */
+/**
+ * Returns the colour rules of the light (0) or dark (1) theme. Each colour gets its own classes,
+ * because some SVG renderers do not support CSS custom properties.
+ */
 function themeCss(theme: 0 | 1): string {
   const rules = mapPalette(
     (pair, name) => `.s-${name}{stroke:${pair[theme]}}.f-${name}{fill:${pair[theme]}}`,

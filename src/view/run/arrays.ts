@@ -1,11 +1,14 @@
-/** Bounds-checked indexing, for places where a default value would hide a bug. */
+/** Returns `list[index]`, or throws if it is missing. Use it where a default would hide a bug. */
 export function itemAt<Item>(list: ArrayLike<Item>, index: number): Item {
   const item = list[index];
   if (item !== undefined) return item;
   throw new RangeError(`Index ${index} is out of range for a list of length ${list.length}`);
 }
 
-/** Binary search for the first index where `predicate` holds, or the list's length. The predicate must be monotonic. */
+/**
+ * Returns the first index at which `predicate` is true, or the list's length if there is none. Once
+ * the predicate is true for an item, it must be true for all later items.
+ */
 export function binarySearch<Item>(
   list: ArrayLike<Item>,
   predicate: (item: Item) => boolean,

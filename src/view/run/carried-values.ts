@@ -1,6 +1,10 @@
 /** Represents broadcast values and extracts them from message bodies. */
 
-/** A safe integer, or the JSON text of any other value. Most values are integers, which compare faster than strings. */
+/**
+ * A broadcast value. A safe integer is stored as a number, and any other value as its JSON text.
+ * Integers get this special case because most values are integers, and numbers compare faster than
+ * strings.
+ */
 export type Value = number | string;
 
 /** A parsed message body. */
@@ -17,7 +21,9 @@ export function valueFromJson(json: unknown): Value {
   return Number.isSafeInteger(json) ? Number(json) : JSON.stringify(json);
 }
 
-/** Looks up a value by its JSON text. Returns undefined if it does not occur in the run. */
+/**
+ * Looks up one of a run's values by its JSON text. Returns undefined if the run has no such value.
+ */
 export function findValue(
   { values }: { readonly values: ReadonlyMap<Value, unknown> },
   text: string,
@@ -33,8 +39,9 @@ const VALUE_KEYS = ["message", "element"] as const;
 const LIST_KEYS = ["messages", "values", "value"] as const;
 
 /**
- * Extracts the values in a message body, from the keys above and from the `runs` of eddy's gossip protocol. Each
- * entry of `runs` ends with a list of values, in which strings contain JSON text.
+ * Returns the broadcast values in a message body. It reads the keys in `VALUE_KEYS` and
+ * `LIST_KEYS`, and the `runs` key of eddy's own gossip protocol. Each entry of `runs` is an array
+ * whose last item is a list of values. In that list, a string holds the JSON text of a value.
  */
 export function extractValues(body: Body): readonly Value[] {
   const found: Value[] = [];
@@ -53,7 +60,7 @@ export function extractValues(body: Body): readonly Value[] {
       }
     }
   }
-  // The copy drops the spare capacity that `push` allocates, which adds up over a long run.
+  // Return a copy, because `push` over-allocates and the wasted memory adds up over a long run.
   return found.length === 0 ? NO_VALUES : found.slice();
 }
 

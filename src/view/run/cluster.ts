@@ -1,4 +1,7 @@
-/** Cluster state at a point in time (value counts, partitions, tree parents) and the links between nodes. */
+/**
+ * The cluster's state at a point in time (value counts, faults and each node's parent in the
+ * broadcast tree), and the links between its nodes.
+ */
 
 import { grid } from "../../node/topology.ts";
 import { binarySearch } from "./arrays.ts";
@@ -11,13 +14,16 @@ export interface ValueCounts {
   readonly onNode: ReadonlyMap<string, number>;
 }
 
-/** Returns a function that counts values at any time. A long run has a million changes, so they are sorted once up front. */
+/**
+ * Returns a function that gives the value counts at any time. In a long run, nodes gain or lose
+ * values a million times, so those times are sorted once and each call uses binary search.
+ */
 export function makeValueCounter({ nodes, values }: Run): (atMs: number) => ValueCounts {
   const broadcasts: number[] = [];
   const gains = new Map(nodes.map((node) => [node, [] as number[]]));
   const losses = new Map(nodes.map((node) => [node, [] as number[]]));
   for (const { broadcastMs, changes } of values.values()) {
-    // Skip values that no client broadcast, or a node's count could exceed the total.
+    // Skip values that no client broadcast. Otherwise a node's count could exceed the total.
     if (broadcastMs === undefined) continue;
     broadcasts.push(broadcastMs);
     for (const { node, timeMs, isGain } of changes) {
@@ -53,6 +59,7 @@ export interface ClusterStatus {
   readonly cuts: Cuts;
   readonly killed: ReadonlySet<string>;
   readonly paused: ReadonlySet<string>;
+  /** The sets of nodes that are connected to each other. Without a partition there is only one. */
   readonly groups: readonly (readonly string[])[];
 }
 
@@ -79,7 +86,7 @@ export function mergeCuts(faults: readonly Fault[]): Cuts {
   return cuts;
 }
 
-/** True if the relation holds between `a` and `b` in either direction. */
+/** True if `b` is in the set that `sets` has for `a`, or the other way round. */
 export function isRelated(
   sets: ReadonlyMap<string, ReadonlySet<string>>,
   a: string,
@@ -99,10 +106,10 @@ export function connectedComponents(
     const group = new Set([first]);
     // Breadth-first search: iterating a Set also visits the items added along the way.
     for (const node of group) {
-      for (const b of unvisited) {
-        if (isRelated(cuts, node, b)) continue;
-        group.add(b);
-        unvisited.delete(b);
+      for (const peer of unvisited) {
+        if (isRelated(cuts, node, peer)) continue;
+        group.add(peer);
+        unvisited.delete(peer);
       }
     }
     groups.push(nodes.filter((node) => group.has(node)));
@@ -110,7 +117,10 @@ export function connectedComponents(
   return groups;
 }
 
-/** Two nodes, or a node and a service, that exchanged messages. Ordered as in the run's node list. */
+/**
+ * Two nodes, or a node and a service, that exchanged messages. `a` comes before `b` in the run's
+ * list of nodes, and services come last.
+ */
 export type Link = readonly [a: string, b: string];
 
 export function findLinks({ messages, nodes, services }: Run): readonly Link[] {
@@ -126,8 +136,11 @@ export function findLinks({ messages, nodes, services }: Run): readonly Link[] {
 export type Parents = ReadonlyMap<string, string | undefined>;
 
 /**
- * Each node's parent at the given time, taken from the protocol's messages or, failing that, from the links. A
- * node's first known parent also applies to earlier times.
+ * Returns each node's parent at the given time, as inferred from the protocol's messages. For times
+ * before a node's first known parent, that parent is returned.
+ *
+ * If the messages reveal no parents, the earlier node of each link is taken as the parent of the
+ * later one.
  */
 export function parentsAt({ parentChanges }: Run, links: readonly Link[], atMs: number): Parents {
   if (!hasKnownParents(parentChanges)) return new Map(links.map(([a, b]) => [b, a]));
@@ -145,7 +158,10 @@ function hasKnownParents(parentChanges: Run["parentChanges"]): boolean {
 /** Arrangement of the nodes on the map. "grid" matches Maelstrom's grid topology. */
 export type Layout = "tree" | "grid" | "line" | "circle";
 
-/** The layouts that suit a run, best first. Services go in the centre of the circle, so they rule out the others. */
+/**
+ * Returns the layouts that suit a run, best first. A run with services always uses the circle,
+ * because services are drawn in its centre.
+ */
 export function suitableLayouts(
   { nodes, parentChanges, services }: Run,
   links: readonly Link[],

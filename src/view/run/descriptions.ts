@@ -1,4 +1,7 @@
-/** Plain-text descriptions of the cluster, nodes, messages and values, and notices about missing data. */
+/**
+ * Plain-text descriptions of the cluster, nodes, messages and values, and notices about missing
+ * data.
+ */
 
 import { fromJson, formatList, formatRanges } from "../../tester/tester.ts";
 import { mergeCuts, faultsAt, connectedComponents, type ValueCounts } from "./cluster.ts";
@@ -10,7 +13,10 @@ import { findValue, type Value } from "./carried-values.ts";
 import { valuesHeldBy, holdersAt, propagationMs, getPropagation } from "./trace.ts";
 import { plural, capitalise, truncate, formatTime } from "./format.ts";
 
-/** Describes the cluster at `atMs`: how far the traced value (or all values) has spread, and the active faults. */
+/**
+ * Describes the cluster at `atMs`: how far the values have spread, and which faults are active. If
+ * `tracedValue` is given, only the spread of that value is described.
+ */
 export function describeCluster(
   run: Run,
   counts: ValueCounts,
@@ -46,7 +52,7 @@ function describeValues(
   return `${sent} Each node has ${atLeast}${min === max ? min : `${min} to ${max}`} of them.`;
 }
 
-/** "3 of 5 nodes", "all 5 nodes", "both nodes", "the node" */
+/** Formats a count as "3 of 5 nodes", "all 5 nodes", "both nodes" or "the node". */
 function formatNodeCount(count: number, total: number): string {
   if (count < total) return `${count} of ${plural(total, "node")}`;
   if (total === 1) return "the node";
@@ -82,7 +88,10 @@ function isOrAre(nodes: readonly string[]): string {
 /** Number of recent messages listed in a node's details. */
 const RECENT_MESSAGE_COUNT = 6;
 
-/** Describes a node at `atMs`. Returns a title, then lines for its values, missing values and recent messages. */
+/**
+ * Describes a node at `atMs`. Returns a title, then lines for its values, missing values and recent
+ * messages.
+ */
 export function describeNode(run: Run, node: string, atMs: number): readonly string[] {
   const { record, messages } = run;
   const held = new Set(valuesHeldBy(run, node, atMs));
@@ -126,7 +135,10 @@ function formatValues(texts: readonly string[]): string {
 
 const MAX_SHOWN_BODY_LENGTH = 20_000;
 
-/** Returns a title, such as "n1 → n2: push, sent at 100 ms, received at 200 ms", followed by the body. */
+/**
+ * Returns a title, such as "n1 → n2: push, sent at 100 ms, received at 200 ms", followed by the
+ * body.
+ */
 export function describeMessage(message: Message): readonly string[] {
   const { src, dest, type, body } = message;
   const text = body ?? "The body was not recorded because it exceeds 1,000 characters.";
@@ -134,17 +146,20 @@ export function describeMessage(message: Message): readonly string[] {
   return [`${src} → ${dest}: ${truncate(type) || "a message"}, ${describeTiming(message)}`, shown];
 }
 
-/** "sent at 100 ms, received at 200 ms" */
+/** Returns text such as "sent at 100 ms, received at 200 ms". */
 export function describeTiming({ sendMs, end, endMs }: Message): string {
   const sent = `sent at ${formatTime(sendMs)}`;
   if (end === undefined) return `${sent}, never received`;
   return `${sent}, ${end === "drop" ? "dropped" : "received"} at ${formatTime(endMs)}`;
 }
 
-/** Larger groups of nodes are counted instead of listed. */
+/** A group of more nodes than this is described by its size instead of by a list of names. */
 const MAX_LISTED_NODES = 8;
 
-/** Describes how far a value got: all nodes, or else which ones missed it and, if the journal shows it, why. */
+/**
+ * Describes how far a value spread. If some nodes never received it, the text names them, and gives
+ * the cause if the recorded messages show one.
+ */
 export function describeTrace(run: Run, value: Value): string {
   const caveat = opaqueProtocolCaveat(run);
   return caveat === undefined
@@ -152,7 +167,10 @@ export function describeTrace(run: Run, value: Value): string {
     : `${describeSeenOn(run, value)} ${caveat}`;
 }
 
-/** For an opaque protocol: states only where the value was observed, since it may have spread further. */
+/**
+ * Describes where a value was observed. This is used when the viewer cannot decode some messages,
+ * in which case the value may have spread further than the viewer can tell.
+ */
 function describeSeenOn(run: Run, value: Value): string {
   const { nodes } = run;
   const name = `Value ${truncate(`${value}`)}`;
@@ -196,7 +214,10 @@ function describeSpread(run: Run, value: Value): string {
   return `${formatNodes(unreached)} never received ${name}${cause}.`;
 }
 
-/** A clause such as ": it was never forwarded" that explains why `nodes` missed a value; empty if the cause is unknown. */
+/**
+ * Returns a clause that explains why `nodes` never received a value, such as
+ * ": it was never forwarded". Returns "" if the cause is unknown.
+ */
 function explainMissedValue(run: Run, value: Value, nodes: readonly string[]): string {
   if (!run.hasJournal || run.missingEvents > 0) return "";
   const dropped = run.messages.filter(
@@ -210,7 +231,10 @@ function explainMissedValue(run: Run, value: Value, nodes: readonly string[]): s
   return `: ${subject} to ${formatList(missed)} ${verb} dropped, and the value was not sent again`;
 }
 
-/** Warns that nodes may have more values than the viewer can detect. Undefined if no message kind is opaque. */
+/**
+ * Returns a warning that nodes may have more values than the viewer can detect. Returns undefined
+ * if the run has no opaque messages, that is, none whose payload the viewer cannot decode.
+ */
 function opaqueProtocolCaveat({ opaqueKinds }: Run): string | undefined {
   if (opaqueKinds.length === 0) return undefined;
   const kinds = truncate(formatList(opaqueKinds.map(({ name }) => name)), 80);

@@ -2,7 +2,10 @@
 
 import { excerpt } from "../../tester/tester.ts";
 
-/** Cached because constructing a formatter is slow, and messages.svg formats thousands of times. */
+/**
+ * Shared by all calls, because creating a formatter is slow and one diagram can contain thousands
+ * of timestamps.
+ */
 const TIME_FORMAT = new Intl.NumberFormat("en", {
   maximumSignificantDigits: 4,
   maximumFractionDigits: 3,

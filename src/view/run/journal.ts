@@ -1,4 +1,7 @@
-/** Parses journal.jsonl, and truncates journals that are too large to display. */
+/**
+ * Parses journal.jsonl, which records a run's network events as one JSON object per line. Also
+ * truncates journals that are too large to display.
+ */
 
 import { isObject } from "../../node/json.ts";
 import { EVENT_TYPES, makeMessageReader, type MessageReader } from "./messages.ts";
@@ -34,7 +37,10 @@ export function truncateJournal(journal: Journal, maxBytes: number): Journal {
   return { bytes: bytes.subarray(0, end), logs, omittedLines };
 }
 
-/** Counts send and recv lines, such as `{"time":1.5,"event":"send",…`. Scans bytes to avoid decoding 100 MB of text. */
+/**
+ * Counts the send and recv lines, which start like `{"time":1.5,"event":"send",…`. It scans the raw
+ * bytes, because decoding a 100 MB journal would be slow.
+ */
 export function countMessages(bytes: Uint8Array): number {
   let count = 0;
   for (let offset = 0, next = 0; next >= 0; offset = next + 1) {
@@ -54,7 +60,10 @@ interface JournalReader {
   finish(): MessageReader;
 }
 
-/** Creates a streaming parser that skips malformed lines. `omittedLines` counts lines already truncated from the input. */
+/**
+ * Creates a streaming parser that skips malformed lines. `omittedLines` is the number of lines that
+ * were cut from the journal before parsing.
+ */
 export function makeJournalReader(omittedLines = 0): JournalReader {
   const reader = makeMessageReader();
   let partialLine = "";
@@ -78,7 +87,10 @@ export function readJournal(text: string, omittedLines = 0): MessageReader {
   return reader.finish();
 }
 
-/** Fast path for recv and drop events. They make up half of all lines and do not need `JSON.parse`. */
+/**
+ * Matches recv and drop events. They make up half of all lines, and only three of their fields are
+ * needed, so a regular expression replaces the slower `JSON.parse`.
+ */
 const END_EVENT = /^\{"time":([\d.]+),"event":"(recv|drop)","id":(\d+),.*\}$/u;
 
 function readLine(line: string, reader: MessageReader): void {
@@ -101,13 +113,18 @@ function readLine(line: string, reader: MessageReader): void {
   if (event === undefined || typeof time !== "number" || typeof id !== "number") return;
   if (typeof src !== "string" || typeof dest !== "string") return;
   const parsedBody = isObject(body) ? body : undefined;
-  // Force a copy: a substring would keep the whole journal text alive.
+  // Prepending a space and slicing it off forces a copy of the body. A plain substring would keep
+  // the whole journal text in memory.
   const text = parsedBody && ` ${rawBody(line)}`.slice(1);
-  // Keep this a single literal: with a spread, V8 takes 1.6 µs per line, about 100 times as long.
+  // List the fields explicitly. With an object spread here, V8 takes 1.6 µs per line, which is
+  // about 100 times as long.
   reader.addEvent({ timeMs: time, event, id, src, dest, type, body: parsedBody, text });
 }
 
-/** The body exactly as the node wrote it. `"body":` cannot match inside an earlier string, where quotes are escaped. */
+/**
+ * Returns the body exactly as the node wrote it. The search for `"body":` cannot match inside the
+ * value of an earlier field, because quotes within JSON strings are escaped.
+ */
 function rawBody(line: string): string {
   return line.slice(line.indexOf('"body":') + '"body":'.length, line.lastIndexOf("}"));
 }

@@ -17,14 +17,18 @@ const PAYLOAD_KEYS = [
   "code",
 ];
 
-/** The message type with its key and value, if any: "write 3 = 5", "cas 3 = 4 → 5", "broadcast 7", "r 8, w 8 = 10". */
+/**
+ * Returns a message's type followed by its key and value, if it has them: "broadcast 7",
+ * "write 3 = 5" or "cas 3 = 4 → 5". A transaction is labelled with its operations instead:
+ * "r 8, w 8 = 10".
+ */
 export function formatLabel({ type, body }: Message): string {
   const name = truncate(type) || "(no type)";
   if (body === undefined) return name;
   const content: Body = JSON.parse(body);
   const { key, from, to, txn } = content;
   if (Array.isArray(txn)) return truncate(txn.map(formatMicroOperation).join(", "));
-  // In eddy's gossip protocol, a push can also be a sync request or a reply to one.
+  // In eddy's gossip protocol, `ask` marks a push as a sync request and `re` marks it as the reply.
   if (type === "push")
     return `${name}${"ask" in content ? " sync" : ""}${"re" in content ? " reply" : ""}`;
   const payload = PAYLOAD_KEYS.map((payloadKey) => content[payloadKey]).find(

@@ -1,6 +1,7 @@
 /**
- * The entries of the event log: message bodies and node stderr in chronological order, interleaved with the points
- * at which each node gained or lost the traced value.
+ * Builds the entries of the event log: message bodies and the nodes' stderr, in chronological
+ * order. If the user is tracing a value, the log also shows when each node gained or lost that
+ * value.
  */
 
 import { describeLogTruncation } from "./descriptions.ts";
@@ -27,17 +28,20 @@ export interface LogFilter
   extends Pick<MessageFilter, "nodeFilter" | "tracedValue">, Pick<MessageSelection, "selection"> {
   /** Case-insensitive text to search for. */
   readonly search: string;
-  /** True to include log lines that only repeat a message. */
+  /** True to include echoes: log lines that only repeat a message, such as `Sent {…}`. */
   readonly showsEchoes: boolean;
 }
 
 export interface LogEntries {
   readonly entries: readonly LogEntry[];
-  /** Number of matching log lines that only repeat a message, whether or not they are included. */
+  /** Number of echoes that match the filter. They are counted even if `entries` omits them. */
   readonly echoCount: number;
 }
 
-/** Returns a function that lists the entries for a filter. The log lines are classified only once. */
+/**
+ * Returns a function that lists the entries that match a filter. The log lines are converted to
+ * entries once, here, rather than on every call.
+ */
 export function makeEntryLister(run: Run): (filter: LogFilter) => LogEntries {
   const logs = run.logs.map(toLogEntry);
   const { logsTruncatedMs: timeMs } = run;
@@ -63,7 +67,8 @@ export function makeEntryLister(run: Run): (filter: LogFilter) => LogEntries {
       ...[...logs, ...changes].filter(({ subject }) => isShownNode(subject)),
     ].filter(({ subject, text }) => `${subject} ${text}`.toLowerCase().includes(query));
     const withoutEchoes = matches.filter(({ kind }) => kind !== "echo");
-    // The notice matches every search, because the line being searched for may have been cut.
+    // The truncation notice is shown for every search, because the line that the user is looking
+    // for may be in the missing part of the logs.
     const entries = [...(showsEchoes ? matches : withoutEchoes), ...notices];
     return {
       entries: entries.toSorted((a, b) => a.timeMs - b.timeMs),

@@ -1,11 +1,15 @@
-/** Finds the messages behind a lost update that the verdict reports. */
+/** Finds the messages that show how a lost update happened. */
 
 import { type Body } from "./carried-values.ts";
 import { type Message } from "./messages.ts";
 
 /**
- * Given the ID of a write to a service that replaced a value its node had not seen, returns that node's last read of
- * the key, the write or cas that was replaced, and the write itself, each with its reply. They are in send order.
+ * `writeId` identifies a write to a key-value service that overwrote a value which the writing node
+ * had not read. Returns these three requests and their replies, in send order:
+ *
+ * - the writing node's last read of the key;
+ * - the write or cas whose value was overwritten;
+ * - the write itself.
  */
 export function lostUpdateMessages(
   messages: readonly Message[],
@@ -14,7 +18,10 @@ export function lostUpdateMessages(
   const write = messages.find(({ id }) => id === writeId);
   if (write === undefined) return [];
   const key = requestKey(write);
-  /** The service's last reply before the write, to a request for the same key that passes `predicate`. */
+  /**
+   * Finds the last reply that the service sent before it received the write. Only exchanges that
+   * concern the same key and satisfy `predicate` count.
+   */
   const lastReply = (
     predicate: (request: Message, reply: Message) => boolean,
   ): Message | undefined =>

@@ -34,14 +34,17 @@ export interface Message {
   readonly type: string;
   /** The body's JSON text; undefined if it was not recorded. */
   readonly body: string | undefined;
-  /** The broadcast values in the body. `addInferredValues` completes them once the whole run is known. */
+  /**
+   * The broadcast values in the body. After the whole run has been read, `addInferredValues` adds
+   * any that it finds under unfamiliar keys.
+   */
   values: readonly Value[];
   /** Index of the message this one replies to, matched by `in_reply_to`; −1 if there is none. */
   readonly request: number;
   readonly sendMs: number;
   /** Index of the send event among all network events. */
   readonly sendIndex: number;
-  /** Undefined if the message was still in flight when the run ended. */
+  /** The message's outcome; undefined if it was still in flight when the run ended. */
   readonly end: "recv" | "drop" | undefined;
   /** When it was received or dropped; Infinity if neither happened. */
   readonly endMs: number;
@@ -65,7 +68,10 @@ export function isDelivery({ end, endIndex, copies }: Message, eventIndex: numbe
 /** IDs of the setup message kinds, which appear in every run and are rarely of interest. */
 export const SETUP_KIND_IDS: readonly string[] = ["client init", "client topology"];
 
-/** A message type together with its replies. Client and server messages are separate kinds. */
+/**
+ * A category of messages: one request type together with its replies. Messages of the same type
+ * belong to different kinds depending on whether a client is involved.
+ */
 export interface Kind {
   /** Identifier that is stable across runs, such as "client read" or "node push". */
   readonly id: string;
@@ -78,14 +84,16 @@ export interface Kind {
   readonly count: number;
 }
 
-/** A node's parent in the broadcast tree changed; an undefined parent means it has none. */
+/**
+ * A change of a node's parent in the broadcast tree. `parent` is undefined if it no longer has one.
+ */
 interface ParentChange {
   readonly timeMs: number;
   readonly node: string;
   readonly parent?: string | undefined;
 }
 
-/** A line from a node's stderr, or a violation that the harness reported for the node. */
+/** A line from a node's stderr, or a protocol violation that the harness reported for the node. */
 export interface LogLine {
   readonly isViolation: boolean;
   readonly timeMs: number;
@@ -95,7 +103,7 @@ export interface LogLine {
 
 /** A run's network traffic and node logs. */
 export interface Network {
-  /** In send order. There can be hundreds of thousands. */
+  /** All messages, in send order. There can be hundreds of thousands. */
   readonly messages: readonly Message[];
   readonly kinds: readonly Kind[];
   /** Parallel arrays giving the message and time of each event. */
@@ -124,13 +132,14 @@ export interface MessageReader {
   /** Adds to the count of events missing from the journal. */
   addMissingEvents(count: number): void;
   /**
-   * Returns the result with times shifted to the history's clock, which starts at `originMs`. If that is unknown,
-   * the first client request is aligned with `firstOperationMs`.
+   * Returns the finished `Network`. All times are shifted to match the history, whose time zero is
+   * at `originMs` in the journal. If `originMs` is unknown, the shift is chosen so that the first
+   * client request is sent at `firstOperationMs`.
    */
   finish(clock?: Pick<RunRecord, "originMs" | "firstOperationMs">): Network;
 }
 
-/** Shared by the many messages without values or copies, to avoid an allocation each. */
+/** One empty array that all messages without values or copies share, to save allocations. */
 const EMPTY: readonly never[] = [];
 
 type Mutable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
@@ -151,6 +160,7 @@ class NetworkBuilder implements MessageReader {
   readonly #parentChanges: Mutable<ParentChange>[] = [];
   /** Each node's most recently seen parent. */
   readonly #parents = new Map<string, string | undefined>();
+  /** True once any gossip message has been sent without requesting an ack. See `#inferParent`. */
   #isTree = false;
   #maxFlightMs = 0;
   #missingEvents = 0;
@@ -208,7 +218,8 @@ class NetworkBuilder implements MessageReader {
       eventMs: new Float64Array(this.#eventMs).map((timeMs) => timeMs + shiftMs),
       missingEvents: this.#missingEvents,
       maxFlightMs: this.#maxFlightMs,
-      // If every push requests an ack, as with the `direct` strategy, there is no tree.
+      // An ack request identifies a node's parent only if other messages do not request one. If all
+      // of them do, as in the `direct` strategy, there is no tree.
       parentChanges: this.#isTree ? this.#parentChanges : [],
       logs: this.#logs,
       logsTruncatedMs:
@@ -246,12 +257,16 @@ class NetworkBuilder implements MessageReader {
       this.#requests.set(src, requests);
     }
     if (isRequest(message)) this.#firstRequestMs ??= timeMs;
-    // Forget a restarted node's parent, so that rejoining the same one is recorded as a change.
+    // An init means that the node started or restarted. Forget its parent, so that a change is
+    // recorded even if it picks the same parent again.
     if (type === "init") this.#parents.delete(dest);
     if (body !== undefined) this.#inferParent(message, body);
   }
 
-  /** Finds or creates a message's kind and increments its count. A reply has the same kind as its request. */
+  /**
+   * Finds or creates a message's kind and increments its count. A reply has the same kind as its
+   * request.
+   */
   #countKind(type: string, isClient: boolean): Kind {
     const name = type.replace(/_ok$/u, "") || "(no type)";
     let kind = this.#kinds.find((known) => known.name === name && known.isClient === isClient);
@@ -265,8 +280,9 @@ class NetworkBuilder implements MessageReader {
   }
 
   /**
-   * Infers the sender's parent in eddy's `tree` strategy, where a node requests acks only from its parent. Older
-   * releases instead sent a `path` from the sender to the root, whose second entry is the parent.
+   * Infers the sender's parent from a message of eddy's `tree` strategy, in which a node requests
+   * acks only from its parent. Journals recorded by older releases have a `path` key instead. It
+   * lists the nodes from the sender to the root, so its second entry is the parent.
    */
   #inferParent({ src, dest, sendMs }: Message, { path, ack, runs }: Body): void {
     if (path === undefined && runs === undefined) return;
@@ -282,7 +298,7 @@ class NetworkBuilder implements MessageReader {
   }
 }
 
-/** Non-string types are displayed as JSON. */
+/** Converts a body's `type` to display text. A type that is not a string is shown as JSON. */
 function typeName(type: unknown): string {
   if (typeof type === "string") return type;
   return type === null || type === undefined ? "" : JSON.stringify(type);

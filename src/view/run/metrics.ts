@@ -13,7 +13,10 @@ export interface RunMetrics {
   readonly serverMessages: number;
   /** Server messages per operation; undefined if there were no operations. */
   readonly perOperation: number | undefined;
-  /** Stable latencies, excluding lost values; undefined if no value became stable. */
+  /**
+   * The median and maximum stable latency, which is the time until every read returns a value. Lost
+   * values are excluded. Both are undefined if no value became stable.
+   */
   readonly medianLatencyMs: number | undefined;
   readonly maxLatencyMs: number | undefined;
 }
@@ -34,7 +37,10 @@ export function computeMetrics(run: Run): RunMetrics {
   };
 }
 
-/** Counts from the journal, for runs without a verdict. Each client request counts as one operation. */
+/**
+ * Counts the server messages in the recorded traffic, for runs whose verdict has no count. Each
+ * client request counts as one operation.
+ */
 function countServerMessages({
   kinds,
   messages,
@@ -61,6 +67,7 @@ export function clientRequests({ messages }: Run): readonly ClientRequest[] {
 }
 
 interface ValueLatency {
+  /** The value as JSON. */
   readonly text: string;
   /** When the value was first acknowledged or read, falling back to when it was broadcast. */
   readonly atMs: number;
@@ -68,7 +75,7 @@ interface ValueLatency {
   readonly latencyMs: number | undefined;
 }
 
-/** The stable latency of each value that is stable or lost. */
+/** Lists the stable values with their latencies, and the lost values without one. */
 export function stableLatencies({ values }: RunRecord): readonly ValueLatency[] {
   return values.texts.flatMap((text, index) => {
     const latencyMs = values.latencyMs[index] ?? undefined;
@@ -78,17 +85,19 @@ export function stableLatencies({ values }: RunRecord): readonly ValueLatency[] 
   });
 }
 
-/** Server messages of one type, counted by how useful they were. Helps with tuning a protocol. */
+/**
+ * The server messages of one type, counted by how useful they were. This helps to tune a protocol.
+ */
 interface MessageUsage {
   readonly type: string;
   /** Replies are counted separately, even if they have the same type as their requests. */
   readonly isReply: boolean;
   readonly count: number;
-  /** Delivered a value that was new to the receiver. */
+  /** Messages that delivered a value that was new to the receiver. */
   readonly useful: number;
-  /** Carried only values the receiver already had, or were dropped. */
+  /** Messages whose values the receiver already had, or that were dropped. */
   readonly redundant: number;
-  /** Carried no values, such as acknowledgements and sync requests. */
+  /** Messages that carried no values, such as acknowledgements and sync requests. */
   readonly empty: number;
 }
 

@@ -1,6 +1,7 @@
 /**
- * The viewer's model of a run: its record and optional journal, merged onto one clock. It is built either from a
- * store directory or from a run that just finished in this process.
+ * The viewer's model of a run. It combines the run's record (history and verdict) with its journal
+ * of network events, if there is one, and puts both on the same clock. The inputs come either from
+ * a store directory or from a run that just finished in this process.
  */
 
 import { isClient } from "../../node/message.ts";
@@ -20,18 +21,24 @@ import { addInferredValues, findOpaqueKinds } from "./value-fields.ts";
 
 export interface Run extends Omit<Network, "events"> {
   readonly record: RunRecord;
-  /** Without a journal, `messages` is empty. */
+  /** False if the run's network events are not available. `messages` is then empty. */
   readonly hasJournal: boolean;
-  /** In the order the harness created them. */
+  /** The node names, in the order in which the harness created the nodes. */
   readonly nodes: readonly string[];
   readonly clients: readonly string[];
   /** Services that sent or received at least one message. */
   readonly services: readonly string[];
   readonly faults: readonly Fault[];
   readonly values: ReadonlyMap<Value, Propagation>;
-  /** Server message kinds whose payload the viewer cannot decode. If there are any, `values` may be incomplete. */
+  /**
+   * Server message kinds whose payload the viewer cannot decode. If there are any, `values` may be
+   * incomplete.
+   */
   readonly opaqueKinds: readonly Kind[];
-  /** All times in the viewer are relative to the first operation. */
+  /**
+   * The start and end of the run. Like all times in the viewer, they are relative to the first
+   * operation, so `startMs` is negative if messages were sent before it.
+   */
   readonly startMs: number;
   readonly endMs: number;
 }
@@ -59,7 +66,9 @@ export interface ValueChange {
   readonly isGain: boolean;
 }
 
-/** `journal`, if given, must already have received all of the run's events. */
+/**
+ * Builds the model. If `journal` is given, it must already have received all of the run's events.
+ */
 export function makeRun(record: RunRecord, journal?: MessageReader): Run {
   const { events, ...network } = (journal ?? makeMessageReader()).finish(record);
   const { messages, eventMs, parentChanges, logs } = network;
@@ -68,7 +77,7 @@ export function makeRun(record: RunRecord, journal?: MessageReader): Run {
   const names = new Set<string>();
   for (const { src, dest } of messages) names.add(src).add(dest);
   const nodes = record.nodes ?? inferNodeNames(names, record);
-  // Extend just past the last log line, so that an error that ended the run is visible.
+  // End the run just after its last log line, so that an error that stopped the run is visible.
   const endMs = Math.max(
     record.lastOperationMs,
     eventMs.at(-1) ?? 0,
@@ -102,6 +111,7 @@ export function makeRun(record: RunRecord, journal?: MessageReader): Run {
   };
 }
 
+/** Creates a "stop" fault, lasting until the end of the run, for each violation by a node. */
 function stopFaults(logs: Network["logs"]): readonly (Omit<Fault, "endMs"> & { endMs: null })[] {
   const stops = logs.filter(({ isViolation, node }) => isViolation && node !== "");
   return stops.map(({ node, timeMs, text }) => ({
@@ -126,7 +136,10 @@ function inferNodeNames(names: ReadonlySet<string>, { shown }: RunRecord): reado
   return Array.from({ length: workers }, (_, worker) => `worker ${worker}`);
 }
 
-/** A read returned `value` from a node. Without `value`, the node was killed and lost everything. */
+/**
+ * Evidence from the history about which values a node holds. If `value` is set, a read of the node
+ * returned that value. Otherwise the node was killed and lost all of its values.
+ */
 interface Observation {
   readonly timeMs: number;
   readonly node: string;
@@ -138,8 +151,9 @@ function byTime(a: Observation, b: Observation): number {
 }
 
 /**
- * Determines when each node gained or lost each value. A node holds every value it has sent, received or returned
- * from a read. If the protocol is opaque, only reads count, so gains may appear late.
+ * Determines when each node gained or lost each value. A node is considered to hold every value
+ * that it has sent, received or returned from a read. If the viewer cannot decode the nodes'
+ * messages, reads are the only evidence, so a node may have gained a value earlier than reported.
  */
 function computePropagation(
   { values, shown }: RunRecord,

@@ -16,15 +16,15 @@ export interface MessageFilter {
   readonly nodeFilter: string;
   /** Show only messages that carried this value, ignoring `hiddenKinds`. */
   readonly tracedValue: Value | undefined;
-  /** Show exactly these messages, such as those of the operations a verdict cites. */
+  /** Show only these messages, for example the ones behind an anomaly in the verdict. */
   readonly pinnedMessages: readonly Message[] | undefined;
 }
 
 /** The messages that pass a filter. */
 export interface MessageSelection {
-  /** In send order. */
+  /** The messages, in send order. */
   readonly selection: readonly Message[];
-  /** Their median time in flight. */
+  /** The duration of a typical hop: the median time that these messages spent in flight. */
   readonly hopMs: number;
 }
 
@@ -45,7 +45,10 @@ export function selectMessages(
 
 export type TimeRange = readonly [fromMs: number, toMs: number];
 
-/** Selected messages that may overlap a time range. Can include extra messages, but never misses one. */
+/**
+ * Returns the selected messages that may be in flight during a time range. The result can include
+ * messages outside the range, but never omits one inside it.
+ */
 export function messagesNear(
   { maxFlightMs }: Run,
   selection: readonly Message[],
@@ -60,7 +63,13 @@ export function messagesNear(
 /** Width of the initial range in hops, chosen so that a one-hop arrow has a visible slope. */
 const INITIAL_RANGE_HOPS = 25;
 
-/** The initial time range: it starts at the first operation and covers 30 to 400 messages. */
+const MIN_INITIAL_MESSAGES = 30;
+const MAX_INITIAL_MESSAGES = 400;
+
+/**
+ * The time range shown at first. It starts at the first operation and is `INITIAL_RANGE_HOPS` hops
+ * wide, unless that would cover too few or too many messages.
+ */
 export function initialRange(
   { startMs, endMs }: Run,
   { selection, hopMs }: MessageSelection,
@@ -68,7 +77,8 @@ export function initialRange(
   const fromMs = Math.max(startMs, -0.5);
   const first = binarySearch(selection, ({ sendMs }) => sendMs >= fromMs);
   const sentMs = (count: number): number => selection[first + count]?.sendMs ?? endMs;
-  return [fromMs, Math.min(sentMs(400), Math.max(sentMs(30), INITIAL_RANGE_HOPS * hopMs))];
+  const preferredToMs = Math.max(sentMs(MIN_INITIAL_MESSAGES), INITIAL_RANGE_HOPS * hopMs);
+  return [fromMs, Math.min(sentMs(MAX_INITIAL_MESSAGES), preferredToMs)];
 }
 
 /** The smallest range that contains the given messages and `extraTimes`. */
@@ -82,7 +92,7 @@ export function enclosingRange(
   return [Math.min(...times, ...extraTimes), Math.max(...times, ...extraTimes)];
 }
 
-/** The messages that illustrate one of the verdict's reasons. */
+/** The messages that illustrate one of the failure reasons in the verdict. */
 export function messagesForReason(
   run: Run,
   { operations, overwrite }: RunRecord["verdict"]["reasons"][number],
@@ -91,12 +101,16 @@ export function messagesForReason(
   return messagesForOperations(run, operations);
 }
 
-/** Maximum offset between a request's journal time and its history time, in runs from older releases. */
+/**
+ * How far a request's time in the journal may be from its operation's time in the history. The two
+ * differ in runs recorded by older releases.
+ */
 const MAX_CLOCK_SKEW_MS = 50;
 
 /**
- * Finds the requests and replies of the given operations, and their nodes' exchanges with services in the meantime.
- * Operations and messages share no ID, so they are matched on node, type and time.
+ * Finds the client requests and replies of the given operations, plus the messages that each node
+ * exchanged with services while it handled the request. Operations and messages share no ID, so
+ * they are matched by node, type and time.
  */
 export function messagesForOperations(
   { messages }: Run,
@@ -118,7 +132,10 @@ export function messagesForOperations(
 /** Limits the service requests shown per operation, because a node may retry until the run ends. */
 const MAX_SERVICE_REQUESTS = 20;
 
-/** The first requests that a node sent to services between receiving a client's request and replying to it. */
+/**
+ * The first requests that a node sent to services between receiving a client's request and replying
+ * to it.
+ */
 function serviceRequestsDuring(messages: readonly Message[], request: Message): readonly Message[] {
   const found: Message[] = [];
   if (request.end !== "recv") return found;
@@ -131,26 +148,35 @@ function serviceRequestsDuring(messages: readonly Message[], request: Message): 
   return found;
 }
 
-/** Limits the messages considered for a trace, because a node may resend a value until the run ends. */
+/**
+ * Limits the messages that `traceRange` considers, because a node may keep resending a value until
+ * the run ends.
+ */
 const MAX_TRACE_MESSAGES = 400;
 
-/** The time range over which a value propagated. `selection` must hold the messages that carried it. */
+/**
+ * The time range over which a value propagated. `selection` must hold the messages that carried it.
+ */
 export function traceRange(run: Run, selection: readonly Message[], value: Value): TimeRange {
   const { changes } = getPropagation(run, value);
   const carriers = trimTrace(run, value, selection.slice(0, MAX_TRACE_MESSAGES));
   return enclosingRange(carriers, [
     ...changes.map(({ timeMs }) => timeMs),
-    // If the value was last lost to a kill, show the rest of the run: it never comes back.
+    // If the last change is a killed node losing the value, extend the range to the end of the run,
+    // to show that the node never gets it back.
     ...(changes.at(-1)?.isGain === false ? [run.endMs] : []),
   ]);
 }
+
+/** The median is estimated from the first this many messages. */
+const MAX_HOP_SAMPLES = 1000;
 
 /** Median time in flight of delivered messages, using only server messages if there are any. */
 function medianHopMs(messages: readonly Message[]): number {
   const received = messages.filter(({ end }) => end === "recv");
   const serverMessages = received.filter(({ kind }) => !kind.isClient);
   const delays = (serverMessages.length > 0 ? serverMessages : received)
-    .slice(0, 1000)
+    .slice(0, MAX_HOP_SAMPLES)
     .map(({ sendMs, endMs }) => endMs - sendMs);
   return delays.toSorted((a, b) => a - b)[delays.length >> 1] ?? 0;
 }
@@ -158,15 +184,22 @@ function medianHopMs(messages: readonly Message[]): number {
 /** Playback time for one hop, slow enough to follow by eye. */
 const HOP_PLAYBACK_MS = 1000;
 
-/** Lower bound on a hop, because messages can be instantaneous in virtual time. */
+/**
+ * Playback treats a hop as lasting at least this long. In virtual time a hop can take 0 ms, and
+ * playback would then never advance.
+ */
 const MIN_HOP_MS = 0.01;
 
-/** Time constant for fast-forwarding while no message is in flight. */
+/**
+ * While no message is in flight, playback fast-forwards at a speed that would reach the next event
+ * in this much wall-clock time.
+ */
 const IDLE_PLAYBACK_MS = 100;
 
 /**
- * Returns the run time reached after `elapsedMs` of playback. Playback normally advances one hop per second, and
- * speeds up in proportion to the distance to the next event, so long idle periods pass quickly.
+ * Returns the position in the run after playing from `fromMs` for `elapsedMs` of wall-clock time.
+ * Playback normally advances by one hop per second. The further away the next event is, the faster
+ * it goes, so that long idle periods pass quickly.
  */
 export function advancePlayback(
   run: Run,
@@ -187,7 +220,10 @@ export function advancePlayback(
   return fromMs + Math.max(steadyMs, (nextMs - fromMs) * Math.min(1, elapsedMs / paceMs));
 }
 
-/** Message kinds to hide by default: setup messages and polling reads, unless that would hide everything. */
+/**
+ * Message kinds to hide by default: setup messages and polling reads, unless that would hide
+ * everything.
+ */
 export function defaultHiddenKinds({ kinds, record }: Run): ReadonlySet<string> {
   const hidden = [...SETUP_KIND_IDS];
   // Reads are background noise only in workloads that broadcast values.

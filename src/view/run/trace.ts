@@ -38,8 +38,8 @@ export function propagationMs(run: Run, value: Value | undefined): number | unde
 }
 
 /**
- * The messages that carried a value, and their replies, in send order. Replies to client reads are excluded,
- * because eventually all of them contain the value.
+ * The messages that carried a value, and their replies, in send order. Replies to client reads are
+ * excluded, because once the value has spread, every one of them contains it.
  */
 export function messagesCarrying({ messages }: Run, value: Value): readonly Message[] {
   const carriers = new Set<number>();
@@ -50,8 +50,12 @@ export function messagesCarrying({ messages }: Run, value: Value): readonly Mess
 }
 
 /**
- * Drops late retransmissions from a value's messages, which must be in send order. Once every node holds the value,
- * a gap longer than the propagation time ends the trace. If a node never got it, all messages are kept as evidence.
+ * Removes late retransmissions from the messages that carried a value. The messages must be in send
+ * order.
+ *
+ * After every node has received the value, the list is cut at the first quiet period that is longer
+ * than the value took to reach them all. If some node never received it, nothing is removed,
+ * because the messages may show why.
  */
 export function trimTrace(
   run: Run,

@@ -1,8 +1,10 @@
 /**
- * Infers which lists in a protocol's messages hold broadcast values, whatever their keys are called.
+ * Infers which lists in a protocol's messages hold broadcast values, whatever their keys are
+ * called.
  *
- * Broadcast values are small integers, and so are message IDs, counters and version vectors, so a list's contents
- * prove nothing. Instead, every list field starts as a candidate and is rejected if the run contradicts it:
+ * Broadcast values are small integers, but so are message IDs, counters and version vectors, so a
+ * list cannot be identified by its contents alone. Instead, every list field starts as a candidate,
+ * and is rejected if either of these happens in the run:
  *
  * - a node sent an item that it had not received from anyone, or
  * - a node received an item, yet a later read of that node did not return it (as with a digest).
@@ -15,13 +17,18 @@ import { itemAt } from "./arrays.ts";
 import { valueFromJson, type Body, type Value } from "./carried-values.ts";
 import { isDelivery, type Kind, type Message, type Network } from "./messages.ts";
 
-/** A position in the bodies of one message type, such as `batch[].value`. The fields of a type form a tree. */
+/**
+ * A position in the bodies of one message type, such as `batch[].value`. The fields of a type form
+ * a tree.
+ */
 class Field {
   /** True once the run has shown that this field does not hold values. */
   isRejected = false;
   /** True for the items of a list, unless the list is a tuple. */
   readonly isListItem: boolean;
-  /** The list that collects this field's items for the message being parsed. */
+  /**
+   * The most recent list found in this field. Further items of the same message are added to it.
+   */
   latest: List | undefined;
   readonly #children = new Map<string | number, Field>();
 
@@ -29,7 +36,10 @@ class Field {
     this.isListItem = isListItem;
   }
 
-  /** `step` is an object's key, a position in a tuple, or `ANY_ITEM`. Node names and numeric keys share a field. */
+  /**
+   * Returns the field one level below this one. `step` is an object key, a position in a tuple, or
+   * `ANY_ITEM`. Keys that are node names or numbers all lead to the same child.
+   */
   child(step: string | number): Field {
     let child = this.#children.get(step);
     if (child === undefined) {
@@ -41,6 +51,7 @@ class Field {
   }
 }
 
+/** The step from a list to its items. Unlike in a tuple, all positions share one field. */
 const ANY_ITEM = -1;
 
 /** The items that one message has in one field. */
@@ -62,19 +73,31 @@ interface Delivery {
   readonly field: Field | undefined;
 }
 
-/** A node may handle a read before a message that arrived just ahead of it. */
-const HANDLING_MS = 100;
+/**
+ * How long a node may take to apply a delivered message. A read that arrives within this time is
+ * not expected to return the message's values.
+ */
+const MAX_HANDLING_MS = 100;
 
-/** Bounds the recursion into a body. */
+/** Lists nested deeper than this in a body are ignored. */
 const MAX_DEPTH = 4;
 
-/** A list this short, directly inside another list, is usually a tuple whose positions mean different things. */
+/**
+ * A list of up to this many items, directly inside another list, is treated as a tuple such as
+ * `[id, value]`. Each position of a tuple is a separate field.
+ */
 const MAX_TUPLE_LENGTH = 3;
 
-/** Bounds the passes over the run. Each pass can expose fields that were consistent only with a rejected one. */
+/**
+ * The maximum number of times that the run is replayed. Several replays can be needed, because
+ * rejecting one field can reveal that another is contradicted too.
+ */
 const MAX_PASSES = 8;
 
-/** Adds the values under keys that `extractValues` does not know to each server message. */
+/**
+ * Extends the `values` of each server message with those found in list fields that `extractValues`,
+ * which reads only well-known keys, has missed.
+ */
 export function addInferredValues(network: Pick<Network, "messages" | "events">): void {
   const { messages } = network;
   const broadcast = new Set<Value>();
@@ -87,14 +110,18 @@ export function addInferredValues(network: Pick<Network, "messages" | "events">)
   for (const message of messages) {
     const lists = itemAt(candidates, message.index).filter(({ field }) => !field.isRejected);
     if (lists.length === 0) continue;
-    // Drop what `extractValues` mistook for a single value: a list under `message`, or an object in a list.
+    // Drop what `extractValues` mistook for a single value: a list under `message`, or an object in
+    // a list.
     const values = message.values.filter((value) => broadcast.has(value));
     for (const { items } of lists) for (const item of items) values.push(item);
     message.values = values.length === 1 ? values : [...new Set(values)];
   }
 }
 
-/** Finds the lists in message bodies, and rejects each field that has an item that no client broadcast. */
+/**
+ * Finds the lists in message bodies. A field is rejected as soon as it contains an item that no
+ * client broadcast.
+ */
 class ListFinder {
   /** The fields in which any list was found. */
   readonly fields: Field[] = [];
@@ -111,7 +138,8 @@ class ListFinder {
     if (kind.isClient) return NO_LISTS;
     const firstList = body.indexOf("[");
     if (firstList < 0 || isEddyPush(message)) return NO_LISTS;
-    // Parsing is the slow part, so skip bodies whose only list `extractValues` has already read.
+    // Parsing is slow, so skip a body if it has only one list and `extractValues` has already read
+    // it.
     const isOnlyListRead = values.length > 1 && !body.includes("[", firstList + 1);
     if (isOnlyListRead && values.every((value) => this.#broadcast.has(value))) return NO_LISTS;
     const root = this.#rootByType.get(type) ?? new Field();
@@ -151,7 +179,10 @@ class ListFinder {
   }
 }
 
-/** Rejects contradicted fields until the rest are consistent. Returns false if none is left or the passes run out. */
+/**
+ * Repeatedly rejects the fields that the run contradicts. Returns true once the remaining fields
+ * are consistent with the run, or false if no field remains or `MAX_PASSES` is reached.
+ */
 function rejectUntilConsistent(
   network: Pick<Network, "messages" | "events">,
   candidates: Candidates,
@@ -166,8 +197,9 @@ function rejectUntilConsistent(
 }
 
 /**
- * Replays the run assuming that the remaining fields hold values, and rejects those that it contradicts. Returns
- * true if the replay must be repeated, because it relied on a field that it later rejected.
+ * Replays the run on the assumption that the remaining fields hold values, and rejects each field
+ * that the run contradicts. Returns true if another replay is needed. That is the case if this one
+ * counted values as delivered through a field that it later rejected.
  */
 function rejectContradicted(
   { messages, events }: Pick<Network, "messages" | "events">,
@@ -175,13 +207,17 @@ function rejectContradicted(
 ): boolean {
   const inits = messages.filter(({ type }) => type === "init");
   const initsByNode = Map.groupBy(inits, ({ dest }) => dest);
-  /** Every value ever delivered to each node. A restarted node may still have them on disk. */
+  /**
+   * Every value ever delivered to each node. A restart does not clear this, because the node may
+   * have kept its values on disk.
+   */
   const delivered = new Map<string, Map<Value, Delivery>>();
   const reliedOn = new Set<Field>();
   for (let eventIndex = 0; eventIndex < events.length; eventIndex++) {
     const message = itemAt(events, eventIndex);
     const { index, src, dest, kind, body, values, sendIndex, endMs } = message;
-    // After a message with no recorded body, the nodes' values are unknown.
+    // Stop at a server message whose body was not recorded. From there on, it is unknown which
+    // values the nodes hold.
     if (body === undefined && !kind.isClient) break;
     const lists = itemAt(candidates, index);
     if (lists.length === 0 && !kind.isClient && values.length === 0) continue;
@@ -218,7 +254,10 @@ function deliver(
   return held.size > size;
 }
 
-/** Rejects the fields that delivered a value to a node well before a read that did not return it. */
+/**
+ * Checks the reply to a read. If it omits a value that was delivered to the node well before the
+ * read, the field that delivered the value is rejected.
+ */
 function checkRead(
   messages: readonly Message[],
   reply: Message,
@@ -228,7 +267,7 @@ function checkRead(
   if (request === undefined || reply.body === undefined) return;
   const returned = new Set(reply.values);
   held.forEach(({ timeMs, field }, value) => {
-    const isDue = timeMs + HANDLING_MS < request.endMs;
+    const isDue = timeMs + MAX_HANDLING_MS < request.endMs;
     if (field !== undefined && isDue && !returned.has(value)) field.isRejected = true;
   });
 }
