@@ -124,7 +124,7 @@ test("message usage counts replies separately from their requests", async () => 
   expect(others).toEqual([]);
 });
 
-test("messages per operation come from the verdict, not from the client requests", async () => {
+test("messages per operation are taken from the verdict, not counted from the messages", async () => {
   const { run } = await recordRun(GRID, "relay");
   const { perOperation } = computeMetrics(run);
   expect(perOperation).toBeGreaterThan(0);

@@ -26,7 +26,7 @@ function cas(node: string, to: number, type = "cas_ok"): readonly Sent[] {
   return call(node, { type: "cas", to }, { type });
 }
 
-test("a lost update consists of the writer's last read, the replaced write and the write", () => {
+test("a lost update is shown as the writer's last read, the overwritten update and the write", () => {
   const calls = [
     read("n1"),
     read("n1", 5),
@@ -39,12 +39,13 @@ test("a lost update consists of the writer's last read, the replaced write and t
     write("n0", 10),
   ];
   const { messages } = readEvents(exchange(calls.flat())).finish();
+  // Each call is two messages, so `write("n1", 8)` has ID 14.
   expect(lostUpdateMessages(messages, 14).map(({ id }) => id)).toEqual([2, 3, 6, 7, 14, 15]);
   // The journal may be truncated before the write.
   expect(lostUpdateMessages(messages.slice(0, 14), 14)).toEqual([]);
 });
 
-test("an operation's messages include its node's service calls until the reply", async () => {
+test("an operation's messages include the service calls that its node made before replying", async () => {
   const { record } = await recordRun({ timeLimitSeconds: 0 }, "local");
   const events = exchange([
     ["c0", "n0", { type: "read", msg_id: 1 }],

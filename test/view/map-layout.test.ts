@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { nodeNames } from "../../src/tester/workloads/test-options.ts";
 import { radialTreeLayout, serpentineLayout } from "../../src/view/page/map-layout.ts";
 
-test("the radial tree layout centres the live root, not a killed one, and keeps nodes apart", () => {
+test("the radial tree layout centres the current root and keeps all nodes apart", () => {
   // n0, the original root, was killed and n3 replaced it.
   const children = { n3: [10, 11, 12], n10: [1], n11: [2], n1: [4, 5, 6], n2: [7, 8, 9] };
   const parents = new Map(

@@ -24,7 +24,8 @@ function countCrosses(svg: string): number {
 describe("messages.svg", () => {
   test("traces a value with an arrow per message and a dot per node", async () => {
     const svg = await renderPicture("flood");
-    // The client's request and its reply, then n1-n2, n2-n3, n1-n4, n2-n5 and n4-n5 in both directions.
+    // There are 11 broadcasts: the client's request, and one in each direction on the links n1-n2,
+    // n2-n3, n1-n4, n2-n5 and n4-n5. Only the client's request gets a reply.
     expect(countOccurrences(svg, ">broadcast 0</text></g>")).toBe(11);
     expect(countOccurrences(svg, ">broadcast_ok</text></g>")).toBe(1);
     expect(countOccurrences(svg, 'class="f-good"')).toBe(5);
@@ -89,7 +90,7 @@ describe("messages.svg", () => {
     expect(countCrosses(messagesSvg(run, { fromMs: endMs + 100, toMs: nextFaultMs - 1 }))).toBe(0);
   });
 
-  test("includes events truncated from the journal in the total", async () => {
+  test("counts the events missing from a truncated journal in its total", async () => {
     const { record, events, run } = await recordRun(OPTIONS, "relay");
     expect(messagesSvg(run, { maxEvents: 10_000 })).not.toContain("The first ");
     const reader = readEvents(events.slice(0, 100));

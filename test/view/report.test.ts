@@ -84,7 +84,7 @@ test("the run record includes each reported dependency cycle", () => {
 });
 
 describe("report.html", () => {
-  test("embeds node output as inert data and allows its own script by hash", () => {
+  test("embeds node output as data that cannot run, and allows only its own script", () => {
     const html = readFileSync(path, "utf8");
     expect(html).not.toContain("<img");
     const policy = /http-equiv="Content-Security-Policy" content="([^"]*)"/u.exec(html)?.[1] ?? "";
@@ -100,7 +100,10 @@ describe("report.html", () => {
   });
 });
 
-/** Drags between two fractions of an element's width, and returns the diagram's new range in seconds. */
+/**
+ * Drags between two fractions of an element's width, and returns the diagram's new range in
+ * seconds.
+ */
 async function drag(
   page: Page,
   graphic: Locator,
@@ -143,7 +146,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     expect(await node.boundingBox()).not.toEqual(before);
   });
 
-  test("loads without errors or network requests, and is accessible on a phone in both themes", async () => {
+  test("works on a phone-sized screen, and is accessible in both themes", async () => {
     const page = await open(path, { viewport: { width: 400, height: 800 } });
     expect(await page.textContent("h1")).toBe(MARKUP);
     expect(await page.locator("img").count()).toBe(0);
@@ -180,7 +183,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     const chart = page.locator(".charts figure", { hasText: "Stable latency per value" });
     await chart.scrollIntoViewIfNeeded();
     const [from, to] = await drag(page, chart.locator(".u-over"), 0.25, 0.5);
-    // The axis starts at 0 s.
+    // The axis starts at 0 s, so the time at half of its width is twice the time at a quarter.
     expect(from).toBeGreaterThan(1);
     expect(to).toBeCloseTo(2 * from, 1);
   });
@@ -196,7 +199,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     await page.locator(".caption", { hasText: "value 0 " }).waitFor();
   });
 
-  test("spaces events evenly only when their hops take no time", async () => {
+  test("spaces events evenly only when the visible messages have no latency", async () => {
     const cut = { atMs: 0, action: "isolate", nodes: ["n1"] } as const;
     const scenario = [cut, { atMs: 500, action: "broadcast", value: 7, node: "n1" }] as const;
     const result = await recordRun(
@@ -209,10 +212,12 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     const note = page.locator(".diagram", { hasText: "Not to scale" });
     await page.fill('input[placeholder="a value"]', "7");
     await page.keyboard.press("Enter");
-    // The page may already show this note for another value, and redraws only on the next frame.
+    // Wait for the next frame, in which the page redraws. Until then, it may still be showing the
+    // same note for the previously traced value.
     await page.evaluate("new Promise(requestAnimationFrame)");
     await note.waitFor();
-    // Even an instantaneous trace can be played, because playback starts just before it.
+    // These messages take no time, but playback still moves the cursor, because it starts just
+    // before the first one.
     const now = page.locator(".now");
     const end = (await now.textContent()) ?? "";
     const played = page.evaluate(`new Promise((resolve) => {
@@ -254,7 +259,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     expect(await page.title()).not.toBe("1");
   });
 
-  test("an invalid run opens on the full trace of its first lost value, above the fold", async () => {
+  test("an invalid run opens on its first lost value, whose messages are visible without scrolling", async () => {
     const options = { nodes: nodeNames(5), latencyMs: 50, rate: 20, timeLimitSeconds: 4, seed: 1 };
     const faults = ["partition"] as const;
     const lossy = await recordRun({ ...options, faults, nemesisIntervalSeconds: 1 }, "relay");
@@ -278,7 +283,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     const [from, to] = await visibleSeconds(page);
     const carriers = messagesCarrying(run, findValue(run, lost) ?? -1);
     expect(carriers.length).toBeGreaterThan(2);
-    // The event log also lists when each node got it, for users who cannot see the diagram.
+    // The event log also lists when each node got the value, for users who cannot see the diagram.
     const { changes } = getPropagation(run, findValue(run, lost));
     expect(await page.locator(".event-log .change").allTextContents()).toEqual(
       changes.map(({ node, timeMs }) => `${formatTime(timeMs)}${node}has value ${lost}`),
@@ -329,7 +334,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     expect(await page.locator(".charts h3").count()).toBe(0);
   });
 
-  test("a workload without values opens on the failing operations", async () => {
+  test("a run without broadcast values opens on the failing operations", async () => {
     const options = { nodes: nodeNames(3), latencyMs: 20, rate: 20, timeLimitSeconds: 3, seed: 1 };
     const echoes = await recordRun({ ...options, workload: "echo" }, "local");
     const { record, run } = echoes;
@@ -356,7 +361,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
       "messages",
     ]);
     expect(await page.locator(".chip[aria-pressed=true]").allTextContents()).toContain("echo");
-    // The cursor starts at the end of the first operation that a reason cites.
+    // The cursor starts at the end of the failing operation.
     const endMs = formatTime(message.sendMs + latencyMs);
     expect(await page.locator(".now").textContent()).toBe(endMs);
     const caption = page.locator(".caption", { hasText: "n1 echoed the wrong text" });

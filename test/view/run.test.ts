@@ -44,7 +44,7 @@ describe("tracing a value", () => {
     ["tree", "add", { workload: "g-set" }],
     ["relay", "broadcast", { topology: "tree4" }],
   ] as const)(
-    "under %s, each node gains the value once after the %s",
+    "with the %s strategy, every node gains the value of a client's %s and keeps it",
     async (strategy, type, options) => {
       const { run } = await recordRun({ ...TREE, ...options }, strategy);
       const { broadcastMs = NaN, changes } = getPropagation(run, 10);
@@ -157,7 +157,7 @@ test("a message keeps its type when its body is oddly formatted or missing", asy
   expect(kinds.map(({ name }) => name)).toEqual(["read", "broadcast"]);
 });
 
-test("parents are inferred for tree but not for relay, even when nodes are killed", async () => {
+test("only the tree strategy, not relay, gives nodes a parent, even when nodes are killed", async () => {
   const killGroups = ["one"] as const;
   const options = { ...TREE, faults: ["kill"], killGroups, nemesisIntervalSeconds: 1 } as const;
   const hasTree = async (strategy: "tree" | "relay"): Promise<boolean> =>

@@ -8,7 +8,11 @@ import { exchange, type Sent } from "./exchange.ts";
 
 const { record: base } = await recordRun({ nodes: nodeNames(2), timeLimitSeconds: 0 }, "local");
 
-/** Clients broadcast 1 and 2 at n0, and 0 at n1. Then n0 sends `payload` to n1, `later` follows, and n1 is read. */
+/**
+ * Builds a run in which clients broadcast 1 and 2 at n0, and 0 at n1. Next, n0 sends n1 a `sync`
+ * message containing `payload`, and the messages in `later` are sent. Finally, a client reads n1
+ * and gets `read`.
+ */
 function runWith(
   payload: Body,
   read: readonly number[] = [0, 1, 2],
@@ -47,18 +51,18 @@ test.each<Body>([
 
 test.each([
   ["IDs that were never broadcast", { acks: [2, 3] }, [0, 1, 2]],
-  ["counters that the sender does not have as values", { clock: [2, 0] }, [0, 1, 2]],
-  ["a digest whose items the receiver does not gain", { have: [1, 2] }, [0]],
+  ["clock entries that the sender never received as values", { clock: [2, 0] }, [0, 1, 2]],
+  ["a digest whose items are missing from the receiver's next read", { have: [1, 2] }, [0]],
 ])("does not mistake %s for values", (_, payload, read) => {
   expect(carried(runWith(payload, read))).toEqual([]);
 });
 
-test("rejects a field whose items the sender knew only from a rejected field", () => {
+test("rejects a field if the sender received its items only through another rejected field", () => {
   const { messages } = runWith({ have: [1, 2] }, [0], [["n1", "n0", { type: "pull", want: [1] }]]);
   expect(messages.find(({ type }) => type === "pull")?.values).toEqual([]);
 });
 
-test("reports a node's values as uncertain if the protocol encodes them", () => {
+test("reports a node's values as uncertain if the viewer cannot decode the messages", () => {
   const run = runWith({ bitmap: "Bg==" });
   const caveat = expect.stringContaining("cannot tell which values sync messages carry");
   expect(describeNode(run, "n1", 700).slice(1, 4)).toEqual([
@@ -71,7 +75,7 @@ test("reports a node's values as uncertain if the protocol encodes them", () => 
   expect(describeTrace(run, 0)).toEqual(caveat);
 });
 
-test("messages without a payload do not make the protocol opaque", () => {
+test("messages without a payload do not make a node's values uncertain", () => {
   const run = runWith({ msg_id: 1, seen: [] }, [0]);
   expect(describeTrace(run, 1)).toBe("n1 never received value 1: it was never forwarded.");
 });
