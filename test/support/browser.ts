@@ -22,8 +22,9 @@ export function launchBrowser(): Promise<Browser> {
       "--disable-background-networking",
       "--disable-component-update",
       "--disable-sync",
-      // The first two features load Chromium's own address-bar pages. This flag overrides
-      // Playwright's list, so the entries that matter from that list are repeated.
+      // The first two features load Chromium's own address-bar pages, which the tests do not need.
+      // This flag replaces Playwright's own list of disabled features, so the last two entries
+      // repeat the ones that matter from that list.
       "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,AimEnabled,PaintHolding",
     ],
   });
@@ -35,8 +36,11 @@ export interface DisplayOptions {
 }
 
 /**
- * Shares one tab between all tests of a scope, because a new tab is a new process that compiles every
- * script again. A test fails if the page logs an error or a warning, or makes a network request.
+ * Shares one tab between all tests of the enclosing file or `describe` block, and returns a
+ * function that loads a URL in it. A tab per test would be slow, because each one is a new process
+ * that compiles every script again. `script` runs before the scripts of each page.
+ *
+ * A test fails if the page logs an error or a warning, or makes a network request.
  */
 export function sharedPage(script = ""): (url: string, display?: DisplayOptions) => Promise<Page> {
   let browser: Browser;

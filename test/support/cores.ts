@@ -1,6 +1,7 @@
 /**
- * A process pool. Each worker runs the same script as the parent, reaches the same call, and waits
- * there for jobs. Jobs and results are copied over IPC.
+ * A process pool. Each worker runs the same script as the parent. When a worker reaches the call to
+ * `onAllCores`, it stays there and runs the jobs that the parent sends. Jobs and results are copied
+ * over IPC.
  */
 
 import { availableParallelism } from "node:os";
@@ -10,7 +11,7 @@ export const isParentProcess: boolean = process.send === undefined;
 interface Work<Job, Result> {
   readonly jobs: Iterable<Job>;
   readonly run: (job: Job) => Promise<Result>;
-  /** Called in the parent, in completion order. */
+  /** Called in the parent with each result, in the order in which the jobs finish. */
   readonly done: (job: Job, result: Result) => void;
   /** Number of workers. Defaults to one per core. */
   readonly cores?: number | undefined;
@@ -46,6 +47,7 @@ async function runWorker<Job, Result>(
     child.send(job);
     done(job, await pending.promise);
   }
+  // Killing the worker rejects `pending` if it never got a job. That is not an error.
   pending.promise.catch(() => {});
   child.kill();
 }

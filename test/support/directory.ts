@@ -5,12 +5,17 @@ import { mkdirSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** Returns a directory that is created before each test of this scope and removed after it. */
+/**
+ * Returns the path of a directory that is created before each test and removed after it. This
+ * applies to the tests of the enclosing file or `describe` block.
+ */
 export function emptyDirectory(): string {
   return temporaryDirectory(beforeEach, afterEach);
 }
 
-/** Returns a directory that all tests of this scope share. */
+/**
+ * Returns the path of a directory that all tests of the enclosing file or `describe` block share.
+ */
 export function sharedDirectory(): string {
   return temporaryDirectory(beforeAll, afterAll);
 }

@@ -24,11 +24,15 @@ function isStale(): boolean {
   return sources.some((source) => statSync(join(ROOT, source)).mtimeMs > built);
 }
 
-/** Builds in a temporary directory and renames, because several test files may build at once. */
+/**
+ * Builds the executable in a temporary directory and then renames it into place, because several
+ * test files may build it at once.
+ */
 function build(): void {
   const directory = mkdtempSync(join(ROOT, "node_modules/.eddy-"));
   try {
-    // `bun run compile` would look up `bun` on PATH, where it may be missing or another version.
+    // Run the compile script's arguments with the current Bun. `bun run compile` would look up
+    // `bun` on PATH, where it may be missing or be another version.
     const [, ...args] = packageJson.scripts.compile.split(" ");
     const command = [process.execPath, ...args, "--outfile", join(directory, "eddy")];
     const { exitCode, stderr } = Bun.spawnSync(command, { cwd: ROOT });

@@ -1,4 +1,6 @@
-/** Output text that several test files expect. Text that only one test expects stays in that test. */
+/**
+ * Output text that several test files expect. Text that only one test expects stays in that test.
+ */
 
 export const VALID = "Valid: no values lost (";
 
@@ -12,10 +14,10 @@ export const INVALID_UNLIKE_MAELSTROM = "Invalid: Maelstrom would report valid, 
 export const STOPPED = "The test was stopped, so there is no verdict.";
 export const FAILED = "The test failed, so there is no verdict.";
 
-/** Follows the name of a node. */
+/** In the output, this text comes after the name of a node. */
 export const INVALID_MESSAGE = "wrote a line to stdout that is not a valid message: ";
 
-/** Follows the path of a program. */
+/** In the output, this text comes after the path of a program. */
 export const IS_DIRECTORY = "is a directory, not an executable file";
 
 export const STEP_WITHOUT_TIME = "a step must start with a time, such as 2s or 1500ms";

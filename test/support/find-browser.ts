@@ -14,8 +14,9 @@ const COMMANDS = [
 const MACOS_APPS = ["Chromium", "Google Chrome", "Microsoft Edge", "Brave Browser"];
 
 /**
- * Returns the browser named by EDDY_BROWSER, else the first one on PATH or in a macOS Applications
- * directory. `EDDY_BROWSER=none` skips the browser tests.
+ * Returns the path of the browser named by EDDY_BROWSER. If that is not set, returns the first
+ * browser found on PATH or in a macOS Applications directory. Returns undefined, which skips the
+ * browser tests, if there is no browser or EDDY_BROWSER is "none".
  */
 export function findBrowser(
   env: Readonly<Record<string, string | undefined>> = process.env,

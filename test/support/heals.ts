@@ -1,4 +1,7 @@
-/** Measures convergence: the time from a heal until every node has every value known at the heal. */
+/**
+ * Measures how long a cluster takes to converge after a heal, that is, after the last active fault
+ * ends. It has converged once every node has all the values that any node had at the heal.
+ */
 
 import { type BroadcastServer } from "../../src/broadcast/server.ts";
 import { type Value } from "../../src/broadcast/values.ts";
@@ -11,7 +14,7 @@ import { type RunObserver } from "../../src/tester/run/run-test.ts";
 export type Servers = ReadonlyMap<string, BroadcastServer>;
 
 interface HealOptions {
-  /** Slower convergence counts as a failure. */
+  /** Convergence that takes longer than this counts as a failure. */
   readonly withinMs?: number;
   /** True while a fault that the nemesis does not control is active. */
   readonly isFaulty?: (timeMs: number) => boolean;
@@ -19,7 +22,7 @@ interface HealOptions {
 
 interface HealWatch {
   readonly observer: RunObserver;
-  /** Convergence time of each heal that no new fault interrupted. */
+  /** The convergence time after each heal. A heal is left out if a new fault starts first. */
   readonly healsMs: readonly number[];
   readonly failures: () => readonly string[];
 }
@@ -83,12 +86,18 @@ export function watchHeals(servers: Servers, options: HealOptions = {}): HealWat
   return { observer, healsMs, failures: () => failures };
 }
 
-/** The nemesis's requests carry nil or `:all`, and a scenario's carry a list of nodes. */
+/**
+ * True if a stop operation's value marks it as the request rather than the result. A request from
+ * the nemesis has nil or `:all`, and one from a scripted scenario has a list of nodes.
+ */
 function isStopRequest(value: Operation["value"]): boolean {
   return value === null || value === ALL || Array.isArray(value);
 }
 
-/** Tracks the values that each node is still missing, out of those known at construction. */
+/**
+ * Tracks which values each node is still missing. Only the values that some node had when this
+ * object was created count.
+ */
 class MissingValues {
   readonly #servers: Servers;
   readonly #missing = new Map<string, Set<Value>>();

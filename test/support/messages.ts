@@ -2,6 +2,7 @@
 
 import { PROTOCOL_VERSION } from "../../src/broadcast/gossip/wire.ts";
 
+/** The node IDs of the default five-node cluster. */
 export const FIVE: readonly string[] = ["n1", "n2", "n3", "n4", "n5"];
 
 /** An input line addressed to n1. */

@@ -8,7 +8,10 @@ import { Node } from "../../src/node/node.ts";
 
 export interface InspectableNodes {
   readonly makeProgram: (host: Host) => Node;
-  /** The latest incarnation of each node, by name. A node appears once it has received `init`. */
+  /**
+   * Each node's server, by node name. A node is added once it has received `init`, and a restart
+   * replaces its entry.
+   */
   readonly servers: ReadonlyMap<string, BroadcastServer>;
 }
 

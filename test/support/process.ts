@@ -100,7 +100,8 @@ export class Process {
 export function cpuSeconds(pid: number): number | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-    // Count fields from the end of the program name, which may contain spaces.
+    // Skip past the program name, which may contain spaces. After it, the fields at index 11 and 12
+    // are utime and stime.
     const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
     return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
   } catch {

@@ -1,4 +1,7 @@
-/** fast-check with a fixed seed, so tests are deterministic. `bun test/properties.ts` tries others. */
+/**
+ * Exports fast-check with a fixed seed, so that the property-based tests are deterministic.
+ * `bun test/properties.ts` runs them with other seeds.
+ */
 
 import fc from "fast-check";
 

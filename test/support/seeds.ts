@@ -1,9 +1,10 @@
 /**
- * The command line shared by the randomized test scripts, which run seeds on all cores:
+ * The command line shared by the randomised test scripts, which run one test case per seed on all
+ * cores:
  *
  *     --seeds 1000                 seeds 1 to 1000
  *     --seed 17                    one seed
- *     --seed 1000 --seconds 60     as many seeds as fit, starting at 1000
+ *     --seed 1000 --seconds 60     as many seeds as fit in 60 s, starting at 1000
  *     --cores 1                    one seed at a time
  */
 
@@ -24,20 +25,25 @@ const SLOW_SECONDS = 60;
 /** Option values by name. A flag is "true", or "false" when given as `--no-NAME`. */
 export type Settings = Readonly<Record<string, string>>;
 
-/** Parses the shared options plus the caller's own. */
+/**
+ * Parses the shared options plus the caller's own. `names` lists the caller's options that take a
+ * value, and `flags` lists its boolean ones.
+ */
 export function parseSeedArgs(
   names: readonly string[] = [],
   flags: readonly string[] = [],
 ): Settings {
-  const own = ["seed", "seeds", "seconds", "cores"];
+  const shared = ["seed", "seeds", "seconds", "cores"];
   const { values } = parseArgs({
     options: {
-      ...Object.fromEntries([...own, ...names].map((name) => [name, { type: "string" } as const])),
+      ...Object.fromEntries(
+        [...shared, ...names].map((name) => [name, { type: "string" } as const]),
+      ),
       ...Object.fromEntries(flags.map((name) => [name, { type: "boolean" } as const])),
     },
     allowNegative: true,
   });
-  const invalid = own.find((name) => values[name] !== undefined && !(Number(values[name]) >= 0));
+  const invalid = shared.find((name) => values[name] !== undefined && !(Number(values[name]) >= 0));
   if (invalid !== undefined)
     throw new Error(`--${invalid} must be a number, got ${values[invalid]}`);
   return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, String(value)]));
@@ -51,7 +57,10 @@ export function formatArgs(settings: Settings): string {
   return args.join(" ");
 }
 
-/** Runs the seeds and exits, with code 1 if any failed. `unit` labels the final count. */
+/**
+ * Runs the seeds and exits, with code 1 if any failed. The last line of output gives the number of
+ * seeds run, followed by `unit`: "count: 1000 random clusters".
+ */
 export async function runSeeds(
   unit: string,
   settings: Settings,
@@ -59,8 +68,8 @@ export async function runSeeds(
 ): Promise<never> {
   const { seed, seeds, seconds, cores, ...others } = settings;
   const first = Number(seed ?? 1);
-  const isOne = seed !== undefined && seconds === undefined;
-  const count = Number(seeds ?? (isOne ? 1 : Infinity));
+  const isSingleSeed = seed !== undefined && seconds === undefined;
+  const count = Number(seeds ?? (isSingleSeed ? 1 : Infinity));
   const endMs = performance.now() + Number(seconds ?? Infinity) * 1000;
   let done = 0;
   let failed = 0;

@@ -5,8 +5,9 @@ import { readFileSync } from "node:fs";
 
 const TIMEOUT_MS = 60_000;
 
-// Bun resets the default timeout after each file, runs a preload only once, and has no bunfig.toml
-// setting for it. A loader is the only hook that runs before every file registers its tests.
+// The timeout must be set again for every test file, because Bun resets it after each one. This
+// preload runs only once, and bunfig.toml has no timeout setting. A plugin's loader is the only
+// hook that runs before each file registers its tests.
 Bun.plugin({
   name: "test-timeout",
   setup(build) {
@@ -17,5 +18,5 @@ Bun.plugin({
   },
 });
 
-// For files that are named on the command line and do not end in .test.ts.
+// This call covers files that are named on the command line and do not end in .test.ts.
 setDefaultTimeout(TIMEOUT_MS);

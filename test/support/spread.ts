@@ -1,4 +1,4 @@
-/** Measures propagation time: from the first node that has a value to the last. */
+/** Measures propagation time: how long after the first node gets a value the last node gets it. */
 
 import { type Value } from "../../src/broadcast/values.ts";
 import { type Host } from "../../src/node/host.ts";
@@ -12,8 +12,8 @@ interface SpreadOptions {
   readonly nodes?: readonly string[];
   readonly scenario?: Scenario | undefined;
   /**
-   * Count only values broadcast during a partition. The first partition is excluded, because it starts
-   * with the workload, before nodes have any RTT samples.
+   * Count only values broadcast during a partition. The first partition is excluded, because it
+   * begins at the same time as the workload, before the nodes have any RTT samples.
    */
   readonly isPartitioned?: boolean | undefined;
 }
@@ -52,7 +52,8 @@ export function watchSpread(
       const held = servers.get(node.id)?.values;
       if (held === undefined || !names.includes(node.id)) return;
       values ??= held[Symbol.iterator]();
-      // Stop short of the end: an exhausted iterator would not see values added later.
+      // Read exactly as many values as there are. If the iterator ever reported that it was done,
+      // it would not yield the values that are added later.
       for (; seen < held.size; seen++) record(values.next().value, host.now());
     };
     return {
@@ -71,6 +72,7 @@ export function watchSpread(
     makeProgram: makeWatched,
     observer: {
       operation({ f, timeNs }) {
+        // Ignoring the first second excludes the first partition.
         if (!isPartitioned || timeNs < 1e9) return;
         if (f === startName || f === stopName) isCounting = f === startName;
       },
@@ -85,10 +87,10 @@ export function watchSpread(
 
 /** The nodes that the scenario never kills or pauses. Only they can receive every value on time. */
 function steadyNodes(names: readonly string[], scenario: Scenario): readonly string[] {
-  const hit = new Set(
+  const disrupted = new Set(
     scenario.flatMap((step) =>
       step.action === "kill" || step.action === "pause" ? step.nodes : [],
     ),
   );
-  return names.filter((name) => !hit.has(name));
+  return names.filter((name) => !disrupted.has(name));
 }

@@ -1,4 +1,7 @@
-/** Runs `eddy test` as a child process. The executable starts three times as fast as the source. */
+/**
+ * Runs `eddy test` as a child process. By default it uses the compiled executable, which starts
+ * three times as fast as running from source.
+ */
 
 import { writeFileSync } from "node:fs";
 import { executable } from "./executable.ts";
@@ -14,13 +17,13 @@ export interface Run {
   readonly ended: Promise<{ exitCode: number; output: string; errors: string }>;
 }
 
-/** Starts `eddy test`, or `script` in its place, with its store inside `directory`. */
+/** Starts `eddy test`, or `script` if one is given. The results are stored in `directory`/store. */
 export function startIn(directory: string, args: readonly string[], script?: string): Run {
-  const [own, nodeArgs] = args.includes("--")
+  const [testArgs, nodeArgs] = args.includes("--")
     ? [args.slice(0, args.indexOf("--")), args.slice(args.indexOf("--"))]
     : [args, []];
   const command = script === undefined ? [executable(), "test"] : scriptIn(directory, script);
-  const child = Bun.spawn([...command, ...own, "--store", `${directory}/store`, ...nodeArgs], {
+  const child = Bun.spawn([...command, ...testArgs, "--store", `${directory}/store`, ...nodeArgs], {
     stdin: "ignore",
     stdout: "pipe",
     stderr: "pipe",

@@ -1,11 +1,14 @@
-/** Prerequisites of the tests that trace processes. Each missing one is named once per test file. */
+/**
+ * Checks the prerequisites of the tests that trace processes. For each missing prerequisite, a
+ * warning is printed once per test file.
+ */
 
 import { checkTracing } from "../../src/tester/system.ts";
 
-const obstacle = await checkTracing();
-if (obstacle !== undefined) console.warn(`Tracer tests skipped: ${obstacle}.`);
+const unavailableReason = await checkTracing();
+if (unavailableReason !== undefined) console.warn(`Tracer tests skipped: ${unavailableReason}.`);
 
-export const canTrace: boolean = obstacle === undefined;
+export const canTrace: boolean = unavailableReason === undefined;
 
 export function isInstalled(command: string, neededFor: string): boolean {
   if (Bun.which(command) !== null) return true;

@@ -1,4 +1,4 @@
-/** Builds the viewer's model from a virtual-time run, without going through the store. */
+/** Runs a test in virtual time and builds the viewer's model of it in memory, without any files. */
 
 import { SERVED_WORKLOADS } from "../../src/broadcast/server.ts";
 import { checkHistory } from "../../src/tester/verdict/verdict.ts";

@@ -13,7 +13,10 @@ export async function until(isDone: () => boolean): Promise<void> {
   }
 }
 
-/** True if the process is running. A zombie counts as dead, since it can linger for seconds. */
+/**
+ * True if the process is running. A zombie counts as dead, because a process that has exited can
+ * stay a zombie for seconds before it is reaped.
+ */
 export function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);
@@ -23,7 +26,10 @@ export function isAlive(pid: number): boolean {
   }
 }
 
-/** The state field follows the program name, which is parenthesized and may contain anything. */
+/**
+ * Reads the process state from /proc. The state follows the program name, which is in parentheses
+ * and may itself contain any character, so this searches for the last ")".
+ */
 function isZombie(pid: number): boolean {
   const status = readFileSync(`/proc/${pid}/stat`, "utf8");
   return status.slice(status.lastIndexOf(")")).startsWith(") Z");
