@@ -1,4 +1,7 @@
-/** Reports once, however many processes run the suite, that the browser tests are skipped. */
+/**
+ * Prints a warning if the browser tests will be skipped. This is a test file of its own so that the
+ * warning appears only once, even when several processes run the suite.
+ */
 
 import { findBrowser } from "./support/find-browser.ts";
 

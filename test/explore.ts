@@ -1,13 +1,15 @@
 /**
- * Delay-bounded schedule explorer. Runs small clusters through every schedule with a bounded number of deviations
- * from the fault-free one, and checks each strategy's guarantees:
+ * Delay-bounded schedule explorer. A schedule is one order of events in a small cluster. It is
+ * described by its deviations from the fault-free order, such as a dropped or late message. This
+ * script runs every schedule with up to a given number of deviations, and checks each strategy's
+ * guarantees:
  *
- *     bun test/explore.ts                          all scenarios, exhaustively with up to two deviations
- *     bun test/explore.ts --seconds 60             the same, then 60 s of random schedules with three
- *     bun test/explore.ts --random --seconds 60    only the random schedules
+ *     bun test/explore.ts                          run every schedule with up to two deviations
+ *     bun test/explore.ts --seconds 60             then run random ones with three for 60 s
+ *     bun test/explore.ts --random --seconds 60    run only the random schedules
  *     bun test/explore.ts --scenario "tree 2" --deviations 3
  *     bun test/explore.ts --repeat "tree 3: 12 drop, 17 late"
- *     bun test/explore.ts --first                  stop at the first failure, trying fewer deviations first
+ *     bun test/explore.ts --first                  stop at the simplest failing schedule
  *
  * If a schedule fails, it is shrunk and printed step by step, and the exit code is 1.
  */
@@ -60,6 +62,9 @@ function exploreAll(scenarios: readonly Scenario[], deviations: number): boolean
   return passed;
 }
 
+/**
+ * Runs random schedules, dividing `seconds` evenly between the scenarios. Returns true if all pass.
+ */
 function walkAll(scenarios: readonly Scenario[], deviations: number, seconds: number): boolean {
   let passed = true;
   for (const scenario of scenarios) {
@@ -80,10 +85,14 @@ function walkAll(scenarios: readonly Scenario[], deviations: number, seconds: nu
   return passed;
 }
 
-/** Prints the first failing schedule, trying fewer deviations and smaller clusters first. Returns true if none fails. */
+/**
+ * Prints the first failing schedule, trying fewer deviations and smaller clusters first. Returns
+ * true if none fails.
+ */
 function findFirst(scenarios: readonly Scenario[], maxDeviations: number): boolean {
   for (let deviations = 1; deviations <= maxDeviations; deviations++) {
-    // Beyond one deviation, skip four-node clusters: they are slow, and smaller ones expose the same bugs.
+    // With more than one deviation, skip four-node clusters. They are slow to explore, and smaller
+    // clusters expose the same bugs.
     const small = scenarios.filter(({ nodes }) => deviations === 1 || nodes < 4);
     for (const scenario of small.toSorted((a, b) => a.nodes - b.nodes)) {
       const [failure] = explore(scenario, { deviations }).failures;

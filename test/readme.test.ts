@@ -99,7 +99,7 @@ test("the library manual's echo node runs as a process and on a MemoryHost", asy
 describe("the tutorial", () => {
   const page = "src/tester/docs/tutorial.md";
 
-  test("quotes the starter node, and its fix survives a partition", async () => {
+  test("quotes the starter node accurately, and the fixed node survives a partition", async () => {
     const [excerpt = "", fix = ""] = codeBlocks(page, "js");
     const source = read("src/examples/broadcast.mjs");
     expect(source).toContain(excerpt);
@@ -113,7 +113,8 @@ describe("the tutorial", () => {
     );
   });
 
-  // `relay` has the starter node's bug and `retry` fixes it. Unlike the starter, both run on any system.
+  // The built-in strategies stand in for the tutorial's node here, because they run on any system.
+  // `relay` has the same bug as the starter node, and `retry` has the fix.
   test("quotes eddy's output, apart from the numbers", async () => {
     const [invalid = "", shrunk = "", valid = ""] = codeBlocks(page).map(maskNumbers);
     const challenge = ["test", "--virtual", "--challenge", "3c", "--seed", "1", "--", "--strategy"];
@@ -142,7 +143,7 @@ describe("the harness manual", () => {
     const node = interceptRequests("topology", ({ message: { src }, host }) => {
       host.write(`{"src":"n0","dest":"${src}","body":{"type": "topology_ok"}}`);
     });
-    // Virtual time skips the 5 s timeout.
+    // The harness waits 5 s for a valid reply, which takes no real time in a virtual-time run.
     const { violations } = await runVirtual(completeOptions({ nodes: ["n0"] }), node);
     const errors = violations.map((violation) => `${wrap(violation.message)}\n`);
     expect(errors).toEqual(codeBlocks("src/tester/docs/broken-nodes.md"));
@@ -188,7 +189,9 @@ function findInPages(pattern: RegExp): { page: string; text: string }[] {
   );
 }
 
-/** Returns a page's fenced code blocks in one language. Blocks of program output have no language. */
+/**
+ * Returns a page's fenced code blocks in one language. Blocks of program output have no language.
+ */
 function codeBlocks(page: string, language = ""): string[] {
   const blocks = Array.from(read(page).matchAll(/^```(\w*)\n([^]*?)^```$/gm))
     .filter(([, tag]) => tag === language)

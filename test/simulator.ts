@@ -1,6 +1,7 @@
 /**
  * Deterministic simulation testing of the broadcast strategies. Each seed generates a cluster, a
- * workload and faults. Seeds run in virtual time, on all cores.
+ * workload and faults. Each random choice, such as the number of nodes, is called a knob and can be
+ * fixed with an option. Seeds run in virtual time, on all cores.
  *
  *     bun test/simulator.ts --seeds 1000                 run seeds 1 to 1000
  *     bun test/simulator.ts --seed 17                    run one seed
@@ -20,7 +21,10 @@ import { generateTrial, type Knob, narrow } from "./simulator/generate.ts";
 import { runTrial, type Trial } from "./simulator/trial.ts";
 import { formatArgs, parseSeedArgs, runSeeds, type Settings } from "./support/seeds.ts";
 
-/** Some knobs restrict the choices of others. These settings leave every choice open. */
+/**
+ * The value of one knob can restrict the choices of others. These settings restrict nothing, so
+ * generating a test case from them lists every knob with all of its choices.
+ */
 const UNRESTRICTED = {
   calm: "false",
   cuts: "long",
@@ -46,7 +50,7 @@ if (shouldListKnobs) {
   process.exit();
 }
 
-// Report invalid settings once, rather than for every seed.
+// Generate one case up front, so that invalid settings throw once rather than for every seed.
 generateTrial(1, settings);
 
 await runSeeds("random clusters", settings, async (seed) => {
@@ -68,7 +72,10 @@ async function fails(trial: Trial): Promise<boolean> {
   return failures.length > 0;
 }
 
-/** Lists the knobs that still matter, and the command that reproduces the narrowed failure. */
+/**
+ * Describes a failure after `--narrow`: the knobs that are not at their mildest value, and the
+ * command that reproduces it.
+ */
 function describeNarrowed(seed: number, narrowed: Settings): string {
   const remaining = formatArgs(generateTrial(seed, narrowed).settings);
   const fixed = Object.entries(narrowed).filter(([name]) =>

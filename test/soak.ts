@@ -1,9 +1,9 @@
 /**
- * `make soak`: runs the slow and randomized tests on all cores for HOURS hours (default 0.1).
+ * `make soak`: runs the slow and randomised tests on all cores for HOURS hours (default 0.1).
  *
- * The fixed suites run first. The remaining time rotates through the randomized suites with fresh seeds.
- * The output of each failure is saved in `store/soak/` with a command that reproduces it. Exits with
- * code 1 if anything failed.
+ * The suites with a fixed amount of work run first. For the remaining time, the randomised suites
+ * take turns, each time with fresh seeds. The output of each failure is saved in `store/soak/` with
+ * a command that reproduces it. The exit code is 1 if anything failed.
  */
 
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -19,10 +19,13 @@ interface Suite {
 const ROOT = join(import.meta.dir, "..");
 const FAILURE_DIRECTORY = join(ROOT, "store/soak");
 
-/** How long a randomized suite runs before the next one takes over. */
+/** The length of a time slice: how long a randomised suite runs before the next one takes over. */
 const SLICE_SECONDS = 120;
 
-/** More seeds than any suite can run in one slice, so slices never overlap. */
+/**
+ * The number of seeds reserved for each slice. No suite can run this many in one slice, so two
+ * slices never use the same seed.
+ */
 const SEEDS_PER_SLICE = 100_000;
 
 const hours = Number(process.env["HOURS"] ?? 0.1);
@@ -51,22 +54,25 @@ const fixedSuites: Suite[] = [
 
 let slices = 0;
 
-/** Seeds start above those of the fixed suites. */
+/**
+ * Returns the next randomised suite in the rotation. Its seeds are higher than any that the fixed
+ * suites use.
+ */
 function nextSlice(leftSeconds: number): Suite {
   const seed = String((slices + 1) * SEEDS_PER_SLICE);
-  const times = ["--seed", seed, "--seconds", String(Math.min(SLICE_SECONDS, leftSeconds))];
+  const seedArgs = ["--seed", seed, "--seconds", String(Math.min(SLICE_SECONDS, leftSeconds))];
   const suites: readonly Suite[] = [
-    { name: "simulator", args: ["test/simulator.ts", ...times, "--cores", "1"] },
-    { name: "explorer", args: ["test/explore.ts", "--random", ...times] },
-    { name: "transactions", args: ["test/transactions.ts", ...times, "--cores", "1"] },
-    { name: "properties", args: ["test/properties.ts", ...times, "--cores", "1"] },
+    { name: "simulator", args: ["test/simulator.ts", ...seedArgs, "--cores", "1"] },
+    { name: "explorer", args: ["test/explore.ts", "--random", ...seedArgs] },
+    { name: "transactions", args: ["test/transactions.ts", ...seedArgs, "--cores", "1"] },
+    { name: "properties", args: ["test/properties.ts", ...seedArgs, "--cores", "1"] },
   ];
   const suite = suites[slices++ % suites.length];
   if (suite === undefined) throw new Error("There is nothing to run");
   return suite;
 }
 
-/** Totals by unit, such as "seeds". */
+/** Totals of the lines such as "count: 120 schedules" that the suites print, by unit. */
 const counts = new Map<string, number>();
 const failures: string[] = [];
 

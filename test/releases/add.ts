@@ -1,6 +1,7 @@
 /**
- * `bun test/releases/add.ts` records the current version in a directory of that name: stored runs, a
- * node's data directory, and the examples. Files that common/ already has are omitted.
+ * `bun test/releases/add.ts` records compatibility fixtures for the current version: stored runs, a
+ * node's data directory, and the example programs. They go in a directory named after the version.
+ * Files that common/ already has are omitted.
  */
 
 import {
@@ -61,7 +62,8 @@ async function storeTest(name: string, options: string): Promise<string> {
   const { output } = await runLine(work, `eddy test ${LOAD} ${options}`);
   const latest = (file: string): string => readFileSync(join(work, "store/latest", file), "utf8");
   const files = ["history.edn", "results.edn"];
-  // One journal is enough to test `eddy report`. Use a strategy whose messages never change.
+  // One journal is enough to test `eddy report`. This run's journal is used because the messages of
+  // its strategy, `relay`, do not change between releases.
   if (name === "broadcast-invalid") files.push("journal.jsonl");
   for (const file of files) record(`store/${name}/${file}`, latest(file));
   const run: Record<string, unknown> = { name, "run.json": JSON.parse(latest("run.json")) };
@@ -69,6 +71,7 @@ async function storeTest(name: string, options: string): Promise<string> {
   return `${JSON.stringify(run)}\n`;
 }
 
+/** Writes a file to the release's directory, unless common/ already has it. */
 function record(path: string, text: string): void {
   if (isCommon(path, text)) return;
   mkdirSync(dirname(join(release, path)), { recursive: true });
@@ -87,8 +90,10 @@ function withoutNumbers(text: string): string {
   return text.replaceAll(/[\d\s.-]+/gu, "");
 }
 
+/** Records a node's data directory, by broadcasting the values in kept.json to a node. */
 async function recordValues(): Promise<void> {
   const requests = kept.values.map((value, index) => {
+    // Each value is JSON text. It replaces a placeholder, because parsing it could round a number.
     const body = { type: "broadcast", msg_id: index + 2, message: "?" };
     return line("c1", body).replace('"?"', () => value);
   });

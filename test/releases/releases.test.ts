@@ -24,7 +24,10 @@ function linesIn(name: string): readonly (readonly [string, string])[] {
   });
 }
 
-/** These recorded lines expect a refusal that has since been lifted on purpose. */
+/**
+ * Recorded commands that are skipped. They expect a usage error for options that eddy deliberately
+ * accepts in later releases.
+ */
 const LIFTED_REFUSALS = new Set([
   "eddy test --virtual --time-limit 1 --command true; test $? = 64",
 ]);
@@ -32,13 +35,14 @@ const LIFTED_REFUSALS = new Set([
 const commands = linesIn("commands.txt").filter(([, command]) => !LIFTED_REFUSALS.has(command));
 
 test.each(commands)("%s: %s", async (release, command) => {
-  // Fix the seed: one second of random load may contain no broadcast, and then has no verdict.
+  // Use a fixed seed. With a random one, a one-second workload may contain no broadcast, and such a
+  // run has no verdict.
   const seeded = command.replace("eddy test --virtual", "$& --seed 1");
   const { exitCode, errors } = await runLine(join(directory, release), seeded);
   expect([exitCode, errors]).toEqual([0, expect.anything()]);
 });
 
-/** `make soak` reruns the other stored runs too (all-reruns.ts). */
+/** The stored runs that this file reruns. `make soak` reruns all of them, through all-reruns.ts. */
 const QUICK_RERUNS =
   /^0\.2\.0\/store\/(?:broadcast|broadcast-invalid|g-counter|kafka|lin-kv|txn-list-append)$/u;
 
@@ -59,28 +63,33 @@ test.each(find(directory, "store/*/logs.jsonl"))("%s appears in a new report", a
   expect(gunzipSync(Buffer.from(logs, "base64")).toString()).toBe(read(file));
 });
 
-const disks = find(directory, "data/*/n1.{values,sqlite}").flatMap((file) => {
+const dataDirectories = find(directory, "data/*/n1.{values,sqlite}").flatMap((file) => {
   const { args, ...kept }: StoredValues = JSON.parse(read(join(dirname(file), "kept.json")));
   return args.map((each) => [dirname(file), each, kept] as const);
 });
 
-test.each(disks)("%s: a node started with %s recovers every value", async (path, args, kept) => {
-  const data = mkdtempSync(join(directory, "data-"));
-  cpSync(join(directory, path), data, { recursive: true });
-  const options = [...args.split(" "), "--data-dir", data, "--run-id", kept.run];
-  for (const incarnation of ["first", "second"]) {
-    const input = [init(kept.nodes), line("c1", { type: "read", msg_id: 2 })].join("\n");
-    const { stdout, stderr } = await runEddy(input, options);
-    const list = stdout.split(/"(?:messages|value)":/u)[1] ?? "";
-    expect([incarnation, stderr, splitArray(list).toSorted()]).toEqual([
-      incarnation,
-      "",
-      kept.values.toSorted(),
-    ]);
-  }
-});
+test.each(dataDirectories)(
+  "%s: a node started with %s recovers every value",
+  async (path, args, kept) => {
+    const data = mkdtempSync(join(directory, "data-"));
+    cpSync(join(directory, path), data, { recursive: true });
+    const options = [...args.split(" "), "--data-dir", data, "--run-id", kept.run];
+    for (const incarnation of ["first", "second"]) {
+      const input = [init(kept.nodes), line("c1", { type: "read", msg_id: 2 })].join("\n");
+      const { stdout, stderr } = await runEddy(input, options);
+      const list = stdout.split(/"(?:messages|value)":/u)[1] ?? "";
+      expect([incarnation, stderr, splitArray(list).toSorted()]).toEqual([
+        incarnation,
+        "",
+        kept.values.toSorted(),
+      ]);
+    }
+  },
+);
 
-/** Splits a JSON array into the source text of its elements, since JSON.parse rounds large numbers. */
+/**
+ * Splits a JSON array into the source text of its elements, since JSON.parse rounds large numbers.
+ */
 function splitArray(list: string): readonly string[] {
   const elements: string[] = [];
   for (let at = skipWhitespace(list, 1); at < list.length && list[at] !== "]";) {

@@ -1,4 +1,7 @@
-/** Reruns the commands of stored runs, and compares their `--json` output with the recorded one. */
+/**
+ * Reruns the commands of runs that past releases stored, and checks that the `--json` output still
+ * has all the recorded keys.
+ */
 
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
@@ -10,12 +13,15 @@ interface Output {
   readonly run: { readonly repeat: string; readonly "exit-code": number };
 }
 
-/** Registers a test for the command of each selected run. Runs are named like "0.2.0/store/echo". */
+/**
+ * Registers a test for the command of each selected run. Runs are named like "0.2.0/store/echo".
+ */
 export function testReruns(directory: string, isSelected: (run: string) => boolean): void {
   const read = (file: string): string => readFileSync(join(directory, file), "utf8");
   const readOutput = (run: string): Output => JSON.parse(read(join(run, "output.json")));
   const allRuns = find(directory, "store/*/output.json").map((file) => dirname(file));
-  // A command that several releases share runs once.
+  // Group the runs by command and program source, so that identical runs of several releases are
+  // rerun only once.
   const byCommand = Map.groupBy(allRuns, (run) => {
     const { repeat } = readOutput(run).run;
     const [, program] = / --bin (\S+)/u.exec(repeat) ?? [];
@@ -36,7 +42,10 @@ export function testReruns(directory: string, isSelected: (run: string) => boole
   });
 }
 
-/** Paths of keys that were removed or changed type. Null and empty lists match any type. */
+/**
+ * Returns the paths of the recorded keys that are missing from `current` or have another type
+ * there. A recorded null matches anything, and an empty list matches any list.
+ */
 function missingKeys(current: unknown, recorded: unknown, path = ""): readonly string[] {
   if (recorded === null) return [];
   if (Array.isArray(recorded) && Array.isArray(current)) {

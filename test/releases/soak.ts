@@ -1,4 +1,7 @@
-/** `bun test/releases/soak.ts` runs the recorded command lines that `make test` has no time for. */
+/**
+ * `bun test/releases/soak.ts` runs the command lines in each release's soak.txt, to check that they
+ * still work. They are too slow for `make test`.
+ */
 
 import { rmSync } from "node:fs";
 import { dirname, join } from "node:path";

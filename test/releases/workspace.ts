@@ -1,4 +1,7 @@
-/** Sets up a directory holding every release's recorded files, with the current version installed. */
+/**
+ * Sets up a temporary directory with the recorded files of every past release. Commands and
+ * programs that run there use the current version of eddy.
+ */
 
 import {
   cpSync,
@@ -19,9 +22,10 @@ const ROOT = join(import.meta.dir, "../..");
 export interface StoredValues {
   /** Alternative argument strings. A node started with any of them must recover every value. */
   readonly args: readonly string[];
+  /** The `--run-id` with which the values were stored. */
   readonly run: string;
   readonly nodes: readonly string[];
-  /** JSON source text. */
+  /** The JSON text of each value. */
   readonly values: readonly string[];
 }
 
@@ -45,22 +49,22 @@ export function unpackReleases(): string {
   mkdirSync(join(directory, "node_modules"));
   symlinkSync(ROOT, join(directory, "node_modules/eddy"));
   mkdirSync(join(directory, "bin"));
-  // The running binary may be named bun.exe.
+  // Provide a command named `bun` for the recorded lines, since the running binary may be bun.exe.
   symlinkSync(process.execPath, join(directory, "bin/bun"));
   return directory;
 }
 
 /** Adds the shared files from common/ to a release, and writes out its runs' JSON files. */
 function unpack(directory: string, release: string): void {
-  const complete = (path: string): void => {
+  const copyCommon = (path: string): void => {
     const options = { recursive: true, force: false };
     cpSync(join(directory, "common", path), join(directory, release, path), options);
   };
-  complete("programs");
-  complete("data");
+  copyCommon("programs");
+  copyCommon("data");
   for (const line of readLines(join(directory, release, "runs.jsonl"))) {
     const { name, ...files }: Run = JSON.parse(line);
-    complete(`store/${name}`);
+    copyCommon(`store/${name}`);
     for (const [file, content] of Object.entries(files)) {
       const path = join(directory, release, "store", name, file);
       writeFileSync(path, `${JSON.stringify(content, null, 2)}\n`);
