@@ -38,13 +38,14 @@ const set = fieldSetter<CheckSettings>();
 const OPTIONS: readonly Option<CheckSettings>[] = [
   defineOption(
     "-w, --workload NAME",
-    "the workload to check against (default: inferred from the operations and the directory)",
+    "the workload to check against (default: inferred from the operations in the history and " +
+      "from its directory)",
     set("workload", oneOf(WORKLOAD_NAMES)),
   ),
   defineOption(
     "--consistency-models LIST",
-    "consistency models that transactions must satisfy, as named by Elle (default: those of the " +
-      "original test, or strong-serializable)",
+    "consistency models that transactions must satisfy, as named by Elle (default: the models " +
+      "that the recorded test used, or else strong-serializable)",
     set("consistencyModels", consistencyModels),
   ),
   defineOption("--availability GOAL", AVAILABILITY_HELP, set("availability", availability)),
@@ -71,13 +72,14 @@ const HELP = `usage: eddy check [options] FILE
 Checks a history recorded by Maelstrom or by eddy test and prints the verdict.
 FILE is a history.edn or a directory that contains one.
 
-eddy is stricter than Maelstrom: a run is invalid if a read returns a duplicate
-value or one that was never broadcast, or if a value disappears. The verdict's
-first line notes when Maelstrom would have accepted the run.
+eddy is stricter than Maelstrom. A run is also invalid if a read returns a value
+twice, if it returns a value that was never broadcast, or if a value disappears.
+If Maelstrom would have accepted such a run, the verdict's first line says so.
 
 ${formatOptions(OPTIONS, 23)}
 
-exit codes: 0 valid, 1 invalid, 2 unknown, 3 no history or the test failed,
+exit codes: 0 valid, 1 invalid, 2 unknown,
+            3 no history found, or the recorded test ended with an error,
             64 usage error
 `;
 
@@ -116,7 +118,8 @@ async function check(settings: CheckSettings, files: readonly string[]): Promise
 const REDRAW_INTERVAL_MS = 200;
 
 /**
- * Returns a callback that shows a progress line while a history loads, or undefined off a terminal.
+ * Returns a callback that shows a progress line while a history loads. Returns undefined if stderr
+ * is not a terminal that can redraw a line.
  */
 function makeReadProgress(): ProgressCallback | undefined {
   if (!canRedraw()) return undefined;

@@ -47,13 +47,14 @@ export function reportFailure(command: CommandName, error: unknown): number {
 }
 
 /**
- * Suppresses repeats: on a full disk, every remaining write of a test fails with the same error.
+ * The last failure that was printed, kept so that it is not printed again. On a full disk, for
+ * example, every remaining write of a test fails with the same error.
  */
 let lastMessage: string | undefined;
 
 /**
- * Expected errors (bad input, failed system calls) get a message. Anything else is a bug and gets a
- * stack trace.
+ * Returns the text to print for an error. An expected error, such as bad input or a failed system
+ * call, is described by its message. Any other error is a bug in eddy, so its stack trace is shown.
  */
 export function describeFailure(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
@@ -66,12 +67,12 @@ export function describeFailure(error: unknown): string {
 }
 
 /**
- * For an ENOENT error, returns the missing path: the parent directory if that is absent, else the
- * file.
+ * For an ENOENT error, returns the path that is missing. That is the file's parent directory if the
+ * directory does not exist, and otherwise the file itself.
  */
 function findMissingPath(error: unknown): string | undefined {
   const isMissing = error instanceof Error && getErrorCode(error) === "ENOENT";
   if (!isMissing || !("path" in error) || typeof error.path !== "string") return undefined;
-  // A write can fail with ENOENT only because of the directory, so check that first.
+  // Check the directory first. When a write fails with ENOENT, the missing directory is the cause.
   return [dirname(error.path), error.path].find((path) => !existsSync(path));
 }

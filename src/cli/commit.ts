@@ -7,8 +7,8 @@ import { realpathSync } from "node:fs";
 import { join } from "node:path";
 
 /**
- * Returns the short hash, suffixed with -dirty if there are local changes. Undefined outside a
- * repository root.
+ * Returns the short hash of the current commit, followed by "-dirty" if there are local changes.
+ * Returns undefined if `directory` is not the root of a git repository.
  */
 export function currentCommit(
   directory: string = join(import.meta.dir, "../.."),
@@ -19,7 +19,7 @@ export function currentCommit(
     return stdout.toString().trim();
   };
   if (Bun.which("git") === null) return undefined;
-  // The sources may be vendored inside another project's repository.
+  // If the sources are vendored inside another project's repository, its commit is not eddy's.
   if (git("rev-parse", "--show-toplevel") !== root) return undefined;
   const described = git("describe", "--always", "--dirty", "--abbrev=10", "--exclude=*");
   return described === "" ? undefined : described;

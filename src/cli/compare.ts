@@ -1,4 +1,6 @@
-/** `eddy compare`: benchmarks every strategy with the settings of Maelstrom's broadcast tutorial. */
+/**
+ * `eddy compare`: benchmarks every strategy with the settings of Maelstrom's broadcast tutorial.
+ */
 
 import {
   completeOptions,
@@ -51,10 +53,11 @@ const OPTIONS: readonly Option<CompareSettings>[] = [
 
 const HELP = `usage: eddy compare [options]
 
-Runs every strategy in virtual time, using the settings from the broadcast
-chapter of Maelstrom's tutorial, and prints a table. Latencies are stable
-latencies in ms: the time from a value's acknowledgement until every later read
-returns it.
+Runs every strategy of the built-in node in virtual time, using the settings
+from the broadcast chapter of Maelstrom's tutorial, and prints a table.
+
+The columns p50 to max show stable latency in ms. A value's stable latency is
+the time from its acknowledgement until every later read returns it.
 
 ${formatOptions(OPTIONS, 21)}
 
@@ -84,15 +87,16 @@ const CONFIGURATIONS: readonly (readonly [title: string, options: Partial<TestOp
 ];
 
 /**
- * `storm` never quiesces, so its runs are kept short, and each message costs 10 ms on a simulated
- * core shared by up to 25 nodes. Its queues still grow until client requests time out.
+ * The `storm` strategy never stops sending, so it needs special settings. Its runs are kept short,
+ * and a node takes 10 ms of simulated CPU time to handle each message, on a core that up to 25
+ * nodes share. Even so, the nodes' input queues grow until client requests time out.
  */
 const STORM: StrategyName = "storm";
 const STORM_LINE_MS = 10;
 const STORM_TIME_LIMIT_SECONDS = 3;
 const STORM_FOOTNOTE =
-  `* ${STORM} runs for only ${STORM_TIME_LIMIT_SECONDS} s and costs ${STORM_LINE_MS} ms per message, ` +
-  "on a simulated core shared by up to 25 nodes";
+  `* ${STORM} runs for only ${STORM_TIME_LIMIT_SECONDS} s, and each message takes ${STORM_LINE_MS} ms ` +
+  "to handle on a simulated core shared by up to 25 nodes";
 
 /** Each metric's JSON key and column title. Latencies are null if no value became stable. */
 const COLUMNS: readonly (readonly [
@@ -141,7 +145,7 @@ async function compare(
 }
 
 interface Measurement {
-  /** Keyed by the names of the `eddy test` options. */
+  /** The settings of the run, keyed by the names of the corresponding `eddy test` options. */
   readonly settings: Readonly<Record<string, unknown>>;
   readonly metrics: Figures;
 }

@@ -5,31 +5,37 @@ import { readFileSync } from "node:fs";
 import { constants } from "node:os";
 import { type Validity } from "../tester/tester.ts";
 
-/** A command interrupted by a signal exits with 128 plus the signal number instead. */
+/**
+ * The exit codes of eddy's commands. A command that is interrupted by a signal exits with 128 plus
+ * the signal number instead.
+ */
 export const ExitCode = {
   valid: 0,
   invalid: 1,
   unknown: 2,
+  /** An error occurred, such as a crashed node or an unreadable file. */
   failed: 3,
   /** EX_USAGE from sysexits.h. */
   usage: 64,
 } as const;
 
-/** "none" means that the run produced no verdict. */
+/** Returns the exit code for a verdict. "none" means that the run produced no verdict. */
 export function exitCodeFor(validity: Validity | "none"): number {
   const { valid, invalid, unknown, failed } = ExitCode;
   return { true: valid, false: invalid, unknown, none: failed }[`${validity}`];
 }
 
 /**
- * A wrapper such as npx or the npm launcher forwards a signal that the terminal has already sent to
- * the whole process group. A signal this soon after the first is taken to be such a copy.
+ * A signal that arrives this soon after the first one is treated as a duplicate and ignored. The
+ * terminal sends Ctrl+C to the whole process group, and a wrapper such as npx or the npm launcher
+ * then forwards it, so eddy receives it twice.
  */
 const DUPLICATE_SIGNAL_MS = 500;
 
 /**
  * Returns an AbortSignal that fires on the first SIGINT, SIGTERM or SIGHUP, so that a command can
- * shut down gracefully. Its reason is the exit code to use. A second signal exits immediately.
+ * shut down gracefully. Its `reason` is the exit code to use. A second signal ends the process
+ * immediately.
  */
 export function abortOnSignal(): AbortSignal {
   const controller = new AbortController();
@@ -54,9 +60,10 @@ export function abortOnSignal(): AbortSignal {
 }
 
 /**
- * Reruns the command line in a worker and returns its exit code. A program under test can block the
- * worker forever, so the main thread receives signals, forwards them, and exits if the worker does
- * not acknowledge within a second.
+ * Runs the current command line in a worker thread and returns its exit code. This keeps Ctrl+C
+ * working when a program under test runs inside eddy and blocks its thread forever. The main thread
+ * receives each signal and forwards it to the worker. If the worker does not acknowledge the signal
+ * within a second, the main thread ends the process.
  */
 export async function runInWorker(): Promise<number> {
   const worker = new Worker(Bun.main, { argv: process.argv.slice(2) });
@@ -75,6 +82,7 @@ export async function runInWorker(): Promise<number> {
 function isSighupIgnored(): boolean {
   if (process.platform !== "linux") return false;
   const status = readFileSync("/proc/self/status", "utf8");
+  // SigIgn is a hexadecimal bit mask of the ignored signals. SIGHUP is its lowest bit.
   const lastDigit = /^SigIgn:\s*\w*(\w)$/mu.exec(status)?.[1] ?? "0";
   return (Number.parseInt(lastDigit, 16) & 1) === 1;
 }

@@ -1,4 +1,7 @@
-/** `eddy fuzz`: searches many short, varied runs for a failure, and shrinks the first that it confirms. */
+/**
+ * `eddy fuzz`: runs many short tests with varied settings in search of a failure, and shrinks the
+ * first failure that it can confirm.
+ */
 
 import { join } from "node:path";
 import { isSelfEvident, pluralize } from "../tester/tester.ts";
@@ -28,20 +31,22 @@ const HELP = `usage: eddy fuzz [options] [-- node arguments]
 
 Searches for the bugs that a single test misses. It runs many short tests at
 once, varying the load, the latency, the timing of faults and the cluster size.
-The first confirmed failure is shrunk, explained and saved in store/. It uses
-virtual time where it can. Ctrl+C prints the best result so far.
+The first confirmed failure is shrunk, explained and saved in store/. The tests
+run in virtual time if possible. Ctrl+C stops the search and prints what it has
+found so far.
 
 ${formatOptions(FUZZ_OPTIONS, 18)}
 
 ${wrap(
-  "It also takes the options of eddy test (see eddy test --help). Those that you give stay fixed, " +
-    "and only the faults of --challenge or --nemesis are injected. --seed fixes the sequence of " +
-    "runs, --test-count limits their number, --virtual rules out real time, and --verbose lists " +
-    "every run.",
+  "eddy fuzz also accepts the options of eddy test (see eddy test --help). It does not vary a " +
+    "setting that you specify, and it injects only the kinds of fault that --challenge or " +
+    "--nemesis selects. --seed makes the sequence of runs repeatable, --test-count limits the " +
+    "number of runs, --virtual prevents a fallback to real time, and --verbose lists every run.",
 )}
 
-exit codes: 0 no finding, 1 invalid, 2 slow convergence or unknown,
-            3 a node crashed or the search failed, 64 usage error,
+exit codes: 0 no failure found, 1 invalid,
+            2 the nodes converge slowly, or a failure could not be confirmed,
+            3 a node crashed or the search ended with an error, 64 usage error,
             129, 130 or 143 interrupted by a signal
 `;
 
@@ -106,7 +111,10 @@ async function fuzz(command: FuzzCommand, pool: Pool, signal: AbortSignal): Prom
   return { command, search, searchMs, conclusion, path, signalExitCode: signal.reason };
 }
 
-/** A finding is still worth printing if it cannot be stored. */
+/**
+ * Saves a run in the store and returns its directory. If that fails, prints the error and returns
+ * undefined, so that the failure that the search found can still be reported.
+ */
 function store(trial: Trial): string | undefined {
   try {
     return storeTrial(trial);
@@ -117,7 +125,11 @@ function store(trial: Trial): string | undefined {
   }
 }
 
-/** If the search was cut short, a wrong result is reported even though it is unconfirmed. */
+/**
+ * Chooses the failure to report. The search may have ended before it could confirm some failures.
+ * If one of them proves a bug by occurring once, as a wrong result does, it is chosen in preference
+ * to reporting nothing or only slow convergence.
+ */
 function bestFinding({ finding, pending }: Search): Finding | undefined {
   if (finding !== undefined && finding.status !== "slow") return finding;
   const evident = pending.values().find(({ failure }) => isSelfEvident(failure));

@@ -29,6 +29,9 @@ export async function main(args: readonly string[]): Promise<never> {
   if (name === "help") return main([...rest.slice(0, 1), "--help"]);
   const command = COMMANDS.get(name);
   if (command !== undefined) {
+    // `eddy test --virtual --bin FILE` may run the user's code inside this process, where it could
+    // block forever. Such a test runs in a worker, so that the main thread can still handle
+    // signals.
     const hasProgram = rest.includes("--virtual") && rest.some((arg) => /^--bin\b/u.test(arg));
     const runsPrograms = name === "test" && hasProgram;
     process.exit(await (runsPrograms && Bun.isMainThread ? runInWorker() : command(rest)));
@@ -78,7 +81,7 @@ function formatHelp(): string {
   return `eddy ${VERSION}
 ${wrap(description)}
 
-usage: eddy [options]     run a node on stdin and stdout
+usage: eddy [options]     run the built-in node on stdin and stdout
        eddy test          test any node, as Maelstrom does
        eddy fuzz          search many short runs for a bug in your node
        eddy check FILE    check a recorded history
@@ -89,8 +92,9 @@ usage: eddy [options]     run a node on stdin and stdout
 
 Run eddy COMMAND --help for the options of a command.
 
-node options:
+options of the built-in node:
 ${formatOptions(NODE_OPTIONS, 19)}
 
-exit codes: 0 end of input or a signal, 3 I/O or storage failure, 64 usage error`;
+exit codes: 0 stopped by end of input or by a signal, 3 I/O or storage failure,
+            64 usage error`;
 }

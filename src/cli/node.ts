@@ -46,17 +46,19 @@ export const NODE_OPTIONS: readonly Option<NodeSettings>[] = [
   }),
   defineOption(
     "--flush-ms MS",
-    "tree only: batching window for parent-to-child gossip (default: the measured RTT)",
+    "for the tree strategy: how long a parent batches values before sending them to its " +
+      "children (default: the measured round-trip time)",
     set("flushMs", number(0, MAX_FLUSH_MS, "milliseconds")),
   ),
   defineOption(
     "--fanout N",
-    "tree only: children per node (default: all other nodes in clusters of up to 64, otherwise 32)",
+    "for the tree strategy: the number of children per node (default: 32, but in a cluster of " +
+      "up to 64 nodes, all nodes are direct children of the root)",
     set("fanout", integer(1)),
   ),
   defineOption(
     "--workload NAME",
-    `workload to serve, which sets the format of read_ok: ${SERVED_WORKLOADS.join(", ")}`,
+    `workload to serve, which determines the format of read_ok: ${SERVED_WORKLOADS.join(", ")}`,
     {
       ...set("workload", oneOf(SERVED_WORKLOADS)),
       default: "broadcast",
@@ -69,7 +71,8 @@ export const NODE_OPTIONS: readonly Option<NodeSettings>[] = [
   ),
   defineOption(
     "--run-id ID",
-    "identifies this run; required with --data-dir. Data from a different run is rejected",
+    "a unique name for this run, required with --data-dir. The node rejects data that was " +
+      "stored by a different run",
     set("runId", anyString),
   ),
   defineOption(
@@ -84,7 +87,7 @@ export const NODE_OPTIONS: readonly Option<NodeSettings>[] = [
 export interface NodeCommand {
   readonly node: NodeOptions;
   readonly logLevel: LogLevel;
-  /** Durable storage; undefined keeps values in memory only. */
+  /** Where to persist values. If undefined, the node keeps them in memory only. */
   readonly data: DataOptions | undefined;
   readonly isVersion: boolean | undefined;
 }

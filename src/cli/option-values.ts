@@ -39,6 +39,7 @@ function parseNumber(input: string, unit: Unit): number {
   const [, factor] =
     Object.entries(UNITS[unit]).find(([name]) => name === suffix.toLowerCase()) ?? [];
   if (factor === undefined) return input.trim() === "" ? NaN : Number(input);
+  // Round away the floating-point error that the multiplication can introduce.
   return Number((Number(digits) * factor).toPrecision(15));
 }
 
@@ -46,7 +47,10 @@ export function integer(min: number, max?: number, unit?: Unit): Parser<number> 
   return number(min, max, unit, "", true);
 }
 
-/** `alternative` extends the error message with other accepted input, such as ` or "total"`. */
+/**
+ * Returns a parser for a number from `min` to `max`. If the option also accepts input that is not a
+ * number, `alternative` describes that input in the error message, as in ` or "total"`.
+ */
 export function number(
   min: number,
   max: number = Infinity,

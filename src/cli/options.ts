@@ -8,9 +8,11 @@ import { formatTable } from "./text.ts";
 import { asUsageError, UsageError, type Parser } from "./option-values.ts";
 
 export interface OptionBehaviour<Settings> {
-  /** Appended to the help text if it is a string or a number. */
+  /** The default value to show in the help text. It is shown only if it is a string or a number. */
   readonly default?: unknown;
-  /** If true, repeated occurrences accumulate. Otherwise the last one wins. */
+  /**
+   * If true, the values of a repeated option are joined with commas. Otherwise the last one wins.
+   */
   readonly isList?: boolean;
   /** If true, the option is left out of the printed command that reproduces a test. */
   readonly omitFromRepeat?: boolean;
@@ -27,7 +29,8 @@ export interface Option<Settings> extends OptionBehaviour<Settings> {
 }
 
 /**
- * Defines an option from its help heading, such as `-w, --workload NAME`. An empty `help` hides it.
+ * Defines an option from its heading in the help text, such as `-w, --workload NAME`. If `help` is
+ * empty, the option is accepted but not listed by `--help`.
  */
 export function defineOption<Settings>(
   heading: string,
@@ -116,7 +119,10 @@ export interface Token {
   readonly args: readonly string[];
 }
 
-/** Splits `args` into tokens. An unknown option throws a UsageError, with any hint from `hintFor`. */
+/**
+ * Splits `args` into tokens. Throws a UsageError for an unknown option. The error message ends with
+ * the hint that `hintFor` returns for that option, or else with the names of similar options.
+ */
 export function tokenize(
   args: readonly string[],
   options: readonly Option<never>[],
@@ -147,7 +153,10 @@ export function tokenize(
   });
 }
 
-/** Rejects the dashes, quotes and spaces that web pages and word processors put in commands. */
+/**
+ * Rejects typographic dashes, curly quotes and non-breaking spaces. They end up in commands that
+ * are copied from web pages and word processors.
+ */
 function rejectTypographicCharacters(arg: string): void {
   const [, dashes, name = ""] = /^(-?[‐-―−]+-?)(\w[\w-]*)/u.exec(arg) ?? [];
   if (dashes !== undefined) {

@@ -40,7 +40,10 @@ const REPORT_OPTIONS: readonly Option<ReportSettings>[] = [
   defineOption("--open", "open the report in the browser", set("opensBrowser", enable)),
 ];
 
-/** Normalises whitespace and string escapes. Numbers stay as written, because 1 and 1.0 differ. */
+/**
+ * Parses a JSON value and returns it with its whitespace and string escapes normalised. Numbers are
+ * kept as written, because the checker treats 1 and 1.0 as different values.
+ */
 const canonicalJson: Parser<string> = (option, input) =>
   asUsageError(
     () => `--${option} must be JSON, such as 5 or "text", not ${input}`,
@@ -66,7 +69,8 @@ const PLOT_OPTIONS: readonly Option<ReportSettings>[] = [
   defineOption("--to SECONDS", "end of that range", set("toMs", secondsAsMs)),
   defineOption(
     "--value VALUE",
-    "show only messages that carry this JSON value, and their replies; writes messages-VALUE.svg",
+    "show only the messages that carry this JSON value, and their replies. The diagram is " +
+      "then named messages-VALUE.svg",
     set("value", canonicalJson),
   ),
 ];
@@ -82,18 +86,20 @@ const HISTORY_OPTIONS: readonly Option<ReportSettings>[] = [
 const HELP = `usage: eddy report [options] DIR
 
 Writes a self-contained report.html for a run recorded by eddy test or by
-Maelstrom. Maelstrom writes no journal.jsonl, so reports of its runs show the
-verdict and latencies but no message diagram or cluster map.
+Maelstrom. The message diagram and the cluster map need the journal.jsonl that
+only eddy test writes, so the report for a Maelstrom run shows just the verdict
+and the latencies.
 
 ${formatOptions(REPORT_OPTIONS, 21)}
 
-With --svg, writes two plots instead: latency.svg, and messages.svg, a
-Maelstrom-style diagram of the first 10,000 events, excluding init.
+With --svg, writes two plots instead of the report. latency.svg shows latencies,
+and messages.svg is a Maelstrom-style diagram of the first 10,000 send and
+receive events after initialisation.
 
 ${formatOptions(PLOT_OPTIONS, 21)}
 
-With --history, expands a history recorded with --history compact into the full
-format that Maelstrom's tools read.
+With --history, writes the run's history in the full format that Maelstrom's
+tools read. Use this for a run recorded with eddy test --history compact.
 
 ${formatOptions(HISTORY_OPTIONS, 21)}
 
@@ -182,17 +188,19 @@ function loadJournal(
 }
 
 /**
- * messages.svg shows only the first events, at about 200 bytes each, so there is no need to parse
- * all of a long journal.
+ * How much of the journal is parsed for messages.svg. The diagram shows only the first 10,000
+ * events, which take about 200 bytes each, so the rest of a long journal is not needed.
  */
 const JOURNAL_PREFIX_BYTES = 4_000_000;
 
-/** Below this resident size, a forced collection costs more time than the memory is worth. */
+/**
+ * While the process uses less memory than this, forcing garbage collection is not worth the time.
+ */
 const GC_THRESHOLD_BYTES = 150e6;
 
 /**
- * Forces a collection between the phases of a long run, so that one phase's garbage does not add to
- * the peak memory of the next.
+ * Forces garbage collection if memory use is high. Call it between the phases of a long run, so
+ * that the garbage from one phase does not add to the peak memory use of the next.
  */
 export function freeMemory(): void {
   if (process.memoryUsage.rss() > GC_THRESHOLD_BYTES) Bun.gc(true);
@@ -206,7 +214,7 @@ export function writeReportAndPlots(directory: string, run: CheckedRun): string 
   replaceText(reportPath, reportHtml(data));
   freeMemory();
   const prefix = data.journal && truncateJournal(data.journal, JOURNAL_PREFIX_BYTES);
-  // The plots do not show reads, and a long run has many.
+  // Leave out the data on what each read returned. It is large, and the plots do not use it.
   const record = { ...data.record, shown: NO_OBSERVATIONS };
   writePlots(toRun({ record, journal: prefix }), directory);
   return reportPath;

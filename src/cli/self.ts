@@ -22,8 +22,8 @@ export function formatCommandLine(args: readonly string[]): string {
 }
 
 /**
- * Prefers the bare name if PATH resolves to it, then a path below the working directory, then the
- * absolute path.
+ * Returns a short way to invoke the executable at `path`. That is its bare name if a lookup on PATH
+ * finds it, a relative path if it is below the working directory, and otherwise its absolute path.
  */
 function shortestInvocation(path: string): string {
   const name = basename(path);

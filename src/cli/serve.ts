@@ -7,7 +7,7 @@ import { StdioHost } from "../node/stdio/host.ts";
 import { type DataOptions } from "../node/stdio/data-file.ts";
 import { makeNode, NODE_DEFAULTS, type NodeOptions } from "../broadcast/make-node.ts";
 
-/** Logging a message costs more than handling it, so by default a node logs only problems. */
+/** By default a node logs only problems, because logging a message is slower than handling it. */
 export const DEFAULT_LOG_LEVEL: LogLevel = "warn";
 
 const INTERACTIVE_HINT = `eddy is running as a Maelstrom node and reading one JSON message per line from
@@ -17,7 +17,7 @@ stdin. Press Ctrl+D to exit. To test this node, or your own:
 For more, run: eddy --help
 `;
 
-/** Runs until end of input or a signal. */
+/** Runs the built-in node until its input ends or the process receives a signal. */
 export async function serve(
   options: NodeOptions = NODE_DEFAULTS,
   logLevel: LogLevel = DEFAULT_LOG_LEVEL,

@@ -40,14 +40,15 @@ const HELP = `usage: eddy shrink [options] [DIR]
 
 Reduces a failed eddy test run to a minimal run that fails in the same way, with
 as few operations, faults and nodes as possible. DIR defaults to the latest run.
-Prints the remaining steps, the messages that they caused, and a command that
-reproduces the failure. Ctrl+C stops the search and reports the smallest failing
-run found so far.
+Prints the steps of the minimal run, the messages that those steps caused, and a
+command that reproduces the failure. Ctrl+C stops the search and reports the
+smallest failing run found so far.
 
 ${formatOptions(OPTIONS, 18)}
 
-exit codes: 0 success or nothing to shrink, 2 no smaller run fails,
-            3 no run found or the test failed, 64 usage error,
+exit codes: 0 success or nothing to shrink, 2 no smaller failing run found,
+            3 no recorded run found, or a test ended with an error,
+            64 usage error,
             129, 130 or 143 interrupted by a signal
 `;
 
@@ -82,7 +83,7 @@ async function shrink(
   if (!existsSync(test.folder)) {
     throw new UsageError(`the test's working directory, ${test.folder}, no longer exists`);
   }
-  // The recorded arguments may contain relative paths.
+  // Return to the test's working directory, because its arguments may contain relative paths.
   process.chdir(test.folder);
   const signal = abortOnSignal();
   // The first recorded argument is the command name.
@@ -131,8 +132,8 @@ function printFollowUps(shrunk: Shrunk, runDirectory: string, originalCwd: strin
 }
 
 /**
- * Returns the `eddy play` link that replays a run of the built-in node, or [] if the playground
- * cannot replay it.
+ * Returns the arguments that make `eddy play` replay a run of the built-in node: a single link
+ * fragment. Returns no arguments if the playground cannot replay the run.
  */
 function playLinkArgs(command: TestCommand): readonly string[] {
   const { workload, isVirtual, isDurable, bin, nodes, scenario, nodeArgs } = command;

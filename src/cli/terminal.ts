@@ -13,9 +13,9 @@ import { type Paint } from "./text.ts";
 export interface Stream {
   readonly isTerminal: boolean;
   /**
-   * Prints the text and a newline. Untrusted names and values could clear or retitle a terminal, so
-   * on a terminal every control sequence except our colours is escaped. Pipes and files get the
-   * text as is.
+   * Prints the text and a newline. The text may contain untrusted names and values, whose control
+   * sequences could clear a terminal or change its title. On a terminal, every control sequence
+   * except eddy's own colour codes is therefore escaped. Pipes and files get the text unchanged.
    */
   print(this: void, text: string): void;
   /** Colours text on a terminal, unless NO_COLOR is set (https://no-color.org). */
@@ -32,7 +32,7 @@ function openStream(fd: number, onClosed: (error?: Error) => void): Stream {
       stream.write(isTerminal ? escapeExceptColours(text) : text);
       stream.flush();
     },
-    // styleText's own check only considers stdout.
+    // Turn off styleText's own check for colour support, because it looks only at stdout.
     paint: (tone, text) =>
       isPlain ? text : styleText(COLOURS[tone], text, { validateStream: false }),
   };
@@ -86,9 +86,9 @@ export function redraw(text: string): void {
 }
 
 /**
- * Returns the command that opens a file or URL in the browser. It avoids the shell, because `cmd`
- * would execute whatever follows an & in a shared link. On Windows, paths become URLs: those
- * contain no spaces, so they are passed on unquoted.
+ * Returns the command that opens a file or URL in the browser. On Windows the command does not go
+ * through `cmd`, which would execute whatever follows an & in a shared link. A Windows path is also
+ * converted to a URL, because a URL contains no spaces and so reaches rundll32 without quotes.
  */
 export function openCommand(target: string | URL, platform: string): string[] {
   if (platform !== "win32") return [platform === "darwin" ? "open" : "xdg-open", `${target}`];

@@ -32,7 +32,8 @@ const HELP = `usage: eddy test [options] [-- node arguments]
 
 Runs a Maelstrom test: drives a cluster of nodes with a workload over a faulty
 network, checks the history, prints the verdict and saves the results in store/.
-Nodes run as processes in real time, or deterministically with --virtual.
+Nodes run as processes in real time. With --virtual, they run deterministically
+in virtual time instead.
 
 ${formatOptions(COMMON_OPTIONS)}
 
@@ -42,8 +43,9 @@ ${formatTable(CHALLENGE_ROWS, 7)}
 
 Maelstrom options that do not apply to eddy, such as --no-ssh, are ignored.
 
-exit codes: 0 valid, 1 invalid, 2 unknown, 3 the test or a node failed,
-            64 usage error, 129, 130 or 143 interrupted by a signal
+exit codes: 0 valid, 1 invalid, 2 unknown,
+            3 a node crashed or the test ended with an error, 64 usage error,
+            129, 130 or 143 interrupted by a signal
 `;
 
 /** Runs `--test-count` tests in sequence, stopping at the first that is not valid. */

@@ -13,7 +13,8 @@ const NO_BREAK = "\u00a0";
  */
 export function hangingIndent(heading: string, text: string): string {
   const lines = text.split("\n").map((line) => {
-    // A nested item such as `relay   flood, but …` gets a hanging indent of its own.
+    // A line such as `relay   like flood, but …` is itself a name followed by a description, so
+    // its continuation lines are aligned with the description.
     const [item = ""] = /^\S+ {2,}/u.exec(line) ?? [];
     // Keep a number on the same line as its unit.
     const words = line.slice(item.length).replaceAll(/(?<=\d) (?=(?:ms|s)\b|%)/gu, NO_BREAK);
@@ -34,8 +35,8 @@ export function wrap(text: string): string {
 }
 
 /**
- * Formats a two-column table whose text starts at `column`. A name that does not fit gets its own
- * line.
+ * Formats a table of names and descriptions, with each description starting at `column`. A name
+ * that is too long to fit before that column gets a line of its own.
  */
 export function formatTable(
   rows: readonly (readonly [name: string, text: string])[],

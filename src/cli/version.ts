@@ -5,5 +5,5 @@ import { currentCommit } from "./commit.ts" with { type: "macro" };
 
 const COMMIT = currentCommit();
 
-/** Includes the commit when it is known, as in "1.2.3 (0123456789)". */
+/** The package version, followed by the commit if it is known, as in "1.2.3 (0123456789)". */
 export const VERSION: string = COMMIT === undefined ? version : `${version} (${COMMIT})`;

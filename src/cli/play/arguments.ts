@@ -1,4 +1,8 @@
-/** Parses the command line of `eddy play --bin`, and converts between its tests and the page's links. */
+/**
+ * Parses the command line of `eddy play --bin`. The playground page describes each run as an
+ * experiment, a set of settings that it encodes in the fragment of its URL. This file also converts
+ * between those fragments and `eddy test` commands.
+ */
 
 import { basename } from "node:path";
 import { formatFragment, parseFragment } from "../../play/url-fragment.ts";
@@ -52,7 +56,7 @@ export const SERVER_OPTIONS: readonly Option<ServerSettings>[] = [
   defineOption("--open", "open the playground in the browser", set("opensBrowser", enable)),
 ];
 
-/** The options of `eddy test` are accepted as well. */
+/** The options for running a user's node. `eddy play` also accepts the options of `eddy test`. */
 export const USER_NODE_OPTIONS: readonly Option<ServerSettings>[] = [
   defineOption("--bin FILE", "your node's executable"),
   defineOption(
@@ -61,18 +65,18 @@ export const USER_NODE_OPTIONS: readonly Option<ServerSettings>[] = [
   ),
   defineOption(
     "--watch PATH",
-    "file or directory to watch for changes (default: the --bin file, or the current directory " +
-      "with --command or --build)",
+    "file or directory to watch for changes (default: the --bin file; with --command or " +
+      "--build, the current directory)",
     set("watchPath", nonBlank("a file or a directory")),
   ),
   defineOption(
     "--build LINE",
-    "shell command that builds your node, run once per save",
+    "shell command that builds your node; it runs at the start and after every save",
     set("build", nonBlank("a shell command, such as 'go build -o node .'")),
   ),
   defineOption(
     "--real-time",
-    "run your node in real time (default: virtual time, where it is available and faster)",
+    "run your node in real time (default: virtual time, unless it is unavailable or slower)",
     set("isRealTime", enable),
   ),
 ];
@@ -109,7 +113,7 @@ export interface PlayCommand {
   readonly watched: WatchTarget;
   /** Builds the test for the experiment encoded in a link fragment. */
   commandFor(fragment: string): TestCommand;
-  /** The shell commands that repeat a test, in the playground and in a terminal. */
+  /** Returns the shell commands that repeat a test, one for `eddy play` and one for `eddy test`. */
   commandLines(command: TestCommand): Pick<RunDetails, "playCommand" | "testCommand">;
 }
 
@@ -128,7 +132,8 @@ export function parsePlayArgs(args: readonly string[]): PlayCommand | undefined 
   const goalName = values.get("challenge")?.at(-1)?.toLowerCase();
   const challenge = CHALLENGES.find(({ name }) => name === goalName);
   const testTokens = tokens.filter(({ name }) => !PLAY_OPTION_NAMES.has(name));
-  // A challenge also sets the workload and the checks, which the playground does not control.
+  // These arguments apply to every run, because the page has no controls for them. They include
+  // the workload and the checker options that a challenge presets.
   const fixedArgs = [...tokenize(challenge?.args ?? [], TEST_OPTIONS), ...testTokens]
     .filter(({ name }) => !EXPERIMENT_OPTION_NAMES.has(name))
     .flatMap((token) => token.args);
@@ -142,11 +147,12 @@ export function parsePlayArgs(args: readonly string[]): PlayCommand | undefined 
     .filter(({ name }) => name !== "challenge")
     .flatMap((token) => token.args);
   const fullChallenge = goalName && commandWith(["--challenge", goalName, "--seed", "1"]);
-  // A solution to a single-node challenge would fail with more nodes.
+  // Start with no more nodes than the challenge has. A solution to a single-node challenge would
+  // fail on a larger cluster.
   const maxNodes = fullChallenge ? fullChallenge.nodes.length : Infinity;
   const nodeCount = Math.min(DEFAULT_OWN_EXPERIMENT.nodeCount, maxNodes);
   const initial = commandWith([...testArgs({ ...DEFAULT_OWN_EXPERIMENT, nodeCount }), ...userArgs]);
-  // Add the default client requests only if the user specified no load.
+  // If the user gave neither a rate nor a scenario, script a few client requests for the first run.
   const hasCustomLoad = values.has("rate") || values.has("scenario");
   const steps = hasCustomLoad ? initial.scenario : firstSteps(initial.workload, initial.nodes);
   const goal = fullChallenge ? { name: goalName, fragment: toFragment(fullChallenge) } : undefined;
@@ -174,17 +180,24 @@ export function parsePlayArgs(args: readonly string[]): PlayCommand | undefined 
       const { experiment, problems } = parseFragment(fragment);
       if (problems[0] !== undefined) throw new UsageError(problems[0]);
       const limits = goal?.fragment === fragment ? ["--challenge", goal.name] : [];
-      // A one-node line topology has no entry for that node, which crashes many implementations.
+      // Use a grid for a single node. The line topology would have no entry for that node, which
+      // crashes many implementations.
       const topology = experiment.nodeCount === 1 ? "grid" : experiment.topology;
       return commandWith([...limits, ...testArgs({ ...experiment, topology })]);
     },
   };
 }
 
-/** Options of `eddy play` that the reopened page needs, but that a test does not record. */
+/**
+ * Options that the printed `eddy play` command copies from the original command line, because they
+ * cannot be recovered from the arguments of the test.
+ */
 const REOPEN_OPTION_NAMES: ReadonlySet<string> = new Set(["build", "watch", "challenge"]);
 
-/** Formats each command as a list of parts, between which it may be wrapped. */
+/**
+ * Formats the `eddy play` and `eddy test` commands that repeat a test. Each command is returned as
+ * a list of parts, so that the page can wrap it without separating an option from its value.
+ */
 function formatCommandLines(
   { repeatArgs, seed, nodeArgs, isVirtual }: TestCommand,
   playTokens: readonly Token[],

@@ -2,7 +2,10 @@
 
 import { startWatchdog } from "../../tester/system.ts";
 
-/** Time for a cancelled build to remove its partial output, as make does, before it is killed. */
+/**
+ * How long a cancelled build has between SIGTERM and SIGKILL. Tools such as make use this time to
+ * remove their partial output.
+ */
 const TERMINATION_GRACE_MS = 1000;
 
 export class Builder {
@@ -10,7 +13,7 @@ export class Builder {
   #latest: Promise<void> = Promise.resolve();
   #cancellation = new AbortController();
 
-  /** Without a command, every build succeeds at once. */
+  /** If `command` is undefined, there is nothing to build and `finished` resolves at once. */
   constructor(command: string | undefined) {
     this.#command = command;
   }
@@ -27,7 +30,10 @@ export class Builder {
     this.#latest.catch(() => {});
   }
 
-  /** Waits for the latest build, including any that starts meanwhile. Rejects with its output if it fails. */
+  /**
+   * Waits until the latest build has ended. If another build starts in the meantime, waits for that
+   * one instead. If the build fails, rejects with an error that contains its output.
+   */
   async finished(): Promise<void> {
     let build: Promise<void>;
     do {
@@ -48,7 +54,8 @@ async function runBuild(command: string, signal: AbortSignal): Promise<void> {
   signal.throwIfAborted();
   using cleanup = new DisposableStack();
   const watchdog = cleanup.adopt(startWatchdog(), (started) => started.close());
-  // A process group of its own lets a signal reach the compiler as well as the shell.
+  // Start the shell in its own process group, so that one signal reaches both the shell and the
+  // compiler that it starts.
   const shell = Bun.spawn(["/bin/sh", "-c", `exec 2>&1\n${command}`], {
     stdin: "ignore",
     detached: true,

@@ -1,4 +1,7 @@
-/** The jobs that the playground can request for a user's node: run a test, or shrink a failed one. */
+/**
+ * The jobs that the playground page can request for a user's node: running a test, and shrinking a
+ * failed one. The page identifies a test by the fragment of its URL, which encodes the settings.
+ */
 
 import { type RunDetails, type ServerUpdate } from "../../play/own-node.ts";
 import { formatList, toRunRecord, toSentence } from "../../tester/tester.ts";
@@ -13,14 +16,17 @@ import { type JobRequest, type Send } from "./server.ts";
 
 const PROGRESS_INTERVAL_MS = 100;
 
-/** Time budget for shrinking, during which the user is waiting. */
+/** The time budget for shrinking. It is short because the user is waiting for the result. */
 const SHRINK_SECONDS = 40;
 
 const OUT_OF_TIME =
   `No smaller run failed in the same way within ${SHRINK_SECONDS} s. To search for longer, run the test ` +
   "command under Share, and then eddy shrink with its --time option.";
 
-/** Bounds the memory used by failed runs, while still covering a tab's undo history. */
+/**
+ * How many failed runs are kept for shrinking. The limit bounds memory use, and is high enough to
+ * cover the runs that a user can return to with Undo.
+ */
 const MAX_FAILED_RUNS = 24;
 
 export class Jobs {
@@ -29,7 +35,10 @@ export class Jobs {
   readonly #runner = new PlayRunner();
   /** Recent failed runs by link fragment, oldest first. Any of them may still be open in a tab. */
   readonly #failedRuns = new Map<string, FinishedRun>();
-  /** Shrunk tests by link fragment. They can have options that a link cannot express. */
+  /**
+   * The tests that shrinking has produced, by link fragment. They are kept because they can have
+   * options that a fragment cannot express.
+   */
   readonly #shrunkTests = new Map<string, TestCommand>();
 
   constructor(play: PlayCommand, builder: Builder) {
@@ -37,7 +46,10 @@ export class Jobs {
     this.#builder = builder;
   }
 
-  /** Runs a test and streams it as JSON lines: journal events, progress updates, and finally the record. */
+  /**
+   * Runs a test and streams it to the page as JSON lines. Journal events and progress updates come
+   * first, and the last line is the record of the finished run.
+   */
   async run({ fragment, clock, signal }: JobRequest, send: Send): Promise<void> {
     const lines = new LineBuffer(send);
     const journal = makeJournal(lines, lines);
@@ -72,7 +84,10 @@ export class Jobs {
     }
   }
 
-  /** Shrinks a failed run, streaming progress and then the minimal run's link and the cause of its failure. */
+  /**
+   * Shrinks a failed run and streams the progress to the page. The last update contains the link
+   * fragment of the minimal run and the cause of its failure.
+   */
   async shrink({ fragment, clock, signal }: JobRequest, send: Send): Promise<void> {
     const sendUpdate = (update: ServerUpdate): void => send(`${JSON.stringify(update)}\n`);
     const run = this.#failedRuns.get(fragment);
@@ -123,7 +138,10 @@ function describeCause({ plan, cause, failure, failedCount, tryCount }: Shrunk):
   return `${sentence} The failure is flaky (${failedCount} of ${tryCount} runs), so another seed may be needed.`;
 }
 
-/** Removes each " (PATH)" that names a node's log, which is deleted with the run's temporary directory. */
+/**
+ * Removes the paths of node logs, which messages give in parentheses. The paths are of no use to
+ * the user, because the logs are deleted with the run's temporary directory.
+ */
 function stripLogPaths(json: string): string {
   return json.replaceAll(/ \((?:[^()"]*\/)?node-logs\/[\w.:-]+\.log\)/gu, "");
 }

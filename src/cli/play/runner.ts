@@ -1,4 +1,7 @@
-/** Runs one test of a user's node for the playground: in virtual time if that works, otherwise in real time. */
+/**
+ * Runs one test of a user's node for the playground. The test runs in virtual time if that works,
+ * and otherwise falls back to real time.
+ */
 
 import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -16,11 +19,14 @@ export interface FinishedRun {
   readonly command: TestCommand;
   readonly checked: CheckedRun;
   readonly failures: readonly Failure[];
-  /** Network events that never reached the journal. */
+  /** The number of network events that were left out of the journal because of its size limit. */
   readonly omittedEvents: number;
 }
 
-/** Only real-time runs report their progress, and fill the journal as they go. */
+/**
+ * Receives the events of a run. A real-time run reports its progress and writes to the journal as
+ * it goes. A virtual-time run reports no progress, and writes to the journal only when it ends.
+ */
 export interface RunListener {
   readonly journal: EventJournal;
   onFallback(fallback: Fallback): void;
@@ -29,14 +35,20 @@ export interface RunListener {
   onLoad(): void;
 }
 
-/** If virtual time takes this long to be abandoned, it is not worth trying again after every save. */
+/**
+ * If an attempt in virtual time takes this long before it falls back to real time, the page is told
+ * that virtual time is not worth trying again after every save.
+ */
 const COSTLY_FALLBACK_MS = 8000;
 
 /** The user is waiting, so abandon a virtual run that has fallen this far behind real time. */
 const MAX_LAG_MS = 4000;
 
 export class PlayRunner {
-  /** Set if the last virtual run finished, but took longer than real time would have. */
+  /**
+   * A fallback to real time that the page has not been told about yet. If a virtual-time run
+   * finishes but is slower than real time, this stays set, and the next run falls back at once.
+   */
   #pendingFallback: Fallback | undefined;
 
   /** Resolves with undefined if aborted, once the nodes have stopped. */
@@ -48,7 +60,7 @@ export class PlayRunner {
   ): Promise<FinishedRun | undefined> {
     if (clock === "virtual") {
       const trial = this.#pendingFallback ? undefined : await this.#runVirtual(command, signal);
-      if (trial !== undefined) return replay(trial, listener.journal);
+      if (trial !== undefined) return copyToJournal(trial, listener.journal);
       if (this.#pendingFallback !== undefined) listener.onFallback(this.#pendingFallback);
       this.#pendingFallback = undefined;
     }
@@ -57,8 +69,9 @@ export class PlayRunner {
   }
 
   /**
-   * Resolves with undefined if aborted, or if the pool falls back to real time. Every run gets a new pool, because
-   * a worker would keep the version of the node that it first loaded.
+   * Runs the test in virtual time. Resolves with undefined if the run is aborted, or if the worker
+   * pool falls back to real time. Every run gets a new pool, because a reused worker would keep
+   * running the version of the node that it loaded first.
    */
   async #runVirtual(command: TestCommand, signal: AbortSignal): Promise<Trial | undefined> {
     const startMs = performance.now();
@@ -82,8 +95,8 @@ export class PlayRunner {
   }
 }
 
-/** Writes a finished trial to the journal. */
-function replay(trial: Trial, journal: EventJournal): FinishedRun {
+/** Copies the events, logs and violations of a finished virtual-time run into the journal. */
+function copyToJournal(trial: Trial, journal: EventJournal): FinishedRun {
   const { command, checked, outcome, events, logs, omittedEvents } = trial;
   for (const event of events) journal.recordEvent(event.type, event, event.timeMs);
   for (const { node, text, timeMs } of logs) journal.log(node, text, timeMs);

@@ -1,7 +1,8 @@
 /**
- * HTTP server for running a user's node from the playground. Requests start local programs, so
- * access is restricted: loopback only, under a random path that changes on every start, and
- * same-origin only.
+ * The HTTP server through which the playground runs a user's node. Its requests start programs on
+ * this machine, so access is restricted in three ways. The server listens only on the loopback
+ * interface, it serves only under a secret path that is chosen at random on every start, and it
+ * rejects cross-origin requests.
  */
 
 import { getErrorMessage } from "../../node/errors.ts";
@@ -18,27 +19,31 @@ interface ServerOptions {
 }
 
 export interface JobRequest {
-  /** The experiment, as a link fragment. */
+  /** The settings of the run, encoded as in the fragment of a playground link. */
   readonly fragment: string;
   readonly clock: ClockKind;
   readonly signal: AbortSignal;
 }
 
-/** Streams its results as lines of JSON. */
+/** Handles a POST request, and streams the results to the browser as lines of JSON. */
 type Job = (request: JobRequest, send: Send) => Promise<void>;
 
 export interface PlayServer {
-  /** Includes the secret path. */
+  /** The URL of the playground page, including the secret path. */
   readonly url: string;
   /**
-   * Notifies every open tab of a change such as "main.go saved". Each cancels its current request and reruns.
+   * Notifies every open tab of a change such as "main.go saved". Each tab then cancels its current
+   * request and runs the node again.
    */
   notifySaved(change: string): void;
   /** Aborts the running job and resolves once everything has stopped. */
   close(): Promise<void>;
 }
 
-/** Browsers ignore `frame-ancestors` in the page's own meta element, so it has to be a header. */
+/**
+ * These headers stop other sites from embedding the page in a frame. The page cannot do that
+ * itself, because browsers ignore `frame-ancestors` in a meta element.
+ */
 const PAGE_HEADERS = {
   "content-type": "text/html; charset=utf-8",
   "content-security-policy": "frame-ancestors 'none'",
@@ -49,7 +54,10 @@ export function startServer({ port, html, jobs }: ServerOptions): PlayServer {
   const secret = crypto.randomUUID();
   const subscribers = new Set<Send>();
   const closing = new AbortController();
-  /** Jobs are queued, because concurrent real-time runs would distort each other's timing. */
+  /**
+   * The end of the job queue. Jobs run one at a time, because concurrent real-time runs would
+   * distort each other's timing.
+   */
   let lastJob = Promise.resolve();
 
   async function handle(request: Request): Promise<Response> {
@@ -96,7 +104,8 @@ export function startServer({ port, html, jobs }: ServerOptions): PlayServer {
 }
 
 /**
- * Reports a failed job, for example because the executable is missing in the middle of a rebuild.
+ * Tells the page that a job has failed. A job can fail, for example, because the executable is
+ * missing in the middle of a rebuild.
  */
 function sendError(error: unknown, send: Send): void {
   const update: ServerUpdate = { problem: getErrorMessage(error) };

@@ -19,7 +19,7 @@ export async function playUserNode(args: readonly string[], help: string): Promi
     return ExitCode.valid;
   }
   const { port = 0, opensBrowser, build } = play.settings;
-  // Fail fast on an unusable program, unless it has yet to be built.
+  // Fail fast if the node cannot run. With --build, skip this check, as the node is not built yet.
   if (build === undefined) await checkNode(play);
   const signal = abortOnSignal();
   const builder = new Builder(build);
@@ -47,7 +47,7 @@ export async function playUserNode(args: readonly string[], help: string): Promi
   return signal.reason;
 }
 
-/** Rejects with a UsageError if the node cannot run on either clock. */
+/** Rejects with a UsageError if the node can run neither in virtual time nor in real time. */
 async function checkNode({ initial, node }: PlayCommand): Promise<void> {
   const pool = await openPool(initial, {
     isRealTime: node.clock === "real",

@@ -4,15 +4,20 @@ import { readFileSync, statSync, watch, type FSWatcher } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { UsageError } from "../option-values.ts";
 
-/** Editors write a file in several steps, and may save several files in a row. */
+/**
+ * A change is reported only after this long without another change, because editors write a file
+ * in several steps and may save several files in a row.
+ */
 const DEBOUNCE_MS = 200;
 
 /**
- * Source file extensions. Files written by a running node or a build must not trigger another run.
+ * Matches the extensions of source files. Changes to other files are ignored, so that the files
+ * that a running node or a build writes do not trigger another run.
  */
 const SOURCE_FILE =
   /\.(?:py|[cm]?[jt]sx?|go|rs|rb|java|kts?|scala|clj[cs]?|groovy|cs|fs|c|h|cc|cpp|hpp|m|swift|zig|nim|cr|d|ex|exs|erl|hs|ml|lua|pl|php|sh|jl|r|dart|lisp|scm|rkt)$/iu;
 
+/** Matches hidden paths, and directories that hold dependencies or generated files. */
 const IGNORED_PATH =
   /(?:^|[/\\])(?:\.|(?:node_modules|__pycache__|store|target|dist|build|out|venv)[/\\])/u;
 
@@ -61,7 +66,7 @@ export function watchSources(path: string, { onSave, onWarning }: WatchListener)
     clearTimeout(timer);
     timer = setTimeout(() => onSave(basename(name)), DEBOUNCE_MS);
   });
-  // An unreadable subdirectory is reported as an error, but the others are still watched.
+  // The watcher emits an error for an unreadable subdirectory, but keeps watching all the others.
   watcher.on("error", (error) => {
     if (!hasWarned) onWarning(`some files cannot be watched (${error.message})`);
     hasWarned = true;

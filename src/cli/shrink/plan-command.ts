@@ -1,4 +1,7 @@
-/** Turns plans into `eddy test` commands. */
+/**
+ * Turns a plan into an `eddy test` command. A plan is the shrinker's description of a run: its
+ * options, plus an explicit list of its operations and faults.
+ */
 
 import { DEFAULT_OPTIONS, toTestArgs, toTestOptions, type Plan } from "../../tester/tester.ts";
 import { tokenize } from "../options.ts";
@@ -20,19 +23,22 @@ const INHERITED_OPTIONS: ReadonlySet<string> = new Set([
   "virtual",
 ]);
 
-/** The test that runs `plan` with the node and the checks of `base`. A challenge's limits do not apply. */
+/**
+ * Returns the test that runs `plan` with the same node and checker options as `base`. If `base` is
+ * a challenge, its performance limits are dropped.
+ */
 export function planCommand(base: TestCommand, plan: Plan): TestCommand {
   const { availability, consistencyModels } = base;
   const inherited = tokenize(base.repeatArgs, OPTIONS).filter(({ name }) =>
     INHERITED_OPTIONS.has(name),
   );
-  const hasOwnModels = consistencyModels.join() !== DEFAULT_OPTIONS.consistencyModels.join();
+  const hasCustomModels = consistencyModels.join() !== DEFAULT_OPTIONS.consistencyModels.join();
   const planArgs = toTestArgs(plan);
   const repeatArgs = [
-    // Each test adds its own seed.
+    // Remove the seed, because `makeInstance` appends it to the arguments of each test.
     ...planArgs.toSpliced(planArgs.indexOf("--seed"), 2),
-    // A challenge may have set these two.
-    ...(hasOwnModels ? ["--consistency-models", consistencyModels.join()] : []),
+    // Write out these two options, because they may have come from a challenge's preset.
+    ...(hasCustomModels ? ["--consistency-models", consistencyModels.join()] : []),
     ...(availability === undefined ? [] : ["--availability", `${availability}`]),
     ...inherited.flatMap(({ args }) => args),
   ];

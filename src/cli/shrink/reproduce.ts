@@ -1,4 +1,7 @@
-/** Builds the command that reproduces a minimal run's failure, and passes once the bug is fixed. */
+/**
+ * Builds the `eddy test` command that reproduces the failure of a shrunk run. The command should
+ * fail while the bug is present, and pass once it is fixed.
+ */
 
 import { type FailedAttempt, withControlOperations, type Minimal } from "../../tester/tester.ts";
 import { ExitCode, exitCodeFor } from "../exit.ts";
@@ -6,18 +9,20 @@ import { type Trial } from "../search/pool.ts";
 import { type TestCommand } from "../test/settings.ts";
 import { planCommand, testArgs } from "./plan-command.ts";
 
-/** The chance that the command passes although the bug is still there. */
+/** The highest acceptable probability that the command passes although the bug is still present. */
 const MAX_MISS_PROBABILITY = 0.02;
 
 const MAX_TEST_COUNT = 30;
 
 export interface Reproduction {
   readonly command: TestCommand;
-  /** Starts with "test". Repeats the test if the failure is flaky. */
+  /**
+   * The command's arguments, starting with "test". They include `--test-count` for a flaky failure.
+   */
   readonly args: readonly string[];
 }
 
-/** The exit code that `eddy test` gives this run. */
+/** Returns the exit code that `eddy test` would have returned for this run. */
 export function trialExitCode({ outcome, checked }: Trial): number {
   const hasExitedEarly = outcome.violations.some(({ kind }) => kind === "early-exit");
   return hasExitedEarly ? ExitCode.failed : exitCodeFor(checked.summary.validity);
@@ -28,7 +33,8 @@ export function makeReproduction(
   shown: FailedAttempt<Trial>,
 ): Reproduction {
   const { plan, run, failure, isRejected } = shown;
-  // By Maelstrom's rules, a request without a reply is only indeterminate.
+  // Under Maelstrom's rules, a request without a reply is indeterminate and does not fail the test.
+  // To make the command fail on a node that hangs, require every request to succeed.
   const needsAvailability = !isRejected && failure.kind === "hang";
   const base = needsAvailability ? { ...run.command, availability: "total" as const } : run.command;
   const command = planCommand(base, withControlOperations(plan));
@@ -40,8 +46,12 @@ export function makeReproduction(
 }
 
 /**
- * A flaky failure needs several tests even in virtual time, because any change to the node can shift
- * the schedule that the first seed produces.
+ * Returns how many tests the command must run to be likely to fail. The plan was run `tryCount`
+ * times, the failure occurred in `failedCount` of those runs, and `eddy test` would have exited
+ * with a non-zero code for `rejectedCount` of them.
+ *
+ * A flaky failure needs several tests even in virtual time, where runs are deterministic. Any
+ * change to the node can alter the schedule that a seed produces, so one seed could pass by luck.
  */
 export function testCountFor({
   tryCount,
@@ -49,7 +59,7 @@ export function testCountFor({
   rejectedCount,
 }: Pick<Minimal<unknown>, "tryCount" | "failedCount" | "rejectedCount">): number {
   if (failedCount === tryCount) return 1;
-  // Underestimate the rate, since the sample is small.
+  // The sample is small, so add 2 to the denominator to underestimate the failure rate.
   const rate = Math.max(rejectedCount, 1) / (tryCount + 2);
   return Math.min(MAX_TEST_COUNT, Math.ceil(Math.log(MAX_MISS_PROBABILITY) / Math.log(1 - rate)));
 }

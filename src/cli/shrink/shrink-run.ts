@@ -1,4 +1,8 @@
-/** Shrinks a failed run within a time budget, for `eddy shrink`, `eddy fuzz` and `eddy play`. */
+/**
+ * Shrinks a failed run within a time budget, for `eddy shrink`, `eddy fuzz` and `eddy play`. The
+ * shrinker tries ever smaller plans, each of which lists the options, operations and faults of one
+ * run. It searches in virtual time if it can, and then replays the result in real time.
+ */
 
 import {
   describeException,
@@ -28,7 +32,10 @@ import { trialExitCode, makeReproduction } from "./reproduce.ts";
 export interface FailedRun {
   readonly command: TestCommand;
   readonly checked: Pick<CheckedRun, "history">;
-  /** The minimal run must have a failure like one of these, and of the same kind as the first. */
+  /**
+   * The failures of the run. Only those of the same kind as the first are used, and the minimal run
+   * must reproduce one of them.
+   */
   readonly failures: readonly Failure[];
 }
 
@@ -45,27 +52,31 @@ export interface ShrinkOptions {
 
 export interface Shrunk {
   readonly plan: Plan;
+  /** A recorded run of the plan that shows the failure. */
   readonly trial: Trial;
   readonly failure: Failure;
   /** The test that reproduces the failure. */
   readonly command: TestCommand;
-  /** Its arguments, starting with "test", and with `--test-count` if the failure is flaky. */
+  /** The arguments of `command`, starting with "test". A flaky failure adds `--test-count`. */
   readonly reproduceArgs: readonly string[];
-  /** How often the plan failed when it was run with several seeds. */
+  /** The plan was rerun with `tryCount` different seeds, and failed with `failedCount` of them. */
   readonly failedCount: number;
   readonly tryCount: number;
   readonly originalOperationCount: number;
-  /** The result of replaying a run from virtual time. Undefined if there was no replay. */
+  /**
+   * Whether a failure that was found in virtual time also occurred in real time. Undefined if no
+   * real-time replay was completed.
+   */
   readonly realTime: "reproduced" | "not-reproduced" | undefined;
   /** True if the search tried virtual time first, but found the failure only in real time. */
   readonly needsRealTime: boolean;
-  /** "lost update" */
+  /** A short name for the failure, such as "lost update". */
   readonly title: string;
-  /** "shrunk from 212 operations to 2" */
+  /** How much smaller the run became, such as "shrunk from 212 operations to 2, on 1 node". */
   readonly summary: string;
-  /** The cause of the failure. Empty unless the messages prove one. */
+  /** The cause of the failure, or an empty string if the recorded messages do not prove a cause. */
   readonly cause: string;
-  /** The explanation below the headline: the steps, the cause, and how reproducible the failure is. */
+  /** The full explanation: the steps of the run, the cause, and how reproducible the failure is. */
   readonly paragraphs: readonly string[];
 }
 
@@ -78,12 +89,17 @@ export function shrinkRun(run: FailedRun, options: ShrinkOptions): Promise<Shrun
   return new Shrinker(run, options).shrink();
 }
 
-/** Deadlines, as fractions of the time budget. The rest is left for storing the result. */
+// The following deadlines are fractions of the time budget.
+
+/** All runs stop here. The rest of the budget is left for storing the result. */
 const END_FRACTION = 0.95;
+/** If no run has failed in virtual time by this point, the search falls back to real time. */
 const VIRTUAL_START_FRACTION = 0.4;
+/** At these points the search stops trying smaller plans, to leave time to confirm its result. */
 const VIRTUAL_REDUCE_FRACTION = 0.75;
 const REAL_REDUCE_FRACTION = 0.65;
 
+/** How many times a result is replayed in real time. A flaky failure gets twice as many replays. */
 const REPLAY_COUNT = 4;
 
 class Shrinker {
@@ -91,7 +107,7 @@ class Shrinker {
   readonly #options: ShrinkOptions;
   readonly #recorded: Plan;
   readonly #startMs = performance.now();
-  readonly #end: AbortSignal;
+  readonly #finalDeadline: AbortSignal;
   #runCount = 0;
   #fewestOperations: number;
 
@@ -101,7 +117,7 @@ class Shrinker {
     this.#options = options;
     this.#recorded = planFromHistory(run.checked.history, run.command);
     this.#fewestOperations = this.#recorded.operations.length;
-    this.#end = this.#deadline(END_FRACTION);
+    this.#finalDeadline = this.#deadline(END_FRACTION);
   }
 
   async shrink(): Promise<Shrunk | NotShrunk> {
@@ -113,21 +129,23 @@ class Shrinker {
     if (typeof found === "object") {
       const realTime = await this.#replay(found);
       const isSpurious = realTime === "not-reproduced" && isTimeout(found.shown.failure);
-      if (!isSpurious) return this.#shrunk(found, realTime, false);
+      if (!isSpurious) return this.#toShrunk(found, realTime, false);
       onFallback?.(
         "A timeout in virtual time did not recur, so the search continues in real time.",
       );
-    } else if (found === "slow" || !canFallBack || this.#end.aborted) {
-      return this.#notShrunk(found);
+    } else if (found === "slow" || !canFallBack || this.#finalDeadline.aborted) {
+      return this.#toNotShrunk(found);
     } else if (pool.clock === "virtual") {
-      // A pool that has switched to real time by itself has already said why.
+      // Explain the fallback, unless the pool has switched to real time and explained it already.
       onFallback?.(`${FALLBACK_TEXTS[found]}, so the search continues in real time.`);
     }
     const real = await this.#search(true, false);
-    return typeof real === "object" ? this.#shrunk(real, undefined, true) : this.#notShrunk(real);
+    return typeof real === "object"
+      ? this.#toShrunk(real, undefined, true)
+      : this.#toNotShrunk(real);
   }
 
-  #search(isRealTime: boolean, reservesRealTime: boolean): Promise<Minimal<Trial> | NoMinimal> {
+  #search(isRealTime: boolean, canFallBack: boolean): Promise<Minimal<Trial> | NoMinimal> {
     const { pool } = this.#options;
     const reduceDeadline = this.#deadline(
       isRealTime ? REAL_REDUCE_FRACTION : VIRTUAL_REDUCE_FRACTION,
@@ -138,9 +156,9 @@ class Shrinker {
       isVirtual: () => !isRealTime && pool.clock === "virtual",
       concurrency: () =>
         isRealTime ? Math.max(pool.concurrency, REAL_TIME_CONCURRENCY) : pool.concurrency,
-      startDeadline: reservesRealTime ? this.#deadline(VIRTUAL_START_FRACTION) : reduceDeadline,
+      startDeadline: canFallBack ? this.#deadline(VIRTUAL_START_FRACTION) : reduceDeadline,
       reduceDeadline,
-      signal: this.#end,
+      signal: this.#finalDeadline,
       attempt: (plan, signal) => this.#attempt(plan, signal, isRealTime),
     });
   }
@@ -154,7 +172,7 @@ class Shrinker {
     const onStart = (): void => {
       this.#runCount++;
       progress(
-        `Shrinking: ${pluralize(this.#fewestOperations, "operation")} left (${this.#effort()})`,
+        `Shrinking: ${pluralize(this.#fewestOperations, "operation")} left (${this.#describeEffort()})`,
       );
     };
     const trial = await pool.run(planCommand(this.#run.command, plan), signal, {
@@ -171,17 +189,22 @@ class Shrinker {
     return { plan, run: trial, failures, isRejected: trialExitCode(trial) !== ExitCode.valid };
   }
 
-  /** Replays a run from virtual time in real time. Returns undefined if it cannot, or time runs out. */
+  /**
+   * Replays a failure that was found in virtual time, to see whether it also occurs in real time.
+   * Returns undefined if the failure was found in real time, if real time is unavailable, or if the
+   * time budget runs out.
+   */
   async #replay({ shown, failedCount, tryCount }: Minimal<Trial>): Promise<Shrunk["realTime"]> {
     if (shown.run.clock === "real" || !this.#options.pool.hasRealTime) return undefined;
     const { seed } = shown.plan.options;
-    // Virtual time has shown that the full recovery period does not help, so do not wait for it again.
+    // For a missing value, shorten the recovery period to save time. The runs in virtual time have
+    // already shown that the value is still missing after the full period.
     const plan =
       shown.failure.kind === "missing"
         ? withOptions(shown.plan, { recoverySeconds: SHORT_RECOVERY_SECONDS })
         : shown.plan;
     const reproduced = new AbortController();
-    const signal = AbortSignal.any([this.#end, reproduced.signal]);
+    const signal = AbortSignal.any([this.#finalDeadline, reproduced.signal]);
     const count = failedCount < tryCount ? 2 * REPLAY_COUNT : REPLAY_COUNT;
     const attempts = await Promise.all(
       Array.from({ length: count }, async (_, index) => {
@@ -196,7 +219,7 @@ class Shrinker {
     return attempts.includes(undefined) ? undefined : "not-reproduced";
   }
 
-  #shrunk(minimal: Minimal<Trial>, realTime: Shrunk["realTime"], needsRealTime: boolean): Shrunk {
+  #toShrunk(minimal: Minimal<Trial>, realTime: Shrunk["realTime"], needsRealTime: boolean): Shrunk {
     const { failedCount, tryCount } = minimal;
     const { shown, title, cause, paragraphs } = explain(minimal);
     const { plan, run: trial, failure } = shown;
@@ -227,7 +250,7 @@ class Shrinker {
     };
   }
 
-  #notShrunk(result: NoMinimal): NotShrunk {
+  #toNotShrunk(result: NoMinimal): NotShrunk {
     const { seconds, signal } = this.#options;
     const reason = result === "out-of-time" && signal.aborted ? "interrupted" : result;
     const advice = {
@@ -236,11 +259,12 @@ class Shrinker {
         "may be slow rather than incorrect.",
       interrupted: "The search was interrupted.",
       "out-of-time": `Use --time ${Math.ceil(5 * seconds)} to search for longer.`,
-      "not-reproduced": "The search covered tiny runs, parts of the original run, and all of it.",
+      "not-reproduced":
+        "The search tried very small runs, parts of the original run, and the whole original run.",
     };
     return {
       reason,
-      text: `No smaller run failed in the same way (${this.#effort()}). ${advice[reason]}`,
+      text: `No smaller run failed in the same way (${this.#describeEffort()}). ${advice[reason]}`,
     };
   }
 
@@ -253,15 +277,19 @@ class Shrinker {
     ]);
   }
 
-  #effort(): string {
+  #describeEffort(): string {
     const elapsedSeconds = Math.ceil((performance.now() - this.#startMs) / 1000);
     return `${pluralize(this.#runCount, "run")}, ${elapsedSeconds} s`;
   }
 }
 
-/** Real-time runs mostly sleep, so they can exceed the pool's virtual-time limit of one per core. */
+/**
+ * The minimum number of concurrent runs in a real-time search. In virtual time the pool allows only
+ * one run per core, but real-time runs mostly sleep, so many more of them fit.
+ */
 const REAL_TIME_CONCURRENCY = 16;
 
+/** The longest delay that a timer supports. */
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
 const FALLBACK_TEXTS = {

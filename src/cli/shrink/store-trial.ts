@@ -1,4 +1,8 @@
-/** Stores a trial as an ordinary run. It is not run again, since a rare failure may not recur. */
+/**
+ * Saves a trial (a run that `eddy fuzz` or `eddy shrink` recorded in memory) in the same format as
+ * a run of `eddy test`. The files are written from the recording rather than by running the test
+ * again, because a rare failure might not recur.
+ */
 
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";

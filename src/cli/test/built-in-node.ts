@@ -21,7 +21,9 @@ export function parseBuiltInNodeArgs(command: TestCommand): NodeCommand {
   );
 }
 
-/** The built-in node needs `--workload` to serve g-set. */
+/**
+ * Returns the built-in node's arguments. For a g-set test, they must include `--workload g-set`.
+ */
 export function builtInNodeArgs({ workload, nodeArgs }: TestCommand): readonly string[] {
   return workload === "g-set" ? ["--workload", workload, ...nodeArgs] : nodeArgs;
 }

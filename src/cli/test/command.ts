@@ -38,18 +38,19 @@ export function parseTestArgs(args: readonly string[]): SeededCommand | undefine
   rejectStrayArguments(tokens, nodeArgs);
   const draft = buildDraft(withChallenge(values));
   validate(draft);
-  // Inline the scenario, because its file may change.
+  // The command that repeats this test spells out the scenario, because a scenario file may change.
   const scenario = draft.scenario.length > 0 ? ["--scenario", formatScenario(draft.scenario)] : [];
   const repeated = tokens.filter(({ name }) => !OMITTED_FROM_REPEAT.has(name));
   const repeatArgs = [...repeated.flatMap((token) => token.args), ...scenario];
-  return checkSeed({ ...draft, nodeArgs, repeatArgs }, values.has("seed"));
+  return ensurePartition({ ...draft, nodeArgs, repeatArgs }, values.has("seed"));
 }
 
 /**
- * Picks a seed that cuts a link, if the challenge has partitions. An explicit seed is never replaced;
- * if it cuts no link, the user gets a note.
+ * Ensures that a challenge with partitions really does partition the network, which does not happen
+ * with every seed. If the seed was chosen at random, it is replaced by one that causes a partition.
+ * A seed that the user gave is never replaced, but the user is warned if it causes no partition.
  */
-function checkSeed(command: TestCommand, isSeedGiven: boolean): SeededCommand {
+function ensurePartition(command: TestCommand, isSeedGiven: boolean): SeededCommand {
   if (command.challenge === undefined) return command;
   const seed = findPartitioningSeed(command);
   if (seed === undefined) return command;
@@ -59,7 +60,7 @@ function checkSeed(command: TestCommand, isSeedGiven: boolean): SeededCommand {
   return { ...command, notes: [...command.notes, note] };
 }
 
-/** Options left out of the repeat command, which gets its own seed and an inlined scenario. */
+/** The options that are not copied into the printed command that repeats a test. */
 const OMITTED_FROM_REPEAT: ReadonlySet<string> = new Set(
   OPTIONS.filter(({ omitFromRepeat }) => omitFromRepeat).map(({ name }) => name),
 );
@@ -73,8 +74,9 @@ function tokenizeTestArgs(args: readonly string[]): readonly Token[] {
 }
 
 /**
- * Maelstrom passes positional arguments to the node. eddy requires them after `--`, so that a
- * mistyped test option does not go unnoticed.
+ * Rejects positional arguments, and suggests a corrected command. Maelstrom passes such arguments
+ * to the node, but eddy requires them to follow `--`, so that a mistyped option does not go
+ * unnoticed.
  */
 function rejectStrayArguments(tokens: readonly Token[], nodeArgs: readonly string[]): void {
   const stray = groupByName(tokens).get(POSITIONAL) ?? [];
@@ -94,8 +96,8 @@ function rejectStrayArguments(tokens: readonly Token[], nodeArgs: readonly strin
 const NODE_NAME_OPTIONS = ["node", "nodes", "nodes-file"] as const;
 
 /**
- * Merges in the challenge's preset. Explicit options win, and explicit node names replace its node
- * count.
+ * Adds the options that `--challenge` presets. Options on the command line override the preset. If
+ * the command line names the nodes, the preset's node count is dropped.
  */
 function withChallenge(values: OptionValues): OptionValues {
   const challengeName = values.get("challenge")?.at(-1)?.toLowerCase();

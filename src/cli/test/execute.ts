@@ -56,8 +56,8 @@ async function runAndRecord(
     { note: printErr, redraw },
   );
   const crash = Promise.withResolvers<never>();
-  // An uncaught error in the harness aborts the test and stops the nodes, rather than leaving it
-  // half working.
+  // An uncaught error in the harness aborts the test and stops the nodes, so that the test does not
+  // continue in a broken state. A runner that runs node code in this process has its own handler.
   const uncaught = runner.onUncaught ?? crash.reject;
   process.on("uncaughtException", uncaught);
   process.on("unhandledRejection", uncaught);
@@ -124,7 +124,7 @@ function conclude(
   return { run: { ...run, exitCode }, results };
 }
 
-/** A failure to write the report or the plots is printed, but does not change the verdict. */
+/** Writes the report and the plots. If that fails, the error is printed and the verdict stands. */
 function writeReport({ command }: TestInstance, path: string, checked: CheckedRun): void {
   try {
     const reportPath = writeReportAndPlots(path, checked);
@@ -134,7 +134,9 @@ function writeReport({ command }: TestInstance, path: string, checked: CheckedRu
   }
 }
 
-/** Handles a failure of the harness itself: prints the error and the path of any partial results. */
+/**
+ * Handles a failure of the harness itself: prints the error and the path of any partial results.
+ */
 function abandon({ run, out }: TestInstance, path: string | undefined, error: unknown): TestResult {
   const exitCode = reportFailure("test", error);
   const { headline } = summaryWithoutVerdict("failed");

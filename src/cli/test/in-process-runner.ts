@@ -1,4 +1,6 @@
-/** Runs eddy's own node, or a program built on eddy's library, inside this process in virtual time. */
+/**
+ * Runs eddy's own node, or a program built on eddy's library, inside this process in virtual time.
+ */
 
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -48,7 +50,8 @@ export async function programRunner(path: string, nodeArgs: readonly string[]): 
       if (error instanceof ProcessExit) return;
       const text = formatThrown(error);
       const current = currentProcess();
-      // Bun reports an unhandled rejection only when the simulation yields, after the node's turn.
+      // Bun reports an unhandled rejection only when the simulation yields to the event loop. No
+      // node is running by then, so the node has to be identified from the stack trace.
       const node = findNodeByStack(text);
       if (current !== undefined) current.logUncaught(error);
       else if (node !== undefined) rejections.getOrInsert(node, text);
@@ -57,7 +60,10 @@ export async function programRunner(path: string, nodeArgs: readonly string[]): 
   };
 }
 
-/** Restores the real globals as soon as a node's code has finished or has been aborted. */
+/**
+ * The simulation engine for a user's program. Globals such as `setTimeout` are virtual while a
+ * node's code runs, and this engine restores them as soon as that code finishes or is aborted.
+ */
 const PROGRAM_ENGINE: typeof engine = {
   ...engine,
   settle(clockReads) {
@@ -73,7 +79,10 @@ const PROGRAM_ENGINE: typeof engine = {
   },
 };
 
-/** A node's writes call these listeners synchronously, and they may need real timers and clocks. */
+/**
+ * Wraps the context's listeners so that they see the real timers and clocks. They would otherwise
+ * see the virtual ones, because they are called synchronously when a node writes output.
+ */
 function withRealGlobals(context: RunContext): RunContext {
   const { onLog, observer } = context;
   return {
@@ -88,24 +97,28 @@ function withRealGlobals(context: RunContext): RunContext {
   };
 }
 
-/** For an error that cannot go to a node's log, because the node that threw it is unknown. */
+/** Printed above an error that cannot go to a node's log, because its node is unknown. */
 const UNCAUGHT_HEADING =
   "Uncaught error in a node; it keeps running, as it would in its own process:\n";
 
-/** The same error may recur on every message. */
+/** Only this many such errors are printed, because the same error may recur on every message. */
 const MAX_UNCAUGHT_REPORTS = 3;
 
 interface VirtualNodeOptions {
   readonly logLevel: LogLevel;
   readonly hasDisks?: boolean;
   readonly engine?: typeof engine;
-  /** Message storm threshold. Infinite for the built-in node, which has a `storm` strategy. */
+  /**
+   * The number of messages at which the test is stopped as a message storm. There is no limit for
+   * the built-in node, because its `storm` strategy causes a storm on purpose.
+   */
   readonly stormMessages?: number;
 }
 
 /**
- * `rejections` receives each node's first unhandled rejection during a run. They are logged at the
- * end, because the moment at which Bun reports them is not deterministic.
+ * Returns a runner that runs the nodes inside this process. During a run, the caller adds each
+ * node's first unhandled rejection to `rejections`. The rejections are logged only at the end of
+ * the run, because the moment at which Bun reports them is not deterministic.
  */
 function virtualRunner(
   makeProgram: NodeFactory,

@@ -1,6 +1,6 @@
 /**
- * A single test out of the `--test-count` that a command runs: its seed, its run.json and its
- * verdict.
+ * One test instance. With `--test-count N`, a command runs N instances, each with its own seed,
+ * run.json and verdict.
  */
 
 import {
@@ -22,7 +22,10 @@ import { stderr, stdout, type Stream } from "../terminal.ts";
 import { type TestCommand } from "./settings.ts";
 
 export interface SeededCommand extends TestCommand {
-  /** If true, each test gets a seed that partitions the network, instead of the next consecutive one. */
+  /**
+   * If true, each test gets a seed with which the nemesis partitions the network. Otherwise the
+   * tests use consecutive seeds.
+   */
   readonly choosesSeeds?: boolean;
 }
 
@@ -59,7 +62,7 @@ export function makeInstance(first: SeededCommand, index: number): TestInstance 
 
 function chooseSeed(first: SeededCommand, index: number): number {
   if (!first.choosesSeeds || index === 1) return first.seed + index - 1;
-  // Each test searches a range of its own, so no seed is used twice.
+  // Each test searches its own range of seeds, so that no two tests end up with the same seed.
   const seed = first.seed + (index - 1) * MAX_SEED_ATTEMPTS;
   return findPartitioningSeed({ ...first, seed }) ?? seed;
 }
@@ -80,8 +83,8 @@ function describeSettings(command: TestCommand): StoredRun["settings"] {
 }
 
 /**
- * The checker's inputs other than the history. The outcome, once there is one, adds the run's
- * counters.
+ * Returns the checker's inputs other than the history. After the run, pass its `outcome` to include
+ * the statistics that were collected while it ran.
  */
 function checkerOptions(
   command: TestCommand,

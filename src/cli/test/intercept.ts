@@ -1,4 +1,7 @@
-/** Patches a runtime function so that it behaves differently when a virtual process calls it. */
+/**
+ * Patches a runtime function so that it behaves differently when a virtual process calls it. A
+ * virtual process is a user's node that runs inside eddy's own process, in virtual time.
+ */
 
 import { currentProcess, type ProgramProcess } from "./virtual-process.ts";
 

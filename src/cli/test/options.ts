@@ -47,11 +47,14 @@ const set = fieldSetter<Draft>(DEFAULTS);
 
 export const MAX_SEED: number = Number.MAX_SAFE_INTEGER;
 
-/** Upper bound on nodes, clients and keys. Much larger counts would silently exhaust memory. */
+/**
+ * The upper bound on the numbers of nodes, clients and keys. With much larger numbers, eddy would
+ * run out of memory without a useful error message.
+ */
 const MAX_COUNT = 100_000;
 export const boundedCount: Parser<number> = integer(1, MAX_COUNT);
 
-/** A shorter interval is a typo, and zero would stop time from advancing. */
+/** The shortest nemesis interval. Anything shorter is a typo, and zero would stop the clock. */
 const MIN_INTERVAL_SECONDS = 0.001;
 
 /** Parses `total` or a fraction between 0 and 1. */
@@ -59,7 +62,7 @@ export const availability: Parser<AvailabilityGoal> = (option, input) =>
   input === "total" ? input : number(0, 1, "fraction", ' or "total"')(option, input);
 
 export const AVAILABILITY_HELP =
-  "fraction of operations that must succeed, such as 0.99, or total for all of them";
+  'fraction of operations that must succeed, such as 0.99, or "total" for all of them';
 
 /** Parses a list of Elle's model names, such as `snapshot-isolation,read-committed`. */
 export const consistencyModels: Parser<readonly string[]> = (option, input) =>
@@ -74,8 +77,8 @@ const seconds = (min: number): Parser<number> => number(min, Infinity, "seconds"
 export const COMMON_OPTIONS: readonly Option<Draft>[] = [
   defineOption(
     "--bin FILE",
-    "node executable (default: eddy's built-in node). Its child processes are killed with it, " +
-      "unless they call setsid",
+    "the node's executable (default: eddy's built-in node). When a node is killed, so are its " +
+      "child processes, unless they have called setsid",
     set("bin", nonBlank("the path of an executable file, such as ./my-node")),
   ),
   defineOption(
@@ -90,8 +93,8 @@ export const COMMON_OPTIONS: readonly Option<Draft>[] = [
   ),
   defineOption(
     "--nemesis LIST",
-    `faults to inject: ${FAULTS.join(", ")}. Released Maelstrom has only partition; its ` +
-      "development version adds kill and pause",
+    `faults to inject: ${FAULTS.join(", ")}. Of these, Maelstrom's releases support only ` +
+      "partition, and its development version adds kill and pause",
     { ...set("faults", subsetOf(FAULTS)), isList: true },
   ),
   defineOption(
@@ -102,11 +105,14 @@ export const COMMON_OPTIONS: readonly Option<Draft>[] = [
   defineOption("--seed N", "seed for the workload, faults and latencies", {
     ...set("seed", integer(0, MAX_SEED)),
     omitFromRepeat: true,
-    default: "random; a challenge with partitions gets one that cuts a link",
+    default: "random; if the challenge has partitions, a random seed that causes at least one",
   }),
 ];
 
-/** The options that name or count nodes have no setter: command.ts reads them before all others. */
+/**
+ * The options that name or count nodes have no `set` function. command.ts reads them directly,
+ * because other options depend on the list of nodes.
+ */
 const NODES: readonly Option<Draft>[] = [
   defineOption(
     "--node-count N",
@@ -115,7 +121,11 @@ const NODES: readonly Option<Draft>[] = [
   defineOption("-n, --node NAME", "add a node with this name; may be repeated"),
   defineOption("--nodes LIST", "comma-separated node names, such as n1,n2"),
   defineOption("--nodes-file FILE", "read node names from FILE, one per line"),
-  defineOption("--topology NAME", TOPOLOGIES.join(", "), set("topology", oneOf(TOPOLOGIES))),
+  defineOption(
+    "--topology NAME",
+    `topology to send to broadcast nodes: ${TOPOLOGIES.join(", ")}`,
+    set("topology", oneOf(TOPOLOGIES)),
+  ),
   defineOption(
     "--init-timeout SECONDS",
     "how long to wait for init_ok",
@@ -136,7 +146,7 @@ const WORKLOAD: readonly Option<Draft>[] = [
   }),
   defineOption(
     "--recovery SECONDS",
-    "recovery period between healing all faults and the final reads",
+    "how long to wait between healing all faults and taking the final reads",
     set("recoverySeconds", seconds(0)),
   ),
   defineOption(
@@ -146,7 +156,7 @@ const WORKLOAD: readonly Option<Draft>[] = [
   ),
   defineOption(
     "--max-writes-per-key N",
-    "writes to a key before it is retired",
+    "number of writes to a key before a new key replaces it",
     set("maxWritesPerKey", integer(1)),
   ),
   defineOption(
@@ -164,7 +174,7 @@ const NETWORK: readonly Option<Draft>[] = [
   ),
   defineOption(
     "--latency-dist NAME",
-    LATENCY_DISTRIBUTIONS.join(", "),
+    `latency distribution: ${LATENCY_DISTRIBUTIONS.join(", ")}`,
     set("latencyDistribution", oneOf(LATENCY_DISTRIBUTIONS)),
   ),
 ];
@@ -187,17 +197,17 @@ function requiresFault(
 const NEMESIS: readonly Option<Draft>[] = [
   defineOption(
     "--nemesis-interval S",
-    "mean duration of a fault, and of the gap before the next, in seconds; kill and pause " +
-      "share one schedule",
+    "mean duration of each fault, and of the gap between faults, in seconds. The kill and pause " +
+      "faults share one schedule",
     set("nemesisIntervalSeconds", seconds(MIN_INTERVAL_SECONDS)),
   ),
-  defineOption("--partition-kinds LIST", PARTITION_KINDS.join(", "), {
+  defineOption("--partition-kinds LIST", `how to split the nodes: ${PARTITION_KINDS.join(", ")}`, {
     ...requiresFault("partition", set("partitionKinds", subsetOf(PARTITION_KINDS))),
-    default: "all",
+    default: "any of these",
   }),
   defineOption("--isolated-node NAME", 'node to isolate in partitions of kind "one"', {
     ...requiresFault("partition", { set: setIsolatedNode }),
-    default: "any",
+    default: "any node",
   }),
   defineOption("--kill-groups LIST", `how many nodes to kill: ${TARGET_KINDS.join(", ")}`, {
     ...requiresFault("kill", set("killGroups", subsetOf(TARGET_KINDS))),
@@ -231,7 +241,7 @@ const NEMESIS: readonly Option<Draft>[] = [
 const SCENARIO: readonly Option<Draft>[] = [
   defineOption(
     "--scenario FILE|TEXT",
-    `timed steps, separated by newlines or semicolons:
+    `timed steps, separated by newlines or semicolons, as in these examples:
 2s cut n1,n2 from rest; 6s heal
 7s kill n3; 9s restart n3
 3s pause n2; 5s resume n2
@@ -264,12 +274,14 @@ const CHECKING: readonly Option<Draft>[] = [
   ),
   defineOption(
     "--durable",
-    "require that killed nodes lose no data; passes --data-dir and --run-id to the built-in node",
+    "require that killed nodes lose no data. The built-in node is then given --data-dir and " +
+      "--run-id, or a simulated disk with --virtual",
     set("isDurable", enable),
   ),
   defineOption(
     "--faithful",
-    "mute a node that violates the protocol and continue, as Maelstrom does",
+    "if a node violates the protocol, ignore its further output and continue, as Maelstrom does, " +
+      "instead of stopping the test",
     set("isFaithful", enable),
   ),
 ];
@@ -277,8 +289,9 @@ const CHECKING: readonly Option<Draft>[] = [
 const EXECUTION: readonly Option<Draft>[] = [
   defineOption(
     "--virtual",
-    "simulate in virtual time, as fast as possible; deterministic for given options and seed. " +
-      "Works for any executable on Linux, and for programs built on eddy's library everywhere",
+    "run in virtual time, as fast as the CPU allows. The same options and seed always give the " +
+      "same run. On Linux this works for any executable; on other systems, only for the built-in " +
+      "node and programs built on eddy's library",
     set("isVirtual", enable),
   ),
   defineOption(
@@ -288,8 +301,8 @@ const EXECUTION: readonly Option<Draft>[] = [
   ),
   defineOption(
     "--test-count N",
-    "run N tests with different seeds (consecutive from --seed), stopping at the first that is " +
-      "not valid",
+    "run N tests with different seeds, counting up from --seed, and stop at the first test " +
+      "that is not valid",
     { ...set("testCount", integer(1, MAX_SEED)), omitFromRepeat: true },
   ),
 ];
@@ -303,8 +316,8 @@ const OUTPUT: readonly Option<Draft>[] = [
   ),
   defineOption(
     "--history FORMAT",
-    "full (Maelstrom's format), compact (for long runs: set reads record only what is new), " +
-      "or none",
+    "how to store the history: full (Maelstrom's format), compact (for long runs; each read of " +
+      "a set is stored as a difference from an earlier read), or none",
     set("historyFormat", oneOf(HISTORY_FORMATS)),
   ),
   defineOption("--edn", "print the results as EDN before the summary", set("printsEdn", enable)),
@@ -337,8 +350,9 @@ const HICCUP_ADVICE =
   "number of nodes";
 
 /**
- * Hidden options for compatibility with Maelstrom (its core.clj and Jepsen's cli.clj) and earlier
- * eddy releases. As in Maelstrom, the SSH options are ignored. The others warn or are rejected.
+ * Hidden options for compatibility with Maelstrom (see its core.clj and Jepsen's cli.clj) and with
+ * earlier eddy releases. The SSH options are ignored, as they are in Maelstrom. The `--hiccup-*`
+ * options only print a warning, and the remaining options are rejected with an explanation.
  */
 const COMPATIBILITY: readonly Option<Draft>[] = [
   ...[
@@ -347,7 +361,7 @@ const COMPATIBILITY: readonly Option<Draft>[] = [
     "--ssh-private-key FILE",
     "--strict-host-key-checking",
     "--no-ssh",
-    // These may include a password, so keep them out of the repeat command.
+    // The SSH options may include a password, so they are left out of the printed repeat command.
   ].map((heading) => defineOption<Draft>(heading, "", { omitFromRepeat: true })),
   ...["--hiccup-interval S", "--hiccup-length MS", "--hiccup-targets LIST"].map((heading) =>
     defineOption<Draft>(heading, "", {

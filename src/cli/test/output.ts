@@ -26,12 +26,12 @@ export function printIncidents({ out }: TestInstance, { violations, warnings }: 
   }
 }
 
-/** For a run without a verdict: prints the parts of the nodes' logs that may explain why it stopped. */
+/** Prints the parts of the nodes' logs that may explain why a run stopped without a verdict. */
 export function printLogs(out: Stream, path: string, { violations, exceptions }: Outcome): void {
   const logDir = join(path, "node-logs");
   const shown = new Set<string>();
   for (const { kind, node } of violations) {
-    // The messages for these kinds already include the log.
+    // The messages for these kinds of violation already quote the node's log.
     if (kind === "early-exit" || kind === "no-start" || node === undefined) continue;
     const log = describeLog(join(logDir, `${node}.log`));
     if (log !== "") out.print(`${log}\n`);
@@ -95,11 +95,14 @@ export function printFooter(
   if (results && isForScripts) out.print(results.line);
 }
 
-/** A user's node that passes a challenge once may still have a rare bug. */
+/**
+ * Suggests `eddy fuzz` after a user's node passes a challenge, since one test can miss rare bugs.
+ */
 function suggestFuzzing(command: TestCommand, out: Stream): void {
   const { challenge, bin, shellCommand, isVirtual, nodeArgs } = command;
   if (challenge === undefined || (bin ?? shellCommand) === undefined) return;
-  // Omit the other options: `eddy fuzz` varies only those that are not on its command line.
+  // Leave out the test's other options, because `eddy fuzz` does not vary a setting that is given
+  // on its command line.
   const args = ["fuzz", "--challenge", challenge];
   if (isVirtual) args.push("--virtual");
   if (bin !== undefined) args.push("--bin", bin);

@@ -1,7 +1,8 @@
 /**
- * Loads a user's program for virtual time: a TypeScript or JavaScript file that either exports
- * `makeNode(host)` or starts a node itself. Its `eddy` imports resolve to the running copy, so
- * nothing has to be installed from npm.
+ * Loads a user's program so that it can run inside eddy's process, in virtual time. The program is
+ * a TypeScript or JavaScript file that either exports `makeNode(host)` or starts a node itself. Its
+ * imports of `eddy` resolve to the library inside this executable, so nothing has to be installed
+ * from npm.
  */
 
 import { drainMicrotasks } from "bun:jsc";
@@ -34,14 +35,18 @@ const PROGRAM_TEMPLATE = `A program built on eddy's library must export a makeNo
     if (import.meta.main) await new StdioHost().run(makeNode);
 To run any other script as a process, name its interpreter: --command 'node FILE'`;
 
-/** True for a script that appears to use eddy's library. Any other might block on stdin if imported. */
+/**
+ * Returns true if the file is a script that appears to use eddy's library. Other scripts are not
+ * safe to import, because they might block while reading stdin.
+ */
 export function isLibraryProgram(path: string): boolean {
   if (!SCRIPT_EXTENSION.test(path) || !statSync(path, { throwIfNoEntry: false })?.isFile()) {
     return false;
   }
   const source = readFileSync(path, "utf8");
   if (source.includes("StdioHost")) return true;
-  // A standalone script may have its own function called makeNode.
+  // A standalone script may have its own function called makeNode, so also require an export or an
+  // import of eddy.
   return source.includes("makeNode") && /\bexports?\b|["']eddy["']/u.test(source);
 }
 
@@ -64,7 +69,8 @@ export async function loadProgram(path: string): Promise<(host: ProgramHost) => 
     leaveProcess();
   }
   if (hasStarted) return start;
-  // The program either fails to load or uses top-level await. A dynamic import shows which.
+  // No node has started. Either the program failed to load, or it uses top-level await, which
+  // `require` does not support. A dynamic import reports the error or completes the load.
   const program = await loadShared(path);
   if (typeof program.makeNode !== "function") throw cannotStart(`${path} does not export makeNode`);
   printErr(`eddy test: ${path} uses top-level await, so all nodes share its module-level state`);
@@ -96,13 +102,17 @@ function startProgram(host: ProgramHost, path: string, load: () => ProgramModule
   return process;
 }
 
-/** The query string that marks a process's main module. */
+/**
+ * Each node loads the main module as `PATH?mainN`, where N counts the loads. The query string makes
+ * Bun load a fresh copy, and identifies that copy in stack traces.
+ */
 const MAIN_QUERY = "main";
 
 let loadCount = 0;
+/** The paths of the modules that the program has loaded. They are evicted before each new load. */
 const loaded = new Set<string>();
 
-/** The node for which each copy of the main module was loaded, by the number in its query string. */
+/** Maps the N in `PATH?mainN` to the name of the node that loaded that copy of the main module. */
 const nodeByLoad = new Map<number, string | undefined>();
 
 /** Returns the node whose copy of the main module appears in a stack trace. */
@@ -113,8 +123,8 @@ export function findNodeByStack(stack: string): string | undefined {
 
 /**
  * Loads a fresh copy of the program's modules, so that nodes share no state and a killed node loses
- * its memory. `require` throws if the main module awaits `StdioHost.run`, but the node has started
- * by then.
+ * its memory. Errors are ignored here, because `require` throws if the main module awaits
+ * `StdioHost.run`, even though the node has started by then. `loadShared` reports real errors.
  */
 function loadIsolated(path: string): ProgramModule {
   for (const module of loaded) delete require.cache[module];
@@ -129,6 +139,7 @@ function loadIsolated(path: string): ProgramModule {
   }
 }
 
+/** Imports a single copy of the program for all nodes to share. Rejects if it cannot be loaded. */
 async function loadShared(path: string): Promise<ProgramModule> {
   // oxlint-disable-next-line typescript/unbound-method
   const { exit } = process;

@@ -1,11 +1,17 @@
-/** The interface shared by the real-time, traced and in-process runners. */
+/**
+ * The interface shared by the three ways to run a test's nodes: as processes in real time, as
+ * traced processes in virtual time, and inside eddy's own process in virtual time.
+ */
 
 import { type Outcome, type RunObserver, type TestOptions } from "../../tester/tester.ts";
 import { type LogListener } from "../../tester/system.ts";
 
 export interface Runner {
   run(test: TestOptions, context: RunContext): Promise<Outcome>;
-  /** Set if node code runs in this process. Otherwise an uncaught error is a bug in the harness. */
+  /**
+   * Handles uncaught errors. Only a runner that runs a user's code in this process defines it. With
+   * any other runner, an uncaught error is a bug in the harness.
+   */
   readonly onUncaught?: (error: unknown) => void;
 }
 
@@ -16,6 +22,9 @@ export interface RunContext {
   readonly onLog?: LogListener | undefined;
   readonly observer: RunObserver;
   readonly signal: AbortSignal;
-  /** For parallel workers: the core to which a traced run pins itself, modulo the number of cores. */
+  /**
+   * The CPU core to which a traced run pins itself, modulo the number of cores. Parallel workers
+   * each pass a different index.
+   */
   readonly coreIndex?: number | undefined;
 }

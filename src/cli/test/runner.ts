@@ -1,4 +1,8 @@
-/** Chooses how a test's nodes run: in real time, traced in virtual time, or in this process. */
+/**
+ * Chooses how a test's nodes run. In real time they are ordinary processes. In virtual time they
+ * run inside eddy's own process if possible, and otherwise as processes whose system calls eddy
+ * traces.
+ */
 
 import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
@@ -30,10 +34,10 @@ export async function makeRunner(command: TestCommand): Promise<Runner> {
   return bin === undefined ? builtInRunner(command) : programRunner(resolve(bin), command.nodeArgs);
 }
 
-/** True if `--virtual` has to trace the node's processes, because it cannot run it in this process. */
+/** True if the node cannot run inside this process, so `--virtual` has to trace it as a process. */
 export function needsTracing({ bin, shellCommand, isDurable }: TestCommand): boolean {
   if (bin === undefined) return shellCommand !== undefined;
-  // In this process, a user's program has no disk.
+  // `--durable` needs tracing, because a user's program gets no simulated disk inside this process.
   return isDurable || !isLibraryProgram(resolve(bin));
 }
 
@@ -56,7 +60,10 @@ function suggestExample(workload: string, file: string): string {
   return `This bundled example passes:\n    ${formatCommandLine(args)}`;
 }
 
-/** The path is relative if it is below the working directory. `make install` copies no examples. */
+/**
+ * Returns the path of an example node, as a relative path if it is below the working directory.
+ * Returns undefined if the examples are not installed, as is the case after `make install`.
+ */
 function findExample(file: string): string | undefined {
   const home = dirname(Bun.isStandaloneExecutable ? process.execPath : Bun.main);
   const directories = [...EXAMPLE_DIRECTORIES.map((path) => join(home, path)), "src/examples"];

@@ -1,6 +1,7 @@
 /**
- * Replaces the runtime's globals for programs that run inside this process. A call either behaves as
- * it would in the node's own process, or produces a warning that names it.
+ * Replaces the runtime's globals for a user's nodes that run inside eddy's process, in virtual
+ * time. Each such node has a ProgramProcess, which emulates its own OS process. A replaced function
+ * either behaves as it would in a real process, or produces a warning that names the function.
  */
 
 import { Console } from "node:console";
@@ -16,6 +17,7 @@ export function replaceGlobals(): void {
   isReplaced = true;
   replaceTimers();
   replaceClocks();
+  // Combine two random 32-bit integers into a fraction with 53 random bits.
   intercept(Math, "random", ({ random }) => (random() * 2 ** 21 + (random() >>> 11)) / 2 ** 53);
   replaceConsole();
   replaceStreams();
@@ -39,12 +41,12 @@ const OTHER_METHODS = [
   "timeEnd",
 ] as const;
 
-/** A console for each process, since it holds counters, timers and indentation. */
+/** Each process has its own console, because a console holds counters, timers and indentation. */
 const consoles = new WeakMap<ProgramProcess, Console>();
 
 function replaceConsole(): void {
-  // A program also runs outside any process: at a top-level await, or after real IO. Its output must
-  // not end up in eddy's stdout then either.
+  // A program's code can also run while no ProgramProcess is current, for example after a top-level
+  // await or after real IO. That output goes to stderr, so that it does not mix with eddy's stdout.
   const fallback = new Console(process.stderr);
   for (const name of [...STDOUT_METHODS, ...OTHER_METHODS]) {
     const usesStdout = STDOUT_METHODS.some((method) => method === name);
@@ -76,7 +78,7 @@ function replaceStreams(): void {
   }
 }
 
-/** Takes the arguments of `Writable.write`. */
+/** A replacement for `Writable.write` that sends the text to the node's log. */
 function writeToLog(process: ProgramProcess, ...[chunk, ...rest]: unknown[]): boolean {
   const text = chunk instanceof Uint8Array ? new TextDecoder().decode(chunk) : String(chunk);
   process.log("info", text.replace(/\n$/u, ""));
@@ -93,7 +95,7 @@ function warnAboutStdout(process: ProgramProcess, call: string): void {
   );
 }
 
-/** Signals with which StdioHost exits cleanly. */
+/** The signals on which a real StdioHost exits with code 0. */
 const GRACEFUL_SIGNALS: ReadonlySet<unknown> = new Set(["SIGTERM", "SIGINT"]);
 
 function replaceLifecycle(): void {
@@ -110,7 +112,8 @@ function replaceLifecycle(): void {
     else if (signal !== 0) process.exit(null, `signal ${Number(signal)}`);
     return true;
   });
-  // Discard listeners, which would fire on eddy's own events. The nemesis sends no catchable signals.
+  // Discard a node's listeners on `process`, because they would fire on eddy's own events. The node
+  // misses no signals as a result, since the nemesis sends only signals that cannot be caught.
   for (const name of ["on", "once", "addListener", "prependListener"]) {
     intercept(process, name, (process, event: unknown) => {
       if (event === "uncaughtException" || event === "unhandledRejection") {
@@ -121,7 +124,10 @@ function replaceLifecycle(): void {
   }
 }
 
-/** Warns about calls that take real time, while the virtual clock stands still or races ahead. */
+/**
+ * Warns when a node makes a call that takes real time. The virtual clock does not wait for such a
+ * call, so the call can appear to take no time at all or far too long.
+ */
 function warnAboutRealTime(): void {
   intercept(Bun, "sleepSync", (process) => {
     warnUnsupported(process, "Bun.sleepSync", "it returns at once");

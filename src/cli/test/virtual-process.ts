@@ -1,6 +1,7 @@
 /**
- * Emulates a node's process in virtual time, for programs that were written to run on stdin and
- * stdout. It stands in for StdioHost, and backs the globals that virtual-globals.ts replaces.
+ * Emulates a node's OS process in virtual time, for programs that were written to run on stdin and
+ * stdout. A ProgramProcess takes the place of the program's StdioHost. It also provides the clock,
+ * timers and log behind the globals that virtual-globals.ts replaces.
  */
 
 import { formatThrown } from "../../node/errors.ts";
@@ -8,10 +9,10 @@ import { type AppendRecord, type Host, type LogLevel, type NodeProgram } from ".
 import { type Timer, Timers } from "../../node/timers.ts";
 import { type ProcessControl, type ProgramWarningKind } from "../../tester/tester.ts";
 
-/** Captured before virtual-timers.ts replaces the global. */
+/** The real `setImmediate`, saved before virtual-timers.ts replaces the global one. */
 const realSetImmediate = setImmediate;
 
-/** The process whose code is executing, including the promise callbacks that it has queued. */
+/** The process whose code is executing. It stays set while that code's promise callbacks run. */
 let running: ProgramProcess | undefined;
 let isResetPending = false;
 
@@ -19,7 +20,10 @@ export function currentProcess(): ProgramProcess | undefined {
   return running;
 }
 
-/** Call once a node's microtasks have drained, so that the harness sees the real globals again. */
+/**
+ * Clears the current process, so that the harness sees the real globals again. Call it once the
+ * node's microtasks have drained.
+ */
 export function leaveProcess(): void {
   running = undefined;
 }
@@ -44,12 +48,18 @@ export class ProcessExit extends Error {
   override readonly name = "ProcessExit";
 }
 
-/** Exits and warnings go unreported on a host without `process`, such as a MemoryHost. */
+/**
+ * A host that can also report a program's exit and its warnings, through `process`. On a host that
+ * lacks `process`, such as a MemoryHost, they go unreported.
+ */
 export interface ProgramHost extends Host {
   readonly process?: ProcessControl;
 }
 
-/** Each clock read takes this long, so that busy-waits end and successive timestamps differ. */
+/**
+ * Each read of the clock returns a time at least this much later than the previous read. This makes
+ * busy-wait loops terminate and successive timestamps differ.
+ */
 const CLOCK_READ_MS = 0.001;
 
 export class ProgramProcess implements Host, NodeProgram {
@@ -81,7 +91,7 @@ export class ProgramProcess implements Host, NodeProgram {
     return this.#host.isBacklog === true;
   }
 
-  // Host's methods are bound, because programs may destructure or spread their host.
+  // The Host methods are arrow functions, because a program may destructure or spread its host.
   readonly now = (): number => this.#host.now();
 
   readonly random = (): number => this.#host.random();
@@ -106,7 +116,7 @@ export class ProgramProcess implements Host, NodeProgram {
     this.#scheduleWake();
   };
 
-  /** Mirrors `StdioHost.run`. It never resolves, because a program does not observe its own exit. */
+  /** Mirrors `StdioHost.run`. The promise never resolves, as the real one ends by exiting. */
   run(source: NodeProgram | ((host: Host) => NodeProgram)): Promise<never> {
     this.#program = typeof source === "function" ? source(this) : source;
     return new Promise(() => {});
@@ -153,7 +163,7 @@ export class ProgramProcess implements Host, NodeProgram {
     this.log("error", formatThrown(error));
   }
 
-  /** `periodMs` is 0 for a one-shot timer. */
+  /** Starts a timer that repeats every `periodMs`, or fires only once if `periodMs` is 0. */
   setTimer(delayMs: number, periodMs: number, callback: () => unknown): Timer {
     const timer = this.#timers.set(this.now() + delayMs, periodMs, () => {
       const result = callback();

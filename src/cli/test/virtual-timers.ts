@@ -5,10 +5,15 @@ import { type Timer } from "../../node/timers.ts";
 import { intercept } from "./intercept.ts";
 import { currentProcess, type ProgramProcess } from "./virtual-process.ts";
 
-/** Longer delays overflow, and the runtime treats them as 1 ms. */
+/**
+ * The longest delay that a timer supports. Like the runtime, eddy treats a longer delay as 1 ms.
+ */
 const MAX_DELAY_MS = 2 ** 31 - 1;
 
-/** Not zero, so that time passes for a program that polls with `setImmediate`. */
+/**
+ * The virtual delay of `setImmediate`. It is not zero, so that time still passes for a program that
+ * polls with `setImmediate`.
+ */
 const IMMEDIATE_MS = 0.1;
 
 /** The date at which every test starts. It is fixed so that runs are reproducible. */
@@ -16,7 +21,10 @@ const EPOCH_MS = Date.UTC(2025, 0, 1);
 
 type Callback = (...args: unknown[]) => unknown;
 
-/** The timers that the program has converted to a numeric ID, which `clearTimeout` also accepts. */
+/**
+ * For each process, the timers that its program has converted to numbers. They are kept by numeric
+ * ID, because `clearTimeout` accepts the ID in place of the timer object.
+ */
 const timersById = new WeakMap<ProgramProcess, Map<number, VirtualTimeout>>();
 
 /** Mirrors the runtime's `Timeout` and `Immediate` objects. */
