@@ -7,20 +7,25 @@
 import { zipSync, type ZippableFile } from "fflate";
 
 export interface ArchiveFile {
-  /** Slash-separated, shorter than 100 bytes, and without "..". */
+  /**
+   * The path in the archive. It must use slashes, be shorter than 100 bytes and contain no "..".
+   */
   readonly path: string;
   readonly bytes: Uint8Array;
   readonly isExecutable?: boolean;
 }
 
-/** 1 January 2000. Zip stores local time, hence no time zone. */
+/**
+ * Every entry is dated 1 January 2000. The zip timestamp has no time zone, because the zip format
+ * stores local time.
+ */
 const MTIME_SECONDS = 946_684_800;
 const ZIP_MTIME = "2000-01-01T00:00:00";
 
 /** The zip host system ID that makes extractors honour Unix file modes. */
 const UNIX = 3;
 
-/** Compresses as well as zlib level 9 in a third of the time. */
+/** libdeflate at level 6 compresses as well as zlib at level 9, in a third of the time. */
 const COMPRESSION = { library: "libdeflate", level: 6 } as const;
 
 const BLOCK_BYTES = 512;
@@ -41,17 +46,17 @@ function tarHeader({ path, bytes, isExecutable = false }: ArchiveFile): Uint8Arr
     throw new Error(`Path is too long for a tar header: ${path}`);
   }
   const header = Buffer.alloc(BLOCK_BYTES);
-  header.write(path, 0);
-  header.write(isExecutable ? "0000755\0" : "0000644\0", 100);
-  header.write("0000000\0", 108);
-  header.write("0000000\0", 116);
-  header.write(`${octal(bytes.length, 11)}\0`, 124);
-  header.write(`${octal(MTIME_SECONDS, 11)}\0`, 136);
+  header.write(path, 0); // name
+  header.write(isExecutable ? "0000755\0" : "0000644\0", 100); // mode
+  header.write("0000000\0", 108); // uid
+  header.write("0000000\0", 116); // gid
+  header.write(`${octal(bytes.length, 11)}\0`, 124); // size
+  header.write(`${octal(MTIME_SECONDS, 11)}\0`, 136); // mtime
   // The checksum is computed with its own field filled with spaces.
   header.write("        ", 148);
-  header.write("0", 156);
-  header.write("ustar", 257);
-  header.write("00", 263);
+  header.write("0", 156); // type: regular file
+  header.write("ustar", 257); // magic
+  header.write("00", 263); // version
   const checksum = header.reduce((total, byte) => total + byte, 0);
   header.write(`${octal(checksum, 6)}\0 `, 148);
   return header;
@@ -62,6 +67,7 @@ function octal(value: number, digits: number): string {
 }
 
 export function zip(files: readonly ArchiveFile[]): Uint8Array {
+  // The upper 16 bits of `attrs` hold the Unix mode, in which 0o100000 marks a regular file.
   const entries = files.map(({ path, bytes, isExecutable = false }): [string, ZippableFile] => [
     path,
     [bytes, { os: UNIX, attrs: (0o100000 | (isExecutable ? 0o755 : 0o644)) << 16 }],

@@ -1,7 +1,7 @@
 /**
- * Cross-compiles eddy for each release platform, using the Bun runtimes published on npm. One x64
- * build covers all CPUs: Bun requires SSE4.2 and detects newer extensions at run time, and its
- * `-baseline` package is the same binary.
+ * Cross-compiles eddy for each release platform, using the Bun runtimes published on npm. There is
+ * no separate x64 build for older CPUs. Bun requires only SSE4.2 and detects newer extensions at
+ * run time, and its `-baseline` package contains the same binary as the regular one.
  */
 
 import { cpSync, mkdirSync } from "node:fs";

@@ -1,6 +1,7 @@
 /**
- * `make dist`: builds an archive per platform, their checksums, and the npm packages. The output is
- * reproducible from the sources and the commit. CI smoke-tests the archives on their own platforms.
+ * `make dist`: builds an archive for each platform, a file of checksums, and the npm packages. The
+ * build is reproducible, so the same sources at the same commit give identical files. CI then
+ * smoke-tests the archives on the platforms that they were built for.
  *
  *     bun src/release/dist.ts DIR
  */

@@ -1,6 +1,7 @@
 #!/bin/sh
-# The eddy command for a package installed from git. It builds the executable on first use, because Bun
-# does not run install scripts for git dependencies, and under npm they break with --global.
+# The eddy command for a package installed from git. It builds the executable on first use. An
+# install script cannot do that job, because Bun does not run install scripts for git dependencies,
+# and under npm such scripts fail when the package is installed with --global.
 package=$(realpath "$(dirname "$(realpath "$0")")/../..")
 build() (
 	set -e

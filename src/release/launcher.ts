@@ -1,7 +1,8 @@
 #!/usr/bin/env node
 /**
- * The npm package's `eddy` command, which runs under Node.js. It launches the platform package's
- * executable with the same arguments and stdio, replacing itself through execve if it can.
+ * The npm package's `eddy` command, which runs under Node.js. The real executable is in a separate
+ * package for each platform, and this script launches it with the same arguments and stdio. Where
+ * execve is available, the executable replaces this process. Otherwise it runs as a child.
  */
 
 import { spawn } from "node:child_process";
@@ -17,7 +18,9 @@ function platformPackageName(): string {
   return `eddy-${os}-${arch}${platform === "linux" && isMusl() ? "-musl" : ""}`;
 }
 
-/** Node.js reports its glibc version but nothing about musl, so infer musl from the absence. */
+/**
+ * Node.js has no way to detect musl, so assume musl if its diagnostic report has no glibc version.
+ */
 function isMusl(): boolean {
   const report: unknown = process.report.getReport();
   return !JSON.stringify(report).includes('"glibcVersionRuntime"');
@@ -37,14 +40,16 @@ function executablePath(): string {
 }
 
 /**
- * Forwards signals to the child and exits as it does. Ctrl+C reaches the child directly as well, and
- * the child ignores the forwarded copy (see `abortOnSignal`).
+ * Runs the executable as a child process, forwards signals to it, and exits with the same status.
+ * The terminal also sends Ctrl+C directly to the child, which ignores the forwarded duplicate (see
+ * `abortOnSignal` in src/cli/exit.ts).
  */
 function runAsChild(path: string, args: readonly string[]): void {
   const child = spawn(path, args, { stdio: "inherit" });
   for (const signal of SIGNALS) {
     process.on(signal, () => {
-      // On Windows, `kill` would terminate the child, which shares the console's events anyway.
+      // Do not forward on Windows, where `kill` would terminate the child at once. The child gets
+      // Ctrl+C from the console anyway.
       if (process.platform !== "win32") child.kill(signal);
     });
   }
@@ -54,7 +59,7 @@ function runAsChild(path: string, args: readonly string[]): void {
   });
   child.on("exit", (code, signal) => {
     if (signal === "SIGINT") {
-      // A shell aborts a loop only if its child died of the signal.
+      // Re-raise SIGINT, because a shell aborts a loop only if its child died of the signal.
       process.removeAllListeners(signal);
       process.kill(process.pid, signal);
     }

@@ -1,7 +1,8 @@
 /**
- * Builds the npm packages: `eddy`, with the library, its type declarations and the launcher, plus
- * one package per platform with the executable. `eddy` does not depend on the platform packages,
- * because they are unpublished and anyone could claim their names in the registry.
+ * Builds the npm packages. The `eddy` package contains the library, its type declarations and the
+ * launcher script. Each platform has a further package that contains the executable. `eddy` does
+ * not list those packages as dependencies, because they are not published, so anyone could claim
+ * their names in the registry.
  */
 
 import { isolatedDeclarationSync } from "oxc-transform";
@@ -69,8 +70,8 @@ export async function mainPackage(documents: Documents): Promise<Package> {
 }
 
 /**
- * The library as node_modules/eddy, for release archives. Without it, running an example would make
- * Bun auto-install whichever package is called `eddy` in the registry.
+ * Returns the library's files under node_modules/eddy, for the release archives. Without this copy,
+ * running an example would make Bun download whichever package is called `eddy` in the registry.
  */
 export async function vendoredLibrary(): Promise<readonly ArchiveFile[]> {
   const manifest = { name: NAME, version: VERSION, type: "module", exports: EXPORTS };
@@ -94,7 +95,10 @@ export function examples(): readonly ArchiveFile[] {
     });
 }
 
-/** Replaces the links to pages outside the examples, which are not shipped, with their paths. */
+/**
+ * Reads a Markdown file and replaces each link that leaves the examples directory with the target's
+ * path in eddy's source. The links would be broken, because their targets are not shipped.
+ */
 function unlinkSourcePages(path: string): Buffer {
   const text = readFileSync(path, "utf8");
   const link = /\[([^\]]+)\]\(\.\.\/([^)#]+)[^)]*\)/gu;
@@ -149,7 +153,9 @@ async function bundleLibrary(): Promise<readonly ArchiveFile[]> {
   );
 }
 
-/** Build artifacts have no `bytes()` method at run time, despite their type. */
+/**
+ * Reads a build artifact. Its type declares a `bytes()` method, but that is missing at run time.
+ */
 async function readBytes(output: Blob): Promise<Uint8Array> {
   return new Uint8Array(await output.arrayBuffer());
 }

@@ -1,6 +1,6 @@
 /**
- * The README of each archive and npm package. The repository's own README does not fit there: it
- * describes a build from source and links to files that are not shipped.
+ * Generates the README of each archive and npm package. The repository's own README is unsuitable,
+ * because it describes a build from source and links to files that are not shipped.
  */
 
 import packageJson from "../../package.json";
@@ -11,7 +11,7 @@ const { description, version } = packageJson;
 
 const GATEKEEPER = `## If macOS refuses to run it
 
-eddy is not notarized, so Gatekeeper blocks it if you downloaded the archive with a browser. To lift the quarantine, run
+eddy is not notarised, so Gatekeeper blocks it if you downloaded the archive with a browser. To lift the quarantine, run
 this in the unpacked directory:
 
     xattr -d com.apple.quarantine eddy
@@ -34,7 +34,7 @@ on your PATH.\n`,
   ]);
 }
 
-/** For the main package and the platform packages alike, since they are installed together. */
+/** The main package and the platform packages share this README, as they are installed together. */
 export function npmReadme(): ArchiveFile {
   const eddy = "npx eddy";
   return readme([
