@@ -102,7 +102,7 @@ describe("eddy check", () => {
     expect(await headlineFor(":unknown")).toBe(`${headline} ${disagreement}`);
   });
 
-  test("reports a crashed Maelstrom test instead of checking it", async () => {
+  test("reports that a Maelstrom test crashed, instead of checking its history", async () => {
     const path = `${directory}/crashed`;
     mkdirSync(path);
     copyFileSync(writeHistory("unread", ""), `${path}/history.edn`);
@@ -158,7 +158,7 @@ clojure.lang.ExceptionInfo: ${message}
       return `${store}/latest`;
     }
 
-    test("reports a run stopped by a protocol violation instead of checking it", async () => {
+    test("reports the protocol violation that stopped the run, instead of a verdict", async () => {
       const path = await runFailingTest("stopped", "echo hello");
       for (const file of [path, `${path}/history.edn`]) {
         const { exitCode, output, errors } = await run("check", file);
@@ -181,7 +181,7 @@ clojure.lang.ExceptionInfo: ${message}
       });
     });
 
-    test("exits with 3 if a node exited, as the test did", async () => {
+    test("exits with 3, like the original test, if a node exited early", async () => {
       const reply = '{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}';
       const node = `read -r line; echo '${reply}'; sleep 0.3`;
       // With no operations, no client waits for a reply from the dead node.

@@ -8,7 +8,10 @@ const CLI = `${import.meta.dir}/../../src/cli`;
 
 const directory = sharedDirectory();
 
-/** Runs a shell script with $0 set to the temporary directory, then eddy test. Returns stderr. */
+/**
+ * Runs a shell script and then `eddy test` in the same shell, and returns stderr. In the script, $0
+ * is the temporary directory. `shell` is an optional command that wraps the shell, such as unshare.
+ */
 function failureAfter(script: string, ...shell: readonly string[]): string {
   const line = `${script} && exec "$1" test --node-count 50 --time-limit 1 --store "$0" --bin "$0/node"`;
   const { stderr } = Bun.spawnSync([...shell, "sh", "-c", line, directory, executable()]);

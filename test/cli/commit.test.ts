@@ -25,7 +25,7 @@ test("returns the ten-digit hash, with -dirty if a file has changed", () => {
   expect(currentCommit(directory)).toBe(`${hash}-dirty`);
 });
 
-test("returns undefined outside a repository, in an empty one, and in a subdirectory", () => {
+test("returns undefined outside a repository, before the first commit, and in a subdirectory", () => {
   expect(currentCommit(directory)).toBeUndefined();
   git("init", "--quiet");
   expect(currentCommit(directory)).toBeUndefined();

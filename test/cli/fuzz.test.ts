@@ -38,7 +38,7 @@ test("reports slow convergence only after the search has found nothing worse", a
   expect(fuzz["run-count"]).toBe(4);
 });
 
-test("says what it varied if there is no finding, and stores nothing", async () => {
+test("if it finds no failure, lists the settings that it varied and stores nothing", async () => {
   const { exitCode, text, finding, fuzz } = await fuzzCounter("none", 8);
   expect(exitCode).toBe(0);
   expect(finding).toBeNull();
@@ -50,8 +50,9 @@ test("says what it varied if there is no finding, and stores nothing", async () 
   expect(readdirSync(directory)).toEqual([]);
 });
 
-test("a program that cannot run in virtual time falls back, with one line that says why", async () => {
-  // It mentions StdioHost, so it passes for a program built on the library.
+test("falls back to real time and says why if a program cannot run in virtual time", async () => {
+  // This shell script mentions StdioHost, so eddy mistakes it for a program built on the library
+  // and fails to import it.
   const script = join(directory, "node.js");
   await Bun.write(script, `#!/bin/sh\n# StdioHost\nexec '${executable()}'\n`);
   Bun.spawnSync(["chmod", "+x", script]);
@@ -80,7 +81,7 @@ test("Ctrl+C prints the result so far, and leaves no process or temporary file",
   expect(pids.filter(isAlive)).toEqual([]);
 });
 
-test("a crash exits with 3, and is reported even if it cannot be stored", async () => {
+test("exits with 3 if a node crashes, and reports the crash even if it cannot be stored", async () => {
   const file = join(directory, "file");
   await Bun.write(file, "");
   const args = ["--challenge", "1", "--command", "exit 7;", "--real-time", "--test-count", "1"];

@@ -37,7 +37,7 @@ describe.skipIf(process.platform !== "linux")("--open", () => {
     expect(stderr).toMatch(/Cannot open .*\/report\.html: xdg-open is not installed\n/u);
   });
 
-  test("behaves the same way for eddy report", async () => {
+  test("without xdg-open, eddy report also prints a warning and succeeds", async () => {
     const target = join(directory, "page.html");
     const { exitCode, stderr } = await runEddy("", ["report", "--open", "-o", target, RECORDED], {
       env: { PATH: directory },
@@ -82,7 +82,7 @@ test("warns about a damaged journal and shows the readable part", async () => {
   }
 });
 
-test("names a value's diagram after the value, sanitised and independent of JSON escapes", async () => {
+test("--value puts the value in the file name, decoding escapes and replacing unsafe characters", async () => {
   const scenario = ["a/b", "é", "日本"].map((text) => `0s broadcast "${text}" at n1`).join("; ");
   const steps = ["--rate", "0", "--scenario", scenario];
   await runCommand("test", "--virtual", "--time-limit", "1", ...steps, "--store", directory);

@@ -58,7 +58,7 @@ test("suggests a larger time budget if the search runs out of time", async () =>
 });
 
 describe("nothing to shrink", () => {
-  test("a valid run", async () => {
+  test("exits with 0 for a valid run", async () => {
     const store = `${directory}/valid`;
     await runEddy("", ["test", "--virtual", ...LOAD, "--store", store]);
     const { exitCode, stdout } = await runEddy("", ["shrink", store]);
@@ -66,7 +66,7 @@ describe("nothing to shrink", () => {
     expect(stdout).toStartWith("Nothing to shrink: ");
   });
 
-  test("a run with no recorded command line", async () => {
+  test("rejects a run that has no recorded command line", async () => {
     const recorded = join(import.meta.dir, "../recorded/grid-5");
     const { exitCode, stderr } = await runEddy("", ["shrink", recorded]);
     expect(exitCode).toBe(64);

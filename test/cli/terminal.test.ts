@@ -9,7 +9,10 @@ import { until } from "../support/waiting.ts";
 
 const directory = sharedDirectory();
 
-/** Terminal output can arrive after the process exits, so the shell prints this marker last. */
+/**
+ * The shell prints this marker after eddy exits. The tests wait for it, because terminal output can
+ * still arrive after the process has exited.
+ */
 const END = "<end>";
 
 /** Runs eddy in a pseudo-terminal whose only input is Ctrl+D, and returns the output. */
@@ -111,7 +114,7 @@ describe("on a terminal", () => {
     expect(output).not.toContain("\u001b[2J");
   });
 
-  test("leaves a node's escaped colour code escaped", async () => {
+  test("does not turn the text \\u001b in a node's log into a colour code", async () => {
     const script = ["--log-stderr", "--command", "printf '%s\\n' '\\u001b[31mred' >&2; exit 1"];
     expect(await runInTerminal([...REAL, ...script])).toContain("n0\t\\u001b[31mred");
   });

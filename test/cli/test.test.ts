@@ -253,7 +253,7 @@ describe("a test in real time", () => {
       '100ms cut n1 from rest; 0.2s heal; 200ms kill n3; 0.3s broadcast "it\'s" at n2; ' +
       "500ms restart n3; 700ms pause n2; 800ms resume n2; 800ms kill n3";
     writeFileSync(`${directory}/steps.txt`, steps.replaceAll("; ", "\n"));
-    // Use rate 0, because other operations would block waiting for n3.
+    // Use rate 0, because generated operations would block while waiting for n3 to restart.
     const load = ["--bin", bin, "--node-count", "4", "--rate", "0", "--time-limit", "1"];
     const args = [
       ...load,
@@ -269,7 +269,8 @@ describe("a test in real time", () => {
     const faults = entries
       .filter(({ process }) => process === "nemesis")
       .map(({ timeNs, f, value }) => ({ timeMs: timeNs / 1e6, text: `${f} ${writeEdn(value)}` }));
-    // On a busy machine, n3 may finish restarting only after later steps.
+    // Check n3's restarts separately from the order of the other events. On a busy machine, a
+    // restart may complete only after later steps have run.
     const started = 'start {"n3" :started}';
     expect(faults.filter(({ text }) => text === started)).toHaveLength(2);
     expect(faults.map(({ text }) => text).filter((text) => text !== started)).toEqual([
@@ -335,7 +336,7 @@ describe("no node outlives the harness", () => {
     ["SIGINT", 130],
     ["SIGTERM", 143],
     ["SIGHUP", 129],
-  ] as const)("when it receives %s", async (signal, code) => {
+  ] as const)("when the harness receives %s", async (signal, code) => {
     const run = await startUnresponsive();
     run.process.kill(signal);
     const { exitCode, output } = await run.ended;
@@ -348,7 +349,7 @@ describe("no node outlives the harness", () => {
   });
 
   test.skipIf(process.platform !== "linux")(
-    "when it ignores SIGHUP under nohup and is then terminated",
+    "when the harness ignores SIGHUP under nohup and is then terminated",
     async () => {
       const child = Bun.spawn(
         ["nohup", executable(), "test", "--bin", bin, "--store", `${directory}/store`],
@@ -369,7 +370,7 @@ describe("no node outlives the harness", () => {
     },
   );
 
-  test("when it is killed with SIGKILL, which leaves no verdict", async () => {
+  test("when the harness is killed with SIGKILL, which leaves no verdict", async () => {
     const run = await startUnresponsive();
     // Give the harness time to register the last node that it started.
     await Bun.sleep(200);
@@ -388,7 +389,7 @@ describe("no node outlives the harness", () => {
     });
   });
 
-  test("when it crashes", async () => {
+  test("when the harness crashes", async () => {
     const run = await startUnresponsive(
       `process.on("SIGUSR2", () => { throw new Error("injected bug"); });\n${SCRIPT}`,
     );

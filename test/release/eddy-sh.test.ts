@@ -1,4 +1,6 @@
-/** Tests eddy.sh, the command of a package installed from git, against a fake `make`. */
+/**
+ * Tests eddy.sh, the `eddy` command of a package installed from git. The tests use a fake `make`.
+ */
 
 import { beforeEach, expect, test } from "bun:test";
 import { chmodSync, cpSync, mkdirSync, writeFileSync } from "node:fs";
@@ -41,7 +43,7 @@ test("a failed build exits with 3, not with a verdict's exit code", () => {
 });
 
 test("suggests sudo instead of building if the package is not writable", () => {
-  // Permissions would not stop root, so put a file where the directory should be.
+  // Put a file where the dist directory should be, because permissions would not stop root.
   writeFileSync(`${directory}/package/dist`, "");
   const [exitCode, output, errors] = runScript();
   expect([exitCode, output]).toEqual([3, ""]);

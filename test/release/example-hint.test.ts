@@ -1,4 +1,7 @@
-/** For a workload that the built-in node lacks, eddy suggests an example wherever it is installed. */
+/**
+ * If the built-in node does not support a workload, eddy suggests an example node. These tests
+ * check that it finds the examples in each kind of installation.
+ */
 
 import { expect, test } from "bun:test";
 import { copyFileSync, linkSync, mkdirSync, writeFileSync } from "node:fs";
@@ -14,7 +17,7 @@ function hintAfterInstall(program: string, example?: string, cwd = "."): string 
     mkdirSync(dirname(join(directory, path)), { recursive: true });
   }
   if (example !== undefined) writeFileSync(join(directory, example), "");
-  // A symlink would be resolved to the original's directory.
+  // Use a hard link. With a symlink, eddy would look for the examples beside the original file.
   try {
     linkSync(executable(), join(directory, program));
   } catch {

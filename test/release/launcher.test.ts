@@ -1,4 +1,4 @@
-/** The npm launcher where Node.js has no `process.execve`, so that the executable runs as a child. */
+/** Tests the npm launcher on a Node.js without `process.execve`, where eddy runs as its child. */
 
 import { beforeEach, describe, expect, test } from "bun:test";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
@@ -9,7 +9,7 @@ import { until } from "../support/waiting.ts";
 const SOURCES = join(import.meta.dir, "../../src");
 const directory = emptyDirectory();
 
-/** Handles signals as eddy's commands do, and takes a moment to shut down. */
+/** A stand-in for eddy that handles signals in the same way, and takes a moment to shut down. */
 const PROGRAM = `#!${process.execPath}
 import { writeFileSync } from "node:fs";
 import { abortOnSignal, reraiseSigintOnExit } from ${JSON.stringify(`${SOURCES}/cli/exit.ts`)};
@@ -50,7 +50,8 @@ describe.skipIf(Bun.which("node") === null)("lets the executable shut down after
       detached: true,
     });
     await until(() => existsSync(`${directory}/started`));
-    // Hold the launcher back, or the OS might merge its copy of the signal with the original.
+    // Suspend the launcher until the child has handled the original signal. Otherwise the OS might
+    // merge the forwarded signal with the original, and the child would see no duplicate.
     launcher.kill("SIGSTOP");
     process.kill(isGroup ? -launcher.pid : launcher.pid, signal);
     if (isGroup) await until(() => existsSync(`${directory}/stopping`));

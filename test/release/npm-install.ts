@@ -22,7 +22,7 @@ export const OFFLINE: readonly string[] = [
 
 export async function installPackages(directory: string): Promise<void> {
   writeFileSync(join(directory, "package.json"), "{}");
-  // A wrapper script behaves like the executable and is much faster to pack.
+  // Pack a wrapper script in place of the executable. It behaves the same and packs much faster.
   const script = Buffer.from(`#!/bin/sh\nexec '${executable()}' "$@"\n`);
   const targets = HOST_TARGETS.filter(({ libc }) => libc !== "musl");
   const packages = [

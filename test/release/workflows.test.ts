@@ -43,8 +43,8 @@ test("CI smoke-tests every release target except musl", () => {
 const directory = emptyDirectory();
 
 /**
- * Runs a step's script as if triggered by a tag or by the main branch. Returns undefined on
- * failure.
+ * Runs a shell script as a workflow step would for `ref`, which is "main" or the name of a tag.
+ * Returns the script's stdout, or undefined if it fails.
  */
 function run(script: string, ref = "main"): string | undefined {
   const env = {

@@ -1,4 +1,7 @@
-/** A counter on eddy's library, so that it runs in process. Its argument selects a bug. */
+/**
+ * A counter node for the tests of `eddy fuzz`. It is built on eddy's library, so that it can run
+ * inside eddy's process. Its command-line argument selects a bug to inject.
+ */
 
 import { type Host, KV, Node } from "eddy";
 

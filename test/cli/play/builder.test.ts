@@ -18,7 +18,7 @@ wait
 test.each([
   ["exits on SIGTERM", ""],
   ["ignores SIGTERM", "trap '' TERM;"],
-])("a new build stops the previous build's compiler that %s", async (_, prefix) => {
+])("a new build stops the previous build's compiler, if the compiler %s", async (_, prefix) => {
   writeFileSync(join(directory, "build.sh"), BUILD_SCRIPT);
   const builder = new Builder(`${prefix} cd '${directory}' && sh build.sh`);
   builder.rebuild();

@@ -4,7 +4,10 @@ import { LagMonitor } from "../../../src/cli/search/speed.ts";
 beforeEach(() => jest.useFakeTimers());
 afterEach(() => jest.useRealTimers());
 
-/** Reports progress after a slow start, once per second for ten seconds. Returns true if it lagged. */
+/**
+ * Simulates a run that takes a minute to start and then reports its virtual time once per second
+ * for ten seconds. Returns true if the monitor reported that the run was lagging.
+ */
 function lags(virtualMsPerSecond: number, maxLagMs: number | undefined): boolean {
   let hasLagged = false;
   using monitor = new LagMonitor(maxLagMs, () => (hasLagged = true));

@@ -28,7 +28,7 @@ test("an exclusive run stops the others, which restart after it", async () => {
   expect(await long).toBeUndefined();
 });
 
-test("with one job, a run waits its turn, and never starts if it is aborted meanwhile", async () => {
+test("a queued run never starts if it is aborted while it waits", async () => {
   const pool = await openPool(echoTest(0), { isRealTime: true, jobs: 1 });
   const abort = new AbortController();
   let startCount = 0;

@@ -7,12 +7,12 @@ import { expectShrunk, shrinkInProcess } from "./in-process.ts";
 
 const LOAD = "--seed 3 --rate 10 --time-limit 3";
 const PARTITIONS = `${LOAD} --nemesis partition --nemesis-interval 1`;
-/** For bugs that a shorter workload may miss. */
+/** A longer workload, for bugs that the short one may miss. */
 const LONGER = `${LOAD} --time-limit 8`;
 
-const ONE = "0s broadcast 0 at n0";
-const TWO = `${ONE}; 0s broadcast 1 at n0`;
-const CUT = `0s cut n0 from n1; ${ONE}`;
+const ONE_BROADCAST = "0s broadcast 0 at n0";
+const TWO_BROADCASTS = `${ONE_BROADCAST}; 0s broadcast 1 at n0`;
+const CUT = `0s cut n0 from n1; ${ONE_BROADCAST}`;
 
 function gossip(bug?: string): NodeFactory {
   return (host) => makeGossipNode(host, bug);
@@ -46,21 +46,21 @@ describe("shrinking a buggy broadcast node", () => {
       "lost-update",
       "n0 is missing value 0",
       1,
-      TWO,
+      TWO_BROADCASTS,
       "n0 received value 0 from a client, but its final read returned [1].",
     ],
     [
       "dedup-by-msg-id",
       "n0 is missing value 1",
       1,
-      TWO,
+      TWO_BROADCASTS,
       "n0 received value 1 from a client, but its",
     ],
     [
       "ack-before-store",
       "n0 is missing value 0",
       1,
-      TWO,
+      TWO_BROADCASTS,
       "n0 received value 0 from a client, but its",
     ],
     [
@@ -70,7 +70,7 @@ describe("shrinking a buggy broadcast node", () => {
       "0s broadcast 0 at n1",
       "n1 received value 0 from a client and never forwarded it.",
     ],
-    ["falsy-zero", "n0 is missing value 0", 1, ONE, "The failure depends on the values"],
+    ["falsy-zero", "n0 is missing value 0", 1, ONE_BROADCAST, "The failure depends on the values"],
     [
       "blocking-rpc",
       "n0 did not reply to the final read",
@@ -79,14 +79,14 @@ describe("shrinking a buggy broadcast node", () => {
       "n0 sent nothing after its gossip to n1. It never replied to a client's broadcast.",
     ],
   ])("finds the minimal run for the %s bug", async (bug, text, nodeCount, scenario, cause) => {
-    // Two broadcasts rarely overlap at a low rate.
+    // A lost update needs two overlapping broadcasts, which are rare at the usual low rate.
     const args = bug === "lost-update" ? `${PARTITIONS} --rate 20 --time-limit 5` : PARTITIONS;
     const shrunk = await shrink(args, bug);
     expect(summarize(shrunk)).toEqual([text, nodeCount, scenario, expect.stringContaining(cause)]);
     expect(shrunk.trial.checked.summary.validity).not.toBe(true);
   });
 
-  test("keeps the restart after which a node has no topology", async () => {
+  test("keeps a kill and restart if the bug is that a restarted node has no topology", async () => {
     expect(summarize(await shrink(`${LONGER} --nemesis kill --nemesis-interval 2`))).toEqual([
       "n1 is missing value 0",
       2,
@@ -95,11 +95,11 @@ describe("shrinking a buggy broadcast node", () => {
     ]);
   });
 
-  test("traces a value lost in a crash to its first sender, not to a later ack", async () => {
+  test("for a value lost in a crash, names its original sender rather than a later ack", async () => {
     const args = [
       ..."--node-count 2 --rate 0 --time-limit 1 --seed 1".split(" "),
       "--scenario",
-      `${ONE}; 500ms kill n0`,
+      `${ONE_BROADCAST}; 500ms kill n0`,
     ];
     const { cause } = await shrink(args, "value-in-ack");
     expect(cause).toBe(
@@ -107,7 +107,7 @@ describe("shrinking a buggy broadcast node", () => {
     );
   });
 
-  test("needs thirteen values for a node that can store only twelve", async () => {
+  test("keeps thirteen broadcasts if the node can store only twelve values", async () => {
     const { failure, plan } = await shrink(`${LOAD} --time-limit 4`, "capacity-12");
     expect([failure.text, plan.options.nodes.length, plan.operations.length]).toEqual([
       "n0 is missing value 12",
@@ -134,7 +134,12 @@ describe("shrinking a buggy broadcast node", () => {
 
   test("reduces a protocol violation to a single broadcast", async () => {
     const shrunk = await shrink(LOAD, "logs-to-stdout");
-    expect(summarize(shrunk)).toEqual([expect.stringContaining("    0 is new"), 2, ONE, ""]);
+    expect(summarize(shrunk)).toEqual([
+      expect.stringContaining("    0 is new"),
+      2,
+      ONE_BROADCAST,
+      "",
+    ]);
   });
 
   test("reports that a node may be slow rather than incorrect", async () => {
@@ -151,7 +156,7 @@ describe("real time", () => {
   const SMALL = "--seed 3 --rate 10 --time-limit 1 --node-count 2";
   const SMALL_CUT = [...SMALL.split(" "), "--scenario", "0s cut n0 from n1"];
 
-  test("says whether a finding reproduced, and keeps a wrong result either way", async () => {
+  test("reports a wrong result whether or not it reproduces in real time, and says which", async () => {
     const buggy = gossip("lost-update");
     const args = `${SMALL} --rate 100`;
     expect(await shrinkInProcess(args, buggy, { realTimeNode: buggy })).toMatchObject({
@@ -163,7 +168,7 @@ describe("real time", () => {
     ).toMatchObject({ realTime: "not-reproduced" });
   });
 
-  test("discards a timeout that does not reproduce", async () => {
+  test("discards a timeout that does not reproduce in real time", async () => {
     const hangs = gossip("blocking-rpc");
     const result = await shrinkInProcess(SMALL_CUT, hangs, {
       realTimeNode: gossip(),
@@ -172,7 +177,7 @@ describe("real time", () => {
     expect(result).toMatchObject({ reason: "not-reproduced" });
   });
 
-  test("takes over if the failure does not occur in virtual time", async () => {
+  test("falls back to real time if the failure does not occur in virtual time", async () => {
     const lines: string[] = [];
     const shrunk = expectShrunk(
       await shrinkInProcess(SMALL_CUT, gossip(), {
@@ -185,7 +190,7 @@ describe("real time", () => {
     expect(lines).toEqual([expect.stringMatching(/^The failure does not occur in virtual time/u)]);
   });
 
-  test("does not take over, or blame the time budget, after an interrupt", async () => {
+  test("reports an interrupt as such, and does not fall back to real time after it", async () => {
     const stop = new AbortController();
     const lines: string[] = [];
     const result = await shrinkInProcess(SMALL_CUT, gossip(), {

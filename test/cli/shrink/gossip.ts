@@ -16,7 +16,7 @@ export function makeGossipNode(host: Host, bug: string | undefined): Node {
   let values: readonly unknown[] = [];
   let pending: unknown;
   const seenIds = new Set<unknown>();
-  /** Resolves when the previous message's handler has finished. */
+  /** For the blocking-rpc bug: resolves when the previous message's handler has finished. */
   let ready = Promise.resolve();
 
   function gossip(neighbour: string, body: Body): void {

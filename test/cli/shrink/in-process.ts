@@ -18,16 +18,22 @@ export async function runTrial(command: TestCommand, makeNode: NodeFactory): Pro
 }
 
 interface ShrinkSetup {
-  /** Replaces the node in real time. If set, the original run is in real time. */
+  /**
+   * The node to use for runs that the shrinker requests in real time. Those runs are simulated too.
+   * If this is not set, the shrinker is told that real time is unavailable.
+   */
   readonly realTimeNode?: NodeFactory;
-  /** Stands in for the node in the original run. */
+  /** The node for the original failing run. It defaults to `realTimeNode`, or else `makeNode`. */
   readonly originalNode?: NodeFactory;
   readonly signal?: AbortSignal;
   readonly onTrial?: (trial: Trial) => void;
   readonly onFallback?: (line: string) => void;
 }
 
-/** `args` are the options of the original test, separated by spaces unless given as a list. */
+/**
+ * Runs a test that is expected to fail, and shrinks it. `args` are the test's options, either as a
+ * list or as one string separated by spaces.
+ */
 export async function shrinkInProcess(
   args: string | readonly string[],
   makeNode: NodeFactory,

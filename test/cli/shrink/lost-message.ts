@@ -1,6 +1,7 @@
 /**
- * Takes half a minute, because each attempt has a ten-second recovery period. Run it with `make
- * soak` or `bun test ./test/cli/shrink/lost-message.ts`.
+ * Shrinks a lost message in real time. This takes half a minute, because each attempt has a
+ * ten-second recovery period, so `make test` leaves it out. Run it with `make soak` or with
+ * `bun test ./test/cli/shrink/lost-message.ts`.
  */
 
 import { expect, test } from "bun:test";
@@ -11,7 +12,7 @@ import { sharedDirectory } from "../../support/directory.ts";
 const directory = sharedDirectory();
 
 test.skipIf(Bun.which("python3") === null)(
-  "shrinks a Python node that never retransmits to two processes",
+  "shrinks the failure of a Python node that never retransmits to one broadcast on two nodes",
   async () => {
     const program = ["--command", `python3 ${join(import.meta.dir, "gossip.py")}`];
     const load = ["--seed", "3", "--rate", "20", "--time-limit", "3", "--recovery", "2"];

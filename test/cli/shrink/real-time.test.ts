@@ -6,9 +6,9 @@ import { sharedDirectory } from "../../support/directory.ts";
 const directory = sharedDirectory();
 
 test.skipIf(Bun.which("python3") === null)(
-  "shrinks a crashing process to one broadcast, and names its log relative to the stored run",
+  "shrinks a crash to one broadcast, and gives the log's path relative to the run directory",
   async () => {
-    // On PATH, python3 may be a version manager's shim, which is slow to start.
+    // Find the real interpreter. The python3 on PATH may be a version manager's slow shim.
     const python = await Bun.$`python3 -c 'import sys; print(sys.executable, end="")'`.text();
     const program = [
       "--command",

@@ -8,7 +8,10 @@ import { expectShrunk, runTrial, shrinkInProcess } from "./in-process.ts";
 
 type Handler = (body: Body, node: Node) => Promise<object> | object;
 
-/** `makeHandlers` is called once per node. Each handler returns the fields of its reply. */
+/**
+ * Builds a node from a set of request handlers, each of which returns the fields of its reply.
+ * `makeHandlers` is called once per node.
+ */
 function serve(makeHandlers: () => Readonly<Record<string, Handler>>): NodeFactory {
   return (host) => {
     const node = new Node(host);
@@ -30,7 +33,10 @@ async function readSum(node: Node, service: string): Promise<number> {
   return Number((await call(node, service, { type: "read", key: "sum" }))?.["value"] ?? 0);
 }
 
-/** `store` replaces the sum, and says whether it succeeded. */
+/**
+ * A counter that keeps its sum in a key-value service. `store` writes the new sum and resolves with
+ * a truthy value if it succeeded. Otherwise the add is retried.
+ */
 function counter(
   service: string,
   store: (node: Node, from: number, to: number) => Promise<unknown>,
@@ -84,7 +90,7 @@ describe("counters", () => {
     ]);
   });
 
-  test("a retried cas shrinks to one add, and keeps the latency that it needs", async () => {
+  test("an add applied twice by a retried cas shrinks to one add, and keeps the latency", async () => {
     const { title, plan } = await shrink(
       "-w g-counter --latency 150 --node-count 1 --time-limit 3 --seed 4",
       casCounter("lin-kv", 250),
@@ -96,7 +102,7 @@ describe("counters", () => {
     ]);
   });
 
-  test("a stale read is flaky, so its command runs several tests", async () => {
+  test("a stale read is flaky, so the command that reproduces it runs several tests", async () => {
     const { title, plan, failedCount, tryCount, reproduceArgs } = await shrink(
       "-w g-counter",
       casCounter("seq-kv"),
@@ -106,7 +112,7 @@ describe("counters", () => {
     expect(reproduceArgs).toContain("--test-count");
   });
 
-  test("no cause is named if the messages prove none", async () => {
+  test("no cause is reported if the messages do not prove one", async () => {
     const local = serve(() => {
       let value = 0;
       return {
@@ -168,7 +174,7 @@ function log(pollFrom: (offset: number) => number): NodeFactory {
   });
 }
 
-test("a poll that ignores its offset keeps its session, on a single key", async () => {
+test("a poll that ignores its offset shrinks to one client's assign and two polls", async () => {
   const args = "-w kafka --node-count 1 --rate 300 --key-count 2 --max-writes-per-key 1000";
   const { plan } = await shrink(
     args,
@@ -183,16 +189,16 @@ test("a poll that ignores its offset keeps its session, on a single key", async 
   expect(plan.operations).toHaveLength(4);
 });
 
-/** Registers in memory. Each transaction awaits `replicate` before it is acknowledged. */
+/** A node with in-memory registers. It awaits `replicate` before it acknowledges a transaction. */
 function registers(
   replicate: (node: Node) => Promise<unknown>,
-  isReadOwnWrites = true,
+  readsOwnWrites = true,
 ): NodeFactory {
   return serve(() => {
     const values = new Map<unknown, unknown>();
     return {
       async txn({ txn }, node) {
-        const readable = isReadOwnWrites ? values : new Map(values);
+        const readable = readsOwnWrites ? values : new Map(values);
         const steps = (txn as [string, number, unknown][]).map(([f, key, value]) => {
           if (f === "w") values.set(key, value);
           return [f, key, f === "w" ? value : (readable.get(key) ?? null)];
@@ -206,7 +212,7 @@ function registers(
 }
 
 describe("transactions", () => {
-  test("are shortened to the reads and writes that matter", async () => {
+  test("a transaction shrinks to the reads and writes that cause the failure", async () => {
     const shrunk = await shrink(
       "-w txn-rw-register --node-count 1",
       registers(async () => {}, false),
@@ -219,7 +225,7 @@ describe("transactions", () => {
     expect(requestBodies(shrunk)).toEqual([{ type: "txn", txn }]);
   });
 
-  test("missed availability shrinks to one partition and one request", async () => {
+  test("a missed availability goal shrinks to one partition and one request", async () => {
     const node = registers(async (self) => {
       const peers = self.nodeIds.filter((id) => id !== self.id);
       await Promise.all(peers.map((peer) => call(self, peer, { type: "ping" })));
@@ -251,7 +257,7 @@ test.each([
   [2, 2, 18],
   [1, 0, 30],
 ])(
-  "a failure in %d of 8 runs, %d of them rejected, takes %d tests",
+  "if %d of 8 runs show the failure and %d exit with an error, reproducing it takes %d tests",
   (failedCount, rejectedCount, count) => {
     expect(testCountFor({ tryCount: 8, failedCount, rejectedCount })).toBe(count);
   },

@@ -373,7 +373,7 @@ describe("a scenario", () => {
     );
   });
 
-  test("that fails to parse notes whether it was read from a file", () => {
+  test("that fails to parse gives an error that says whether it was read from a file", () => {
     expect(() => parse("--scenario", "/nowhere/steps.txt")).toThrow(UsageError);
     expect(() => parse("--scenario", "/nowhere/steps.txt")).toThrow(
       `--scenario: Step 1 (/nowhere/steps.txt): ${STEP_WITHOUT_TIME} ` +
@@ -440,7 +440,7 @@ describe("a challenge", () => {
   });
 });
 
-test("consecutive seeds may reach the maximum", () => {
+test("--test-count may use seeds up to and including the largest safe integer", () => {
   const { seed, testCount } = parse("--seed", "9007199254740990", "--test-count", "2");
   expect([seed, testCount]).toEqual([9007199254740990, 2]);
 });

@@ -36,7 +36,7 @@ export function makeNode(host: Host): Node {
 }
 `;
 
-test("resolves a program's own imports, and eddy to the running copy", async () => {
+test("resolves a program's relative imports, and resolves eddy to the built-in library", async () => {
   write("identity.ts", "export const identity = (value: unknown): unknown => value;\n");
   const makeNode = await loadProgram(write("node.ts", ECHO));
   const host = new MemoryHost();
@@ -94,7 +94,7 @@ test.each([
   expect(read(second, 1000)).toEqual(readOk([]));
 });
 
-describe("rejects, with a template to follow, a program", () => {
+describe("prints a template and rejects a program", () => {
   const hint =
     "\nA program built on eddy's library must export a makeNode function:\n    import { type Host";
 

@@ -66,7 +66,7 @@ test("reports a node's unhandled rejection and continues", async () => {
   expect(exitCode).toBe(0);
 });
 
-test("quotes an unhandled rejection in the log of the node that caused it", async () => {
+test("writes an unhandled rejection to the log of the node that caused it", async () => {
   const path = writeEcho("void (async () => { await null; throw new RangeError('too far'); })();");
   const { output, errors, exitCode } = await startIn(directory, [...ECHO, path]).ended;
   const log = readFileSync(join(directory, "store/latest/node-logs/n1.log"), "utf8");

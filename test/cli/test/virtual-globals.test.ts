@@ -1,4 +1,4 @@
-/** The runtime APIs that a library program may use when it runs inside eddy's process. */
+/** Tests the runtime APIs that a node built on eddy's library can use inside eddy's process. */
 
 import { expect, test } from "bun:test";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
@@ -66,7 +66,7 @@ test.each([
   expect(checkHistory(history, { ...OPTIONS, isDurable: false }).validity).toBe(true);
 });
 
-test("clocks follow virtual time, and they and Math.random are reproducible", async () => {
+test("clocks follow virtual time, and the clocks and Math.random are reproducible", async () => {
   const code = `const start = Date.now();
     await Bun.sleep(200);
     console.error("slept", Math.round((Date.now() - start) / 10), new Date(), Math.random())`;
