@@ -9,7 +9,7 @@ export PATH := $(CURDIR)/$(FETCHED):$(PATH)
 PREFIX ?= /usr/local
 # Some shells do not expand the tilde in PREFIX=~/.local.
 BIN = $(DESTDIR)$(patsubst ~%,$(HOME)%,$(PREFIX))/bin
-# npm 12 omits the lock file when it installs a package from git.
+# The lock file may be absent, because npm 12 omits it when it installs a package from git.
 LOCK := $(wildcard bun.lock)
 SOURCES := $(shell find src -name '*.ts' -o -name '*.tsx' -o -name '*.css') package.json $(LOCK) tsconfig.json
 
@@ -26,9 +26,10 @@ demo: dist/eddy ## build, then run a short test of 25 nodes with partitions
 		--nemesis partition --nemesis-interval 2 --recovery 5
 
 test: dist/eddy ## run the test suite
-	@# Many tests wait on child processes, so it takes eight workers to keep two cores busy. They start with
-	@# the slowest files, and share loaded modules between files, as plain `bun test` does.
-	@# Most tests end before JavaScriptCore's top-tier compiler pays off, so it only costs CPU time.
+	@# Many tests wait on child processes, so it takes eight workers to keep two cores busy.
+	@# --timings runs the slowest files first, and --no-isolate lets the files in a worker share
+	@# loaded modules, as they do under plain `bun test`. JavaScriptCore's top-tier compiler (FTL) is
+	@# turned off, because it uses CPU time and most tests end too soon to benefit from it.
 	BUN_JSC_useFTLJIT=0 $(BUN) test --parallel=8 --no-isolate --timings=test/timings.json $(ARGS)
 
 check: node_modules/.installed ## check types, formatting and lint rules
@@ -66,7 +67,7 @@ pictures: node_modules/.installed ## regenerate the strategy diagrams in .github
 screenshot: dist/eddy ## regenerate the README's screenshot (needs Chromium)
 	$(BUN) test/measure/screenshot.ts
 
-soak: node_modules/.installed ## run the slow and randomized tests on all cores (HOURS=8 for longer)
+soak: node_modules/.installed ## run the slow and randomised tests on all cores (HOURS=8 for a longer run)
 	$(BUN) test/soak.ts
 
 dist: node_modules/.installed ## build release archives and npm packages in dist/

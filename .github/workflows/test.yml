@@ -1,4 +1,5 @@
-# Runs the tests on Linux, macOS and Windows, smoke-tests the archives, and publishes tagged releases.
+# Runs the tests on Linux, macOS and Windows, smoke-tests the release archives, and publishes
+# tagged releases.
 name: test
 
 on:
@@ -28,7 +29,8 @@ jobs:
       - run: .bun/*/node_modules/.bin/bun test
         if: runner.os == 'Linux'
 
-  # The harness cannot run nodes as processes on Windows, so most of its tests do not apply.
+  # On Windows the harness cannot run nodes as processes, so this job skips the harness's own tests
+  # and only runs one challenge in virtual time.
   test-windows:
     runs-on: windows-2025
     defaults:
@@ -38,7 +40,7 @@ jobs:
       # The recorded files have checksums, so their line endings must not be converted.
       - run: git config --global core.autocrlf false
       - uses: actions/checkout@v7
-      # npm 12 does not run install scripts.
+      # Install Bun from npm. Its install script is run explicitly, because npm 12 does not run it.
       - run: |
           npm install --global "bun@$(sed -n 's/.*"packageManager":.*bun@\(.*\)".*/\1/p' package.json)"
           cd "$(npm root --global)/bun" && node install.js
@@ -62,6 +64,7 @@ jobs:
             dist/play.html
           compression-level: 0
 
+  # Smoke-tests the release archives, each on the platform that it was built for.
   try:
     needs: archives
     strategy:
@@ -81,7 +84,7 @@ jobs:
       - uses: actions/download-artifact@v8
         with:
           name: dist
-      # Unlike Git's tar, the one that ships with Windows can extract zip files.
+      # On Windows, use the system's tar, because the tar in Git Bash cannot extract zip files.
       - run: ${{ runner.os == 'Windows' && '/c/Windows/System32/tar' || 'tar' }} -xf archives/eddy-*-${{ matrix.archive }}
       - run: eddy-*/eddy test --virtual --challenge 3d
       - run: |
