@@ -1,14 +1,20 @@
 /**
- * Maelstrom's checkers reject a run in which no cas or no read succeeded, or in which no transaction
- * depends on another, even if the node is correct. Control operations prevent that in tiny runs, so that
- * the command for a minimal run passes once the bug is fixed.
+ * Adds control operations to a shrunk run. These are a few extra requests that have nothing to do
+ * with the failure and that any correct node handles successfully.
+ *
+ * Maelstrom's checkers reject a run in which no cas or no read succeeded, or in which no
+ * transaction depends on another, even if the node is correct. A shrunk run is often that small.
+ * With control operations, the command that reproduces the failure passes once the bug is fixed.
  */
 
 import { type PacketContent } from "../run/network.ts";
 import { type Plan } from "./plan.ts";
 import { requestKeys, microOperations } from "./requests.ts";
 
-/** Appends operations at the time limit, where they cannot affect the failure, if the plan needs any. */
+/**
+ * Appends the control operations that the plan needs, if any. They are scheduled at the time limit,
+ * where they cannot affect the failure.
+ */
 export function withControlOperations(plan: Plan): Plan {
   const { timeLimitSeconds, nodes } = plan.options;
   const node = plan.operations.at(-1)?.node ?? nodes[0] ?? "";
@@ -20,6 +26,7 @@ export function withControlOperations(plan: Plan): Plan {
 
 function controlRequests({ options: { workload }, operations }: Plan): readonly PacketContent[] {
   const bodies = operations.map(({ body }) => body);
+  // Use a key that no other operation uses.
   const key = Math.max(-1, ...bodies.flatMap(requestKeys).map(Number).filter(Number.isInteger)) + 1;
   if (workload === "lin-kv") {
     const has = (type: string): boolean => bodies.some((body) => body["type"] === type);

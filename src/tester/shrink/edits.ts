@@ -1,4 +1,8 @@
-/** Edits that turn one plan into another. The starting points and the reductions use them. */
+/**
+ * Functions that turn one plan into another. A plan describes a run as a list of timed steps, each
+ * of which is a client operation or a fault. The shrinker uses these edits to build the smaller
+ * runs that it tries (see starting-points.ts and reductions.ts).
+ */
 
 import { WORKLOADS } from "../workloads/index.ts";
 import { nodeNames } from "../workloads/test-options.ts";
@@ -12,18 +16,26 @@ import {
 } from "./plan.ts";
 import { addedValue, restrictToKeys } from "./requests.ts";
 
-/** Enough latency for operations that start together to overlap, whatever the machine's load. */
+/**
+ * A network latency high enough that operations which start together overlap, however busy the
+ * machine is.
+ */
 export const RACE_LATENCY_MS = 10;
 
-/** Enough time for a node to restart, or for a write to spread. */
+/** A wait long enough for a node to restart, or for a write to reach the other nodes. */
 export const SETTLE_MS = 500;
 
-/** Replaces steps, and adjusts the time limit to keep the same gap after the last step. */
+/**
+ * Replaces the plan's operations, its faults or both. The time limit is adjusted so that the gap
+ * between the last step and the end of the run stays the same.
+ */
 export function withSteps(plan: Plan, steps: Partial<Omit<Plan, "options">>): Plan {
   const { timeLimitSeconds } = plan.options;
   const edited = { ...plan, ...steps };
   const savedSeconds = (lastStepMs(plan) - lastStepMs(edited)) / 1000;
-  // Without its heal, a fault would otherwise end sooner than it did.
+  // If only some of the faults were removed, one of them may have been a heal. The fault that it
+  // ended then lasts until the time limit, so a lower limit could make that fault shorter than it
+  // was. Keep the limit in that case.
   const isFaultCutShort = edited.faults.length > 0 && edited.faults.length < plan.faults.length;
   if (isFaultCutShort) return edited;
   return withOptions(edited, {
@@ -31,7 +43,7 @@ export function withSteps(plan: Plan, steps: Partial<Omit<Plan, "options">>): Pl
   });
 }
 
-/** Moves every step. `move` must preserve their order. */
+/** Changes the time of every step. `move` must preserve the order of the steps. */
 export function retime(plan: Plan, move: (atMs: number) => number): Plan {
   return withSteps(plan, {
     operations: plan.operations.map((step) => ({ ...step, atMs: move(step.atMs) })),
@@ -39,17 +51,21 @@ export function retime(plan: Plan, move: (atMs: number) => number): Plan {
   });
 }
 
-/** A fault that starts this long after an operation can still hit one of its messages. */
+/** A fault that starts up to this long after an operation can still affect its messages. */
 const IN_FLIGHT_MS = 1000;
 
-/** Keeps the given operations and the faults that can affect them, shifted to start at once. */
+/**
+ * Keeps only the given operations and the faults that can affect them. The steps are moved earlier
+ * to remove the idle time at the start.
+ */
 export function makeExcerpt(plan: Plan, operations: readonly PlannedOperation[]): Plan {
   const fromMs = operations[0]?.atMs ?? 0;
   const untilMs = (operations.at(-1)?.atMs ?? 0) + IN_FLIGHT_MS;
   const healedMs = plan.faults.findLast(
     ({ action, atMs }) => action === "heal" && atMs <= fromMs,
   )?.atMs;
-  // An earlier kill matters even after the restart, because the node has lost its state.
+  // Leave out the network faults that were healed before the first operation. Earlier kills and
+  // pauses are kept: a kill matters even after the restart, because the node has lost its state.
   const faults = plan.faults.filter((fault) => {
     const isOver = !isNodeFault(fault) && healedMs !== undefined && fault.atMs < healedMs;
     return fault.atMs <= untilMs && !isOver && !(fault.action === "heal" && fault.atMs <= fromMs);
@@ -69,7 +85,10 @@ function isNodeFault({ action }: PlannedFault): boolean {
   return ["kill", "restart", "pause", "resume"].includes(action);
 }
 
-/** Keeps only the parts of the operations that concern these keys, as given by `requestKeys`. */
+/**
+ * Keeps only the parts of the operations that use these keys. Each key is JSON text, as returned by
+ * `requestKeys`.
+ */
 export function keepKeys(plan: Plan, keys: ReadonlySet<string>): Plan {
   const operations = plan.operations.flatMap((operation) => {
     const body = restrictToKeys(operation.body, keys);
@@ -79,8 +98,8 @@ export function keepKeys(plan: Plan, keys: ReadonlySet<string>): Plan {
 }
 
 /**
- * Keeps only some nodes, and renames them n0, n1, … in their order. The operations of the other
- * nodes are either dropped or moved to the remaining ones.
+ * Keeps only the nodes in `kept`, and renames them n0, n1, … in their original order. `others` says
+ * whether the operations of the removed nodes are dropped or moved to the remaining nodes.
  */
 export function keepNodes(plan: Plan, kept: readonly string[], others: "drop" | "move"): Plan {
   const before = plan.options.nodes;
@@ -99,12 +118,16 @@ export function keepNodes(plan: Plan, kept: readonly string[], others: "drop" | 
 }
 
 export function withNodes(plan: Plan, nodes: readonly string[]): Plan {
-  // It takes a second final read to catch a single node that forgets a value it has returned.
+  // A single node may forget a value that it has already returned. Detecting that takes two final
+  // reads, so such a plan gets two clients.
   const needsSecondReader = nodes.length === 1 && isSetPlan(plan);
   return withOptions(plan, { nodes, concurrency: needsSecondReader ? 2 : undefined });
 }
 
-/** Drops a fault if all of its nodes, or all nodes on one side of it, are gone. */
+/**
+ * Renames the nodes in a fault. Returns no fault if all of its nodes have been removed, or all the
+ * nodes on one side of a partition.
+ */
 function renameInFault(
   fault: PlannedFault,
   rename: (names: readonly string[]) => readonly string[],
@@ -122,7 +145,7 @@ function renameInFault(
   return [fault.action === "cut-one-way" ? { ...fault, nodes, to: others } : { ...fault, nodes }];
 }
 
-/** Replaces each value that is added to a set. Has no effect on other workloads. */
+/** Replaces each value that the plan adds to a set. Has no effect unless it is a set workload. */
 export function mapAddedValues(plan: Plan, replace: (value: unknown) => unknown): Plan {
   const { workload } = plan.options;
   const operations = plan.operations.map((operation) => {
@@ -134,11 +157,15 @@ export function mapAddedValues(plan: Plan, replace: (value: unknown) => unknown)
   return { ...plan, operations };
 }
 
+/** True if the plan's workload adds values to a set, as broadcast and g-set do. */
 export function isSetPlan({ options }: Plan): boolean {
   return WORKLOADS[options.workload].adds !== undefined;
 }
 
-/** Names the sessions a, b, c, … and drops the name of a client that has only one operation. */
+/**
+ * Renames the clients a, b, c, … in order of appearance. A client with only one operation loses its
+ * name, because the name serves only to make operations wait for each other.
+ */
 export function normalizeClients(plan: Plan): Plan {
   const sessions = Map.groupBy(plan.operations, sessionKey);
   const names = new Map<string, string>();
@@ -159,7 +186,11 @@ function clientName(index: number): string {
   return "abcdefghijklmnopqrstuvwxyz"[index] ?? `p${index}`;
 }
 
-/** The operations that were invoked at these times. A step may be invoked late, but never early. */
+/**
+ * Returns the planned operations that were invoked at the given times. An operation may be invoked
+ * later than planned but never earlier, so each time is matched to the last operations planned at
+ * or before it.
+ */
 export function operationsInvokedAt(
   { operations }: Plan,
   invokedMs: readonly number[],

@@ -1,4 +1,7 @@
-/** Reconstructs each node's requests to its peers and to the services from a run's network events. */
+/**
+ * Reconstructs requests and their replies from a run's network events, and works out which client
+ * request caused each message that a node sent to a peer or a service.
+ */
 
 import { isClient } from "../../node/message.ts";
 import { type NetworkEventType, type Packet, type PacketContent } from "../run/network.ts";
@@ -8,10 +11,10 @@ export interface NetworkEvent extends Packet {
   readonly timeMs: number;
 }
 
-/** A message that is not a reply, and what became of it. */
+/** A request, meaning any message that is not a reply, together with its delivery and reply. */
 export interface Exchange {
   readonly request: NetworkEvent;
-  /** The position of its delivery among the events. Undefined if it was not delivered. */
+  /** The index of the event that delivered the request. Undefined if it was not delivered. */
   deliveryIndex?: number;
   isDropped?: boolean;
   reply?: PacketContent;
@@ -19,13 +22,17 @@ export interface Exchange {
   readonly caused: Exchange[];
 }
 
-/** A message that is sent this long after a node's last input comes from a timer. */
+/**
+ * A message that a node sends more than this long after its last input is assumed to come from a
+ * timer, and not to be a reaction to that input.
+ */
 const REACTION_MS = 50;
 
 /** Returns the exchanges in the order in which their requests were sent. */
 export function findExchanges(events: readonly NetworkEvent[]): readonly Exchange[] {
   const byPacketId = new Map<number, Exchange>();
   const byMessageId = new Map<string, Exchange>();
+  // Maps a node's request to the client request that caused it.
   const origins = new Map<Exchange, Exchange>();
   const nodes = new Map<string, NodeActivity>();
   const getActivity = (node: string): NodeActivity =>
@@ -58,8 +65,12 @@ export function findExchanges(events: readonly NetworkEvent[]): readonly Exchang
 }
 
 /**
- * Attributes a node's messages to client requests. The journal has no causal links, so with several
- * requests pending, this assumes that the node reacts to its inputs in order.
+ * Attributes the messages that one node sends to the client requests that caused them. Network
+ * events do not record causes, so this is a heuristic.
+ *
+ * The messages that the node receives without sending a request in between form a batch of inputs.
+ * The node is assumed to react to them in order, so the first message that it then sends is
+ * attributed to the first input, the second message to the second input, and so on.
  */
 class NodeActivity {
   /** Client requests that the node has not replied to, oldest first. */
@@ -68,7 +79,10 @@ class NodeActivity {
   #inputs: Exchange[] = [];
   #sendsSinceInput = 0;
   #lastInputMs = -Infinity;
-  /** True if the latest batch includes a peer's request, which any message may be a reaction to. */
+  /**
+   * True if the latest batch includes a request from a peer. Any message that the node sends next
+   * may then be a reaction to the peer rather than to a client.
+   */
   #hasPeerInput = false;
 
   requested(request: Exchange, timeMs: number): void {
@@ -95,13 +109,17 @@ class NodeActivity {
     this.#pending = this.#pending.filter((other) => other !== request);
   }
 
+  /**
+   * Records that the node sent a request, and returns the client request that caused it, if any.
+   */
   attributeSend(timeMs: number): Exchange | undefined {
     const isReaction = timeMs - this.#lastInputMs <= REACTION_MS;
     const inputs = isReaction ? this.#inputs : [];
     const open = this.#inputs.filter((input) => this.#pending.includes(input));
-    const turn = this.#sendsSinceInput++;
-    if (isReaction && this.#hasPeerInput) return open[turn];
-    // With nothing pending, the node is finishing a request that it has already acknowledged.
-    return open[turn] ?? open.at(-1) ?? this.#pending[0] ?? inputs[turn] ?? inputs.at(-1);
+    const sendIndex = this.#sendsSinceInput++;
+    if (isReaction && this.#hasPeerInput) return open[sendIndex];
+    // If no client request is pending, fall back on `inputs`: the node is presumably still working
+    // on a request that it has already acknowledged.
+    return open[sendIndex] ?? open.at(-1) ?? this.#pending[0] ?? inputs[sendIndex] ?? inputs.at(-1);
   }
 }

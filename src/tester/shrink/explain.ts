@@ -1,4 +1,7 @@
-/** Explains a minimal run: its steps, what went wrong and, if the messages prove it, why. */
+/**
+ * Explains a shrunk run to the user. The explanation lists the run's steps and says what went
+ * wrong. It also gives the cause, if the recorded messages prove one.
+ */
 
 import { toSentence } from "../history/text.ts";
 import { type Outcome } from "../run/run-test.ts";
@@ -27,7 +30,10 @@ export interface Explanation<Run> {
   readonly paragraphs: readonly string[];
 }
 
-/** A failure that takes more characters to describe gets a paragraph instead of a table row. */
+/**
+ * The longest description of a failure that can be the last row of the table of steps. A longer
+ * description gets a paragraph of its own.
+ */
 const MAX_ENDING_LENGTH = 64;
 
 export function explain<Run extends RecordedRun>(minimal: Minimal<Run>): Explanation<Run> {
@@ -36,22 +42,24 @@ export function explain<Run extends RecordedRun>(minimal: Minimal<Run>): Explana
   const exchanges = findExchanges(run.events);
   const proven = serviceCause(plan, exchanges, failure);
   const cause = proven?.text ?? (isSetPlan(plan) ? explainSet(minimal, shown) : "");
-  const isEnding =
+  const fitsInTimeline =
     hasFinalPhase(plan.options.workload) &&
     failure.kind !== "crash" &&
     failure.text.length <= MAX_ENDING_LENGTH;
   const timeline = formatTimeline(
     { ...run.outcome, plan, exchanges },
-    isEnding ? failure.text : undefined,
+    fitsInTimeline ? failure.text : undefined,
   );
-  const description = isEnding ? "" : toSentence(failure.text, plan.options.nodes);
+  const description = fitsInTimeline ? "" : toSentence(failure.text, plan.options.nodes);
   const paragraphs = [timeline, description, cause].filter((text) => text !== "");
   return { shown, title: proven?.title ?? failure.title, cause, paragraphs };
 }
 
 /**
- * A phantom value is often a corrupted real one. That is easier to see in a probe, whose large values
- * cannot be confused with message IDs or counters.
+ * Chooses the run to explain. For a phantom value (one that was read but never added), it prefers a
+ * probe, which is a rerun of the plan with PROBE_OFFSET added to every value. A phantom is often a
+ * corrupted copy of a real value, and that is easier to see when the real values are too large to
+ * be confused with message IDs or counters.
  */
 function pickShown<Run>({ shown, probes }: Minimal<Run>): FailedAttempt<Run> {
   if (shown.failure.type !== "phantom") return shown;
@@ -62,7 +70,11 @@ function pickShown<Run>({ shown, probes }: Minimal<Run>): FailedAttempt<Run> {
   return shown;
 }
 
-/** A small value looks like any counter in a message, so trace it in a probe with the same failure. */
+/**
+ * Finds the cause of a failure in a set workload by tracing the affected value through the
+ * messages. A small number cannot be told apart from the IDs and counters in those messages, so it
+ * is traced in a probe (a rerun with large values) that failed in the same way.
+ */
 function explainSet<Run extends RecordedRun>(
   { probes, failedCount, tryCount, isDeterministic }: Minimal<Run>,
   { plan, failure, run }: FailedAttempt<Run>,

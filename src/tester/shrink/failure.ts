@@ -1,7 +1,8 @@
 /**
- * Classifies what went wrong in a run, so that two runs can be said to fail in the same way.
- * `:valid?` is not enough for that. A short run of a correct node can be invalid, for example
- * because no cas succeeded, and a run in which a node lacks a value can be valid.
+ * Classifies what went wrong in a run, so that the shrinker can tell whether two runs fail in the
+ * same way. The verdict (`:valid?`) is not enough for that. A short run of a correct node can be
+ * invalid, for example because no cas succeeded. Conversely, a run can be valid even though a node
+ * is missing a value.
  */
 
 import { formatNode, pairCalls, type Call, type NodeName } from "../history/calls.ts";
@@ -21,7 +22,7 @@ export type FailureKind =
   | "hang"
   /** Fewer operations succeeded than `--availability` requires. */
   | "availability"
-  /** The final reads lack an acknowledged write. A longer recovery period may cure it. */
+  /** The final reads lack an acknowledged write. It might arrive with a longer recovery period. */
   | "missing";
 
 /** A failure, as plain JSON data. */
@@ -37,13 +38,19 @@ export interface Failure {
   readonly node?: string | undefined;
   /** The affected value of a set workload, or the total that a counter should have. */
   readonly value?: Json;
-  /** When the operations that show the failure were invoked, in history time. May be empty. */
+  /**
+   * The invocation times of the operations that show the failure, measured from the start of the
+   * history. May be empty.
+   */
   readonly invokedMs: readonly number[];
 }
 
 /**
- * Returns the failures, most informative first. Missed performance limits and artefacts of short
- * runs are not failures. If a violation stopped the run but `violations` is omitted, the failure has no type.
+ * Returns a run's failures, most informative first. A missed performance limit is not a failure,
+ * and neither is an invalid verdict that is due only to the run being short.
+ *
+ * `violations` lists the run's protocol violations. If a violation stopped the run but the caller
+ * omits this list, the resulting failure has no `type`.
  */
 export function failuresIn(
   { run, history, verdict }: Omit<CheckedRun, "summary">,
@@ -63,7 +70,8 @@ export function failuresIn(
   if (end !== "complete" || verdict === undefined) return [];
   const calls = pairCalls(history, judgedWith.nodes, judgedWith.concurrency);
   return [
-    // With --faithful, the run continues after a violation, and only an exit fails it.
+    // With --faithful, the run continues after a protocol violation. The only violation that then
+    // counts as a failure is a node exiting.
     ...stops.filter(({ type }) => type === "early-exit"),
     ...malformedReplies(calls),
     ...hangs(verdict, calls),
@@ -73,8 +81,9 @@ export function failuresIn(
 }
 
 /**
- * All types of hang count as the same failure, because the type depends on the load. Crashes differ if
- * they quote different exceptions.
+ * True if two failures are of the same kind and type. All hangs count as the same failure, because
+ * the type of a hang depends on the load. Two crashes or hangs whose logs show different exceptions
+ * are different failures.
  */
 export function isSameFailure(a: Failure, b: Failure): boolean {
   const [one, other] = [a, b].map((failure) =>
@@ -85,7 +94,10 @@ export function isSameFailure(a: Failure, b: Failure): boolean {
   return a.kind === b.kind && (a.kind === "hang" || a.type === b.type);
 }
 
-/** The exception in the log excerpt of a crash, with its numbers masked. */
+/**
+ * Returns the last exception in the log lines that a failure quotes, with every number replaced by
+ * 0 so that exceptions from different runs can be compared.
+ */
 function quotedException({ text }: Failure): string | undefined {
   const lines = text.split("\n").map((line) => line.replace(/^ {2}/u, ""));
   return findStackTraces(lines)
@@ -137,7 +149,8 @@ function malformedReplies(calls: readonly Call[]): Failure[] {
 }
 
 function hangs({ workload, faults }: Verdict, calls: readonly Call[]): Failure[] {
-  // Faults excuse timeouts, and so does a leader election, which outlasts lin-kv's short timeout.
+  // Timeouts before the final reads are acceptable if the run has faults. They are also acceptable
+  // in lin-kv, where a leader election can take longer than the clients' short timeout.
   const mustReply = faults.length === 0 && workload !== "lin-kv";
   const isSilentCluster = calls.every(hasTimedOut);
   return [...Map.groupBy(calls, ({ node }) => formatNode(node))].flatMap(([node, nodeCalls]) => {
@@ -145,7 +158,8 @@ function hangs({ workload, faults }: Verdict, calls: readonly Call[]): Failure[]
     const [first] = silence;
     if (first === undefined) return [];
     const final = silence.find(({ invocation }) => invocation.isFinal);
-    // One burst of timeouts may be due to contention, so look for a later request that timed out too.
+    // One burst of timeouts may be due to contention, so look for a later request that timed out
+    // too.
     const later = silence.find(({ invocation }) => invocation.index > first.completion.index);
     if (final === undefined && !(mustReply && (later !== undefined || isSilentCluster))) return [];
     const text =
@@ -231,7 +245,11 @@ function keywordsAt({ work }: Verdict, key: string): string[] {
   return (getItems(work.toEdn().get(key) ?? null) ?? []).map((keyword) => `${toJson(keyword)}`);
 }
 
-/** Jepsen can also count a message as unseen although its send was never acknowledged. */
+/**
+ * True if a send was acknowledged on one of the keys that have unseen (never polled) messages. This
+ * needs checking because Jepsen can report a message as unseen even though its send was never
+ * acknowledged.
+ */
 function hasUnseenSend({ work }: Verdict, calls: readonly Call[]): boolean {
   const unseenKeys = work.toEdn().mapAt("unseen")?.mapAt("unseen")?.entries ?? [];
   return calls.some(({ type, invocation: { f, value } }) => {
@@ -242,7 +260,11 @@ function hasUnseenSend({ work }: Verdict, calls: readonly Call[]): boolean {
   });
 }
 
-/** A total above the sum of all positive deltas is a safety violation. Any other may yet converge. */
+/**
+ * Returns one failure for each wrong final read of a counter. A total above the sum of all positive
+ * deltas is a safety violation. Any other wrong total counts as "missing", because the counter
+ * might still converge.
+ */
 function counterFailures({ work }: Verdict, calls: readonly Call[]): Failure[] {
   const adds = calls.filter(({ type, invocation }) => invocation.f === "add" && type !== "fail");
   const expected = sumDeltas(adds.filter(({ type }) => type === "ok"));
@@ -301,7 +323,8 @@ function setFailures({ values, isDurable }: Verdict, calls: readonly Call[]): Fa
     ...(isDurable ? values.lostWithNode : []).map((value) =>
       missing(value, `Value ${formatValue(value)} was lost when every node that had it was killed`),
     ),
-    // A vanished value counts as missing, which is how it appears in a run with only final reads.
+    // A value has vanished if a node returned it and a later read of that node lacks it. This is
+    // classified as "missing", because it looks like that in a shrunk run with only final reads.
     ...values.vanished.map(({ node, element }) =>
       missing(element, `${formatNode(node)} lost value ${formatValue(element)}`, node),
     ),

@@ -1,4 +1,6 @@
-/** The entry point of the shrinker. */
+/**
+ * The entry point of the shrinker, which reduces a failing run to a minimal one and explains it.
+ */
 
 export { failuresIn, isSameFailure, isTimeout, type Failure, type FailureKind } from "./failure.ts";
 export { toTestArgs, toTestOptions, withOptions, type Plan } from "./plan.ts";

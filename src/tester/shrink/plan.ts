@@ -22,7 +22,10 @@ export interface Plan {
   readonly faults: readonly PlannedFault[];
 }
 
-/** Faults that are still active at the time limit end there, and the recovery period follows. */
+/**
+ * The options of a planned run. Faults that are still active at the time limit are ended then, and
+ * the recovery period follows.
+ */
 export interface PlanOptions extends Pick<
   TestOptions,
   | "workload"
@@ -43,8 +46,9 @@ export interface PlannedOperation {
   /** The request, such as `{ type: "add", delta: 1 }`. */
   readonly body: PacketContent;
   /**
-   * Operations with the same node and client form a session: each waits for the previous one. An
-   * operation without a client gets one to itself.
+   * The name of the client. Operations with the same node and client form a session, in which each
+   * operation waits for the previous one to complete. An operation that names no client is sent by
+   * a client of its own.
    */
   readonly client?: string | undefined;
 }
@@ -109,7 +113,7 @@ export function lastStepMs({ operations, faults }: Plan): number {
   return Math.max(operations.at(-1)?.atMs ?? 0, faults.at(-1)?.atMs ?? 0);
 }
 
-/** A stable sort. */
+/** Sorts steps by time. Steps with the same time keep their order. */
 export function sortByTime<Step extends { readonly atMs: number }>(steps: readonly Step[]): Step[] {
   return steps.toSorted((a, b) => a.atMs - b.atMs);
 }

@@ -1,4 +1,7 @@
-/** Converts a recorded history into a plan that repeats its operations and faults. */
+/**
+ * Converts a recorded history into a plan: a list of timed client operations and faults that
+ * repeats the run, and that the shrinker can edit.
+ */
 
 import { makeNodeResolver, scenarioProcess } from "../history/calls.ts";
 import { type Operation } from "../history/history.ts";
@@ -10,8 +13,11 @@ import { sortByTime, type Plan, type PlannedFault, type PlannedOperation } from 
 import { toRequest } from "./requests.ts";
 
 /**
- * `test` holds the options of the run that produced `history`. Scenario steps are taken as they were
- * written, so the plan of a run that had nothing else repeats it exactly.
+ * Builds the plan of a run. `test` holds the options of the run that produced `history`.
+ *
+ * Scenario steps are copied from the options rather than reconstructed from the history. If a run
+ * consisted only of a scenario, with no random load or nemesis, its plan therefore repeats it
+ * exactly.
  */
 export function planFromHistory(history: readonly Operation[], test: TestOptions): Plan {
   const { workload, nodes, latencyMs, latencyDistribution, seed } = test;
@@ -48,7 +54,10 @@ function splitScenario({ scenario, workload }: TestOptions): Omit<Plan, "options
   return { operations, faults };
 }
 
-/** Each process becomes a client. Final operations are left out, because every run has its own. */
+/**
+ * Converts the randomly generated operations in a history to planned operations, with one client
+ * for each Jepsen process. Final reads and polls are left out, because every run adds its own.
+ */
 function generatedOperations(history: readonly Operation[], test: TestOptions): PlannedOperation[] {
   const resolveNode = makeNodeResolver(test.nodes, test.concurrency);
   const firstScenarioProcess = scenarioProcess(0, 0, test.nodes.length);
@@ -67,8 +76,9 @@ function generatedOperations(history: readonly Operation[], test: TestOptions): 
 }
 
 /**
- * A scenario's `heal` ends every network fault, so the faults that outlast it are started again
- * right after it.
+ * Converts recorded faults to the scenario steps that start and end them. The only step that ends a
+ * network fault is `heal`, which ends all of them at once. Any network fault that should continue
+ * is therefore started again right after the `heal`.
  */
 function faultSteps(faults: readonly FaultRecord[]): PlannedFault[] {
   const lasting = faults.filter(({ hits, drop }) => hits !== "nodes" && drop === undefined);
@@ -86,7 +96,7 @@ function faultSteps(faults: readonly FaultRecord[]): PlannedFault[] {
     if (hits !== "nodes" || endMs === null) return starts;
     return [...starts, { atMs: endMs, action: kind === "kill" ? "restart" : "resume", nodes }];
   });
-  // Round down, so that a drop is in place before the message that it hit is sent.
+  // Round the times down, so that a `drop` step comes before the message that it should drop.
   return sortByTime([...heals, ...steps]).map((step) => ({ ...step, atMs: Math.floor(step.atMs) }));
 }
 
@@ -105,7 +115,10 @@ function startActions({ kind, nodes, cuts, probability = 0, drop }: FaultRecord)
   }
 }
 
-/** One action for each group of receivers that is cut off from the same senders. */
+/**
+ * Converts a partition to scenario actions, with one action for each group of receivers that are
+ * cut off from the same senders.
+ */
 function cutActions(cuts: FaultRecord["cuts"]): FaultAction[] {
   const cutOff = new Map(cuts);
   const effective = cuts.filter(([, senders]) => senders.length > 0);
@@ -121,6 +134,7 @@ function cutActions(cuts: FaultRecord["cuts"]): FaultAction[] {
       receivers.every((receiver) => cutOff.get(sender)?.includes(receiver)),
     );
     if (!isMutual) return [{ action: "cut-one-way", nodes: senders, to: receivers }];
+    // A two-way cut appears as two groups, one per direction, but needs only one action.
     return reverse >= 0 && reverse < index
       ? []
       : [{ action: "cut", nodes: receivers, from: senders }];

@@ -1,6 +1,7 @@
 /**
- * The ways to make a failing plan simpler. Each reduction yields its simplest candidates first. Every
- * candidate is simpler than the plan or equal to it, so repeated reduction terminates.
+ * The ways to simplify a failing plan (a run's options, timed operations and timed faults). Each
+ * reduction is a generator of candidate plans, and yields the simplest ones first. No candidate is
+ * more complex than the original plan, so repeated reduction terminates.
  */
 
 import {
@@ -20,7 +21,7 @@ import { requestKeys, microOperations } from "./requests.ts";
 
 export type Reduction = (plan: Plan, failure: Failure) => Iterable<Plan>;
 
-/** Reductions that make later runs cheaper come first. */
+/** All reductions, in the order they are tried. Those that make later runs faster come first. */
 export const REDUCTIONS: readonly Reduction[] = [
   trimToAnomaly,
   shortenRun,
@@ -35,10 +36,16 @@ export const REDUCTIONS: readonly Reduction[] = [
   renumberValues,
 ];
 
-/** Individual steps are edited only in plans with at most this many steps. */
+/** The waits between steps are shortened one by one only in plans with at most this many steps. */
 const MAX_FINE_GRAINED_STEPS = 12;
 
-/** Keeps only the operations that show the anomaly or lead up to it, and skips an idle start. */
+/** Nodes are removed one by one only in plans with at most this many nodes. */
+const MAX_FINE_GRAINED_NODES = 5;
+
+/**
+ * Keeps only the operations that show the anomaly or lead up to it. The last candidate instead
+ * removes the idle time before the first step.
+ */
 function* trimToAnomaly(plan: Plan, { invokedMs }: Failure): Generator<Plan> {
   if (invokedMs.length > 0) {
     const lastMs = Math.max(...invokedMs);
@@ -49,7 +56,7 @@ function* trimToAnomaly(plan: Plan, { invokedMs }: Failure): Generator<Plan> {
     }
     yield withSteps(plan, { operations: prefix });
   }
-  // Whole seconds keep the steps in phase with most timers.
+  // Shift the steps by whole seconds, which keeps them in phase with most of the nodes' timers.
   const idleMs = Math.floor((toScenario(plan)[0]?.atMs ?? 0) / 1000) * 1000;
   yield retime(plan, (atMs) => atMs - idleMs);
 }
@@ -75,7 +82,7 @@ function* removeNodes(plan: Plan): Generator<Plan> {
   for (const count of [1, 2, 3, 5, Math.ceil(nodes.length / 2)]) {
     if (count < nodes.length) yield keepNodes(plan, byRelevance.slice(0, count), "move");
   }
-  if (nodes.length === 1 || nodes.length > 5) return;
+  if (nodes.length === 1 || nodes.length > MAX_FINE_GRAINED_NODES) return;
   for (const index of nodes.keys()) yield keepNodes(plan, nodes.toSpliced(index, 1), "drop");
 }
 
@@ -95,7 +102,10 @@ function* removeOperations(plan: Plan): Generator<Plan> {
   for (const operations of sublists(plan.operations)) yield withSteps(plan, { operations });
 }
 
-/** Yields the list with each half removed, then each quarter, and so on (delta debugging, Zeller 2002). */
+/**
+ * Yields the list with each half removed, then each quarter, and so on (delta debugging, Zeller
+ * 2002).
+ */
 function* sublists<Item>(items: readonly Item[]): Generator<readonly Item[]> {
   for (let size = items.length; size > 1;) {
     size = Math.ceil(size / 2);
@@ -129,7 +139,8 @@ function* shortenWaits(plan: Plan): Generator<Plan> {
   const times = [...new Set([0, ...steps.map(({ atMs }) => atMs)])];
   for (const [index, endMs] of times.slice(1).entries()) {
     const startMs = times[index] ?? 0;
-    // Only coarse steps: a wait that is barely long enough would make the failure flaky.
+    // Try only no wait and SETTLE_MS. Searching for the shortest wait that still fails would make
+    // the failure flaky.
     const waits = [...(restartTimes.includes(startMs) ? [] : [0]), SETTLE_MS];
     for (const waitMs of waits.filter((ms) => ms < endMs - startMs)) {
       yield retime(plan, (atMs) => (atMs < endMs ? atMs : atMs - (endMs - startMs - waitMs)));
@@ -139,7 +150,8 @@ function* shortenWaits(plan: Plan): Generator<Plan> {
 }
 
 function* simplifyNetwork(plan: Plan): Generator<Plan> {
-  // A race without latency depends on the machine's scheduling, so it would reproduce less often.
+  // Keep some latency if the failure may be a race. Without latency, a race depends on the
+  // machine's scheduling, so it would reproduce less often.
   const mayBeRace = plan.operations.length > 1 && !isSetPlan(plan);
   const latencies = [...(mayBeRace ? [] : [0]), RACE_LATENCY_MS];
   for (const latencyMs of latencies.filter((ms) => ms < plan.options.latencyMs)) {

@@ -5,7 +5,7 @@ import { type Operation } from "../history/history.ts";
 import { type PacketContent } from "../run/network.ts";
 import { WORKLOADS, type WorkloadName } from "../workloads/index.ts";
 
-/** The body of the `ask` step that repeats this invocation. */
+/** Returns the request body that repeats a recorded invocation in a scenario's `ask` step. */
 export function toRequest(workload: WorkloadName, { f: type, value }: Operation): PacketContent {
   const json = toJson(value);
   const [first = null, second = null] = asArray(json);
@@ -36,7 +36,10 @@ export function toRequest(workload: WorkloadName, { f: type, value }: Operation)
   }
 }
 
-/** A typical write. Different indexes give different values for the same key. */
+/**
+ * Returns a typical write for the workload. Each `index` writes a different value, always to the
+ * same key if the workload has keys.
+ */
 export function sampleWrite(workload: WorkloadName, index: number): PacketContent {
   const value = index + 1;
   switch (workload) {
@@ -63,7 +66,10 @@ export function sampleWrite(workload: WorkloadName, index: number): PacketConten
   }
 }
 
-/** The read that observes `sampleWrite`, unless the workload has final reads or no reads at all. */
+/**
+ * Returns a read that observes the effect of `sampleWrite`. Returns undefined if the workload has
+ * no reads, or ends with final reads and so needs no extra one.
+ */
 export function sampleRead(workload: WorkloadName): PacketContent | undefined {
   if (workload === "lin-kv") return { type: "read", key: 0 };
   return workload.startsWith("txn-") ? { type: "txn", txn: [["r", 0, null]] } : undefined;
@@ -79,7 +85,10 @@ export function requestKeys(body: PacketContent): readonly string[] {
   return keys.map((key) => JSON.stringify(key));
 }
 
-/** Restricts a request to some keys. Returns undefined if it named keys and none is left. */
+/**
+ * Removes the parts of a request that use keys other than `keys`. Returns undefined if nothing is
+ * left. A request that uses no keys is returned unchanged.
+ */
 export function restrictToKeys(
   body: PacketContent,
   keys: ReadonlySet<string>,
@@ -98,7 +107,7 @@ export function microOperations({ txn }: PacketContent): readonly (readonly unkn
   return asArray(txn).map(asArray);
 }
 
-/** The value that a request adds, if the workload is a set. */
+/** Returns the value that a request adds to a set, or undefined for any other request. */
 export function addedValue(workload: WorkloadName, body: PacketContent): unknown {
   const { adds } = WORKLOADS[workload];
   return adds !== undefined && body["type"] === adds.f ? body[adds.key] : undefined;

@@ -1,7 +1,11 @@
 /**
- * Searches for the smallest plan that fails like a recorded run: it finds a failing starting point,
- * reduces it for as long as it still fails, and measures the result's failure rate. Candidates
- * run concurrently. How they run is up to the caller.
+ * Searches for the smallest plan (a run's options, timed operations and timed faults) that fails in
+ * the same way as a recorded run.
+ *
+ * The search first finds a starting point, which is any plan that reproduces the failure. It then
+ * reduces that plan for as long as it still fails. Finally it confirms the result, by rerunning it
+ * with several seeds to measure how often it fails. Candidate plans run concurrently, through the
+ * `attempt` function that the caller supplies.
  */
 
 import { isSetPlan, mapAddedValues, normalizeClients } from "./edits.ts";
@@ -14,7 +18,7 @@ import { excerpts, guesses } from "./starting-points.ts";
 export interface Attempt<Run> {
   readonly plan: Plan;
   readonly run: Run;
-  /** The failures that are of the same kind as the recorded run's. */
+  /** The failures of this run that match a failure of the recorded run. */
   readonly failures: readonly Failure[];
   /** True if `eddy test` would exit with a non-zero code. */
   readonly isRejected: boolean;
@@ -27,56 +31,85 @@ export interface FailedAttempt<Run> extends Attempt<Run> {
 export interface SearchOptions<Run> {
   readonly recorded: Plan;
   readonly failures: readonly Failure[];
-  /** In virtual time a seed determines the run, and waiting is free. The clock may change. */
+  /**
+   * True if attempts run in virtual time, where the seed determines the run and waiting takes no
+   * real time. This is a method because the caller may switch clocks during the search.
+   */
   isVirtual(): boolean;
   /** The number of candidates to run at once. */
   concurrency(): number;
-  /** Ends the search for a starting point. */
+  /** When this aborts, the search stops looking for a starting point. */
   readonly startDeadline: AbortSignal;
-  /** Ends the reduction, leaving time to confirm its result. */
+  /** When this aborts, the search stops reducing, which leaves time to confirm the result. */
   readonly reduceDeadline: AbortSignal;
-  /** Ends everything. The smallest plan so far is returned unconfirmed. */
+  /** When this aborts, the whole search stops and returns the smallest plan so far, unconfirmed. */
   readonly signal: AbortSignal;
-  /** Resolves with undefined if aborted. */
+  /** Runs a plan once. Resolves with undefined if `signal` aborts the run. */
   attempt(plan: Plan, signal: AbortSignal): Promise<Attempt<Run> | undefined>;
 }
 
 export interface Minimal<Run> {
-  /** The run to show: one that `eddy test` rejects, if there is any. */
+  /** The failing run to show to the user. Where possible, it is a run that `eddy test` rejects. */
   readonly shown: FailedAttempt<Run>;
-  /** How often the plan was rerun with different seeds to confirm the failure. */
+  /** The number of times the plan was rerun, with different seeds, to confirm the failure. */
   readonly tryCount: number;
+  /** The number of those reruns that failed. */
   readonly failedCount: number;
+  /** The number of failed reruns that `eddy test` would also reject. */
   readonly rejectedCount: number;
-  /** For sets: runs of the plan with `PROBE_OFFSET` added to its values. */
+  /**
+   * Reruns of the plan with `PROBE_OFFSET` added to its values, so that each value can be traced
+   * through the messages. Empty unless it is a set workload.
+   */
   readonly probes: readonly Attempt<Run>[];
   /** True if the runs were in virtual time, where the same plan always gives the same run. */
   readonly isDeterministic: boolean;
 }
 
-/** Makes a value distinguishable from the counters and times in a message, within 32 bits. */
+/**
+ * Added to a value to make it distinguishable from the counters and times in a message. The sum
+ * still fits in 32 bits.
+ */
 export const PROBE_OFFSET = 7_000_000;
 
-/** Keeps attempts short in real time. */
+/** The recovery period while searching in real time. It is short so that attempts are quick. */
 export const SHORT_RECOVERY_SECONDS = 2;
-/** After a fault, a correct node may retransmit only every few seconds. */
+/**
+ * The minimum recovery period when confirming a failure. It allows for a correct node that
+ * retransmits only every few seconds after a fault.
+ */
 export const FAIR_RECOVERY_SECONDS = 5;
-/** A write counts as missing only after this long: a node may be slow without being wrong. */
+/**
+ * The minimum recovery period when confirming that a write is missing. With a shorter one, a node
+ * that is correct but slow could appear to have lost the write.
+ */
 export const FULL_RECOVERY_SECONDS = 10;
 
+/** The number of reruns that confirm a failure. */
 const CONFIRMATION_COUNT = 8;
+/** The number of reruns with `PROBE_OFFSET` added to the values. */
 const PROBE_COUNT = 2;
-/** Seeds to try for a flaky plan: the recorded run, or a reduction that seems stuck. */
+/**
+ * The number of seeds to try when a failure is flaky. It applies both to reproducing the recorded
+ * run and to reducing a plan further.
+ */
 const RETRY_COUNT = 4;
-/** Seeds to try in search of a failing run that `eddy test` also rejects. */
+/** A recorded run with at most this many operations is retried with more seeds. */
+const SMALL_RUN_OPERATIONS = 100;
+/** A plan with at most this many operations is often minimal already. */
+const TINY_PLAN_OPERATIONS = 3;
+/** The number of seeds to try when looking for a failing run that `eddy test` also rejects. */
 const MAX_REJECTION_SEEDS = 32;
 
+/** The reason why the search found no minimal plan. */
 export type NoMinimal =
-  /** Plans fail only with a short recovery period. */
+  /**
+   * The failure occurs only with a short recovery period, so the node is slow rather than wrong.
+   */
   | "slow"
-  /** Every starting point was tried. */
+  /** Every starting point was tried, and none reproduced the failure. */
   | "not-reproduced"
-  /** The search was stopped before it had tried them all. */
+  /** The search was stopped before it had tried every starting point. */
   | "out-of-time";
 
 export function findMinimal<Run>(options: SearchOptions<Run>): Promise<Minimal<Run> | NoMinimal> {
@@ -127,16 +160,21 @@ class Search<Run> {
     for (const plan of excerpts(recorded, failures)) yield withOptions(plan, { recoverySeconds });
     const whole = withOptions(recorded, { recoverySeconds: wholeRecoverySeconds });
     yield whole;
-    // The smaller the run, the more its failure depends on luck, and the cheaper it is to retry.
-    const count = recorded.operations.length > 100 ? RETRY_COUNT : RETRY_COUNT ** 2;
+    // Retry the whole run with new seeds. A small run gets more retries, because its failure
+    // depends more on luck and each retry is quicker.
+    const isSmall = recorded.operations.length <= SMALL_RUN_OPERATIONS;
+    const count = isSmall ? RETRY_COUNT ** 2 : RETRY_COUNT;
     for (let retry = 0; retry < count; retry++)
       yield withOptions(whole, { seed: ++this.#lastSeed });
   }
 
-  /** Returns undefined if the failure turns out to be spurious. */
+  /**
+   * Reduces a failing plan and confirms the result. Returns undefined if the failure turns out to
+   * be spurious.
+   */
   async #minimize(start: FailedAttempt<Run>): Promise<Minimal<Run> | undefined> {
     const { isVirtual, signal } = this.#options;
-    /** Each is simpler than the one before. */
+    // The failing attempts found so far. Each has a simpler plan than the one before it.
     const chain = [start];
     let minimal = await this.#reduce(chain, 1);
     // If the plan is flaky, a simpler candidate may have passed by chance. Retry with more seeds.
@@ -144,15 +182,17 @@ class Search<Run> {
     if (isFlaky && minimal.shown.plan.operations.length > 2) {
       minimal = await this.#reduce(chain, RETRY_COUNT, minimal);
     }
-    // A candidate may also have failed by chance. If the result hardly recurs, undo half of the
-    // reductions.
+    // A candidate may also have failed by chance. While the result rarely or never fails again,
+    // undo the later half of the reductions and confirm the plan that remains.
     const smallest = minimal;
     while (minimal.failedCount < (isVirtual() ? 1 : 2)) {
       chain.splice(Math.floor(chain.length / 2));
       const previous = chain.at(-1);
       if (previous === undefined || signal.aborted) {
-        // A wrong result counts however rare it is. Other failures may be due to a short recovery
-        // period or a busy machine.
+        // No plan failed reliably, or time ran out. A safety violation or a crash is still
+        // reported, however rare it is. Other failures may be due to a short recovery period or a
+        // busy machine, so a missing write is reported only if it recurred with the full recovery
+        // period.
         const { kind } = smallest.shown.failure;
         const isConclusive =
           kind === "safety" || kind === "crash" || (kind === "missing" && smallest.failedCount > 0);
@@ -164,8 +204,10 @@ class Search<Run> {
   }
 
   /**
-   * Extends `chain` until no reduction of its last plan fails with any of `seedCount` seeds.
-   * `confirmed` is the confirmation of that plan, if it has one already.
+   * Repeatedly reduces the last plan in `chain`, and appends each simpler attempt that still fails.
+   * Each candidate is tried with up to `seedCount` seeds. When no candidate fails, this confirms
+   * the last plan and returns the result. If the caller has already confirmed the plan that `chain`
+   * ends with, it passes that result as `confirmed`.
    */
   async #reduce(
     chain: FailedAttempt<Run>[],
@@ -180,11 +222,14 @@ class Search<Run> {
       const superseded = new AbortController();
       const reductionIndexes = new Map<Plan, number>();
       const candidates = this.#candidates(current, firstIndex, seedCount, reductionIndexes);
-      // In real time, confirming takes long, and a tiny plan is often minimal, so confirm while reducing.
+      // Confirming is slow in real time, and a tiny plan is often minimal already. Such a plan is
+      // therefore confirmed while its reductions run. Finding a simpler plan cancels the
+      // confirmation.
       const reducing = this.#firstFailing(candidates, reduceDeadline);
       const confirm = (): Promise<Minimal<Run>> =>
         this.#confirm(current, AbortSignal.any([signal, superseded.signal]));
-      const isEager = !this.#options.isVirtual() && current.plan.operations.length <= 3;
+      const isEager =
+        !this.#options.isVirtual() && current.plan.operations.length <= TINY_PLAN_OPERATIONS;
       const confirming = known === undefined && isEager ? confirm() : known;
       const [simpler, minimal] = await Promise.all([
         reducing.then((found) => {
@@ -200,8 +245,11 @@ class Search<Run> {
   }
 
   /**
-   * Yields simpler plans. `trimToAnomaly` always goes first, because each failure gives it new input.
-   * The reduction that last succeeded is next, since those before it have just been tried.
+   * Yields simpler plans, and records in `reductionIndexes` which reduction produced each of them.
+   *
+   * The first reduction, `trimToAnomaly`, is always tried first, because it depends on the latest
+   * failure. The order then continues from `firstIndex`, the reduction that last succeeded. The
+   * reductions before that index have just been tried, so they come last.
    */
   *#candidates(
     { plan, failure }: FailedAttempt<Run>,
@@ -257,7 +305,10 @@ class Search<Run> {
     return results.find((failed) => failed !== undefined);
   }
 
-  /** Reruns a plan with several seeds, starting with its own, and with enough time to recover. */
+  /**
+   * Measures how often a plan fails, by rerunning it with several seeds, starting with its own. The
+   * recovery period is extended if it is too short for a correct node to recover.
+   */
   async #confirm(found: FailedAttempt<Run>, signal: AbortSignal): Promise<Minimal<Run>> {
     const { workload, seed, recoverySeconds } = found.plan.options;
     const minSeconds =
@@ -285,7 +336,11 @@ class Search<Run> {
     };
   }
 
-  /** Jepsen counts a missing value as lost only if the last read lacks it, and the seed orders the reads. */
+  /**
+   * If a value is missing but `eddy test` would still pass the run, looks for a seed with which
+   * `eddy test` rejects it. Jepsen counts a value as lost only if the very last read lacks it, and
+   * the order of the final reads depends on the seed.
+   */
   async #withRejectedRun(minimal: Minimal<Run>): Promise<Minimal<Run>> {
     const { plan, failure, isRejected } = minimal.shown;
     if (isRejected || failure.kind !== "missing") return minimal;

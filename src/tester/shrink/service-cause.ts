@@ -1,4 +1,7 @@
-/** Finds the cause of a failure in the nodes' use of the key-value services. */
+/**
+ * Looks for the cause of a failure in the nodes' requests to Maelstrom's key-value services, such
+ * as seq-kv. It recognises a lost update, an add that was applied twice, and a stale read.
+ */
 
 import { isObject } from "../../node/json.ts";
 import { isClient } from "../../node/message.ts";
@@ -28,7 +31,10 @@ interface Access {
   readonly currentWriter: string | undefined;
 }
 
-/** A write by a node that had read the key, but not the value that it replaced. */
+/**
+ * A write that replaced a value which the writing node had not read, although the node had read the
+ * same key earlier.
+ */
 interface BlindWrite {
   readonly write: Access;
   /** One of the node's earlier reads, on which the write may be based. */
@@ -45,14 +51,15 @@ interface Miscount {
   readonly shortfall: number;
 }
 
-/** Undefined unless the messages prove a cause. */
+/** Returns the cause of the failure, or undefined if the messages do not prove one. */
 export function serviceCause(
   plan: Plan,
   exchanges: readonly Exchange[],
   failure: Failure,
 ): Cause | undefined {
   const { workload } = plan.options;
-  // With registers, overwriting a value that one has not read is legitimate.
+  // Skip the register workloads, in which a node may legitimately overwrite a value it has not
+  // read.
   const isAccumulating = workload !== "lin-kv" && workload !== "txn-rw-register";
   if (!isAccumulating || (failure.kind !== "safety" && failure.kind !== "missing"))
     return undefined;
@@ -80,7 +87,10 @@ function findMiscount(
   return finalRead && { finalRead, expected: Number(expected), shortfall };
 }
 
-/** In the order in which the services handled them. lww-kv has no newest value, so it is left out. */
+/**
+ * Returns the accesses in the order in which the services handled them. lww-kv is left out, because
+ * its replicas can disagree, so a key has no single newest value.
+ */
 function findAccesses(exchanges: readonly Exchange[]): readonly Access[] {
   const newest = new Map<string, Pick<Access, "node" | "value">>();
   return exchanges
@@ -122,7 +132,8 @@ function findBlindWrites(accesses: readonly Access[]): readonly BlindWrite[] {
         )?.value;
         for (const read of reads) found.push({ write: access, read, finalValue });
       }
-      // Each write uses up one read, so that concurrent updates within one node are told apart.
+      // Pair each write with one read, and remove that read from the list. This keeps concurrent
+      // read-modify-write cycles on the same node apart.
       reads.splice(index, 1);
     }
   }
@@ -130,8 +141,8 @@ function findBlindWrites(accesses: readonly Access[]): readonly BlindWrite[] {
 }
 
 /**
- * A blind write is often harmless: the node may cache a key that only it writes, initialize a key, or
- * write a marker to force a fresh read. It counts only if it destroyed something.
+ * True if a blind write destroyed another update. Many blind writes are harmless: the node may be
+ * caching a key that only it writes, initialising a key, or writing a marker to force a fresh read.
  */
 function losesUpdate(
   { write, read, finalValue }: BlindWrite,
@@ -141,11 +152,13 @@ function losesUpdate(
   const [before, replaced, written] = [read.value, write.current, write.value].map(
     (text): unknown => (text === undefined ? undefined : JSON.parse(text)),
   );
-  // seq-kv may apply such a write to the old state that the node read, where it changes nothing.
+  // The node wrote back the value that it had read. seq-kv may apply such a write to the old state
+  // that the node saw, in which case the write changes nothing.
   if (write.service === "seq-kv" && write.value === read.value) return false;
   const base = Number(before ?? 0);
   if (miscount !== undefined && typeof replaced === "number") {
-    // The final read may be stale as well, so the stored total also counts as evidence.
+    // For a counter, the overwritten amount must equal the amount missing from the total. The final
+    // read may itself be stale, so also compare with the total that is stored in the service.
     const shortfalls = [miscount.shortfall, miscount.expected - Number(finalValue)];
     return replaced !== base && shortfalls.includes(replaced - base);
   }
@@ -153,9 +166,11 @@ function losesUpdate(
     ({ caused }) => caused.includes(read.exchange) && caused.includes(write.exchange),
   );
   if (!isOneRequest && write.currentWriter === write.node) return false;
-  // A sequence number, such as the next offset, was handed out twice.
+  // Any other number is taken to be a sequence number, such as the next offset. The update was lost
+  // if the node wrote a number that had already been handed out.
   if (typeof replaced === "number") return base < Number(written) && Number(written) <= replaced;
   // Overwriting an opaque value, such as a pointer, matters only if the write depends on the read.
+  // That is assumed if both were made while handling the same client request.
   if (typeof replaced !== "object" && !isOneRequest) return false;
   const known = new Set([...leaves(before), ...leaves(written)]);
   return leaves(replaced).some((leaf) => !known.has(leaf));
@@ -168,7 +183,10 @@ function leaves(json: unknown, path = ""): readonly string[] {
   return Object.entries(json).flatMap(([key, item]) => leaves(item, `${path}/${key}`));
 }
 
-/** Detects that the run's only add was applied to a key several times, which explains the total. */
+/**
+ * Detects that a counter's total is wrong because the run's only add was applied to a key several
+ * times.
+ */
 function repeatedAdd(
   { operations }: Plan,
   accesses: readonly Access[],

@@ -1,4 +1,7 @@
-/** Traces a value of a set workload through the messages, to find out where it went wrong. */
+/**
+ * Explains a failure of a set workload (broadcast or g-set) by tracing the affected value through
+ * the run's messages.
+ */
 
 import { isObject } from "../../node/json.ts";
 import { isClient } from "../../node/message.ts";
@@ -12,12 +15,12 @@ import { type Failure } from "./failure.ts";
 
 type Events = readonly NetworkEvent[];
 
-/** Maps a value in the messages to the one that the user sees. */
+/** Converts a value as it appears in the messages to the value to show in the explanation. */
 type Display = (value: unknown) => unknown;
 
 /**
- * Returns an empty string if the messages prove nothing. The values must be large enough not to be
- * confused with other numbers in the messages.
+ * Describes the cause of a failure, or returns an empty string if the messages do not prove one.
+ * The values in the set must be large enough not to be confused with other numbers in the messages.
  */
 export function setCause(
   events: Events,
@@ -36,7 +39,10 @@ export function setCause(
   return explainLoss(events, { node, value, add }, display);
 }
 
-/** Describes the last thing that a node did before it failed to reply to a read. */
+/**
+ * If a node never replied to a read, describes the last message that it sent. Otherwise returns an
+ * empty string.
+ */
 function explainSilence(events: Events, node: string): string {
   const incarnation = sinceLastStart(events, node);
   const sent = incarnation.filter(({ type, src }) => type === "send" && src === node);
@@ -67,7 +73,8 @@ function explainBadRead(events: Events, { type, value }: Failure, display: Displ
     ({ src, content }) =>
       (!isClient(src) || ADD_OPERATIONS.has(`${content["type"]}`)) && carries(content, value),
   );
-  // A restarted node may have recovered the value from its disk.
+  // A restarted node may have recovered the value from its disk, so the absence of a message that
+  // contains the value proves nothing.
   if (hasRestarted(earlier, node) && (occurrences === 2 ? second : first) === undefined) return "";
   const shown = excerpt(JSON.stringify(display(value)));
   const returned = `${node} returned value ${shown}`;
@@ -87,7 +94,7 @@ interface Loss {
   /** The node whose final read lacks the value. */
   readonly node: string;
   readonly value: Json;
-  /** The delivery of the client's request that added it, at this node or another. */
+  /** The event that delivered the client's request to add the value, to this node or to another. */
   readonly add: NetworkEvent;
 }
 
@@ -111,7 +118,8 @@ function explainLoss(events: Events, { node, value, add }: Loss, display: Displa
   const [forgotten] = delivered;
   if (forgotten !== undefined) {
     const lost = `${node} received value ${shown} from ${describeEndpoint(forgotten.src)}, lost it when it was killed`;
-    // A protocol that encodes its values may have sent this one back in an unrecognizable form.
+    // If no message between nodes visibly contains the value, the protocol may encode its values. A
+    // peer may then have sent the value back in a form that cannot be recognised here.
     const mayBeEncoded =
       !carriers.some(({ src }) => !isClient(src)) &&
       receivedBy(node, incarnation).some(({ src }) => !isClient(src));
@@ -132,7 +140,8 @@ function explainLoss(events: Events, { node, value, add }: Loss, display: Displa
   const sent = toNode.filter(({ type }) => type === "send");
   if (sent.length === 0) {
     const receivers = carriers.flatMap(({ src, dest }) => (isServer(src) ? dest : []));
-    // A protocol that encodes its values, for example as ranges, seems to send them to no one.
+    // No message between nodes visibly contains the value. The protocol may encode its values, for
+    // example as ranges, so this does not prove that the value was never sent.
     if (receivers.length === 0) return "";
     return `Value ${shown} was sent to ${formatList([...new Set(receivers)])}, but never to ${node}.`;
   }
@@ -173,7 +182,7 @@ function valuesRead({ type, messages, value }: PacketContent): readonly unknown[
   return Array.isArray(list) ? list : [];
 }
 
-/** A value may also appear as a key: `{"5": true}`. */
+/** True if the value appears anywhere in `content`, even as an object key, as in `{"5": true}`. */
 function carries(content: unknown, value: Json | undefined): boolean {
   if (Array.isArray(content)) return content.some((item) => carries(item, value));
   if (!isObject(content)) return content === value || content === `${value}`;

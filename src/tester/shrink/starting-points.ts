@@ -1,7 +1,9 @@
 /**
- * The plans from which shrinking may start, smallest first. In real time a minute allows only about
- * ten rounds of reduction, so it pays to jump: first to tiny runs that expose most bugs, then to
- * excerpts of the failed run, and only then to all of it.
+ * The plans (timed operations and faults) from which shrinking may start, smallest first.
+ *
+ * In real time, a minute allows only about ten rounds of reduction, so it is important to start
+ * from a small plan. The shrinker first tries guesses, which are tiny generic runs that expose most
+ * bugs. It then tries excerpts of the failed run, and only then the whole run.
  */
 
 import { type FaultAction } from "../run/faults/scenario.ts";
@@ -20,18 +22,25 @@ import { type Failure } from "./failure.ts";
 import { withOptions, type Plan, type PlannedFault, type PlannedOperation } from "./plan.ts";
 import { requestKeys, microOperations, sampleRead, sampleWrite } from "./requests.ts";
 
+/** The longest time limit of a guess. Some bugs appear only if a fault lasts several seconds. */
 const MAX_GUESS_SECONDS = 10;
 
 /** A trickle is a series of writes that arrive while earlier ones are batched or in flight. */
 const TRICKLE_LENGTH = 6;
 const TRICKLE_INTERVAL_MS = 70;
 
-/** Enough to place an operation while a message is in flight, on an idle machine and on a busy one. */
+/**
+ * Latencies high enough that an operation can be scheduled while a message is in flight. The first
+ * is enough on an idle machine, and the second on a busy one.
+ */
 const IN_FLIGHT_LATENCIES_MS = [100, 400];
 
 type Load = readonly PlannedOperation[];
 
-/** Tiny runs with the kinds of fault that `recorded` has, and with no more operations than it. */
+/**
+ * Returns tiny runs that may reproduce the failure of `recorded`. They use only the kinds of fault
+ * that occur in `recorded`, and never have more operations than it does.
+ */
 export function guesses(recorded: Plan): readonly Plan[] {
   const { nodes, timeLimitSeconds, latencyMs } = recorded.options;
   const isSet = isSetPlan(recorded);
@@ -90,7 +99,8 @@ function minimalLoads(plan: Plan, recorded: Plan): readonly Load[] {
   ][nodes.length - 1] ?? [burst];
   const body = sampleRead(workload);
   if (body === undefined) {
-    // Nothing follows the final reads, so a bug that a read triggers needs an earlier one.
+    // A run ends right after its final reads. A bug that a read triggers, such as a crash on a late
+    // reply, therefore shows only if the run also has an earlier read.
     const read = recorded.operations.find((operation) => operation.body["type"] === "read");
     const isUseful = read !== undefined && nodes.length === 2;
     return isUseful ? [[{ atMs: 0, node: first, body: read.body }], ...loads] : loads;
@@ -109,8 +119,9 @@ function trickle({ options: { workload, nodes } }: Plan): Load {
 }
 
 /**
- * Two writes at one node, and a read at the other while they are in flight. The read waits in the
- * node's inbox behind the first message, and then overtakes the second.
+ * Returns plans with two writes at one node, and a read at the other node while the writes are
+ * being replicated. The read is timed to be delivered between the two replication messages: it
+ * waits in the node's inbox behind the first message, and then overtakes the second.
  */
 function readsDuringReplication(pair: Plan, latencyMs: number): readonly Plan[] {
   const { workload, nodes } = pair.options;
@@ -128,7 +139,10 @@ function readsDuringReplication(pair: Plan, latencyMs: number): readonly Plan[] 
   });
 }
 
-/** No faults, followed by the simplest forms of each kind of fault that `recorded` has. */
+/**
+ * Returns the lists of faults to try. The first list is empty, and the others are the simplest
+ * forms of each kind of fault in `recorded`.
+ */
 function minimalFaults(recorded: Plan, nodeCount: number): readonly (readonly PlannedFault[])[] {
   const actions = new Set(recorded.faults.map(({ action }) => action));
   const killMs = recorded.faults.find(({ action }) => action === "kill")?.atMs ?? Infinity;
@@ -156,15 +170,17 @@ function minimalFaults(recorded: Plan, nodeCount: number): readonly (readonly Pl
   return faultSets;
 }
 
-/** Excerpts are made around this many failures. */
+/** At most this many failures get an excerpt of their own. */
 const MAX_EXCERPTED_FAILURES = 3;
 
 /** Each excerpt has this many times as many operations as the one before. */
 const GROWTH = 4;
 
 /**
- * Parts of the recorded run: the operations that show a failure, then ever longer stretches that
- * end with its first anomaly. For a failure in the final reads, the stretches begin at the run's start.
+ * Yields parts of the recorded run. The first excerpts contain only a failure's witnesses, which
+ * are the operations that show it. They are followed by longer and longer sequences of operations
+ * that end at the earliest failure. If the failure shows only in the final reads, these sequences
+ * begin at the start of the run instead.
  */
 export function* excerpts(recorded: Plan, failures: readonly Failure[]): Generator<Plan> {
   const { operations } = recorded;

@@ -1,5 +1,6 @@
 /**
- * Formats a small run as a table of its steps, with the service calls and messages that they caused:
+ * Formats a small run as a table with one row per operation or fault. An operation's row also lists
+ * its effects, which are the service requests and other messages that it caused:
  *
  *        0 ms  n0  add 1   read sum → 0, write sum = 1
  *        0 ms  n1  add 2   read sum → 0, write sum = 2
@@ -38,10 +39,15 @@ const COLUMNS = 80;
 const MAX_ROWS = 40;
 const MAX_EFFECTS = 6;
 const MAX_VALUE_LENGTH = 40;
-/** The effects of longer operations start on a line of their own. */
+/**
+ * If the text of an operation is longer than this, effects are listed below their operations rather
+ * than beside them.
+ */
 const MAX_INLINE_TEXT_LENGTH = 24;
 
-/** `ending`, if given, is the text of a last row that says what the final reads showed. */
+/**
+ * Formats the table. `ending`, if given, becomes a last row that says what the final reads showed.
+ */
 export function formatTimeline(run: ObservedRun, ending?: string): string {
   const { plan, history } = run;
   const { nodes, concurrency } = toTestOptions(plan);
@@ -77,7 +83,10 @@ export function formatTimeline(run: ObservedRun, ending?: string): string {
   ]);
 }
 
-/** Removes and returns the call that ran an operation. There is none if the run ended before it. */
+/**
+ * Finds the call (an invocation and its completion) that executed a planned operation, removes it
+ * from `calls` and returns it. Returns undefined if the run ended before the operation was invoked.
+ */
 function takeCall(plan: Plan, calls: Call[], { node, body }: PlannedOperation): Call | undefined {
   const index = calls.findIndex((call) => {
     const request = Object.entries(toRequest(plan.options.workload, call.invocation));
@@ -89,10 +98,13 @@ function takeCall(plan: Plan, calls: Call[], { node, body }: PlannedOperation): 
   return index < 0 ? undefined : calls.splice(index, 1)[0];
 }
 
-/** Removes and returns the requests that a call's client sent. A kafka poll also sends a commit. */
+/**
+ * Finds the client request that a call sent, removes it from `requests` and returns it. For a kafka
+ * poll, the result also includes the `commit_offsets` request that follows it.
+ */
 function takeRequests(requests: Exchange[], call: Call, originMs: number): readonly Exchange[] {
   const { f, timeNs } = call.invocation;
-  // The history's times are rounded to the nanosecond.
+  // Subtract a microsecond to allow for rounding in the history's times.
   const invokedMs = originMs + timeNs / 1e6 - 1e-3;
   const type = f === "assign" ? "list_committed_offsets" : f;
   const index = requests.findIndex(
@@ -105,7 +117,7 @@ function takeRequests(requests: Exchange[], call: Call, originMs: number): reado
   return next?.request.content["type"] === "commit_offsets" ? [first, next] : [first];
 }
 
-/** The first final poll at each node that returned something. */
+/** Returns one row per node, showing the first successful final poll of that node. */
 function finalPolls(calls: readonly Call[]): readonly Row[] {
   const polls = calls.filter(
     ({ type, invocation: { f, isFinal } }) => type === "ok" && f === "poll" && isFinal,
@@ -156,7 +168,7 @@ function describeError(call: Call | undefined): string {
   return ` → ${name === "net-timeout" ? "timeout" : show(name)}`;
 }
 
-/** A request to a key-value store or a log. */
+/** Describes a request to a key-value store or a kafka log. */
 function describeKeyRequest({ type, key, value, from, to, msg }: PacketContent): string {
   const target = `${show(type)} ${show(key)}`;
   if (type === "write") return `${target} = ${show(value)}`;
@@ -164,7 +176,10 @@ function describeKeyRequest({ type, key, value, from, to, msg }: PacketContent):
   return type === "cas" ? `${target} from ${show(from)} to ${show(to)}` : target;
 }
 
-/** Identical messages, such as retransmissions, are listed once with their count. */
+/**
+ * Describes the messages that an operation caused. Identical messages, such as retransmissions, are
+ * listed once with their count. Service requests are merged only if they are consecutive.
+ */
 function describeEffects(caused: readonly Exchange[]): readonly string[] {
   const effects: { readonly text: string; count: number }[] = [];
   for (const exchange of caused) {
@@ -191,7 +206,7 @@ function describeExchange({ request: { dest, content }, reply, isDropped }: Exch
   return result === undefined ? request : `${request} → ${show(result)}`;
 }
 
-/** JSON, except that a string which looks like a name needs no quotes. */
+/** Formats a value as JSON, but leaves out the quotes around a string that looks like a name. */
 function show(value: unknown): string {
   const isName = typeof value === "string" && /^[a-z][\w.:/-]*$/iu.test(value);
   return excerpt(isName ? value : JSON.stringify(value ?? null), MAX_VALUE_LENGTH);
@@ -218,7 +233,10 @@ function widest(texts: readonly string[]): number {
   return Math.max(0, ...texts.map(({ length }) => length));
 }
 
-/** Lists the items after `heading`, continuing on aligned lines where they do not fit. */
+/**
+ * Lists the items after `heading`, separated by commas. Items that do not fit continue on further
+ * lines, aligned with the first item.
+ */
 function fill(heading: string, items: readonly string[]): readonly string[] {
   const lines: string[] = [];
   let line = heading + items[0];

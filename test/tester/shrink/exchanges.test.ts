@@ -4,7 +4,10 @@ import { findExchanges, type NetworkEvent } from "../../../src/tester/shrink/exc
 
 type Message = readonly [timeMs: number, src: string, dest: string, content: PacketContent];
 
-/** Delivers each message at once. Returns the `msg_id`s that each client request caused. */
+/**
+ * Delivers each message without delay. Returns, for each client request, the `msg_id`s of the
+ * messages that are attributed to it.
+ */
 function causedIds(messages: readonly Message[]): readonly (readonly unknown[])[] {
   const events = messages.flatMap(([timeMs, src, dest, content], id): NetworkEvent[] => [
     { type: "send", id, src, dest, content, body: "", timeMs },
@@ -20,7 +23,7 @@ const TWO_REQUESTS: readonly Message[] = [
   [0, "c2", "n0", { msg_id: 1 }],
 ];
 
-test("follows concurrent requests through their replies, however slow the node", () => {
+test("attributes messages to concurrent client requests by following replies, even on a slow node", () => {
   const ids = causedIds([
     ...TWO_REQUESTS,
     [200, "n0", "lin-kv", { msg_id: 10 }],
@@ -36,7 +39,7 @@ test("follows concurrent requests through their replies, however slow the node",
   ]);
 });
 
-test("follows requests that a node handles one at a time", () => {
+test("attributes messages to client requests that a node handles one at a time", () => {
   const ids = causedIds([
     ...TWO_REQUESTS,
     [0, "n0", "lin-kv", { msg_id: 10 }],
@@ -47,7 +50,7 @@ test("follows requests that a node handles one at a time", () => {
   expect(ids).toEqual([[10], [20]]);
 });
 
-test("does not attribute a reaction to a peer, or a later timer, to a client", () => {
+test("does not attribute a message to a client if a peer's request or a timer caused it", () => {
   const ids = causedIds([
     [0, "c1", "n0", { msg_id: 1 }],
     [0, "n0", "c1", { in_reply_to: 1 }],

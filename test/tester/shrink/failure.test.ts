@@ -23,7 +23,7 @@ async function check(
   return checkRun(history, { end: "complete", judgedWith: { ...options, isDurable } });
 }
 
-test("a value that died with its node is a failure only for durable nodes", async () => {
+test("a value lost when its only node is killed is a failure only if nodes are durable", async () => {
   const steps = "0s broadcast 7 at n0; 1s kill n0";
   expect(failuresIn(await check("broadcast", steps, strategyNode("relay")))).toEqual([]);
   expect(failuresIn(await check("broadcast", steps, strategyNode("relay"), true))).toMatchObject([

@@ -34,7 +34,7 @@ test.each([
   ["kafka", makeLog],
   ["txn-list-append", makeLists],
 ] as const)(
-  "the plan of a %s run repeats its operations, also as a command line",
+  "the plan of a %s run repeats the run's operations, and so does the plan's command line",
   async (workload, makeNode) => {
     const base = {
       workload,
@@ -77,7 +77,7 @@ function faultsAt(history: readonly Operation[], timeMs: number): ReadonlySet<un
   );
 }
 
-test("a plan repeats overlapping faults, although a heal ends them all", async () => {
+test("a plan repeats overlapping faults, even though each heal step ends every network fault", async () => {
   const { history } = await runVirtual(FAULTY, strategyNode("local"));
   const replay = completeOptions(toTestOptions(planFromHistory(history, FAULTY)));
   const replayed = await runVirtual(replay, strategyNode("local"));
@@ -87,7 +87,7 @@ test("a plan repeats overlapping faults, although a heal ends them all", async (
   }
 });
 
-test("every starting point and reduction is a valid test", async () => {
+test("every starting point and every reduced plan has valid test options", async () => {
   const { history } = await runVirtual(FAULTY, strategyNode("local"));
   const plan = planFromHistory(history, FAULTY);
   const failure = { kind: "missing", title: "", text: "", invokedMs: [2000] } as const;

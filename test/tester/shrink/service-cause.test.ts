@@ -49,18 +49,18 @@ describe("the cause of a wrong counter total", () => {
     expect(explainTotal([1, 2], 0, cached)).toBeUndefined();
   });
 
-  test("is not a lost update if two nodes initialize the key", () => {
+  test("is not a lost update if two nodes initialise the key", () => {
     const race = [read("n0"), read("n1"), write("n0", 0), write("n1", 0)];
     expect(explainTotal([1], 0, race)).toBeUndefined();
   });
 
-  test("is a repeated add only if that explains the total", () => {
+  test("is a repeated add only if the repetition accounts for the total", () => {
     const twice = [write("n0", 1), write("n0", 2)];
     expect(explainTotal([1], 2, twice)?.text).toEndWith("so it was not safe to retry.");
     expect(explainTotal([1], 5, twice)).toBeUndefined();
   });
 
-  test("is not a retry if two nodes applied the add", () => {
+  test("is not blamed on a retry if two different nodes applied the add", () => {
     expect(explainTotal([1], 2, [write("n0", 1), write("n1", 2)])?.text).toBe(
       'One add was applied to "k" in lin-kv twice.',
     );
@@ -71,10 +71,13 @@ test.each([
   ["an offset is taken twice", true, [read("n0"), read("n1"), write("n0", 1), write("n1", 1)]],
   ["an entry is dropped", true, [read("n0"), read("n1"), write("n0", [1]), write("n1", [2])]],
   ["every entry is kept", false, [read("n0"), read("n1"), write("n0", [1]), write("n1", [1, 2])]],
-  ["a key is initialized twice", false, [read("n0"), read("n1"), write("n0", []), write("n1", [])]],
+  ["a key is initialised twice", false, [read("n0"), read("n1"), write("n0", []), write("n1", [])]],
   ["a node caches its own key", false, [read("n0"), read("n0"), write("n0", 1), write("n0", 2)]],
   ["nodes write markers", false, [read("n0"), write("n1", "a"), write("n0", "b")]],
-])("when %s, a log's failure is a lost update: %p", (_, isLost, accesses) => {
-  const cause = serviceCause(makePlan("kafka"), accesses, FAILURE);
-  expect(cause?.title).toBe(isLost ? "lost update" : undefined);
-});
+])(
+  "decides whether a kafka failure is a lost update when %s (expected: %p)",
+  (_, isLost, accesses) => {
+    const cause = serviceCause(makePlan("kafka"), accesses, FAILURE);
+    expect(cause?.title).toBe(isLost ? "lost update" : undefined);
+  },
+);

@@ -43,22 +43,25 @@ test("reports a dropped message when the sender forwarded the value before it wa
 });
 
 test.each([
-  ["before the restart only", ["init", "topology", "init"], "n0 was killed, received no topology"],
+  ["only before its restart", ["init", "topology", "init"], "n0 was killed, received no topology"],
   [
-    "again after the restart",
+    "again after its restart",
     ["init", "topology", "init", "topology"],
     "n0 received value 7001 from a",
   ],
-  ["never, as in g-set", ["init", "init"], "n0 received value 7001 from a"],
-])("explains a silent node that got its topology %s", (_, types, start) => {
-  const atOrigin = [...types.map((type) => received("c0", type)), received("c1", "add", 7001)];
-  const events = [
-    ...atOrigin.map((event) => ({ ...event, dest: "n0" })),
-    received("c2", "read"),
-    { ...received("n1", "read_ok"), type: "send", src: "n1", dest: "c2" } as const,
-  ];
-  expect(setCause(events, MISSING)).toStartWith(start);
-});
+  ["at no point, as in g-set", ["init", "init"], "n0 received value 7001 from a"],
+])(
+  "explains why a restarted node forwarded nothing if it received a topology %s",
+  (_, types, start) => {
+    const atOrigin = [...types.map((type) => received("c0", type)), received("c1", "add", 7001)];
+    const events = [
+      ...atOrigin.map((event) => ({ ...event, dest: "n0" })),
+      received("c2", "read"),
+      { ...received("n1", "read_ok"), type: "send", src: "n1", dest: "c2" } as const,
+    ];
+    expect(setCause(events, MISSING)).toStartWith(start);
+  },
+);
 
 test("names no cause if a peer may have resent a lost value in an encoded form", () => {
   const restarted = [
