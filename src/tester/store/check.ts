@@ -1,6 +1,7 @@
 /**
- * Implements `eddy check PATH`: loads a history stored by Maelstrom or eddy and checks it. PATH is a
- * history.edn or a store directory that contains one. Symbolic links such as `latest` are followed.
+ * Implements `eddy check PATH`: loads a history stored by Maelstrom or eddy and checks it. PATH is
+ * a history.edn or a store directory that contains one. Symbolic links such as `latest` are
+ * followed.
  */
 
 import { realpathSync } from "node:fs";
@@ -24,7 +25,9 @@ import { summaryWithoutVerdict } from "../verdict/summary.ts";
 import { inferWorkload } from "../workloads/index.ts";
 import { printable } from "../history/text.ts";
 
-/** The input cannot be checked: the file is missing, is not EDN, or is not a well-formed history. */
+/**
+ * The input cannot be checked: the file is missing, is not EDN, or is not a well-formed history.
+ */
 export class BrokenInput extends Error {
   override readonly name = "BrokenInput";
 }
@@ -38,7 +41,7 @@ interface CheckFileOptions extends Partial<CheckOptions> {
 export interface CheckedFile extends Required<CheckedRun> {
   /** Path of the history file that was read. */
   readonly path: string;
-  /** Where the run keeps its nodes' logs. */
+  /** The directory that contains the nodes' log files. */
   readonly logDirectory: string;
 }
 
@@ -46,10 +49,13 @@ const NO_METADATA: RunMetadata = { end: "complete", judgedWith: {} };
 
 const STILL_RUNNING = "The test is still running, so there is no verdict yet.";
 
-/** Placeholder key for a single-register history. */
+/** The key given to the operations of a single-register history, which has no keys of its own. */
 const ONLY_KEY = new EdnSymbol("(the only one here)");
 
-/** Throws BrokenInput, with a message that names the path and the problem. */
+/**
+ * Loads and checks the history at `path`. If it cannot be checked, throws BrokenInput with a
+ * message that names the path and the problem.
+ */
 export async function checkFile(
   path: string,
   options: CheckFileOptions = {},
@@ -67,8 +73,8 @@ async function loadAndCheck(path: string, options: CheckFileOptions): Promise<Ch
   const { load, challenge, countedOperations = 0 } = metadata;
   const checkOptions = { challenge, ...metadata.judgedWith, ...overrides };
   const isComplete = metadata.end === "complete";
-  // Successive reads of one node are similar, so they are stored as deltas per node. If the nodes are
-  // unknown, each process is treated as its own node.
+  // Successive reads of one node are similar, so the reader keeps each read as a delta from that
+  // node's previous read. If the nodes are unknown, each process is treated as a separate node.
   const nodeForProcess = makeNodeResolver(checkOptions.nodes, checkOptions.concurrency);
   const stored = await readHistoryFile(historyPath, nodeForProcess, !isComplete, progress);
   const history = isSingleRegister(stored) ? stored.map(addPlaceholderKey) : stored;
@@ -101,7 +107,10 @@ function locateHistory(path: string): { historyPath: string; metadata: RunMetada
   return { historyPath: findHistory(directory, metadata), metadata };
 }
 
-/** A store is laid out as `<workload>/<time>/history.edn`, so the path hints at the workload. */
+/**
+ * Returns the name of the history's grandparent directory. A store is laid out as
+ * `<workload>/<time>/history.edn`, so this name is a hint about the workload.
+ */
 function workloadDirectoryName(historyPath: string): string {
   return basename(dirname(dirname(realpathSync(historyPath))));
 }
@@ -114,7 +123,10 @@ function isAlive(pid: number): boolean {
   }
 }
 
-/** For lin-kv, Jepsen also stores one history per key, with the key stripped from the values. */
+/**
+ * True if the history is that of a single register. For lin-kv, Jepsen stores one such history per
+ * key in addition to the main history, and strips the key from the operations' values.
+ */
 function isSingleRegister(history: readonly Operation[]): boolean {
   const writes = history.filter(({ f, type }) => f === "write" && type === "invoke");
   return writes.length > 0 && !writes.some(({ value }) => isVector(value));
@@ -140,7 +152,10 @@ function toBrokenInput(path: string, error: unknown): BrokenInput {
   return new BrokenInput(printable(`Cannot check ${path}: ${problem}`), { cause: error });
 }
 
-/** Tab completion makes it easy to pass another of the run's files, such as history.txt. */
+/**
+ * Explains that `path` is not a history, and suggests what to pass instead. Tab completion makes it
+ * easy to pass another of the run's files by mistake, such as history.txt.
+ */
 function describeWrongFile(path: string, reason: string): string {
   const directory = dirname(path);
   const hasHistory = findFile(directory, "history.edn") !== undefined;

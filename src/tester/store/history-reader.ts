@@ -1,6 +1,7 @@
 /**
- * Streams a history.edn line by line, so that a file of several gigabytes needs little memory. Each
- * read of a set is held as a delta, and only the text that differs from the previous read is parsed.
+ * Streams a history.edn line by line, so that a file of several gigabytes needs little memory. In a
+ * set workload such as broadcast, each read is kept as a delta from an earlier read. To save time,
+ * only the text that differs from the node's previous read is parsed.
  */
 
 import {
@@ -29,8 +30,9 @@ type NodeForProcess = (process: number) => number | string;
 const OPERATION_PREFIX = /^\{[^"]*:process (\d+),?\s[^"]*:value \[$/u;
 
 /**
- * Reads all operations of a file. With `allowTruncated`, reading stops quietly at the first line that
- * is not complete EDN. Throws EdnError for invalid EDN and HistoryError for a malformed operation.
+ * Reads all operations of a file. With `allowTruncated`, reading stops quietly at the first line
+ * that is not complete EDN. Throws EdnError for invalid EDN and HistoryError for a malformed
+ * operation.
  */
 export async function readHistoryFile(
   path: string,
@@ -45,8 +47,9 @@ export async function readHistoryFile(
     if (remainder.length === 0 && parser.tryParseLine(line, parsedLines + 1)) parsedLines++;
     else remainder.push(line);
   }
-  // The remainder is either invalid EDN or has operations that span lines, so parse it as a whole.
-  // The padding keeps the line numbers in errors correct.
+  // The lines from the first unparsable one onwards are either invalid EDN or contain operations
+  // that span several lines, so parse them together. The leading newlines keep the line numbers in
+  // error messages correct.
   if (!allowTruncated) parser.parseText("\n".repeat(parsedLines) + remainder.join("\n"));
   return parser.operations;
 }
@@ -56,7 +59,10 @@ class HistoryParser {
   readonly #nodeForProcess: NodeForProcess;
   readonly #reads = new ReadStore();
   readonly #decodeDelta = makeCompactReader(this.#reads);
-  /** Parses a long list incrementally, reusing the prefix it shares with the node's previous one. */
+  /**
+   * Parses a long list incrementally, reusing the prefix it shares with the same node's previous
+   * list.
+   */
   readonly #parseList = makeListReader<number | string>(/^[\s,]+/u, (items) =>
     readEdn(`[${items}]`),
   );
@@ -128,7 +134,10 @@ class HistoryParser {
   }
 }
 
-/** Returns undefined for nemesis entries and plain reads, which occur in other workloads too. */
+/**
+ * Returns whether an operation belongs to a set workload. Returns undefined for nemesis entries and
+ * ordinary reads, which occur in other workloads too.
+ */
 function detectSetWorkload({ process, f, value }: Operation): boolean | undefined {
   if (typeof process !== "number") return undefined;
   const isCompactRead = value instanceof Tagged;

@@ -4,42 +4,53 @@
  *     {"time":12.5,"event":"send","id":7,"src":"n1","dest":"n2","type":"broadcast","body":{…}}
  *     {"time":22.5,"event":"recv","id":7,"src":"n1","dest":"n2","type":"broadcast"}
  *
- * `time` is in milliseconds since the start of the test. `event` is send, recv or drop. `type` is null
- * if the message has none. The body appears only in the send event, and only within the size limits
- * below.
+ * `time` is in milliseconds since the start of the test. `event` is send, recv or drop. `type` is
+ * null if the message has none. The body appears only in the send event, and only within the size
+ * limits below.
  *
  * logs.jsonl records the nodes' stderr lines ("log") and protocol violations ("wrong"). It is a
  * separate file so that the journal contains only messages, however much the nodes log.
  *
  *     {"time":13.1,"event":"log","node":"n1","text":"got 7"}
  *
- * If the nodes exceed the log budget, a "logs-truncated" event marks the first omitted line.
+ * If the nodes log more than LOG_BUDGET allows, a "logs-truncated" event replaces the first line
+ * that is omitted.
  */
 
 import { isClient } from "../../node/message.ts";
 import { type Incidents } from "../run/incidents.ts";
 import { type NetworkEventType, type Packet } from "../run/network.ts";
 
-/** About 100 MB. Diagrams display only a few thousand events, so more would not be useful. */
+/**
+ * The maximum number of events in a journal, which makes a file of about 100 MB. Diagrams display
+ * only a few thousand events, so more would not be useful.
+ */
 const MAX_EVENTS = 1_000_000;
 
-/** A read reply can hold thousands of values, which the history already records. */
+/**
+ * Message bodies up to this length are always recorded. Longer bodies to or from a client are
+ * omitted: a read reply can hold thousands of values, and the history already records them.
+ */
 const MAX_SHORT_BODY_LENGTH = 1000;
 
 /**
- * Total budget, in characters, for longer bodies between servers. They are worth keeping because one
- * message after a heal may carry thousands of values, and nothing else records which. The budget stops
- * a node that always sends its full state from filling the disk.
+ * The total number of characters to record of longer bodies sent between servers. These bodies are
+ * worth keeping because one message after a partition heals may carry thousands of values, and no
+ * other file records which ones. The budget stops a node that always sends its full state from
+ * filling the disk.
  */
 const LONG_BODY_BUDGET = 32_000_000;
 
-/** Total budget, in characters, for log lines. The nodes' own log files still have the rest. */
+/**
+ * The total number of characters to record of log lines. Later lines appear only in the nodes' own
+ * log files.
+ */
 const LOG_BUDGET = 16_000_000;
 
 export interface EventJournal {
   /** Records a network event. Events beyond the limit are only counted. */
   recordEvent(event: NetworkEventType, packet: Packet, timeMs: number): void;
-  /** Records protocol violations in the log file. */
+  /** Records protocol violations in logs.jsonl. */
   recordViolations(violations: Incidents["violations"]): void;
   /** Records a line that a node wrote to stderr. */
   log(node: string, text: string, timeMs: number): void;
@@ -51,7 +62,10 @@ interface LineWriter {
   flush(): void;
 }
 
-/** `events` receives the lines of journal.jsonl, and `logs` those of logs.jsonl. */
+/**
+ * Creates a journal that writes the lines of journal.jsonl to `events`, and the lines of logs.jsonl
+ * to `logs`.
+ */
 export function makeJournal(
   events: LineWriter,
   logs: LineWriter,
@@ -78,7 +92,8 @@ export function makeJournal(
     },
     recordViolations(violations) {
       for (const { node = "", timeMs, message } of violations) {
-        // Keep the offending line, which is indented, but not the log excerpt that follows it.
+        // A violation's message is a description, often followed by the offending line (indented)
+        // and an excerpt of the node's log. Keep the description and the offending line.
         const [first = "", second = ""] = message.split("\n");
         const text = second.startsWith("    ") ? `${first} ${second.trim()}` : first;
         writeLog("wrong", node, text, timeMs);

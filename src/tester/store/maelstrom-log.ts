@@ -5,7 +5,9 @@ import { printable } from "../history/text.ts";
 import { parseModels } from "../checkers/txn/models.ts";
 import { type RunMetadata } from "../verdict/checked-run.ts";
 
-/** Extracts the options that affect the verdict. Returns undefined if the log has no command line. */
+/**
+ * Extracts the options that affect the verdict. Returns undefined if the log has no command line.
+ */
 export function parseTestOptions(
   log: string,
 ): Pick<RunMetadata, "judgedWith" | "load"> | undefined {
@@ -50,19 +52,25 @@ const CRASHED = /\bjepsen\.core:? Test crashed![ \t]*\n/gu;
 const ABORTED = /\bjepsen\.core:? SIGTERM caught; aborting/u;
 
 /**
- * Everything after a node's crash report. The report quotes the node's stderr, which may contain a
- * stack trace of its own, so AFTER_MESSAGE would cut it short.
+ * Matches everything after Maelstrom's report of a crashed node. That report quotes the node's
+ * stderr, which may contain a stack trace of its own, so AFTER_MESSAGE would cut the report short.
  */
 const AFTER_CRASH_REPORT = /(?<=^Full STDERR logs are available in .*)\n[^]*/mu;
 
-/** Everything from the stack trace or the next log entry on, in the current or the older log format. */
+/**
+ * Matches everything after an exception's message, starting at its stack trace or at the next log
+ * entry. Both the current and the older format of Jepsen's log entries are recognised.
+ */
 const AFTER_MESSAGE =
   /\n(?:\s+at |\s+\.\.\. \d+ |Caused by: |\d{4}-\d\d-\d\d [\d:,.]+|[A-Z]+ \[\d{4}-\d\d-\d\d )[^]*/u;
 
 /** A prefix such as `clojure.lang.ExceptionInfo: `, repeated for nested exceptions. */
 const CLASS_PREFIXES = /^(?:[a-z][\w$]*(?:\.[\w$]+)+: )+/u;
 
-/** A crash report quotes the node's output, which can be arbitrarily long. */
+/**
+ * Longer exception messages are truncated. A crash report quotes the node's output, which can be
+ * arbitrarily long.
+ */
 const MAX_MESSAGE_LENGTH = 4000;
 
 /** Returns how the test ended if it crashed or was aborted, and undefined otherwise. */

@@ -67,7 +67,10 @@ export function verdictToEdn(verdict: Verdict): EdnMap {
 
 const VALID = ednMap({ "valid?": true });
 
-/** Maelstrom's plotting checkers always pass, but they appear in its results. */
+/**
+ * The results of Maelstrom's plotting checkers. These checkers always pass, and are included so
+ * that the results map has the same keys as Maelstrom's.
+ */
 const PLOT_CHECKERS = {
   perf: ednMap({ "latency-graph": VALID, "rate-graph": VALID, "valid?": true }),
   timeline: VALID,

@@ -11,7 +11,7 @@ import { NO_VERDICT_HEADLINES } from "../verdict/summary.ts";
 import { type RunContext } from "../checkers/checker.ts";
 import { UnreadableFile } from "./text-file.ts";
 
-/** Stored as `form`. Increment it whenever the format changes. */
+/** The version of the format, stored under the key `form`. Increment it when the format changes. */
 const FORMAT_VERSION = 2;
 
 export function formatRun(run: StoredRun): string {
@@ -19,9 +19,9 @@ export function formatRun(run: StoredRun): string {
 }
 
 /**
- * Throws UnreadableFile if the text is corrupt or truncated, for example by a full disk, because the
- * test may then not have finished. `readResults` returns the run's results.json, which is only needed
- * for version 1.
+ * Parses run.json. Throws UnreadableFile if the text is corrupt or truncated, for example by a full
+ * disk, because it is then unknown whether the test finished. `readResults` returns the text of the
+ * run's results.json, which is needed only for format version 1.
  */
 export function parseRun(text: string, readResults = (): string => "{}"): StoredRun {
   try {
@@ -56,7 +56,10 @@ interface Version1Results {
   };
 }
 
-/** Version 1 kept some of the checkers' options in results.json, and used kebab-case keys. */
+/**
+ * Converts a run.json of format version 1 to the current format. Version 1 uses kebab-case keys,
+ * and keeps some of the checkers' options in results.json.
+ */
 function migrateVersion1(run: string, results: string): StoredRun {
   const old: Omit<StoredRun, "judgedWith"> & RunContext = JSON.parse(camelCaseKeys(run));
   const { nodes, concurrency, consistencyModels, ...rest } = old;
@@ -77,7 +80,10 @@ function migrateVersion1(run: string, results: string): StoredRun {
   };
 }
 
-/** Renames keys in JSON text: `late-fraction` becomes `lateFraction`, and `durable?` becomes `durable`. */
+/**
+ * Renames keys in JSON text: `late-fraction` becomes `lateFraction`, and `durable?` becomes
+ * `durable`.
+ */
 function camelCaseKeys(json: string): string {
   return json.replaceAll(/"[a-z-]+\??"(?=:)/gu, (key) =>
     key.replace("?", "").replaceAll(/-(.)/gu, (_, letter: string) => letter.toUpperCase()),

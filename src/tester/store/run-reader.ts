@@ -17,10 +17,16 @@ import { findFile, readText, UnreadableFile } from "./text-file.ts";
 /** Every run has at least one of these files, even if it crashed. They may be compressed. */
 const RUN_FILES = "{history.edn,run.json,jepsen.log,journal.jsonl}*";
 
-/** Links to the newest run. In a copied store they may be missing, or be stale copies of an old run. */
+/**
+ * The names of the symbolic links to the newest run. In a copied store, the links may be missing,
+ * or may have become stale copies of an old run.
+ */
 const LINK_NAMES: readonly string[] = ["latest", "current"];
 
-/** results.edn records that the availability goal was missed, but not the goal. This one always fails. */
+/**
+ * An availability goal that no run can meet. results.edn records that a run missed its goal, but
+ * not what the goal was. Rechecking the run with this goal reproduces the failure.
+ */
 const UNREACHABLE_GOAL: AvailabilityGoal = Number.POSITIVE_INFINITY;
 
 /**
@@ -47,8 +53,8 @@ function isDirectory(path: string): boolean {
 }
 
 /**
- * Parses a directory name such as `20261121T103755.768Z` or `20261121T103755.768-0000`. Falls back to
- * the modification time if the directory was renamed.
+ * Returns a run's start time, parsed from a directory name such as `20261121T103755.768Z` or
+ * `20261121T103755.768-0000`. Falls back to the modification time if the directory was renamed.
  */
 function startTimeMs(directory: string): number {
   const name = basename(directory);
@@ -66,7 +72,8 @@ export function findHistory(directory: string, { settings, reason }: RunMetadata
   if (settings?.some(([name, text]) => name === "history" && text === "none")) {
     throw new HistoryError("the directory has no history.edn: the test ran with --history none");
   }
-  // eddy writes a history even if a node crashes, so a crash explains its absence only for Maelstrom.
+  // Only runs stored by eddy have `settings`. eddy writes a history even if a node crashes, so a
+  // crash explains a missing history only in a run stored by Maelstrom.
   if (settings === undefined && reason !== undefined) {
     throw new HistoryError(
       `the directory has no history.edn, because the test crashed:\n${reason}`,
@@ -76,8 +83,8 @@ export function findHistory(directory: string, { settings, reason }: RunMetadata
 }
 
 /**
- * Reads all metadata in a run directory. Throws UnreadableFile rather than skip a file that might show
- * that the test did not finish.
+ * Reads all metadata in a run directory. An unreadable file is not skipped but throws
+ * UnreadableFile, because the file might show that the test did not finish.
  */
 export function readRunMetadata(directory: string): RunMetadata {
   const settings = readRunSettings(directory);
@@ -98,7 +105,10 @@ export function readRunMetadata(directory: string): RunMetadata {
   return metadata;
 }
 
-/** Reads run.json, or else jepsen.log. Ignores results.edn, so it suits checking a bare history.edn. */
+/**
+ * Reads a run's settings from run.json, or from jepsen.log if there is no run.json. It ignores
+ * results.edn, so it is suitable when the user asks to check only history.edn.
+ */
 export function readRunSettings(directory: string): RunMetadata {
   const runPath = findFile(directory, "run.json");
   if (runPath === undefined) {
@@ -117,8 +127,10 @@ function readLog(directory: string): string {
 }
 
 /**
- * Infers how a run with neither run.json nor results ended. eddy's first release wrote no run.json. It
- * created the journal at the start and the results at the end, so a journal alone means unfinished.
+ * Infers how a run ended if it has neither run.json nor results.edn. For a Maelstrom run,
+ * jepsen.log shows a crash or an abort. A run stored by eddy's first release has no run.json
+ * either. That release created the journal at the start of a test and the results at the end, so a
+ * journal without results means that the test did not finish.
  */
 function inferEnd(directory: string): Pick<RunMetadata, "end" | "reason"> | undefined {
   const hasJournal = findFile(directory, "journal.jsonl") !== undefined;
@@ -143,7 +155,10 @@ function extractMetadata(results: EdnMap): Omit<RunMetadata, "end"> {
   };
 }
 
-/** Returns a parse error instead of throwing it: a truncated file is expected if the test crashed. */
+/**
+ * Reads results.edn. A parse error is returned instead of thrown, because a truncated file is to be
+ * expected if the test crashed.
+ */
 function readResults(directory: string): EdnMap | UnreadableFile | undefined {
   const path = findFile(directory, "results.edn");
   if (path === undefined) return undefined;

@@ -1,6 +1,6 @@
 /**
- * Writes a run to `store/<workload>/<time>/`, in the same layout as Maelstrom, and maintains the links
- * `store/<workload>/latest` and `store/latest`.
+ * Writes a run to `store/<workload>/<time>/`, in the same layout as Maelstrom, and maintains the
+ * links `store/<workload>/latest` and `store/latest`.
  */
 
 import { lstatSync, mkdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
@@ -17,8 +17,8 @@ import { formatRun } from "./run-json.ts";
 import { replaceFile, replaceText, TextFile, writeText } from "./text-file.ts";
 
 /**
- * How the history is stored. "full" matches Maelstrom's files. "compact" stores each read of a set as
- * a delta from an earlier read (see ../history/reads.ts).
+ * How the history is stored. "full" matches Maelstrom's files. "compact" stores each read of a set
+ * as a delta from an earlier read (see ../history/reads.ts).
  */
 export const HISTORY_FORMATS = ["full", "compact", "none"] as const;
 export type HistoryFormat = (typeof HISTORY_FORMATS)[number];
@@ -59,7 +59,10 @@ export class Store {
   }
 }
 
-/** Returns the new directory's name: a timestamp like `20261121T103755.768Z`, incremented until unique. */
+/**
+ * Creates a run's directory and returns its name, which is a timestamp such as
+ * `20261121T103755.768Z`. If the name is taken, the timestamp is incremented until it is unique.
+ */
 function createRunDirectory(parent: string, startedAt: Date): string {
   for (let timeMs = startedAt.getTime(); ; timeMs++) {
     const name = new Date(timeMs).toISOString().replaceAll(/[-:]/gu, "");
@@ -73,9 +76,10 @@ function createRunDirectory(parent: string, startedAt: Date): string {
 }
 
 /**
- * Replaces a symbolic link atomically, so that readers never find it missing. Failure only returns a
- * warning: some file systems have no links, and a store extracted from an archive may have a directory
- * in the link's place. Does nothing on Windows, where most users are not allowed to create links.
+ * Replaces a symbolic link atomically, so that readers never find it missing. If that fails, it
+ * returns a warning instead of throwing, because some file systems have no links, and a store
+ * extracted from an archive may have a directory in the link's place. Does nothing on Windows,
+ * where most users are not allowed to create links.
  */
 function replaceLink(target: string, path: string): string[] {
   if (process.platform === "win32") return [];
@@ -97,7 +101,10 @@ function replaceLink(target: string, path: string): string[] {
 
 /** Streams operations to history.edn and history.txt. */
 interface HistoryFiles {
-  /** `operation` has its full value. `inMemory` is the same operation with a read reduced to a delta. */
+  /**
+   * Writes one operation. `operation` has the full value. `inMemory` is the same operation as the
+   * harness keeps it, with a read of a set reduced to a delta from an earlier read.
+   */
   append(operation: Operation, inMemory: Operation): void;
   close(): void;
 }
@@ -123,7 +130,10 @@ export function openHistory(directory: string, format: HistoryFormat): HistoryFi
   };
 }
 
-/** Writes a history.edn in the full format. A read that was held as a delta lists each value once. */
+/**
+ * Writes a history.edn in the full format. A read that was kept in memory only as a delta is
+ * written with each of its values once, even if the node returned duplicates.
+ */
 export function writeHistory(path: string, operations: readonly Operation[]): void {
   replaceFile(path, (temporary) => {
     const file = new TextFile(temporary);

@@ -13,8 +13,9 @@ export class UnreadableFile extends Error {
 }
 
 /**
- * Compression and archive formats, with their magic bytes in hex and the offset of those bytes.
- * Entries with a `format` are decompressed automatically. For the rest, the error suggests `program`.
+ * Compression and archive formats, with their magic bytes in hex and the offset of those bytes. A
+ * file whose entry has a `format` is decompressed automatically. For any other entry, the error
+ * message suggests extracting the file with `program`.
  */
 const ARCHIVE_TYPES = [
   { extension: "gz", offset: 0, magic: "1f8b", format: "gzip" },
@@ -29,7 +30,10 @@ const ARCHIVE_TYPES = [
 const UTF8_BOM_FIRST_BYTE = 0xef;
 const CARRIAGE_RETURN = 13;
 
-/** Returns the path of `name` in `directory`, or of a compressed copy, or undefined if neither exists. */
+/**
+ * Returns the path of `name` in `directory`, or of a compressed copy, or undefined if neither
+ * exists.
+ */
 export function findFile(directory: string, name: string): string | undefined {
   return ["", ...ARCHIVE_TYPES.map(({ extension }) => `.${extension}`)]
     .map((suffix) => join(directory, name + suffix))
@@ -53,8 +57,9 @@ export function readUtf8(path: string): Uint8Array {
 }
 
 /**
- * PowerShell and Notepad write UTF-16, usually with a byte order mark. Without one, a zero byte
- * identifies it, because UTF-8 text has none.
+ * Detects a file's encoding from its first two bytes. PowerShell and Notepad write UTF-16, usually
+ * with a byte order mark. If there is no such mark, a zero byte identifies UTF-16, because UTF-8
+ * text contains no zero bytes.
  */
 function detectEncoding(bytes: Uint8Array, path: string): "utf-8" | "utf-16le" | "utf-16be" {
   // Throws if the decompressed data is itself an archive, as in a .tar.gz.
@@ -90,7 +95,9 @@ function decompressionError(path: string): UnreadableFile {
   return new UnreadableFile(`${basename(path)} cannot be decompressed: it is corrupt or truncated`);
 }
 
-/** Both sizes refer to the file on disk, before decompression. */
+/**
+ * Reports how much of a file has been read. Both sizes are in bytes on disk, before decompression.
+ */
 export type ProgressCallback = (bytesRead: number, totalBytes: number) => void;
 
 /** Streams the lines of a file, which may be larger than memory. Throws UnreadableFile. */
@@ -128,7 +135,7 @@ async function openStream(
   const reader = peek.getReader();
   const { value: firstChunk = new Uint8Array() } = await reader.read();
   const format = detectCompression(firstChunk, path);
-  // Otherwise the tee would buffer the whole file for this branch.
+  // Cancel this branch of the tee, which would otherwise buffer the whole file.
   void reader.cancel();
   let bytesRead = 0;
   const counter = new TransformStream<Uint8Array<ArrayBuffer>, Uint8Array<ArrayBuffer>>({
@@ -142,10 +149,16 @@ async function openStream(
   return format === undefined ? stream : stream.pipeThrough(new DecompressionStream(format));
 }
 
-/** Kept small because a test may have a thousand nodes, each with its own log file. */
+/**
+ * The number of characters that a TextFile buffers before it writes. It is small because a test may
+ * have a thousand nodes, each with its own log file.
+ */
 const MAX_BUFFER_LENGTH = 64 * 1024;
 
-/** A buffered line writer. One write per line would cost more than formatting the line. */
+/**
+ * Writes lines to a file. It buffers them, because writing each line separately would take longer
+ * than formatting it.
+ */
 export class TextFile {
   readonly #path: string;
   #buffer = "";
@@ -173,7 +186,10 @@ export function replaceText(path: string, text: string): void {
   replaceFile(path, (temporary) => writeText(temporary, text));
 }
 
-/** Atomically replaces a file with the one that `write` creates. If `write` fails, the old file stays. */
+/**
+ * Atomically replaces a file with the one that `write` creates. If `write` fails, the old file
+ * stays.
+ */
 export function replaceFile(path: string, write: (path: string) => void): void {
   const isRegularFile = lstatSync(path, { throwIfNoEntry: false })?.isFile() ?? true;
   // Write links and devices such as /dev/stdout in place, because a rename would replace them.
@@ -188,7 +204,10 @@ export function replaceFile(path: string, write: (path: string) => void): void {
   }
 }
 
-/** Writes a file, or appends to it with flag "a". If the disk is full, the error names the directory. */
+/**
+ * Writes a file, or appends to it with flag "a". If the disk is full, the error names the
+ * directory.
+ */
 export function writeText(path: string, text: string, flag: "w" | "a" = "w"): void {
   try {
     writeFileSync(path, text, { flag });

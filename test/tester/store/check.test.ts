@@ -136,7 +136,7 @@ describe("checking a run directory", () => {
     expect(check.path).toBe(join(directory, "history.edn"));
   });
 
-  test("keeps a missed availability goal, unless the options override it", async () => {
+  test("still reports an availability goal that the run missed, unless the options set another goal", async () => {
     const results = "{:availability {:valid? false, :ok-fraction 0.5}}";
     const directory = makeDirectory({ "history.edn": READ, "results.edn": results });
     expect(resultAt(await checkFile(directory), "availability")).toBe(
@@ -146,7 +146,7 @@ describe("checking a run directory", () => {
     expect(resultAt(check, "availability")).toBe("{:valid? true, :ok-fraction 0.5}");
   });
 
-  test("excuses values lost with a killed node only if the nodes are not durable", async () => {
+  test("allows values held only by a killed node to be lost, but only if the nodes are not durable", async () => {
     const [empty = "", invoke = "", ok = "", ...later] = LOST.replaceAll(/:index \d+ /gu, "").split(
       "\n",
     );
@@ -251,7 +251,7 @@ describe("checking a run directory", () => {
     [0.13, "unknown"],
     [0.05, false],
   ] as const)(
-    "with a late fraction of %d, a missed latency limit gives validity %s",
+    "if the harness lagged for %d of the run, a missed latency limit gives validity %s",
     async (late, validity) => {
       const history = `
         {:time 0 :type :invoke :process 0 :f :broadcast :value 7}
@@ -294,7 +294,7 @@ describe("checking a run directory", () => {
     expect((await checkFile(join(truncated, "history.edn"))).run.end).toBe("complete");
   });
 
-  test("explains a missing history with the crash in the log", async () => {
+  test("quotes the crash in jepsen.log as the reason why the history is missing", async () => {
     const directory = makeDirectory({ "jepsen.log": CRASHED });
     expect(String(await errorFor(directory))).toBe(
       `BrokenInput: Cannot check ${directory}: the directory has no history.edn, because the test crashed:\nno node`,
@@ -306,7 +306,7 @@ describe("checking a run directory", () => {
     [":unknown", "unknown"],
     ["false", false],
     ["7", undefined],
-  ])("reads a recorded validity of %s without adopting it", async (text, recorded) => {
+  ])("reads a stored :valid? of %s, but reaches its own verdict", async (text, recorded) => {
     const results = { "results.edn": `{:valid? ${text}}` };
     const check = await checkFile(makeDirectory({ "history.edn": LOST, ...results }));
     expect([check.run.recorded, check.summary.validity]).toEqual([recorded, false]);
@@ -376,7 +376,7 @@ describe("checking a history file", () => {
     expect((await checkFile(join(directory, "history.edn"))).summary.validity).toBe(false);
   });
 
-  test("rejects another of the run's files and suggests the right path", async () => {
+  test("rejects a file such as history.txt and suggests the right path", async () => {
     const directory = makeDirectory({ "history.txt": "0\t:invoke\t:read\tnil\n" });
     const path = join(directory, "history.txt");
     expect(String(await errorFor(path))).toEndWith(

@@ -17,7 +17,10 @@ const directory = emptyDirectory();
 
 const READS: readonly string[] = ["[1 2]", "[1 2 3]", "[3 1]", "nil", "[3 1 3]"];
 
-/** Writes these reads of one node in the compact format and returns the lines of history.edn. */
+/**
+ * Writes the given values as successive reads of one node, in the compact format. Returns the lines
+ * of history.edn.
+ */
 function compactLines(values: readonly string[]): readonly string[] {
   const store = new ReadStore();
   store.recordAdd("invoke", 9);
@@ -78,7 +81,7 @@ describe("a history with hundreds of values", () => {
     history = await run(shared);
   });
 
-  test("gives the same results in memory, in either format, and with reads reversed", async () => {
+  test("gives the same results in memory, in either file format, and with each read's values reversed", async () => {
     const verdict = checkHistory(history, { workload: "broadcast", concurrency: 4 });
     const expected = writeEdn(verdictToEdn(verdict).get("workload") ?? null);
     const text = readFileSync(`${shared}/full/history.edn`, "utf8");
@@ -109,7 +112,7 @@ function line(type: string, f: string, value: string): string {
   return `{:type :${type}, :process 0, :f :${f}, :value ${value}}\n`;
 }
 
-test("set reads become deltas even before the first add, but register reads do not", async () => {
+test("reads of a set are kept as deltas, even before the first add, but reads of a register are not", async () => {
   const reads = line("invoke", "read", "nil") + line("ok", "read", "[1 2]");
   writeFileSync(`${directory}/set`, reads + line("invoke", "add", "1"));
   writeFileSync(`${directory}/register`, reads + line("invoke", "write", "[1 2]"));
@@ -123,7 +126,9 @@ test("set reads become deltas even before the first add, but register reads do n
   expect(read && writeEdn(operationValue(read))).toBe("[1 2]");
 });
 
-/** On macOS, Bun never sees the end of a named pipe. */
+/**
+ * Tests that use a named pipe are skipped on macOS, where Bun never detects the end of the pipe.
+ */
 const pipeTest = test.skipIf(process.platform === "darwin");
 
 /** Reads a history through a named pipe, which can be read only once. */
@@ -145,7 +150,7 @@ describe("a history with multi-line operations", () => {
   });
 
   pipeTest(
-    "reports the line of a truncation, or drops the partial line if that is allowed",
+    "fails with the line number if it is truncated, or drops the partial line if truncation is allowed",
     async () => {
       const text = line("ok", "add", "0") + PRETTY.slice(0, -10);
       await expect(readPiped(text)).rejects.toThrow(

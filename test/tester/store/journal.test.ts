@@ -7,7 +7,9 @@ function packet(body: string, names: Partial<Packet> = {}): Packet {
   return { id: 7, src: "n1", dest: "n2", body, content, ...names };
 }
 
-/** Runs `record` against a journal and returns the parsed event lines, followed by the log lines. */
+/**
+ * Runs `record` against a journal and returns the parsed event lines, followed by the log lines.
+ */
 function written(
   record: (journal: EventJournal) => void,
   maxEvents?: number,

@@ -56,7 +56,7 @@ describe("detecting an unfinished test", () => {
     expect(readRunMetadata(makeDirectory(files)).end).toBe("running");
   });
 
-  test("from a journal without results, as the first release left it", () => {
+  test("from a journal without results, as stored by eddy's first release", () => {
     const files = { "history.edn": "", "journal.jsonl": "" };
     expect(readRunMetadata(makeDirectory(files)).end).toBe("running");
     const ended = { ...files, "results.edn": "{:valid? true}" };

@@ -21,7 +21,7 @@ function read(file: string): string {
   return readFileSync(`${root}/${file}`, "utf8");
 }
 
-test("each run gets its own directory, and the links point to the latest", () => {
+test("each run gets its own directory, and the `latest` links point to the newest run", () => {
   const first = new Store(`${root}/store`, "broadcast", STARTED);
   const second = new Store(`${root}/store`, "broadcast", STARTED);
   first.journal.close();

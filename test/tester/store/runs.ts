@@ -5,7 +5,9 @@ import { join } from "node:path";
 import { type StoredRun } from "../../../src/tester/verdict/checked-run.ts";
 import { sharedDirectory } from "../../support/directory.ts";
 
-/** Returns a function that creates a temporary directory with the given files and returns its path. */
+/**
+ * Returns a function that creates a temporary directory with the given files and returns its path.
+ */
 export function directoryFactory(): (
   files: Readonly<Record<string, string | Uint8Array>>,
 ) => string {
