@@ -1,4 +1,7 @@
-/** The Gossip Glomers challenges (https://fly.io/dist-sys/): their test options and performance limits. */
+/**
+ * The Gossip Glomers challenges (https://fly.io/dist-sys/): their test options and performance
+ * limits.
+ */
 
 import { quantile } from "../checkers/sets/set-full.ts";
 import { mergeValidity, validityToEdn, type Validity } from "../checkers/validity.ts";
@@ -25,11 +28,16 @@ export interface LimitVerdict {
   readonly actual: number | undefined;
   /** Exclusive: a run exactly at the limit fails. */
   readonly limit: number;
-  /** Unknown if the metric was not measured, or if a lagging harness may have inflated it. */
+  /**
+   * Whether the limit was met. It is "unknown" if the metric was not measured, or if the limit was
+   * exceeded while the harness was running behind schedule.
+   */
   readonly validity: Validity;
 }
 
-/** Metrics are unreliable if the harness ran behind schedule for more than this share of the run. */
+/**
+ * Metrics are unreliable if the harness ran behind schedule for more than this share of the run.
+ */
 const MAX_LATE_FRACTION = 0.05;
 
 const SMALL = "--node-count 5 --time-limit 20 --rate 10";
@@ -97,7 +105,11 @@ export interface ChallengeVerdict {
   readonly validity: Validity;
 }
 
-/** Returns undefined if the challenge is unknown or has no limits. `latenciesMs` must be sorted. */
+/**
+ * Checks a run's metrics against the limits of a challenge. Returns undefined if the challenge is
+ * unknown or has no limits. `latenciesMs` must be sorted. `lateFraction` is the share of the run
+ * for which the harness was behind schedule.
+ */
 export function checkChallenge(
   name: string | undefined,
   messagesPerOperation: number | undefined,
@@ -108,8 +120,9 @@ export function checkChallenge(
   if (name === undefined || bounds === undefined) return undefined;
   const latency = (fraction: number): number | undefined =>
     latenciesMs.length > 0 ? quantile(latenciesMs, fraction) : undefined;
-  // A lagging harness inflates latencies. It also delays acknowledgements, which makes correct nodes
-  // retry, and sends fewer operations, which raises the number of messages per operation.
+  // An exceeded limit proves nothing if the harness was lagging. Lag inflates the latencies. It
+  // also raises the number of messages per operation, because the harness sends fewer operations,
+  // and because late acknowledgements make correct nodes retry.
   const ifExceeded = lateFraction > MAX_LATE_FRACTION ? "unknown" : false;
   const limits = [
     checkLimit(

@@ -13,11 +13,16 @@ import { checkHistory, type CheckOptions, type Verdict } from "./verdict.ts";
 
 /** The contents of run.json. Member names are part of the stored format. */
 export interface StoredRun {
-  /** Written as "running" when the test starts, and left that way if the harness is killed. */
+  /**
+   * How the test ended. It is "running" from the start of the test, and stays so if the harness is
+   * killed.
+   */
   readonly end: "complete" | keyof typeof NO_VERDICT_HEADLINES;
   /** Process id of the harness while the test is running. */
   readonly pid?: number;
-  /** The harness's exit code. Even a complete test exits with 3 if a node exited early. */
+  /**
+   * The harness's exit code. It is 3 if a node exited early, even if the test ran to completion.
+   */
   readonly exitCode: number;
   /** The first protocol violation or the harness's own error, if there was one. */
   readonly reason?: string | undefined;
@@ -29,7 +34,9 @@ export interface StoredRun {
   readonly settings: readonly (readonly [name: string, text: string])[];
   /** Protocol violations and warnings, formatted for display. */
   readonly remarks: readonly string[];
-  /** The journal time at which the history starts. Absent from older runs. */
+  /**
+   * The time in journal.jsonl that corresponds to time 0 in the history. Absent from older runs.
+   */
   readonly originMs?: number | undefined;
   /** The shell command that reruns the test. */
   readonly repeat: string;
@@ -53,12 +60,18 @@ export interface RunMetadata extends Partial<StoredRun> {
 export interface CheckedRun {
   readonly run: RunMetadata;
   readonly history: readonly Operation[];
-  /** Meaningless, and possibly absent, unless the test ran to completion. */
+  /**
+   * The checkers' results. Unless the test ran to completion, they are meaningless and may be
+   * absent.
+   */
   readonly verdict?: Verdict;
   readonly summary: Summary;
 }
 
-/** Throws a HistoryError if the history contains a malformed operation. */
+/**
+ * Checks a run's history and summarises the verdict. Throws a HistoryError if the history contains
+ * a malformed operation.
+ */
 export function checkRun(
   history: readonly Operation[],
   run: RunMetadata & { readonly judgedWith: CheckOptions },

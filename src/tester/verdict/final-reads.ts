@@ -1,6 +1,7 @@
 /**
- * Finds the nodes whose final state is unknown because their final reads did not succeed. Maelstrom's
- * checkers ignore such reads, so a cluster in which every node has deadlocked can pass them.
+ * Finds the nodes whose final state is unknown because their final reads did not succeed.
+ * Maelstrom's checkers ignore such reads, so a cluster in which every node has deadlocked can pass
+ * them.
  */
 
 import {
@@ -15,7 +16,9 @@ import { EdnList, ednMap } from "../history/edn.ts";
 import { describeFirstFew, pluralize } from "../history/text.ts";
 import { type FaultRecord } from "../run/faults/fault-records.ts";
 
-/** A node on which a final read timed out, although it was neither killed nor paused at the time. */
+/**
+ * A node on which a final read timed out, although it was neither killed nor paused at the time.
+ */
 export interface UnresponsiveNode {
   readonly node: NodeName;
   /** The first final read that timed out. */
@@ -24,10 +27,10 @@ export interface UnresponsiveNode {
   readonly lastReplyMs: number | undefined;
 }
 
-/** Nodes beyond this many are counted instead of listed with their last reply. */
+/** At most this many nodes are listed with the time of their last reply. The rest are counted. */
 const MAX_LISTED_NODES = 5;
 
-/** `calls` must be in completion order. The result is sorted by node. */
+/** Returns the unresponsive nodes, sorted by name. `calls` must be in completion order. */
 export function findUnresponsiveNodes(
   calls: readonly Call[],
   faults: readonly FaultRecord[],
@@ -56,7 +59,8 @@ function hasReply(call: Call): boolean {
 /** True if the fault kept the call's node killed or paused at some point during the call. */
 function isDownDuring({ hits, nodes, startMs, endMs }: FaultRecord, call: Call): boolean {
   const { node, invocation, completion } = call;
-  // If the node's name is unknown, any fault may have hit it.
+  // A node whose name is unknown is identified by a worker number. Any kill or pause may have
+  // affected such a node.
   const isTarget = hits === "nodes" && (typeof node === "number" || nodes.includes(node));
   const overlaps =
     startMs <= completion.timeNs / 1e6 && (endMs ?? Infinity) > invocation.timeNs / 1e6;
@@ -71,7 +75,10 @@ export function findUnreadNodes(calls: readonly Call[], nodes: readonly string[]
   return nodes.filter((node) => !answered.has(node));
 }
 
-/** Example: "n1 stopped replying after 2.0 s, so its final read timed out and its final state is unknown". */
+/**
+ * Describes the unresponsive nodes. For example: "n1 stopped replying after 2.0 s, so its final
+ * read timed out and its final state is unknown".
+ */
 export function describeUnresponsiveNodes(unresponsive: readonly UnresponsiveNode[]): string {
   const silent = unresponsive.filter(hasStoppedReplying);
   const others = unresponsive.filter((node) => !hasStoppedReplying(node)).map(({ node }) => node);
@@ -91,7 +98,7 @@ export function describeUnresponsiveNodes(unresponsive: readonly UnresponsiveNod
   return parts.join("; ");
 }
 
-/** False if the node replied to another request after the read that timed out was sent. */
+/** True if no client has received a reply from the node since its timed-out read was invoked. */
 function hasStoppedReplying({ read, lastReplyMs = -Infinity }: UnresponsiveNode): boolean {
   return lastReplyMs <= read.invocation.timeNs / 1e6;
 }
@@ -116,7 +123,7 @@ function formatLastReply({ lastReplyMs }: UnresponsiveNode): string {
     : `after ${(lastReplyMs / 1000).toFixed(1)} s`;
 }
 
-/** `:unresponsive` in the `:eddy` section of results.edn. */
+/** Builds the `:unresponsive` entry in the `:eddy` section of results.edn. */
 export function unresponsiveNodesToEdn(unresponsive: readonly UnresponsiveNode[]): EdnList {
   return new EdnList(
     unresponsive.map(({ node, read, lastReplyMs }) =>

@@ -1,4 +1,7 @@
-/** Converts a checked run to the plain data that the web UI displays. Messages come from the journal. */
+/**
+ * Converts a checked run to the plain data that the web UI displays. This data does not include the
+ * network messages, which the UI reads from the run's journal.
+ */
 
 import { pairCalls, type NodeName } from "../history/calls.ts";
 import { findLimits, type Limits } from "./challenge.ts";
@@ -13,12 +16,13 @@ import { type CheckedRun, type StoredRun } from "./checked-run.ts";
 import { type Summary } from "./summary.ts";
 import { ADD_OPERATIONS, WORKLOADS } from "../workloads/index.ts";
 
-/** JSON-serialisable. Times are in milliseconds since the start of the history. */
+/** A run as JSON-serialisable data. Times are in milliseconds since the start of the history. */
 export interface RunRecord
   extends Pick<CheckOptions, "nodes" | "isDurable">, Pick<StoredRun, "originMs"> {
   /** The display name, usually the path of the run's directory. */
   readonly name: string;
   readonly settings: StoredRun["settings"];
+  /** The shell command that reruns the test. */
   readonly repeat?: string | undefined;
   readonly verdict: VerdictRecord;
   /** Why the test stopped early, followed by the offending node's final log lines. */
@@ -47,7 +51,10 @@ interface VerdictRecord extends Pick<Summary, "headline" | "title" | "text" | "r
   readonly hadOnlyNoOpFaults: boolean;
 }
 
-/** Taken from the summary rather than the journal, where one operation may appear as several requests. */
+/**
+ * The number of messages between servers. The counts come from the verdict rather than the journal,
+ * because one operation may appear in the journal as several client requests.
+ */
 interface ServerMessageCounts {
   readonly total: number;
   /** Undefined if there were no operations. */
@@ -97,6 +104,7 @@ const SUSPECT_GROUPS = [
   { id: "never-read", name: "never read", explanation: "neither lost nor stable" },
 ] as const;
 
+/** The values that show one kind of anomaly, each as JSON text. */
 export interface Suspects {
   readonly id: (typeof SUSPECT_GROUPS)[number]["id"];
   readonly name: string;
@@ -113,11 +121,14 @@ interface ValuesRecord {
   readonly knownMs: readonly (number | null)[];
   /** Stable latency, measured from `knownMs`; null if the value never became stable. */
   readonly latencyMs: readonly (number | null)[];
-  /** "gone" means that the value was held only by nodes that were killed. */
+  /** The outcome for each value. "gone" means that it was held only by nodes that were killed. */
   readonly fates: readonly ("stable" | "lost" | "gone" | "unread")[];
 }
 
-/** Parallel arrays, ordered by time: when each incarnation of each node first returned each value. */
+/**
+ * Records when each node first returned each value in a read, as parallel arrays ordered by time. A
+ * node that was restarted can have another entry for the same value.
+ */
 interface ObservationsRecord {
   readonly timeMs: readonly number[];
   /** Index into the run's nodes, or the worker number if the nodes are unknown. */
@@ -235,15 +246,24 @@ function groupSuspects(verdict: ValuesVerdict): Suspects[] {
   });
 }
 
-/** Deduplicates, because one value can be reported for several nodes. */
+/**
+ * Converts values to JSON text and removes duplicates, which arise when one value is reported for
+ * several nodes.
+ */
 function toJsonSet(values: readonly Edn[]): Set<string> {
   return new Set(values.map(toJsonString));
 }
 
-/** Bounds the size of a report: a thousand nodes with thousands of values would overwhelm a browser. */
+/**
+ * The maximum number of observations in a report. Without a limit, a thousand nodes with thousands
+ * of values each would overwhelm a browser.
+ */
 const MAX_OBSERVATIONS = 500_000;
 
-/** A restarted node may have lost its state, so each incarnation reports its values again. */
+/**
+ * Finds the first read in which each node returned each value. A restarted node may have lost its
+ * state, so each incarnation of a node (from one start to the next kill) is treated separately.
+ */
 function findObservations(
   history: readonly Operation[],
   nodes: readonly string[] | undefined,

@@ -36,10 +36,16 @@ export interface Stats {
 
 type Tally = Record<Call["type"], number>;
 
-/** The `:f` of a deliberate client crash, which never succeeds (jepsen.tests.kafka, `stats-checker`). */
+/**
+ * The `:f` of a deliberate client crash, which never succeeds (jepsen.tests.kafka,
+ * `stats-checker`).
+ */
 export const CRASH = "crash";
 
-/** Invalid if some kind of operation never succeeded. Operations still pending are not counted. */
+/**
+ * Counts the completed operations, ignoring those still pending. The result is invalid if some kind
+ * of operation never succeeded.
+ */
 export function checkStats(calls: readonly Call[]): Stats {
   const completed = calls.filter(isCompleted);
   const byF = [...Map.groupBy(completed, ({ invocation }) => invocation.f)]
@@ -91,7 +97,10 @@ export function requestLatencies(calls: readonly Call[]): readonly number[] {
 /** The minimum fraction of operations that must succeed, from 0 to 1. "total" means all of them. */
 export type AvailabilityGoal = "total" | number;
 
-/** `:availability` in results.edn: the fraction of operations that succeeded. Follows maelstrom.checker. */
+/**
+ * `:availability` in results.edn: the fraction of operations that succeeded. Follows
+ * maelstrom.checker.
+ */
 export interface Availability {
   readonly validity: boolean;
   /** From 0 to 1, or undefined if no operation completed. */
@@ -99,8 +108,12 @@ export interface Availability {
 }
 
 /**
- * Always valid if there is no goal. Maelstrom rounds the fraction to a 32-bit float before comparing,
- * so 9 successes out of 10 miss a goal of 0.9 by 2e-8. Here they meet it.
+ * Checks the fraction of successful operations against the goal. Without a goal, the result is
+ * always valid.
+ *
+ * This differs slightly from Maelstrom, which rounds the fraction to a 32-bit float before
+ * comparing. In Maelstrom, 9 successes out of 10 therefore miss a goal of 0.9 by 2e-8. Here they
+ * meet the goal.
  */
 export function checkAvailability(
   { all: { ok, fail, info } }: Stats,
@@ -111,7 +124,9 @@ export function checkAvailability(
   return { validity: ok / count >= (goal === "total" ? 1 : (goal ?? 0)), okFraction: ok / count };
 }
 
-/** The earliest invoked operation that counts against availability, other than a deliberate crash. */
+/**
+ * The earliest invoked operation that counts against availability, other than a deliberate crash.
+ */
 export function findFirstUnavailable(calls: readonly Call[]): Call | undefined {
   let first: Call | undefined;
   for (const call of calls) {
@@ -121,7 +136,7 @@ export function findFirstUnavailable(calls: readonly Call[]): Call | undefined {
   return first;
 }
 
-/** For an empty history Maelstrom writes the integer 1 rather than 1.0. */
+/** For an empty history, `:ok-fraction` is the integer 1 rather than 1.0, as in Maelstrom. */
 export function availabilityToEdn({ validity, okFraction }: Availability): EdnMap {
   const fraction = okFraction === undefined ? 1 : singleFloat(okFraction);
   return ednMap({ "valid?": validity, "ok-fraction": fraction });
@@ -129,8 +144,8 @@ export function availabilityToEdn({ validity, okFraction }: Availability): EdnMa
 
 /**
  * `:exceptions` in results.edn: operations that ended in a Maelstrom exception, such as a malformed
- * reply. They are grouped by class, most frequent first, with one example each, and never make a run
- * invalid. Follows jepsen.checker/unhandled-exceptions.
+ * reply. They are grouped by class, most frequent first, with one example each, and never make a
+ * run invalid. Follows jepsen.checker/unhandled-exceptions.
  */
 export function checkExceptions(history: readonly Operation[]): EdnMap {
   const thrown = history.filter(({ type, exception }) => type === "info" && exception);
@@ -158,8 +173,8 @@ function exceptionClass(exception: Edn | undefined): Edn {
 }
 
 /**
- * A group of errors from one kind of operation whose texts differ only in their numbers. Errors do not
- * affect the verdict, but they explain why operations failed.
+ * A group of errors that come from the same kind of operation and have the same text, apart from
+ * any numbers in it. Errors do not affect the verdict, but they explain why operations failed.
  */
 export interface ErrorCount {
   /** The operation that failed, such as "broadcast". */
@@ -211,8 +226,8 @@ export function formatError(error: Edn): string {
 }
 
 /**
- * `:net` in results.edn: message counts. Follows maelstrom.net.checker. `operationCount` covers every
- * operation that clients invoked, including reads and final reads.
+ * `:net` in results.edn: message counts. Follows maelstrom.net.checker. `operationCount` covers
+ * every operation that clients invoked, including reads and final reads.
  */
 export function netToEdn({ all, clients, servers }: NetCounts, operationCount: number): EdnMap {
   return ednMap({

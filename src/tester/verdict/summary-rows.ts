@@ -28,7 +28,7 @@ const LIMIT_FORMATS: Readonly<Record<LimitVerdict["name"], { label: string; unit
   "max-latency-ms": { label: "max latency", unit: " ms" },
 };
 
-/** Metrics that do not apply to the run are omitted. */
+/** Returns the rows of the table. Metrics that do not apply to the run are omitted. */
 export function listMetrics(verdict: Verdict): Metric[] {
   const { work, values, casCounts = [], challenge } = verdict;
   const latency: Omit<Metric, "text"> = values
@@ -54,8 +54,8 @@ export function listMetrics(verdict: Verdict): Metric[] {
 }
 
 /**
- * Example: `20 × txn-conflict "CAS failed" (n0)`. Only the most frequent errors are listed, because
- * every operation may fail with a different text.
+ * Formats groups of errors, as in `20 × txn-conflict "CAS failed" (n0)`. Only the most frequent
+ * errors are listed, because every operation may fail with a different text.
  */
 export function formatErrors(errors: readonly ErrorCount[]): string {
   return describeFirstFew(
@@ -75,7 +75,8 @@ export function formatLimit({ name, actual, limit }: LimitVerdict): string {
 function describeOperations({ stats, operationCount, timeoutCount, pace }: Verdict): string {
   if (operationCount === 0) return "none";
   const { ok, fail, info } = stats.all;
-  // A deliberate client crash is recorded as :info, but it sends no request to a node.
+  // A deliberate client crash is recorded as :info. It sends no request to a node, so it is not
+  // counted as indeterminate.
   const crashes = stats.byF.find(([f]) => f === CRASH)?.[1].info ?? 0;
   let text = `${ok} ok, ${fail} failed, ${info - crashes} indeterminate`;
   if (pace) text += ` (${formatRate(pace.reachedRate)}/s, target ${pace.askedRate}/s)`;
@@ -84,7 +85,10 @@ function describeOperations({ stats, operationCount, timeoutCount, pace }: Verdi
   return text;
 }
 
-/** Skips errors reported elsewhere: timeouts, and those of operations that never succeeded. */
+/**
+ * Lists the errors that the summary does not report elsewhere. That excludes timeouts, and the
+ * errors of any kind of operation that never succeeded.
+ */
 function describeErrors({ stats, errors }: Verdict): string {
   const neverSucceeded = new Set(operationsWithoutSuccess(stats.byF));
   const unreported = errors.filter(({ f, isTimeout }) => !isTimeout && !neverSucceeded.has(f));
@@ -108,7 +112,10 @@ function describeLatency({ values, requestLatenciesMs }: Verdict): string {
   return `p50 ${p50} ms, p95 ${p95} ms, p99 ${p99} ms, max ${max} ms`;
 }
 
-/** The failure rate measures contention: a node has to retry when another one wins the race. */
+/**
+ * Describes the cas requests to one service. Their failure rate measures contention, because a cas
+ * fails when another node has changed the value first.
+ */
 function describeCas(cas: CasCount): string {
   const failedPercent = Math.round((100 * cas.failedCount) / cas.count);
   return `${pluralize(cas.count, "request")} to ${cas.service}, ${failedPercent}% failed`;
@@ -125,7 +132,10 @@ function describeFaults({ faultTotals, faultCounts, nodes }: Verdict): string {
   return parts.join(", ");
 }
 
-/** Example: "2 kills (3.5 s on n0, n2)". Nodes are listed only if the fault spared some. */
+/**
+ * Describes one kind of fault, as in "2 kills (3.5 s on n0, n2)". The nodes are listed only if some
+ * nodes were not affected.
+ */
 function describeFault(total: FaultTotal, clusterSize: number | undefined): string {
   const faults = pluralize(total.count, FAULT_KINDS[total.name].noun);
   const seconds = (total.durationMs / 1000).toFixed(1);
@@ -135,8 +145,10 @@ function describeFault(total: FaultTotal, clusterSize: number | undefined): stri
 }
 
 /**
- * Reads only sample a node's state, so convergence time is an interval: later than the last stale
- * read, and no later than the slowest node's first complete read. Reports the worst of all heals.
+ * Describes how long the nodes took to converge after a fault was healed. Reads only sample a
+ * node's state, so the exact time is unknown. It is later than the last stale read, and no later
+ * than the slowest node's first complete read. If there were several heals, the highest value of
+ * each bound is reported.
  */
 function describeConvergence({ values }: Verdict): string {
   const heals = values?.heals ?? [];
@@ -156,7 +168,10 @@ function describeLostWithNode({ values }: Verdict): string {
   return `${pluralize(lost.length, "value")} held only by killed nodes (lost by Maelstrom's rules): ${formatRanges(lost)}`;
 }
 
-/** Missed limits are listed among the reasons instead. */
+/**
+ * Describes a challenge whose limits were all met. Returns an empty string otherwise, because the
+ * summary lists missed limits among its reasons for the verdict.
+ */
 function describePassedChallenge({ challenge }: Verdict): string {
   if (challenge?.validity !== true) return "";
   const metrics = challenge.limits.map(({ name, actual = 0 }) => {
@@ -170,7 +185,7 @@ function formatNumber(value: number): string {
   return Number.isInteger(value) ? `${value}` : value.toFixed(2);
 }
 
-/** Three significant digits, but never rounded beyond a whole number: 4.85, 48.3, 1012. */
+/** Rounds to three significant digits, or to a whole number from 100 upwards: 4.85, 48.3, 1012. */
 function formatRate(perSecond: number): number {
   return perSecond >= 100 ? Math.round(perSecond) : Number(perSecond.toPrecision(3));
 }

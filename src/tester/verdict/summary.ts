@@ -1,7 +1,7 @@
 /**
- * The human-readable summary of a run, shared by the terminal and the web UI: a headline, the reasons
- * for an invalid verdict, caveats, and a table of metrics. Each workload's checker words its own
- * findings; this file adds the ones that apply to every workload.
+ * The human-readable summary of a run, shared by the terminal and the web UI: a headline, the
+ * reasons for an invalid verdict, caveats, and a table of metrics. Each workload's checker supplies
+ * the text of its own findings. This file adds the findings that apply to every workload.
  */
 
 import { type MetricId, type Reason, type ValuesVerdict } from "../checkers/checker.ts";
@@ -39,7 +39,7 @@ export interface Summary {
   readonly caveats: readonly string[];
   /** The table of metrics, for display. */
   readonly rows: readonly SummaryRow[];
-  /** The texts of the same rows, for code that needs a particular one. */
+  /** The text of each row by metric ID, for code that needs a particular metric. */
   readonly metrics: Readonly<Partial<Record<MetricId, string>>>;
 }
 
@@ -48,7 +48,9 @@ interface Headline {
   readonly text: string;
 }
 
-/** The headline for each state in which a run cannot be checked. The keys are stored in run.json. */
+/**
+ * The headline for each state in which a run cannot be checked. The keys are stored in run.json.
+ */
 export const NO_VERDICT_HEADLINES = {
   violation: "The test was stopped, so there is no verdict.",
   unanswered: "Invalid: the nodes did not reply correctly to a request, so the test was stopped.",
@@ -63,12 +65,16 @@ export const NO_VERDICT_HEADLINES = {
 const NO_SERVER_MESSAGES =
   "the nodes sent each other no messages, so each knows only what its own clients sent it";
 
-/** Groups of nodes listed with their missing values; any further nodes are only counted. */
+/**
+ * Nodes that are missing the same values are listed as one group. At most this many groups are
+ * listed, and any further nodes are only counted.
+ */
 const MAX_MISSING_GROUPS = 5;
 
 /**
- * `recorded` is the validity in the run's stored results.edn, if it has one. `logDirectory` holds the
- * nodes' logs, and defaults to its path within the run's directory.
+ * Summarises a verdict. `recorded` is the validity in the run's stored results.edn, if it has one.
+ * `logDirectory` is the directory of the nodes' logs, as it should appear in messages. It defaults
+ * to a path relative to the run's directory.
  */
 export function summarizeVerdict(
   verdict: Verdict,
@@ -83,7 +89,8 @@ export function summarizeVerdict(
     ...metric,
     text: printable(metric.text),
   }));
-  // An exception is the likeliest root cause of a failure, and worth knowing about otherwise.
+  // In an invalid run, an exception that a node logged is the likeliest root cause, so it is the
+  // first reason. In any other run it is still worth mentioning, as a caveat.
   const exceptions = verdict.loggedExceptions.map((logged) =>
     describeException(logged, logDirectory),
   );
@@ -159,7 +166,10 @@ function validHeadline(verdict: Verdict): Headline {
   };
 }
 
-/** Maelstrom's rules accept some runs in which a node lacks a value, so "no values lost" would mislead. */
+/**
+ * Builds the headline of a valid run in which some node's final read lacks a value. Maelstrom's
+ * rules accept some of these runs, but the usual "no values lost" would be misleading.
+ */
 function missingHeadline({ maelstromValidity, faults }: Verdict, values: ValuesVerdict): Headline {
   const nodes = values.missing.map(({ node }) => node);
   const byKey = new Map(
@@ -168,7 +178,7 @@ function missingHeadline({ maelstromValidity, faults }: Verdict, values: ValuesV
   const missing = [...byKey.values()].toSorted(compare);
   const isSameEverywhere = values.missing.every(({ values }) => values.length === missing.length);
   const noun = missing.length === 1 ? "value" : isSameEverywhere ? "values" : "some of the values";
-  // A restarted node may have received the value and then lost it.
+  // Do not say "never received" if a node was killed. It may have received the value and lost it.
   const wasKilled = faults.some(
     (fault) =>
       fault.kind === "kill" &&
@@ -218,13 +228,19 @@ function explainUnknown(verdict: Verdict): string {
   return `the run lacks some of the metrics that challenge ${challenge?.name} requires.`;
 }
 
-/** Flags a stored verdict that matches neither ours nor the one we expect from Maelstrom. */
+/**
+ * Returns a note if the verdict stored in results.edn matches neither eddy's verdict nor the one
+ * that Maelstrom would be expected to give. Otherwise returns an empty string.
+ */
 function describeRecordedMismatch(verdict: Verdict, recorded: Validity): string {
   if (recorded === verdict.validity || recorded === verdict.maelstromValidity) return "";
   return `The stored results.edn disagrees: :valid? ${writeEdn(validityToEdn(recorded))}.`;
 }
 
-/** Likely root causes come first, then the workload's findings, then missed targets. */
+/**
+ * Lists the reasons why a run is invalid. Likely root causes come first, then the workload's
+ * findings, then a missed availability goal or challenge limit.
+ */
 function listReasons(verdict: Verdict): Reason[] {
   const { work, stats, errors, availability, challenge, overwrites = [] } = verdict;
   const reasons: Reason[] = [];
@@ -274,11 +290,12 @@ function listCaveats(verdict: Verdict): string[] {
   for (const limit of challenge?.limits ?? []) {
     if (limit.validity === "unknown") caveats.push(formatLimit(limit));
   }
-  // A fault can be a no-op: the minority third of a three-node cluster is empty.
+  // A requested fault may have no effect. For example, a fault that targets a minority third of a
+  // three-node cluster selects no nodes.
   if (faultTotals?.length === 0) {
     caveats.push("no fault took effect, so this run did not test fault tolerance");
   }
-  // In set workloads, the final reads show whether a node recovered.
+  // Set workloads do not need this caveat, because their final reads show whether a node recovered.
   if (values === undefined && unrecoveredNodes.length > 0) {
     caveats.push(
       `no operation succeeded on ${formatNodes(unrecoveredNodes)} after a kill, so this run did not test recovery there`,

@@ -1,7 +1,7 @@
 /**
  * Runs every checker over a history, Maelstrom's and eddy's own, and merges their results into one
- * verdict. The verdict is a pure function of the history and the options. store/results.ts converts it
- * to Maelstrom's results map.
+ * verdict. The verdict is a pure function of the history and the options. store/results.ts converts
+ * it to Maelstrom's results map.
  */
 
 import { type Edn, type EdnMap } from "../history/edn.ts";
@@ -44,17 +44,20 @@ export interface CheckOptions extends RunContext {
   readonly availability?: AvailabilityGoal | undefined;
   /** Name of the Gossip Glomers challenge whose limits apply. */
   readonly challenge?: string | undefined;
+  /** The numbers of messages that faults dropped and duplicated. */
   readonly faultCounts?: FaultCounts | undefined;
   /** The operation rate achieved, compared with the target. */
   readonly pace?: Pace | undefined;
   readonly casCounts?: readonly CasCount[] | undefined;
-  /** The first lost update at each service. */
+  /** The first lost update that was detected at each key-value service. */
   readonly overwrites?: readonly Overwrite[] | undefined;
   /** Exceptions that nodes logged without exiting, likeliest cause first. */
   readonly exceptions?: readonly LoggedException[] | undefined;
   /**
-   * If false, a final read that times out on a running node makes a valid run unknown. Undefined for
-   * runs recorded by Maelstrom or by a release without this rule, which keep their verdict.
+   * Whether the test ran with --faithful, which follows Maelstrom's rules. If it is false, a final
+   * read that times out on a running node turns a valid verdict into an unknown one. It is
+   * undefined for runs recorded by Maelstrom or by an eddy release without this rule, so that those
+   * runs keep their original verdict.
    */
   readonly isFaithful?: boolean | undefined;
 }
@@ -63,9 +66,12 @@ export interface CheckOptions extends RunContext {
 export interface Verdict extends Omit<CheckOptions, "availability" | "challenge" | "exceptions"> {
   /** The overall result, including any challenge limits. */
   readonly validity: Validity;
-  /** `[node body]` of the first scenario request that the workload does not define, or null. */
+  /**
+   * The first request in the scenario that the workload does not define, as `[node body]`. Null if
+   * there is none. Such a request makes the verdict unknown.
+   */
   readonly unsupportedRequest: Edn;
-  /** The result Maelstrom would report, which ignores the extra checks under `:eddy`. */
+  /** The result that Maelstrom would report. It ignores the extra checks that eddy makes. */
   readonly maelstromValidity: Validity;
   readonly operationCount: number;
   /** Operations that ended in `:net-timeout`. */
@@ -84,11 +90,11 @@ export interface Verdict extends Omit<CheckOptions, "availability" | "challenge"
   readonly challenge: ChallengeVerdict | undefined;
   /** The result of the workload's own checker. */
   readonly work: WorkloadVerdict;
-  /** Defined only for set workloads, such as broadcast. */
+  /** The outcome for each value. Defined only for set workloads, such as broadcast. */
   readonly values: ValuesVerdict | undefined;
   /** Latencies of the successful operations, in ascending order. */
   readonly requestLatenciesMs: readonly number[];
-  /** Most frequent first. */
+  /** The operations' errors, grouped by text, most frequent first. */
   readonly errors: readonly ErrorCount[];
   /** Faults injected by the nemesis or the scenario, ordered by start time. */
   readonly faults: readonly FaultRecord[];
@@ -102,7 +108,7 @@ export interface Verdict extends Omit<CheckOptions, "availability" | "challenge"
   readonly unreadNodes: readonly string[];
 }
 
-/** Throws a HistoryError if the history contains a malformed operation. */
+/** Runs all the checkers. Throws a HistoryError if the history contains a malformed operation. */
 export function checkHistory(history: readonly Operation[], options: CheckOptions): Verdict {
   const { workload, nodes, net, concurrency = inferConcurrency(history) } = options;
   const calls = pairCalls(history, nodes, concurrency);

@@ -37,7 +37,7 @@ test.each([
   { lateFraction: 0.05, validity: false },
   { lateFraction: 0.45, validity: "unknown" },
 ])(
-  "exceeded limits are $validity if the harness lagged for $lateFraction of the run",
+  "an exceeded limit has validity $validity if the harness lagged for $lateFraction of the run",
   ({ lateFraction, validity }) => {
     const limits = checkChallenge("3d", 31, [700], lateFraction)?.limits ?? [];
     expect(limits.map((limit) => limit.validity)).toEqual([validity, validity, validity]);

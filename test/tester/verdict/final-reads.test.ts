@@ -55,7 +55,7 @@ describe("a final read that times out", () => {
     );
   });
 
-  test("says so if the node never replied at all", () => {
+  test('is reported as "never replied" if the node never replied to any request', () => {
     const onlyN0 = "@0 0 invoke broadcast 0\n@1000 0 ok broadcast 0";
     expect(summarize(onlyN0 + N1_TIMES_OUT).headline).toStartWith("Unknown: n1 never replied, so");
   });
@@ -76,20 +76,23 @@ describe("a final read that times out", () => {
   test.each([
     ["kill", "killed", "start", "started"],
     ["pause", "paused", "resume", "resumed"],
-  ])("is excused only while a %s lasts", (start, started, stop, stopped) => {
-    const fault = `\n@3000 n info ${start} ["n1"]\n@3000 n info ${start} {"n1" :${started}}`;
-    const end = `\n@4000 n info ${stop} ["n1"]\n@4000 n info ${stop} {"n1" :${stopped}}`;
-    expect(summarize(BEFORE + fault + N1_TIMES_OUT)).toMatchObject({
-      validity: true,
-      caveats: ["no final read completed on n1, so the final state there is unknown"],
-    });
-    expect(summarize(BEFORE + fault + end + N1_TIMES_OUT).validity).toBe("unknown");
-    expect(summarize(BEFORE + fault.replaceAll("n1", "n0") + N1_TIMES_OUT).validity).toBe(
-      "unknown",
-    );
-  });
+  ])(
+    "leaves the run valid only if a %s of that node is still in effect",
+    (start, started, stop, stopped) => {
+      const fault = `\n@3000 n info ${start} ["n1"]\n@3000 n info ${start} {"n1" :${started}}`;
+      const end = `\n@4000 n info ${stop} ["n1"]\n@4000 n info ${stop} {"n1" :${stopped}}`;
+      expect(summarize(BEFORE + fault + N1_TIMES_OUT)).toMatchObject({
+        validity: true,
+        caveats: ["no final read completed on n1, so the final state there is unknown"],
+      });
+      expect(summarize(BEFORE + fault + end + N1_TIMES_OUT).validity).toBe("unknown");
+      expect(summarize(BEFORE + fault.replaceAll("n1", "n0") + N1_TIMES_OUT).validity).toBe(
+        "unknown",
+      );
+    },
+  );
 
-  test("does not claim that a node stopped if it replied to another client", () => {
+  test('is not reported as "stopped replying" if the node replied to another client', () => {
     expect(summarize(BEFORE + N1_TIMES_OUT, { nodes: ["n0"] }).headline).toBe(
       "Unknown: a final read timed out on n0, despite replies to other requests.",
     );
@@ -104,7 +107,7 @@ describe("a final read that times out", () => {
     expect(unresponsiveNodes).toMatchObject([{ node: "n0", lastReplyMs: 1 }]);
   });
 
-  test("counts a Kafka poll, but not the final operations that send no request", () => {
+  test("can be a Kafka poll, and a final assign before it does not count as a reply", () => {
     const lines = `
       0 invoke send [[:send "k" 1]]
       0 ok send [[:send "k" [0 1]]]

@@ -1,6 +1,7 @@
 /**
- * A differential test against Maelstrom's own checkers, including Elle and Knossos. It replays small
- * random histories of every workload, biased towards anomalies, and compares with the recorded verdicts.
+ * A differential test against Maelstrom's own checkers, including Elle and Knossos. It runs eddy's
+ * checkers on small random histories of every workload, which are biased towards anomalies. It then
+ * compares the results with the verdicts that were recorded from Maelstrom for the same histories.
  *
  *     bun test/tester/verdict/maelstrom.ts     checks all histories
  *
@@ -14,7 +15,10 @@ import { checkWorkload, parseShorthand } from "./histories.ts";
 
 const PATH = `${import.meta.dir}/../../recorded/maelstrom/drawn.txt.zst`;
 
-/** Transactional histories have one recorded verdict per model, in this order. Others have just one. */
+/**
+ * The consistency models. A transactional history has one recorded verdict per model, in this
+ * order. A history of any other workload has a single verdict.
+ */
 const MODELS = [
   "read-uncommitted",
   "read-committed",
@@ -48,7 +52,10 @@ export function compareWithMaelstrom(stride = 1): Comparison {
   return { count, mismatches };
 }
 
-/** Predicts Maelstrom's verdict, which is "unknown" if its checker crashes or a read is not a list. */
+/**
+ * Uses eddy's checkers to predict Maelstrom's verdict. That verdict is "unknown" if Maelstrom's
+ * checker would crash, or if a read's value is not a list.
+ */
 function predictValidity(
   name: string,
   lines: string,

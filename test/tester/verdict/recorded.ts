@@ -1,6 +1,7 @@
 /**
- * Loads histories together with the results that Maelstrom's own checkers gave for them. Some are real
- * Maelstrom runs, others are minimal constructed cases. Each line is a map `{:name :history :result}`.
+ * Loads histories together with the results that Maelstrom's own checkers gave for them. Some
+ * histories come from real Maelstrom runs, and others are minimal constructed cases. There is one
+ * file per workload, in which each line is a map with the keys `:name`, `:history` and `:result`.
  */
 
 import { readFileSync } from "node:fs";

@@ -64,7 +64,7 @@ describe("availability", () => {
     expect(availabilityEdn(lines, goal)).toBe(`{:valid? ${isValid}, :ok-fraction 0.5}`);
   });
 
-  test("is the integer 1 for an empty history, and 1.0 otherwise", () => {
+  test(":ok-fraction is the integer 1 for an empty history, and 1.0 if every operation succeeded", () => {
     expect(availabilityEdn("", "total")).toBe("{:valid? true, :ok-fraction 1}");
     expect(availabilityEdn("0 does read []", "total")).toBe("{:valid? true, :ok-fraction 1.0}");
   });

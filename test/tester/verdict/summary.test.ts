@@ -13,7 +13,7 @@ import {
 } from "../../../src/tester/verdict/verdict.ts";
 import { parseShorthand, checkBroadcast, reasonTexts } from "./histories.ts";
 
-/** Builds the history of a single client whose entries are 50 ms apart. */
+/** Builds a history with a single client. Consecutive entries are 50 ms apart. */
 class HistoryBuilder {
   readonly #operations: Operation[] = [];
 
@@ -25,7 +25,7 @@ class HistoryBuilder {
     return this.#append("invoke", "read", null).#append("ok", "read", values);
   }
 
-  /** `code` and `text` are those of the node's error reply. */
+  /** Adds a failed operation. `code` and `text` are the fields of the node's error reply. */
   fail(f: string, code?: string, text: Edn = null): this {
     const error = code === undefined ? undefined : [Keyword.of(code), text];
     return this.#append("invoke", f, null).#append("fail", f, null, 0, error);
@@ -229,7 +229,10 @@ describe("headline", () => {
   });
 });
 
-/** Kills n0, then completes one more operation on it as given, and returns the caveats. */
+/**
+ * Returns the caveats of a run in which n0 is killed and then gets one more request. `completion`
+ * is the result of that request, in the history shorthand.
+ */
 function caveatsAfterKill(completion: string): readonly string[] {
   const operations = parseShorthand(`
     0 does generate 1
@@ -317,7 +320,7 @@ describe("reasons and caveats", () => {
     expect(reason?.calls?.map(({ invocation }) => invocation.index)).toEqual([2]);
   });
 
-  test("quotes a logged exception once: first among the reasons, or else as a caveat", () => {
+  test("quotes a logged exception as the first reason of an invalid run, or as a caveat of a valid one", () => {
     const exceptions = [{ reason: "KeyError: 7", nodes: ["n0", "n1"], timeMs: 5 }];
     const text = "n0 and n1 logged an exception and kept running (run/logs/n0.log): KeyError: 7";
     const summarize = (builder: HistoryBuilder): unknown =>
@@ -333,7 +336,7 @@ describe("reasons and caveats", () => {
     expect(findings(verdict).slice(0, 2)).toEqual(["Invalid:", "no read succeeded"]);
   });
 
-  test("lists the errors of an operation that never succeeded, and only once", () => {
+  test("lists the errors of an operation that never succeeded as a reason, and not in the errors row", () => {
     const builder = history();
     for (let i = 0; i < 20; i++) builder.fail("broadcast", "txn-conflict", "CAS failed");
     const verdict = builder.fail("broadcast", "crash").timeOut("broadcast").read().check();
@@ -414,7 +417,7 @@ describe("reasons and caveats", () => {
 });
 
 describe("rows", () => {
-  test("include the workload's own, and count deliberate client crashes separately", () => {
+  test("include the workload's own metrics, and count deliberate client crashes separately", () => {
     const verdict = checkHistory(parseShorthand(KAFKA_HISTORY), { workload: "kafka" });
     expect(headline(verdict)).toBe(
       "Valid: every acknowledged message was polled, in order (1 sent).",
@@ -470,7 +473,7 @@ describe("rows", () => {
     );
   });
 
-  test("summarise the faults, with their nodes unless they affected the whole cluster", () => {
+  test("summarise the faults, and name the affected nodes unless a fault affected all of them", () => {
     const nodes = ["n0", "n1", "n2", "n3", "n4", "n5"];
     const builder = history()
       .broadcast(0)
@@ -535,7 +538,7 @@ describe("convergence", () => {
   });
 });
 
-/** Ten operations, with a stable latency of 750 ms. */
+/** Builds a history of ten operations, with a stable latency of 750 ms. */
 function slowHistory(): HistoryBuilder {
   const builder = history().broadcast(0);
   for (let i = 0; i < 8; i++) builder.read();
