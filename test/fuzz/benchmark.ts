@@ -1,15 +1,22 @@
 /**
- * Measures `eddy fuzz` on the nodes in nodes/: how many bugs it finds, how far they shrink, and how
- * reliably the printed command reproduces them. Correct nodes must give no finding.
+ * Measures `eddy fuzz` on the buggy nodes in nodes/: how many bugs it finds, how small the shrunk
+ * runs are, and how reliably the printed command reproduces each bug. With --correct, it instead
+ * checks that the fuzzer reports nothing for correct nodes. These are the same nodes with their
+ * bugs turned off (their "twins"), the examples and the built-in node.
  *
- *     bun test/fuzz/benchmark.ts                    # the buggy nodes, in real time (about 20 minutes)
- *     bun test/fuzz/benchmark.ts --correct          # their twins, the examples and the built-in node
+ *     bun test/fuzz/benchmark.ts              # the buggy nodes, in real time (about 20 minutes)
+ *     bun test/fuzz/benchmark.ts --correct    # the correct nodes
  *     bun test/fuzz/benchmark.ts --only counter --time 20 --virtual
  *
- * --only REGEX selects nodes by name. --time is the search budget in seconds. --parallel N fuzzes N nodes
- * at once, which makes for a busy machine. --repeats N runs each reproduce command N times. --virtual lets
- * eddy choose the clock. --seed N fixes the runs. --verbose prints each explanation. Exits with 1 on a false
- * alarm or a missed bug.
+ *     --only REGEX    selects nodes by name
+ *     --time SECONDS  limits the search for each node
+ *     --parallel N    fuzzes N nodes at once, to test the fuzzer on a busy machine
+ *     --repeats N     runs each printed command N times
+ *     --virtual       lets eddy choose between virtual and real time
+ *     --seed N        sets the fuzzer's seed
+ *     --verbose       prints the explanation of each finding
+ *
+ * Exits with 1 if the fuzzer misses a bug, or reports one in a correct node.
  */
 
 import { mkdtempDisposableSync } from "node:fs";
@@ -33,7 +40,7 @@ const { values: options } = parseArgs({
   },
 });
 
-/** The target for a shrunk finding. */
+/** A finding counts as well shrunk if it has at most this many operations. */
 const MAX_OPERATIONS = 6;
 
 interface Subject {
@@ -76,7 +83,10 @@ function script(file: string, ...args: readonly string[]): readonly string[] {
   return ["--command", [process.execPath, file, ...args].map(shellQuote).join(" ")];
 }
 
-/** The fuzzer would keep an explicit rate and time limit in every run. */
+/**
+ * Removes --rate and --time-limit from the arguments. If they were given, the fuzzer would use them
+ * in every run instead of varying them.
+ */
 function withoutLoad(args: readonly string[]): readonly string[] {
   const load: ReadonlySet<string | undefined> = new Set(["--rate", "--time-limit"]);
   return args.filter((arg, index) => !load.has(arg) && !load.has(args[index - 1]));
@@ -138,7 +148,10 @@ function seconds(ms: number): string {
   return `${Math.round(ms / 1000)} s`;
 }
 
-/** Runs the command as a user would paste it. The copies overlap, but do not start all at once. */
+/**
+ * Runs a command `count` times in a shell, as a user would, and returns how many of the tests
+ * failed. The runs overlap, but their starts are staggered.
+ */
 async function countFailures(commandLine: string, count: number): Promise<number> {
   const exitCodes = await Promise.all(
     Array.from({ length: count }, async (_, index) => {
@@ -147,6 +160,8 @@ async function countFailures(commandLine: string, count: number): Promise<number
         .exited;
     }),
   );
+  // `eddy test` exits with 1 if the run is invalid, 2 if unknown, and 3 if the test or a node
+  // failed.
   return exitCodes.filter((code) => code >= 1 && code <= 3).length;
 }
 

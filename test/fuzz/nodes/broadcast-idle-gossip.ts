@@ -1,8 +1,8 @@
 /**
  * Broadcast by periodic full-state gossip.
  *
- * Bug: to save messages, the node stops gossiping soon after its state stops changing. A partition
- * that outlasts the last broadcast is never repaired.
+ * Bug: to save messages, the node stops gossiping soon after its state stops changing. If a
+ * partition heals long after the last broadcast, the values that it blocked are never delivered.
  */
 
 import { cluster, handle, hasBug, send, serve } from "./runtime.ts";

@@ -1,6 +1,6 @@
 /**
  * The nodes that `eddy fuzz` is benchmarked with. `bun FILE --bug` runs a node with its bug, and
- * `bun FILE` runs its correct twin.
+ * `bun FILE` runs the same node without the bug.
  */
 
 import { join } from "node:path";
@@ -9,10 +9,13 @@ export interface BenchmarkNode {
   readonly name: string;
   /** Absolute path of the program. */
   readonly file: string;
-  /** The eddy options of a normal run: a challenge, or a workload with its settings. */
+  /**
+   * The `eddy test` options for a normal test of this node: a challenge, or a workload with its
+   * settings.
+   */
   readonly args: readonly string[];
   readonly bug: string;
-  /** Whether a normal run usually misses the bug. */
+  /** True if a normal test, without fuzzing, usually misses the bug. */
   readonly usuallyPasses: boolean;
 }
 

@@ -1,5 +1,5 @@
 /**
- * Logs in lin-kv, one list per key, appended to with cas.
+ * A Kafka-style log service. It stores each key's log as a list in lin-kv, and appends with cas.
  *
  * Bug: a missing log is created with a plain write, so concurrent first sends overwrite each other.
  */

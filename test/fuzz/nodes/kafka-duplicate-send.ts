@@ -1,7 +1,9 @@
 /**
- * Logs in the memory of a fixed leader. Followers forward each request and retry until it replies.
+ * A Kafka-style log service that keeps its logs in the memory of a fixed leader. Followers forward
+ * each request to the leader, and retry until the leader replies.
  *
- * Bug: the leader does not deduplicate retries, so a slow reply appends a message twice.
+ * Bug: the leader does not deduplicate retries, so if its reply is slow, it appends a message
+ * twice.
  */
 
 import { type Body, cluster, handle, hasBug, rpcWithRetry, serve } from "./runtime.ts";

@@ -16,7 +16,9 @@ export class Registers {
   readonly #latest = new Map<number, Write>();
   #clock = 0;
 
-  /** Runs a transaction atomically. Returns it with the reads filled in, and its writes in order. */
+  /**
+   * Runs a transaction atomically. Returns it with the reads filled in, and its writes in order.
+   */
   execute(operations: readonly MicroOperation[]): { txn: MicroOperation[]; writes: Write[] } {
     const time = ++this.#clock;
     const writes: Write[] = [];

@@ -13,17 +13,17 @@ interface Message {
   readonly body: Body & { readonly msg_id?: number; readonly in_reply_to?: number };
 }
 
-/** Returns the reply, if there is one. An exception crashes the node. */
+/** Handles a request and returns the reply, if there is one. An exception crashes the node. */
 type Handler<Request> = (request: Request, src: string) => Body | void | Promise<Body | void>;
 
 export const KEY_DOES_NOT_EXIST = 20;
 export const PRECONDITION_FAILED = 22;
 export const TXN_CONFLICT = 30;
 
-/** With `--bug` a node has its bug. Without it, the node is its correct twin. */
+/** True if the node was started with `--bug`. Without that flag, each node behaves correctly. */
 export const hasBug: boolean = process.argv.includes("--bug");
 
-/** Filled in by `init`. `peers` is `nodeIds` without this node. */
+/** This node's view of the cluster, set by `init`. `peers` is `nodeIds` without this node. */
 export const cluster: { id: string; nodeIds: string[]; peers: string[] } = {
   id: "",
   nodeIds: [],
@@ -85,7 +85,10 @@ export class KeyValueStore {
     await rpc(this.#service, { type: "write", key, value });
   }
 
-  /** Creates a missing key. Resolves to false if the current value is not `from`. */
+  /**
+   * Compares and sets a key, creating the key if it does not exist. Resolves to false if the
+   * current value is not `from`.
+   */
   async cas(key: string, from: unknown, to: unknown): Promise<boolean> {
     const request = { type: "cas", key, from, to, create_if_not_exists: true };
     return (await rpc(this.#service, request)).type === "cas_ok";
@@ -119,7 +122,10 @@ async function dispatch({ src, body }: Message): Promise<void> {
   if (reply !== undefined && id !== undefined) send(src, { ...reply, in_reply_to: id });
 }
 
-/** Bun logs an unhandled rejection but keeps running while stdin is being read, so exit explicitly. */
+/**
+ * Logs the error and exits. The exit must be explicit, because after an unhandled rejection Bun
+ * keeps running for as long as stdin is being read.
+ */
 function crash(error: unknown): never {
   console.error(error);
   process.exit(1);

@@ -1,5 +1,6 @@
 /**
- * Totally available transactions. Each peer has an outbox of writes, resent until acknowledged.
+ * Totally available transactions. A node keeps an outbox of writes for each peer, and resends them
+ * until the peer acknowledges them.
  *
  * Bug: a transaction waits for its writes to be replicated before it replies, so the node is
  * unavailable during a long partition.

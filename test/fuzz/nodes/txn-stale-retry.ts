@@ -2,8 +2,9 @@
  * Strictly serializable list-append transactions: the database is one value in lin-kv, replaced
  * with cas.
  *
- * Bug: a transaction fills in its reads in place, and a retry after a conflict keeps the reads that
- * are already filled in. It then commits on one snapshot but returns reads from an older one.
+ * Bug: a transaction stores the results of its reads in the request itself, and a retry after a
+ * conflict keeps those results. The transaction then commits on one snapshot, but returns reads
+ * from an older one.
  */
 
 import { handle, hasBug, KeyValueStore, serve, TXN_CONFLICT } from "./runtime.ts";
