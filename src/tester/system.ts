@@ -1,4 +1,7 @@
-/** The entry point for the parts of the harness that need processes or files. The rest is in tester.ts. */
+/**
+ * The entry point for the parts of the harness that need processes or files. The parts that also
+ * work in a browser are exported by tester.ts.
+ */
 
 // Running nodes as processes.
 export { runReal, type LogListener } from "./real.ts";

@@ -1,6 +1,7 @@
 /**
- * The portable entry point of the harness: running tests in virtual time, checking histories, shrinking
- * and fuzzing. Everything here also works in a browser. For processes and files, see system.ts.
+ * The portable entry point of the harness: running tests in virtual time, checking histories,
+ * shrinking and fuzzing. Everything here also works in a browser. For processes and files, see
+ * system.ts.
  */
 
 // Histories and text formatting.

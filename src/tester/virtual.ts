@@ -1,7 +1,7 @@
 /**
- * Runs a test as a deterministic simulation in virtual time. The result depends only on the options,
- * the seed and the node program. A 20 s run of 25 nodes at rate 100 takes about half a second, which
- * makes it practical to try many seeds.
+ * Runs a test as a deterministic simulation in virtual time. The result depends only on the
+ * options, the seed and the node program. A 20 s run of 25 nodes at rate 100 takes about half a
+ * second, which makes it practical to try many seeds.
  */
 
 import { checkHistory } from "./verdict/verdict.ts";
@@ -23,9 +23,9 @@ interface VirtualEnvironment
   extends
     Pick<Environment, "observer" | "signal" | "stormMessages">,
     Omit<InProcessOptions, "seed" | "delays"> {
-  /** Overrides the simulated CPU time per line of input. */
+  /** Overrides the simulated CPU time that a node takes to process each line of input. */
   readonly lineMs?: number;
-  /** Overrides the default engine for this runtime. */
+  /** Overrides the engine, which is the runtime-specific (Bun or browser) part of the simulator. */
   readonly engine?: Engine;
 }
 
@@ -53,7 +53,11 @@ export async function runVirtual(
   );
 }
 
-/** The metrics of a simulated run. Percentiles are of stable latency (Jepsen's set-full), in whole ms. */
+/**
+ * The metrics of a simulated run. The percentiles and `max` describe the stable latency, which is
+ * the time until a value appears in every later read (see Jepsen's set-full checker). They are in
+ * whole milliseconds.
+ */
 export interface Figures {
   readonly p50: number;
   readonly p95: number;
@@ -66,20 +70,24 @@ export interface Figures {
   readonly perBroadcast: number;
   /** Server messages per client operation. */
   readonly perOperation: number;
+  /** The number of values that were acknowledged or read, but are missing from the final reads. */
   readonly lost: number;
   /** The lost values, sorted. */
   readonly lostValues: readonly Json[];
-  /** Values that disappeared when the only node holding them was killed. Not included in `lost`. */
+  /** The number of values that were held only by nodes that were killed. Not included in `lost`. */
   readonly lostWithNode: number;
+  /** The number of values that the reads show to be neither stable nor lost. */
   readonly neverRead: number;
+  /** The number of client operations that timed out. */
   readonly timedOut: number;
-  /** In ascending order. */
+  /** The stable latency of each stable value, in ascending order. */
   readonly stableLatenciesMs: readonly number[];
   readonly outcome: Outcome;
 }
 
 /**
- * Runs one broadcast test in virtual time and checks it. Throws if a protocol violation stops the run.
+ * Runs one broadcast test in virtual time and checks it. Throws if a protocol violation stops the
+ * run.
  *
  *     const { p50, perBroadcast } = await simulate(
  *       { nodes: nodeNames(25), latencyMs: 100, rate: 100, timeLimitSeconds: 20, seed: 7 },

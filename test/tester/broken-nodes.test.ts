@@ -1,4 +1,4 @@
-/** The diagnostics that users get for misbehaving nodes. */
+/** Tests the diagnostics that users get when their nodes misbehave. */
 
 import { describe, expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
@@ -24,7 +24,9 @@ function run(makeProgram: NodeFactory, options: Partial<TestOptions> = {}): Prom
   return runVirtual(completeOptions({ ...short, ...options }), makeProgram);
 }
 
-/** Summarises how a run ended, with its violation or else its first warning. */
+/**
+ * Summarises how a run ended. Includes its protocol violation or, failing that, its first warning.
+ */
 function summarize({ end, violations, warnings }: Outcome): string {
   expect(violations.length).toBeLessThanOrEqual(1);
   const [first] = [...violations, ...warnings];
@@ -123,9 +125,9 @@ describe("diagnoses a node that sends", () => {
   });
 
   test.each([
-    ["in the middle", [ONE_MESSAGE.slice(0, 30) + ONE_MESSAGE, ONE_MESSAGE.slice(30)]],
-    ["before the newline", [ONE_MESSAGE + ONE_MESSAGE, ""]],
-  ])("a message %s of another", async (_, lines) => {
+    ["in the middle of another", [ONE_MESSAGE.slice(0, 30) + ONE_MESSAGE, ONE_MESSAGE.slice(30)]],
+    ["between another message and its newline", [ONE_MESSAGE + ONE_MESSAGE, ""]],
+  ])("a message %s", async (_, lines) => {
     expect(await diagnose(nodeThatWrites(...lines))).toStartWith(
       `violation, bad-line: ${INTERLEAVED}`,
     );
@@ -252,7 +254,10 @@ const rejecting: NodeFactory = (host) => {
 };
 
 describe("the test continues with a warning when a node", () => {
-  /** Replies to every broadcast except that of 0 after the client has timed out. */
+  /**
+   * A node that replies to the broadcast of value 0 at once, and to every other broadcast only
+   * after the client has timed out.
+   */
   const late = interceptRequests("broadcast", ({ message, node, pass }) => {
     if (message.body["message"] === 0) pass();
     else node.after(6000, pass);
@@ -398,7 +403,7 @@ describe("an empty line", () => {
   });
 });
 
-test("reports a violation from the cluster verbatim", () => {
+test("a violation that the cluster detects is reported with its message unchanged", () => {
   const { validator, incidents } = makeValidator();
   validator.onViolation("n1", "Node n1 wrote half a line");
   expect(listViolations(incidents)).toEqual(["bad-line: Node n1 wrote half a line"]);

@@ -7,7 +7,7 @@ import { type Host } from "../../src/node/host.ts";
 import { type Message, parseMessage } from "../../src/node/message.ts";
 import { Node } from "../../src/node/node.ts";
 
-/** One of eddy's own strategies, for the broadcast or g-set workload. */
+/** A node that runs one of eddy's own strategies, for the broadcast or g-set workload. */
 export function strategyNode(strategy: StrategyName, workload?: ServedWorkload): NodeFactory {
   return (host) => {
     const node = new Node(host);
@@ -25,7 +25,10 @@ export interface Intercepted {
   pass(): void;
 }
 
-/** A relay node whose messages all go to `intercept`, which can pass them on or misbehave. */
+/**
+ * A broadcast node that runs the simple relay strategy, but hands every incoming message to
+ * `intercept` first. `intercept` can pass the message on to the node, or misbehave instead.
+ */
 export function interceptAll(intercept: (call: Intercepted) => void): NodeFactory {
   return (host) => {
     const node = new Node(host);
@@ -39,7 +42,7 @@ export function interceptAll(intercept: (call: Intercepted) => void): NodeFactor
   };
 }
 
-/** A relay node that intercepts only client requests of the given type. */
+/** Like `interceptAll`, but intercepts only client requests of the given type. */
 export function interceptRequests(
   type: string,
   intercept: (call: Intercepted) => void,
@@ -51,7 +54,7 @@ export function interceptRequests(
   });
 }
 
-/** A relay node on which n1 writes these raw lines before handling each broadcast. */
+/** A broadcast node that, if it is n1, writes these raw lines before it handles each broadcast. */
 export function nodeThatWrites(...lines: readonly string[]): NodeFactory {
   return interceptAll(({ message, host, pass }) => {
     if (message.dest === "n1" && message.body.type === "broadcast") {

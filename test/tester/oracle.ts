@@ -1,7 +1,8 @@
 /**
- * An idealised broadcast node that gives a lower bound on latency. It forwards each new value to every
- * peer immediately, and resends its whole state whenever the network changes, which no real node could
- * detect. Any latency that remains under partitions is therefore caused by the partitions themselves.
+ * The oracle is an idealised broadcast node that gives a lower bound on latency. It forwards each
+ * new value to every peer immediately. It also resends its whole state as soon as a partition
+ * starts or heals, which a real node would have no way of knowing. Any latency that remains under
+ * partitions is therefore caused by the partitions themselves.
  */
 
 import { type Host } from "../../src/node/host.ts";
@@ -23,7 +24,8 @@ export function simulateOracle(
     nodes.push(node);
     return node.node;
   };
-  // The nemesis records two entries per change. The second one means that it has taken effect.
+  // The nemesis writes two history entries for each change to the network. The second entry means
+  // that the change has taken effect.
   const operation = ({ process, f }: Operation): void => {
     if (process !== "nemesis") return;
     if (pending.delete(f)) for (const node of nodes) node.resendAll();

@@ -31,7 +31,7 @@ for (const [language, interpreter, file] of [
       );
       expect(outcome.end).toBe("complete");
       expect(outcome.violations).toEqual([]);
-      // A low rate only means that this machine is busy.
+      // Ignore the low-rate warning, which only means that this machine is busy.
       expect(outcome.warnings.filter(({ kind }) => kind !== "low-rate")).toEqual([]);
       const completions = outcome.history.filter(({ type }) => type !== "invoke");
       expect(completions.length).toBeGreaterThan(5);

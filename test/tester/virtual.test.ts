@@ -26,9 +26,10 @@ function expectNear(actual: number, expected: number): void {
   expect(Math.abs(actual - expected)).toBeLessThanOrEqual(Math.max(0.15 * expected, 35));
 }
 
-describe("the relay strategy matches its measurements on Maelstrom", () => {
-  // Measurements from test/BENCHMARKS.md. Each value takes 24 messages on a tree or a line of 25
-  // nodes, and 56 on a grid, where it crosses some links in both directions.
+describe("the simulated relay strategy matches measurements taken on Maelstrom", () => {
+  // The measurements are from test/BENCHMARKS.md. With 25 nodes, broadcasting one value takes 24
+  // messages on a tree or a line. It takes 56 on a grid, where the value crosses some links in both
+  // directions.
   const rows = [
     { topology: "tree4", latencyMs: 100, perBroadcast: 24, quantiles: [361, 484, 503, 523] },
     { topology: "grid", latencyMs: 100, perBroadcast: 56, quantiles: [455, 688, 778, 863] },
@@ -59,13 +60,15 @@ describe("partitions", () => {
     seed: 1,
   };
 
-  test("make relay lose values, but not retry", async () => {
+  test("make the relay strategy lose values, but not the retry strategy", async () => {
     expect((await simulate(partitioned, strategyNode("relay"))).lost).toBeGreaterThan(40);
     const retry = await simulate(partitioned, strategyNode("retry"));
     expect([retry.lost, retry.neverRead]).toEqual([0, 0]);
   });
 
-  test("delay the oracle by two latencies in a majorities ring, where every node is within two hops", async () => {
+  // The oracle is an ideal node whose latency is a lower bound for any real node (see oracle.ts).
+  // In a majorities ring, every node can still reach every other node within two hops.
+  test("in a majorities ring delay the oracle by at most two network hops", async () => {
     const { max, lost } = await simulateOracle({
       ...partitioned,
       timeLimitSeconds: 4,
@@ -76,7 +79,7 @@ describe("partitions", () => {
     expect(lost).toBe(0);
   });
 
-  test("otherwise delay the oracle by about the length of the partition", async () => {
+  test("that isolate a minority delay the oracle by about as long as they last", async () => {
     const { max, lost, outcome } = await simulateOracle({
       ...partitioned,
       partitionKinds: ["majority"],
@@ -127,7 +130,7 @@ describe("the Bun and browser engines produce identical runs", () => {
   }
 });
 
-test("CPU time per line limits a message storm, and makes requests time out", async () => {
+test("simulated CPU time per input line slows a message storm and makes requests time out", async () => {
   const { timedOut } = await simulate(
     { rate: 10, timeLimitSeconds: 10, seed: 1 },
     strategyNode("storm"),
