@@ -1,11 +1,11 @@
 /** `eddy` without a command: runs a node on stdin and stdout. */
 
 import { writeSync } from "node:fs";
-import { isatty } from "node:tty";
 import { type LogLevel } from "../node/host.ts";
 import { StdioHost } from "../node/stdio/host.ts";
 import { type DataOptions } from "../node/stdio/data-file.ts";
 import { makeNode, NODE_DEFAULTS, type NodeOptions } from "../broadcast/make-node.ts";
+import { isatty } from "./tty.ts";
 
 /** By default a node logs only problems, because logging a message is slower than handling it. */
 export const DEFAULT_LOG_LEVEL: LogLevel = "warn";

@@ -1,7 +1,6 @@
 /** Terminal output. Results go to stdout and diagnostics to stderr. */
 
 import { writeSync } from "node:fs";
-import { isatty } from "node:tty";
 import { pathToFileURL } from "node:url";
 import { styleText } from "node:util";
 import { getErrorCode } from "../node/errors.ts";
@@ -9,6 +8,7 @@ import { makeOutput } from "../node/stdio/output.ts";
 import { printable } from "../tester/tester.ts";
 import { ExitCode } from "./exit.ts";
 import { type Paint } from "./text.ts";
+import { isatty } from "./tty.ts";
 
 export interface Stream {
   readonly isTerminal: boolean;

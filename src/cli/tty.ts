@@ -1,0 +1,20 @@
+/** Detects terminals without slowing down start-up. */
+
+import { fstatSync } from "node:fs";
+
+/**
+ * Like `isatty` from `node:tty`. That module takes about 15 ms to load, because it pulls in streams,
+ * so it is loaded only if the descriptor is not a pipe, a socket or a file.
+ */
+export function isatty(fd: number): boolean {
+  return !isRedirected(fd) && process.getBuiltinModule("node:tty").isatty(fd);
+}
+
+function isRedirected(fd: number): boolean {
+  try {
+    const stats = fstatSync(fd);
+    return stats.isFIFO() || stats.isSocket() || stats.isFile();
+  } catch {
+    return false;
+  }
+}
