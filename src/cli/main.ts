@@ -5,6 +5,7 @@ import { type Command } from "./command.ts";
 import { ExitCode, runInWorker } from "./exit.ts";
 import { NODE_OPTIONS, parseNodeArgs } from "./node.ts";
 import { formatOptions } from "./options.ts";
+import { isScriptPath } from "./scripts.ts";
 import { serve } from "./serve.ts";
 import { printErr, printOut } from "./terminal.ts";
 import { wrap } from "./text.ts";
@@ -29,12 +30,8 @@ export async function main(args: readonly string[]): Promise<never> {
   if (name === "help") return main([...rest.slice(0, 1), "--help"]);
   const command = COMMANDS.get(name);
   if (command !== undefined) {
-    // `eddy test --virtual --bin FILE` may run the user's code inside this process, where it could
-    // block forever. Such a test runs in a worker, so that the main thread can still handle
-    // signals.
-    const hasProgram = rest.includes("--virtual") && rest.some((arg) => /^--bin\b/u.test(arg));
-    const runsPrograms = name === "test" && hasProgram;
-    process.exit(await (runsPrograms && Bun.isMainThread ? runInWorker() : command(rest)));
+    const needsWorker = name === "test" && Bun.isMainThread && mayRunUserCode(rest);
+    process.exit(await (needsWorker ? runInWorker() : command(rest)));
   }
   try {
     if (/^[^-]/u.test(name)) rejectCommand(name);
@@ -49,6 +46,15 @@ export async function main(args: readonly string[]): Promise<never> {
     printErr(`eddy: ${error.message}\nTry: eddy --help`);
     process.exit(ExitCode.usage);
   }
+}
+
+/**
+ * `eddy test --virtual --bin SCRIPT` may run the user's code inside this process, where it could
+ * block forever. Such a test runs in a worker, so that the main thread can still handle signals.
+ */
+function mayRunUserCode(testArgs: readonly string[]): boolean {
+  const hasBin = testArgs.some((arg) => /^--bin\b/u.test(arg));
+  return hasBin && testArgs.includes("--virtual") && testArgs.some(isScriptPath);
 }
 
 /** Maelstrom commands that eddy lacks, each with the closest alternative. */

@@ -12,6 +12,7 @@ import { type NodeProgram } from "../../node/host.ts";
 import * as testing from "../../testing.ts";
 import { engine } from "../../tester/system.ts";
 import { MemoryHost } from "../../testing/memory-host.ts";
+import { isScriptPath } from "../scripts.ts";
 import { printErr } from "../terminal.ts";
 import { UsageError } from "../option-values.ts";
 import { replaceGlobals } from "./virtual-globals.ts";
@@ -22,8 +23,6 @@ import {
   type ProgramHost,
   ProgramProcess,
 } from "./virtual-process.ts";
-
-const SCRIPT_EXTENSION = /\.[cm]?[jt]sx?$/u;
 
 const PROGRAM_TEMPLATE = `A program built on eddy's library must export a makeNode function:
     import { type Host, Node, StdioHost } from "eddy";
@@ -40,7 +39,7 @@ To run any other script as a process, name its interpreter: --command 'node FILE
  * safe to import, because they might block while reading stdin.
  */
 export function isLibraryProgram(path: string): boolean {
-  if (!SCRIPT_EXTENSION.test(path) || !statSync(path, { throwIfNoEntry: false })?.isFile()) {
+  if (!isScriptPath(path) || !statSync(path, { throwIfNoEntry: false })?.isFile()) {
     return false;
   }
   const source = readFileSync(path, "utf8");
