@@ -4,7 +4,6 @@
  * allows only the viewer's own script and stylesheet.
  */
 
-import { gzipSync } from "node:zlib";
 import { reportBundle } from "./bundle.ts" with { type: "macro" };
 import { pageHtml } from "./html.ts";
 import { truncateJournal, type Journal } from "./run/journal.ts";
@@ -37,7 +36,12 @@ export function reportHtml({ record, journal }: ReportData): string {
  * Embeds bytes in a script element that browsers neither run nor display. Base64 needs no escaping.
  */
 function dataBlock(id: string, bytes: Uint8Array, omittedLines = 0): string {
-  const text = Buffer.from(gzipSync(bytes, { level: 3 })).toString("base64");
+  // Bun's types rule out shared memory, which these bytes never are.
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion
+  const text = Bun.gzipSync(bytes as Uint8Array<ArrayBuffer>, {
+    level: 3,
+    library: "libdeflate",
+  }).toBase64();
   const type = "application/octet-stream";
   return `<script type="${type}" id="${id}" data-omitted-lines="${omittedLines}">${text}</script>`;
 }

@@ -11,12 +11,11 @@ type Attributes = Readonly<Record<string, string | number>>;
 
 /** Builds an element. `content` is inserted as markup, without escaping. */
 export function tag(name: string, attributes: Attributes, content = ""): string {
-  const list = Object.entries(attributes)
-    .map(
-      ([key, value]) =>
-        ` ${key}="${typeof value === "number" ? formatCoordinate(value) : escapeXml(value)}"`,
-    )
-    .join("");
+  let list = "";
+  for (const key in attributes) {
+    const value = attributes[key]!;
+    list += ` ${key}="${typeof value === "number" ? formatCoordinate(value) : escapeXml(value)}"`;
+  }
   return content === "" ? `<${name}${list}/>` : `<${name}${list}>${content}</${name}>`;
 }
 
@@ -34,6 +33,9 @@ export function formatCoordinate(value: number): string {
   return `${Math.round(value * 10) / 10 + 0}`;
 }
 
+/** Matches markup and anything but printable ASCII. Most attribute values contain neither. */
+const MAY_NEED_ESCAPING = /[&<>"]|[^ -~]/u;
+
 const ESCAPES: Readonly<Record<string, string>> = {
   "&": "&amp;",
   "<": "&lt;",
@@ -46,6 +48,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
  * and most control characters.
  */
 function escapeXml(content: string): string {
+  if (!MAY_NEED_ESCAPING.test(content)) return content;
   return printable(content)
     .replaceAll(/[\uFFFE\uFFFF]/gu, "\uFFFD")
     .replaceAll(/[&<>"]/gu, (character) => ESCAPES[character] ?? character);
