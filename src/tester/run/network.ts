@@ -279,7 +279,8 @@ export class Network {
   }
 
   #isPartitioned({ src, dest }: Packet): boolean {
-    return this.#faults.values().some(({ cuts }) => cuts?.get(dest)?.has(src));
+    for (const { cuts } of this.#faults.values()) if (cuts?.get(dest)?.has(src)) return true;
+    return false;
   }
 
   #deliver(inbox: Inbox, packet: Packet): void {

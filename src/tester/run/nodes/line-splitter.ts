@@ -43,7 +43,10 @@ export class LineSplitter {
 
   /** Processes the next chunk. The bytes are not copied, so the caller must not reuse them. */
   push(bytes: Uint8Array): void {
-    const chunk = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    // Reading `buffer` is slow for a small array, because it makes the engine allocate one.
+    const chunk = Buffer.isBuffer(bytes)
+      ? bytes
+      : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     let start = 0;
     for (;;) {
       const end = chunk.indexOf(NEWLINE, start);
