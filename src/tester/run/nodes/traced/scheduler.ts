@@ -1,7 +1,7 @@
 /** Chooses which of a node's threads runs next, and advances the node's clock. */
 
 import { type Random } from "../../random.ts";
-import { isAnyReady } from "./linux/files.ts";
+import { findReadyFiles, type WatchedFile } from "./linux/files.ts";
 import { type NodeClock } from "./node-clock.ts";
 import { type ProcessTree } from "./process-tree.ts";
 import { findSignalledThread } from "./syscalls/signals.ts";
@@ -13,6 +13,16 @@ const MAX_TURN_NS = 1e6;
 
 /** Shorter sleeps end within the turn. Go's monitor thread takes several for every message. */
 const MAX_SLEEP_WITHIN_TURN_NS = 200_000;
+
+/**
+ * Timer coalescing: a timeout may end up to this much late, so that it shares a turn with another
+ * thread's timeout. Go needs this. It rounds each timer down to whole milliseconds, and would
+ * otherwise wake up once just before the timer is due and once more to run it.
+ */
+const MAX_COALESCING_NS = 1_100_000;
+
+/** Coalescing never lengthens a sleep by more than this fraction, so short sleeps stay accurate. */
+const MAX_COALESCING_FRACTION = 0.1;
 
 /** The chance that a thread that could continue gives way to another, at each stop. */
 const PREEMPTION_PROBABILITY = 1 / 8;
@@ -39,11 +49,18 @@ export class Scheduler {
   readonly #clock: NodeClock;
   readonly #timers: TimerTable;
   readonly #random: Random;
+  /** Scratch space for the threads to choose from. It is reused, so that a stop allocates no array. */
+  readonly #candidates: Thread[] = [];
   #previous: Thread | undefined;
   #turnEndNs = 0;
   #isTurnStart = false;
   #busyStops = 0;
   #batchNs = MIN_BATCH_NS;
+  /**
+   * The result of the last poll of the files that parked threads wait for. It is reset to undefined
+   * whenever a file may have changed: when a thread runs, a timer fires or the harness uses a pipe.
+   */
+  #readyFiles: readonly WatchedFile[] | undefined;
 
   constructor(tree: ProcessTree, clock: NodeClock, timers: TimerTable, random: Random) {
     this.#tree = tree;
@@ -54,7 +71,7 @@ export class Scheduler {
 
   /** When the node needs its next turn if no input arrives. Infinity if it only waits for input. */
   get nextTurnNs(): number {
-    return this.isIdle ? this.#nextDeadlineNs() : this.#clock.nowNs;
+    return this.isIdle ? this.#nextWakeUpNs() : this.#clock.nowNs;
   }
 
   /** After a turn: true if it ended because every thread is waiting, not because its time was up. */
@@ -62,7 +79,9 @@ export class Scheduler {
     return this.#clock.nowNs < this.#turnEndNs;
   }
 
-  startTurn(timeNs: number): void {
+  /** Set `havePipesChanged` if the harness has written input or made room for output since the last turn. */
+  startTurn(timeNs: number, havePipesChanged: boolean): void {
+    if (havePipesChanged) this.#readyFiles = undefined;
     this.#clock.advanceTo(timeNs);
     this.#turnEndNs = this.#clock.nowNs + MAX_TURN_NS;
     this.#isTurnStart = true;
@@ -78,6 +97,7 @@ export class Scheduler {
       const choice = this.#choose();
       if (choice !== undefined) {
         this.#previous = choice.thread;
+        this.#readyFiles = undefined;
         this.#chargeForStop();
         return choice;
       }
@@ -91,7 +111,7 @@ export class Scheduler {
   }
 
   #choose(): Choice | undefined {
-    this.#timers.fireDue(this.#clock.nowNs);
+    if (this.#timers.fireDue(this.#clock.nowNs)) this.#readyFiles = undefined;
     // Polling files costs system calls, so it normally waits until no thread can run. Doing it first
     // at the start of a turn keeps a busy thread from starving the one that reads the input.
     const pollsFirst = this.#isTurnStart;
@@ -108,41 +128,82 @@ export class Scheduler {
     for (const process of this.#tree.processes) {
       if (!process.mayHaveSignals) continue;
       const thread = findSignalledThread(process, this.#tree.threads);
-      if (thread !== undefined) return { thread, reason: isReady(thread) ? "ready" : "signal" };
+      if (thread === undefined) continue;
+      return { thread, reason: this.#isReady(thread) ? "ready" : "signal" };
     }
     return undefined;
   }
 
   #findReady(): Choice | undefined {
-    const thread = this.#pick(this.#tree.threads.filter(isReady));
-    return thread && { thread, reason: "ready" };
+    const candidates = this.#candidates;
+    let count = 0;
+    for (const thread of this.#tree.threads) {
+      if (this.#isReady(thread)) candidates[count++] = thread;
+    }
+    return count === 0 ? undefined : { thread: this.#pickCandidate(count), reason: "ready" };
   }
 
   #findRunnable(): Choice | undefined {
     const { nowNs } = this.#clock;
-    const runnable = this.#tree.threads.filter(
-      ({ wait }) => wait === undefined || wait.deadlineNs <= nowNs,
-    );
-    const previous = this.#previous;
-    const continues =
-      runnable.length > 1 &&
-      previous !== undefined &&
-      runnable.includes(previous) &&
-      !this.#random.chance(PREEMPTION_PROBABILITY);
-    const thread = continues ? previous : this.#pick(runnable);
-    if (thread === undefined) return undefined;
+    const candidates = this.#candidates;
+    let count = 0;
+    let previous: Thread | undefined;
+    for (const thread of this.#tree.threads) {
+      if (thread.wait !== undefined && thread.wait.deadlineNs > nowNs) continue;
+      candidates[count++] = thread;
+      if (thread === this.#previous) previous = thread;
+    }
+    if (count === 0) return undefined;
+    const thread =
+      previous !== undefined && (count === 1 || !this.#random.chance(PREEMPTION_PROBABILITY))
+        ? previous
+        : this.#pickCandidate(count);
     if (thread.wait === undefined) return { thread, reason: "runnable" };
-    return { thread, reason: isReady(thread) ? "ready" : "timeout" };
+    return { thread, reason: this.#isReady(thread) ? "ready" : "timeout" };
   }
 
-  #pick(threads: readonly Thread[]): Thread | undefined {
-    return threads.length > 1 ? this.#random.pick(threads) : threads[0];
+  /** True if the thread is parked, and the file or the condition that it waits for is ready. */
+  #isReady({ wait }: Thread): boolean {
+    if (wait === undefined) return false;
+    const { files } = wait;
+    if (files !== undefined) {
+      const ready = (this.#readyFiles ??= this.#pollFiles());
+      if (ready.some((file) => files.includes(file))) return true;
+    }
+    return wait.isReady?.() === true;
+  }
+
+  /** Polls the files of all parked threads with one system call. */
+  #pollFiles(): readonly WatchedFile[] {
+    const files: WatchedFile[] = [];
+    for (const { wait } of this.#tree.threads) {
+      if (wait?.files !== undefined) for (const file of wait.files) files.push(file);
+    }
+    return findReadyFiles(files);
+  }
+
+  /** Picks one of the first `count` candidates at random. */
+  #pickCandidate(count: number): Thread {
+    return this.#candidates[count === 1 ? 0 : this.#random.below(count)]!;
   }
 
   #chargeForStop(): void {
     if (++this.#busyStops % STOPS_PER_BATCH !== 0) return;
     this.#clock.advanceBy(this.#batchNs);
     this.#batchNs = Math.min(MAX_BATCH_NS, 2 * this.#batchNs);
+  }
+
+  /** The earliest deadline, or a slightly later one at which another thread is due too. */
+  #nextWakeUpNs(): number {
+    const earliestNs = this.#nextDeadlineNs();
+    const sleepNs = earliestNs - this.#clock.nowNs;
+    const limitNs = earliestNs + Math.min(MAX_COALESCING_NS, MAX_COALESCING_FRACTION * sleepNs);
+    let wakeUpNs = earliestNs;
+    for (const { wait } of this.#tree.threads) {
+      if (wait === undefined || wait.deadlineNs > limitNs) continue;
+      wakeUpNs = Math.max(wakeUpNs, wait.deadlineNs);
+    }
+    return wakeUpNs;
   }
 
   #nextDeadlineNs(): number {
@@ -152,9 +213,4 @@ export class Scheduler {
     }
     return deadlineNs;
   }
-}
-
-function isReady({ wait }: Thread): boolean {
-  if (wait === undefined) return false;
-  return (wait.files !== undefined && isAnyReady(wait.files)) || wait.isReady?.() === true;
 }

@@ -18,6 +18,8 @@ const transfer = allocate(MAX_PIPE_BYTES);
 /** The capacity of a pipe that has not been enlarged. */
 const DEFAULT_PIPE_BYTES = 64 * 1024;
 
+const MIN_QUEUE_BYTES = 4096;
+
 /** The node's stdin, with a queue for the input that does not fit in the pipe. */
 export class InputPipe {
   readonly fd: number;
@@ -25,8 +27,10 @@ export class InputPipe {
   readonly childFd: number;
   /** True once a write has found that the node closed its end. */
   isBroken = false;
-  #queue: Buffer[] = [];
-  #queuedBytes = 0;
+  /** The queued input is the bytes of this buffer from `#start` up to `#end`. */
+  #queue = allocate(MIN_QUEUE_BYTES);
+  #start = 0;
+  #end = 0;
 
   constructor() {
     const { readEnd, writeEnd } = openPipe();
@@ -36,43 +40,42 @@ export class InputPipe {
   }
 
   get queuedBytes(): number {
-    return this.#queuedBytes;
+    return this.#end - this.#start;
   }
 
   /** True if `flush` would make progress. */
   get canFlush(): boolean {
-    return this.#queuedBytes > 0 && isAnyReady([{ fd: this.fd, events: POLLOUT }]);
+    return this.queuedBytes > 0 && isAnyReady([{ fd: this.fd, events: POLLOUT }]);
   }
 
   enqueue(line: string): void {
     if (this.isBroken) return;
-    const bytes = Buffer.from(`${line}\n`);
-    this.#queue.push(bytes);
-    this.#queuedBytes += bytes.length;
+    const text = `${line}\n`;
+    this.#reserve(Buffer.byteLength(text));
+    this.#end += this.#queue.bytes.write(text, this.#end);
   }
 
-  /** Writes as much of the queue as the pipe accepts. */
-  flush(): void {
-    if (this.#queuedBytes === 0) return;
-    let byteCount = 0;
-    for (const bytes of this.#queue) {
-      if (byteCount === DEFAULT_PIPE_BYTES) break;
-      byteCount += bytes.copy(transfer.bytes, byteCount, 0, DEFAULT_PIPE_BYTES - byteCount);
-    }
-    const result = syscall(SYS.write, this.fd, transfer.address, byteCount);
+  /** Writes as much of the queue as the pipe accepts. Returns true if it wrote anything. */
+  flush(): boolean {
+    if (this.queuedBytes === 0) return false;
+    const byteCount = Math.min(this.queuedBytes, DEFAULT_PIPE_BYTES);
+    const result = syscall(SYS.write, this.fd, this.#queue.address + this.#start, byteCount);
     this.isBroken = result === -EPIPE;
-    this.#dequeue(this.isBroken ? this.#queuedBytes : Math.max(0, result));
+    this.#start += this.isBroken ? this.queuedBytes : Math.max(0, result);
+    if (this.#start === this.#end) {
+      this.#start = 0;
+      this.#end = 0;
+    }
+    return result > 0;
   }
 
-  #dequeue(byteCount: number): void {
-    this.#queuedBytes -= byteCount;
-    let index = 0;
-    let remaining = byteCount;
-    while (remaining > 0 && remaining >= this.#queue[index]!.length) {
-      remaining -= this.#queue[index++]!.length;
-    }
-    this.#queue = this.#queue.slice(index);
-    if (remaining > 0) this.#queue[0] = this.#queue[0]!.subarray(remaining);
+  /** Makes room for this many more bytes at the end of the queue. */
+  #reserve(byteCount: number): void {
+    if (this.#end + byteCount <= this.#queue.bytes.length) return;
+    const queue = allocate(Math.max(MIN_QUEUE_BYTES, 2 * (this.queuedBytes + byteCount)));
+    this.#end = this.#queue.bytes.copy(queue.bytes, 0, this.#start, this.#end);
+    this.#start = 0;
+    this.#queue = queue;
   }
 
   close(): void {
@@ -114,7 +117,9 @@ export class OutputPipe {
     const byteCount = syscall(SYS.read, this.fd, transfer.address, transfer.bytes.length);
     if (byteCount === 0) this.hasEnded = true;
     if (byteCount <= 0) return false;
-    this.#chunks.push(Buffer.from(transfer.bytes.subarray(0, byteCount)));
+    const chunk = Buffer.allocUnsafe(byteCount);
+    transfer.bytes.copy(chunk, 0, 0, byteCount);
+    this.#chunks.push(chunk);
     this.#bufferedBytes += byteCount;
     return true;
   }

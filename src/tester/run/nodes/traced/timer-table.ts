@@ -49,13 +49,17 @@ export class TimerTable {
     });
   }
 
-  fireDue(nowNs: number): void {
+  /** Fires the timers that have expired. Returns true if there were any. */
+  fireDue(nowNs: number): boolean {
+    let hasFired = false;
     for (const timer of this.#timers) {
       if (timer.dueNs > nowNs) continue;
       const isPeriodic = timer.intervalNs > 0;
       const count = isPeriodic ? 1 + Math.floor((nowNs - timer.dueNs) / timer.intervalNs) : 1;
       timer.dueNs = isPeriodic ? timer.dueNs + count * timer.intervalNs : Infinity;
       timer.fire(count);
+      hasFired = true;
     }
+    return hasFired;
   }
 }

@@ -56,6 +56,8 @@ export class TracedNode {
   #nextTurnMs = Infinity;
   #newlineTimer: ScheduledCall | undefined;
   #hasClosedPipe = false;
+  /** True if the last turn ended with draining an output pipe that may have been full. */
+  #mayHaveFreedPipe = false;
   #isPaused = false;
   /** Set once the node has broken the protocol. The test ignores its output from then on. */
   #isBroken = false;
@@ -133,7 +135,7 @@ export class TracedNode {
     this.#stderr.drain();
     this.#stdout.drain();
     const hasOutput = this.#stdout.bufferedBytes > 0;
-    const mayHaveBeenFull = this.#stdout.mayHaveBeenFull || this.#stderr.mayHaveBeenFull;
+    this.#mayHaveFreedPipe = this.#stdout.mayHaveBeenFull || this.#stderr.mayHaveBeenFull;
     this.#deliverOutput();
     if (this.#isDead) return true;
     const { exitStatus } = this.#tracer;
@@ -148,7 +150,7 @@ export class TracedNode {
     this.#checkPipes();
     this.#scheduleAt(this.#tracer.nextTurnMs);
     // A thread may be waiting for the rest of its input, or for room in a pipe that was just drained.
-    if (this.#stdin.canFlush || mayHaveBeenFull) this.#scheduleSoon();
+    if (this.#stdin.canFlush || this.#mayHaveFreedPipe) this.#scheduleSoon();
     return true;
   }
 
@@ -200,8 +202,8 @@ export class TracedNode {
     if (this.#isDead) return;
     if (this.#stdin.queuedBytes > MAX_QUEUED_BYTES) this.monitor.reportStdinOverflow();
     if (this.#isPaused) return;
-    this.#stdin.flush();
-    this.#tracer.startTurn(this.#context.clock.now());
+    const havePipesChanged = this.#stdin.flush() || this.#mayHaveFreedPipe;
+    this.#tracer.startTurn(this.#context.clock.now(), havePipesChanged);
     this.#context.runTurn(this);
   }
 

@@ -539,6 +539,20 @@ static void long_sleep(void) {
   printf("%ld\n", (long)((now_ns(CLOCK_REALTIME) - start) / 1000000000));
 }
 
+// Writes more than a pipe holds to a non-blocking stdout, and polls whenever the pipe is full.
+static void nonblocking_output(void) {
+  char line[1000];
+  memset(line, 'x', sizeof line);
+  line[sizeof line - 1] = '\n';
+  fcntl(STDOUT_FILENO, F_SETFL, O_NONBLOCK);
+  for (size_t total = 0; total < 300 * sizeof line;) {
+    size_t offset = total % sizeof line;
+    ssize_t count = write(STDOUT_FILENO, line + offset, sizeof line - offset);
+    if (count > 0) total += count;
+    else poll(&(struct pollfd){STDOUT_FILENO, POLLOUT, 0}, 1, -1);
+  }
+}
+
 static void write_to_full_pipe(void) {
   static char bytes[1024 * 1024];
   write(ends[1], bytes, sizeof bytes);
@@ -549,6 +563,27 @@ static void many_clock_reads(void) {
   gettimeofday(&start, NULL);
   for (int i = 0; i < 1000; i++) gettimeofday(&end, NULL);
   printf("%ld\n", (long)((end.tv_sec - start.tv_sec) * 1000 + (end.tv_usec - start.tv_usec) / 1000));
+}
+
+static void *sleep_microseconds(void *duration) {
+  usleep((uintptr_t)duration);
+  return NULL;
+}
+
+// Prints how long a sleep takes, to the nearest 100 us, while another thread sleeps for longer.
+static void measure_sleep_beside(int duration_us, uintptr_t other_duration_us) {
+  pthread_t thread;
+  pthread_create(&thread, NULL, sleep_microseconds, (void *)other_duration_us);
+  int64_t start = now_ns(CLOCK_MONOTONIC);
+  usleep(duration_us);
+  printf("%lld\n", (long long)(now_ns(CLOCK_MONOTONIC) - start + 25000) / 100000 * 100);
+  pthread_join(thread, NULL);
+}
+
+static void nearby_sleeps(void) {
+  measure_sleep_beside(100000, 100800);
+  measure_sleep_beside(100000, 102000);
+  measure_sleep_beside(2000, 2800);
 }
 
 static void start_time(void) { printf("%lld\n", (long long)now_ns(CLOCK_REALTIME)); }
@@ -574,7 +609,7 @@ static const struct {
     CASE(random_sources), CASE(entropy),         CASE(long_sleep),  CASE(write_to_full_pipe),
     CASE(timers_across_exec), CASE(after_exec),  CASE(start_time),  CASE(many_clock_reads),
     CASE(stop_itself),   CASE(duplicated_timerfd),
-    CASE(cleanup_then_entropy),
+    CASE(cleanup_then_entropy), CASE(nearby_sleeps), CASE(nonblocking_output),
 };
 
 int main(int argc, char **argv) {

@@ -42,6 +42,7 @@ describe.if(canTrace && isInstalled("cc", "the system call tests"))("traced syst
     "crash",
     "segfault",
     "long_output",
+    "nonblocking_output",
     "random_sources",
   ])("%s: behaves as on the real kernel", async (name) => {
     const real = Bun.spawnSync([program, name], { cwd: directory });
@@ -56,6 +57,11 @@ describe.if(canTrace && isInstalled("cc", "the system call tests"))("traced syst
 
   test("a day's sleep takes a day on the node's clock", async () => {
     expect((await run("long_sleep")).stdout).toBe("86400\n");
+  });
+
+  test("a long sleep is extended to end with another that is due within a millisecond", async () => {
+    // The other two sleeps keep their lengths: one is 2 ms from its neighbour, and one is short.
+    expect((await run("nearby_sleeps")).stdout).toBe("100800\n100000\n2000\n");
   });
 
   test("cleaning up files, as a JVM does, does not affect the rest of the run", async () => {

@@ -53,23 +53,39 @@ export interface WatchedFile {
   readonly events: number;
 }
 
-let pollFds = Buffer.alloc(64 * POLLFD.bytes);
+/** A struct pollfd as two 32-bit words: the descriptor, then `events` and `revents` together. */
+const WORDS_PER_POLLFD = POLLFD.bytes / Int32Array.BYTES_PER_ELEMENT;
+const REVENTS_SHIFT = 16;
 
-/** True if any of the files is ready, has hung up or is in error. Never blocks. */
+const NO_FILES: readonly WatchedFile[] = [];
+
+let pollFds = new Int32Array(64 * WORDS_PER_POLLFD);
+
+/** Returns the files that are ready, have hung up or are in error. Never blocks. */
+export function findReadyFiles(files: readonly WatchedFile[]): readonly WatchedFile[] {
+  if (countReadyFiles(files) === 0) return NO_FILES;
+  return files.filter((_, index) => pollFds[WORDS_PER_POLLFD * index + 1]! >> REVENTS_SHIFT !== 0);
+}
+
+/** True if `findReadyFiles` would return any file. */
 export function isAnyReady(files: readonly WatchedFile[]): boolean {
-  if (files.length === 0) return false;
-  if (files.length * POLLFD.bytes > pollFds.length) {
-    pollFds = Buffer.alloc(2 * files.length * POLLFD.bytes);
+  return countReadyFiles(files) > 0;
+}
+
+/** Calls poll(2), which leaves the events of each file in `pollFds`. */
+function countReadyFiles(files: readonly WatchedFile[]): number {
+  if (files.length === 0) return 0;
+  if (files.length * WORDS_PER_POLLFD > pollFds.length) {
+    pollFds = new Int32Array(2 * files.length * WORDS_PER_POLLFD);
   }
-  let offset = 0;
-  for (const { fd, events } of files) {
-    pollFds.writeInt32LE(fd, offset + POLLFD.fd);
-    pollFds.writeUInt16LE(events, offset + POLLFD.events);
-    offset += POLLFD.bytes;
+  for (let index = 0; index < files.length; index++) {
+    const { fd, events } = files[index]!;
+    pollFds[WORDS_PER_POLLFD * index] = fd;
+    pollFds[WORDS_PER_POLLFD * index + 1] = events;
   }
   for (;;) {
-    // The heartbeat can interrupt even a poll with a zero timeout.
+    // Retry on EINTR, because the heartbeat signal can interrupt even a poll with a zero timeout.
     const readyCount = libc.poll(pollFds, files.length, 0);
-    if (readyCount >= 0) return readyCount > 0;
+    if (readyCount >= 0) return readyCount;
   }
 }

@@ -24,7 +24,7 @@ const { symbols } = dlopen("libc.so.6", {
 
 export interface Libc {
   dlsym(handle: null, name: Uint8Array): number | bigint | null;
-  poll(fds: Uint8Array, count: number, timeoutMs: number): number;
+  poll(fds: Int32Array, count: number, timeoutMs: number): number;
   sched_getcpu(): number;
   sigaction(signal: number, action: Uint8Array, previous: null): number;
   posix_spawn(
