@@ -1,7 +1,7 @@
 /**
  * `bun test/speed/virtual.ts`: how much faster `--virtual` runs a traced node than real time does,
  * how closely the two agree on challenge 3d, and how many more runs `eddy fuzz` makes.
- * It takes about four minutes.
+ * It takes about five minutes.
  */
 
 import { mkdtempDisposableSync } from "node:fs";
@@ -17,7 +17,7 @@ const CASES = [
   { challenge: "3d", runtime: "Go" },
 ];
 
-const VIRTUAL_ROUNDS = 3;
+const VIRTUAL_ROUNDS = 7;
 const FUZZ_SECONDS = 20;
 
 interface Results {
@@ -37,6 +37,9 @@ async function countFuzzRuns(...args: readonly string[]): Promise<number> {
   const result: { readonly fuzz: { readonly "run-count": number } } = JSON.parse(output);
   return result.fuzz["run-count"];
 }
+
+// Node.js parses these certificates at start-up, which can take longer than the start-up itself.
+delete process.env["NODE_EXTRA_CA_CERTS"];
 
 const obstacle = await checkTracing();
 if (obstacle !== undefined) throw new Error(`Cannot measure: ${obstacle}`);

@@ -19,6 +19,8 @@ export async function runEddy(
     stdin: typeof input === "string" ? Buffer.from(input) : input,
     stdout: "pipe",
     stderr: "pipe",
+    // By default, Bun passes the environment with which this process started.
+    env: process.env,
     ...options,
   });
   const [stdout, stderr, exitCode] = await Promise.all([
