@@ -1,15 +1,21 @@
-/** A lane runs trials for the pool on one kind of clock, real or virtual. */
+/**
+ * A lane is the part of a pool (see pool.ts) that runs tests on one kind of clock, real or virtual.
+ * It also decides how many of them the machine can run at once.
+ */
 
 import { type TestCommand } from "../test/settings.ts";
 import { type LaneOptions, type Recording } from "./trial.ts";
 
 export interface Lane {
-  /** The number of runs that are worth submitting at once. */
+  /** Roughly how many runs the lane can execute at once. */
   readonly concurrency: number;
   /** True if the command can start now without overloading the machine. */
   hasRoomFor(command: TestCommand): boolean;
-  /** Reserves capacity synchronously. Resolves with undefined if aborted. */
+  /**
+   * Runs a test and records it. Resolves with undefined if the run is aborted. Capacity is reserved
+   * synchronously, so the next call of `hasRoomFor` takes this run into account.
+   */
   run(command: TestCommand, options: LaneOptions): Promise<Recording | undefined>;
-  /** Call only after every run has ended. */
+  /** Releases the lane's resources. Call it only after every run has ended. */
   close(): Promise<void>;
 }

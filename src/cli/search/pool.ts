@@ -1,4 +1,10 @@
-/** Runs the trials of a search, as many at once as the machine allows, on whichever clock works. */
+/**
+ * Runs many tests of one node program concurrently, for `eddy fuzz`, `eddy shrink` and `eddy play`.
+ * Each run is called a trial: it is recorded in memory and checked, but not stored.
+ *
+ * The pool prefers virtual time, and falls back to real time if virtual time fails or is slower. It
+ * has one lane per clock, which executes the runs and decides how many of them fit on the machine.
+ */
 
 import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,7 +23,7 @@ export { withClock, type ClockKind, type LogLine, type Trial } from "./trial.ts"
 export interface PoolOptions {
   /** Never use virtual time (`--real-time`). */
   readonly isRealTime?: boolean | undefined;
-  /** Never use real time. Where the pool would fall back, it rejects with a UsageError. */
+  /** Never use real time. If virtual time fails, the pool rejects with a UsageError. */
   readonly isVirtualOnly?: boolean | undefined;
   /** The maximum number of concurrent runs. By default, the pool adapts to the machine. */
   readonly jobs?: number | undefined;
@@ -26,13 +32,16 @@ export interface PoolOptions {
 }
 
 export interface TrialOptions {
-  /** Run in real time even if the pool uses virtual time, provided that it `hasRealTime`. */
+  /** Run in real time even if the pool uses virtual time. Ignored if `hasRealTime` is false. */
   readonly isRealTime?: boolean;
-  /** Stop every run that is not exclusive. They restart when the last exclusive run ends. */
+  /**
+   * Stop all non-exclusive runs before this run starts. They restart from the beginning when the
+   * last exclusive run ends.
+   */
   readonly isExclusive?: boolean;
-  /** Record as many events and log lines as a journal holds, for a run that is shown in full. */
+  /** Keep as many events and log lines as a stored run's journal does. The default is fewer. */
   readonly isDetailed?: boolean;
-  /** Fall back to real time as soon as the virtual clock trails the wall clock by this much. */
+  /** Make the pool fall back to real time if this run's virtual clock lags by this much. */
   readonly maxLagMs?: number;
   /** Called when the run leaves the queue, and again if it is restarted. */
   readonly onStart?: () => void;
@@ -41,13 +50,17 @@ export interface TrialOptions {
 export interface Pool {
   /** The clock of the next run. It can change from virtual to real, but never back. */
   readonly clock: ClockKind;
-  /** The number of runs that are worth submitting at once. More simply wait their turn. */
+  /** Roughly how many runs can execute at once. Any further runs wait in a queue. */
   readonly concurrency: number;
-  /** False with `isVirtualOnly`, or for a library program that is not executable. */
+  /**
+   * Whether the pool can use real time. False with `isVirtualOnly`, and for a node that is written
+   * with eddy's library but is not an executable file.
+   */
   readonly hasRealTime: boolean;
   /**
-   * Runs a test of the pool's node, ignoring `command.isVirtual`. Resolves with undefined if aborted, once
-   * the nodes have stopped. Rejects only if the harness fails.
+   * Runs a test of the pool's node. The pool chooses the clock, and ignores `command.isVirtual`. If
+   * the run is aborted, the promise resolves with undefined once the nodes have stopped. It rejects
+   * only if the harness fails.
    */
   run(
     command: TestCommand,
@@ -58,7 +71,10 @@ export interface Pool {
   close(): Promise<void>;
 }
 
-/** `command` specifies the node. Rejects with a UsageError if it cannot run on either clock. */
+/**
+ * Opens a pool for the node program that `command` specifies. Rejects with a UsageError if that
+ * program cannot run on either clock.
+ */
 export async function openPool(command: TestCommand, options: PoolOptions = {}): Promise<Pool> {
   const pool = new TrialPool(options, await makeRealTimeRunner(command, options));
   try {
@@ -85,22 +101,25 @@ async function makeRealTimeRunner(
 }
 
 interface Job extends TrialOptions {
-  /** Jobs start in this order, even after they have been preempted. */
+  /** Jobs start in order of ID. A job that is preempted keeps its ID, and so its place. */
   readonly id: number;
   readonly command: TestCommand;
   readonly signal: AbortSignal;
   readonly result: PromiseWithResolvers<Trial | undefined>;
 }
 
-/** A job while it runs. */
+/** One execution of a job. A job needs another attempt each time it is preempted. */
 interface Attempt {
   readonly job: Job;
   readonly clock: ClockKind;
-  /** Stops the run. The job returns to the queue, unless it has been aborted too. */
+  /** Stops the run. The job returns to the queue, unless its own signal has been aborted too. */
   readonly preemption: AbortController;
 }
 
-/** A virtual run is slower than real time once it has taken this much longer than its real duration. */
+/**
+ * The pool falls back to real time if a virtual run takes this much longer than the same run would
+ * take in real time.
+ */
 const OVERRUN_MARGIN_MS = 10_000;
 
 class TrialPool implements Pool {
@@ -175,7 +194,7 @@ class TrialPool implements Pool {
     await Promise.all([this.#real?.close(), this.#virtual?.close()]);
   }
 
-  /** Drops aborted jobs, then starts queued ones in order for as long as their lane has capacity. */
+  /** Drops aborted jobs, then starts queued jobs in order while their lane has capacity. */
   #dispatch(): void {
     const isDropped = (job: Job): boolean => this.#isClosed || job.signal.aborted;
     for (const job of this.#queue.filter(isDropped)) job.result.resolve(undefined);

@@ -1,6 +1,7 @@
 /**
- * Runs many clusters at once in real time. Nodes mostly sleep, so the limit is not the number of
- * cores but the load, which is measured as the runs go.
+ * Runs many tests at once in real time, for a pool (see pool.ts). Nodes sleep most of the time, so
+ * far more than one cluster fits on each core. The lane measures the load on the machine, and
+ * admits further runs until the machine is busy.
  */
 
 import { availableParallelism, cpus, totalmem } from "node:os";
@@ -11,13 +12,16 @@ import { record, type LaneOptions, type Recording } from "./trial.ts";
 
 const CORES = availableParallelism();
 
-/** Half of the memory at 50 MB per node, and few enough pipes for a low descriptor limit. */
+/**
+ * The maximum number of nodes across all runs. At an estimated 50 MB each, the nodes may use half
+ * of the memory. The cap of 192 keeps their pipes within a low limit on file descriptors.
+ */
 const MAX_NODES = Math.min(48 * CORES, 192, totalmem() / 2 / 50e6);
 
-/** Runs that are admitted however busy the machine is, so that a search always makes progress. */
+/** This many runs are admitted however high the load is, so that a search always makes progress. */
 const MIN_RUNS = 2 * CORES;
 
-/** Runs that are admitted while the cores are saturated, as long as timers still fire on time. */
+/** This many runs are admitted even if the CPU is saturated, provided that timers fire on time. */
 const MAX_SATURATED_RUNS = 8 * CORES;
 
 const SAMPLE_INTERVAL_MS = 100;
@@ -33,7 +37,7 @@ export class RealTimeLane implements Lane {
   readonly #maxRuns: number;
   #runCount = 0;
   #nodeCount = 0;
-  /** Clusters whose processes are still starting, which is the CPU-heavy part of a run. */
+  /** The number of clusters that are still starting, which is the CPU-heavy part of a run. */
   #startingCount = 0;
 
   /** `onRoom` is called whenever `hasRoomFor` may have become true. */
@@ -65,7 +69,8 @@ export class RealTimeLane implements Lane {
     const onLoad = (): void => {
       if (isStarting) this.#startingCount--;
       isStarting = false;
-      // Spawning blocks the event loop, so let this run send its first requests before the next starts.
+      // Spawning processes blocks the event loop. Wait briefly before starting the next run, so
+      // that this run can send its first requests.
       setTimeout(this.#onRoom, 1);
     };
     try {
@@ -86,7 +91,7 @@ export class RealTimeLane implements Lane {
 /** The weight of the latest sample in the moving averages. */
 const SMOOTHING = 0.3;
 
-/** Moving averages of the machine's CPU utilization and of this process's timer lag. */
+/** Moving averages of the machine's CPU utilisation and of how late this process's timers fire. */
 class LoadGauge {
   utilization = 0;
   timerLagMs = 0;

@@ -1,20 +1,24 @@
-/** Detects nodes for which virtual time is slower than real time with many clusters at once. */
+/**
+ * Detects when real time would be faster than virtual time. Virtual time skips the waiting, but
+ * runs only one cluster per core, whereas real time can run several.
+ */
 
 /** Real time sustains at least this many clusters per core, because nodes mostly sleep. */
 const REAL_TIME_RUNS_PER_CORE = 4;
 
-/** The wall-clock time that runs must have taken in total before their speed is trusted. */
+/** The speed is judged only after the finished runs have taken this much wall-clock time in all. */
 const MIN_SAMPLE_MS = 8000;
 
+/** Compares the throughput of finished virtual runs with what real time would have achieved. */
 export class SpeedMeter {
   #virtualMs = 0;
   #wallMs = 0;
-  /** The virtual time that real time would have covered in `#wallMs`. */
+  /** The total test duration that real-time runs would have covered on one core in `#wallMs`. */
   #breakEvenMs = 0;
 
   /**
-   * Records a finished run. `runsPerCore` is the demand at the time, waiting runs included: real time
-   * could have run those at once.
+   * Records a finished run. `runsPerCore` is the number of runs per core that were running or
+   * queued at that moment. Queued runs count, because real time could have run them concurrently.
    */
   record(virtualMs: number, wallMs: number, runsPerCore: number): void {
     this.#virtualMs += virtualMs;
@@ -27,11 +31,14 @@ export class SpeedMeter {
   }
 }
 
-/** Watches a single run, and calls `onLag` if its virtual clock falls too far behind the wall clock. */
+/** Watches one run, and calls `onLag` if its virtual clock falls too far behind the wall clock. */
 export class LagMonitor implements Disposable {
   readonly #maxLagMs: number | undefined;
   readonly #onLag: () => void;
-  /** The wall clock minus the virtual clock at the first report. Startup is slow on either clock. */
+  /**
+   * The wall clock minus the virtual clock at the first report. This initial lag is not counted,
+   * because starting the nodes is slow on either clock.
+   */
   #offsetMs: number | undefined;
   #timer: NodeJS.Timeout | undefined;
 
@@ -41,6 +48,7 @@ export class LagMonitor implements Disposable {
     this.#onLag = onLag;
   }
 
+  /** Records the run's progress. `onLag` is called if the next report does not arrive in time. */
   report(virtualMs: number, wallMs: number = performance.now()): void {
     if (this.#maxLagMs === undefined) return;
     this.#offsetMs ??= wallMs - virtualMs;

@@ -1,4 +1,7 @@
-/** One run of a search: recorded in memory and checked, but not stored. */
+/**
+ * A trial is a test run that is recorded in memory and checked, but not stored. Fuzzing and
+ * shrinking run many trials, and store only the one that they report.
+ */
 
 import {
   type CheckedRun,
@@ -23,7 +26,7 @@ export interface Recording {
   readonly outcome: Outcome;
   readonly events: readonly NetworkEvent[];
   readonly logs: readonly LogLine[];
-  /** The number of network events beyond the limit, which `events` lacks. */
+  /** The number of network events that were left out of `events` because it was full. */
   readonly omittedEvents: number;
 }
 
@@ -34,29 +37,31 @@ export interface Trial extends Recording {
   readonly checked: CheckedRun & { readonly run: StoredRun };
 }
 
+/** The options of one run. A lane (see lane.ts) executes runs on one kind of clock. */
 export interface LaneOptions {
   /** An empty directory for the nodes' logs and data. */
   readonly directory: string;
   readonly signal: AbortSignal;
   readonly isDetailed?: boolean | undefined;
-  /** Called periodically with the run's clock, once the load has begun. */
+  /** Called periodically with the time on the run's clock, once the workload has started. */
   readonly onProgress?: ((reachedMs: number) => void) | undefined;
 }
 
 interface RecordOptions extends LaneOptions {
   readonly coreIndex?: number;
-  /** Called when every node has started and the load begins. */
+  /** Called when every node has started and the workload begins. */
   readonly onLoad?: () => void;
 }
 
-/** Many trials are in memory at once, so later events and log lines are dropped. */
+/** Events and log lines beyond these limits are dropped, because many trials share the memory. */
 const LIMITS = { events: 200_000, logCharacters: 4_000_000 } as const;
 
-/** As much as a journal holds. */
+/** The limits with `isDetailed`. They match those of a stored run's journal. */
 const DETAILED_LIMITS = { events: 1_000_000, logCharacters: 17_000_000 } as const;
 
 const PROGRESS_INTERVAL_MS = 500;
 
+/** Runs a test, and collects its network events and log lines in memory. */
 export async function record(
   runner: Runner,
   command: TestCommand,
@@ -91,7 +96,8 @@ export async function record(
       },
     },
   });
-  // The directory is temporary. Relative log paths stay correct if the trial is stored later.
+  // Remove the temporary directory from the log paths in these messages. A relative path is still
+  // correct if the trial is later stored somewhere else.
   const violations = outcome.violations.map((violation) => ({
     ...violation,
     message: violation.message.replaceAll(`${directory}/`, ""),
@@ -99,6 +105,7 @@ export async function record(
   return { outcome: { ...outcome, violations }, events, logs, omittedEvents };
 }
 
+/** Checks a recorded run. */
 export function toTrial(command: TestCommand, recording: Recording): Trial {
   const checked = checkOutcome(makeInstance(command, 1), recording.outcome);
   return { ...recording, command, clock: command.isVirtual ? "virtual" : "real", checked };

@@ -1,4 +1,4 @@
-/** Runs trials in virtual time, in one worker process per core. */
+/** Runs tests in virtual time for a pool (see pool.ts), using one worker process per core. */
 
 import { availableParallelism } from "node:os";
 import { decodeOutcome } from "../../tester/tester.ts";
@@ -10,9 +10,9 @@ import { type Lane } from "./lane.ts";
 import { type LaneOptions, type Recording } from "./trial.ts";
 import { type WorkerProgress, type WorkerReply, type WorkerRequest } from "./worker.ts";
 
-/** Virtual time cannot run this node. That is never the node's fault. */
+/** Thrown if a node cannot run in virtual time. It does not indicate a bug in the node. */
 export class VirtualTimeFailure extends UsageError {
-  /** A clause that gives the cause. */
+  /** The cause, as a clause that can be embedded in another message. */
   readonly reason: string;
 
   constructor(reason: string, message = `virtual time cannot run this node: ${reason}`) {
@@ -21,7 +21,10 @@ export class VirtualTimeFailure extends UsageError {
   }
 }
 
-/** A program that runs in the worker leaks a copy of its modules per node, so workers are replaced. */
+/**
+ * A worker is replaced once it uses this much memory. A node program that runs inside the worker is
+ * loaded afresh for each node, and those copies of its modules are never freed.
+ */
 const MAX_WORKER_RSS_BYTES = 400e6;
 
 /** A worker that does not end an aborted run within this time is killed. */
@@ -31,7 +34,7 @@ export class VirtualLane implements Lane {
   readonly concurrency: number;
   readonly #command: TestCommand;
   readonly #watchdog = startWatchdog();
-  /** By core. A worker starts when its core is first needed. */
+  /** The workers, by core index. A worker starts when its core is first needed. */
   readonly #workers = new Map<number, WorkerProcess>();
   readonly #freeCores: number[];
 
@@ -50,7 +53,7 @@ export class VirtualLane implements Lane {
     return this.#freeCores.length > 0;
   }
 
-  /** Rejects with a VirtualTimeFailure if the run exceeds a limit of virtual time. */
+  /** Rejects with a VirtualTimeFailure if the worker fails, or virtual time cannot run the node. */
   async run(command: TestCommand, options: LaneOptions): Promise<Recording | undefined> {
     const core = this.#freeCores.pop();
     if (core === undefined) throw new Error("No worker is free");
@@ -95,13 +98,17 @@ export class VirtualLane implements Lane {
   }
 }
 
+/** Returns a successful reply unchanged. Throws a VirtualTimeFailure for an error reply. */
 function unwrap(reply: WorkerReply): WorkerReply {
   if (reply.type === "unsupported") throw new VirtualTimeFailure(reply.reason, reply.message);
   if (reply.type === "failed") throw new VirtualTimeFailure(reply.message);
   return reply;
 }
 
-/** The parent's end of a worker. Traced nodes die with their tracer, so killing it is always safe. */
+/**
+ * The parent's handle on a worker process. Killing a worker leaves no processes behind, because the
+ * node processes that it traces die with it.
+ */
 class WorkerProcess {
   readonly ready: Promise<WorkerReply>;
   readonly #child: Bun.Subprocess;

@@ -1,6 +1,9 @@
 /**
- * The hidden subcommand that runs trials in virtual time for a pool, one at a time. It is a process
- * rather than a thread because a traced run pins its process to a core and waits for any child.
+ * The hidden subcommand `search-worker`. It runs tests in virtual time, one at a time, at the
+ * request of its parent process (see virtual-lane.ts).
+ *
+ * A worker is a process rather than a thread because tracing nodes affects the whole process: the
+ * tracer pins the process to one core, and its wait calls accept any child of the process.
  */
 
 import { encodeOutcome, type EncodedOutcome } from "../../tester/tester.ts";
@@ -19,10 +22,10 @@ interface RunRequest extends Omit<LaneOptions, "signal" | "onProgress"> {
 }
 
 export type WorkerRequest =
-  /** Loads the node. It must be the first request. */
+  /** Loads the node program. This must be the first request. */
   | { readonly type: "prepare"; readonly command: TestCommand; readonly coreIndex: number }
   | RunRequest
-  /** Ends the current run early. It has no reply of its own. */
+  /** Ends the current run early. The worker replies to the run request, but not to this one. */
   | { readonly type: "abort" };
 
 export type WorkerReply =
@@ -32,11 +35,14 @@ export type WorkerReply =
       readonly outcome: EncodedOutcome;
       readonly rssBytes: number;
     } & Omit<Recording, "outcome">)
-  /** Virtual time cannot run this node. `reason` is a clause, and `message` the whole error. */
+  /**
+   * Virtual time cannot run this node. `message` is the full error message, and `reason` is the
+   * cause alone, as a clause that can be embedded in another message.
+   */
   | { readonly type: "unsupported"; readonly reason: string; readonly message: string }
   | { readonly type: "failed"; readonly message: string };
 
-/** Sent during a run, before its reply. */
+/** Sent periodically during a run, to report the time on the virtual clock. */
 export interface WorkerProgress {
   readonly type: "progress";
   readonly reachedMs: number;
