@@ -29,7 +29,7 @@ export interface FuzzCommand extends Readonly<FuzzSettings> {
   /** The test that `eddy test` would run with these options. */
   readonly test: TestCommand;
   readonly space: SearchSpace;
-  /** `--test-count`, or Infinity. */
+  /** The value of `--test-count`, or Infinity if it was not given. */
   readonly maxRuns: number;
 }
 
@@ -40,7 +40,7 @@ const DEFAULTS: FuzzSettings = {
   injectsFaults: true,
 };
 
-/** About eleven days. Timers cannot be set much further ahead. */
+/** The maximum for `--time`, about 11 days. It keeps timers within their limit of 24 days. */
 const MAX_SECONDS = 1_000_000;
 
 const set = fieldSetter<FuzzSettings>(DEFAULTS);
@@ -58,14 +58,18 @@ export const FUZZ_OPTIONS: readonly Option<FuzzSettings>[] = [
   defineOption("--real-time", "never use virtual time", set("isRealTime", enable)),
   defineOption(
     "--no-faults",
-    "inject no faults, not even the partitions that 3d and 3e must tolerate",
+    "inject no faults. By default, challenges 3d and 3e are also fuzzed with partitions, which " +
+      "they must tolerate",
     set("injectsFaults", disable),
   ),
 ];
 
-/** The options that fix each dimension. */
+/**
+ * A dimension is an aspect of a run that the fuzzer varies. It stays fixed if the user passes any
+ * of the options that are listed for it here.
+ */
 const FIXING_OPTIONS: readonly (readonly [Dimension, readonly string[]])[] = [
-  // A scenario and --isolated-node refer to nodes by name.
+  // --scenario and --isolated-node fix the cluster too, because they refer to nodes by name.
   ["nodes", ["node-count", "node", "nodes", "nodes-file", "scenario", "isolated-node"]],
   ["concurrency", ["concurrency"]],
   ["rate", ["rate"]],
@@ -88,7 +92,7 @@ const FIXING_OPTIONS: readonly (readonly [Dimension, readonly string[]])[] = [
   ["scenario", ["scenario"]],
 ];
 
-/** Options of `eddy test` that would mix the output of many runs. */
+/** These options of `eddy test` are ignored, because they would mix the output of many runs. */
 const IGNORED_OPTIONS = ["edn", "log-stderr", "log-net-send", "log-net-recv"] as const;
 
 /** Returns undefined for `--help`. Throws a UsageError on invalid arguments. */
@@ -125,7 +129,8 @@ export function parseFuzzArgs(args: readonly string[]): FuzzCommand | undefined 
 function fixedDimensions(values: OptionValues): ReadonlySet<Dimension> {
   const given = FIXING_OPTIONS.filter(([, names]) => names.some((name) => values.has(name)));
   const fixed = new Set(given.map(([dimension]) => dimension));
-  // A total number of clients, unlike a number per node, suits only one cluster size.
+  // A total number of clients ("6") suits only one cluster size, so it fixes the nodes too. A
+  // number per node ("2n") does not.
   if (/\d$/u.test(values.get("concurrency")?.at(-1) ?? "")) fixed.add("nodes");
   return fixed;
 }

@@ -1,4 +1,8 @@
-/** Shrinks a finding, and works out whether it needs conditions that the user's test never has. */
+/**
+ * The last stage of `eddy fuzz`. It shrinks the finding, which is the failure that will be
+ * reported. It also works out whether the failure depends on conditions that the fuzzer introduced
+ * and the user's own test never has, such as extra latency.
+ */
 
 import {
   isSameFailure,
@@ -14,16 +18,20 @@ import { showsFailure, type Finding, type RerunContext } from "./confirm.ts";
 
 export interface Conclusion {
   readonly finding: Finding;
-  /** Undefined if no smaller run failed in time. */
+  /** The result of shrinking. Undefined if no smaller run failed within the time budget. */
   readonly shrunk: Shrunk | undefined;
   /** The run to store and to show. */
   readonly trial: Trial;
+  /** The conditions that the failure depends on, and that the user's own test never has. */
   readonly conditions: readonly Condition[];
-  /** Whether a failure from virtual time recurred in real time. Undefined if it was not replayed. */
+  /**
+   * Whether a failure that was found in virtual time recurred in real time. Undefined if it was not
+   * replayed.
+   */
   readonly realTime: Shrunk["realTime"];
 }
 
-/** With less time than this, not even one smaller run could be tried. */
+/** Shrinking is skipped if less time than this is left, because no smaller run could finish. */
 const MIN_SHRINK_SECONDS = 2;
 
 export async function conclude(
@@ -46,7 +54,8 @@ export async function conclude(
     neededConditions(finding, timed),
     shrinkRun({ ...trial, failures }, { pool, seconds, signal, progress }),
   ]);
-  // With a shorter recovery period, a run says nothing about how slow the nodes are.
+  // For slow convergence, discard a shrunk run whose recovery period is shorter than the original.
+  // Failing to converge in a shorter period does not show that the nodes are slow.
   const isUsable =
     "plan" in result &&
     (finding.status !== "slow" ||
@@ -60,18 +69,30 @@ export async function conclude(
   return { finding, shrunk: result, trial: result.trial, conditions, realTime: result.realTime };
 }
 
-/** A race may need a few seeds to recur. */
+/**
+ * In virtual time, each control runs with up to this many seeds, because a race may not recur with
+ * the first seed.
+ */
 const CONTROL_SEEDS = 3;
+
+/** A large cluster gets fewer seeds, so that a control's runs have about this many nodes in all. */
 const MAX_NODES_IN_CONTROLS = 10;
 
+/**
+ * Returns the conditions that the failure depends on and that the user's own test never has. Each
+ * condition is tested with a control, which is the same run without that condition. The condition
+ * is needed if the control passes. If a short version of the user's own test fails too, the result
+ * is empty.
+ */
 async function neededConditions(
   { run, failure, status, isReliable }: Finding,
   context: RerunContext,
 ): Promise<readonly Condition[]> {
-  // A control proves nothing about a failure that does not recur anyway.
+  // A passing control would prove nothing, because the failure did not recur in the original run.
   if (status === "seen-once") return [];
   const { space } = context.command;
-  // Another cluster or load shifts the timing, which can hide a flaky failure by chance.
+  // For a flaky failure, test only latency and partitions. The other controls change the cluster or
+  // the load, which shifts the timing and so can hide the failure by chance.
   const conditions = unusualConditions(run, space).filter(
     ({ name }) => isReliable !== false || name === "latency" || name === "partition",
   );
@@ -89,6 +110,7 @@ async function neededConditions(
   return passesOrdinarily ? conditions.filter((_, index) => passesWithout[index]) : [];
 }
 
+/** Reruns a failure that was found in virtual time, to see whether it also occurs in real time. */
 async function replay(
   { run, trial, failure }: Finding,
   context: RerunContext,

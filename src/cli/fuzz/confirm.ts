@@ -1,4 +1,7 @@
-/** Reruns a suspect with the other runs stopped, to distinguish a bug from an overloaded machine. */
+/**
+ * Confirms a failure that the fuzzer has seen. The failing run is repeated while all other runs are
+ * stopped, to distinguish a bug from an overloaded machine.
+ */
 
 import {
   dependsOnSpeed,
@@ -14,9 +17,9 @@ import { type Pool, type Trial, type TrialOptions } from "../search/pool.ts";
 import { type FuzzCommand } from "./command.ts";
 import { toTestCommand } from "./run-command.ts";
 
-/** A generated run that failed. */
+/** A generated run that failed, and whose failure has not been confirmed yet. */
 export interface Suspect {
-  /** Its position in the sequence of runs, from 1. */
+  /** The run's position in the sequence of generated runs, starting at 1. */
   readonly runNumber: number;
   readonly run: FuzzRun;
   readonly trial: Trial;
@@ -25,16 +28,18 @@ export interface Suspect {
   readonly hadLongRecovery: boolean;
 }
 
+/** A failure that is worth reporting. */
 export interface Finding extends Suspect {
   readonly status:
+    /** The failure recurred. */
     | "confirmed"
-    /** It recurs, but a longer recovery period cures it. */
+    /** The failure recurred, but disappeared with a longer recovery period. */
     | "slow"
-    /** It did not recur, but a single occurrence proves a bug. */
+    /** The failure did not recur, but it is of a kind that proves a bug by occurring once. */
     | "seen-once";
-  /** True if every copy of the run failed again. */
+  /** True if every rerun with the original settings failed too. */
   readonly isReliable?: boolean;
-  /** For a slow node, the recovery period that was enough. */
+  /** For the status "slow", the recovery period with which the nodes did converge. */
   readonly curedAfterSeconds?: number;
 }
 
@@ -44,13 +49,18 @@ export interface RerunContext {
   readonly signal: AbortSignal;
 }
 
-/** A race may not recur every time, so several copies of a real-time run start together. */
+/** In real time, up to this many copies of a run start together, because a race may not recur. */
 const MAX_COPIES = 3;
+
+/** A large cluster gets fewer copies, so that the copies have about this many nodes in all. */
 const MAX_NODES_IN_COPIES = 10;
 
 /**
- * Returns undefined for a false alarm. With `shouldScreenFirst`, the other runs are stopped only after the
- * failure has recurred while they are running.
+ * Reruns a suspect. Returns a finding, or undefined if the failure was a false alarm. A failure
+ * that may be due to slow convergence is also rerun with a long recovery period.
+ *
+ * With `shouldScreenFirst`, the suspect is first rerun alongside the other runs. They are stopped
+ * only if that rerun fails too.
  */
 export async function confirm(
   suspect: Suspect,
@@ -60,8 +70,10 @@ export async function confirm(
   const { run, trial, failure } = suspect;
   const isRealTime =
     context.pool.hasRealTime && (trial.clock === "real" || dependsOnSpeed(failure));
-  // A timeout gets a single rerun, because the load of several copies could itself cause one.
+  // A failure that depends on speed, such as a timeout, gets only one copy. The load of several
+  // copies could itself cause such a failure.
   const copies = isRealTime && !dependsOnSpeed(failure) ? copyCount(run, context) : 1;
+  /** Runs the copies, and returns how many of them show the failure. */
   const rerun = async (variant: FuzzRun, isExclusive: boolean, signal = context.signal) => {
     const options = { isRealTime, isExclusive };
     const results = Array.from({ length: copies }, () =>
@@ -92,18 +104,20 @@ export async function confirm(
   const long = rerun(longRun, true, AbortSignal.any([context.signal, stopLongRun.signal]));
   const [usualCount, longCount] = await Promise.all([usual, long]);
   if (longCount > 0) return { ...suspect, status: "confirmed", isReliable: usualCount === copies };
-  // A rare race may also miss the long runs, so report slowness only if most normal reruns failed.
+  // The long reruns passed, but that may be luck if the failure is a rare race. Report slow
+  // convergence only if most of the reruns with the usual recovery period failed.
   const isSlow = failure.kind === "missing" && usualCount > copies / 2 && !context.signal.aborted;
   if (!isSlow) return undefined;
   return { ...suspect, status: "slow", curedAfterSeconds: longRun.recoverySeconds };
 }
 
 function copyCount({ nodes }: FuzzRun, { command }: RerunContext): number {
-  const affordable = Math.ceil(MAX_NODES_IN_COPIES / nodes.length);
-  return Math.min(MAX_COPIES, affordable, Math.ceil((command.jobs ?? Infinity) / 2));
+  const maxForSize = Math.ceil(MAX_NODES_IN_COPIES / nodes.length);
+  // Use only half of --jobs, because the usual and the long reruns may execute at the same time.
+  return Math.min(MAX_COPIES, maxForSize, Math.ceil((command.jobs ?? Infinity) / 2));
 }
 
-/** Runs once. Undefined if the run is aborted. */
+/** Executes `run` once, and returns whether it shows `failure`. Returns undefined if aborted. */
 export async function showsFailure(
   run: FuzzRun,
   failure: Failure,

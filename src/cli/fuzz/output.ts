@@ -1,4 +1,4 @@
-/** Prints the result of a search, for people and for scripts. */
+/** Presents the result of `eddy fuzz` as text, as JSON and as an exit code. */
 
 import { join } from "node:path";
 import { formatList, minDurationMs, pluralize, toSentence } from "../../tester/tester.ts";
@@ -18,8 +18,9 @@ export interface FuzzResult {
   readonly command: FuzzCommand;
   readonly search: Search;
   readonly searchMs: number;
+  /** The failure to report (the finding), after shrinking. Undefined if none was found. */
   readonly conclusion: Conclusion | undefined;
-  /** The directory of the stored run, if there is a finding. */
+  /** The directory of the stored run. Undefined if there is no finding, or storing it failed. */
   readonly path: string | undefined;
   /** The exit code of the signal that interrupted the command, if one did. */
   readonly signalExitCode: number | undefined;
@@ -31,8 +32,8 @@ export function fuzzExitCode(result: FuzzResult): number {
 
 function verdictCode({ conclusion, search }: FuzzResult): number {
   if (conclusion === undefined) {
-    const isOpen = search.coverage.runCount === 0 || search.pending.size > 0;
-    return isOpen ? ExitCode.unknown : ExitCode.valid;
+    const isUndecided = search.coverage.runCount === 0 || search.pending.size > 0;
+    return isUndecided ? ExitCode.unknown : ExitCode.valid;
   }
   const { status, failure } = conclusion.finding;
   if (status === "slow") return ExitCode.unknown;
@@ -132,16 +133,17 @@ function explain(conclusion: Conclusion, { test }: FuzzCommand): readonly string
       "or",
     );
     paragraphs.push(
-      `The failure was seen only with ${needs}, which ${subject} itself never has. To rule that ` +
-        `out, add ${options}.`,
+      `The failure was seen only with ${needs}, which ${subject} itself never has. To exclude ` +
+        `that from the search, add ${options}.`,
     );
   }
   return paragraphs;
 }
 
 /**
- * How often a race occurs in real time depends on the machine's load, which was high during the search.
- * So the command repeats the test for about this long, even if it has failed every time.
+ * The command that reproduces a real-time failure repeats the test for about this long, even if the
+ * test has failed every time so far. The machine was heavily loaded during the search, and a race
+ * may be rarer without that load.
  */
 const REPEAT_MS = 20_000;
 const MIN_REPEATS = 3;
@@ -152,15 +154,18 @@ function reproduceCommand(conclusion: Conclusion): string {
   const { trial } = shrunk ?? conclusion.finding;
   const args = shrunk?.reproduceArgs ?? testArgs(trial.command);
   if (trial.clock === "virtual" || args.includes("--test-count")) return formatCommandLine(args);
-  const affordable = Math.floor(REPEAT_MS / minDurationMs(trial.command));
-  const count = Math.max(MIN_REPEATS, Math.min(MAX_REPEATS, affordable));
+  const fittingCount = Math.floor(REPEAT_MS / minDurationMs(trial.command));
+  const count = Math.max(MIN_REPEATS, Math.min(MAX_REPEATS, fittingCount));
   return formatCommandLine(args.toSpliced(1, 0, "--test-count", `${count}`));
 }
 
-/** Below this failure rate, a small run takes minutes of real time to reproduce the bug. */
+/** A shrunk run that fails less often than this needs minutes of repeats to reproduce the bug. */
 const MIN_FAILURE_RATE = 0.4;
 
-/** True if shrinking has turned a dependable failure into a rare one. */
+/**
+ * True if the printed command should repeat the original run instead of the shrunk run. That is the
+ * case if the original failed every time, but the shrunk run fails only rarely in real time.
+ */
 function reproducesOriginal({ finding, shrunk }: Conclusion): boolean {
   if (shrunk?.trial.clock !== "real" || finding.isReliable !== true) return false;
   const isRare = shrunk.failedCount < MIN_FAILURE_RATE * shrunk.tryCount;

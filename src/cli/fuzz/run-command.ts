@@ -1,11 +1,14 @@
-/** Turns a generated run into an ordinary `eddy test` command. */
+/** Turns a run that the fuzzer generated into an ordinary `eddy test` command. */
 
 import { completeOptions, formatScenario, nodeNames, type FuzzRun } from "../../tester/tester.ts";
 import { tokenize } from "../options.ts";
 import { OPTIONS as TEST_OPTIONS } from "../test/options.ts";
 import { type TestCommand } from "../test/settings.ts";
 
-/** Options that are regenerated for each run, or that concern only this invocation of eddy. */
+/**
+ * These options are not copied from the user's command line. They are either set anew for each run,
+ * or affect only the output of this invocation of eddy.
+ */
 const REPLACED_OPTIONS: ReadonlySet<string> = new Set([
   "challenge",
   "node-count",
@@ -17,7 +20,10 @@ const REPLACED_OPTIONS: ReadonlySet<string> = new Set([
   "verbose",
 ]);
 
-/** The challenge is dropped: its limits on messages and latency apply only to its own settings. */
+/**
+ * Returns the test that executes `run` with the node program of `base`. The test is no longer a
+ * challenge, because a challenge's limits on messages and latency apply only to its own settings.
+ */
 export function toTestCommand(base: TestCommand, run: FuzzRun): TestCommand {
   const options = describeOptions(run);
   const inherited = tokenize(base.repeatArgs, TEST_OPTIONS).filter(
@@ -30,7 +36,10 @@ export function toTestCommand(base: TestCommand, run: FuzzRun): TestCommand {
   return { ...base, ...run, challenge: undefined, testCount: 1, repeatArgs };
 }
 
-/** The options that may differ from the user's command line. Defaults are undefined. */
+/**
+ * Returns the values, by option name, of the options that may differ from the user's command line.
+ * A value is undefined if it equals the default, in which case the option can be omitted.
+ */
 function describeOptions(run: FuzzRun): ReadonlyMap<string, string | undefined> {
   const { workload, nodes, scenario } = run;
   const defaults = { ...completeOptions({ nodes, workload }), availability: undefined };

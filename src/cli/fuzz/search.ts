@@ -1,4 +1,8 @@
-/** The search: keeps the pool full of generated runs until a finding is confirmed or time is up. */
+/**
+ * The main loop of `eddy fuzz`. It keeps the pool busy with generated runs until a failure is
+ * confirmed or time is up. A run that fails is a suspect. Suspects are rerun (see confirm.ts), and
+ * a failure that turns out to be worth reporting is a finding.
+ */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import {
@@ -18,28 +22,40 @@ import { toTestCommand } from "./run-command.ts";
 /** Confirming and shrinking may continue for this long after the search budget is spent. */
 export const FOLLOW_UP_MS = 60_000;
 
-/** The first few runs ignore the time budget, and the search continues until one of them finishes. */
+/**
+ * This many runs are submitted even if they are too long for the time budget. The search continues
+ * past the budget until at least one run has finished.
+ */
 const MIN_RUNS = 4;
 
 /**
- * In virtual time, threads switch only at system calls. To catch data races, one run in this many goes
- * to real time, up to a few at once.
+ * Virtual time hides data races, because it switches threads only at system calls. One run in this
+ * many is therefore a side run: it uses real time while the rest of the search uses virtual time.
  */
 const REAL_TIME_PERIOD = 4;
+
+/** The maximum number of concurrent side runs, per virtual-time worker. */
 const REAL_TIME_RUNS_PER_WORKER = 4;
 
-/** Runs that wait in the pool's queue, per virtual-time worker. They let the pool gauge the demand. */
+/**
+ * The number of runs to keep in the pool's queue, per virtual-time worker. The pool uses the length
+ * of its queue to estimate whether real time would be faster.
+ */
 const QUEUED_RUNS_PER_WORKER = 3;
 
 /** The search ends early if this many runs in a row are too long for the time that is left. */
 const MAX_SKIPPED_RUNS = 200;
 
 /**
- * Confirming stops the other runs, which is costly in real time. The search therefore waits briefly for
- * runs that are about to finish, and confirms several suspects together, in case one is a rare race.
+ * Confirming a suspect stops the other runs, and in real time that wastes a lot of work. The search
+ * therefore first waits for up to this long, so that runs that are nearly done can finish.
  */
 const MAX_GATHER_MS = 3000;
+
+/** Up to this many suspects are confirmed together, because any one of them may fail to recur. */
 const BATCH_SIZE = 3;
+
+/** When suspects are ranked by cost, each entry in the history counts as this much run time. */
 const COST_PER_ENTRY_MS = 50;
 
 export interface SearchObserver {
@@ -59,21 +75,27 @@ export class Search {
   /** The most serious finding so far. */
   finding: Finding | undefined;
 
-  /** Suspects that are being confirmed, or whose confirmation was cut short. One per kind. */
+  /**
+   * For each kind of failure that is being confirmed, the first suspect of that kind. The entry
+   * remains if the search ends before confirmation is complete.
+   */
   readonly pending: Map<FailureKind, Suspect> = new Map();
 
   readonly #command: FuzzCommand;
   readonly #pool: Pool;
   readonly #observer: SearchObserver;
   readonly #deadlineMs: number;
-  /** Stops the generated runs. */
+  /** Aborted when the time budget is spent. It stops generated runs, but not confirmation. */
   readonly #budget = new AbortController();
-  /** Aborted when the search is over, whatever the reason. */
+  /** Aborted when the search is over, whatever the reason. It stops confirmation too. */
   readonly #end = new AbortController();
   readonly #idle = Promise.withResolvers<void>();
-  /** The cheapest suspects of each kind that wait to be confirmed. */
+  /** The suspects that are waiting to be confirmed, by kind. Only the cheapest few are kept. */
   readonly #backlog = new Map<FailureKind, readonly Suspect[]>();
-  /** Kinds of failure for which the other runs were stopped without confirming anything. */
+  /**
+   * The kinds of failure that have already stopped the other runs without being confirmed. The next
+   * such failure stops them only if it first recurs while they are running.
+   */
   readonly #falseAlarms = new Set<FailureKind>();
   #isTimeUp = false;
   #taskCount = 0;
@@ -137,7 +159,8 @@ export class Search {
       const isSideRun = isVirtual && this.#hasRoomForSideRun(index);
       const isRealTime = !isVirtual || isSideRun;
       const generated = generateRun(this.#command.space, index);
-      // Once the node is known to be slow, look only for failures that outlast a long recovery period.
+      // Once the node is known to converge slowly, give every run a long recovery period, so that
+      // the search finds only worse failures.
       const hadLongRecovery = this.finding?.status === "slow";
       const run = hadLongRecovery ? withLongRecovery(generated, !isRealTime) : generated;
       const fits = index < MIN_RUNS || performance.now() + minDurationMs(run) < this.#deadlineMs;
@@ -158,7 +181,8 @@ export class Search {
 
   #hasRoomForSideRun(index: number): boolean {
     const { hasRealTime, concurrency } = this.#pool;
-    // With --jobs, a real-time run holds a slot that could have served many virtual ones.
+    // Side runs may use only half of --jobs. Each occupies a slot for long enough to have executed
+    // many virtual runs.
     const limit = Math.min(
       REAL_TIME_RUNS_PER_WORKER * concurrency,
       Math.floor((this.#command.jobs ?? Infinity) / 2),
@@ -167,7 +191,7 @@ export class Search {
     return hasRealTime && isDue && this.#sideRunCount < limit;
   }
 
-  /** A side run uses real time while the rest of the search uses virtual time. */
+  /** Executes one generated run, and investigates its failure if it has one. */
   async #try(
     index: number,
     run: FuzzRun,
@@ -199,7 +223,10 @@ export class Search {
     if (suspect !== undefined) await this.#investigate(suspect);
   }
 
-  /** Confirms suspects in batches, one batch of each kind at a time. */
+  /**
+   * Adds a suspect to the backlog, and confirms the backlog in batches. For each kind of failure,
+   * only one batch is confirmed at a time.
+   */
   async #investigate(suspect: Suspect): Promise<void> {
     const { kind } = suspect.failure;
     const { signal } = this.#end;
@@ -237,19 +264,23 @@ export class Search {
   }
 }
 
-/** Time to stop the runs and to store a finding before the follow-up period ends. */
+/** The last part of `FOLLOW_UP_MS`, which is reserved for stopping runs and storing the finding. */
 export const WIND_DOWN_MS = 3000;
 
 function statusRank(finding: Finding | undefined): number {
   return finding === undefined ? 0 : STATUS_RANKS[finding.status];
 }
 
-/** Short runs are confirmed sooner, and runs with few operations shrink sooner. */
+/** The cost is low for a short run with few operations, which is quick to confirm and to shrink. */
 function confirmationCost({ trial }: Suspect): number {
   return trial.outcome.durationMs + COST_PER_ENTRY_MS * trial.outcome.history.length;
 }
 
-/** A wrong result that did not recur is a rare race, so the next one deserves the same effort. */
+/**
+ * True if the next failure of this kind may stop the other runs straight away, even though this one
+ * was not confirmed. A wrong result or a missing value that does not recur is probably a rare race
+ * rather than an effect of load, so the next occurrence is still worth confirming in full.
+ */
 function canStopOthersAgain({ failure }: Suspect): boolean {
   return failure.kind === "safety" || failure.kind === "missing";
 }
