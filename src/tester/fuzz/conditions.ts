@@ -1,6 +1,7 @@
 /**
- * Finds the conditions of a failing run that the user's own test never has. Each comes with a control:
- * the same run without that condition. If the control passes, the failure needs the condition.
+ * Finds the conditions of a failing fuzz run that the user's own test never has, such as extra
+ * latency or a smaller cluster. Each condition comes with a control, which is the same run without
+ * that condition. If the control passes, the failure depends on the condition.
  */
 
 import { pluralize } from "../history/text.ts";
@@ -10,14 +11,18 @@ import { clientsPerNode, withNodes, type FuzzRun, type SearchSpace } from "./spa
 
 export interface Condition {
   readonly name: "latency" | "node-count" | "concurrency" | "partition" | "idle";
-  /** Completes "The failure was seen only with …". */
+  /** A phrase that completes the sentence "The failure was seen only with …". */
   readonly text: string;
-  /** The `eddy fuzz` arguments that rule it out. */
+  /** The `eddy fuzz` arguments that exclude this condition from the search. */
   readonly args: readonly string[];
+  /** The same run without this condition. */
   readonly control: FuzzRun;
 }
 
-/** Under steady load, a fault never outlasts the last operation by this much. */
+/**
+ * A run has the "idle" condition if a fault ends at least this long after the last operation. That
+ * never happens under steady load.
+ */
 const MIN_IDLE_MS = 2000;
 
 export function unusualConditions(run: FuzzRun, { base }: SearchSpace): readonly Condition[] {
@@ -54,8 +59,8 @@ export function unusualConditions(run: FuzzRun, { base }: SearchSpace): readonly
   }
   const requests = run.scenario.filter(isRequest);
   const faults = run.scenario.filter((step) => !isRequest(step));
-  const isScripted = base.scenario.length === 0;
-  if (isScripted && base.faults.length === 0 && faults.length + run.faults.length > 0) {
+  const isScenarioGenerated = base.scenario.length === 0;
+  if (isScenarioGenerated && base.faults.length === 0 && faults.length + run.faults.length > 0) {
     conditions.push({
       name: "partition",
       text: "a partition",
@@ -64,7 +69,7 @@ export function unusualConditions(run: FuzzRun, { base }: SearchSpace): readonly
     });
   }
   const idleMs = (faults.at(-1)?.atMs ?? 0) - (requests.at(-1)?.atMs ?? 0);
-  if (isScripted && run.rate === 0 && idleMs >= MIN_IDLE_MS) {
+  if (isScenarioGenerated && run.rate === 0 && idleMs >= MIN_IDLE_MS) {
     conditions.push({
       name: "idle",
       text: "a fault that outlasts the last operation",
@@ -75,10 +80,16 @@ export function unusualConditions(run: FuzzRun, { base }: SearchSpace): readonly
   return conditions;
 }
 
-/** Long enough for a common race to occur, and short enough to run while the finding is shrunk. */
+/**
+ * The maximum time limit of `ordinaryRun`. It is long enough for a common race to occur, and short
+ * enough for the run to finish while the failure is being shrunk.
+ */
 const CONTROL_SECONDS = 5;
 
-/** A short version of the user's own test. If it fails too, the failure needs no unusual condition. */
+/**
+ * Returns a short version of the user's own test. If that fails too, the failure does not depend on
+ * any unusual condition.
+ */
 export function ordinaryRun({ base }: SearchSpace): FuzzRun {
   if (base.scenario.length > 0) return base;
   return { ...base, timeLimitSeconds: Math.min(base.timeLimitSeconds, CONTROL_SECONDS) };

@@ -1,4 +1,7 @@
-/** Tracks what a search has varied, in constant memory. */
+/**
+ * Tracks the range of settings that the fuzzer's runs have covered, for the summary that is printed
+ * at the end. It uses constant memory.
+ */
 
 import { formatList, pluralize } from "../history/text.ts";
 import { type Observation } from "./suspects.ts";
@@ -33,7 +36,7 @@ export class Coverage {
     }
   }
 
-  /** One row per aspect, for display. */
+  /** Returns the rows of the summary table: the load, the nodes, the latency and so on. */
   describe(): readonly (readonly [name: string, text: string])[] {
     const range = (measure: Measure): string => {
       const [min, max] = this.#ranges.get(measure) ?? [0, 0];

@@ -1,4 +1,4 @@
-/** Generates the timed faults of a scripted run. */
+/** Generates the faults of a scripted fuzz run, in which every step has a predetermined time. */
 
 import { type FaultName } from "../run/faults/kinds.ts";
 import { type FaultAction } from "../run/faults/scenario.ts";
@@ -14,21 +14,27 @@ export interface FaultWindow {
 }
 
 /**
- * The last fault often outlasts the operations by many seconds. A node that stops gossiping when idle,
- * gives up on retries or backs off without limit passes under steady load, but fails such a run.
+ * The probability that the last fault continues for many seconds after the last operation. This
+ * exposes bugs that steady load hides: a node may stop gossiping when idle, give up on retries, or
+ * back off without limit.
  */
 const LONG_FAULT_PROBABILITY = 0.5;
+
+/** The ranges of time for which a long fault outlasts the operations. One is picked at random. */
 const LONG_TAILS_MS = [
   [3000, 8000],
   [8000, 16_000],
-  // Long enough for a doubling delay to exceed the recovery period more often than not.
+  // After a fault this long, an exponential backoff usually exceeds the recovery period.
   [24_000, 30_000],
 ] as const;
 
-/** Without final reads, a fault matters only until the last operation has timed out. */
+/**
+ * Replaces `LONG_TAILS_MS` for a workload without final reads. In such a workload, a fault matters
+ * only until the last operation has timed out, which takes 5 s.
+ */
 const TIMEOUT_TAIL_MS = [5000, 6000] as const;
 
-/** Returns one to three faults in sequence, each with the step that ends it. */
+/** Generates up to three consecutive faults. Returns a start step and an end step for each. */
 export function generateFaults(
   random: Random,
   options: TestOptions,
@@ -46,7 +52,7 @@ export function generateFaults(
       ? random.pick(LONG_TAILS_MS)
       : TIMEOUT_TAIL_MS;
     times[times.length - 1] = spanMs + minMs + random.float() * (limitMs - minMs);
-    // The fault must overlap the operations, or the nodes have nothing to repair.
+    // Start the fault early enough to overlap the operations, or there would be nothing to repair.
     times[times.length - 2] = Math.max(
       times.at(-3) ?? 0,
       Math.min(times.at(-2) ?? 0, lastOperationMs / 2),

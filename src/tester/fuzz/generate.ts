@@ -1,7 +1,9 @@
 /**
  * Generates the fuzzer's runs. They start tiny, because small runs are fast and shrink quickly, and
- * grow towards the size of the user's test. Most are scripted step by step; the rest use the ordinary
- * random load and nemesis, which reach rates and fault patterns that a short script does not.
+ * grow towards the size of the user's test.
+ *
+ * Most runs are scripted: a scenario gives the time of every operation and fault. The rest use the
+ * ordinary random load and nemesis, which produce higher rates and other patterns of faults.
  */
 
 import { LATENCY_DISTRIBUTIONS } from "../run/network.ts";
@@ -12,7 +14,7 @@ import { appliesTo, generateFaults } from "./faults.ts";
 import { generateOperations } from "./operations.ts";
 import { clientsPerNode, usesKeys, withNodes, type FuzzRun, type SearchSpace } from "./space.ts";
 
-/** The number of runs after which the upper limits on a run's size have doubled. */
+/** The upper limits on a run's size double every time this many runs have been generated. */
 const RUNS_PER_DOUBLING = 12;
 
 /** One run in this many is the user's own test, with another seed. */
@@ -21,18 +23,24 @@ const FULL_TEST_PERIOD = 100;
 const RANDOM_LOAD_PROBABILITY = 0.25;
 const FAULT_PROBABILITY = 0.6;
 
-/** The highest latencies give an RTT that exceeds common retry timeouts. */
+/** The highest of these latencies give a round-trip time that exceeds common retry timeouts. */
 const LATENCIES_MS = [0, 2, 5, 10, 20, 50, 100, 150, 200, 300] as const;
 
-/** Bounds latency times node count, so that a correct node can converge within the recovery period. */
+/**
+ * The maximum of latency times node count, which is roughly how long a message takes to pass
+ * through every node. It ensures that a correct node can converge within the recovery period.
+ */
 const MAX_PATH_LATENCY_MS = 2500;
 
-/** A client waits for each reply, so a longer script would take minutes if a node stopped replying. */
+/**
+ * Scripts are kept short because a client waits for each reply before its next request. If a node
+ * stopped replying, the timeouts of a longer script would add up to minutes.
+ */
 const MAX_SCRIPTED_OPERATIONS = 60;
 
 const MAX_SCRIPT_MS = 10_000;
 
-/** The run at `index`, from 0. It depends on nothing but the space, which includes the seed. */
+/** Returns run number `index`, counting from 0. The same space and index give the same run. */
 export function generateRun(space: SearchSpace, index: number): FuzzRun {
   const { base, fixed } = space;
   const random = new Random(base.seed, `fuzz run ${index}`);
@@ -41,10 +49,11 @@ export function generateRun(space: SearchSpace, index: number): FuzzRun {
     return { ...base, faults: space.faults, seed };
   }
   const growth = 2 ** Math.min(index / RUNS_PER_DOUBLING, 20);
-  // A fraction of successful operations means little in a run that may be one long partition.
+  // Drop a fractional availability goal, because a short run may be partitioned from start to end.
   const availability = base.availability === "total" ? base.availability : undefined;
   const run = { ...varyOptions(random, space, growth), seed, availability };
   const needsRandomLoad = fixed.has("rate") || fixed.has("scenario");
+  // Unless the user's options rule scripts out, the first four runs are always scripted.
   return needsRandomLoad || (index >= 4 && random.chance(RANDOM_LOAD_PROBABILITY))
     ? withRandomLoad(random, space, run, growth)
     : withScript(random, space, run, growth);
@@ -116,7 +125,8 @@ function withFaults(random: Random, space: SearchSpace, run: FuzzRun, script: Pl
   const faults =
     hasFaults && !usesNemesis ? generateFaults(random, run, kinds, { lastOperationMs, maxMs }) : [];
   const plan = { ...script, faults };
-  // The nemesis stops at the time limit, so leave it time to outlast the operations.
+  // The nemesis stops at the time limit. Extend the limit by up to two nemesis intervals, so that a
+  // fault can outlast the operations.
   const tailMs = usesNemesis ? random.float() * 2000 * base.nemesisIntervalSeconds : 0;
   const timeLimitSeconds = fixed.has("timeLimit")
     ? base.timeLimitSeconds
@@ -124,7 +134,7 @@ function withFaults(random: Random, space: SearchSpace, run: FuzzRun, script: Pl
   return { ...run, timeLimitSeconds, faults: usesNemesis ? kinds : [], scenario: toScenario(plan) };
 }
 
-/** An integer from `min` to `max`, such that each order of magnitude is equally likely. */
+/** Returns a random integer from `min` to `max`. Each order of magnitude is equally likely. */
 function logUniform(random: Random, min: number, max: number): number {
   const low = Math.ceil(min);
   const high = Math.max(low, Math.floor(max));

@@ -1,4 +1,7 @@
-/** The fuzzer's logic. It does no IO: src/cli/fuzz runs what it generates. */
+/**
+ * The part of the fuzzer that does no IO: it generates runs and classifies their failures. The code
+ * in src/cli/fuzz executes the runs.
+ */
 
 export { decodeOutcome, encodeOutcome, type EncodedOutcome } from "./outcome-codec.ts";
 export { ordinaryRun, unusualConditions, type Condition } from "./conditions.ts";

@@ -1,4 +1,7 @@
-/** Generates the timed client operations of a scripted run: bursts, steady stretches and idle gaps. */
+/**
+ * Generates the client operations of a scripted fuzz run, in which every step has a predetermined
+ * time. The timing mixes bursts, steady load and idle gaps.
+ */
 
 import { type PacketContent } from "../run/network.ts";
 import { type Random } from "../run/random.ts";
@@ -7,16 +10,19 @@ import { toRequest } from "../shrink/requests.ts";
 import { WORKLOADS } from "../workloads/index.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
 
-/** Mean gaps between operations. The longer ones straddle common flush and retry intervals. */
+/**
+ * The choices for the mean gap between operations. The longer gaps lie on both sides of the
+ * intervals at which nodes commonly flush a batch or retry.
+ */
 const MEAN_GAPS_MS = [0, 0, 2, 10, 30, 70, 150, 300] as const;
 
 const IDLE_GAP_PROBABILITY = 0.08;
 const MEAN_IDLE_GAP_MS = 1000;
 
-/** Some runs start late, so that nodes have had time to elect a leader or to fall idle. */
+/** Some runs delay their first operation, so that the nodes can elect a leader or become idle. */
 const LATE_START_PROBABILITY = 0.2;
 
-/** Returns `count` operations, none of them later than `maxMs`. */
+/** Returns `count` operations no later than `maxMs`, plus any `assign` that a Kafka poll needs. */
 export function generateOperations(
   random: Random,
   options: TestOptions,
@@ -25,7 +31,7 @@ export function generateOperations(
 ): PlannedOperation[] {
   const { workload, nodes, concurrency } = options;
   const nextRequest = makeRequestGenerator(random, options);
-  // A few clients collide more often than many.
+  // Some runs use only two of the clients, because a few clients conflict more often than many do.
   const workers = random.shuffle(Array.from({ length: concurrency }, (_, index) => index));
   const active = random.chance(0.3) ? workers.slice(0, 2) : workers;
   const assigned = new Set<number>();
@@ -69,8 +75,9 @@ function generateTimes(
 }
 
 /**
- * Takes the requests from the workload's own generator, so that a node sees only what Maelstrom could
- * send. Some runs skip most reads: a few operations reveal little unless they write.
+ * Returns a function that generates requests. It uses the workload's own generator, so that a node
+ * receives only requests that Maelstrom could send. Some runs skip most reads, because a short run
+ * reveals little unless most of its operations are writes.
  */
 function makeRequestGenerator(random: Random, options: TestOptions): () => PacketContent {
   const { workload, nodes, concurrency } = options;
@@ -78,7 +85,8 @@ function makeRequestGenerator(random: Random, options: TestOptions): () => Packe
   const skipReadProbability = workload === "lin-kv" ? 0 : random.pick([0, 0.6, 0.9]);
   return () => {
     for (;;) {
-      // In lin-kv, the worker decides between a read and a write. Any client may do either here.
+      // The lin-kv generator chooses between reading and writing by the client's index. Pass it a
+      // random index, so that any client of the script can do either.
       const index = random.below(concurrency);
       const caller = { index, process: 0, node: nodes[index % nodes.length] ?? "" };
       const { f, value } = generator.next(caller, 0);

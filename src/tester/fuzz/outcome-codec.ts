@@ -1,4 +1,7 @@
-/** Converts an outcome to plain data and back, so that a worker process can send it to its parent. */
+/**
+ * Converts a run's outcome to plain data and back, so that a worker process can send it to its
+ * parent.
+ */
 
 import { makeNodeResolver } from "../history/calls.ts";
 import { readEdn } from "../history/edn.ts";
@@ -9,7 +12,10 @@ import { WORKLOADS } from "../workloads/index.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
 
 export interface EncodedOutcome extends Omit<Outcome, "history"> {
-  /** One line of EDN per operation. A structured clone would lose the classes of its values. */
+  /**
+   * The history, as one line of EDN per operation. It is sent as text because a structured clone
+   * would turn class instances, such as keywords, into plain objects.
+   */
   readonly history: readonly string[];
 }
 

@@ -6,6 +6,7 @@ import { findLimits } from "../verdict/challenge.ts";
 import { type AvailabilityGoal } from "../verdict/stats.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
 
+/** The settings of one run. */
 export interface FuzzRun extends TestOptions {
   readonly availability: AvailabilityGoal | undefined;
 }
@@ -20,13 +21,14 @@ export type Dimension =
   | "latencyDistribution"
   | "keyCount"
   | "maxTxnLength"
-  /** The timing and targets of faults. If fixed, they are left to the nemesis. */
+  /** The timing and targets of faults. If this is fixed, only the nemesis injects faults. */
   | "faultSchedule"
   | "scenario";
 
 export interface SearchSpace {
   /** The test that `eddy test` would run. Its seed determines the sequence of generated runs. */
   readonly base: FuzzRun;
+  /** The dimensions that the user has set explicitly, which are not varied. */
   readonly fixed: ReadonlySet<Dimension>;
   /** The kinds of fault that may be injected. */
   readonly faults: readonly FaultName[];
@@ -37,7 +39,8 @@ export function makeSearchSpace(
   fixed: ReadonlySet<Dimension>,
   challenge: string | undefined,
 ): SearchSpace {
-  // The efficiency challenges are measured without faults, but must still tolerate partitions.
+  // The challenges with performance limits (3d and 3e) are measured without faults. Their nodes
+  // must still tolerate partitions, so the fuzzer adds partitions.
   const addsPartitions = findLimits(challenge) !== undefined && base.faults.length === 0;
   return { base, fixed, faults: addsPartitions ? ["partition"] : base.faults };
 }
@@ -50,7 +53,7 @@ export function clientsPerNode({ concurrency, nodes }: TestOptions): number {
   return concurrency / nodes.length;
 }
 
-/** The same run on another cluster, with as many clients per node. */
+/** Returns the same run with different nodes, keeping the number of clients per node. */
 export function withNodes(run: FuzzRun, nodes: readonly string[]): FuzzRun {
   return { ...run, nodes, concurrency: Math.ceil(clientsPerNode(run) * nodes.length) };
 }

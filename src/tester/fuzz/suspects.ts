@@ -1,6 +1,7 @@
 /**
- * Decides which failures of a generated run are worth investigating. The fuzzer adds latency and
- * bursts, under which a correct node can simply be too slow, and that is not a finding.
+ * Decides which failures of a fuzz run are suspects, meaning that they are worth investigating. The
+ * fuzzer adds latency and bursts of requests, which can make even a correct node time out. Such a
+ * timeout is not a suspect.
  */
 
 import { isClient } from "../../node/message.ts";
@@ -26,7 +27,7 @@ export interface Observation {
   })[];
 }
 
-/** Most conclusive first. */
+/** The kinds of failure, starting with the strongest evidence of a bug. */
 const KIND_ORDER: readonly FailureKind[] = ["crash", "safety", "missing", "availability", "hang"];
 
 /** Returns the failures that slowness does not explain. `base` is the user's own test. */
@@ -35,18 +36,21 @@ export function suspectsIn(observation: Observation, base: TestOptions): readonl
   const failures = failuresIn(checked, outcome.violations);
   if (failures.length === 0) return [];
   const calls = pairCalls(outcome.history, command.nodes, command.concurrency);
-  const isExcused = (failure: Failure): boolean => {
+  const isDueToSlowness = (failure: Failure): boolean => {
     if (failure.type === "unseen") return wasStillPolling(calls);
     if (!isTimeout(failure) || failure.type === "endless-loop") return false;
     if (failure.kind === "availability" && timedOutDuringFault(checked, calls)) return false;
     return mayBeElecting(command, base) || isOverloaded(observation, calls, base);
   };
   return failures
-    .filter((failure) => !isExcused(failure))
+    .filter((failure) => !isDueToSlowness(failure))
     .toSorted((a, b) => KIND_ORDER.indexOf(a.kind) - KIND_ORDER.indexOf(b.kind));
 }
 
-/** True if a busy machine or the tracer could cause the failure, so it must recur in real time. */
+/**
+ * True if the failure could be caused by a busy machine, or by the overhead of tracing the nodes in
+ * virtual time. Such a failure has to be confirmed in real time.
+ */
 export function dependsOnSpeed(failure: Failure): boolean {
   return isTimeout(failure) || failure.type === "no-start" || failure.type === "overload";
 }
@@ -56,21 +60,23 @@ export function isSelfEvident({ kind, type }: Failure): boolean {
   return kind === "safety" || type === "early-exit";
 }
 
-/** True if the failure is in the final reads, so that a longer recovery period may cure it. */
+/** True if the failure may be in the final reads, so a longer recovery period might prevent it. */
 export function mayRecover({ kind, type }: Failure, { workload }: TestOptions): boolean {
   return kind === "missing" || (type === "no-reply" && hasFinalPhase(workload));
 }
 
 const MIN_LONG_RECOVERY_SECONDS = 20;
 
-/** Waiting costs little in virtual time. */
+/** The minimum is higher in virtual time, where waiting takes almost no wall-clock time. */
 const MIN_VIRTUAL_LONG_RECOVERY_SECONDS = 90;
 
 /**
- * The same run with a recovery period that a slow node should find sufficient. It exceeds the time
- * limit, because exponential backoff can delay a retry for as long as the fault lasted.
+ * Returns the same run with a recovery period that should be long enough even for a slow node. If
+ * the run has faults, the period exceeds the time limit, because exponential backoff can delay a
+ * retry for as long as the fault lasted.
  */
 export function withLongRecovery(run: FuzzRun, isVirtual: boolean): FuzzRun {
+  // Only the request steps of a scenario have a `node` field. Every other step is a fault.
   const hasFaults = run.faults.length > 0 || run.scenario.some((step) => !("node" in step));
   const recoverySeconds = Math.max(
     isVirtual ? MIN_VIRTUAL_LONG_RECOVERY_SECONDS : MIN_LONG_RECOVERY_SECONDS,
@@ -99,16 +105,22 @@ function timedOutDuringFault({ verdict }: CheckedRun, calls: readonly Call[]): b
   });
 }
 
-/** A consensus protocol may never elect a leader in a smaller cluster or on a slower network. */
+/**
+ * True if a lin-kv run has fewer nodes or a higher latency than the user's test. Under those
+ * conditions, a correct consensus protocol may never manage to elect a leader.
+ */
 function mayBeElecting(run: TestOptions, base: TestOptions): boolean {
   const isHarder = run.latencyMs > base.latencyMs || run.nodes.length < base.nodes.length;
   return run.workload === "lin-kv" && isHarder;
 }
 
-/** The clients' timeout. */
+/** The clients' timeout. A reply that takes longer than this is late. */
 const LATE_REPLY_MS = 5000;
 
-/** A node counts as working on a request if it received an RPC reply this recently. */
+/**
+ * The nodes count as still working on a request if one of them received an RPC reply shortly before
+ * the request timed out. The window is this long, plus three round trips.
+ */
 const RECENT_REPLY_MS = 1000;
 
 /** True if the nodes replied too late, or were still working through RPCs on a slow network. */
@@ -140,7 +152,10 @@ function hasLateReply(events: Observation["events"]): boolean {
   });
 }
 
-/** Kafka's final phase has a time limit, which a node that serves polls slowly can run into. */
+/**
+ * True if Kafka's final polls timed out, or were still returning messages when they ended. The
+ * final phase has a time limit, so a node that serves polls slowly can leave messages unseen.
+ */
 function wasStillPolling(calls: readonly Call[]): boolean {
   const polls = calls.filter(({ invocation }) => invocation.isFinal && invocation.f === "poll");
   const last = polls.at(-1);
@@ -151,7 +166,7 @@ function wasStillPolling(calls: readonly Call[]): boolean {
   });
 }
 
-/** A completed poll has the value `[[:poll {key [[offset message] …]}]]`. */
+/** True if a poll returned any messages. Its value is `[[:poll {key [[offset message] …]}]]`. */
 function hasMessages({ completion }: Call): boolean {
   const [step = null] = getItems(completion.value) ?? [];
   const [, messages] = getItems(step) ?? [];

@@ -102,7 +102,7 @@ test.each([
   ...CHALLENGES.map(({ name }) => `--challenge ${name}`),
   "-w lin-kv --nemesis partition,kill,pause,one-way,loss,duplicate",
   "-w txn-list-append --nodes a,b --availability 0.5",
-])("the command line of each run for %s repeats that run", (line) => {
+])("with %s, each run's command line parses back to the same run", (line) => {
   const { test: base, space } = parse(line);
   for (const index of [0, 1, 30, 31, 32, 33, 99]) {
     const { repeatArgs, notes: _, ...command } = toTestCommand(base, generateRun(space, index));
@@ -110,14 +110,14 @@ test.each([
   }
 });
 
-describe("conditions that the challenge never has", () => {
+describe("unusualConditions", () => {
   const { space } = parse("--challenge 3d");
 
-  test("the challenge itself has none", () => {
+  test("finds no conditions in the challenge's own settings", () => {
     expect(unusualConditions(space.base, space)).toEqual([]);
   });
 
-  test("each names the option that rules it out, and has a control without it", () => {
+  test("gives each condition the options that exclude it and a control run that lacks it", () => {
     const scenario = [
       { atMs: 0, action: "isolate", nodes: ["n0"] },
       { atMs: 0, action: "broadcast", value: 1, node: "n0" },

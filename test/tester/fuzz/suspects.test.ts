@@ -28,12 +28,18 @@ async function run(
   return toTrial(command, recording);
 }
 
-/** The kinds of suspect, for a user's test that has no latency. */
+/**
+ * Returns the kinds of the run's suspects, which are the failures that slowness does not explain.
+ * The user's own test is taken to have no latency, so any latency counts as added by the fuzzer.
+ */
 function suspects(trial: Trial): string[] {
   return suspectsIn(trial, { ...trial.command, latencyMs: 0 }).map(({ kind }) => kind);
 }
 
-/** Serves `generate` and `read` after this many round trips to lin-kv, or never. */
+/**
+ * A node that replies to `generate` and `read` after `count` round trips to lin-kv. If `count` is
+ * Infinity, it never replies.
+ */
 function nodeWithRoundTrips(count: number): MakeNode {
   return (host) => {
     const node = new Node(host);
@@ -60,7 +66,7 @@ test("a node that never replies to the final read is a suspect", async () => {
   expect(suspects(await run(nodeWithRoundTrips(Infinity), FINAL_READ))).toEqual(["hang"]);
 });
 
-test("a node that is still working through slow round trips is not", async () => {
+test("a node that times out while still making slow round trips is not a suspect", async () => {
   const trial = await run(nodeWithRoundTrips(20), FINAL_READ);
   expect(trial.checked.verdict?.timeoutCount).toBe(1);
   expect(suspects(trial)).toEqual([]);
@@ -75,6 +81,7 @@ test("a late reply on a healthy network is overload, not unavailability", async 
   expect(suspects(trial)).toEqual([]);
 });
 
+/** A node that replies to `generate` only after n1 has replied to a ping. */
 function makeDependentNode(host: Host): Node {
   const node = new Node(host);
   node.on("ping", (request) => node.reply(request, { type: "pong" }));
@@ -108,7 +115,7 @@ test("a short run in which no cas succeeds is invalid, but not a suspect", async
   expect(suspects(trial)).toEqual([]);
 });
 
-test("an outcome gives the same results after it has crossed a process boundary", async () => {
+test("an outcome gives the same results after being encoded, cloned and decoded", async () => {
   const line =
     "--node-count 3 --rate 20 --time-limit 3 --nemesis partition,kill --nemesis-interval 1";
   const trial = await run((host) => makeBuiltInNode(host, parseNodeArgs([])!.node), line);
