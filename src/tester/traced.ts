@@ -1,4 +1,7 @@
-/** Runs a test in virtual time, with one traced process per node. Import it only on Linux. */
+/**
+ * Runs a test in virtual time, with each node as a process under ptrace. Import this module only on
+ * Linux.
+ */
 
 import { type ProcessRunOptions } from "./real.ts";
 import { makeJitter, NO_DELAYS } from "./run/jitter.ts";
@@ -9,16 +12,22 @@ import { VirtualClock } from "./run/time.ts";
 import { WORKLOADS } from "./workloads/index.ts";
 import { checkOptions, type TestOptions } from "./workloads/test-options.ts";
 
-export { findObstacle } from "./run/nodes/traced/probe.ts";
+export { findTracingProblem } from "./run/nodes/traced/probe.ts";
 
 export interface TracedRunOptions extends ProcessRunOptions {
-  /** Gives parallel workers a core each. It is taken modulo the number of cores. */
+  /**
+   * The CPU core to pin the test to, modulo the number of cores. Parallel workers pass different
+   * indexes, so that each gets its own core.
+   */
   readonly coreIndex?: number | undefined;
 }
 
 /**
- * Rejects with a TracerLimit if a node does something that virtual time cannot run. A process should
- * run one such test at a time, and start no other processes meanwhile: they would share its core.
+ * Runs the test. Rejects with a TracerLimit if a node does something that the tracer does not
+ * support.
+ *
+ * The calling thread is pinned to one core during the test. Run only one such test at a time in a
+ * process, and start no other child processes meanwhile, because they would share that core.
  */
 export async function runTraced(
   options: TestOptions,
@@ -39,7 +48,8 @@ export async function runTraced(
       ...environment,
       clock,
       delays,
-      // A TracerLimit stops the clock, so the test never reaches its own clean-up.
+      // A TracerLimit stops the clock, so `runTest` never gets to close the cluster. It is
+      // therefore also closed here.
       makeCluster: (observer) =>
         cleanup.adopt(new TracedCluster(clusterOptions, observer), (cluster) => cluster.close()),
     }),

@@ -1,4 +1,7 @@
-/** Loads the tracer on demand, so that other commands and other systems never pay for it. */
+/**
+ * Loads the tracer, which runs executables in virtual time, on demand. Commands that do not trace
+ * start faster without it, and systems other than Linux cannot load it.
+ */
 
 import { type runTraced as RunTraced } from "./traced.ts";
 
@@ -11,7 +14,10 @@ const SYSTEM_NAMES: Partial<Record<NodeJS.Platform, string>> = {
   win32: "Windows",
 };
 
-/** Returns a clause such as "tracing needs Linux, and this is macOS", or undefined if tracing works here. */
+/**
+ * Returns undefined if tracing works on this system. Otherwise returns the reason as a clause, such
+ * as "tracing needs Linux, and this is macOS".
+ */
 export async function checkTracing(
   platform: NodeJS.Platform = process.platform,
   architecture: string = process.arch,
@@ -23,14 +29,14 @@ export async function checkTracing(
     return `tracing needs an x86-64 or arm64 processor, and this one is ${architecture}`;
   }
   try {
-    const { findObstacle } = await import("./traced.ts");
-    return findObstacle();
+    const { findTracingProblem } = await import("./traced.ts");
+    return findTracingProblem();
   } catch (error) {
     return `tracing needs glibc, which could not be loaded (${String(error)})`;
   }
 }
 
-/** See traced.ts. Call `checkTracing` first. */
+/** Loads the tracer, and calls `runTraced` in traced.ts. Call `checkTracing` first. */
 export const runTraced: typeof RunTraced = async (...args) => {
   const traced = await import("./traced.ts");
   return traced.runTraced(...args);

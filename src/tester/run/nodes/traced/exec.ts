@@ -17,7 +17,11 @@ const AT_SYSINFO_EHDR = 33;
 
 const AT_RANDOM_BYTES = 16;
 
-/** Replaces the kernel's start-up random bytes and its vDSO clock with virtual ones. */
+/**
+ * Replaces the random bytes that the kernel gives a new program (AT_RANDOM) with bytes from the
+ * seed, and makes the vDSO return the virtual time. If the vDSO cannot be patched, it is hidden
+ * from the program instead.
+ */
 export function prepareProgram(thread: Thread, random: Random): void {
   const { process } = thread;
   process.reopenMemory();
@@ -31,12 +35,17 @@ export function prepareProgram(thread: Thread, random: Random): void {
 
   const vdsoEntry = entries.get(AT_SYSINFO_EHDR);
   if (vdsoEntry === undefined) return;
+  // The patched vDSO reads the time from the clock cell, a word of memory that the tracer updates.
+  // The last word of the stack is otherwise unused, so it serves as the cell.
   const cellAddress = findStackEnd(memory, value(entries.get(AT_EXECFN)!)) - WORD_BYTES;
   if (patchVdso(memory, value(vdsoEntry), cellAddress)) process.setClockCell(cellAddress);
   else memory.writeWord(vdsoEntry, AT_IGNORE);
 }
 
-/** Returns the address of each entry, by type. The stack holds argc, argv, envp, then this vector. */
+/**
+ * Returns the address of each entry of the auxiliary vector, by entry type. The vector follows
+ * argc, argv and envp on the stack.
+ */
 function findAuxiliaryVector(memory: ProcessMemory, stackPointer: number): Map<number, number> {
   const argumentCount = memory.readWord(stackPointer);
   let address = stackPointer + WORD_BYTES * (argumentCount + 2);
@@ -50,7 +59,10 @@ function findAuxiliaryVector(memory: ProcessMemory, stackPointer: number): Map<n
   }
 }
 
-/** The stack ends with the program's path, followed by one word that nothing uses. */
+/**
+ * Returns the address just past the end of the stack. The stack ends with the program's path and
+ * then one zero word, so the end is in either the path's page or the next one.
+ */
 function findStackEnd(memory: ProcessMemory, pathAddress: number): number {
   const pageEnd = (Math.floor(pathAddress / PAGE_BYTES) + 1) * PAGE_BYTES;
   const endsInThisPage = memory.readWord(pageEnd - WORD_BYTES) === 0;

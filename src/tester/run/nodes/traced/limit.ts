@@ -1,10 +1,13 @@
 /**
- * Thrown when the tracer cannot run a program. It reports a limit of virtual time, never a bug in the
- * node, so the run ends without a verdict.
+ * Thrown when the tracer cannot run a program. It reports a limit of virtual time, never a bug in
+ * the node, so the run ends without a verdict.
  */
 export class TracerLimit extends Error {
   override readonly name = "TracerLimit";
-  /** The cause, without advice. Until `forNode` adds the subject, it starts with a verb. */
+  /**
+   * The message without the advice that follows it. It starts with a verb, as in "uses signalfd",
+   * until `forNode` puts the node's name in front.
+   */
   readonly reason: string;
 
   constructor(reason: string) {

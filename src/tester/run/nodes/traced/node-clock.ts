@@ -1,14 +1,19 @@
-/** The time that one node sees. It follows the test's clock, and may run up to a turn ahead of it. */
+/**
+ * The time that one node sees. The node runs in turns, each of which is one event on the test's
+ * clock. Its own clock catches up with the test's at the start of a turn, and may run slightly
+ * ahead during the turn.
+ */
 
 /** CLOCK_REALTIME at the start of every test: 2027-01-15T08:00:00Z. */
 export const REALTIME_ORIGIN_SECONDS = 1_800_000_000;
 
-/** Every other clock at the start of every test. */
+/** The value of CLOCK_MONOTONIC, and of the remaining clocks, at the start of every test. */
 export const MONOTONIC_ORIGIN_SECONDS = 1000;
 
 /**
- * The smallest step. Between steps, a process advances its own copy of the time by less than this (see
- * vdso.ts), so overwriting that copy never moves it backwards.
+ * The smallest amount by which the clock advances. Each process has its own copy of the time, which
+ * it advances slightly on every read (see vdso.ts). The copy gains less than one step in this way,
+ * so it never moves backwards when the tracer overwrites it with a later time.
  */
 export const MIN_STEP_NS = 1000;
 
@@ -31,7 +36,10 @@ export class NodeClock {
     this.advanceTo(this.#nowNs + durationNs);
   }
 
-  /** When a wait with this timeout ends. A zero timeout does not wait. */
+  /**
+   * Returns the time at which a wait with this timeout ends, including the timer slack. A zero
+   * timeout ends at once.
+   */
   deadlineAfter(timeoutNs: number): number {
     return timeoutNs === 0 ? this.#nowNs : this.#nowNs + timeoutNs + TIMER_SLACK_NS;
   }

@@ -11,8 +11,11 @@ import { TimerTable } from "./timer-table.ts";
 
 const CONTAINER_HINT = "In a container, add --cap-add SYS_PTRACE to docker run";
 
-/** Starts a traced shell and uses each kernel feature once. Returns the obstacle, if there is one. */
-export function findObstacle(): string | undefined {
+/**
+ * Starts a traced shell, and uses each kernel feature that the tracer needs. Returns a description
+ * of the problem if tracing does not work here, and undefined if it does.
+ */
+export function findTracingProblem(): string | undefined {
   using cleanup = new DisposableStack();
   const stdin = cleanup.adopt(new InputPipe(), (pipe) => pipe.close());
   cleanup.defer(() => close(stdin.childFd));
@@ -29,11 +32,11 @@ export function findObstacle(): string | undefined {
     for (const process of tree.processes) close(process.copyFile(0)!);
     return undefined;
   } catch (error) {
-    return describeObstacle(error);
+    return describeProblem(error);
   }
 }
 
-function describeObstacle(error: unknown): string {
+function describeProblem(error: unknown): string {
   const limit = explainLimit(error);
   if (limit !== undefined) return limit;
   if (!(error instanceof SyscallError)) {

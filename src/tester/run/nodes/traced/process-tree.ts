@@ -19,7 +19,7 @@ import { type TimerTable } from "./timer-table.ts";
 import { Process, Thread } from "./tracee.ts";
 
 export class ProcessTree {
-  /** In order of creation, which keeps scheduling independent of thread IDs. */
+  /** The live threads in order of creation, so that scheduling does not depend on thread IDs. */
   threads: Thread[] = [];
   readonly processes: Set<Process> = new Set();
   readonly root: Process;
@@ -28,7 +28,7 @@ export class ProcessTree {
 
   readonly #timers: TimerTable;
 
-  /** Takes ownership of a stopped process that leads a process group. */
+  /** Takes ownership of a process, which must be in a ptrace stop and lead a process group. */
   constructor(pid: number, timers: TimerTable) {
     this.#timers = timers;
     this.root = this.#addProcess(pid, undefined);
@@ -48,7 +48,10 @@ export class ProcessTree {
     return process;
   }
 
-  /** An exec leaves only one thread, under the process's ID. Returns that thread. */
+  /**
+   * Replaces a process's threads after an exec, and returns the new thread. An exec leaves only one
+   * thread, whose ID is the process ID.
+   */
   replaceThreads(process: Process): Thread {
     this.#removeThreads((thread) => thread.process === process);
     const leader = new Thread(process.pid, process);
@@ -66,8 +69,8 @@ export class ProcessTree {
   }
 
   /**
-   * Reaps the dead siblings of a thread. The kernel holds back the leader's exit, and
-   * any exec, until the tracer has done so.
+   * Reaps the dead threads of `survivor`'s process, other than the leader. Until the tracer has
+   * reaped them, the kernel neither reports the leader's exit nor completes an exec.
    */
   reapDeadSiblings(survivor: Thread): void {
     this.#removeThreads((thread) => {
@@ -83,7 +86,8 @@ export class ProcessTree {
     this.#removeThreads((thread) => thread.process === process);
     this.processes.delete(process);
     this.#timers.deleteAll(process);
-    // Closing first leaves a descriptor for listing the threads, even if eddy has run out of them.
+    // Listing the threads in /proc needs a descriptor. Closing the process's descriptors first
+    // ensures that one is free, even if eddy has reached its limit.
     process.close();
     const status = leaderStatus ?? reapThreadGroup(process.pid);
     if (process.parent !== undefined) process.parent.mayHaveSignals = true;
@@ -93,7 +97,8 @@ export class ProcessTree {
   killAll(): void {
     for (const { pid } of this.processes) syscall(SYS.kill, pid, SIGKILL);
     for (const process of this.processes) this.reapProcess(process);
-    // A process that is killed during a fork never reports its child.
+    // If a process is killed during a fork, it never reports its child, so the child is not in
+    // `processes`. Killing the process group catches such a child.
     reapGroup(this.root.pid);
   }
 
@@ -121,8 +126,9 @@ export class ProcessTree {
 }
 
 /**
- * The kernel reports the leader last. The threads are listed from /proc, because the process may have
- * died just after creating one.
+ * Reaps every thread of a process, and returns the leader's wait status. The leader comes last,
+ * because the kernel reports its exit only after the others. The threads are listed from /proc,
+ * because the process may have died before it could report a thread that it had just created.
  */
 function reapThreadGroup(pid: number): number {
   for (const tid of listThreads(pid)) if (tid !== pid) reap(tid);

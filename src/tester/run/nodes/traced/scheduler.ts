@@ -1,4 +1,10 @@
-/** Chooses which of a node's threads runs next, and advances the node's clock. */
+/**
+ * Chooses which of a node's threads runs next, and advances the node's clock.
+ *
+ * One thread runs at a time, until its next ptrace stop. A thread whose system call would block is
+ * parked: the tracer leaves it stopped until the call can return. A turn is one event on the test's
+ * clock, in which the node's threads run until all are parked or MAX_TURN_NS has passed.
+ */
 
 import { type Random } from "../../random.ts";
 import { findReadyFiles, type WatchedFile } from "./linux/files.ts";
@@ -11,26 +17,37 @@ import { type Thread } from "./tracee.ts";
 /** How far a node's clock may run ahead of the test's before the other nodes get their turn. */
 const MAX_TURN_NS = 1e6;
 
-/** Shorter sleeps end within the turn. Go's monitor thread takes several for every message. */
+/**
+ * If every thread is parked and the next deadline is at most this far away, the clock skips ahead
+ * to it and the turn continues. This saves many turns for Go, whose monitor thread takes several
+ * short sleeps for every message.
+ */
 const MAX_SLEEP_WITHIN_TURN_NS = 200_000;
 
 /**
- * Timer coalescing: a timeout may end up to this much late, so that it shares a turn with another
- * thread's timeout. Go needs this. It rounds each timer down to whole milliseconds, and would
- * otherwise wake up once just before the timer is due and once more to run it.
+ * Timer coalescing: a timeout may end late by up to this much, so that it shares a turn with
+ * another thread's timeout. This helps Go, which rounds each timer down to whole milliseconds.
+ * Without coalescing, a Go node would wake up once just before a timer is due, and once more to run
+ * it.
  */
 const MAX_COALESCING_NS = 1_100_000;
 
 /** Coalescing never lengthens a sleep by more than this fraction, so short sleeps stay accurate. */
 const MAX_COALESCING_FRACTION = 0.1;
 
-/** The chance that a thread that could continue gives way to another, at each stop. */
+/**
+ * The probability, at each stop, that the next thread is picked at random even though the current
+ * one could continue.
+ */
 const PREEMPTION_PROBABILITY = 1 / 8;
 
 /**
- * System calls cost virtual time only when a node makes many without going idle. Otherwise threads
- * that keep waking each other would stop the clock. The cost doubles with every batch, up to about
- * what a traced call really takes, so such a node runs no slower than real time.
+ * Stops take virtual time only when a node has many of them without going idle: the clock advances
+ * after each batch of this many. Without that, threads that keep waking each other would keep the
+ * clock from ever advancing.
+ *
+ * The time per stop starts at MIN_STOP_NS and doubles with every batch, up to MAX_STOP_NS. That is
+ * about the real duration of a traced call, so such a node runs no slower than real time.
  */
 const STOPS_PER_BATCH = 256;
 const MIN_STOP_NS = 250;
@@ -40,7 +57,10 @@ const MAX_BATCH_NS = STOPS_PER_BATCH * MAX_STOP_NS;
 
 export interface Choice {
   readonly thread: Thread;
-  /** Why a parked thread was chosen. */
+  /**
+   * Why the thread can run. It is "runnable" if the thread was not parked. Otherwise it names the
+   * event that ends the thread's wait.
+   */
   readonly reason: "runnable" | "timeout" | "ready" | "signal";
 }
 
@@ -49,16 +69,21 @@ export class Scheduler {
   readonly #clock: NodeClock;
   readonly #timers: TimerTable;
   readonly #random: Random;
-  /** Scratch space for the threads to choose from. It is reused, so that a stop allocates no array. */
+  /**
+   * Scratch space for the threads to choose from. It is reused to avoid allocating an array at
+   * every stop.
+   */
   readonly #candidates: Thread[] = [];
   #previous: Thread | undefined;
   #turnEndNs = 0;
   #isTurnStart = false;
+  /** The number of stops since every thread was last parked. */
   #busyStops = 0;
   #batchNs = MIN_BATCH_NS;
   /**
-   * The result of the last poll of the files that parked threads wait for. It is reset to undefined
-   * whenever a file may have changed: when a thread runs, a timer fires or the harness uses a pipe.
+   * The cached result of polling the files that parked threads wait for. It is reset to undefined
+   * when a file may have become ready: when a thread runs, a timer fires, or the harness writes
+   * input or drains a full pipe. A change made by any other process goes unnoticed until then.
    */
   #readyFiles: readonly WatchedFile[] | undefined;
 
@@ -69,17 +94,26 @@ export class Scheduler {
     this.#random = random;
   }
 
-  /** When the node needs its next turn if no input arrives. Infinity if it only waits for input. */
+  /**
+   * The time at which the node needs its next turn if no input arrives. Infinity if the node is
+   * only waiting for input.
+   */
   get nextTurnNs(): number {
     return this.isIdle ? this.#nextWakeUpNs() : this.#clock.nowNs;
   }
 
-  /** After a turn: true if it ended because every thread is waiting, not because its time was up. */
+  /**
+   * True if the last turn ended because every thread was parked, and false if it ended because it
+   * reached MAX_TURN_NS. Valid only between turns.
+   */
   get isIdle(): boolean {
     return this.#clock.nowNs < this.#turnEndNs;
   }
 
-  /** Set `havePipesChanged` if the harness has written input or made room for output since the last turn. */
+  /**
+   * Starts a turn at this time on the test's clock. Pass true for `havePipesChanged` if the harness
+   * has written input or made room for output since the last turn.
+   */
   startTurn(timeNs: number, havePipesChanged: boolean): void {
     if (havePipesChanged) this.#readyFiles = undefined;
     this.#clock.advanceTo(timeNs);
@@ -88,8 +122,9 @@ export class Scheduler {
   }
 
   /**
-   * Returns undefined when the turn is over. The chosen thread must run before any other, because
-   * another could consume the input or the signal that it was woken for.
+   * Returns the thread to run next, or undefined when the turn is over. The caller must run that
+   * thread before any other, because another thread could consume the input or the signal that it
+   * was woken for.
    */
   next(): Choice | undefined {
     const clock = this.#clock;
@@ -112,8 +147,9 @@ export class Scheduler {
 
   #choose(): Choice | undefined {
     if (this.#timers.fireDue(this.#clock.nowNs)) this.#readyFiles = undefined;
-    // Polling files costs system calls, so it normally waits until no thread can run. Doing it first
-    // at the start of a turn keeps a busy thread from starving the one that reads the input.
+    // Polling files takes a system call, so it is normally done only when no thread can run. At the
+    // start of a turn it is done first, so that a busy thread cannot starve the thread that reads
+    // the input.
     const pollsFirst = this.#isTurnStart;
     this.#isTurnStart = false;
     return (
@@ -187,13 +223,17 @@ export class Scheduler {
     return this.#candidates[count === 1 ? 0 : this.#random.below(count)]!;
   }
 
+  /** Counts a stop, and advances the clock if that completes a batch. See STOPS_PER_BATCH. */
   #chargeForStop(): void {
     if (++this.#busyStops % STOPS_PER_BATCH !== 0) return;
     this.#clock.advanceBy(this.#batchNs);
     this.#batchNs = Math.min(MAX_BATCH_NS, 2 * this.#batchNs);
   }
 
-  /** The earliest deadline, or a slightly later one at which another thread is due too. */
+  /**
+   * Returns the time at which an idle node wakes up. This is its earliest deadline, unless timer
+   * coalescing postpones the wake-up to another thread's slightly later deadline.
+   */
   #nextWakeUpNs(): number {
     const earliestNs = this.#nextDeadlineNs();
     const sleepNs = earliestNs - this.#clock.nowNs;

@@ -1,4 +1,7 @@
-/** The pipes to a traced node. The harness's ends never block, since the node is stopped meanwhile. */
+/**
+ * The pipes to a traced node. The harness's ends are non-blocking. The node is stopped while the
+ * harness uses them, so a blocking read or write would never return.
+ */
 
 import { SYS } from "./arch/index.ts";
 import { EPIPE, POLLOUT } from "./linux/constants.ts";
@@ -107,7 +110,11 @@ export class OutputPipe {
     return this.#bufferedBytes;
   }
 
-  /** A pipe can be full well below its capacity, because short writes waste the ends of its pages. */
+  /**
+   * True if enough output is buffered that the pipe may have been full before it was drained. The
+   * threshold is well below the pipe's capacity, because short writes can leave the end of each
+   * page unused.
+   */
   get mayHaveBeenFull(): boolean {
     return this.#bufferedBytes >= this.#initialCapacity / 4;
   }
@@ -124,7 +131,10 @@ export class OutputPipe {
     return true;
   }
 
-  /** Pipes count against a per-user quota, so only those that have filled up are enlarged. */
+  /**
+   * Increases the pipe's capacity. Call it only for a pipe that has filled up, because pipe memory
+   * counts against a per-user quota.
+   */
   enlarge(): void {
     if (!this.#isEnlarged) growPipe(this.fd);
     this.#isEnlarged = true;

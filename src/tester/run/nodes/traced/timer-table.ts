@@ -4,12 +4,12 @@ import { type Process } from "./tracee.ts";
 
 export interface KernelTimer {
   readonly process: Process;
-  /** Unique within the process. */
+  /** Identifies the timer within its process. */
   readonly key: string;
   readonly clockId: number;
-  /** Infinity while disarmed. */
+  /** The time of the next expiry, or Infinity while the timer is disarmed. */
   dueNs: number;
-  /** Zero for a one-shot timer. */
+  /** The period, or zero for a one-shot timer. */
   intervalNs: number;
   fire(expirationCount: number): void;
   /** Discards expirations that the node has not read yet. */

@@ -1,4 +1,8 @@
-/** One incarnation of a traced node: its turns on the test's clock, its pipes and its diagnostics. */
+/**
+ * One incarnation of a traced node, with its pipes and its diagnostics. The node runs in turns. A
+ * turn is one event on the test's clock, which writes the pending input, runs the node's threads
+ * until all are waiting, and reads the output.
+ */
 
 import { constants } from "node:os";
 import { getErrorCode } from "../../../../node/errors.ts";
@@ -19,16 +23,20 @@ import { exitCode, terminationSignal } from "./linux/ptrace.ts";
 import { InputPipe, OutputPipe } from "./stdio.ts";
 import { Tracer } from "./tracer.ts";
 
-/** A node that started instantly would send to peers that have not joined the network yet. */
+/**
+ * The minimum delay before a node's first turn. A node that started instantly could send messages
+ * to peers that have not joined the network yet.
+ */
 const STARTUP_MS = 50;
 
 /**
- * Real processes do not start together: 25 of them take about this long on two cores. If they did, their
- * timers would fire in phase, and generators seeded from the clock would collide.
+ * Each node's start is delayed by a further random time of up to this much, which is about how long
+ * 25 real processes take to start on two cores. If all nodes started together, their timers would
+ * fire in phase, and random generators seeded from the clock would get the same seed.
  */
 const STARTUP_SPREAD_MS = 250;
 
-/** The exit codes with which the launching shell reports a failed exec. */
+/** Maps the exit codes with which the launching shell reports a failed exec to error codes. */
 const EXEC_ERRORS: Readonly<Record<number, string>> = { 126: "ENOEXEC", 127: "ENOENT" };
 
 export interface TracedNodeContext {
@@ -56,11 +64,14 @@ export class TracedNode {
   #nextTurnMs = Infinity;
   #newlineTimer: ScheduledCall | undefined;
   #hasClosedPipe = false;
-  /** True if the last turn ended with draining an output pipe that may have been full. */
+  /**
+   * True if an output pipe may have been full when it was drained at the end of the last turn. A
+   * thread may then be waiting for room in that pipe.
+   */
   #mayHaveFreedPipe = false;
   #isPaused = false;
-  /** Set once the node has broken the protocol. The test ignores its output from then on. */
-  #isBroken = false;
+  /** Set once the node has violated the protocol. The test ignores its output from then on. */
+  #hasViolatedProtocol = false;
 
   constructor(name: string, random: Random, context: TracedNodeContext) {
     const { options, clock } = context;
@@ -122,7 +133,10 @@ export class TracedNode {
     this.#resources.dispose();
   }
 
-  /** Returns true when the turn is over. Throws a TracerLimit if the node cannot continue. */
+  /**
+   * Runs the current turn. Returns true when the turn is over, or false if it is taking long and
+   * the caller must call again. Throws a TracerLimit if the node cannot continue.
+   */
   continueTurn(): boolean {
     if (this.#isDead) return true;
     try {
@@ -149,7 +163,8 @@ export class TracedNode {
     }
     this.#checkPipes();
     this.#scheduleAt(this.#tracer.nextTurnMs);
-    // A thread may be waiting for the rest of its input, or for room in a pipe that was just drained.
+    // A thread may be waiting for the rest of its input, or for room in a pipe that was just
+    // drained.
     if (this.#stdin.canFlush || this.#mayHaveFreedPipe) this.#scheduleSoon();
     return true;
   }
@@ -158,11 +173,11 @@ export class TracedNode {
     return {
       onLine: (name, line) => {
         const isAccepted = observer.onLine(name, line);
-        if (!isAccepted) this.#isBroken = true;
+        if (!isAccepted) this.#hasViolatedProtocol = true;
         return isAccepted;
       },
       onViolation: (...args) => {
-        this.#isBroken = true;
+        this.#hasViolatedProtocol = true;
         observer.onViolation(...args);
       },
       onExit: (...args) => observer.onExit(...args),
@@ -170,14 +185,18 @@ export class TracedNode {
     };
   }
 
-  /** Saves the node's last output, and rethrows, unless that output shows a fault of the node's own. */
+  /**
+   * Handles an error from the tracer: delivers the node's last output, kills the node and throws. A
+   * TracerLimit is dropped if the node has violated the protocol, so that the test reports the
+   * violation instead.
+   */
   #abandon(error: unknown): void {
     if (this.#isDead) return;
     this.#stderr.drain();
     this.#stdout.drain();
     this.#deliverOutput();
     this.kill();
-    if (this.#isBroken && error instanceof TracerLimit) return;
+    if (this.#hasViolatedProtocol && error instanceof TracerLimit) return;
     const code = getErrorCode(error);
     if (code !== "EPERM" && code !== "EACCES") throw error;
     throw new TracerLimit(
@@ -207,13 +226,16 @@ export class TracedNode {
     this.#context.runTurn(this);
   }
 
-  /** Called when a thread is blocked in a write. */
+  /**
+   * Drains the output pipes when a thread is blocked in a write. Returns false if both were empty.
+   */
   #drainFullPipes(): boolean {
     const drained = [this.#stderr, this.#stdout].filter((pipe) => pipe.drain());
     for (const pipe of drained) pipe.enlarge();
     this.#deliverOutput();
-    // The test cannot report a violation until the turn ends, and the node may print forever.
-    if (this.#isBroken) this.kill();
+    // The test cannot report a violation until the turn ends, and a node that prints forever never
+    // ends its turn. Killing the node ends it.
+    if (this.#hasViolatedProtocol) this.kill();
     return drained.length > 0;
   }
 
@@ -242,7 +264,10 @@ export class TracedNode {
     );
   }
 
-  /** A node that closes a pipe is usually about to exit, so it gets a grace period. */
+  /**
+   * Reports a node that has closed its stdin or stdout. The report waits for a grace period,
+   * because such a node is usually about to exit.
+   */
   #checkPipes(): void {
     if (this.#hasClosedPipe || !(this.#stdin.isBroken || this.#stdout.hasEnded)) return;
     this.#hasClosedPipe = true;

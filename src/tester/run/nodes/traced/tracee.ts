@@ -1,4 +1,8 @@
-/** The processes and threads of a traced node. */
+/**
+ * The processes and threads of a traced node, and the ways in which a handler can end a system
+ * call. If the call would block, the thread is parked: the tracer leaves it in its ptrace stop
+ * until the call can return.
+ */
 
 import { SYS } from "./arch/index.ts";
 import { type Registers } from "./arch/registers.ts";
@@ -16,14 +20,17 @@ export interface Observe {
   onReturn(result: number): void;
 }
 
-/** How a system call ends. A number is returned to the program without entering the kernel. */
+/**
+ * How a system call ends. A number is returned to the program as the result, and the kernel does
+ * not execute the call.
+ */
 export type Completion = number | typeof PASS_THROUGH | Observe;
 
 /** A system call that would block. Its thread stays parked until one of these conditions holds. */
 export interface Wait {
-  /** On the node's clock. Infinity if there is no timeout. */
+  /** The time on the node's clock at which the wait ends. Infinity if there is no timeout. */
   readonly deadlineNs: number;
-  /** Defaults to returning 0. It may also wait again. */
+  /** Called at the deadline. It may return a new Wait. By default, the system call returns 0. */
   readonly onTimeout?: () => Completion | Wait;
 
   /** The tracer's copies of the awaited descriptors. They are closed when the wait ends. */
@@ -34,13 +41,13 @@ export interface Wait {
 
   readonly futex?: FutexWait;
 
-  /** The signals blocked during the wait, if not the thread's own mask. */
+  /** The signals that are blocked during the wait. Defaults to the thread's own signal mask. */
   readonly signalMask?: bigint | undefined;
   /** Signals that end the wait even though they are blocked. */
   readonly awaitedSignals?: bigint;
   /**
-   * Called when a signal is deliverable. Defaults to PASS_THROUGH: the kernel sees the pending signal
-   * and applies its own rules for EINTR and SA_RESTART.
+   * Called when a signal is deliverable. It defaults to PASS_THROUGH, so that the kernel sees the
+   * pending signal and applies its own rules for EINTR and SA_RESTART.
    */
   readonly onSignal?: () => Completion;
 }
@@ -54,15 +61,21 @@ export interface FutexWait {
 export class Process {
   readonly pid: number;
   readonly parent: Process | undefined;
-  /** Children that it may not have waited for yet, including those that have exited. */
+  /** The children that this process may still wait for, including those that have exited. */
   readonly children: Set<Process> = new Set();
   memory: ProcessMemory;
   hasExeced = false;
   hasExited = false;
-  /** Set when a signal is sent, so that /proc is only consulted when there may be one. */
+  /**
+   * True if a signal may be pending. The tracer reads the pending signals from /proc only while
+   * this is set.
+   */
   mayHaveSignals = false;
 
   readonly #pidfd: number;
+  /**
+   * The address of the clock cell, the word of memory from which the patched vDSO reads the time.
+   */
   #clockCellAddress: number | undefined;
   #publishedNs = -1;
 
@@ -82,13 +95,16 @@ export class Process {
     }
   }
 
-  /** Duplicates one of its descriptors into the tracer. Returns undefined if it is not open. */
+  /**
+   * Duplicates one of the process's descriptors into the tracer. Returns undefined if the
+   * descriptor is not open.
+   */
   copyFile(fd: number): number | undefined {
     const copy = syscall(SYS.pidfd_getfd, this.#pidfd, fd);
     return copy === -EBADF || copy === -ESRCH ? undefined : check("pidfd_getfd", copy);
   }
 
-  /** Follows the process into the new address space of an exec. */
+  /** Opens the process's new address space. Call it after an exec. */
   reopenMemory(): void {
     const memory = new ProcessMemory(this.pid);
     this.memory.close();
@@ -97,7 +113,10 @@ export class Process {
     this.#clockCellAddress = undefined;
   }
 
-  /** False if the vDSO is hidden, so that every clock read is a system call. */
+  /**
+   * True if the vDSO has been patched. Otherwise it is hidden, and every clock read is a system
+   * call.
+   */
   get hasClockCell(): boolean {
     return this.#clockCellAddress !== undefined;
   }
@@ -129,20 +148,20 @@ export class Process {
 export class Thread {
   readonly tid: number;
   readonly process: Process;
-  /** As of the last `loadRegisters`. */
+  /** The thread's registers as of the last call of `loadRegisters`. */
   readonly registers: Registers;
 
-  /** Stopped at the entry of a system call that no handler has seen yet. */
+  /** True if the thread is stopped at the entry of a system call that no handler has seen yet. */
   hasNewSyscall = false;
   /** Set while the thread is parked. */
   wait: Wait | undefined;
   /** Set while the kernel executes a call whose result a handler wants to see. */
   observer: Observe | undefined;
-  /** The signal to deliver when it next runs, or 0. */
+  /** The signal to deliver when the thread next runs, or 0. */
   signal = 0;
-  /** Set once it has called `exit`, which ends one thread, or `exit_group`, which ends them all. */
+  /** Set once the thread has called `exit` ("thread") or `exit_group` ("process"). */
   exiting: "thread" | "process" | undefined;
-  /** Consecutive calls that found nothing to do. See syscalls/busy-wait.ts. */
+  /** The number of consecutive calls that found nothing to do. See syscalls/busy-wait.ts. */
   idlePolls = 0;
 
   readonly #registerFile = new RegisterFile();

@@ -1,6 +1,10 @@
 /**
- * Runs one node's threads, one at a time, from stop to stop. A system call that would block parks its
- * thread instead, and the turn ends when every thread is parked.
+ * Runs one node's threads under ptrace. It resumes one thread at a time, and waits for that
+ * thread's next ptrace stop. If a system call would block, the thread is parked instead: it stays
+ * stopped until the call can return.
+ *
+ * The node runs in turns. A turn is one event on the test's clock, and normally ends when every
+ * thread is parked.
  */
 
 import { type Random } from "../../random.ts";
@@ -25,7 +29,7 @@ import { type Completion, PASS_THROUGH, type Thread, type Wait } from "./tracee.
 import { Watchdog } from "./watchdog.ts";
 
 export interface TracerOptions extends Omit<SpawnOptions, "syscalls"> {
-  /** Chooses the thread order and the node's random bytes. */
+  /** Determines the order in which threads run, and the node's random bytes. */
   readonly random: Random;
   /** Empties the node's stdout and stderr pipes. Returns false if they were empty already. */
   readonly drainOutput: () => boolean;
@@ -39,7 +43,7 @@ export class Tracer {
   readonly #watchdog = new Watchdog();
   /** The thread that has been resumed and has not stopped yet. */
   #running: Thread | undefined;
-  /** Set once a heartbeat has interrupted this turn. */
+  /** Set once the heartbeat, a periodic signal, has interrupted a wait during this turn. */
   #isLongTurn = false;
   #housekeepingCalls = 0;
 
@@ -69,12 +73,15 @@ export class Tracer {
     return this.#tree.exitStatus;
   }
 
-  /** False until the launcher has exec'd the node's program. */
+  /**
+   * False until the shell that launches the node (see linux/spawn.ts) has exec'd the node's
+   * program.
+   */
   get hasLaunched(): boolean {
     return this.#tree.root.hasExeced;
   }
 
-  /** When the node needs its next turn if no input arrives. */
+  /** The time at which the node needs its next turn if no input arrives. */
   get nextTurnMs(): number {
     return this.#scheduler.nextTurnNs / 1e6;
   }
@@ -91,8 +98,9 @@ export class Tracer {
   }
 
   /**
-   * Runs the turn, and returns true when it is over. Returns false while it is taking long, so
-   * that the caller can handle Ctrl+C before it calls again. Needs a running Heartbeat.
+   * Runs the turn, and returns true when it is over. If the turn is taking long, it returns false
+   * early, so that the caller can handle Ctrl+C and then call again. A Heartbeat must be running,
+   * because its signal is what interrupts the wait for a thread.
    */
   run(): boolean {
     while (this.exitStatus === undefined) {
@@ -112,7 +120,8 @@ export class Tracer {
         this.#inspect(thread);
         return false;
       } else {
-        // The first heartbeat may come at any moment, so it says nothing about the turn.
+        // The heartbeat is not synchronised with turns, so it can interrupt even a short turn once.
+        // Only a second interruption shows that the turn is taking long.
         this.#isLongTurn = true;
       }
     }
@@ -171,11 +180,13 @@ export class Tracer {
       try {
         this.#onStop(thread, status);
       } catch (error) {
-        // A thread that was killed during its stop has no memory left. The next wait reports its death.
+        // Ignore the error if the thread was killed during its stop, because its memory can then no
+        // longer be accessed. The next wait reports its death.
         if (ptrace.isInStop(thread.tid)) throw error;
       }
     } else if (status === ptrace.NO_SUCH_THREAD && !thread.isLeader) {
-      // A thread that execs takes over the leader's ID.
+      // The thread's ID has disappeared because the thread has exec'd, which gives it the leader's
+      // ID.
       this.#running = this.#tree.replaceThreads(thread.process);
     } else {
       this.#tree.threadEnded(thread, status);
@@ -197,7 +208,8 @@ export class Tracer {
         this.#tree.addCreatedBy(thread);
         break;
       case ptrace.EVENT_VFORK: {
-        // The kernel blocks the parent until the child execs or exits, whatever signals arrive.
+        // Park the parent until the child execs or exits. The kernel would block it for that long,
+        // even if a signal arrived.
         const child = this.#tree.addCreatedBy(thread);
         if (child === undefined) break;
         const isReady = (): boolean => child.hasExeced || child.hasExited;
@@ -209,7 +221,8 @@ export class Tracer {
         prepareProgram(this.#tree.replaceThreads(thread.process), this.#context.random);
         break;
       case ptrace.EVENT_STOP:
-        // SIGTRAP only reports a SIGCONT. Any other signal has stopped the process.
+        // The kernel reports a SIGCONT as this event with SIGTRAP, which is harmless. Any other
+        // signal means that job control has stopped the process.
         if (ptrace.stopSignal(status) === SIGTRAP) break;
         throw new TracerLimit("was stopped by a signal such as SIGSTOP, which is not supported");
       case ptrace.EVENT_NONE:
@@ -229,7 +242,10 @@ export class Tracer {
     }
   }
 
-  /** Runtimes seed random generators from the cycle counter, so reading it is made to fault. */
+  /**
+   * Emulates a read of the CPU's cycle counter. Returns false if the SIGSEGV had another cause. The
+   * tracer makes such reads fault, because runtimes seed random generators from the counter.
+   */
   #emulateCycleCounter(thread: Thread): boolean {
     const { cycleCounter } = ARCH;
     if (cycleCounter === undefined) return false;
@@ -252,7 +268,8 @@ export class Tracer {
     this.#tree.reapDeadSiblings(thread);
     const state = readThreadState(thread.tid);
     if (state.isZombie && thread.exiting === "thread") {
-      // The kernel does not report a leader's exit while other threads live on.
+      // The leader has exited. The kernel does not report that while the process has other threads,
+      // so the tracer must detect it here.
       const status = ptrace.pollThread(thread.tid);
       this.#running = undefined;
       this.#watchdog.onStop();
@@ -260,7 +277,8 @@ export class Tracer {
       return;
     }
     const usageBefore = process.cpuUsage();
-    // Draining at any other moment would let real time decide whether a non-blocking write fails.
+    // Drain the pipes only if the thread is blocked in a write. Draining them while it runs would
+    // let real time decide whether a non-blocking write finds a pipe full.
     const isDrained = state.isSleeping && isWriting(thread) && this.#drainOutput();
     const { user, system } = process.cpuUsage(usageBefore);
     const sleep = isDrained ? "writing" : "blocked";

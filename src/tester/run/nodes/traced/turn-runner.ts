@@ -1,7 +1,10 @@
 /**
- * The virtual clock's engine for traced nodes. A turn normally ends within the clock's callback. If a
- * thread takes long, the turn is suspended and the clock held while the event loop runs, so Ctrl+C
- * always works and the run stays deterministic.
+ * The Engine that the virtual clock uses for traced nodes.
+ *
+ * A turn is one event on that clock, in which a node's threads run until all are waiting. A turn
+ * normally ends within the clock's callback. If a thread runs for a long time, the turn is
+ * suspended so that the event loop can handle Ctrl+C. The clock does not advance until the turn has
+ * ended, so the run stays deterministic.
  */
 
 import { engine } from "../../engine.bun.ts";
@@ -21,7 +24,7 @@ export class TurnRunner implements Engine {
   readonly #pin: CorePin;
   #suspended: TurnTaker | undefined;
 
-  /** See CorePin for `coreIndex`. */
+  /** `coreIndex` selects the CPU core to which the tracer and its nodes are pinned. See CorePin. */
   constructor(coreIndex?: number) {
     this.#pin = new CorePin(coreIndex);
   }
@@ -38,7 +41,10 @@ export class TurnRunner implements Engine {
     return this.#suspended === undefined ? engine.settle(clockReads) : this.#finishTurn();
   }
 
-  /** No timeout applies here: the watchdog bounds a node's turn, and can name the cause. */
+  /**
+   * Runs `work` with the heartbeat signal on, which interrupts long turns. No timeout is needed,
+   * because each node's watchdog limits the length of a turn and can report why the node is stuck.
+   */
   runInTime(work: () => void): boolean {
     this.#heartbeat.during(work);
     return true;

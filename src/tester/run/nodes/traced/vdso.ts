@@ -1,11 +1,12 @@
 /**
- * Serves `clock_gettime` from the node's own memory. Most of a runtime's system calls would otherwise
- * be clock reads, each of which costs two context switches.
+ * Serves `clock_gettime` from the node's own memory. Otherwise most of the calls that the tracer
+ * handles would be clock reads, and each would take two context switches.
  *
- * The vDSO's `clock_gettime` is replaced with a stub that reads a cell, which the tracer updates. Each
- * read adds a few nanoseconds, so timestamps are distinct. Every 256th read makes a real system call, so
- * the tracer regains control from a loop that watches the clock. All other vDSO functions are hidden,
- * which makes programs use the system calls instead.
+ * The vDSO's `clock_gettime` is replaced with a stub that reads the clock cell, a word of memory to
+ * which the tracer writes the virtual time. Each read adds a few nanoseconds to the cell, so that
+ * timestamps are distinct. Every 256th read makes a real system call, so that the tracer regains
+ * control from a loop that only reads the clock. All other vDSO functions are hidden, which makes
+ * programs use the system calls instead.
  */
 
 import { ARCH } from "./arch/index.ts";
@@ -15,7 +16,12 @@ import { MONOTONIC_ORIGIN_SECONDS, REALTIME_ORIGIN_SECONDS } from "./node-clock.
 
 const READS_PER_TRAP = 256;
 
-/** Odd, so the cell's low bits cycle through zero. A full cycle must stay below MIN_STEP_NS. */
+/**
+ * The amount that each read adds to the cell. The stub makes its system call when the cell's low
+ * bits are all zero, so the amount must be odd for that to happen once in every READS_PER_TRAP
+ * reads. Those reads together must add less than MIN_STEP_NS, or the tracer's next update could
+ * move the time backwards.
+ */
 const NS_PER_READ = 3;
 
 // Layout of the ELF64 structures.
@@ -28,12 +34,15 @@ const SYMBOL_TYPE_MASK = 0xf;
 
 interface FunctionSymbol {
   readonly name: string;
-  /** Offsets into the image. */
+  /** The offset of the function's symbol table entry in the vDSO image. */
   readonly entryOffset: number;
+  /** The offset of the function's code in the vDSO image. */
   readonly codeOffset: number;
 }
 
-/** Returns false if the vDSO could not be patched. The caller must then hide it from the program. */
+/**
+ * Returns false if the vDSO could not be patched. The caller must then hide it from the program.
+ */
 export function patchVdso(
   memory: ProcessMemory,
   vdsoAddress: number,
@@ -48,10 +57,10 @@ export function patchVdso(
   });
   try {
     const image = readImage(memory, vdsoAddress);
-    // On arm64 the vDSO also holds the code through which signal handlers return.
+    // Leave the sigreturn function alone. On arm64, signal handlers return through it.
     const functions = listFunctions(image).filter(({ name }) => !name.endsWith("sigreturn"));
     if (functions.length === 0) return false;
-    // The stub may overwrite any function, since none of the originals stays visible.
+    // The stub can safely overwrite the original functions, because no symbol will refer to them.
     const stubOffset = Math.min(...functions.map(({ codeOffset }) => codeOffset));
     stub.copy(image, stubOffset);
     for (const { name, entryOffset } of functions) {
@@ -68,7 +77,10 @@ export function patchVdso(
   }
 }
 
-/** Copies the image, which ends with its section headers. */
+/**
+ * Returns a copy of the vDSO's ELF image. The section headers come last, so they determine its
+ * length.
+ */
 function readImage(memory: ProcessMemory, address: number): Buffer {
   const header = memory.read(address, HEADER.bytes);
   const byteCount =

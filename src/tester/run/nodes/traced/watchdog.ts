@@ -1,20 +1,36 @@
-/** Decides when a node that has not gone back to waiting never will. */
+/**
+ * Detects a traced node that is stuck: it is in a busy loop, prints endlessly, or is blocked in a
+ * system call that the tracer does not handle.
+ *
+ * A healthy node soon reaches its next ptrace stop, and soon goes idle, with all its threads
+ * waiting. While a node does not go idle, the tracer samples its running thread at every heartbeat,
+ * which is a periodic signal, and passes the sample to the watchdog.
+ */
 
 import { syscallName } from "./arch/index.ts";
 import { TracerLimit } from "./limit.ts";
 import { HEARTBEAT_MS } from "./linux/heartbeat.ts";
 import { readBlockingSyscall } from "./linux/procfs.ts";
 
-/** Measured in CPU time, so a busy machine cannot trigger it. */
+/**
+ * How long a thread may run without a stop. After start-up, it is also the limit on `#lagMs`. It is
+ * measured in CPU time, so that a busy machine cannot cause a false alarm.
+ */
 const MAX_SPIN_MS = 4000;
 
-/** A node may have to compile itself first. In real time, this much work would miss `init` anyway. */
+/**
+ * The limit on `#lagMs` until the node's first output. It is higher, because the node may have to
+ * be compiled first. In real time, a node that took this long would miss the `init` timeout anyway.
+ */
 const MAX_STARTUP_LAG_MS = 30_000;
 
-/** Counted in heartbeats, so suspending eddy cannot trigger it. */
+/**
+ * How long a thread may stay blocked, or keep writing output, without a stop. The time is counted
+ * in heartbeats, so that suspending eddy cannot cause a false alarm.
+ */
 const MAX_BLOCKED_MS = 3000;
 
-/** The running thread, as a heartbeat found it. */
+/** The state of the running thread at a heartbeat. */
 export interface Sample {
   readonly tid: number;
   readonly cpuMs: number;
@@ -22,22 +38,23 @@ export interface Sample {
   readonly activity: "running" | "writing" | "blocked";
   /** The CPU time that eddy has just spent on the drained output. */
   readonly drainMs: number;
-  /** The node's clock. */
+  /** The time on the node's clock. */
   readonly nowMs: number;
 }
 
 export class Watchdog {
-  // Since the running thread's last stop.
+  // These fields are reset at every stop.
   #startCpuMs: number | undefined;
   #writingMs = 0;
   #blockedMs = 0;
 
-  // Since the node was last idle.
+  // These fields track the node since it was last idle.
   readonly #cpuMsByThread = new Map<number, number>();
   #previousNowMs = 0;
   /**
-   * CPU time in excess of the virtual time that has passed. It exposes a loop that does reach stops,
-   * such as one that allocates and so wakes a garbage collector.
+   * The CPU time that the node has used, minus the virtual time that has passed. This detects a
+   * busy loop that does reach stops, such as one that allocates memory and so keeps waking a
+   * garbage collector.
    */
   #lagMs = 0;
   #maxLagMs = MAX_STARTUP_LAG_MS;
@@ -53,7 +70,9 @@ export class Watchdog {
     this.#lagMs = 0;
   }
 
-  /** Call when the node has written to stdout. The first time, that ends its start-up. */
+  /**
+   * Call when the node has written to stdout. The first call marks the end of the node's start-up.
+   */
   onOutput(): void {
     if (this.#maxLagMs === MAX_SPIN_MS) return;
     this.#maxLagMs = MAX_SPIN_MS;

@@ -82,15 +82,22 @@ export type SyscallTable = Readonly<
 export interface CycleCounter {
   /** The `prctl` arguments that make the instruction raise SIGSEGV. */
   readonly trapArguments: readonly number[];
-  /** The longest encoding of the instruction. */
+  /** The length of the instruction's longest encoding. */
   readonly instructionBytes: number;
-  /** Emulates the instruction at the start of `code`. Returns false if it is another instruction. */
+  /**
+   * Emulates the instruction at the start of `code`. Returns false if that instruction does not
+   * read the cycle counter.
+   */
   emulate(registers: Registers, code: Buffer, cycles: number): boolean;
 }
 
-/** Parameters of the `clock_gettime` that replaces the vDSO's. See vdso.ts. */
+/**
+ * Parameters of the stub: the machine code that replaces the vDSO's `clock_gettime`. See vdso.ts.
+ */
 export interface ClockStub {
+  /** The address of the clock cell, the word in the node's memory that holds the virtual time. */
   readonly cellAddress: number;
+  /** The amount that the stub adds to the cell on every read. */
   readonly nsPerRead: number;
   /** The stub makes a real system call whenever these bits of the cell are all zero. */
   readonly trapMask: number;

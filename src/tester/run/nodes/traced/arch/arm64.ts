@@ -78,7 +78,10 @@ const X8 = 8;
 const SP = 31;
 const PC = 32;
 
-/** `int clock_gettime(clockid_t w0, struct timespec *x1)`. Its constants follow the code. */
+/**
+ * The machine code of `int clock_gettime(clockid_t w0, struct timespec *x1)`, which replaces the
+ * vDSO's function (see vdso.ts). It loads constants that `assembleClockStub` appends to the code.
+ */
 const CLOCK_STUB = [
   0xd503245f, //         bti c
   0x580002e2, //         ldr x2, cellAddress
@@ -121,7 +124,10 @@ function assembleClockStub(stub: ClockStub): Buffer {
   ]);
 }
 
-/** The cycle counter, CNTVCT_EL0, is not emulated: most kernels cannot make reading it fault. */
+/**
+ * There is no `cycleCounter`, because most kernels cannot make a read of arm64's counter
+ * (CNTVCT_EL0) fault, and so the tracer cannot emulate it.
+ */
 export const ARM64: Architecture = {
   auditArch: AUDIT_ARCH_AARCH64,
   syscalls: SYSCALLS,

@@ -1,4 +1,7 @@
-/** The architecture of this machine. tracing.ts refuses the others before this module loads. */
+/**
+ * Selects the CPU architecture of this machine. It is either x86-64 or arm64, because tracing.ts
+ * rejects any other before this module is loaded.
+ */
 
 import { type Architecture, type SyscallTable } from "./architecture.ts";
 import { ARM64 } from "./arm64.ts";

@@ -1,6 +1,9 @@
-/** A copy of a stopped thread's general-purpose registers. */
+/** A copy of the general-purpose registers of a thread that is stopped under ptrace. */
 
-/** Where an architecture keeps things in NT_PRSTATUS, as indexes of 64-bit words. */
+/**
+ * The positions of an architecture's registers in ptrace's NT_PRSTATUS register set, as indexes of
+ * 64-bit words.
+ */
 export interface RegisterLayout {
   readonly count: number;
   readonly stackPointer: number;
@@ -11,7 +14,10 @@ export interface RegisterLayout {
   readonly syscallSelector: number;
   /** The register that holds that number once the thread has entered the kernel. */
   readonly currentSyscall: number;
-  /** Set if changing the current call takes a ptrace register set of its own. */
+  /**
+   * The ptrace register set through which the tracer changes the current system call. Undefined if
+   * writing to `currentSyscall` is enough.
+   */
   readonly syscallRegisterSet?: number;
   readonly syscallInstructionBytes: number;
 }
@@ -21,7 +27,9 @@ const NO_SYSCALL = -1;
 /** Stores each register as two 32-bit halves, which avoids allocating a BigInt per access. */
 export class Registers {
   readonly bytes: Uint8Array;
-  /** A change of the current call that has yet to be written to `syscallRegisterSet`. */
+  /**
+   * The system call number passed to `replaceSyscall`, until it is written to `syscallRegisterSet`.
+   */
   replacedSyscall: number | undefined;
   readonly #layout: RegisterLayout;
   readonly #halves: Int32Array;
@@ -40,22 +48,22 @@ export class Registers {
     return this.get(this.#layout.instructionPointer);
   }
 
-  /** Valid at a system call's entry. */
+  /** The number of the current system call. Valid only at the call's entry. */
   get syscallNumber(): number {
     return this.get(this.#layout.currentSyscall);
   }
 
-  /** Valid at a system call's exit. */
+  /** The result of the current system call. Valid only at the call's exit. */
   get result(): number {
     return this.get(this.#layout.result);
   }
 
-  /** A 64-bit argument. Pointers and sizes fit in a double. */
+  /** Reads a 64-bit argument. A double is precise enough for pointers and sizes. */
   argument(index: number): number {
     return this.get(this.#layout.arguments[index]!);
   }
 
-  /** A C `int` argument, whose upper 32 bits may hold garbage. */
+  /** Reads a C `int` argument. It ignores the register's upper 32 bits, which may hold garbage. */
   intArgument(index: number): number {
     return this.#halves[2 * this.#layout.arguments[index]!]!;
   }
@@ -77,7 +85,10 @@ export class Registers {
     this.set(this.#layout.result, result);
   }
 
-  /** Just after a system call instruction: rewinds to it, so that it runs again as this call. */
+  /**
+   * Moves the instruction pointer back to the system call instruction that the thread has just
+   * executed, so that the thread executes it again, this time as system call `number`.
+   */
   repeatSyscall(number: number): void {
     const { syscallSelector, instructionPointer, syscallInstructionBytes } = this.#layout;
     this.replaceSyscall(NO_SYSCALL);

@@ -115,7 +115,10 @@ const CYCLE_COUNTER: CycleCounter = {
   },
 };
 
-/** `int clock_gettime(clockid_t edi, struct timespec *rsi)` */
+/**
+ * Returns the machine code of `int clock_gettime(clockid_t edi, struct timespec *rsi)`, which
+ * replaces the vDSO's function (see vdso.ts).
+ */
 function assembleClockStub(stub: ClockStub): Buffer {
   // prettier-ignore
   const instructions = [
@@ -166,7 +169,8 @@ export const X86_64: Architecture = {
     syscallInstructionBytes: 2,
   },
   cycleCounter: CYCLE_COUNTER,
-  // Hides RDRAND, which cannot be trapped, from OpenSSL and BoringSSL (and so from Bun).
+  // The RDRAND instruction cannot be trapped. This variable tells OpenSSL and BoringSSL (which Bun
+  // uses) that the CPU does not have it.
   environment: { OPENSSL_ia32cap: "~0x4000000000000000:~0x0" },
   assembleClockStub,
 };

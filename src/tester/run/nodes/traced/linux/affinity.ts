@@ -1,6 +1,7 @@
 /**
- * Pins the tracer's thread, and so the nodes that it starts, to one core. They only ever run in turn,
- * and a context switch within a core is several times faster than waking another core.
+ * Pins the tracer's thread to one core. The nodes that it starts inherit the pin. The tracer and
+ * the nodes never run at the same time, so one core is enough, and a context switch within a core
+ * is several times faster than waking another core.
  */
 
 import { SYS } from "../arch/index.ts";
@@ -28,8 +29,8 @@ export class CorePin {
   }
 
   /**
-   * Bun starts its JIT and GC threads on demand, and they inherit the pin. Left there, they take a fifth
-   * of the core during a short run.
+   * Unpins every other thread of this process. Bun starts its JIT and GC threads on demand, so they
+   * inherit the pin. If they stayed pinned, they would use a fifth of the core during a short run.
    */
   releaseOtherThreads(): void {
     for (const tid of listThreads(process.pid)) {
@@ -43,7 +44,7 @@ export class CorePin {
   }
 }
 
-/** Pinning is only an optimization, so a failure is ignored. */
+/** Ignores a failure, because pinning is only an optimisation. */
 function setAffinity(tid: number, cores: NativeBuffer): void {
   syscall(SYS.sched_setaffinity, tid, CPU_SET_BYTES, cores.address);
 }

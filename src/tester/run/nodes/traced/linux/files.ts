@@ -1,4 +1,7 @@
-/** File descriptor operations that `node:fs` lacks, or makes too slowly for the tracer's hot path. */
+/**
+ * File descriptor operations that `node:fs` either lacks or performs too slowly for the tracer's
+ * hot path.
+ */
 
 import { constants } from "node:fs";
 import { SYS } from "../arch/index.ts";
@@ -11,7 +14,9 @@ const F_SETFL = 4;
 const F_SETPIPE_SZ = 1031;
 const F_GETPIPE_SZ = 1032;
 
-/** The largest pipe that an unprivileged user may have by default. */
+/**
+ * The largest pipe capacity that an unprivileged user may set, under the kernel's default limit.
+ */
 export const MAX_PIPE_BYTES: number = 1024 * 1024;
 
 export interface Pipe {
@@ -30,7 +35,10 @@ export function growPipe(fd: number): void {
   syscall(SYS.fcntl, fd, F_SETPIPE_SZ, MAX_PIPE_BYTES);
 }
 
-/** 64 KiB for a new pipe, but as little as a page once the user's quota is exhausted. */
+/**
+ * Returns a pipe's capacity in bytes. A new pipe normally holds 64 KiB, but it may hold as little
+ * as one page if the user's quota of pipe memory is exhausted.
+ */
 export function pipeCapacity(fd: number): number {
   return syscall(SYS.fcntl, fd, F_GETPIPE_SZ);
 }
@@ -53,7 +61,10 @@ export interface WatchedFile {
   readonly events: number;
 }
 
-/** A struct pollfd as two 32-bit words: the descriptor, then `events` and `revents` together. */
+/**
+ * A struct pollfd is accessed as two 32-bit words. The first is the descriptor. The second has
+ * `events` in its low half and `revents` in its high half.
+ */
 const WORDS_PER_POLLFD = POLLFD.bytes / Int32Array.BYTES_PER_ELEMENT;
 const REVENTS_SHIFT = 16;
 
@@ -72,7 +83,9 @@ export function isAnyReady(files: readonly WatchedFile[]): boolean {
   return countReadyFiles(files) > 0;
 }
 
-/** Calls poll(2), which leaves the events of each file in `pollFds`. */
+/**
+ * Calls poll(2), and returns the number of ready files. Each file's `revents` stays in `pollFds`.
+ */
 function countReadyFiles(files: readonly WatchedFile[]): number {
   if (files.length === 0) return 0;
   if (files.length * WORDS_PER_POLLFD > pollFds.length) {
@@ -84,7 +97,8 @@ function countReadyFiles(files: readonly WatchedFile[]): number {
     pollFds[WORDS_PER_POLLFD * index + 1] = events;
   }
   for (;;) {
-    // Retry on EINTR, because the heartbeat signal can interrupt even a poll with a zero timeout.
+    // Retry on EINTR. The tracer's periodic signal (see heartbeat.ts) can interrupt even a poll
+    // with a zero timeout.
     const readyCount = libc.poll(pollFds, files.length, 0);
     if (readyCount >= 0) return readyCount;
   }

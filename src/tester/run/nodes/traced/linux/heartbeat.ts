@@ -1,13 +1,17 @@
 /**
- * A periodic signal that interrupts the tracer's `wait4`, which has no timeout of its own. Unlike a
- * timeout per wait, it costs nothing on the hot path.
+ * The heartbeat is a periodic signal that interrupts the tracer's `wait4`, which has no timeout of
+ * its own. Setting a timer for each wait would also work, but would add system calls to the hot
+ * path.
  */
 
 import { SYS } from "../arch/index.ts";
 import { SIGEV_THREAD_ID, SIGEVENT, TIME_BYTES, WORD_BYTES } from "./constants.ts";
 import { allocate, check, libc, syscall, writeInt64 } from "./libc.ts";
 
-/** The period of the signal. It also bounds how long a node waits for the tracer to drain a full output pipe. */
+/**
+ * The period of the signal. It also bounds how long a node waits for the tracer to drain a full
+ * output pipe.
+ */
 export const HEARTBEAT_MS = 10;
 
 /** A real-time signal that neither glibc nor Bun uses. */
@@ -31,7 +35,10 @@ export class Heartbeat {
     this.#timerId = id.bytes.readInt32LE(0);
   }
 
-  /** Runs `work` with the signal on. The rest of eddy is never interrupted. */
+  /**
+   * Runs `work` with the signal turned on. The signal is off at all other times, so that it never
+   * interrupts the rest of eddy.
+   */
   during<Result>(work: () => Result): Result {
     this.#setPeriod(HEARTBEAT_MS);
     try {
@@ -54,8 +61,8 @@ export class Heartbeat {
 }
 
 /**
- * The handler must be native code that does nothing, and libc's `getpid` is close enough. Without
- * SA_RESTART, the signal makes a blocked call fail with EINTR.
+ * Installs a signal handler that has no effect. The handler must be native code, so libc's `getpid`
+ * is used. SA_RESTART is not set, so the signal makes a blocked call fail with EINTR.
  */
 function installHandler(): void {
   const action = Buffer.alloc(SIGACTION_BYTES);

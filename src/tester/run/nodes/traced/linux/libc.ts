@@ -45,7 +45,10 @@ export interface Libc {
 
 export const libc: Libc = symbols;
 
-/** errno is thread-local, and all calls come from the thread that loads this module. */
+/**
+ * The address of errno. It differs between threads, but it can be cached because all calls come
+ * from the thread that loads this module.
+ */
 const ERRNO_ADDRESS = symbols["__errno_location"]()!;
 
 /** Makes a system call. Like the kernel, it returns `-errno` on failure. */
@@ -74,7 +77,7 @@ export function check(name: string, result: number): number {
   return result;
 }
 
-/** Memory that the kernel can read and write. */
+/** A buffer with a fixed address, which can be passed to system calls. */
 export interface NativeBuffer {
   readonly bytes: Buffer;
   readonly address: number;

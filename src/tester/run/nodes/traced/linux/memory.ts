@@ -5,21 +5,32 @@ import { SYS } from "../arch/index.ts";
 import { WORD_BYTES } from "./constants.ts";
 import { allocate, readInt64, syscall, writeInt64 } from "./libc.ts";
 
-/** Thrown for an unmapped address. The system call that passed it fails with EFAULT. */
+/**
+ * Thrown for an unmapped address. If the node passed that address to a system call, the tracer
+ * makes the call fail with EFAULT.
+ */
 export class BadAddress extends Error {
   override readonly name = "BadAddress";
 }
 
-/** Shared by all processes, so that the hot path allocates nothing. */
+/**
+ * The transfer buffer, through which every read and write passes. All processes share it, so that
+ * the hot path allocates nothing.
+ */
 let transfer = allocate(64 * 1024);
 
-/** Returns the transfer buffer, with room for at least this many bytes. Fill it, then call `write`. */
+/**
+ * Returns the transfer buffer, with room for at least this many bytes. Fill it, then call `write`.
+ */
 export function transferBuffer(byteCount: number): Buffer {
   if (byteCount > transfer.bytes.length) transfer = allocate(byteCount);
   return transfer.bytes;
 }
 
-/** Bound to one address space, so it must be reopened after an exec. */
+/**
+ * The memory of one address space. An exec replaces the address space, so the caller must then open
+ * a new ProcessMemory.
+ */
 export class ProcessMemory {
   readonly #fd: number;
 
@@ -35,7 +46,10 @@ export class ProcessMemory {
     return bytes;
   }
 
-  /** Writes the start of the transfer buffer. Like a debugger, it can write to read-only pages. */
+  /**
+   * Copies the first `byteCount` bytes of the transfer buffer to `address`. As with a debugger,
+   * this works even for read-only pages.
+   */
   write(address: number, byteCount: number): void {
     const writtenCount = syscall(SYS.pwrite64, this.#fd, transfer.address, byteCount, address);
     if (writtenCount !== byteCount) throw new BadAddress();

@@ -3,7 +3,10 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { getErrorCode } from "../../../../../node/errors.ts";
 
-/** USER_HZ is 100 on every supported architecture. */
+/**
+ * /proc reports CPU time in clock ticks. There are 100 per second (USER_HZ) on every supported
+ * architecture.
+ */
 const MS_PER_CLOCK_TICK = 10;
 
 // Fields of /proc/PID/stat, counted from the one after the program name.
@@ -12,7 +15,9 @@ const USER_TIME_FIELD = 11;
 const SYSTEM_TIME_FIELD = 12;
 
 export interface ThreadState {
-  /** In an interruptible sleep, which may never end. Disk IO does not count. */
+  /**
+   * True in an interruptible sleep, which may never end. False while the thread waits for disk IO.
+   */
   readonly isSleeping: boolean;
   readonly isZombie: boolean;
   readonly cpuMs: number;
@@ -35,9 +40,9 @@ export function readBlockingSyscall(tid: number): number | undefined {
   return number >= 0 ? number : undefined;
 }
 
-/** Signal sets, with signal N at bit N - 1. */
+/** The signal sets of a thread. Each is a bit mask, in which bit N - 1 stands for signal N. */
 export interface SignalState {
-  /** Pending for the thread or for its whole process. */
+  /** The signals that are pending for the thread or for its whole process. */
   readonly pending: bigint;
   readonly blocked: bigint;
   readonly ignored: bigint;
@@ -61,13 +66,16 @@ export function isEventFile(pid: number, fd: number): boolean {
   return unlessGone(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) === "anon_inode:[eventfd]";
 }
 
-/** The process that a pidfd refers to. Undefined if it has been reaped, or for any other descriptor. */
+/**
+ * Returns the ID of the process that a pidfd refers to. Returns undefined if that process has been
+ * reaped, or if the descriptor is not a pidfd.
+ */
 export function readPidfdTarget(pid: number, fd: number): number | undefined {
   const [, target] = /^Pid:\t(\d+)$/mu.exec(readThreadFile(pid, `fdinfo/${fd}`)) ?? [];
   return target === undefined ? undefined : Number(target);
 }
 
-/** Returns no threads if the process is gone. */
+/** Returns the IDs of a process's threads, or an empty list if the process is gone. */
 export function listThreads(pid: number): readonly number[] {
   return unlessGone(() => readdirSync(`/proc/${pid}/task`).map(Number)) ?? [];
 }
@@ -77,7 +85,11 @@ function readThreadFile(tid: number, name: string): string {
   return unlessGone(() => readFileSync(`/proc/${tid}/task/${tid}/${name}`, "latin1")) ?? "";
 }
 
-/** Any other failure must surface: a watchdog that cannot read /proc would wait forever. */
+/**
+ * Calls `read`, and returns undefined if the process or thread no longer exists. Any other error is
+ * rethrown, because the tracer relies on /proc to detect a stuck thread and would otherwise wait
+ * for it forever.
+ */
 function unlessGone<Result>(read: () => Result): Result | undefined {
   try {
     return read();

@@ -1,4 +1,7 @@
-/** ptrace(2) requests, and the wait statuses that report a thread's stops. */
+/**
+ * Wrappers for ptrace(2) and wait4(2). A stop is a ptrace stop: the kernel suspends a traced thread
+ * and reports a wait status, and the thread stays suspended until the tracer resumes it.
+ */
 
 import { ptr } from "bun:ffi";
 import { ARCH, SYS } from "../arch/index.ts";
@@ -50,8 +53,8 @@ export function seize(pid: number): void {
   check("ptrace", syscall(SYS.ptrace, PTRACE_SEIZE, pid, 0, options));
 }
 
-// Requests on a thread fail only if it has been killed. They are not checked, because the next wait
-// reports that.
+// A request on a stopped thread fails only if the thread has been killed. The functions below do
+// not throw in that case, because the next wait reports the thread's death.
 
 export function resume(tid: number, signal = 0): void {
   syscall(SYS.ptrace, PTRACE_CONT, tid, 0, signal);
@@ -62,13 +65,19 @@ export function resumeToSyscall(tid: number): void {
   syscall(SYS.ptrace, PTRACE_SYSCALL, tid);
 }
 
-/** The ID of the thread or process that a fork, vfork or clone event created, unless the creator has been killed. */
+/**
+ * Returns the ID of the new thread or process while thread `tid` is stopped at a fork, vfork or
+ * clone event. Returns undefined if thread `tid` has been killed.
+ */
 export function createdThreadId(tid: number): number | undefined {
   const result = syscall(SYS.ptrace, PTRACE_GETEVENTMSG, tid, 0, output.address);
   return result === 0 ? readInt64(output.bytes, 0) : undefined;
 }
 
-/** False if SIGKILL has ended the stop that the thread last reported. */
+/**
+ * True if the thread is still in the stop that it last reported. False if SIGKILL has ended that
+ * stop.
+ */
 export function isInStop(tid: number): boolean {
   return syscall(SYS.ptrace, PTRACE_GETEVENTMSG, tid, 0, output.address) === 0;
 }
@@ -83,7 +92,10 @@ export class RegisterFile {
     writeInt64(this.#iovec.bytes, WORD_BYTES, this.values.bytes.length);
   }
 
-  /** False once a 32-bit program's shorter register set has been loaded. */
+  /**
+   * True unless `load` has found a 32-bit program. Such a program has a shorter register set, and
+   * the kernel writes that length to the iovec.
+   */
   get isNative(): boolean {
     return readInt64(this.#iovec.bytes, WORD_BYTES) === this.values.bytes.length;
   }
@@ -116,7 +128,9 @@ export const STILL_RUNNING = -1;
 /** Returned by `waitForThread` in place of a status: the thread ID no longer exists. */
 export const NO_SUCH_THREAD = -2;
 
-/** Waits until the thread stops or exits, or a signal interrupts the wait. Returns its wait status. */
+/**
+ * Waits until the thread stops or exits, or a signal interrupts the wait. Returns its wait status.
+ */
 export function waitForThread(tid: number, flags = 0): number {
   const result = syscall(SYS.wait4, tid, output.address, WAIT_ALL_THREADS | flags);
   if (result > 0) return output.bytes.readInt32LE(0);
@@ -127,7 +141,10 @@ export function pollThread(tid: number): number {
   return waitForThread(tid, WNOHANG);
 }
 
-/** Like `waitForThread`, for a stop or exit that is known to be imminent. */
+/**
+ * Like `waitForThread`, but waits again if a signal interrupts it. Use it only for a stop or exit
+ * that is known to be imminent.
+ */
 export function waitUninterrupted(tid: number): number {
   for (;;) {
     const status = waitForThread(tid);

@@ -28,8 +28,9 @@ interface Instruction {
 }
 
 /**
- * Returns a struct sock_fprog and its instructions, to be placed at `address`. The filter returns
- * `action` for the listed system calls and allows all others.
+ * Returns a struct sock_fprog followed by its instructions. The struct points to the instructions,
+ * so the caller must copy the result to `address`. The filter returns `action` for the listed
+ * system calls and allows all others.
  */
 export function buildFilter(syscalls: readonly number[], action: number, address: number): Buffer {
   const instructions: readonly Instruction[] = [

@@ -1,9 +1,10 @@
 /**
  * Starts a program under ptrace, with a seccomp filter installed.
  *
- * Bun cannot run code between fork and exec, so a shell stands in for that step. It waits until the
- * tracer has attached, then stops itself with a signal. The tracer makes it execute the set-up system
- * calls, and lets it exec the program.
+ * The filter would normally be installed between fork and exec, but Bun cannot run code at that
+ * point. The tracer therefore starts a shell, called the launcher. The launcher waits until the
+ * tracer has attached, and then sends itself a signal, which causes a ptrace stop. The tracer makes
+ * the stopped launcher execute the set-up system calls, and then lets it exec the program.
  */
 
 import { ARCH, SYS } from "../arch/index.ts";
@@ -25,10 +26,11 @@ import { buildFilter, SECCOMP_RET_TRACE } from "./seccomp.ts";
 const SHELL = "/bin/sh";
 
 /**
- * If eddy dies before it has attached, `read` sees the end of input and the shell exits.
+ * The launcher's script. Its `read` waits for the newline that the tracer sends once it has
+ * attached. If eddy dies before that, `read` sees the end of input and the shell exits.
  *
- * The launcher unsets the variables that record how eddy was invoked, because even their length can
- * shift a runtime's garbage collections.
+ * The script unsets the variables that record how eddy was invoked, because even the length of
+ * their values can change when a runtime collects garbage.
  */
 const LAUNCHER =
   'read -r attached && kill -s USR1 $$ && cd "$0" && unset _ OLDPWD SHLVL && exec "$@"';
@@ -55,9 +57,9 @@ export interface SpawnOptions {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** The program's stdin, stdout and stderr. */
   readonly stdio: readonly number[];
-  /** The write end of its stdin, which must still be empty. */
+  /** The write end of the program's stdin. Nothing may have been written to it yet. */
   readonly input: number;
-  /** The system calls at which it stops. */
+  /** The numbers of the system calls at which the seccomp filter stops the program. */
   readonly syscalls: readonly number[];
 }
 
@@ -83,7 +85,8 @@ function spawnLauncher({ command, directory, environment, stdio }: SpawnOptions)
     libc.posix_spawn_file_actions_adddup2(actions, fd, target);
   }
 
-  // A session of its own keeps Ctrl+C from reaching the node. Signals are reset, as Bun ignores some.
+  // The node gets a session of its own, so that Ctrl+C does not reach it. Every signal is reset to
+  // its default action, because the node would otherwise ignore the signals that Bun ignores.
   const attributes = Buffer.alloc(OPAQUE_STRUCT_BYTES);
   libc.posix_spawnattr_init(attributes);
   libc.posix_spawnattr_setsigdefault(attributes, Buffer.alloc(SIGSET_BYTES, 0xff));
@@ -120,10 +123,14 @@ function packStrings(strings: readonly string[]): Buffer {
 const NEWLINE = allocate(1);
 NEWLINE.bytes.write("\n");
 
-/** Lets the shell run up to its SIGUSR1, which is never delivered. */
+/**
+ * Lets the launcher run until it stops at the SIGUSR1 that it sends itself. The tracer never
+ * delivers that signal.
+ */
 function releaseLauncher(pid: number, input: number): void {
   check("write", syscall(SYS.write, input, NEWLINE.address, 1));
-  // The shell's own exec may still have been in progress when the tracer attached.
+  // Skip any earlier stop. There is one if the shell's own exec was still in progress when the
+  // tracer attached.
   while (stopSignal(waitForStop(pid)) !== SIGUSR1) resume(pid);
 }
 
@@ -133,7 +140,7 @@ function waitForStop(pid: number): number {
   return status;
 }
 
-/** Makes the stopped shell execute the set-up calls, then restores its registers. */
+/** Makes the stopped launcher execute the set-up system calls, then restores its registers. */
 function configure(pid: number, syscalls: readonly number[]): void {
   const original = new RegisterFile();
   original.load(pid);
@@ -155,7 +162,8 @@ function configure(pid: number, syscalls: readonly number[]): void {
     return scratch.values.result;
   }
 
-  // These only improve repeatability, so a kernel or container that refuses them is tolerated.
+  // These calls only make runs more repeatable, so it is not an error if the kernel or the
+  // container refuses them.
   inject(SYS.close_range, FIRST_NON_STDIO_FD, LAST_FD);
   inject(SYS.personality, ADDR_NO_RANDOMIZE);
   if (ARCH.cycleCounter !== undefined) inject(SYS.prctl, ...ARCH.cycleCounter.trapArguments);

@@ -1,22 +1,30 @@
 /**
- * Slows down busy-wait loops. Computation takes no virtual time, so a thread that polls or watches the
- * clock would otherwise never let time pass, and would starve the thread that it is waiting for.
+ * Slows down busy-wait loops. Computation takes no virtual time, so a thread that keeps polling or
+ * reading the clock would otherwise keep the clock from advancing. It would also starve the thread
+ * that it is waiting for.
  */
 
 import { MIN_STEP_NS } from "../node-clock.ts";
 import { type Thread } from "../tracee.ts";
 
-/** Event loops and lock fast paths poll a few times as a matter of course. */
+/**
+ * The number of consecutive unsuccessful polls that are not delayed. It is normal for an event
+ * loop, or the fast path of a lock, to poll a few times.
+ */
 const FREE_POLLS = 16;
 
 const POLLS_PER_DOUBLING = 2;
 
-/** Bounds how late a busy-waiting thread notices what it was waiting for. */
+/**
+ * The longest delay. It bounds how late a busy-waiting thread notices the event that it is waiting
+ * for.
+ */
 const MAX_DELAY_NS = 1e6;
 
 /**
- * Counts a call that found nothing to do, and returns how long to park the thread: zero at first, then
- * an exponential backoff. The count resets when the thread blocks or finds input.
+ * Counts a call that found nothing to do, and returns how long to delay the thread in virtual time.
+ * The delay is zero at first, and then grows exponentially. The system call handlers reset the
+ * count when the thread blocks or finds input.
  */
 export function busyWaitDelayNs(thread: Thread): number {
   const excess = ++thread.idlePolls - FREE_POLLS;

@@ -28,13 +28,17 @@ export const CHILD_HANDLERS: Handlers = {
     if (idType !== P_PIDFD) {
       return waitForChild(thread, clock, idType === P_PID ? id : undefined, options);
     }
-    // The process need not be a child: Go probes for pidfd support by waiting for itself.
+    // The pidfd may refer to a process that is not a child. For example, Go tests for pidfd support
+    // by waiting for its own process.
     const pid = readPidfdTarget(process.pid, id);
     return pid === undefined ? PASS_THROUGH : waitForChild(thread, clock, pid, options);
   },
 };
 
-/** Without a `pid`, any child will do. Process groups are not told apart. */
+/**
+ * Waits for the child with this `pid`, or for any child if `pid` is undefined. A wait for a process
+ * group is treated as a wait for any child.
+ */
 function waitForChild(
   thread: Thread,
   clock: NodeClock,
@@ -63,7 +67,10 @@ function canReturn(parent: Process, pid: number | undefined): boolean {
   return !hasRunningChild;
 }
 
-/** Signal 0 sends nothing, and succeeds for as long as the zombie exists. */
+/**
+ * True if an exited child is still a zombie. Signal 0 sends nothing, and only checks that the
+ * process exists.
+ */
 function isUnreaped(child: Process): boolean {
   return syscall(SYS.kill, child.pid, 0) === 0;
 }

@@ -18,7 +18,9 @@ export const CLOCK_HANDLERS: Handlers = {
   clock_gettime(thread, { clock }) {
     const { registers, process } = thread;
     const origin = clockOrigin(registers.intArgument(0));
-    // The patched vDSO traps only after many reads in a row, which suggests a busy-wait.
+    // A process with a clock cell normally reads the time from that word of its own memory (see
+    // vdso.ts). It makes this system call only after many reads in a row, which suggests a
+    // busy-wait.
     if (process.hasClockCell) clock.advanceBy(busyWaitDelayNs(thread));
     writeTime(process.memory, registers.argument(1), TIMESPEC, readTrappedClock(clock), origin);
     return 0;
@@ -60,8 +62,9 @@ export const CLOCK_HANDLERS: Handlers = {
 };
 
 /**
- * Returns the time, after advancing it by the smallest step. There is no backoff, because a loop that
- * calls `Date.now()` for each of a thousand items is not waiting, and must not lose a second.
+ * Serves a clock read that has trapped into the tracer: advances the clock by the smallest step,
+ * and returns the new time. It applies no busy-wait backoff. A loop that calls `Date.now()` for
+ * each of a thousand items is not waiting, and backoff would delay it by a whole second.
  */
 export function readTrappedClock(clock: NodeClock): number {
   clock.advanceBy(MIN_STEP_NS);
@@ -85,7 +88,10 @@ function sleepFor(
   };
 }
 
-/** A sleep whose deadline has passed is a yield, which counts as busy-waiting. */
+/**
+ * Returns the time at which a sleep with this deadline ends. If the deadline has already passed,
+ * the sleep is really a yield. It then counts as busy-waiting, and lasts at least MIN_STEP_NS.
+ */
 function atLeastOneStep(thread: Thread, clock: NodeClock, deadlineNs: number): number {
   if (deadlineNs <= clock.nowNs)
     return clock.nowNs + Math.max(MIN_STEP_NS, busyWaitDelayNs(thread));

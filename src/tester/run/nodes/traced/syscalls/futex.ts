@@ -56,10 +56,11 @@ function futex(thread: Thread, node: NodeContext): Completion | Wait {
       return wake(thread, node, registers.intArgument(VALUE), registers.intArgument(VALUE_3));
     case FUTEX_REQUEUE:
     case FUTEX_CMP_REQUEUE:
-      // Requeueing is an optimization. Waking every waiter is correct, as spurious wake-ups are allowed.
+      // Wake every waiter instead of requeueing. This is correct, because requeueing is only an
+      // optimisation and futex users must tolerate spurious wake-ups.
       return wake(thread, node, Infinity, FUTEX_BITSET_MATCH_ANY);
     case FUTEX_UNLOCK_PI:
-      // glibc calls this to probe for support. It never blocks.
+      // glibc calls this to test for priority-inheritance futexes. The call never blocks.
       return PASS_THROUGH;
     default:
       throw new TracerLimit(`uses futex operation ${operation}, which is not supported`);
@@ -79,7 +80,8 @@ function wait(thread: Thread, clock: NodeClock, deadlineNs: number, bitset: numb
       : deadlineNs,
     futex: { address, expected, bitset },
     onTimeout: timedOut,
-    // The kernel must not see a virtual deadline. It never restarts a timed wait after a handler anyway.
+    // A signal makes a timed wait fail with EINTR, as it does in the kernel. The call cannot be
+    // passed through, because the kernel would apply the virtual deadline to the real clock.
     onSignal: deadlineNs === Infinity ? passThrough : interrupted,
   };
 }
@@ -96,14 +98,15 @@ function wake(waker: Thread, node: NodeContext, maxCount: number, bitset: number
       wait?.futex?.address === address &&
       (wait.futex.bitset & bitset) !== 0,
   );
-  // The kernel promises no order, so the seed chooses who wakes.
+  // The kernel does not guarantee which waiters it wakes, so they are picked at random.
   const woken =
     waiters.length > maxCount
       ? node.random.shuffle(waiters).slice(0, Math.max(1, maxCount))
       : waiters;
   for (const thread of woken) thread.returnFromSyscall(0);
 
-  // A futex in shared memory may have another address in another process.
+  // Another process may map a shared futex at a different address, so its waiters cannot be found
+  // by address. Wake those whose futex has changed its value instead.
   const isShared = (waker.registers.intArgument(OPERATION) & FUTEX_PRIVATE_FLAG) === 0;
   if (!isShared) return woken.length;
   const others = node.threads.filter(({ process }) => process !== waker.process);
@@ -111,8 +114,9 @@ function wake(waker: Thread, node: NodeContext, maxCount: number, bitset: number
 }
 
 /**
- * Wakes the threads whose futex no longer has the value that they expected, and returns their number.
- * This stands in for wake-ups whose address is unknown, such as the kernel's when a thread exits.
+ * Wakes each thread whose futex no longer has the value that the thread expected, and returns the
+ * number woken. Use it when the tracer does not know the address of a wake-up. For example, the
+ * kernel itself wakes a futex when a thread exits.
  */
 export function wakeChangedFutexes(threads: readonly Thread[]): number {
   const woken = threads.filter(hasFutexChanged);

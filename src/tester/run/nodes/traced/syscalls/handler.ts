@@ -16,8 +16,9 @@ export interface NodeContext {
 }
 
 /**
- * Handles a system call at its entry, with the arguments in `thread.registers`. It may throw BadAddress
- * or InvalidArgument to fail the call, or TracerLimit to end the run.
+ * Handles a system call at its entry, with the arguments in `thread.registers`. It returns a
+ * Completion if the call can end now, or a Wait if the call would block. It may throw BadAddress or
+ * InvalidArgument to fail the call, or TracerLimit to end the run.
  */
 export type Handler = (thread: Thread, node: NodeContext) => Completion | Wait;
 

@@ -1,14 +1,18 @@
 /**
- * Calls that the tracer intercepts, but that are not scheduling points. How often a program makes them
- * can depend on the real file system: a JVM, for example, cleans up after every earlier JVM. If they
- * cost virtual time or advanced the random generator, runs would not repeat.
+ * Housekeeping calls are system calls that the tracer intercepts, but at which it does not switch
+ * threads. How often a program makes them can depend on the real file system. For example, a JVM
+ * cleans up the files that earlier JVMs left behind. If these calls took virtual time or advanced
+ * the random generator, runs would not be deterministic.
  */
 
 import { SYS } from "../arch/index.ts";
 import { type Registers } from "../arch/registers.ts";
 import { LOCK_NB } from "../linux/constants.ts";
 
-/** Beyond this many in a row, the thread is polling and must let time pass. */
+/**
+ * After this many housekeeping calls in a row, the thread is assumed to be polling. Its further
+ * calls go through the scheduler like any others, so that virtual time can pass.
+ */
 export const MAX_HOUSEKEEPING_CALLS = 10_000;
 
 export function isHousekeeping(registers: Registers): boolean {

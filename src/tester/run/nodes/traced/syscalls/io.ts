@@ -13,7 +13,10 @@ import { isRandomDevice, writeRandomBytes } from "./random.ts";
 const STDERR_FD = 2;
 const MSG_DONTWAIT = 0x40;
 
-/** A lock's holder may be another node, so there is no event to wait for. */
+/**
+ * How often a blocked `flock` is retried. The lock may be held by another node, so there is no
+ * event that the tracer could wait for.
+ */
 const LOCK_RETRY_NS = 1e6;
 
 export const IO_HANDLERS: Handlers = {
@@ -24,7 +27,8 @@ export const IO_HANDLERS: Handlers = {
   recvfrom: receive(3),
   recvmsg: receive(2),
   flock: lock,
-  // The kernel completes io_uring requests asynchronously. Runtimes fall back to epoll without it.
+  // Report io_uring as unavailable, because the kernel would complete its requests in real time,
+  // outside the tracer's control. Runtimes then fall back to epoll.
   io_uring_setup: () => -ENOSYS,
 };
 
@@ -49,7 +53,10 @@ function whenReadable(thread: Thread, clock: NodeClock, neverBlocks: boolean): C
   return copy === undefined ? PASS_THROUGH : waitForInput(thread, clock, copy, neverBlocks);
 }
 
-/** Takes ownership of `copy`. */
+/**
+ * Lets the kernel run a read as soon as it cannot block. `copy` is the tracer's duplicate of the
+ * node's descriptor, and this function takes ownership of it.
+ */
 function waitForInput(
   thread: Thread,
   clock: NodeClock,
@@ -71,7 +78,10 @@ function waitForInput(
   return PASS_THROUGH;
 }
 
-/** A lock belongs to the open file description, so the tracer can take it on the node's behalf. */
+/**
+ * Emulates a blocking `flock` by retrying a non-blocking one. A lock belongs to the open file
+ * description, so the tracer can take it for the node through a duplicate of the node's descriptor.
+ */
 function lock(thread: Thread, node: NodeContext): Completion | Wait {
   const { registers, process } = thread;
   const operation = registers.intArgument(1);

@@ -1,4 +1,7 @@
-/** poll, select and epoll. The kernel fills in the results once a file is known to be ready. */
+/**
+ * Handlers for poll, select and epoll. The tracer waits in virtual time until a file is ready, and
+ * then lets the kernel run the call and fill in the results.
+ */
 
 import { POLLFD, POLLIN, POLLOUT, POLLPRI, WORD_BYTES } from "../linux/constants.ts";
 import { close, isAnyReady, type WatchedFile } from "../linux/files.ts";
@@ -18,12 +21,17 @@ const SELECT_EVENTS = [POLLIN, POLLOUT, POLLPRI];
 
 interface Timeout {
   readonly durationNs: number;
-  /** Writes the remaining time back, for the calls that do so. */
+  /**
+   * Writes the remaining time to the caller's timeout struct. Only ppoll, select and pselect6 do
+   * this.
+   */
   readonly update?: (remainingNs: number) => void;
 }
 
 interface PollRequest {
-  /** The node's own descriptors. */
+  /**
+   * The files to wait for. The descriptor numbers are the node's, not those of the tracer's copies.
+   */
   readonly files: readonly WatchedFile[];
   readonly timeout: Timeout;
   readonly signalMaskAddress: number;
@@ -59,6 +67,7 @@ function millisecondTimeout({ registers }: Thread, index: number): Timeout {
   return { durationNs: timeoutMs < 0 ? Infinity : timeoutMs * 1e6 };
 }
 
+/** Reads a timeout argument that the call overwrites with the remaining time when it returns. */
 function updatedTimeout(thread: Thread, index: number, format: TimeFormat): Timeout {
   const { memory } = thread.process;
   const address = thread.registers.argument(index);
@@ -128,7 +137,7 @@ function fileCount({ registers }: Thread, index: number): number {
   return count;
 }
 
-/** An epoll instance is itself readable whenever it has events. */
+/** Waits for the epoll descriptor itself, which is readable whenever it has events to report. */
 function epoll(
   thread: Thread,
   clock: NodeClock,
@@ -169,7 +178,8 @@ function waitForFiles(thread: Thread, clock: NodeClock, request: PollRequest): C
     for (const { fd } of files) close(fd);
     throw error;
   }
-  // The kernel reports a closed descriptor without blocking.
+  // A descriptor that could not be copied is not open in the node. That counts as ready, because
+  // the kernel reports such a descriptor without blocking.
   const isReady = files.length < request.files.length || isAnyReady(files);
   const isPoll = timeout.durationNs === 0;
   const delayNs = isPoll && !isReady ? busyWaitDelayNs(thread) : 0;

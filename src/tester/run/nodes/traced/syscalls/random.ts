@@ -5,7 +5,10 @@ import { type Random } from "../../../random.ts";
 import { type ProcessMemory, transferBuffer } from "../linux/memory.ts";
 import { type Handlers } from "./handler.ts";
 
-/** The kernel also returns short counts for large requests. */
+/**
+ * A larger request gets only this many bytes. The kernel may also return fewer bytes than were
+ * requested.
+ */
 const MAX_BYTES_PER_CALL = 1024 * 1024;
 
 // Device numbers: major 1, minors 8 and 9.

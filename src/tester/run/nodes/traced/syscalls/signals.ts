@@ -1,6 +1,7 @@
 /**
- * Signals. The kernel still queues and delivers them. The tracer only has to notice when one should
- * interrupt a parked thread.
+ * Handlers for the system calls that send or wait for signals. The kernel still queues and delivers
+ * every signal. The tracer only has to notice when a signal should interrupt a parked thread, which
+ * is a thread that the tracer keeps stopped because its system call would block.
  */
 
 import { TracerLimit } from "../limit.ts";
@@ -40,12 +41,16 @@ export const SIGNAL_HANDLERS: Handlers = {
     };
   },
 
-  // Polling a signalfd reports the signals of whoever polls, so the tracer cannot wait on one.
+  // The tracer cannot wait on a signalfd for the node. Polling one reports the signals of the
+  // process that polls, which would be the tracer.
   signalfd4() {
     throw new TracerLimit("uses signalfd, which is not supported");
   },
 };
 
+/**
+ * Lets the kernel send the signal, then marks each of the node's processes as a possible recipient.
+ */
 function send(_sender: Thread, { threads }: NodeContext): Observe {
   return {
     onReturn() {
@@ -60,8 +65,8 @@ export function readSignalSet(memory: ProcessMemory, address: number): bigint | 
 }
 
 /**
- * Finds a parked thread of this process whose wait a pending signal should end. Clears the process's
- * `mayHaveSignals` once nothing is pending.
+ * Returns a parked thread of this process that a pending signal should wake, if there is one.
+ * Clears the process's `mayHaveSignals` once no signal is pending.
  */
 export function findSignalledThread(
   process: Process,
@@ -72,7 +77,8 @@ export function findSignalledThread(
     if (thread.process !== process) continue;
     const { pending, blocked, ignored, caught } = readSignalState(thread.tid);
     const { wait } = thread;
-    // A traced process also queues the signals that it ignores. They must not end a wait.
+    // The kernel queues even ignored signals for a traced process. Such signals must not end a
+    // wait.
     const effective = pending & ~ignored & (caught | ~IGNORED_BY_DEFAULT);
     if ((effective | (pending & blocked)) !== 0n) isAnyPending = true;
     if (wait === undefined) continue;

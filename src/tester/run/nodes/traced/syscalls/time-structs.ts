@@ -6,7 +6,10 @@ import { type ProcessMemory, transferBuffer } from "../linux/memory.ts";
 import { MONOTONIC_ORIGIN_SECONDS, REALTIME_ORIGIN_SECONDS } from "../node-clock.ts";
 import { InvalidArgument } from "./handler.ts";
 
-/** The structs differ only in the unit of their second field. Each constant is that unit in nanoseconds. */
+/**
+ * The two structs differ only in the unit of their fraction of a second. Each constant is that
+ * unit, in nanoseconds.
+ */
 export const TIMESPEC = 1;
 export const TIMEVAL = 1000;
 export type TimeFormat = typeof TIMESPEC | typeof TIMEVAL;
@@ -18,13 +21,15 @@ const CLOCK_REALTIME_COARSE = 5;
 /** The flag of `clock_nanosleep`, `timer_settime` and `timerfd_settime` for an absolute time. */
 export const TIMER_ABSTIME = 1;
 
-/** The value of a clock at the start of the test. */
+/** Returns the value of a clock at the start of the test, in seconds. */
 export function clockOrigin(clockId: number): number {
   const isRealtime = clockId === CLOCK_REALTIME || clockId === CLOCK_REALTIME_COARSE;
   return isRealtime ? REALTIME_ORIGIN_SECONDS : MONOTONIC_ORIGIN_SECONDS;
 }
 
-/** Returns nanoseconds since `originSeconds`. A null pointer means no timeout, and gives Infinity. */
+/**
+ * Returns nanoseconds since `originSeconds`. A null pointer means no timeout, and gives Infinity.
+ */
 export function readTime(
   memory: ProcessMemory,
   address: number,
@@ -48,7 +53,8 @@ export function writeTime(
   originSeconds = 0,
 ): void {
   if (address === 0) return;
-  // Programs pass the largest time_t to wait forever, and a double rounds that up.
+  // Programs pass the largest time_t to wait forever. A double rounds that value up, so it would
+  // overflow when it is written back unless it is capped.
   const seconds = Math.min(originSeconds + Math.floor(timeNs / 1e9), Number.MAX_SAFE_INTEGER);
   const bytes = transferBuffer(TIME_BYTES);
   writeInt64(bytes, 0, seconds);

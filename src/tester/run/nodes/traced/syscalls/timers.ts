@@ -1,4 +1,7 @@
-/** alarm, interval timers, POSIX timers and timerfd. The kernel's own timers are never armed. */
+/**
+ * Emulates alarm, interval timers, POSIX timers and timerfd on the node's virtual clock. The
+ * kernel's own timers are never armed.
+ */
 
 import { SYS } from "../arch/index.ts";
 import { TracerLimit } from "../limit.ts";
@@ -52,7 +55,8 @@ export const TIMER_HANDLERS: Handlers = {
   },
 
   setitimer({ registers, process }, { clock, timers }) {
-    // The other timers count CPU time, of which there is none.
+    // The other interval timers count CPU time. They never fire, because computation takes no
+    // virtual time.
     if (registers.intArgument(0) !== ITIMER_REAL) return 0;
     const timer = alarmTimer(process, timers);
     writeSetting(timer, clock, registers.argument(2), TIMEVAL);
@@ -66,7 +70,7 @@ export const TIMER_HANDLERS: Handlers = {
     return 0;
   },
 
-  // The kernel validates the arguments and allocates the ID.
+  // The kernel runs this call, so that it validates the arguments and allocates the timer's ID.
   timer_create({ registers, process }, { timers }) {
     const clockId = registers.intArgument(0);
     const eventAddress = registers.argument(1);
@@ -86,7 +90,8 @@ export const TIMER_HANDLERS: Handlers = {
     return PASS_THROUGH;
   },
 
-  // An eventfd reads and polls like a timerfd, takes the same flags, and the tracer can write to it.
+  // The node gets an eventfd instead of a timerfd. An eventfd takes the same flags and behaves the
+  // same when it is read or polled, and the tracer can write to it when the timer fires.
   timerfd_create(thread, { timers }) {
     const clockId = thread.registers.intArgument(0);
     thread.registers.replaceSyscall(SYS.eventfd2);
@@ -118,7 +123,10 @@ function findPosixTimer(timers: TimerTable, process: Process, id: number): Kerne
   return timers.get(process, posixKey(id));
 }
 
-/** A timerfd is known only by the process that created it, under its original number. */
+/**
+ * Finds a timerfd by the process that created it and its original descriptor number. The tracer
+ * does not follow a timerfd through dup or fork, so it throws a TracerLimit for such a copy.
+ */
 function findFileTimer(timers: TimerTable, process: Process, fd: number): KernelTimer | undefined {
   const timer = timers.get(process, fileKey(fd));
   if (timer === undefined && isEventFile(process.pid, fd)) {
@@ -127,7 +135,11 @@ function findFileTimer(timers: TimerTable, process: Process, fd: number): Kernel
   return timer;
 }
 
-/** Compilers assume that a system call preserves its argument registers, unless one holds the result. */
+/**
+ * Restores a first argument that a handler has changed, because compilers assume that a system call
+ * preserves its argument registers. The exception is arm64, where the same register holds the
+ * result and must be left alone.
+ */
 function restoreFirstArgument(thread: Thread, value: number): void {
   const { registers } = thread;
   const { result } = registers;
@@ -155,7 +167,10 @@ function getTime(find: TimerFinder): Handler {
   };
 }
 
-/** Applies a struct itimerspec or itimerval: the interval, then the first expiry, where zero disarms. */
+/**
+ * Sets a timer from a struct itimerspec or itimerval. The struct holds the interval and then the
+ * first expiry. An expiry of zero disarms the timer.
+ */
 function arm(
   timer: KernelTimer,
   clock: NodeClock,
