@@ -1,4 +1,4 @@
-/** Runs nodes as OS processes, either in real time or traced in virtual time. */
+/** Runs nodes as OS processes, either in real time or under ptrace in virtual time. */
 
 import { mkdirSync } from "node:fs";
 import { basename, resolve } from "node:path";
@@ -19,7 +19,7 @@ import { isLibraryProgram } from "./program.ts";
 import { type Runner } from "./runner-types.ts";
 import { type TestCommand } from "./settings.ts";
 
-/** Thrown when `--virtual` would have to trace the node, and this system does not allow that. */
+/** Thrown when `--virtual` needs to trace the node, but this system does not allow tracing. */
 export class TracingUnavailable extends UsageError {
   /** A clause such as "tracing needs Linux, and this is macOS". */
   readonly reason: string;
@@ -79,8 +79,8 @@ function processRunner(command: TestCommand, run: typeof runTraced): Runner {
 function resolveNodeCommand(command: TestCommand): readonly [string, ...string[]] {
   const { bin, shellCommand, nodeArgs } = command;
   if (shellCommand !== undefined) {
-    // Nodes start in a temporary directory, but a command such as `go run .` expects the current
-    // one.
+    // Nodes start in a temporary directory. Change back to the user's directory, because a command
+    // such as `go run .` expects to run there.
     return ["/bin/sh", "-c", `cd "$0" && ${shellCommand} "$@"`, process.cwd(), ...nodeArgs];
   }
   if (bin === undefined) {
