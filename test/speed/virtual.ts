@@ -1,7 +1,10 @@
 /**
- * `bun test/speed/virtual.ts`: how much faster `--virtual` runs a traced node than real time does,
- * how closely the two agree on challenge 3d, and how many more runs `eddy fuzz` makes.
- * It takes about five minutes.
+ * `bun test/speed/virtual.ts` compares traced nodes in virtual time with the same nodes in real
+ * time. It takes about five minutes, and measures:
+ *
+ * - how much faster a test runs with `--virtual`
+ * - how closely the metrics of the two modes agree on challenge 3d
+ * - how many more runs `eddy fuzz` completes in the same time
  */
 
 import { mkdtempDisposableSync } from "node:fs";
@@ -38,11 +41,12 @@ async function countFuzzRuns(...args: readonly string[]): Promise<number> {
   return result.fuzz["run-count"];
 }
 
-// Node.js parses these certificates at start-up, which can take longer than the start-up itself.
+// Node.js parses the certificates that this variable names whenever it starts. That can take longer
+// than the rest of its start-up, and would distort the measurement.
 delete process.env["NODE_EXTRA_CA_CERTS"];
 
-const obstacle = await checkTracing();
-if (obstacle !== undefined) throw new Error(`Cannot measure: ${obstacle}`);
+const problem = await checkTracing();
+if (problem !== undefined) throw new Error(`Cannot measure: ${problem}`);
 using directory = mkdtempDisposableSync(join(tmpdir(), "eddy-bench-"));
 
 for (const { challenge, runtime: name } of CASES) {

@@ -15,7 +15,10 @@ const directory = emptyDirectory();
 
 const ECHO = "--virtual --seed 1 -w echo --node-count 1 --time-limit 3".split(" ");
 
-/** Shell functions for a node: `reply FIELDS` replies to the next request. */
+/**
+ * The start of a node written as a shell script. `reply FIELDS` replies to the next request,
+ * without a trailing newline. `init` replies to the init request.
+ */
 const SHELL_NODE = String.raw`#!/bin/sh
 reply() {
   read -r line
@@ -32,6 +35,7 @@ function shellNode(script: string): readonly string[] {
   return ["--bin", path];
 }
 
+/** Runs a traced test under a seccomp profile from container.c, which imitates a container. */
 function runUnder(profile: string): readonly [exitCode: number, errors: string] {
   const container = join(directory, "container");
   compileC(join(import.meta.dir, "container.c"), container);
@@ -86,20 +90,20 @@ describe.if(canTrace)("a traced node", () => {
     expect(output.replaceAll(/\s+/gu, " ")).toContain("an interpreter that does not exist");
   });
 
-  test("that cannot get its pipes names the limit to raise", () => {
+  test("that runs eddy out of file descriptors gets the advice to raise ulimit -n", () => {
     const eddy = [executable(), "test", ...ECHO, "--node-count", "25", ...shellNode("sleep 100")];
     const limited = ["/bin/sh", "-c", 'ulimit -n 60 && exec "$@"', "sh", ...eddy];
     const { exitCode, stderr } = Bun.spawnSync(limited, { cwd: directory });
     expect([exitCode, stderr.toString()]).toEqual([3, expect.stringContaining("try: ulimit -n")]);
   });
 
-  test("that spins ends the run without being blamed", async () => {
+  test("in a busy loop is reported as a limit of virtual time", async () => {
     const { exitCode, output } = await runTest(...ECHO, ...shellNode("init; while :; do :; done"));
     expect(exitCode).toBe(3);
     expect(output.replaceAll(/\s+/gu, " ")).toMatch(/Node n0 .* busy loop .* without --virtual/u);
   });
 
-  test.each(["SIGINT", "SIGKILL"] as const)("does not survive %s to eddy", async (signal) => {
+  test.each(["SIGINT", "SIGKILL"] as const)("is killed when eddy receives %s", async (signal) => {
     const pidFile = join(directory, "pids");
     const script = `sleep 1000 & echo $$ $! >${pidFile}.new; mv ${pidFile}.new ${pidFile}`;
     const run = startIn(directory, [...ECHO, ...shellNode(`${script}; while :; do :; done`)]);
@@ -117,12 +121,12 @@ describe.if(canTrace && isInstalled("cc", "the container tests"))("in a containe
   test.each([
     ["docker", "pidfd_getfd"],
     ["no-ptrace", "ptrace"],
-  ])("the %s profile is refused, with the option to add", (profile, call) => {
+  ])("tracing fails under the %s profile, and the error suggests --cap-add", (profile, call) => {
     const advice = `denies the ${call} system call. In a container, add --cap-add SYS_PTRACE`;
     expect(runUnder(profile)).toEqual([64, expect.stringContaining(advice)]);
   });
 
-  test("that option is enough", () => {
+  test("tracing works with --cap-add SYS_PTRACE", () => {
     expect(runUnder("ptrace-cap")).toEqual([0, ""]);
   });
 });

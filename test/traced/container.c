@@ -1,8 +1,8 @@
 // `container PROFILE COMMAND...` runs a command under a seccomp filter that imitates a container.
 //
-//   docker       denies the calls that the tracer uses and Docker's default profile denies
-//   ptrace-cap   the same with --cap-add SYS_PTRACE, which allows pidfd_getfd
-//   no-ptrace    also denies ptrace itself
+//   docker       Docker's default profile, reduced to the denied calls that affect the tracer
+//   ptrace-cap   like docker, but with --cap-add SYS_PTRACE, which allows pidfd_getfd
+//   no-ptrace    like docker, but also denies ptrace itself
 
 #include <errno.h>
 #include <linux/filter.h>

@@ -1,4 +1,6 @@
-/** Runs `eddy test` and returns what the traced tests and benchmarks compare. */
+/**
+ * Runs `eddy test`, and returns its output and result files for the tracer's tests and benchmarks.
+ */
 
 import { mkdtempDisposableSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,9 +9,9 @@ import { runCommand } from "../support/process.ts";
 
 export interface TestRun {
   readonly exitCode: number;
-  /** Both streams. */
+  /** stdout followed by stderr. */
   readonly output: string;
-  /** Every message with its time. */
+  /** The contents of journal.jsonl, which lists every message with its time. */
   readonly journal: string;
   readonly results: string;
   readonly wallSeconds: number;

@@ -16,7 +16,7 @@ const OPTIONS = [
 for (const { name, tool, prepare } of RUNTIMES) {
   const canRun = canTrace && isInstalled(tool, `the traced ${name} node`);
 
-  test.if(canRun)(`a ${name} node passes in virtual time, and repeats exactly`, async () => {
+  test.if(canRun)(`a ${name} node passes in virtual time and is deterministic`, async () => {
     const node = prepare(directory);
     const first = await runTest(...OPTIONS, ...node);
     expect(first.output).toContain("Valid: no values lost");

@@ -1,4 +1,7 @@
-/** The same retrying broadcast node in each language runtime that the tracer is tested with. */
+/**
+ * The language runtimes that the tracer is tested with. Each runs its own version of the same
+ * retrying broadcast node, from nodes/.
+ */
 
 import { join } from "node:path";
 import { shellQuote } from "../../src/tester/tester.ts";
@@ -7,7 +10,9 @@ export interface Runtime {
   readonly name: string;
   /** The command that must be installed. */
   readonly tool: string;
-  /** Builds the node in this directory if necessary, and returns the `eddy test` arguments for it. */
+  /**
+   * Builds the node in this directory if necessary, and returns the `eddy test` arguments for it.
+   */
   prepare(directory: string): readonly string[];
 }
 
@@ -24,7 +29,8 @@ export const RUNTIMES: readonly Runtime[] = [
     name: "Python",
     tool: "python3",
     prepare() {
-      // A version manager's shim can take longer to start than the whole test.
+      // Find the real interpreter, because a version manager's shim can take longer to start than
+      // the whole test takes to run.
       const python = run(["python3", "-c", "import sys; print(sys.executable)"]).trim();
       return command(python, source("retry.py"));
     },

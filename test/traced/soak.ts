@@ -1,6 +1,7 @@
 /**
- * `bun test/traced/soak.ts [RUNTIME...]`: checks that 20 seeds of challenge 3c each give the same journal
- * twice in every installed runtime, and that a thousand traced runs leak no descriptor.
+ * `bun test/traced/soak.ts [RUNTIME...]` checks that traced runs are deterministic. In every
+ * installed runtime, it runs challenge 3c twice with each of 20 seeds and compares the two
+ * journals. Without arguments, it also checks that a thousand traced runs leak no file descriptor.
  */
 
 import { mkdtempDisposableSync, readdirSync } from "node:fs";
@@ -14,7 +15,10 @@ import { RUNTIMES, type Runtime } from "./runtimes.ts";
 const SEED_COUNT = 20;
 const LEAK_RUN_COUNT = 1000;
 
-/** Shorter and smaller than the challenge, because starting a runtime dominates the cost. */
+/**
+ * These options use fewer nodes and less time than the real challenge, because most of a run's time
+ * goes into starting the runtime.
+ */
 const OPTIONS =
   "--virtual --challenge 3c --node-count 3 --time-limit 8 --nemesis-interval 2 --recovery 3";
 
@@ -50,9 +54,9 @@ async function checkDescriptors(logDir: string): Promise<boolean> {
   return leaked <= 0;
 }
 
-const obstacle = await checkTracing();
-if (obstacle !== undefined) {
-  console.log(`Skipped: ${obstacle}.`);
+const problem = await checkTracing();
+if (problem !== undefined) {
+  console.log(`Skipped: ${problem}.`);
 } else {
   using directory = mkdtempDisposableSync(join(tmpdir(), "eddy-soak-"));
   const names = process.argv.slice(2);

@@ -5,8 +5,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A broadcast node that sends each neighbour its unacknowledged values about every 250 ms. The JDK has
- * no JSON parser, so fields are found by searching the compact JSON that eddy writes.
+ * A broadcast node that sends each neighbour its unacknowledged values about every 250 ms. The JDK
+ * has no JSON parser, so fields are found by searching the compact JSON that eddy writes.
  */
 public class Retry {
   static String id;

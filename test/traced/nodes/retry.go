@@ -36,7 +36,8 @@ func send(dest string, body Body) {
 	output.Encode(Body{"src": self, "dest": dest, "body": body})
 }
 
-// Map order is random, so a run repeats only if Go's random seed does.
+// Go iterates over a map in random order, so runs are deterministic only if the tracer controls the
+// runtime's random seed.
 func keys(set map[int]bool) []int {
 	values := []int{}
 	for value := range set {
@@ -84,7 +85,8 @@ func handle(message Message) {
 
 func main() {
 	go func() {
-		// With a fixed period, latency would depend on the phases in which the nodes happened to start.
+		// The period is random. With a fixed period, latency would depend on the times at which
+		// the nodes happened to start.
 		random := rand.New(rand.NewSource(time.Now().UnixNano()))
 		for {
 			time.Sleep(time.Duration(200+random.Intn(100)) * time.Millisecond)

@@ -49,7 +49,8 @@ function gossip() {
   for (const [neighbour, pending] of unacked) {
     if (pending.size > 0) send(neighbour, { type: "gossip", messages: [...pending] });
   }
-  // The two generators have separate seeds, and a run repeats only if both do.
+  // Math.random and randomInt are seeded separately. The node uses both, so that its runs are
+  // deterministic only if the tracer controls both seeds.
   setTimeout(gossip, 240 + 10 * Math.random() + randomInt(10));
 }
 

@@ -17,7 +17,8 @@ end
 
 Thread.new do
   loop do
-    # Not randomized: Ruby mixes the process ID, which is real, into its random seed.
+    # The period is fixed, because `rand` would make runs non-deterministic: Ruby mixes the process
+    # ID into its random seed, and the tracer does not emulate process IDs.
     sleep 0.25
     lock.synchronize do
       unacked.each do |neighbour, pending|

@@ -7,7 +7,8 @@ use std::collections::{HashMap, HashSet};
 use std::sync::{Arc, Mutex};
 use std::{io, thread, time::Duration};
 
-/// Hash order is random, so a run repeats only if the random seed does.
+/// Rust iterates over hash tables in random order, so runs are deterministic only if the tracer
+/// controls the random seed.
 #[derive(Default)]
 struct Node {
     id: String,

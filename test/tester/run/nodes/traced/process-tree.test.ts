@@ -1,4 +1,7 @@
-/** Kills a traced shell at the worst moment: during the stop that reports its fork. */
+/**
+ * Kills a traced shell while it is in the ptrace stop that reports its fork. At that moment the
+ * child exists, but the tracer does not know its ID yet.
+ */
 
 import { describe, expect, test } from "bun:test";
 import { existsSync } from "node:fs";
@@ -6,7 +9,10 @@ import type { CycleCounter } from "../../../../../src/tester/run/nodes/traced/ar
 import type { Thread } from "../../../../../src/tester/run/nodes/traced/tracee.ts";
 import { canTrace } from "../../../../support/tracing.ts";
 
-/** The dynamic loader reads the cycle counter, which traps. */
+/**
+ * Emulates a read of the CPU's cycle counter, so that the thread can continue. The dynamic loader
+ * makes such reads, and they fault under the tracer.
+ */
 function skipCycleCounterRead(thread: Thread, counter: CycleCounter): void {
   const { registers, process } = thread;
   thread.loadRegisters();
@@ -17,7 +23,8 @@ function skipCycleCounterRead(thread: Thread, counter: CycleCounter): void {
 
 describe.if(canTrace)("a process tree", () => {
   test("leaves no child behind when a process is killed before its fork is reported", async () => {
-    // Imported here because loading them fails on other systems, where this test is skipped.
+    // These modules are imported here because they fail to load on systems other than Linux, where
+    // this test is skipped.
     const { ARCH } = await import("../../../../../src/tester/run/nodes/traced/arch/index.ts");
     const { close } = await import("../../../../../src/tester/run/nodes/traced/linux/files.ts");
     const ptrace = await import("../../../../../src/tester/run/nodes/traced/linux/ptrace.ts");

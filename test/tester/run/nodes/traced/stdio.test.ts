@@ -5,7 +5,8 @@ import { canTrace } from "../../../../support/tracing.ts";
 test.if(canTrace)(
   "input that overflows the pipe reaches the node intact and in order",
   async () => {
-    // Imported here because loading it fails on other systems, where this test is skipped.
+    // The module is imported here because it fails to load on systems other than Linux, where this
+    // test is skipped.
     const { InputPipe } = await import("../../../../../src/tester/run/nodes/traced/stdio.ts");
     using cleanup = new DisposableStack();
     const pipe = cleanup.adopt(new InputPipe(), (each) => each.close());
@@ -19,7 +20,8 @@ test.if(canTrace)(
       return byteCount;
     }
 
-    // The node reads more slowly than the lines arrive, so the queue grows while it is partly sent.
+    // Read more slowly than the lines arrive, so that the queue has to grow after part of it has
+    // been sent.
     const lines = Array.from({ length: 200 }, (_, index) => `${index} ${"é".repeat(20 * index)}`);
     const expected = Buffer.from(`${lines.join("\n")}\n`);
     let unreadBytes = expected.length;

@@ -1,6 +1,6 @@
-// Exercises the system calls that the tracer handles. `syscalls CASE` prints what one case observes,
-// which must be the same on the real kernel and under the tracer. No output depends on speed: a case
-// only checks that at least a given time has passed.
+// Exercises the system calls that the tracer handles. `syscalls CASE` runs one case and prints what
+// it observes, which must be the same on the real kernel and under the tracer. The output does not
+// depend on the machine's speed, because a case only checks that at least a given time has passed.
 
 #define _GNU_SOURCE
 #include <errno.h>
@@ -106,7 +106,8 @@ static sigset_t block_signal(int signal) {
 
 static void signal_once(void) { pthread_kill(main_thread, SIGUSR1); }
 
-// A single signal could arrive before the main thread has begun to wait.
+// Signals the main thread repeatedly, because a single signal could arrive before that thread has
+// begun to wait.
 static void keep_signalling(void) {
   while (!stop_signalling) {
     signal_once();
@@ -411,10 +412,11 @@ static void timerfds(void) {
   SHOW(read(timerfd_create(CLOCK_REALTIME, TFD_NONBLOCK), &count, sizeof count));
 }
 
+// Forks a child that exits with this code after a short sleep. If the code is 0, the child instead
+// starts a second thread and sleeps until it is killed.
 static pid_t start_child(int exit_code) {
   pid_t pid = fork();
   if (pid != 0) return pid;
-  // Code 0 waits forever, with a second thread.
   if (exit_code == 0) later((void (*)(void))pause);
   nanosleep(exit_code == 0 ? &HOUR : &SHORT, NULL);
   _exit(exit_code);
@@ -462,7 +464,7 @@ static void timers_across_exec(void) {
 
 static void after_exec(void) {
   sigset_t set = block_signal(SIGUSR1);
-  // The timer may have fired before the exec.
+  // Discard any pending signal, because the timer may have fired before the exec.
   sigtimedwait(&set, NULL, &(struct timespec){0, 0});
   SHOW(sigtimedwait(&set, NULL, &(struct timespec){0, 3 * SHORT.tv_nsec}));
   SHOW(alarm(0) > HOUR_S - 60);
@@ -500,7 +502,7 @@ static void random_sources(void) {
   SHOW(syscall(SYS_getrandom, 8, 8, 0));
 }
 
-// The cases below are only run under the tracer.
+// The cases below, except nonblocking_output, are run only under the tracer.
 
 static void *print_name(void *name) {
   sched_yield();

@@ -1,4 +1,6 @@
-/** Compares the tracer's system call handlers with the real kernel, using the cases in syscalls.c. */
+/**
+ * Compares the tracer's system call handlers with the real kernel, using the cases in syscalls.c.
+ */
 
 import { beforeAll, describe, expect, test } from "bun:test";
 import { readdirSync } from "node:fs";
@@ -51,6 +53,7 @@ describe.if(canTrace && isInstalled("cc", "the system call tests"))("traced syst
       exitCode: real.exitCode,
       signal: real.signalCode ?? null,
     };
+    // syscalls.c exits with 64 if it has no case of this name.
     expect(real.exitCode).not.toBe(64);
     for (const seed of [1, 2, 3]) expect<unknown>(await run(name, { seed })).toEqual(expected);
   });
@@ -59,8 +62,9 @@ describe.if(canTrace && isInstalled("cc", "the system call tests"))("traced syst
     expect((await run("long_sleep")).stdout).toBe("86400\n");
   });
 
-  test("a long sleep is extended to end with another that is due within a millisecond", async () => {
-    // The other two sleeps keep their lengths: one is 2 ms from its neighbour, and one is short.
+  test("a long sleep is extended to match another that ends within a millisecond of it", async () => {
+    // The case prints three durations in microseconds, and only the first sleep is extended. The
+    // second ends 2 ms before the other thread's sleep, and the third is too short to be extended.
     expect((await run("nearby_sleeps")).stdout).toBe("100800\n100000\n2000\n");
   });
 

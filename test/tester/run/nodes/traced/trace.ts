@@ -1,4 +1,4 @@
-/** Runs one program under the tracer, outside any test. */
+/** Runs one program under the tracer, without a workload or a network, and collects its output. */
 
 import { NO_DELAYS } from "../../../../../src/tester/run/jitter.ts";
 import { type NodeExit } from "../../../../../src/tester/run/nodes/cluster.ts";
@@ -18,7 +18,8 @@ export async function trace(
   command: readonly [string, ...string[]],
   { logDirectory, seed = 1, name = "n0" }: TraceOptions,
 ): Promise<Trace> {
-  // Imported here because loading them fails on other systems, where these tests are skipped.
+  // These modules are imported here because they fail to load on systems other than Linux, where
+  // these tests are skipped.
   const { TracedCluster } = await import("../../../../../src/tester/run/nodes/traced/cluster.ts");
   const { TurnRunner } = await import("../../../../../src/tester/run/nodes/traced/turn-runner.ts");
   const turns = new TurnRunner();

@@ -1,3 +1,8 @@
+/**
+ * Feeds the watchdog the samples that the tracer would take at each heartbeat, its periodic signal.
+ * A stop is a ptrace stop, such as a system call that the tracer intercepts.
+ */
+
 import { describe, expect, test } from "bun:test";
 import type { Sample, Watchdog } from "../../../../../src/tester/run/nodes/traced/watchdog.ts";
 import { canTrace } from "../../../../support/tracing.ts";
@@ -9,17 +14,21 @@ interface Behaviour {
   readonly activity?: Sample["activity"];
   /** The virtual time that passes per heartbeat. */
   readonly virtualMs?: number;
-  /** The node's activity between two heartbeats. */
+  /** Simulates what the node does between two heartbeats. */
   readonly between?: (watchdog: Watchdog) => void;
 }
 
-/** Returns the real time after which the watchdog gives up on a node, or Infinity. */
+/**
+ * Returns the real time after which the watchdog reports the node as stuck, or Infinity if it does
+ * not do so within a minute.
+ */
 async function timeToLimit({
   activity = "running",
   virtualMs = 0,
   between,
 }: Behaviour): Promise<number> {
-  // Imported here because loading it fails on other systems, where these tests are skipped.
+  // The module is imported here because it fails to load on systems other than Linux, where these
+  // tests are skipped.
   const module = await import("../../../../../src/tester/run/nodes/traced/watchdog.ts");
   const watchdog = new module.Watchdog();
   for (let beat = 0; beat * HEARTBEAT_MS < MINUTE_MS; beat++) {
@@ -52,9 +61,9 @@ describe.if(canTrace)("the watchdog", () => {
   test.each<[string, Behaviour, number]>([
     ["a thread that spins", {}, 4000],
     ["a thread that prints forever", { activity: "writing" }, 2990],
-    ["a loop that reaches stops", { between: stopAfterStartup }, 4010],
-    ["a loop in which some time passes", { between: stopAfterStartup, virtualMs: 2 }, 5010],
-    ["a long start-up only much later", { between: stop }, 30_000],
+    ["a busy loop that reaches stops", { between: stopAfterStartup }, 4010],
+    ["a busy loop whose clock advances slowly", { between: stopAfterStartup, virtualMs: 2 }, 5010],
+    ["a node that is still starting up after 30 s", { between: stop }, 30_000],
   ])("gives up on %s", async (_, behaviour, expectedMs) => {
     expect(await timeToLimit(behaviour)).toBe(expectedMs);
   });
