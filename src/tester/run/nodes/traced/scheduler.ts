@@ -82,8 +82,7 @@ export class Scheduler {
   #batchNs = MIN_BATCH_NS;
   /**
    * The cached result of polling the files that parked threads wait for. It is reset to undefined
-   * when a file may have become ready: when a thread runs, a timer fires, or the harness writes
-   * input or drains a full pipe. A change made by any other process goes unnoticed until then.
+   * when a file may have become ready: when a turn starts, a thread runs or a timer fires.
    */
   #readyFiles: readonly WatchedFile[] | undefined;
 
@@ -110,12 +109,9 @@ export class Scheduler {
     return this.#clock.nowNs < this.#turnEndNs;
   }
 
-  /**
-   * Starts a turn at this time on the test's clock. Pass true for `havePipesChanged` if the harness
-   * has written input or made room for output since the last turn.
-   */
-  startTurn(timeNs: number, havePipesChanged: boolean): void {
-    if (havePipesChanged) this.#readyFiles = undefined;
+  /** Starts a turn at this time on the test's clock. */
+  startTurn(timeNs: number): void {
+    this.#readyFiles = undefined;
     this.#clock.advanceTo(timeNs);
     this.#turnEndNs = this.#clock.nowNs + MAX_TURN_NS;
     this.#isTurnStart = true;

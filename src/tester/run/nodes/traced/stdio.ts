@@ -58,9 +58,9 @@ export class InputPipe {
     this.#end += this.#queue.bytes.write(text, this.#end);
   }
 
-  /** Writes as much of the queue as the pipe accepts. Returns true if it wrote anything. */
-  flush(): boolean {
-    if (this.queuedBytes === 0) return false;
+  /** Writes as much of the queue as the pipe accepts. */
+  flush(): void {
+    if (this.queuedBytes === 0) return;
     const byteCount = Math.min(this.queuedBytes, DEFAULT_PIPE_BYTES);
     const result = syscall(SYS.write, this.fd, this.#queue.address + this.#start, byteCount);
     this.isBroken = result === -EPIPE;
@@ -69,7 +69,6 @@ export class InputPipe {
       this.#start = 0;
       this.#end = 0;
     }
-    return result > 0;
   }
 
   /** Makes room for this many more bytes at the end of the queue. */

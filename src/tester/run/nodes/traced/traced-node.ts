@@ -64,11 +64,6 @@ export class TracedNode {
   #nextTurnMs = Infinity;
   #newlineTimer: ScheduledCall | undefined;
   #hasClosedPipe = false;
-  /**
-   * True if an output pipe may have been full when it was drained at the end of the last turn. A
-   * thread may then be waiting for room in that pipe.
-   */
-  #mayHaveFreedPipe = false;
   #isPaused = false;
   /** Set once the node has violated the protocol. The test ignores its output from then on. */
   #hasViolatedProtocol = false;
@@ -149,7 +144,7 @@ export class TracedNode {
     this.#stderr.drain();
     this.#stdout.drain();
     const hasOutput = this.#stdout.bufferedBytes > 0;
-    this.#mayHaveFreedPipe = this.#stdout.mayHaveBeenFull || this.#stderr.mayHaveBeenFull;
+    const mayHaveBeenFull = this.#stdout.mayHaveBeenFull || this.#stderr.mayHaveBeenFull;
     this.#deliverOutput();
     if (this.#isDead) return true;
     const { exitStatus } = this.#tracer;
@@ -165,7 +160,7 @@ export class TracedNode {
     this.#scheduleAt(this.#tracer.nextTurnMs);
     // A thread may be waiting for the rest of its input, or for room in a pipe that was just
     // drained.
-    if (this.#stdin.canFlush || this.#mayHaveFreedPipe) this.#scheduleSoon();
+    if (this.#stdin.canFlush || mayHaveBeenFull) this.#scheduleSoon();
     return true;
   }
 
@@ -221,8 +216,8 @@ export class TracedNode {
     if (this.#isDead) return;
     if (this.#stdin.queuedBytes > MAX_QUEUED_BYTES) this.monitor.reportStdinOverflow();
     if (this.#isPaused) return;
-    const havePipesChanged = this.#stdin.flush() || this.#mayHaveFreedPipe;
-    this.#tracer.startTurn(this.#context.clock.now(), havePipesChanged);
+    this.#stdin.flush();
+    this.#tracer.startTurn(this.#context.clock.now());
     this.#context.runTurn(this);
   }
 

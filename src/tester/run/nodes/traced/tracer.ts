@@ -86,9 +86,8 @@ export class Tracer {
     return this.#scheduler.nextTurnNs / 1e6;
   }
 
-  /** See `Scheduler.startTurn`. */
-  startTurn(timeMs: number, havePipesChanged: boolean): void {
-    this.#scheduler.startTurn(timeMs * 1e6, havePipesChanged);
+  startTurn(timeMs: number): void {
+    this.#scheduler.startTurn(timeMs * 1e6);
     this.#isLongTurn = false;
   }
 
