@@ -6,6 +6,7 @@ import { getErrorCode } from "../node/errors.ts";
 import { BrokenInput, SpawnError, explainLimit, TracerLimit } from "../tester/system.ts";
 import { ExitCode } from "./exit.ts";
 import { parseOptions, type Option } from "./options.ts";
+import { VirtualTimeFailure } from "./search/lane.ts";
 import { printErr, printOut } from "./terminal.ts";
 import { UsageError } from "./option-values.ts";
 
@@ -61,8 +62,9 @@ export function describeFailure(error: unknown): string {
   const missing = findMissingPath(error) ?? findMissingPath(error.cause);
   if (missing !== undefined) return `${missing} does not exist`;
   const isKnown =
-    [BrokenInput, SpawnError, TracerLimit].some((type) => error instanceof type) ||
-    "syscall" in error;
+    [BrokenInput, SpawnError, TracerLimit, VirtualTimeFailure].some(
+      (type) => error instanceof type,
+    ) || "syscall" in error;
   return isKnown ? (explainLimit(error) ?? error.message) : (error.stack ?? error.message);
 }
 

@@ -8,8 +8,8 @@ import { isSelfEvident, pluralize } from "../tester/tester.ts";
 import { reportFailure, type Command } from "./command.ts";
 import { abortOnSignal, ExitCode, reraiseSigintOnExit } from "./exit.ts";
 import { FUZZ_OPTIONS, parseFuzzArgs, type FuzzCommand } from "./fuzz/command.ts";
-import { conclude } from "./fuzz/conclude.ts";
-import { type Finding } from "./fuzz/confirm.ts";
+import { conclude, withoutShrinking, type Conclusion } from "./fuzz/conclude.ts";
+import { type Finding, type RerunContext } from "./fuzz/confirm.ts";
 import {
   describeTrial,
   fuzzExitCode,
@@ -102,13 +102,29 @@ async function fuzz(command: FuzzCommand, pool: Pool, signal: AbortSignal): Prom
   const finding = bestFinding(search);
   const overrunMs = Math.max(0, searchMs - command.seconds * 1000);
   const seconds = (FOLLOW_UP_MS - WIND_DOWN_MS - overrunMs) / 1000;
-  const conclusion =
-    finding &&
-    (await conclude(finding, { command, pool, signal }, seconds, (text) => {
-      redraw(`Shrinking run ${finding.runNumber} (${finding.failure.title}): ${text}`);
-    }));
+  const conclusion = finding && (await shrink(finding, { command, pool, signal }, seconds));
   const path = conclusion && store(conclusion.trial);
   return { command, search, searchMs, conclusion, path, signalExitCode: signal.reason };
+}
+
+/**
+ * Shrinks a finding, and shows the progress. If the harness fails, prints the error and returns the
+ * finding as it is, so that it can still be reported.
+ */
+async function shrink(
+  finding: Finding,
+  context: RerunContext,
+  seconds: number,
+): Promise<Conclusion> {
+  try {
+    return await conclude(finding, context, seconds, (text) => {
+      redraw(`Shrinking run ${finding.runNumber} (${finding.failure.title}): ${text}`);
+    });
+  } catch (error) {
+    redraw("");
+    reportFailure("fuzz", error);
+    return withoutShrinking(finding);
+  }
 }
 
 /**
@@ -132,12 +148,12 @@ function store(trial: Trial): string | undefined {
  */
 function bestFinding({ finding, pending }: Search): Finding | undefined {
   if (finding !== undefined && finding.status !== "slow") return finding;
-  const evident = pending.values().find(({ failure }) => isSelfEvident(failure));
+  const evident = pending.find(({ failure }) => isSelfEvident(failure));
   return evident === undefined ? finding : { ...evident, status: "seen-once" };
 }
 
 function describeProgress({ seconds }: FuzzCommand, search: Search, elapsedMs: number): string {
-  const [suspect] = search.pending.values();
+  const [suspect] = search.pending;
   const effort = `${pluralize(search.coverage.runCount, "run")}, ${Math.floor(elapsedMs / 1000)} of ${seconds} s`;
   if (suspect !== undefined) {
     return `${effort}: confirming run ${suspect.runNumber} (${suspect.failure.title})`;

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { emptyDirectory } from "../support/directory.ts";
 import { executable } from "../support/executable.ts";
 import { runCommand, runEddy } from "../support/process.ts";
+import { canTrace } from "../support/tracing.ts";
 import { isAlive, until } from "../support/waiting.ts";
 
 const directory = emptyDirectory();
@@ -62,6 +63,16 @@ test("falls back to real time and says why if a program cannot run in virtual ti
   expect(output).toContain("(real time)");
   expect(exitCode).toBe(0);
 });
+
+test.if(canTrace)(
+  "with --virtual, exits with 3 if a node reaches a limit of virtual time",
+  async () => {
+    const args = ["--challenge", "1", "--virtual", "--command", "kill -STOP $$;"];
+    const { exitCode, errors } = await runCommand("fuzz", ...args);
+    expect(errors).toMatch(/^eddy fuzz: Node n0 was stopped by a signal .*\n$/u);
+    expect(exitCode).toBe(3);
+  },
+);
 
 test("Ctrl+C prints the result so far, and leaves no process or temporary file", async () => {
   const temporary = join(directory, "tmp");

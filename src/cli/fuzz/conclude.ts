@@ -14,7 +14,7 @@ import {
 } from "../../tester/tester.ts";
 import { type Trial } from "../search/pool.ts";
 import { shrinkRun, type Shrunk } from "../shrink/shrink-run.ts";
-import { showsFailure, type Finding, type RerunContext } from "./confirm.ts";
+import { needsRealTime, showsFailure, type Finding, type RerunContext } from "./confirm.ts";
 
 export interface Conclusion {
   readonly finding: Finding;
@@ -34,6 +34,11 @@ export interface Conclusion {
 /** Shrinking is skipped if less time than this is left, because no smaller run could finish. */
 const MIN_SHRINK_SECONDS = 2;
 
+/** The conclusion that reports a finding just as the search found it. */
+export function withoutShrinking(finding: Finding): Conclusion {
+  return { finding, shrunk: undefined, trial: finding.trial, conditions: [], realTime: undefined };
+}
+
 export async function conclude(
   finding: Finding,
   context: RerunContext,
@@ -42,7 +47,7 @@ export async function conclude(
 ): Promise<Conclusion> {
   const { pool, signal } = context;
   const { trial, failure } = finding;
-  const unshrunk = { finding, shrunk: undefined, trial, conditions: [], realTime: undefined };
+  const unshrunk = withoutShrinking(finding);
   if (signal.aborted || seconds < MIN_SHRINK_SECONDS) return unshrunk;
 
   const deadline = AbortSignal.any([signal, AbortSignal.timeout(Math.floor(seconds * 1000))]);
@@ -84,10 +89,11 @@ const MAX_NODES_IN_CONTROLS = 10;
  * is needed if the control passes. If a short version of the user's own test fails too, the result
  * is empty.
  */
-async function neededConditions(
-  { run, failure, status, isReliable }: Finding,
+export async function neededConditions(
+  finding: Finding,
   context: RerunContext,
 ): Promise<readonly Condition[]> {
+  const { run, failure, status, isReliable } = finding;
   // A passing control would prove nothing, because the failure did not recur in the original run.
   if (status === "seen-once") return [];
   const { space } = context.command;
@@ -97,11 +103,12 @@ async function neededConditions(
     ({ name }) => isReliable !== false || name === "latency" || name === "partition",
   );
   if (conditions.length === 0) return [];
+  const isRealTime = context.pool.clock === "real" || needsRealTime(finding, context.pool);
   const passes = async (control: FuzzRun): Promise<boolean> => {
-    const maxCount = context.pool.clock === "virtual" ? CONTROL_SEEDS : 1;
+    const maxCount = isRealTime ? 1 : CONTROL_SEEDS;
     const count = Math.min(maxCount, Math.ceil(MAX_NODES_IN_CONTROLS / control.nodes.length));
     const results = Array.from({ length: count }, (_, offset) =>
-      showsFailure({ ...control, seed: run.seed + offset }, failure, context),
+      showsFailure({ ...control, seed: run.seed + offset }, failure, context, { isRealTime }),
     );
     return (await Promise.all(results)).every((hasFailed) => hasFailed === false);
   };

@@ -55,9 +55,17 @@ const MAX_COPIES = 3;
 /** A large cluster gets fewer copies, so that the copies have about this many nodes in all. */
 const MAX_NODES_IN_COPIES = 10;
 
+/** The result of rerunning a suspect. */
+export type Confirmation =
+  | Finding
+  /** The failure did not recur, and a busy machine is enough to explain it. */
+  | "false-alarm"
+  /** The failure is probably a bug, but the reruns did not prove it. */
+  | "inconclusive";
+
 /**
- * Reruns a suspect. Returns a finding, or undefined if the failure was a false alarm. A failure
- * that may be due to slow convergence is also rerun with a long recovery period.
+ * Reruns a suspect. A failure that may be due to slow convergence is also rerun with a long
+ * recovery period.
  *
  * With `shouldScreenFirst`, the suspect is first rerun alongside the other runs. They are stopped
  * only if that rerun fails too.
@@ -66,10 +74,9 @@ export async function confirm(
   suspect: Suspect,
   context: RerunContext,
   shouldScreenFirst: boolean,
-): Promise<Finding | undefined> {
-  const { run, trial, failure } = suspect;
-  const isRealTime =
-    context.pool.hasRealTime && (trial.clock === "real" || dependsOnSpeed(failure));
+): Promise<Confirmation> {
+  const { run, failure } = suspect;
+  const isRealTime = needsRealTime(suspect, context.pool);
   // A failure that depends on speed, such as a timeout, gets only one copy. The load of several
   // copies could itself cause such a failure.
   const copies = isRealTime && !dependsOnSpeed(failure) ? copyCount(run, context) : 1;
@@ -81,9 +88,7 @@ export async function confirm(
     );
     return (await Promise.all(results)).filter(Boolean).length;
   };
-  const unconfirmed = isSelfEvident(failure)
-    ? { ...suspect, status: "seen-once" as const }
-    : undefined;
+  const unconfirmed = classifyUnrepeated(suspect);
   const needsLongRun = mayRecover(failure, run) && !suspect.hadLongRecovery;
   const longRun = withLongRecovery(run, !isRealTime);
 
@@ -104,11 +109,28 @@ export async function confirm(
   const long = rerun(longRun, true, AbortSignal.any([context.signal, stopLongRun.signal]));
   const [usualCount, longCount] = await Promise.all([usual, long]);
   if (longCount > 0) return { ...suspect, status: "confirmed", isReliable: usualCount === copies };
+  if (failure.kind !== "missing" || usualCount === 0) return unconfirmed;
   // The long reruns passed, but that may be luck if the failure is a rare race. Report slow
   // convergence only if most of the reruns with the usual recovery period failed.
-  const isSlow = failure.kind === "missing" && usualCount > copies / 2 && !context.signal.aborted;
-  if (!isSlow) return undefined;
+  if (usualCount <= copies / 2 || context.signal.aborted) return "inconclusive";
   return { ...suspect, status: "slow", curedAfterSeconds: longRun.recoverySeconds };
+}
+
+/**
+ * True if reruns of this suspect must use real time. Virtual time would hide a data race that a
+ * real-time run has found, and it cannot show whether a node is fast enough.
+ */
+export function needsRealTime({ trial, failure }: Suspect, pool: Pool): boolean {
+  return pool.hasRealTime && (trial.clock === "real" || dependsOnSpeed(failure));
+}
+
+/** Classifies a failure that the reruns did not show again. */
+function classifyUnrepeated(suspect: Suspect): Confirmation {
+  const { failure } = suspect;
+  if (isSelfEvident(failure)) return { ...suspect, status: "seen-once" };
+  // A protocol violation, such as two interleaved messages, is usually a rare race. It is not proof
+  // of a bug, because a stalled process can also appear to omit a newline or to stop reading.
+  return failure.kind === "crash" && !dependsOnSpeed(failure) ? "inconclusive" : "false-alarm";
 }
 
 function copyCount({ nodes }: FuzzRun, { command }: RerunContext): number {

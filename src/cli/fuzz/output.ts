@@ -32,7 +32,7 @@ export function fuzzExitCode(result: FuzzResult): number {
 
 function verdictCode({ conclusion, search }: FuzzResult): number {
   if (conclusion === undefined) {
-    const isUndecided = search.coverage.runCount === 0 || search.pending.size > 0;
+    const isUndecided = search.coverage.runCount === 0 || findUndecided(search) !== undefined;
     return isUndecided ? ExitCode.unknown : ExitCode.valid;
   }
   const { status, failure } = conclusion.finding;
@@ -73,10 +73,16 @@ function printCoverage(out: Stream, result: FuzzResult): void {
   const text = `${verdict}: no finding after ${effort} (${clocks}).`;
   out.print(out.paint(isValid ? "success" : "warning", wrap(text)));
   out.print(`\n${formatTable(coverage.describe(), 11)}`);
-  for (const { runNumber, failure, trial } of search.pending.values()) {
-    out.print(`\n${wrap(`Run ${runNumber} failed, but was not confirmed: ${failure.text}`)}`);
-    out.print(`Repeat: ${trial.checked.run.repeat}`);
-  }
+  const undecided = findUndecided(search);
+  if (undecided === undefined) return;
+  const { runNumber, failure, trial } = undecided;
+  out.print(`\n${wrap(`Run ${runNumber} failed, but was not confirmed: ${failure.text}`)}`);
+  out.print(`Repeat: ${trial.checked.run.repeat}`);
+}
+
+/** Returns a failure that the search has neither confirmed nor dismissed, if there is one. */
+function findUndecided({ inconclusive, pending }: Search): Suspect | undefined {
+  return inconclusive ?? pending[0];
 }
 
 function headline({ finding, shrunk }: Conclusion): string {
@@ -104,7 +110,7 @@ function explain(conclusion: Conclusion, { test }: FuzzCommand): readonly string
   ];
   if (shrunk === undefined && realTime !== undefined) paragraphs.push(REAL_TIME_TEXTS[realTime]);
   if (shrunk === undefined && status === "seen-once") {
-    paragraphs.push("The failure has not recurred, which suggests a rare race.");
+    paragraphs.push("The failure was seen only once, so it may be a rare race.");
   }
   if (reproducesOriginal(conclusion)) {
     paragraphs.push(`The command below repeats run ${runNumber} instead, which failed every time.`);
@@ -112,7 +118,7 @@ function explain(conclusion: Conclusion, { test }: FuzzCommand): readonly string
   if (status === "slow") {
     paragraphs.push(
       `In run ${runNumber}, the nodes had not converged after a recovery period of ` +
-        `${run.recoverySeconds} s, but had after ${curedAfterSeconds} s. The search found no other failure.`,
+        `${run.recoverySeconds} s, but had after ${curedAfterSeconds} s. The search confirmed no other failure.`,
     );
   }
   if (
@@ -152,11 +158,19 @@ const MAX_REPEATS = 10;
 function reproduceCommand(conclusion: Conclusion): string {
   const shrunk = reproducesOriginal(conclusion) ? undefined : conclusion.shrunk;
   const { trial } = shrunk ?? conclusion.finding;
-  const args = shrunk?.reproduceArgs ?? testArgs(trial.command);
+  const args = shrunk?.reproduceArgs ?? originalArgs(conclusion.finding);
   if (trial.clock === "virtual" || args.includes("--test-count")) return formatCommandLine(args);
   const fittingCount = Math.floor(REPEAT_MS / minDurationMs(trial.command));
   const count = Math.max(MIN_REPEATS, Math.min(MAX_REPEATS, fittingCount));
   return formatCommandLine(args.toSpliced(1, 0, "--test-count", `${count}`));
+}
+
+/** The arguments that repeat the run that the search generated. */
+function originalArgs({ trial, failure }: Suspect): readonly string[] {
+  const { command } = trial;
+  if (failure.kind !== "hang" || trialExitCode(trial) !== ExitCode.valid) return testArgs(command);
+  // A request without a reply fails a test only if every request is required to succeed.
+  return testArgs({ ...command, repeatArgs: [...command.repeatArgs, "--availability", "total"] });
 }
 
 /** A shrunk run that fails less often than this needs minutes of repeats to reproduce the bug. */

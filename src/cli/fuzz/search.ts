@@ -74,12 +74,8 @@ export class Search {
   realTimeRunCount = 0;
   /** The most serious finding so far. */
   finding: Finding | undefined;
-
-  /**
-   * For each kind of failure that is being confirmed, the first suspect of that kind. The entry
-   * remains if the search ends before confirmation is complete.
-   */
-  readonly pending: Map<FailureKind, Suspect> = new Map();
+  /** The first failure that was rerun without being either confirmed or dismissed. */
+  inconclusive: Suspect | undefined;
 
   readonly #command: FuzzCommand;
   readonly #pool: Pool;
@@ -90,6 +86,11 @@ export class Search {
   /** Aborted when the search is over, whatever the reason. It stops confirmation too. */
   readonly #end = new AbortController();
   readonly #idle = Promise.withResolvers<void>();
+  /**
+   * The suspects that are being confirmed, by kind. An entry remains if the search ends before
+   * confirmation is complete.
+   */
+  readonly #batches = new Map<FailureKind, readonly Suspect[]>();
   /** The suspects that are waiting to be confirmed, by kind. Only the cheapest few are kept. */
   readonly #backlog = new Map<FailureKind, readonly Suspect[]>();
   /**
@@ -109,6 +110,11 @@ export class Search {
     this.#pool = pool;
     this.#observer = observer;
     this.#deadlineMs = performance.now() + command.seconds * 1000;
+  }
+
+  /** The suspects that are being confirmed or are waiting to be. */
+  get pending(): readonly Suspect[] {
+    return [...this.#batches.values(), ...this.#backlog.values()].flat();
   }
 
   /** Resolves when the search is over and its runs have stopped. Rejects if the harness fails. */
@@ -236,9 +242,9 @@ export class Search {
       kind,
       waiting.toSorted((a, b) => confirmationCost(a) - confirmationCost(b)).slice(0, BATCH_SIZE),
     );
-    if (this.pending.has(kind)) return;
+    if (this.#batches.has(kind)) return;
 
-    this.pending.set(kind, suspect);
+    this.#batches.set(kind, []);
     if (suspect.trial.clock === "real") {
       const delayMs = Math.min(MAX_GATHER_MS, minDurationMs(suspect.run) / 4);
       await sleep(delayMs, undefined, { signal }).catch(() => {});
@@ -246,16 +252,25 @@ export class Search {
     do {
       const batch = this.#backlog.get(kind) ?? [];
       this.#backlog.delete(kind);
+      this.#batches.set(kind, batch);
       await Promise.all(batch.map((next) => this.#confirm(next)));
-    } while (this.#backlog.has(kind) && !this.#budget.signal.aborted);
-    if (!signal.aborted) this.pending.delete(kind);
+      if (signal.aborted) return;
+    } while (this.#backlog.has(kind) && this.#shouldKeepConfirming());
+    this.#batches.delete(kind);
+  }
+
+  /** False once the budget is spent and there is a finding. The time left is then for shrinking. */
+  #shouldKeepConfirming(): boolean {
+    return !this.#budget.signal.aborted || this.finding === undefined;
   }
 
   async #confirm(suspect: Suspect): Promise<void> {
     const { kind } = suspect.failure;
     const { signal } = this.#end;
     const context = { command: this.#command, pool: this.#pool, signal };
-    const finding = await confirm(suspect, context, this.#falseAlarms.has(kind));
+    const confirmation = await confirm(suspect, context, this.#falseAlarms.has(kind));
+    if (confirmation === "inconclusive") this.inconclusive ??= suspect;
+    const finding = typeof confirmation === "string" ? undefined : confirmation;
     if (finding !== undefined && statusRank(finding) > statusRank(this.finding))
       this.finding = finding;
     if (finding?.status === "confirmed") this.#stop();

@@ -19,3 +19,15 @@ export interface Lane {
   /** Releases the lane's resources. Call it only after every run has ended. */
   close(): Promise<void>;
 }
+
+/** Thrown if a node cannot run in virtual time. It does not indicate a bug in the node. */
+export class VirtualTimeFailure extends Error {
+  override readonly name = "VirtualTimeFailure";
+  /** The cause, as a clause that can be embedded in another message. */
+  readonly reason: string;
+
+  constructor(reason: string, message = `virtual time cannot run this node: ${reason}`) {
+    super(message);
+    this.reason = reason;
+  }
+}

@@ -12,18 +12,18 @@ import { join } from "node:path";
 import { UsageError } from "../option-values.ts";
 import { makeRunner, needsTracing, type Runner } from "../test/runner.ts";
 import { type TestCommand } from "../test/settings.ts";
-import { type Lane } from "./lane.ts";
+import { type Lane, VirtualTimeFailure } from "./lane.ts";
 import { RealTimeLane } from "./real-time-lane.ts";
 import { LagMonitor, SpeedMeter } from "./speed.ts";
 import { toTrial, withClock, type ClockKind, type Trial } from "./trial.ts";
-import { VirtualLane, VirtualTimeFailure } from "./virtual-lane.ts";
+import { VirtualLane } from "./virtual-lane.ts";
 
 export { withClock, type ClockKind, type LogLine, type Trial } from "./trial.ts";
 
 export interface PoolOptions {
   /** Never use virtual time (`--real-time`). */
   readonly isRealTime?: boolean | undefined;
-  /** Never use real time. If virtual time fails, the pool rejects with a UsageError. */
+  /** Never use real time. If virtual time fails, the pool rejects instead of falling back. */
   readonly isVirtualOnly?: boolean | undefined;
   /** The maximum number of concurrent runs. By default, the pool adapts to the machine. */
   readonly jobs?: number | undefined;
@@ -158,7 +158,8 @@ class TrialPool implements Pool {
     try {
       await this.#virtual.prepare();
     } catch (error) {
-      if (!(error instanceof VirtualTimeFailure && this.hasRealTime)) throw error;
+      if (!(error instanceof VirtualTimeFailure)) throw error;
+      if (!this.hasRealTime) throw new UsageError(error.message);
       this.#fallBack(`virtual time is unavailable: ${error.reason}`);
     }
   }

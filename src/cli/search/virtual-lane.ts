@@ -3,23 +3,11 @@
 import { availableParallelism } from "node:os";
 import { decodeOutcome } from "../../tester/tester.ts";
 import { startWatchdog } from "../../tester/system.ts";
-import { UsageError } from "../option-values.ts";
 import { nodeCommand } from "../self.ts";
 import { type TestCommand } from "../test/settings.ts";
-import { type Lane } from "./lane.ts";
+import { type Lane, VirtualTimeFailure } from "./lane.ts";
 import { type LaneOptions, type Recording } from "./trial.ts";
 import { type WorkerProgress, type WorkerReply, type WorkerRequest } from "./worker.ts";
-
-/** Thrown if a node cannot run in virtual time. It does not indicate a bug in the node. */
-export class VirtualTimeFailure extends UsageError {
-  /** The cause, as a clause that can be embedded in another message. */
-  readonly reason: string;
-
-  constructor(reason: string, message = `virtual time cannot run this node: ${reason}`) {
-    super(message);
-    this.reason = reason;
-  }
-}
 
 /**
  * A worker is replaced once it uses this much memory. A node program that runs inside the worker is
@@ -60,9 +48,10 @@ export class VirtualLane implements Lane {
     try {
       const worker = this.#workerOn(core);
       const reply = await worker.run(command, options);
-      if (reply.type !== "recorded" || reply.rssBytes > MAX_WORKER_RSS_BYTES) {
-        await this.#retire(core);
-      }
+      // A worker can be killed for ignoring an abort when its reply is already on the way.
+      const isReusable =
+        reply.type === "recorded" && reply.rssBytes <= MAX_WORKER_RSS_BYTES && !worker.wasKilled;
+      if (!isReusable) await this.#retire(core);
       if (options.signal.aborted) return undefined;
       const recorded = unwrap(reply);
       if (recorded.type !== "recorded") throw new Error("The worker did not run the trial");
@@ -111,6 +100,7 @@ function unwrap(reply: WorkerReply): WorkerReply {
  */
 class WorkerProcess {
   readonly ready: Promise<WorkerReply>;
+  wasKilled = false;
   readonly #child: Bun.Subprocess;
   #onReply: (reply: WorkerReply) => void = () => {};
   #onProgress: LaneOptions["onProgress"];
@@ -159,6 +149,7 @@ class WorkerProcess {
   }
 
   async kill(): Promise<void> {
+    this.wasKilled = true;
     this.#child.kill("SIGKILL");
     await this.#child.exited;
   }

@@ -1,0 +1,119 @@
+/**
+ * Tests how the fuzzer confirms failures. A fake pool runs a correct node in this process, and
+ * makes chosen runs end in a violation, so that a test controls whether a failure recurs.
+ */
+
+import { expect, test } from "bun:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { makeNode, NODE_DEFAULTS } from "../../../src/broadcast/make-node.ts";
+import { parseFuzzArgs } from "../../../src/cli/fuzz/command.ts";
+import { neededConditions } from "../../../src/cli/fuzz/conclude.ts";
+import { fuzzExitCode } from "../../../src/cli/fuzz/output.ts";
+import { Search } from "../../../src/cli/fuzz/search.ts";
+import { type Pool, type TrialOptions } from "../../../src/cli/search/pool.ts";
+import { toTrial, withClock } from "../../../src/cli/search/trial.ts";
+import { type TestCommand } from "../../../src/cli/test/settings.ts";
+import { type ViolationKind } from "../../../src/tester/run/incidents.ts";
+import { runVirtual } from "../../../src/tester/tester.ts";
+
+const NEVER = new AbortController().signal;
+
+/** Decides how a run ends. `callNumber` counts the pool's runs from 1, including reruns. */
+type Script = (
+  callNumber: number,
+  options: TrialOptions,
+) => ViolationKind | undefined | Promise<ViolationKind | undefined>;
+
+function fakePool(script: Script): Pool {
+  let callCount = 0;
+  let previous: Promise<unknown> = Promise.resolve();
+
+  /** Simulations in one process must not overlap. */
+  function simulate(command: TestCommand) {
+    const outcome = previous.then(() =>
+      runVirtual(command, (host) => makeNode(host, NODE_DEFAULTS)),
+    );
+    previous = outcome;
+    return outcome;
+  }
+
+  return {
+    clock: "virtual",
+    concurrency: 1,
+    hasRealTime: true,
+    async run(command, signal, options = {}) {
+      if (options.onStart !== undefined) queueMicrotask(options.onStart);
+      const kind = await script(++callCount, options);
+      const passed = await simulate(command);
+      if (signal.aborted) return undefined;
+      const violations = kind === undefined ? [] : [{ kind, node: "n0", timeMs: 0, message: kind }];
+      const outcome = { ...passed, violations, end: kind === undefined ? passed.end : "violation" };
+      const clock = options.isRealTime ? "real" : "virtual";
+      return toTrial(withClock(command, clock), {
+        outcome,
+        events: [],
+        logs: [],
+        omittedEvents: 0,
+      });
+    },
+    close: () => Promise.resolve(),
+  };
+}
+
+async function fuzz(args: string, script: Script) {
+  const command = parseFuzzArgs(["--challenge", "3b", "--seed", "1", ...args.split(" ")])!;
+  const pool = fakePool(script);
+  const search = new Search(command, pool);
+  await search.run(NEVER);
+  return { command, pool, search };
+}
+
+test.each([
+  ["bad-line", "makes the result unknown", 2],
+  ["no-answer", "is dismissed", 0],
+] as const)("a %s violation that does not recur %s", async (kind, _, exitCode) => {
+  const result = await fuzz("--test-count 2", (callNumber) =>
+    callNumber === 1 ? kind : undefined,
+  );
+  const unused = { searchMs: 0, conclusion: undefined, path: undefined, signalExitCode: undefined };
+  expect(result.search.finding).toBeUndefined();
+  expect(fuzzExitCode({ ...result, ...unused })).toBe(exitCode);
+});
+
+test("a suspect that is still waiting when the budget runs out is confirmed afterwards", async () => {
+  // Runs 1 and 2 both time out. Rerunning run 1 outlasts the budget and passes, while run 2 waits
+  // in the backlog. Rerunning run 2 fails.
+  const budgetSpent = Promise.withResolvers<void>();
+  const command = parseFuzzArgs("--challenge 3b --seed 1 --test-count 2 --time 1".split(" "))!;
+  const pool = fakePool(async (callNumber) => {
+    if (callNumber !== 3) return "no-answer";
+    await budgetSpent.promise;
+    return undefined;
+  });
+  const search = new Search(
+    { ...command, seconds: 0.001 },
+    {
+      ...pool,
+      // Ignoring the signal lets both generated runs finish, however slow this machine is.
+      run: (test, _signal, options) => pool.run(test, NEVER, options),
+    },
+    {
+      onTrial(runNumber) {
+        if (runNumber === 2) void sleep(5).then(budgetSpent.resolve);
+      },
+    },
+  );
+  await search.run(NEVER);
+  expect(search.finding).toMatchObject({ runNumber: 2, status: "confirmed" });
+});
+
+test("latency is not blamed for a crash that occurs only in real time, at any latency", async () => {
+  // The fifth run is the first that uses real time.
+  const { command, pool, search } = await fuzz("--test-count 5", (_, { isRealTime }) =>
+    isRealTime ? "early-exit" : undefined,
+  );
+  const finding = search.finding!;
+  expect(finding).toMatchObject({ runNumber: 5, status: "confirmed" });
+  expect(finding.run.latencyMs).toBeGreaterThan(0);
+  expect(await neededConditions(finding, { command, pool, signal: NEVER })).toEqual([]);
+});
