@@ -16,6 +16,8 @@ import { type TestCommand } from "../../../src/cli/test/settings.ts";
 import { type ViolationKind } from "../../../src/tester/run/incidents.ts";
 import { runVirtual } from "../../../src/tester/tester.ts";
 
+const BASE_ARGS = "-w echo --node-count 3 --time-limit 1 --seed 2";
+
 const NEVER = new AbortController().signal;
 
 /** Decides how a run ends. `callNumber` counts the pool's runs from 1, including reruns. */
@@ -61,7 +63,7 @@ function fakePool(script: Script): Pool {
 }
 
 async function fuzz(args: string, script: Script) {
-  const command = parseFuzzArgs(["--challenge", "3b", "--seed", "1", ...args.split(" ")])!;
+  const command = parseFuzzArgs(`${BASE_ARGS} ${args}`.split(" "))!;
   const pool = fakePool(script);
   const search = new Search(command, pool);
   await search.run(NEVER);
@@ -84,7 +86,7 @@ test("a suspect that is still waiting when the budget runs out is confirmed afte
   // Runs 1 and 2 both time out. Rerunning run 1 outlasts the budget and passes, while run 2 waits
   // in the backlog. Rerunning run 2 fails.
   const budgetSpent = Promise.withResolvers<void>();
-  const command = parseFuzzArgs("--challenge 3b --seed 1 --test-count 2 --time 1".split(" "))!;
+  const command = parseFuzzArgs(`${BASE_ARGS} --test-count 2`.split(" "))!;
   const pool = fakePool(async (callNumber) => {
     if (callNumber !== 3) return "no-answer";
     await budgetSpent.promise;
