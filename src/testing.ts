@@ -24,11 +24,17 @@ export {
   DEFAULT_OPTIONS,
   nodeNames,
   simulate,
-  type Figures,
-  type MakeGuest,
+  type NodeFactory,
+  type SimulationResult,
   type TestOptions,
 } from "./tester/tester.ts";
 export { MemoryHost } from "./testing/memory-host.ts";
+
+// Aliases, kept for compatibility with earlier releases.
+export {
+  type NodeFactory as MakeGuest,
+  type SimulationResult as Figures,
+} from "./tester/tester.ts";
 
 // TypeScript 5.9 has no types for these methods. They are declared here because a project that
 // imports this module type-checks eddy's sources along with its own.

@@ -6,7 +6,7 @@ import {
   completeOptions,
   nodeNames,
   simulate,
-  type Figures,
+  type SimulationResult,
   type TestOptions,
 } from "../tester/tester.ts";
 import { makeNode } from "../broadcast/make-node.ts";
@@ -102,7 +102,7 @@ const STORM_FOOTNOTE =
 const COLUMNS: readonly (readonly [
   name: string,
   title: string,
-  select: (metrics: Figures) => number | null,
+  select: (metrics: SimulationResult) => number | null,
 ])[] = [
   ["msgs-per-op", "msgs/op", ({ perOperation }) => perOperation],
   ["msgs-per-broadcast", "msgs/bcast", ({ perBroadcast }) => perBroadcast],
@@ -114,7 +114,9 @@ const COLUMNS: readonly (readonly [
   ["timeout-count", "timed out", ({ timedOut }) => timedOut],
 ];
 
-function latency(name: "p50" | "p95" | "p99" | "max"): (metrics: Figures) => number | null {
+function latency(
+  name: "p50" | "p95" | "p99" | "max",
+): (metrics: SimulationResult) => number | null {
   return (metrics) => (metrics.stableLatenciesMs.length > 0 ? metrics[name] : null);
 }
 
@@ -147,7 +149,7 @@ async function compare(
 interface Measurement {
   /** The settings of the run, keyed by the names of the corresponding `eddy test` options. */
   readonly settings: Readonly<Record<string, unknown>>;
-  readonly metrics: Figures;
+  readonly metrics: SimulationResult;
 }
 
 async function measure(
@@ -177,7 +179,7 @@ async function measure(
 }
 
 /** Formats a table row, or the header if there are no metrics. Only the averages have decimals. */
-function formatRow(name: string, metrics?: Figures): string {
+function formatRow(name: string, metrics?: SimulationResult): string {
   const cells = COLUMNS.map(([key, title, select]) => {
     const digits = key.startsWith("msgs") ? 2 : 0;
     const cell = metrics === undefined ? title : (select(metrics)?.toFixed(digits) ?? "–");

@@ -215,7 +215,7 @@ export function writeReportAndPlots(directory: string, run: CheckedRun): string 
   freeMemory();
   const prefix = data.journal && truncateJournal(data.journal, JOURNAL_PREFIX_BYTES);
   // Leave out the data on what each read returned. It is large, and the plots do not use it.
-  const record = { ...data.record, shown: NO_OBSERVATIONS };
+  const record = { ...data.record, observations: NO_OBSERVATIONS };
   writePlots(toRun({ record, journal: prefix }), directory);
   return reportPath;
 }

@@ -11,7 +11,7 @@ import {
   toRunRecord,
   describeIncidents,
   runVirtual,
-  type MakeGuest,
+  type NodeFactory,
   type NetworkObserver,
   type TestOptions,
 } from "../tester/tester.ts";
@@ -68,7 +68,7 @@ export async function play(experiment: Experiment, options: PlayOptions = {}): P
     if (++eventCount % EVENTS_PER_PROGRESS_REPORT === 0) onProgress?.(timeMs);
     if (eventCount >= maxEvents) stop.abort();
   };
-  const makeProgram: MakeGuest = (host) => makeNode(host, { strategy, flushMs, fanout });
+  const makeProgram: NodeFactory = (host) => makeNode(host, { strategy, flushMs, fanout });
   const outcome = await runVirtual(test, makeProgram, {
     observer: { network },
     signal: stop.signal,

@@ -52,11 +52,11 @@ export {
   type LatencyDistribution,
   type NetworkObserver,
 } from "./run/network.ts";
-export { type MakeGuest, type NodeFactory, type ProcessControl } from "./run/nodes/in-process.ts";
+export { type NodeFactory, type ProcessControl } from "./run/nodes/in-process.ts";
 export { findStackTraces } from "./run/nodes/stack-traces.ts";
 export { type Outcome, type RunObserver } from "./run/run-test.ts";
 export { makeBodyFilter, toJournalTime } from "./store/journal.ts";
-export { runVirtual, simulate, type Figures } from "./virtual.ts";
+export { runVirtual, simulate, type SimulationResult } from "./virtual.ts";
 
 // Checkers and verdicts.
 export { type Cycle } from "./checkers/checker.ts";

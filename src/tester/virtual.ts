@@ -58,7 +58,7 @@ export async function runVirtual(
  * the time until a value appears in every later read (see Jepsen's set-full checker). They are in
  * whole milliseconds.
  */
-export interface Figures {
+export interface SimulationResult {
   readonly p50: number;
   readonly p95: number;
   readonly p99: number;
@@ -98,7 +98,7 @@ export async function simulate(
   options: Partial<TestOptions>,
   makeProgram: NodeFactory,
   environment: VirtualEnvironment = {},
-): Promise<Figures> {
+): Promise<SimulationResult> {
   const test = completeOptions(options);
   const outcome = await runVirtual(test, makeProgram, environment);
   const [violation] = outcome.violations;

@@ -1,7 +1,7 @@
 /** The TypeScript examples pass their workloads' checkers under faults. */
 
 import { expect, test } from "bun:test";
-import { ErrorCode, type Guest, type Host, KV, Node, RpcError } from "eddy";
+import { ErrorCode, type NodeProgram, type Host, KV, Node, RpcError } from "eddy";
 import {
   completeOptions,
   nodeNames,
@@ -21,7 +21,7 @@ import { makeNode as makeIds } from "../../src/examples/unique-ids.ts";
 import { reasonTexts } from "../tester/verdict/histories.ts";
 
 async function runAndCheck(
-  makeNode: (host: Host) => Guest,
+  makeNode: (host: Host) => NodeProgram,
   options: Partial<TestOptions>,
 ): Promise<Verdict> {
   const load = { nodes: nodeNames(3), latencyMs: 20, rate: 50, timeLimitSeconds: 15, seed: 1 };
@@ -51,8 +51,11 @@ test.each([
     { ...REGISTERS, consistencyModels: parseModels("read-committed") },
   ],
 ] as const)("%s is valid under faults", async (_, makeNode, options) => {
-  const { validity, work, operationCount, availability } = await runAndCheck(makeNode, options);
-  expect([validity, work.reasons]).toEqual([true, []]);
+  const { validity, workloadVerdict, operationCount, availability } = await runAndCheck(
+    makeNode,
+    options,
+  );
+  expect([validity, workloadVerdict.reasons]).toEqual([true, []]);
   expect(operationCount).toBeGreaterThan(200);
   if (options.workload.endsWith("counter")) expect(availability.okFraction).toBe(1);
 });
@@ -64,7 +67,7 @@ test("registers.ts fails a check stronger than read committed", async () => {
 
 test("explains the failure of a counter that returns stale seq-kv reads", async () => {
   const verdict = await runAndCheck(makeStaleCounter, { workload: "g-counter", seed: 1 });
-  expect(reasonTexts(verdict.work)).toEqual([
+  expect(reasonTexts(verdict.workloadVerdict)).toEqual([
     "expected a final value of 361",
     "n2 read 356 (5 too low)",
     `n2's last read of key "value" was stale by 2 writes, which seq-kv allows`,

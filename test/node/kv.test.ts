@@ -79,10 +79,10 @@ test("KV ignores replies from other senders and honours its timeout", async () =
   expect((await result)[1]).toEqual(timeout);
 });
 
-test("KV rejects requests until all nodes are known to have joined the network", () => {
+test("KV rejects requests until all nodes are known to have joined the network", async () => {
   const node = new Node(new MemoryHost());
   node.receive(init());
-  expect(new KV(node, "lin-kv").read("a")).rejects.toThrow(
+  await expect(new KV(node, "lin-kv").read("a")).rejects.toThrow(
     "Cannot send to lin-kv before the cluster is up",
   );
 });

@@ -83,7 +83,7 @@ describe("lessons", () => {
     });
     const [run] = await playContenders(lesson("partition").experiment);
     const traced = run.record.values.texts.indexOf(lesson("partition").tracedValue ?? "");
-    expect(run.record.values.fates[traced]).toBe("lost");
+    expect(run.record.values.outcomes[traced]).toBe("lost");
     expect(await measured("partition", { steps: [] })).toEqual({
       value: "They arrive on time",
       text: "All 16 values reached every node.",
@@ -93,9 +93,9 @@ describe("lessons", () => {
     expect(ratio).toBeWithin(2, 4);
     expect([computeMetrics(retry).lost, computeMetrics(relay).lost]).toEqual([0, 2]);
     // The lost values are exactly those missing from the last read.
-    const { texts, fates } = relay.record.values;
+    const { texts, outcomes } = relay.record.values;
     const lastRead = valuesHeldBy(relay, "n8", Infinity);
-    expect(texts.filter((_, index) => fates[index] === "lost")).toEqual(
+    expect(texts.filter((_, index) => outcomes[index] === "lost")).toEqual(
       texts.filter((text) => !lastRead.includes(text)),
     );
     const [cut] = lesson("retry").experiment.steps;

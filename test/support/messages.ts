@@ -3,7 +3,7 @@
 import { PROTOCOL_VERSION } from "../../src/broadcast/gossip/wire.ts";
 
 /** The node IDs of the default five-node cluster. */
-export const FIVE: readonly string[] = ["n1", "n2", "n3", "n4", "n5"];
+export const FIVE_NODES: readonly string[] = ["n1", "n2", "n3", "n4", "n5"];
 
 /** An input line addressed to n1. */
 export function line(src: string, body: object, dest = "n1"): string {
@@ -15,7 +15,7 @@ export function message(dest: string, body: object, src = "n1"): unknown {
   return { src, dest, body };
 }
 
-export function init(ids: readonly string[] = FIVE, id = "n1"): string {
+export function init(ids: readonly string[] = FIVE_NODES, id = "n1"): string {
   return line("c0", { type: "init", node_id: id, node_ids: ids, msg_id: 1 }, id);
 }
 

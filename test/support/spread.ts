@@ -5,7 +5,7 @@ import { type Host } from "../../src/node/host.ts";
 import { FAULT_KINDS } from "../../src/tester/run/faults/kinds.ts";
 import { type Scenario } from "../../src/tester/run/faults/scenario.ts";
 import { type RunObserver } from "../../src/tester/run/run-test.ts";
-import { type MakeGuest } from "../../src/tester/run/nodes/in-process.ts";
+import { type NodeFactory } from "../../src/tester/run/nodes/in-process.ts";
 import { type InspectableNodes } from "./nodes.ts";
 
 interface SpreadOptions {
@@ -19,7 +19,7 @@ interface SpreadOptions {
 }
 
 interface SpreadWatch {
-  readonly makeProgram: MakeGuest;
+  readonly makeProgram: NodeFactory;
   readonly observer: RunObserver;
   /** Sorted propagation times of the values that reached every node. */
   readonly spreadsMs: () => readonly number[];

@@ -10,13 +10,13 @@ import { Node } from "../../src/node/node.ts";
 import { type Operation } from "../../src/tester/history/history.ts";
 import { type NetworkObserver } from "../../src/tester/run/network.ts";
 import { type TestOptions } from "../../src/tester/workloads/test-options.ts";
-import { simulate, type Figures } from "../../src/tester/virtual.ts";
+import { simulate, type SimulationResult } from "../../src/tester/virtual.ts";
 
 /** Runs a virtual test in which every node is an oracle. */
 export function simulateOracle(
   options: Partial<TestOptions>,
   network?: NetworkObserver,
-): Promise<Figures> {
+): Promise<SimulationResult> {
   const nodes: OracleNode[] = [];
   const pending = new Set<string>();
   const makeNode = (host: Host): Node => {

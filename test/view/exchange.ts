@@ -1,4 +1,4 @@
-/** Builds network events from a handwritten list of messages. */
+/** Builds network events from a list of messages. */
 
 import { type Body } from "../../src/view/run/carried-values.ts";
 import { type NetworkEvent } from "../../src/view/run/messages.ts";

@@ -26,7 +26,7 @@ export const STRATEGIES: Readonly<Record<StrategyName, StrategyEntry>> = {
   flood: { make: flood, summary: "forward new values to all neighbours" },
   relay: { make: relay, summary: "like flood, but skip the sender" },
   retry: { make: retry, summary: "like relay, but retry until acknowledged" },
-  resend: { make: resend, summary: "like retry, using g_id and gossip_ok messages" },
+  resend: { make: resend, summary: "like retry, in the Clojure tutorial's wire format" },
   direct: { make: direct, summary: "send straight to every node, with anti-entropy" },
   tree: { make: tree, summary: "send batches down a self-healing tree" },
 };

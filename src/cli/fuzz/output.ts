@@ -182,7 +182,7 @@ const MIN_FAILURE_RATE = 0.4;
  */
 function reproducesOriginal({ finding, shrunk }: Conclusion): boolean {
   if (shrunk?.trial.clock !== "real" || finding.isReliable !== true) return false;
-  const isRare = shrunk.failedCount < MIN_FAILURE_RATE * shrunk.tryCount;
+  const isRare = shrunk.failedCount < MIN_FAILURE_RATE * shrunk.rerunCount;
   return isRare && trialExitCode(finding.trial) !== ExitCode.valid;
 }
 

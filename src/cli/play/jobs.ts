@@ -131,11 +131,11 @@ export class Jobs {
   }
 }
 
-function describeCause({ plan, cause, failure, failedCount, tryCount }: Shrunk): string {
+function describeCause({ plan, cause, failure, failedCount, rerunCount }: Shrunk): string {
   const [symptom = ""] = failure.text.split("\n");
   const sentence = cause || toSentence(symptom.replace(/:$/u, ""), plan.options.nodes);
-  if (failedCount >= tryCount) return sentence;
-  return `${sentence} The failure is flaky (${failedCount} of ${tryCount} runs), so another seed may be needed.`;
+  if (failedCount >= rerunCount) return sentence;
+  return `${sentence} The failure is flaky (${failedCount} of ${rerunCount} runs), so another seed may be needed.`;
 }
 
 /**

@@ -46,7 +46,7 @@ export function makeReproduction(
 }
 
 /**
- * Returns how many tests the command must run to be likely to fail. The plan was run `tryCount`
+ * Returns how many tests the command must run to be likely to fail. The plan was run `rerunCount`
  * times, the failure occurred in `failedCount` of those runs, and `eddy test` would have exited
  * with a non-zero code for `rejectedCount` of them.
  *
@@ -54,12 +54,12 @@ export function makeReproduction(
  * change to the node can alter the schedule that a seed produces, so one seed could pass by luck.
  */
 export function testCountFor({
-  tryCount,
+  rerunCount,
   failedCount,
   rejectedCount,
-}: Pick<Minimal<unknown>, "tryCount" | "failedCount" | "rejectedCount">): number {
-  if (failedCount === tryCount) return 1;
+}: Pick<Minimal<unknown>, "rerunCount" | "failedCount" | "rejectedCount">): number {
+  if (failedCount === rerunCount) return 1;
   // The sample is small, so add 2 to the denominator to underestimate the failure rate.
-  const rate = Math.max(rejectedCount, 1) / (tryCount + 2);
+  const rate = Math.max(rejectedCount, 1) / (rerunCount + 2);
   return Math.min(MAX_TEST_COUNT, Math.ceil(Math.log(MAX_MISS_PROBABILITY) / Math.log(1 - rate)));
 }

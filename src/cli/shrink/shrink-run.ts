@@ -59,9 +59,9 @@ export interface Shrunk {
   readonly command: TestCommand;
   /** The arguments of `command`, starting with "test". A flaky failure adds `--test-count`. */
   readonly reproduceArgs: readonly string[];
-  /** The plan was rerun with `tryCount` different seeds, and failed with `failedCount` of them. */
+  /** The plan was rerun with `rerunCount` different seeds, and failed with `failedCount` of them. */
   readonly failedCount: number;
-  readonly tryCount: number;
+  readonly rerunCount: number;
   readonly originalOperationCount: number;
   /**
    * Whether a failure that was found in virtual time also occurred in real time. Undefined if no
@@ -194,7 +194,7 @@ class Shrinker {
    * Returns undefined if the failure was found in real time, if real time is unavailable, or if the
    * time budget runs out.
    */
-  async #replay({ shown, failedCount, tryCount }: Minimal<Trial>): Promise<Shrunk["realTime"]> {
+  async #replay({ shown, failedCount, rerunCount }: Minimal<Trial>): Promise<Shrunk["realTime"]> {
     if (shown.run.clock === "real" || !this.#options.pool.hasRealTime) return undefined;
     const { seed } = shown.plan.options;
     // For a missing value, shorten the recovery period to save time. The runs in virtual time have
@@ -205,7 +205,7 @@ class Shrinker {
         : shown.plan;
     const reproduced = new AbortController();
     const signal = AbortSignal.any([this.#finalDeadline, reproduced.signal]);
-    const count = failedCount < tryCount ? 2 * REPLAY_COUNT : REPLAY_COUNT;
+    const count = failedCount < rerunCount ? 2 * REPLAY_COUNT : REPLAY_COUNT;
     const attempts = await Promise.all(
       Array.from({ length: count }, async (_, index) => {
         // Half of the replays use the seed that is known to fail.
@@ -220,7 +220,7 @@ class Shrinker {
   }
 
   #toShrunk(minimal: Minimal<Trial>, realTime: Shrunk["realTime"], needsRealTime: boolean): Shrunk {
-    const { failedCount, tryCount } = minimal;
+    const { failedCount, rerunCount } = minimal;
     const { shown, title, cause, paragraphs } = explain(minimal);
     const { plan, run: trial, failure } = shown;
     const { command, args } = makeReproduction(minimal, shown);
@@ -237,7 +237,7 @@ class Shrinker {
       command,
       reproduceArgs: args,
       failedCount,
-      tryCount,
+      rerunCount,
       originalOperationCount,
       realTime,
       needsRealTime,
@@ -303,11 +303,11 @@ const REPLAY_TEXTS = {
     "Found in virtual time. It did not reproduce in real time, where this schedule is rare but possible.",
 } as const;
 
-function describeFailureRate({ failedCount, tryCount }: Minimal<Trial>): string {
-  if (tryCount < 2) return "The search ended before the failure could be confirmed.";
+function describeFailureRate({ failedCount, rerunCount }: Minimal<Trial>): string {
+  if (rerunCount < 2) return "The search ended before the failure could be confirmed.";
   if (failedCount === 0)
-    return `The failure is rare: it did not recur in ${tryCount} further runs.`;
-  return failedCount < tryCount
-    ? `The failure is flaky: it occurred in ${failedCount} of ${tryCount} runs.`
+    return `The failure is rare: it did not recur in ${rerunCount} further runs.`;
+  return failedCount < rerunCount
+    ? `The failure is flaky: it occurred in ${failedCount} of ${rerunCount} runs.`
     : "";
 }

@@ -17,7 +17,7 @@ import { sleepUntil, type Clock } from "./time.ts";
 import { scenarioProcess } from "../history/calls.ts";
 import {
   type Caller,
-  type ScenarioGenerator,
+  type ScriptableGenerator,
   type Invocation,
   type RunnableWorkload,
 } from "./runnable-workload.ts";
@@ -68,7 +68,7 @@ interface Session {
 
 export class Load {
   readonly #context: LoadContext;
-  readonly #generator: ScenarioGenerator;
+  readonly #generator: ScriptableGenerator;
   readonly #workers: Workers;
   readonly #workerRandom: Random;
   readonly #timeoutMs: number;

@@ -69,7 +69,7 @@ export interface Generator {
 }
 
 /** A generator that can also turn a scenario's scripted requests into operations. */
-export interface ScenarioGenerator extends Generator {
+export interface ScriptableGenerator extends Generator {
   /**
    * Returns the operation that sends this request, like `RunnableWorkload.invocationFor`. Implement
    * it here for operations that depend on the caller's earlier operations, or that the final phase
@@ -95,5 +95,5 @@ export interface RunnableWorkload {
   readonly reusesClients?: boolean;
   /** Overrides the default request timeout of 5 s. */
   timeoutMs?(latencyMs: number): number;
-  makeGenerator(random: Random, options: OperationOptions): ScenarioGenerator;
+  makeGenerator(random: Random, options: OperationOptions): ScriptableGenerator;
 }

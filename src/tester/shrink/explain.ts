@@ -76,7 +76,7 @@ function pickShown<Run>({ shown, probes }: Minimal<Run>): FailedAttempt<Run> {
  * is traced in a probe (a rerun with large values) that failed in the same way.
  */
 function explainSet<Run extends RecordedRun>(
-  { probes, failedCount, tryCount, isDeterministic }: Minimal<Run>,
+  { probes, failedCount, rerunCount, isDeterministic }: Minimal<Run>,
   { plan, failure, run }: FailedAttempt<Run>,
 ): string {
   const isTraceable =
@@ -87,7 +87,8 @@ function explainSet<Run extends RecordedRun>(
     if (twin !== undefined) return setCause(probe.run.events, twin, withoutProbeOffset);
   }
   const mayBeRace = !isDeterministic && plan.operations.length > 1;
-  const isCertain = !mayBeRace && failedCount > 1 && failedCount === tryCount && probes.length > 1;
+  const isCertain =
+    !mayBeRace && failedCount > 1 && failedCount === rerunCount && probes.length > 1;
   return isCertain && probes.every(({ failures }) => failures.length === 0)
     ? "The failure depends on the values: it does not occur with values around 7 million."
     : "";

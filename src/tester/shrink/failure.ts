@@ -198,11 +198,13 @@ function availabilityFailures({ availability }: Verdict, calls: readonly Call[])
 }
 
 function workloadFailures(verdict: Verdict, calls: readonly Call[]): Failure[] {
-  const { workload, work } = verdict;
+  const { workload, workloadVerdict } = verdict;
   if (verdict.values !== undefined) return setFailures(verdict, calls);
-  if (work.validity !== false) return [];
+  if (workloadVerdict.validity !== false) return [];
   const safety = (type: string, title: string): Failure => {
-    const reason = work.reasons.find(({ anomalyType }) => anomalyType === type) ?? work.reasons[0];
+    const reason =
+      workloadVerdict.reasons.find(({ anomalyType }) => anomalyType === type) ??
+      workloadVerdict.reasons[0];
     const invokedMs = invocationTimes(reason?.calls ?? []);
     return { kind: "safety", type, title, text: reason?.text ?? title, invokedMs };
   };
@@ -241,8 +243,10 @@ const KAFKA_TITLES: Readonly<Record<string, string>> = {
   phantom: "phantom message",
 };
 
-function keywordsAt({ work }: Verdict, key: string): string[] {
-  return (getItems(work.toEdn().get(key) ?? null) ?? []).map((keyword) => `${toJson(keyword)}`);
+function keywordsAt({ workloadVerdict }: Verdict, key: string): string[] {
+  return (getItems(workloadVerdict.toEdn().get(key) ?? null) ?? []).map(
+    (keyword) => `${toJson(keyword)}`,
+  );
 }
 
 /**
@@ -250,8 +254,8 @@ function keywordsAt({ work }: Verdict, key: string): string[] {
  * needs checking because Jepsen can report a message as unseen even though its send was never
  * acknowledged.
  */
-function hasUnseenSend({ work }: Verdict, calls: readonly Call[]): boolean {
-  const unseenKeys = work.toEdn().mapAt("unseen")?.mapAt("unseen")?.entries ?? [];
+function hasUnseenSend({ workloadVerdict }: Verdict, calls: readonly Call[]): boolean {
+  const unseenKeys = workloadVerdict.toEdn().mapAt("unseen")?.mapAt("unseen")?.entries ?? [];
   return calls.some(({ type, invocation: { f, value } }) => {
     const [send = null] = getItems(value) ?? [];
     return (
@@ -265,14 +269,14 @@ function hasUnseenSend({ work }: Verdict, calls: readonly Call[]): boolean {
  * deltas is a safety violation. Any other wrong total counts as "missing", because the counter
  * might still converge.
  */
-function counterFailures({ work }: Verdict, calls: readonly Call[]): Failure[] {
+function counterFailures({ workloadVerdict }: Verdict, calls: readonly Call[]): Failure[] {
   const adds = calls.filter(({ type, invocation }) => invocation.f === "add" && type !== "fail");
   const expected = sumDeltas(adds.filter(({ type }) => type === "ok"));
   const highest = sumDeltas(adds.filter((add) => Number(add.invocation.value) > 0));
   const indeterminate = adds.filter(({ type }) => type === "info").length;
   const margin =
     indeterminate > 0 ? ` plus any of ${pluralize(indeterminate, "indeterminate add")}` : "";
-  const wrongReads = new Set(work.reasons.flatMap((reason) => reason.calls ?? []));
+  const wrongReads = new Set(workloadVerdict.reasons.flatMap((reason) => reason.calls ?? []));
   return [...wrongReads]
     .filter(({ completion }) => completion.isFinal)
     .map(({ node, completion }): Failure => {

@@ -81,7 +81,7 @@ function generatedOperations(history: readonly Operation[], test: TestOptions): 
  * is therefore started again right after the `heal`.
  */
 function faultSteps(faults: readonly FaultRecord[]): PlannedFault[] {
-  const lasting = faults.filter(({ hits, drop }) => hits !== "nodes" && drop === undefined);
+  const lasting = faults.filter(({ affects, drop }) => affects !== "nodes" && drop === undefined);
   const healTimes = new Set(lasting.flatMap(({ endMs }) => endMs ?? []));
   const heals = [...healTimes].flatMap((atMs): PlannedFault[] => {
     const active = lasting.filter(
@@ -91,9 +91,9 @@ function faultSteps(faults: readonly FaultRecord[]): PlannedFault[] {
     return actions.map((action) => ({ atMs, ...action }));
   });
   const steps = faults.flatMap((fault): PlannedFault[] => {
-    const { kind, hits, nodes, startMs, endMs } = fault;
+    const { kind, affects, nodes, startMs, endMs } = fault;
     const starts = startActions(fault).map((action) => ({ atMs: startMs, ...action }));
-    if (hits !== "nodes" || endMs === null) return starts;
+    if (affects !== "nodes" || endMs === null) return starts;
     return [...starts, { atMs: endMs, action: kind === "kill" ? "restart" : "resume", nodes }];
   });
   // Round the times down, so that a `drop` step comes before the message that it should drop.

@@ -52,7 +52,7 @@ export interface Minimal<Run> {
   /** The failing run to show to the user. Where possible, it is a run that `eddy test` rejects. */
   readonly shown: FailedAttempt<Run>;
   /** The number of times the plan was rerun, with different seeds, to confirm the failure. */
-  readonly tryCount: number;
+  readonly rerunCount: number;
   /** The number of those reruns that failed. */
   readonly failedCount: number;
   /** The number of failed reruns that `eddy test` would also reject. */
@@ -178,7 +178,7 @@ class Search<Run> {
     const chain = [start];
     let minimal = await this.#reduce(chain, 1);
     // If the plan is flaky, a simpler candidate may have passed by chance. Retry with more seeds.
-    const isFlaky = minimal.failedCount < minimal.tryCount && minimal.failedCount > 0;
+    const isFlaky = minimal.failedCount < minimal.rerunCount && minimal.failedCount > 0;
     if (isFlaky && minimal.shown.plan.operations.length > 2) {
       minimal = await this.#reduce(chain, RETRY_COUNT, minimal);
     }
@@ -196,7 +196,7 @@ class Search<Run> {
         const { kind } = smallest.shown.failure;
         const isConclusive =
           kind === "safety" || kind === "crash" || (kind === "missing" && smallest.failedCount > 0);
-        return isConclusive || smallest.tryCount < 2 ? smallest : undefined;
+        return isConclusive || smallest.rerunCount < 2 ? smallest : undefined;
       }
       minimal = await this.#confirm(previous, signal);
     }
@@ -328,7 +328,7 @@ class Search<Run> {
     const rejected = failed.filter(({ isRejected }) => isRejected);
     return {
       shown: rejected[0] ?? failed[0] ?? { ...found, plan: normalizeClients(found.plan) },
-      tryCount: attempts.length,
+      rerunCount: attempts.length,
       failedCount: failed.length,
       rejectedCount: rejected.length,
       probes,

@@ -58,7 +58,7 @@ export function verdictToEdn(verdict: Verdict): EdnMap {
     stats: statsToEdn(stats),
     availability: availabilityToEdn(availability),
     net: net && netToEdn(net, operationCount),
-    workload: verdict.work.toEdn(),
+    workload: verdict.workloadVerdict.toEdn(),
     eddy: extensionsToEdn(verdict),
     challenge: challenge && challengeToEdn(challenge),
     "valid?": validityToEdn(verdict.validity),

@@ -57,11 +57,11 @@ function hasReply(call: Call): boolean {
 }
 
 /** True if the fault kept the call's node killed or paused at some point during the call. */
-function isDownDuring({ hits, nodes, startMs, endMs }: FaultRecord, call: Call): boolean {
+function isDownDuring({ affects, nodes, startMs, endMs }: FaultRecord, call: Call): boolean {
   const { node, invocation, completion } = call;
   // A node whose name is unknown is identified by a worker number. Any kill or pause may have
   // affected such a node.
-  const isTarget = hits === "nodes" && (typeof node === "number" || nodes.includes(node));
+  const isTarget = affects === "nodes" && (typeof node === "number" || nodes.includes(node));
   const overlaps =
     startMs <= completion.timeNs / 1e6 && (endMs ?? Infinity) > invocation.timeNs / 1e6;
   return isTarget && overlaps;

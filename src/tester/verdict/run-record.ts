@@ -29,7 +29,7 @@ export interface RunRecord
   readonly stopped?: string | undefined;
   readonly values: ValuesRecord;
   readonly faults: readonly FaultRecord[];
-  readonly shown: ObservationsRecord;
+  readonly observations: ObservationsRecord;
   /** Start of the first client operation, if there was one. */
   readonly firstOperationMs?: number | undefined;
   /** Time of the last entry in the history. */
@@ -122,7 +122,7 @@ interface ValuesRecord {
   /** Stable latency, measured from `knownMs`; null if the value never became stable. */
   readonly latencyMs: readonly (number | null)[];
   /** The outcome for each value. "gone" means that it was held only by nodes that were killed. */
-  readonly fates: readonly ("stable" | "lost" | "gone" | "unread")[];
+  readonly outcomes: readonly ("stable" | "lost" | "gone" | "unread")[];
 }
 
 /**
@@ -175,14 +175,14 @@ export function toRunRecord(name: string, checked: CheckedRun): RunRecord {
     },
     values: toValuesRecord(isSet ? history : [], verdict?.values),
     faults: verdict?.faults ?? extractFaults(history),
-    shown: isSet ? findObservations(history, nodes, concurrency) : NO_OBSERVATIONS,
+    observations: isSet ? findObservations(history, nodes, concurrency) : NO_OBSERVATIONS,
     firstOperationMs: first && first.timeNs / 1e6,
     lastOperationMs: (history.at(-1)?.timeNs ?? 0) / 1e6,
     challenge: limits && { name: challenge ?? "", ...limits },
   };
 }
 
-export const NO_OBSERVATIONS: RunRecord["shown"] = {
+export const NO_OBSERVATIONS: RunRecord["observations"] = {
   timeMs: [],
   node: [],
   value: [],
@@ -219,7 +219,7 @@ function toValuesRecord(
     broadcastMs: values.map(({ first }) => first.timeNs / 1e6),
     knownMs: values.map(({ outcome }) => (outcome?.known ? outcome.known.timeNs / 1e6 : null)),
     latencyMs: values.map(({ outcome }) => (outcome?.kind === "stable" ? outcome.latencyMs : null)),
-    fates: values.map(({ key, outcome }) =>
+    outcomes: values.map(({ key, outcome }) =>
       lostWithNode.has(key) ? "gone" : FATES[outcome?.kind ?? "never-read"],
     ),
   };

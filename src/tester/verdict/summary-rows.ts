@@ -30,7 +30,7 @@ const LIMIT_FORMATS: Readonly<Record<LimitVerdict["name"], { label: string; unit
 
 /** Returns the rows of the table. Metrics that do not apply to the run are omitted. */
 export function listMetrics(verdict: Verdict): Metric[] {
-  const { work, values, casCounts = [], challenge } = verdict;
+  const { workloadVerdict, values, casCounts = [], challenge } = verdict;
   const latency: Omit<Metric, "text"> = values
     ? { id: "stableLatency", label: "stable latency" }
     : { id: "requestLatency", label: "request latency" };
@@ -39,7 +39,7 @@ export function listMetrics(verdict: Verdict): Metric[] {
     { id: "errors", label: "errors", text: describeErrors(verdict) },
     { id: "serverMessages", label: "server messages", text: describeServerMessages(verdict) },
     { ...latency, text: describeLatency(verdict) },
-    ...(work.metrics ?? []),
+    ...(workloadVerdict.metrics ?? []),
     { id: "cas", label: "cas", text: casCounts.map(describeCas).join("; ") },
     { id: "faults", label: "faults", text: describeFaults(verdict) },
     { id: "convergence", label: "convergence", text: describeConvergence(verdict) },
@@ -153,11 +153,11 @@ function describeFault(total: FaultTotal, clusterSize: number | undefined): stri
 function describeConvergence({ values }: Verdict): string {
   const heals = values?.heals ?? [];
   if (heals.length === 0) return "";
-  const unconverged = heals.filter((heal) => heal.atMostMs === undefined).length;
+  const unconverged = heals.filter((heal) => heal.upperBoundMs === undefined).length;
   if (unconverged > 0 && heals.length === 1) return "not observed after the heal";
   if (unconverged > 0) return `not observed after ${unconverged} of ${heals.length} heals`;
-  const lastStaleMs = Math.max(...heals.map((heal) => heal.atLeastMs));
-  const convergedMs = Math.max(...heals.map((heal) => heal.atMostMs ?? 0));
+  const lastStaleMs = Math.max(...heals.map((heal) => heal.lowerBoundMs));
+  const convergedMs = Math.max(...heals.map((heal) => heal.upperBoundMs ?? 0));
   if (lastStaleMs === 0) return `no stale reads after a heal, converged by ${convergedMs} ms`;
   return `last stale read ${lastStaleMs} ms after a heal, converged by ${convergedMs} ms`;
 }

@@ -156,13 +156,14 @@ function chooseHeadline(verdict: Verdict): Headline {
 }
 
 function validHeadline(verdict: Verdict): Headline {
-  const { work, values } = verdict;
+  const { workloadVerdict, values } = verdict;
   if (values !== undefined && values.missing.length > 0) return missingHeadline(verdict, values);
   const title = "Valid";
-  if (work.maelstromCrash === undefined) return { title, text: `${work.validText}.` };
+  if (workloadVerdict.maelstromCrash === undefined)
+    return { title, text: `${workloadVerdict.validText}.` };
   return {
     title,
-    text: `${work.validText}. Maelstrom would report unknown: ${work.maelstromCrash}.`,
+    text: `${workloadVerdict.validText}. Maelstrom would report unknown: ${workloadVerdict.maelstromCrash}.`,
   };
 }
 
@@ -192,7 +193,7 @@ function missingHeadline({ maelstromValidity, faults }: Verdict, values: ValuesV
 }
 
 function invalidHeadline(verdict: Verdict): Headline {
-  const { assumedModels: assumed } = verdict.work;
+  const { assumedModels: assumed } = verdict.workloadVerdict;
   const title = assumed
     ? `Invalid under ${assumed} (assumed, because the run does not record a consistency model)`
     : "Invalid";
@@ -200,17 +201,21 @@ function invalidHeadline(verdict: Verdict): Headline {
 }
 
 /** Explains an invalid verdict that Maelstrom would not have reached. Empty if Maelstrom agrees. */
-function explainStricterVerdict({ maelstromValidity, work, challenge }: Verdict): string {
+function explainStricterVerdict({
+  maelstromValidity,
+  workloadVerdict,
+  challenge,
+}: Verdict): string {
   if (maelstromValidity === false) return "";
   const theirs = maelstromValidity === true ? "valid" : "unknown";
-  if (work.validity !== false) {
+  if (workloadVerdict.validity !== false) {
     return `Maelstrom would report ${theirs}, but the run exceeds the limits of challenge ${challenge?.name}.`;
   }
-  return `Maelstrom would report ${theirs}, but ${work.maelstromCrash ?? work.stricterText ?? "eddy is stricter"}.`;
+  return `Maelstrom would report ${theirs}, but ${workloadVerdict.maelstromCrash ?? workloadVerdict.stricterText ?? "eddy is stricter"}.`;
 }
 
 function explainUnknown(verdict: Verdict): string {
-  const { work, pace, challenge, unsupportedRequest, workload } = verdict;
+  const { workloadVerdict, pace, challenge, unsupportedRequest, workload } = verdict;
   if (isVector(unsupportedRequest)) {
     const [node, body] = unsupportedRequest;
     return `a client sent ${body} to ${node}. The ${workload} workload has no such request, so its effect cannot be checked.`;
@@ -218,7 +223,8 @@ function explainUnknown(verdict: Verdict): string {
   if (verdict.unresponsiveNodes.length > 0 && verdict.isFaithful === false) {
     return `${describeUnresponsiveNodes(verdict.unresponsiveNodes)}.`;
   }
-  if (work.validity === "unknown") return `${work.unknownText ?? "there is nothing to check"}.`;
+  if (workloadVerdict.validity === "unknown")
+    return `${workloadVerdict.unknownText ?? "there is nothing to check"}.`;
   const hasUnreliableMetric = challenge?.limits.some(
     ({ validity, actual }) => validity === "unknown" && actual !== undefined,
   );
@@ -242,21 +248,21 @@ function describeRecordedMismatch(verdict: Verdict, recorded: Validity): string 
  * findings, then a missed availability goal or challenge limit.
  */
 function listReasons(verdict: Verdict): Reason[] {
-  const { work, stats, errors, availability, challenge, overwrites = [] } = verdict;
+  const { workloadVerdict, stats, errors, availability, challenge, overwrites = [] } = verdict;
   const reasons: Reason[] = [];
   for (const f of operationsWithoutSuccess(stats.byF)) {
     const causes = formatErrors(errors.filter((error) => error.f === f));
     reasons.push({ text: causes === "" ? `no ${f} succeeded` : `no ${f} succeeded: ${causes}` });
   }
-  if (work.validity === false && sentNoServerMessages(verdict)) {
+  if (workloadVerdict.validity === false && sentNoServerMessages(verdict)) {
     reasons.push({ text: NO_SERVER_MESSAGES });
   }
-  if (work.validity === false && WORKLOADS[verdict.workload].hasBlindWrites !== true) {
+  if (workloadVerdict.validity === false && WORKLOADS[verdict.workload].hasBlindWrites !== true) {
     reasons.push(
       ...overwrites.map((overwrite) => ({ text: describeOverwrite(overwrite), overwrite })),
     );
   }
-  reasons.push(...work.reasons);
+  reasons.push(...workloadVerdict.reasons);
   if (!availability.validity) reasons.push(explainUnavailability(verdict));
   for (const limit of challenge?.limits ?? []) {
     if (limit.validity === false) reasons.push({ text: formatLimit(limit) });
@@ -280,10 +286,10 @@ function explainUnavailability({ availability, firstUnavailable: call }: Verdict
 }
 
 function listCaveats(verdict: Verdict): string[] {
-  const { work, challenge, faultTotals, values, unrecoveredNodes } = verdict;
-  const caveats = [...describeFinalReads(verdict), ...(work.caveats ?? [])];
+  const { workloadVerdict, challenge, faultTotals, values, unrecoveredNodes } = verdict;
+  const caveats = [...describeFinalReads(verdict), ...(workloadVerdict.caveats ?? [])];
   if (sentNoServerMessages(verdict)) {
-    if (work.validity === true) caveats.push(NO_SERVER_MESSAGES);
+    if (workloadVerdict.validity === true) caveats.push(NO_SERVER_MESSAGES);
   } else if (values !== undefined && values.missing.length > 0) {
     caveats.push(describeMissingValues(values));
   }

@@ -89,7 +89,7 @@ export interface Verdict extends Omit<CheckOptions, "availability" | "challenge"
   /** Undefined unless the run was checked against a challenge that has limits. */
   readonly challenge: ChallengeVerdict | undefined;
   /** The result of the workload's own checker. */
-  readonly work: WorkloadVerdict;
+  readonly workloadVerdict: WorkloadVerdict;
   /** The outcome for each value. Defined only for set workloads, such as broadcast. */
   readonly values: ValuesVerdict | undefined;
   /** Latencies of the successful operations, in ascending order. */
@@ -114,16 +114,18 @@ export function checkHistory(history: readonly Operation[], options: CheckOption
   const calls = pairCalls(history, nodes, concurrency);
   const stats = checkStats(calls);
   const availability = checkAvailability(stats, options.availability);
-  const work = WORKLOADS[workload].check({ ...options, concurrency, calls, history });
+  const workloadVerdict = WORKLOADS[workload].check({ ...options, concurrency, calls, history });
   const maelstromWorkloadValidity =
-    work.maelstromCrash === undefined ? (work.maelstromValidity ?? work.validity) : "unknown";
+    workloadVerdict.maelstromCrash === undefined
+      ? (workloadVerdict.maelstromValidity ?? workloadVerdict.validity)
+      : "unknown";
   const common = [stats.validity, availability.validity];
   const serverMessagesPerOperation =
     net && calls.length > 0 ? net.servers.messages / calls.length : undefined;
   const challenge = checkChallenge(
     options.challenge,
     serverMessagesPerOperation,
-    work.values?.stableLatenciesMs,
+    workloadVerdict.values?.stableLatenciesMs,
     options.pace?.lateFraction,
   );
   const errors = groupErrors(calls);
@@ -134,7 +136,7 @@ export function checkHistory(history: readonly Operation[], options: CheckOption
   const isFinalStateUnknown = options.isFaithful === false && unresponsiveNodes.length > 0;
   const validity = mergeValidity([
     ...common,
-    work.validity,
+    workloadVerdict.validity,
     challenge?.validity ?? true,
     isFinalStateUnknown ? "unknown" : true,
   ]);
@@ -152,8 +154,8 @@ export function checkHistory(history: readonly Operation[], options: CheckOption
     loggedExceptions: options.exceptions ?? [],
     serverMessagesPerOperation,
     challenge,
-    work,
-    values: work.values,
+    workloadVerdict,
+    values: workloadVerdict.values,
     requestLatenciesMs: requestLatencies(calls),
     errors,
     faults,

@@ -15,7 +15,7 @@ import {
   type Caller,
   type Invocation,
   type KeyOptions,
-  type ScenarioGenerator,
+  type ScriptableGenerator,
 } from "../run/runnable-workload.ts";
 import { type MicroOp, makeMicroOpGenerator } from "./micro-operations.ts";
 import { request, type Workload } from "./workload.ts";
@@ -67,7 +67,7 @@ interface FinalPhase {
 export function makeKafkaGenerator(
   random: Random,
   { concurrency, ...keys }: KeyOptions & { readonly concurrency: number },
-): Required<ScenarioGenerator> {
+): Required<ScriptableGenerator> {
   const nextMicroOp = makeMicroOpGenerator(random, keys);
   let nextCrashMs = 0;
   /** The send or poll that was postponed to make way for an assign. */

@@ -101,12 +101,12 @@ export function layOutLanes(
  */
 export function drawFault(scene: Scene, fault: Fault): void {
   const { pen, colours, run, left, right, top, bottom, laneHeight } = scene;
-  const { hits, colour, effect, cuts } = fault;
+  const { affects, colour, effect, cuts } = fault;
   const from = Math.max(left, scene.timeX(fault.startMs));
   const to = Math.min(right, scene.timeX(fault.endMs));
   if (to < left || from > right) return;
   const width = Math.max(1, to - from);
-  if (hits === "messages") {
+  if (affects === "messages") {
     pen.globalAlpha = 0.16;
     pen.fillStyle = colours[colour];
     scene.withTooltip(

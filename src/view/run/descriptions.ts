@@ -60,9 +60,9 @@ function formatNodeCount(count: number, total: number): string {
 }
 
 function describeFault(fault: Fault, nodes: readonly string[]): string {
-  const { hits, effect, detail } = fault;
-  if (hits === "messages") return effect;
-  if (hits === "nodes") return `${formatList(fault.nodes)} ${isOrAre(fault.nodes)} ${effect}`;
+  const { affects, effect, detail } = fault;
+  if (affects === "messages") return effect;
+  if (affects === "nodes") return `${formatList(fault.nodes)} ${isOrAre(fault.nodes)} ${effect}`;
   const cuts = mergeCuts([fault]);
   const receivers = [...cuts]
     .filter(([, sources]) => sources.size > 0)
@@ -275,8 +275,8 @@ export function missingDataNotices(run: Run): readonly string[] {
     const caveat = "The values in them are unknown, except for those returned by reads.";
     notices.push(hasValues ? `${notice} ${caveat}` : notice);
   }
-  if (record.shown.isTruncated) {
-    const observations = plural(record.shown.value.length, "observation");
+  if (record.observations.isTruncated) {
+    const observations = plural(record.observations.value.length, "observation");
     notices.push(
       `The time at which a node's reads first returned a value is recorded for only the first ${observations}.`,
     );

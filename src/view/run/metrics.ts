@@ -23,12 +23,15 @@ export interface RunMetrics {
 
 export function computeMetrics(run: Run): RunMetrics {
   const { verdict, values } = run.record;
-  const { fates, latencyMs, texts } = values;
+  const { outcomes, latencyMs, texts } = values;
   const { total, perOperation } = verdict.serverMessages ?? countServerMessages(run);
   const sorted = latencyMs.filter((latency) => latency !== null).toSorted((a, b) => a - b);
   return {
     values: texts.length,
-    lost: verdict.validity === "none" ? undefined : fates.filter((fate) => fate === "lost").length,
+    lost:
+      verdict.validity === "none"
+        ? undefined
+        : outcomes.filter((outcome) => outcome === "lost").length,
     serverMessages: total,
     perOperation,
     // Like Maelstrom, use the upper median when the count is even.
@@ -79,7 +82,7 @@ interface ValueLatency {
 export function stableLatencies({ values }: RunRecord): readonly ValueLatency[] {
   return values.texts.flatMap((text, index) => {
     const latencyMs = values.latencyMs[index] ?? undefined;
-    if (latencyMs === undefined && values.fates[index] !== "lost") return [];
+    if (latencyMs === undefined && values.outcomes[index] !== "lost") return [];
     const atMs = values.knownMs[index] ?? itemAt(values.broadcastMs, index);
     return [{ text, atMs, latencyMs }];
   });

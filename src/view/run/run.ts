@@ -116,7 +116,7 @@ function stopFaults(logs: Network["logs"]): readonly (Omit<Fault, "endMs"> & { e
   const stops = logs.filter(({ isViolation, node }) => isViolation && node !== "");
   return stops.map(({ node, timeMs, text }) => ({
     kind: "stop",
-    hits: "nodes",
+    affects: "nodes",
     colour: "bad",
     mark: "stopped",
     detail: text,
@@ -129,10 +129,13 @@ function stopFaults(logs: Network["logs"]): readonly (Omit<Fault, "endMs"> & { e
 }
 
 /** Infers node names from the messages or, failing that, from the workers that performed reads. */
-function inferNodeNames(names: ReadonlySet<string>, { shown }: RunRecord): readonly string[] {
+function inferNodeNames(
+  names: ReadonlySet<string>,
+  { observations }: RunRecord,
+): readonly string[] {
   const servers = [...names].filter(isServer);
   if (servers.length > 0) return servers.toSorted(compareNames);
-  const workers = shown.node.reduce((max, node) => Math.max(max, node + 1), 0);
+  const workers = observations.node.reduce((max, node) => Math.max(max, node + 1), 0);
   return Array.from({ length: workers }, (_, worker) => `worker ${worker}`);
 }
 
@@ -156,7 +159,7 @@ function byTime(a: Observation, b: Observation): number {
  * messages, reads are the only evidence, so a node may have gained a value earlier than reported.
  */
 function computePropagation(
-  { values, shown }: RunRecord,
+  { values, observations }: RunRecord,
   { events, eventMs }: Pick<Network, "events" | "eventMs">,
   nodes: readonly string[],
   kills: readonly Observation[],
@@ -169,19 +172,19 @@ function computePropagation(
     propagations.set(parseValue(text), { broadcastMs: values.broadcastMs[index], changes: [] });
   }
   const held = new Map(nodes.map((node) => [node, new Set<Value>()]));
-  const reads = shown.value.map((value, index) => ({
-    timeMs: itemAt(shown.timeMs, index),
-    node: itemAt(nodes, itemAt(shown.node, index) % nodes.length),
+  const reads = observations.value.map((value, index) => ({
+    timeMs: itemAt(observations.timeMs, index),
+    node: itemAt(nodes, itemAt(observations.node, index) % nodes.length),
     value: typeof value === "string" ? parseValue(value) : value,
   }));
-  const observations: readonly Observation[] = [...kills, ...reads].toSorted(byTime);
+  const timeline: readonly Observation[] = [...kills, ...reads].toSorted(byTime);
   let next = 0;
   for (let eventIndex = 0; eventIndex <= events.length; eventIndex++) {
     const atMs = eventMs[eventIndex] ?? Infinity;
     for (
-      let observation = observations[next];
+      let observation = timeline[next];
       observation && observation.timeMs <= atMs;
-      observation = observations[++next]
+      observation = timeline[++next]
     ) {
       const { timeMs, node, value } = observation;
       if (value !== undefined) recordChange(node, value, true, timeMs, eventIndex);

@@ -48,6 +48,9 @@ test("rejects a timestamp that overflows to infinity", () => {
   const { host, node } = startNode("tree");
   node.receive(push([], { ask: true }).replace('"at":0', '"at":1e999'));
   expect(host.take()).toEqual([]);
+  // The same push with a finite timestamp gets a reply.
+  node.receive(push([], { ask: true }));
+  expect(host.take()).toHaveLength(1);
 });
 
 test("ignores pushes of another protocol version, and warns once", () => {

@@ -210,7 +210,7 @@ test("an interrupted search returns the smallest failing run so far", async () =
     signal: stop.signal,
     onTrial: ({ checked }) => checked.verdict?.values?.missing.length && stop.abort(),
   });
-  const { plan, tryCount, paragraphs } = expectShrunk(result);
-  expect([plan.operations.length, tryCount]).toEqual([1, 0]);
+  const { plan, rerunCount, paragraphs } = expectShrunk(result);
+  expect([plan.operations.length, rerunCount]).toEqual([1, 0]);
   expect(paragraphs.at(-1)).toBe("The search ended before the failure could be confirmed.");
 });

@@ -103,12 +103,12 @@ describe("counters", () => {
   });
 
   test("a stale read is flaky, so the command that reproduces it runs several tests", async () => {
-    const { title, plan, failedCount, tryCount, reproduceArgs } = await shrink(
+    const { title, plan, failedCount, rerunCount, reproduceArgs } = await shrink(
       "-w g-counter",
       casCounter("seq-kv"),
     );
     expect([title, plan.operations.length]).toEqual(["stale read", 1]);
-    expect(failedCount).toBeLessThan(tryCount);
+    expect(failedCount).toBeLessThan(rerunCount);
     expect(reproduceArgs).toContain("--test-count");
   });
 
@@ -259,6 +259,6 @@ test.each([
 ])(
   "if %d of 8 runs show the failure and %d exit with an error, reproducing it takes %d tests",
   (failedCount, rejectedCount, count) => {
-    expect(testCountFor({ tryCount: 8, failedCount, rejectedCount })).toBe(count);
+    expect(testCountFor({ rerunCount: 8, failedCount, rejectedCount })).toBe(count);
   },
 );

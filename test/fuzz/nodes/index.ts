@@ -15,94 +15,85 @@ export interface BenchmarkNode {
    */
   readonly args: readonly string[];
   readonly bug: string;
-  /** True if a normal test, without fuzzing, usually misses the bug. */
-  readonly usuallyPasses: boolean;
 }
 
 const NODES: readonly Omit<BenchmarkNode, "file">[] = [
   {
     name: "broadcast-idle-gossip",
     args: ["--challenge", "3c"],
+    // A normal test usually misses this bug.
     bug: "Stops gossiping soon after its state stops changing.",
-    usuallyPasses: true,
   },
   {
     name: "broadcast-unbounded-backoff",
     args: ["--challenge", "3c"],
+    // A normal test usually misses this bug.
     bug: "Doubles its retry timeout without limit.",
-    usuallyPasses: true,
   },
   {
     name: "broadcast-cleared-batch",
     args: ["--challenge", "3b"],
     bug: "An acknowledgement also clears values queued while the batch was in flight.",
-    usuallyPasses: false,
   },
   {
     name: "ids-timestamp",
     args: ["--challenge", "2"],
     bug: "Generates the same id twice within a millisecond.",
-    usuallyPasses: false,
   },
   {
     name: "counter-lost-update",
     args: ["--challenge", "4"],
     bug: "Updates the sum with a read and a write instead of cas.",
-    usuallyPasses: false,
   },
   {
     name: "counter-stale-read",
     args: ["--challenge", "4"],
     bug: "Returns a stale sum from seq-kv.",
-    usuallyPasses: false,
   },
   {
     name: "counter-retried-cas",
     args: ["--challenge", "4"],
+    // A normal test usually misses this bug.
     bug: "Retries a cas that timed out but succeeded, and so adds twice.",
-    usuallyPasses: true,
   },
   {
     name: "counter-late-reply",
     args: ["--challenge", "4"],
+    // A normal test usually misses this bug.
     bug: "Crashes on a reply that arrives after its timeout.",
-    usuallyPasses: true,
   },
   {
     name: "kafka-create-race",
     args: ["--challenge", "5b"],
     bug: "Creates a log with a plain write, so concurrent first sends overwrite each other.",
-    usuallyPasses: false,
   },
   {
     name: "kafka-duplicate-send",
     args: ["--challenge", "5c"],
+    // A normal test usually misses this bug.
     bug: "Appends a message twice when a forwarded send is retried.",
-    usuallyPasses: true,
   },
   {
     name: "lin-kv-follower-read",
     args: ["-w", "lin-kv", "--node-count", "3", "--time-limit", "20", "--rate", "30"],
+    // A normal test usually misses this bug.
     bug: "Followers serve reads from an asynchronous replica.",
-    usuallyPasses: true,
   },
   {
     name: "txn-blocking-replication",
     args: ["--challenge", "6b"],
     bug: "Waits for replication, and so is unavailable during a partition.",
-    usuallyPasses: false,
   },
   {
     name: "txn-intermediate-read",
     args: ["--challenge", "6c"],
+    // A normal test usually misses this bug.
     bug: "Replicates a transaction write by write, exposing intermediate values.",
-    usuallyPasses: true,
   },
   {
     name: "txn-stale-retry",
     args: ["-w", "txn-list-append", "--node-count", "2", "--time-limit", "10", "--rate", "100"],
     bug: "A retried transaction returns the reads of its first attempt.",
-    usuallyPasses: false,
   },
 ];
 

@@ -4,7 +4,7 @@
  */
 
 import { quantile } from "../../../src/tester/checkers/sets/set-full.ts";
-import { FIVE, init, line } from "../../support/messages.ts";
+import { FIVE_NODES, init, line } from "../../support/messages.ts";
 import { Process, residentMib } from "../../support/process.ts";
 
 const RATE = Number(process.env["RATE"] ?? 50_000);
@@ -30,7 +30,7 @@ class Cluster {
       this.messages++;
       node.write(text);
     };
-    this.#nodes = new Map(FIVE.map((name) => [name, new Process([], route)]));
+    this.#nodes = new Map(FIVE_NODES.map((name) => [name, new Process([], route)]));
   }
 
   write(name: string, ...lines: readonly string[]): void {
@@ -63,8 +63,8 @@ export async function measureFlood(): Promise<void> {
       resolveReply = resolve;
       cluster.write(name, text);
     });
-  for (const name of FIVE) await request(name, init(FIVE, name));
-  for (const name of FIVE) {
+  for (const name of FIVE_NODES) await request(name, init(FIVE_NODES, name));
+  for (const name of FIVE_NODES) {
     await request(name, line("c1", { type: "topology", topology: {}, msg_id: 1 }, name));
   }
   let value = 0;
@@ -94,7 +94,7 @@ export async function measureFlood(): Promise<void> {
     await Bun.sleep(STEP_MS);
   }
   console.log(`all acknowledged after ${seconds()} s`);
-  for (const name of FIVE) {
+  for (const name of FIVE_NODES) {
     const read = line("c1", { type: "read", msg_id: 2 }, name);
     // Count the values by counting commas. A reply has three more commas than it has values.
     while (((await request(name, read)).match(/,/gu)?.length ?? 0) - 3 < value)

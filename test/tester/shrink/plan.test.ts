@@ -49,7 +49,7 @@ test.each([
     const replay = completeOptions(toTestOptions(plan));
     const replayed = await runVirtual(replay, makeNode);
     expect(requestsIn(replayed.history)).toEqual(requestsIn(history));
-    expect(checkHistory(replayed.history, replay).work.validity).toBe(true);
+    expect(checkHistory(replayed.history, replay).workloadVerdict.validity).toBe(true);
     expect(parseRecordedArgs(toTestArgs(plan)).scenario).toEqual(replay.scenario);
   },
 );

@@ -53,7 +53,7 @@ export function checkWorkload(
   options: Partial<CheckOptions> = {},
 ): WorkloadVerdict {
   return checkHistory(history, { workload, nodes: ["n0", "n1", "n2"], concurrency: 6, ...options })
-    .work;
+    .workloadVerdict;
 }
 
 export function reasonTexts({ reasons }: Pick<WorkloadVerdict, "reasons">): string[] {

@@ -64,9 +64,9 @@ function predictValidity(
   const workload = WORKLOAD_NAMES.find((known) => known === name);
   if (workload === undefined) throw new Error(`Unknown workload: ${name}`);
   try {
-    const work = checkWorkload(workload, parseShorthand(lines), { consistencyModels });
-    return work.maelstromCrash === undefined
-      ? `${work.maelstromValidity ?? work.validity}`
+    const workloadVerdict = checkWorkload(workload, parseShorthand(lines), { consistencyModels });
+    return workloadVerdict.maelstromCrash === undefined
+      ? `${workloadVerdict.maelstromValidity ?? workloadVerdict.validity}`
       : "unknown";
   } catch (error) {
     if (error instanceof HistoryError) return "unknown";

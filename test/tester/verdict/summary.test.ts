@@ -219,13 +219,15 @@ describe("headline", () => {
 
   test("does not repeat the reason for an unknown verdict as a caveat", () => {
     const verdict = history().broadcast(0).check();
-    const work: Verdict["work"] = {
-      ...verdict.work,
+    const workloadVerdict: Verdict["workloadVerdict"] = {
+      ...verdict.workloadVerdict,
       validity: "unknown",
       unknownText: "gave up",
       caveats: ["gave up"],
     };
-    expect(findings({ ...verdict, validity: "unknown", work })).toEqual(["Unknown: gave up."]);
+    expect(findings({ ...verdict, validity: "unknown", workloadVerdict })).toEqual([
+      "Unknown: gave up.",
+    ]);
   });
 });
 

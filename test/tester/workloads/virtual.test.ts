@@ -40,8 +40,11 @@ async function runAndCheck(
   return checkHistory(outcome.history, { ...test, ...outcome });
 }
 
-function getHeadline({ validity, work }: Verdict): unknown {
-  return [validity, validity === true ? work.validText : work.reasons[0]?.text];
+function getHeadline({ validity, workloadVerdict }: Verdict): unknown {
+  return [
+    validity,
+    validity === true ? workloadVerdict.validText : workloadVerdict.reasons[0]?.text,
+  ];
 }
 
 /** Generates IDs from a local counter, optionally prefixed with the node's name. */
@@ -214,10 +217,10 @@ describe.each([
 
   test("reports anomalies if nodes do not replicate", async () => {
     const options = { workload, nodes: nodeNames(2), keyCount: 3 } as const;
-    const { validity, work } = await runAndCheck(options, database);
+    const { validity, workloadVerdict } = await runAndCheck(options, database);
     expect(validity).toBe(false);
-    expect(work.reasons.some(({ text }) => text.startsWith(`${anomaly}: `))).toBeTrue();
-    expect(work.reasons.at(-1)?.text).toBe(
+    expect(workloadVerdict.reasons.some(({ text }) => text.startsWith(`${anomaly}: `))).toBeTrue();
+    expect(workloadVerdict.reasons.at(-1)?.text).toBe(
       "these anomalies violate strong-serializable; use --consistency-models to check a different model",
     );
   });

@@ -83,13 +83,13 @@ export function extrasToEdn(extras: ExtraResults, isDurable = false): EdnMap {
     "durable?": isDurable,
     "server-msgs-per-broadcast": perBroadcast === undefined ? undefined : singleFloat(perBroadcast),
     heals: new EdnList(
-      heals.map(({ index, timeNs, knownCount, atLeastMs, atMostMs = null }) =>
+      heals.map(({ index, timeNs, knownCount, lowerBoundMs, upperBoundMs = null }) =>
         ednMap({
           index,
           time: timeNs,
           "known-count": knownCount,
-          "at-least-ms": atLeastMs,
-          "at-most-ms": atMostMs,
+          "at-least-ms": lowerBoundMs,
+          "at-most-ms": upperBoundMs,
         }),
       ),
     ),

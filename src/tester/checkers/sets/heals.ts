@@ -21,9 +21,9 @@ export interface Heal {
   /** The number of values known before the heal. */
   readonly knownCount: number;
   /** The lower bound on the time to converge. */
-  readonly atLeastMs: number;
+  readonly lowerBoundMs: number;
   /** The upper bound. It is undefined if some node never returned a complete read. */
-  readonly atMostMs: number | undefined;
+  readonly upperBoundMs: number | undefined;
 }
 
 /**
@@ -45,7 +45,7 @@ export function measureConvergence(
   const prefixes = incarnations.map((incarnation) => longestPrefixes(incarnation, ranks));
   return heals.map(({ index, timeNs }) => {
     const knownCount = countLeading(ordered, (value) => knownAt(value) < index);
-    if (knownCount === 0) return { index, timeNs, knownCount, atLeastMs: 0, atMostMs: 0 };
+    if (knownCount === 0) return { index, timeNs, knownCount, lowerBoundMs: 0, upperBoundMs: 0 };
     const lastStaleNs = new Map<NodeName, number>();
     const completeNs = new Map<NodeName, number>();
     for (const [position, { node, end, deltas }] of incarnations.entries()) {
@@ -61,8 +61,8 @@ export function measureConvergence(
       index,
       timeNs,
       knownCount,
-      atLeastMs: Math.floor(Math.max(0, ...lastStaleNs.values()) / 1e6),
-      atMostMs: hasConverged ? Math.ceil(Math.max(0, ...completeNs.values()) / 1e6) : undefined,
+      lowerBoundMs: Math.floor(Math.max(0, ...lastStaleNs.values()) / 1e6),
+      upperBoundMs: hasConverged ? Math.ceil(Math.max(0, ...completeNs.values()) / 1e6) : undefined,
     };
   });
 }

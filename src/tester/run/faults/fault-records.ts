@@ -107,7 +107,7 @@ class FaultTracker {
     if (type === undefined) return;
     if (f === type.startName) {
       this.#addStart(type, value, timeMs);
-    } else if (FAULT_KINDS[type.kind].hits === "nodes") {
+    } else if (FAULT_KINDS[type.kind].affects === "nodes") {
       this.#addNodeStop(type.startName, f, value, timeMs);
     } else {
       for (const fault of this.#startedBy(type.startName)) this.#end(fault, timeMs);
@@ -179,12 +179,12 @@ class FaultTracker {
 
 function makeFault(type: EntryType, request: Edn, result: Edn, startMs: number): MutableFault {
   const { kind, stopName } = type;
-  const { hits, colour, mark, effect } = FAULT_KINDS[kind];
+  const { affects, colour, mark, effect } = FAULT_KINDS[kind];
   const detail = formatValue(request);
   const cuts = isVector(result) ? result[1] : undefined;
   return {
     kind,
-    hits,
+    affects,
     colour,
     mark,
     detail,
@@ -216,9 +216,9 @@ function affectedNodes({ entries }: EdnMap): readonly string[] {
     .map(([node]) => formatValue(node));
 }
 
-function hasEffect({ hits, nodes, cuts }: FaultRecord): boolean {
-  if (hits === "nodes") return nodes.length > 0;
-  return hits === "messages" || cuts.some(([, sources]) => sources.length > 0);
+function hasEffect({ affects, nodes, cuts }: FaultRecord): boolean {
+  if (affects === "nodes") return nodes.length > 0;
+  return affects === "messages" || cuts.some(([, sources]) => sources.length > 0);
 }
 
 /**

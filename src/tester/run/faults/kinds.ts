@@ -30,7 +30,7 @@ export type FaultName = (typeof FAULTS)[number];
 /** How a kind of fault is displayed. */
 export interface FaultDisplay {
   /** The part of the cluster that the fault affects. */
-  readonly hits: "nodes" | "links" | "messages";
+  readonly affects: "nodes" | "links" | "messages";
   /** A colour from the web UI's palette. */
   readonly colour: "bad" | "cut" | "loss" | "duplicate";
   /** The label in a diagram's legend. */
@@ -135,7 +135,7 @@ export const DUPLICATION_STOPPED: Keyword = Keyword.of("no-duplicates");
 export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
   /** Splits the network into groups that cannot communicate. */
   partition: {
-    hits: "links",
+    affects: "links",
     colour: "cut",
     mark: "partition",
     noun: "partition",
@@ -156,7 +156,7 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
 
   /** Kills some nodes and restarts them later. */
   kill: {
-    hits: "nodes",
+    affects: "nodes",
     colour: "bad",
     mark: "kill and restart",
     noun: "kill",
@@ -179,7 +179,7 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
 
   /** Suspends some nodes, as SIGSTOP does. */
   pause: {
-    hits: "nodes",
+    affects: "nodes",
     colour: "cut",
     mark: "pause",
     noun: "pause",
@@ -204,7 +204,7 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
 
   /** Drops all messages to a group of nodes, or all messages from it. */
   "one-way": {
-    hits: "links",
+    affects: "links",
     colour: "cut",
     mark: "partition",
     noun: "one-way partition",
@@ -221,7 +221,7 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
 
   /** Drops server messages at random. */
   loss: {
-    hits: "messages",
+    affects: "messages",
     colour: "loss",
     mark: "message loss",
     noun: "loss period",
@@ -235,7 +235,7 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
 
   /** Delivers random server messages twice. */
   duplicate: {
-    hits: "messages",
+    affects: "messages",
     colour: "duplicate",
     mark: "duplication",
     noun: "duplication period",

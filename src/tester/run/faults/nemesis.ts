@@ -82,7 +82,7 @@ export function makeNemesis(context: FaultContext): Nemesis {
   async function stop(scheduled: ScheduledFault): Promise<void> {
     const { kind, fault } = scheduled;
     scheduled.isActive = false;
-    record(kind.stopName, kind.hits === "nodes" ? Keyword.of("all") : null);
+    record(kind.stopName, kind.affects === "nodes" ? Keyword.of("all") : null);
     record(kind.stopName, await fault.stop());
   }
 

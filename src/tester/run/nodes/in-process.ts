@@ -41,9 +41,6 @@ interface SimulatedHost extends Host {
 /** Creates a node program. Called each time a node starts or restarts. */
 export type NodeFactory = (host: SimulatedHost) => NodeProgram;
 
-/** The name under which `eddy/testing` exports `NodeFactory`. */
-export type MakeGuest = NodeFactory;
-
 export interface InProcessOptions {
   readonly seed: number;
   readonly delays: Delays;
