@@ -1,9 +1,10 @@
 /**
  * `make soak`: runs the slow and randomised tests on all cores for HOURS hours (default 0.1).
  *
- * The suites with a fixed amount of work run first. For the remaining time, the randomised suites
- * take turns, each time with fresh seeds. The output of each failure is saved in `store/soak/` with
- * a command that reproduces it. The exit code is 1 if anything failed.
+ * The suites with a fixed amount of work run first, and all of them run even if that takes longer.
+ * For the remaining time, the randomised suites take turns, each time with fresh seeds. The output
+ * of each failure is saved in `store/soak/` with a command that reproduces it. The exit code is 1
+ * if anything failed.
  */
 
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -100,7 +101,7 @@ async function run({ name, args }: Suite): Promise<void> {
 async function work(): Promise<void> {
   for (;;) {
     const leftSeconds = (endMs - performance.now()) / 1000;
-    if (leftSeconds <= 0) return;
+    if (leftSeconds <= 0 && fixedSuites.length === 0) return;
     await run(fixedSuites.shift() ?? nextSlice(leftSeconds));
   }
 }
