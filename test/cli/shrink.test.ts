@@ -21,7 +21,7 @@ test("stores the minimal run, prints commands for it, and leaves no temporary fi
   const { exitCode, stdout } = await runEddy("", ["shrink", store], { env: { TMPDIR } });
   expect(exitCode).toBe(0);
   expect(stdout).toContain(
-    "\nn0 sent value 0 to n1 once. That message was dropped, with no further retry.\n",
+    "\nn0 sent value 0 to n1 once. That message was dropped, and the value was not sent again.\n",
   );
   expect(stdout).toContain("reproduced in real time");
   expect(stdout).toContain(" play --open '#strategy=relay&nodes=2&");

@@ -74,7 +74,7 @@ test("removes cancelled timers from the queue", () => {
   expect(timers.size).toBe(0);
 });
 
-test("behaves like a sorted list under random sets, cancellations and runs", () => {
+test("behaves like a sorted list under random calls to set, cancel and run", () => {
   const step = fc.oneof(
     fc.record({ set: fc.nat(20) }),
     fc.record({ cancel: fc.nat(30) }),

@@ -99,8 +99,8 @@ export class Gossip {
   peer(name: string): Peer {
     let peer = this.peers.get(name);
     if (peer === undefined) {
-      // If nodes do not relay values, a peer has no other way to learn of a lost delta. The sender
-      // must detect the loss, so it requires acknowledgements from every peer.
+      // When nodes relay values, a peer notices a lost delta from the totals that other nodes report.
+      // Without relaying, the sender has to detect the loss, so it requires acknowledgements.
       const mustAck = !this.#policy.relays;
       peer = new Peer(name, mustAck, this.#node.now());
       this.peers.set(name, peer);
@@ -143,7 +143,7 @@ export class Gossip {
 
   /**
    * True if this node should acknowledge `log` to the peer. That is the case when the peer wants
-   * acknowledgements, already has the whole log, and has not been sent its current length.
+   * acknowledgements, already has the whole log, and has not been sent the log's current length.
    */
   #needsAck(log: Log, peer: Peer): boolean {
     if (!peer.wantsAcks || (peer.sent.get(log) ?? 0) >= log.length) return false;
@@ -295,8 +295,8 @@ export class Gossip {
   }
 
   /**
-   * True if the peer is presumed dead. Sync requests are still sent to it, and it counts as alive
-   * again as soon as it responds.
+   * True if the peer is presumed dead. Sync requests may still be retried, and the peer counts as
+   * alive again as soon as it responds.
    */
   isDead(peer: Peer): boolean {
     return peer.syncWaitTicks > DEAD_TICKS;
@@ -336,7 +336,7 @@ export class Gossip {
     const isAhead = peer.isAhead(this.total);
     if (peer.isSyncPending) {
       // Retry only if this node still needs to reach the peer, because the peer has values that
-      // this node lacks or because one of them expects acknowledgements from the other.
+      // this node lacks or because either node expects acknowledgements from the other.
       return (isAhead || peer.mustAck || peer.wantsAcks) && this.isRetryDue(peer);
     }
     const ackTimeoutTicks = ACK_TIMEOUT_TICKS + Math.ceil(this.#policy.ackDelayMs / this.#tickMs);

@@ -48,7 +48,7 @@ const set = fieldSetter<FuzzSettings>(DEFAULTS);
 export const FUZZ_OPTIONS: readonly Option<FuzzSettings>[] = [
   defineOption(
     "--time SECONDS",
-    "time budget for the search; confirming and shrinking take at most another minute",
+    "time budget for the search, such as 90 or 5m; confirming and shrinking take at most another minute",
     set("seconds", number(1, MAX_SECONDS, "seconds")),
   ),
   defineOption("--jobs N", "maximum number of concurrent runs", {

@@ -54,7 +54,7 @@ export class Stage {
     for (const side of this.#sides) side.viewer?.state.recolour();
   }
 
-  /** Discards the viewers, so that their settings do not carry over to another link. */
+  /** Discards the viewers, so that their settings do not carry over when another URL is opened. */
   #clear(): void {
     for (const side of this.#sides.splice(0)) side.close();
     this.root.replaceChildren();
@@ -119,8 +119,9 @@ export class Stage {
   }
 
   /**
-   * Starts playing the new run if autoplay was requested. For a user's node, the viewer instead
-   * highlights what happened if a new experiment is not valid or a rerun has changed the outcome.
+   * Starts playing the new run if autoplay was requested. A user's node is treated differently: if
+   * a new experiment fails its checks, or a rerun changes the outcome, the viewer highlights the
+   * result instead.
    */
   #startPlayback(viewer: ViewerState, hasOutcomeChanged: boolean): void {
     const { state } = this.#store;

@@ -1,6 +1,6 @@
 /**
  * Text file IO for the store. Stored runs get copied, re-encoded and compressed, so every read goes
- * through this module, which either decodes a file correctly or fails with a clear error.
+ * through this module, which detects the compression and encoding, or fails with a clear error.
  */
 
 import { existsSync, lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -62,7 +62,7 @@ export function readUtf8(path: string): Uint8Array {
  * text contains no zero bytes.
  */
 function detectEncoding(bytes: Uint8Array, path: string): "utf-8" | "utf-16le" | "utf-16be" {
-  // Throws if the decompressed data is itself an archive, as in a .tar.gz.
+  // Throws if the decompressed data is in an unsupported archive format, as in a .tar.gz.
   detectCompression(bytes, path);
   const [first, second] = bytes;
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return "utf-16le";
@@ -188,7 +188,7 @@ export function replaceText(path: string, text: string): void {
 
 /**
  * Atomically replaces a file with the one that `write` creates. If `write` fails, the old file
- * stays.
+ * stays. Anything but a regular file is written in place, without these guarantees.
  */
 export function replaceFile(path: string, write: (path: string) => void): void {
   const isRegularFile = lstatSync(path, { throwIfNoEntry: false })?.isFile() ?? true;

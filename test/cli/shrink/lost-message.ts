@@ -34,7 +34,7 @@ test.skipIf(Bun.which("python3") === null)(
     );
     expect(steps).toMatch(/^ +0 ms +cut n0 from n1\n +0 ms +n0 +broadcast 0 /u);
     expect(cause).toBe(
-      "n0 sent value 0 to n1 once. That message was dropped, with no further retry.",
+      "n0 sent value 0 to n1 once. That message was dropped, and the value was not sent again.",
     );
   },
   180_000,

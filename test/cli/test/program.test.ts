@@ -94,7 +94,7 @@ test.each([
   expect(read(second, 1000)).toEqual(readOk([]));
 });
 
-describe("prints a template and rejects a program", () => {
+describe("loadProgram shows a template when it rejects a program", () => {
   const hint =
     "\nA program built on eddy's library must export a makeNode function:\n    import { type Host";
 
@@ -130,7 +130,7 @@ test.each([
   await expect(loadProgram(write("node.ts", text))).rejects.toThrow(expected);
 });
 
-test("only a script that uses StdioHost or may export makeNode counts as a library program", () => {
+test("a script is a library program only if it mentions StdioHost or appears to export makeNode", () => {
   expect(isLibraryProgram(`${directory}/gone.ts`)).toBe(false);
   expect(isLibraryProgram(directory)).toBe(false);
   expect(isLibraryProgram(write("node.py", "makeNode"))).toBe(false);

@@ -41,7 +41,7 @@ function explainTotal(deltas: number[], total: number, accesses: Exchange[]): Ca
 }
 
 describe("the cause of a wrong counter total", () => {
-  test("is a lost update only if the overwritten amount equals the shortfall", () => {
+  test("is a lost update only if the overwritten amount is what the stored total lacks", () => {
     const race = [read("n0"), read("n1"), write("n0", 1), write("n1", 2)];
     expect(explainTotal([1, 2], 2, race)?.title).toBe("lost update");
     expect(explainTotal([1, 2], 0, race)?.title).toBe("lost update");
@@ -73,7 +73,11 @@ test.each([
   ["every entry is kept", false, [read("n0"), read("n1"), write("n0", [1]), write("n1", [1, 2])]],
   ["a key is initialised twice", false, [read("n0"), read("n1"), write("n0", []), write("n1", [])]],
   ["a node caches its own key", false, [read("n0"), read("n0"), write("n0", 1), write("n0", 2)]],
-  ["nodes write markers", false, [read("n0"), write("n1", "a"), write("n0", "b")]],
+  [
+    "the overwritten value is neither an offset nor a log",
+    false,
+    [read("n0"), write("n1", "a"), write("n0", "b")],
+  ],
 ])(
   "decides whether a kafka failure is a lost update when %s (expected: %p)",
   (_, isLost, accesses) => {

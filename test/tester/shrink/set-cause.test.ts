@@ -38,7 +38,7 @@ test("reports a dropped message when the sender forwarded the value before it wa
     { ...received("n1", "read_ok"), type: "send", src: "n1", dest: "c3" },
   ];
   expect(setCause(events, MISSING)).toBe(
-    "n0 sent value 7001 to n1 once. That message was dropped, with no further retry.",
+    "n0 sent value 7001 to n1 once. That message was dropped, and the value was not sent again.",
   );
 });
 

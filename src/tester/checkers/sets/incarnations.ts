@@ -47,7 +47,10 @@ interface Kill {
 /** Returns the kills that may have hit a node, in history order. */
 type KillLookup = (node: NodeName) => readonly Kill[];
 
-/** Collects the successful reads in one store. Throws HistoryError if a read is not a list. */
+/**
+ * Returns the successful reads, and a ReadStore that holds their values. Throws HistoryError if a
+ * read is not a list.
+ */
 export function collectReads(calls: readonly Call[]): { store: ReadStore; reads: readonly Read[] } {
   const ok = calls.filter(({ type, completion }) => type === "ok" && completion.f === "read");
   const store = ok[0]?.completion.read?.store ?? new ReadStore();
@@ -112,8 +115,8 @@ export function survivingValues(
   for (const { node, type, invocation, completion } of adds) {
     // An add that is concurrent with a kill may have been applied before the kill, so only adds
     // invoked after the node's last kill count.
-    const isAlive = type === "ok" && (findKills(node).at(-1)?.to ?? -1) <= invocation.index;
-    if (isAlive) surviving.add(store.getId(completion.value));
+    const hasSurvived = type === "ok" && (findKills(node).at(-1)?.to ?? -1) <= invocation.index;
+    if (hasSurvived) surviving.add(store.getId(completion.value));
   }
   const survivors = incarnations.filter(({ end }) => end === Infinity);
   for (const { added } of survivors.flatMap(({ deltas }) => deltas)) {

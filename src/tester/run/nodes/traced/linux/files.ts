@@ -5,8 +5,8 @@
 
 import { constants } from "node:fs";
 import { SYS } from "../arch/index.ts";
-import { POLLFD, WORD_BYTES } from "./constants.ts";
-import { allocate, check, libc, syscall } from "./libc.ts";
+import { EINTR, POLLFD, WORD_BYTES } from "./constants.ts";
+import { allocate, check, errno, libc, syscall, SyscallError } from "./libc.ts";
 
 const O_CLOEXEC = 0x80000;
 const F_GETFL = 3;
@@ -101,5 +101,6 @@ function countReadyFiles(files: readonly WatchedFile[]): number {
     // with a zero timeout.
     const readyCount = libc.poll(pollFds, files.length, 0);
     if (readyCount >= 0) return readyCount;
+    if (errno() !== EINTR) throw new SyscallError("poll", -errno());
   }
 }

@@ -54,7 +54,12 @@ const ERRNO_ADDRESS = symbols["__errno_location"]()!;
 /** Makes a system call. Like the kernel, it returns `-errno` on failure. */
 export function syscall(number: number, a = 0, b = 0, c = 0, d = 0, e = 0, f = 0): number {
   const result = Number(symbols.syscall(number, a, b, c, d, e, f));
-  return result === -1 ? -read.i32(ERRNO_ADDRESS) : result;
+  return result === -1 ? -errno() : result;
+}
+
+/** The error number of the last libc call that failed. */
+export function errno(): number {
+  return read.i32(ERRNO_ADDRESS);
 }
 
 /** A failure of one of the tracer's own system calls. */

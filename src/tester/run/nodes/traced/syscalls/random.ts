@@ -6,8 +6,8 @@ import { type ProcessMemory, transferBuffer } from "../linux/memory.ts";
 import { type Handlers } from "./handler.ts";
 
 /**
- * A larger request gets only this many bytes. The kernel may also return fewer bytes than were
- * requested.
+ * Larger requests are capped at this size. That is safe because the real kernel can also return
+ * fewer bytes than were requested, so programs must already handle it.
  */
 const MAX_BYTES_PER_CALL = 1024 * 1024;
 
