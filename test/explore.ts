@@ -2,10 +2,10 @@
  * Delay-bounded schedule explorer. A schedule is one order of events in a small cluster. It is
  * described by its deviations from the fault-free order, such as a dropped or late message. This
  * script runs every schedule with up to a given number of deviations, and checks each strategy's
- * guarantees:
+ * guarantees. With `--seconds`, it then runs random schedules that may have one more deviation.
  *
  *     bun test/explore.ts                          run every schedule with up to two deviations
- *     bun test/explore.ts --seconds 60             then run random ones with three for 60 s
+ *     bun test/explore.ts --seconds 60             then run random schedules for 60 s
  *     bun test/explore.ts --random --seconds 60    run only the random schedules
  *     bun test/explore.ts --scenario "tree 2" --deviations 3
  *     bun test/explore.ts --repeat "tree 3: 12 drop, 17 late"

@@ -1,5 +1,6 @@
 /**
- * Helpers that work on JSON source text, to preserve details that `JSON.parse` loses, such as 1.0.
+ * Helpers that work on JSON source text. They preserve details that `JSON.parse` loses, such as the
+ * difference between 1.0 and 1.
  */
 
 import { endOfString, endOfValue, skipWhitespace } from "./scan.ts";

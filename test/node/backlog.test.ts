@@ -22,7 +22,7 @@ test("neither a shorter stall nor a minute of idle ticks opens the window", () =
   expect(backlog.isOpen(65_000)).toBeFalse();
 });
 
-test("full chunks keep the window open, for at most five seconds", () => {
+test("reads that fill the buffer keep the window open, for at most five seconds", () => {
   const backlog = new Backlog();
   backlog.noteFullRead(100);
   expect(backlog.isOpen(100)).toBeFalse();

@@ -28,7 +28,7 @@ function errorReply(dest: string, code: number, text: string, in_reply_to: numbe
   return message(dest, { type: "error", code, text, in_reply_to });
 }
 
-test("rejects a second handler for a type, including init", () => {
+test("rejects a second handler for any message type, including init", () => {
   const node = new Node(new MemoryHost());
   node.on("echo", () => {});
   expect(() => node.on("echo", () => {})).toThrow("A handler for echo is already registered");
@@ -148,8 +148,8 @@ test("replies with the code of an RpcError that a handler throws, or else with e
   ];
   const written = new Set(host.lines);
   expect(written).toEqual(new Set(errors.map((body) => JSON.stringify(message("c1", body)))));
-  // Only the crashes are logged. Error codes from 20 up are routine outcomes, so they are logged
-  // only at debug level.
+  // Only the unexpected exceptions appear in the log. An RpcError with a code of 20 or more is a
+  // routine outcome, so it is logged only at debug level.
   expect(host.logged.map((text) => text.split(" ", 1)[0])).toEqual(Array(4).fill("error"));
 });
 
@@ -180,7 +180,7 @@ test("an RPC times out with error 0 and ignores a late reply", async () => {
   expect([host.take().length, host.logged, host.wakeMs]).toEqual([1, [], Infinity]);
 });
 
-test("an RPC accepts only the first reply from its destination", async () => {
+test("an RPC ignores replies from other nodes, and accepts the first from its destination", async () => {
   const { node } = startNode();
   const reply = node.rpc("n2", { type: "ping" });
   node.receive(line("n3", { type: "forged", in_reply_to: 1 }));
@@ -238,7 +238,7 @@ test("logs an exception from a timer callback", () => {
   expect(host.logged[0]).toStartWith("error Timer callback failed: Error: tick");
 });
 
-test("logs every message at debug level and initialisation at info level", () => {
+test("logs every message at debug level, and logs initialisation at info level", () => {
   const host = new MemoryHost("debug");
   const node = new Node(host);
   node.receive(init(["n1"]));
@@ -284,7 +284,7 @@ test("an RPC times out after five seconds by default", async () => {
   expect(await reply).toEqual(new RpcError(0, "n2 did not reply within 5000 ms"));
 });
 
-test("treats an error reply with a non-numeric code as a crash", async () => {
+test("an RPC rejects with error 13 (crash) if the error reply has a non-numeric code", async () => {
   const { node } = startNode();
   const reply = outcome(node.rpc("n2", { type: "ping" }));
   node.receive(line("n2", { type: "error", in_reply_to: 1, code: "11" }));
@@ -297,7 +297,7 @@ test("all errors are definite except timeouts, crashes and unknown codes", () =>
   expect(definite).toEqual([1, 10, 11, 12, 14, 20, 21, 22, 30]);
 });
 
-test("still dispatches the message if an onUp listener throws", () => {
+test("still dispatches the message that triggered onUp if a listener throws", () => {
   const host = new MemoryHost();
   const node = new Node(host);
   node.onUp(() => {

@@ -10,7 +10,7 @@ import { LESSONS } from "../../src/play/lessons.ts";
 import { toTestOptions } from "../../src/play/run-experiment.ts";
 import { parseTestArgs } from "../../src/cli/test/command.ts";
 
-test("the command includes the test options, the steps and the node's options", () => {
+test("an experiment's command line includes the test options, the steps and the node's options", () => {
   const steps = [
     { atMs: 2000, action: "kill", nodes: ["n3"] },
     { atMs: 2500, action: "broadcast", value: "it's", node: "n1" },
@@ -32,7 +32,7 @@ test("tree options are omitted for other strategies", () => {
   expect(commandArgs(experiment).slice(-3)).toEqual(["--", "--strategy", "relay"]);
 });
 
-test("the command parses to the same test that the page runs", () => {
+test("an experiment's command line parses to the same test that the page runs", () => {
   for (const { experiment } of LESSONS) {
     for (const contender of splitContenders(experiment)) {
       expect(parseTestArgs(commandArgs(contender).slice(1))).toMatchObject(

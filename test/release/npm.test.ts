@@ -18,7 +18,7 @@ test("the package includes examples that pass eddy test", () => {
   expect(run(directory, eddy, "test", ...options)).toContain("\nValid: ");
 });
 
-test("the command also runs as a node, and exits at end of input", () => {
+test("the eddy command also acts as a Maelstrom node, and exits at end of input", () => {
   const init = { type: "init", msg_id: 1, node_id: "n1", node_ids: ["n1"] };
   const line = JSON.stringify({ src: "c1", dest: "n1", body: init });
   const { stdout, exitCode } = Bun.spawnSync([join(directory, "node_modules/.bin/eddy")], {

@@ -24,8 +24,8 @@ export function burstMicros(count: number): Measurement {
 
 /**
  * Returns two measurements, with and without reads. Their difference is the CPU time in
- * milliseconds for one read of about `count` values. Broadcasts arrive between the reads, so a node
- * cannot simply repeat its last reply.
+ * milliseconds for one read that returns about `count` values. Broadcasts arrive between the reads,
+ * so a node cannot simply repeat its last reply.
  */
 export function readMillis(count: number): [withReads: Measurement, withoutReads: Measurement] {
   const total = count + READS * BROADCASTS_PER_READ;

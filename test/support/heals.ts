@@ -16,13 +16,16 @@ export type Servers = ReadonlyMap<string, BroadcastServer>;
 interface HealOptions {
   /** Convergence that takes longer than this counts as a failure. */
   readonly withinMs?: number;
-  /** True while a fault that the nemesis does not control is active. */
+  /** Returns true while a fault is active, for faults that the nemesis does not control. */
   readonly isFaulty?: (timeMs: number) => boolean;
 }
 
 interface HealWatch {
   readonly observer: RunObserver;
-  /** The convergence time after each heal. A heal is left out if a new fault starts first. */
+  /**
+   * The convergence time after each heal. A heal is left out if a new fault starts, or `withinMs`
+   * passes, before the cluster converges.
+   */
   readonly healsMs: readonly number[];
   readonly failures: () => readonly string[];
 }
@@ -37,7 +40,7 @@ export function watchHeals(servers: Servers, options: HealOptions = {}): HealWat
   const healsMs: number[] = [];
   const failures: string[] = [];
   const active = new Set<FaultName>();
-  /** Start of the workload. Operation times are relative to it. */
+  /** The time at which the workload starts. Operation times are relative to this time. */
   let originMs = 0;
   let nowMs = 0;
   let wasHealthy = true;
@@ -87,16 +90,17 @@ export function watchHeals(servers: Servers, options: HealOptions = {}): HealWat
 }
 
 /**
- * True if a stop operation's value marks it as the request rather than the result. A request from
- * the nemesis has nil or `:all`, and one from a scripted scenario has a list of nodes.
+ * True if a stop operation's value marks the operation as the request rather than the result. The
+ * value of a request is nil or `:all` if the nemesis made the request, and a list of nodes if a
+ * scripted scenario did.
  */
 function isStopRequest(value: Operation["value"]): boolean {
   return value === null || value === ALL || Array.isArray(value);
 }
 
 /**
- * Tracks which values each node is still missing. Only the values that some node had when this
- * object was created count.
+ * Tracks which values each node is still missing. A value is tracked only if some node had it when
+ * this object was created.
  */
 class MissingValues {
   readonly #servers: Servers;

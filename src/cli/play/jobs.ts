@@ -1,6 +1,6 @@
 /**
  * The jobs that the playground page can request for a user's node: running a test, and shrinking a
- * failed one. The page identifies a test by the fragment of its URL, which encodes the settings.
+ * failed test. The page identifies a test by a URL fragment that encodes the test's settings.
  */
 
 import { type RunDetails, type ServerUpdate } from "../../play/own-node.ts";
@@ -21,7 +21,7 @@ const SHRINK_SECONDS = 40;
 
 const OUT_OF_TIME =
   `No smaller run failed in the same way within ${SHRINK_SECONDS} s. To search for longer, run the test ` +
-  "command under Share, and then eddy shrink with its --time option.";
+  "command from the Share panel, and then run eddy shrink with the --time option.";
 
 /**
  * How many failed runs are kept for shrinking. The limit bounds memory use, and is high enough to
@@ -33,10 +33,10 @@ export class Jobs {
   readonly #play: PlayCommand;
   readonly #builder: Builder;
   readonly #runner = new PlayRunner();
-  /** Recent failed runs by link fragment, oldest first. Any of them may still be open in a tab. */
+  /** Recent failed runs by URL fragment, oldest first. Any of them may still be open in a tab. */
   readonly #failedRuns = new Map<string, FinishedRun>();
   /**
-   * The tests that shrinking has produced, by link fragment. They are kept because they can have
+   * The tests that shrinking has produced, by URL fragment. They are kept because they can have
    * options that a fragment cannot express.
    */
   readonly #shrunkTests = new Map<string, TestCommand>();
@@ -85,7 +85,7 @@ export class Jobs {
   }
 
   /**
-   * Shrinks a failed run and streams the progress to the page. The last update contains the link
+   * Shrinks a failed run and streams the progress to the page. The last update contains the URL
    * fragment of the minimal run and the cause of its failure.
    */
   async shrink({ fragment, clock, signal }: JobRequest, send: Send): Promise<void> {
@@ -139,8 +139,8 @@ function describeCause({ plan, cause, failure, failedCount, rerunCount }: Shrunk
 }
 
 /**
- * Removes the paths of node logs, which messages give in parentheses. The paths are of no use to
- * the user, because the logs are deleted with the run's temporary directory.
+ * Removes the paths of node logs, which appear in parentheses in diagnostics. The paths are of no
+ * use to the user, because the logs are deleted with the run's temporary directory.
  */
 function stripLogPaths(json: string): string {
   return json.replaceAll(/ \((?:[^()"]*\/)?node-logs\/[\w.:-]+\.log\)/gu, "");

@@ -1,4 +1,4 @@
-/** Runs tests in virtual time for a pool (see pool.ts), using one worker process per core. */
+/** The lane of a pool (see pool.ts) that runs tests in virtual time, with one worker per core. */
 
 import { availableParallelism } from "node:os";
 import { decodeOutcome } from "../../tester/tester.ts";
@@ -10,8 +10,9 @@ import { type LaneOptions, type Recording } from "./trial.ts";
 import { type WorkerProgress, type WorkerReply, type WorkerRequest } from "./worker.ts";
 
 /**
- * A worker is replaced once it uses this much memory. A node program that runs inside the worker is
- * loaded afresh for each node, and those copies of its modules are never freed.
+ * A worker process is replaced once it uses more memory than this. Its memory grows because a node
+ * program that runs inside the worker is loaded afresh for each node, and those copies of the
+ * program's modules are never freed.
  */
 const MAX_WORKER_RSS_BYTES = 400e6;
 
@@ -32,7 +33,7 @@ export class VirtualLane implements Lane {
     this.#freeCores = Array.from({ length: this.concurrency }, (_, core) => core).toReversed();
   }
 
-  /** Starts the first worker. Rejects with a VirtualTimeFailure if it cannot load the node. */
+  /** Starts the first worker. Rejects with a VirtualTimeFailure if the node cannot be loaded. */
   async prepare(): Promise<void> {
     unwrap(await this.#workerOn(0).ready);
   }
@@ -41,14 +42,18 @@ export class VirtualLane implements Lane {
     return this.#freeCores.length > 0;
   }
 
-  /** Rejects with a VirtualTimeFailure if the worker fails, or virtual time cannot run the node. */
+  /**
+   * Rejects with a VirtualTimeFailure if the worker fails, or if the node cannot run in virtual
+   * time.
+   */
   async run(command: TestCommand, options: LaneOptions): Promise<Recording | undefined> {
     const core = this.#freeCores.pop();
     if (core === undefined) throw new Error("No worker is free");
     try {
       const worker = this.#workerOn(core);
       const reply = await worker.run(command, options);
-      // A worker can be killed for ignoring an abort when its reply is already on the way.
+      // Even a worker that has replied may be dead. If it was slow to end an aborted run, it may
+      // have been killed while its reply was on the way.
       const isReusable =
         reply.type === "recorded" && reply.rssBytes <= MAX_WORKER_RSS_BYTES && !worker.wasKilled;
       if (!isReusable) await this.#retire(core);
@@ -95,8 +100,8 @@ function unwrap(reply: WorkerReply): WorkerReply {
 }
 
 /**
- * The parent's handle on a worker process. Killing a worker leaves no processes behind, because the
- * node processes that it traces die with it.
+ * The parent's handle on a worker process. Killing a worker leaves no processes behind, because
+ * traced node processes die with the worker that traces them.
  */
 class WorkerProcess {
   readonly ready: Promise<WorkerReply>;

@@ -43,7 +43,7 @@ export async function executeTest(
   return finish(instance, result, store, outcome);
 }
 
-/** Runs the nodes and the workload while recording the history and journal and showing progress. */
+/** Runs the nodes and the workload. Records the history and the journal, and shows progress. */
 async function runAndRecord(
   { command }: TestInstance,
   { path, history, journal }: Store,
@@ -57,7 +57,8 @@ async function runAndRecord(
   );
   const crash = Promise.withResolvers<never>();
   // An uncaught error in the harness aborts the test and stops the nodes, so that the test does not
-  // continue in a broken state. A runner that runs node code in this process has its own handler.
+  // continue in a broken state. If node code runs in this process, the error may come from a node
+  // instead, so the runner supplies its own handler.
   const uncaught = runner.onUncaught ?? crash.reject;
   process.on("uncaughtException", uncaught);
   process.on("unhandledRejection", uncaught);
@@ -116,7 +117,7 @@ function conclude(
   store.writeResults(results);
   if (command.printsEdn) out.print(`${results.edn}\n`);
   printVerdict(instance, store.path, checked);
-  // Maelstrom produces no results if a node exits. eddy shows them, but the test still fails.
+  // Maelstrom produces no results if a node exits. eddy does produce results, but the test fails.
   const hasExitedEarly = violations.some(({ kind }) => kind === "early-exit");
   if (hasExitedEarly) out.print(NODE_EXITED);
   writeReport(instance, store.path, checked);
@@ -135,7 +136,8 @@ function writeReport({ command }: TestInstance, path: string, checked: CheckedRu
 }
 
 /**
- * Handles a failure of the harness itself: prints the error and the path of any partial results.
+ * Handles a failure of the harness itself. Prints the error, and then the run directory if it
+ * exists.
  */
 function abandon({ run, out }: TestInstance, path: string | undefined, error: unknown): TestResult {
   const exitCode = reportFailure("test", error);

@@ -9,15 +9,15 @@ import { type Store } from "./store.ts";
 
 const VIRTUAL_RUN_NOTE =
   "eddy test --virtual runs the same nodes, network and checker in virtual time, so it finishes within " +
-  "a second. Your steps are passed in --scenario. The run is deterministic: it gives the same verdict, " +
-  "and its journal contains the same messages, byte for byte.";
+  "a second. Your steps are passed in --scenario. The run is deterministic: it gives the same verdict " +
+  "as this page, and its journal contains the same messages, byte for byte.";
 
 const OWN_NODE_NOTE =
   "The first command reopens this page. The second runs the same test without the browser.";
 
 /**
- * Builds the panel's contents. The link is omitted for a user's own node, because it would not work
- * for anyone else.
+ * Builds the panel's contents. When the page runs a user's own node, the link is omitted, because
+ * nobody else could open the run.
  */
 export function sharePanel(store: Store): readonly HTMLElement[] {
   const isOwn = store.state.own !== undefined;

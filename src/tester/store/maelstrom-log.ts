@@ -1,4 +1,4 @@
-/** Parses Maelstrom's jepsen.log for the test's options and for signs that it ended abnormally. */
+/** Parses Maelstrom's jepsen.log for the test's options and for signs of a crash or an abort. */
 
 import { EdnError, getItems, readAllEdn } from "../history/edn.ts";
 import { printable } from "../history/text.ts";
@@ -68,8 +68,8 @@ const AFTER_MESSAGE =
 const CLASS_PREFIXES = /^(?:[a-z][\w$]*(?:\.[\w$]+)+: )+/u;
 
 /**
- * Longer exception messages are truncated. A crash report quotes the node's output, which can be
- * arbitrarily long.
+ * Exception messages are truncated to this length. The limit is needed because a crash report
+ * quotes the node's output, which can be arbitrarily long.
  */
 const MAX_MESSAGE_LENGTH = 4000;
 

@@ -17,13 +17,13 @@ import {
 import { type WorkloadInput, type WorkloadVerdict } from "../checkers/checker.ts";
 
 export interface Workload extends RunnableWorkload {
-  /** The `:f` values that appear in its histories. */
+  /** The `:f` values that appear in this workload's histories. */
   readonly operations: readonly string[];
   /** Tests whether an operation's value is well formed. If omitted, every value is accepted. */
   accepts?(operation: Operation): boolean;
   /**
-   * The file in src/examples with a node that passes this workload. It is omitted if eddy's own
-   * node serves the workload.
+   * The file in src/examples that implements a correct node for this workload. It is omitted if
+   * eddy's built-in node serves the workload.
    */
   readonly example?: string;
   /**
@@ -31,16 +31,16 @@ export interface Workload extends RunnableWorkload {
    * in it is replaced by the name of the last node.
    */
   readonly initialScenario?: string;
-  /** True if nodes can pass without communicating with each other. */
+  /** True if nodes can pass the test without communicating with each other. */
   readonly isLocal?: boolean;
   /**
-   * True if clients write without reading first. A node that overwrites a value in a key-value
-   * service is then not suspected of a bug.
+   * True if clients write without reading first. Nodes are then expected to overwrite values in a
+   * key-value service, so such overwrites are not reported as a possible cause of a failure.
    */
   readonly hasBlindWrites?: boolean;
   /**
-   * The default number of workers per node. If it is set, the concurrency must be a multiple of
-   * this number times the node count.
+   * The default number of workers per node. If this field is set, the concurrency must be a
+   * multiple of `workersPerNode` times the node count.
    */
   readonly workersPerNode?: number;
   /** Checks a history. Throws a HistoryError if an operation is malformed. */

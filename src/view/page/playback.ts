@@ -1,4 +1,4 @@
-/** Playback controls, and the overview strip that shows the whole run's faults and values. */
+/** Playback controls, and the overview strip that shows a whole run's faults and broadcasts. */
 
 import { scaleLinear } from "d3-scale";
 import { itemAt } from "../run/arrays.ts";
@@ -65,15 +65,15 @@ export function playbackControls(state: ViewerState): HTMLElement {
 const HEIGHT = 44;
 const FAULT_HEIGHT = 6;
 
-/** Shorter drags count as clicks. */
+/** A drag shorter than this counts as a click. */
 const DRAG_THRESHOLD_PX = 3;
 
 /**
  * The overview strip. Faults are drawn along its top. Below them is one row per broadcast value or,
  * if the run has no values, a histogram of messages.
  *
- * Dragging sets the diagram's time range. Clicking a row shows only the messages that carried its
- * value, and clicking the histogram moves the playback cursor.
+ * Dragging sets the diagram's time range. Clicking a row shows only the messages that carried that
+ * row's value, and clicking the histogram moves the playback cursor.
  */
 export function overviewStrip(state: ViewerState): readonly HTMLElement[] {
   const { run } = state;
@@ -81,7 +81,8 @@ export function overviewStrip(state: ViewerState): readonly HTMLElement[] {
   /** The values in broadcast order. They are drawn from the bottom up. */
   const values = run.record.values.texts.map(parseValue);
   const hasValues = values.length > 0;
-  // The strip is hidden from screen readers, because the slider and keyboard shortcuts do the same.
+  // The strip is hidden from screen readers, because the slider and the keyboard shortcuts offer
+  // the same controls.
   const canvas = element("canvas", { "aria-hidden": "true" });
   const visibleRange = element("div", { class: "visible-range", hidden: !run.hasJournal });
   const now = element("div", { class: "cursor-line" });

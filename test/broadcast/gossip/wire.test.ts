@@ -55,7 +55,7 @@ test("rejects a timestamp that overflows to infinity", () => {
 
 test("ignores pushes of another protocol version, and warns once", () => {
   const { host, node } = startNode("tree");
-  // Early releases sent no version number.
+  // A missing version number also counts as another version.
   for (const v of [undefined, 1, 3]) node.receive(push([["n2", 1, 0, [7]]], { v, ask: true }));
   expect(host.logged).toEqual([
     expect.stringMatching(/^warn Ignoring n2: it uses a different protocol version/),
@@ -69,7 +69,7 @@ test("ignores unknown keys", () => {
   expect(sendPush(body)).toEqual({ errorCode: undefined, values: [7, "text", 1] });
 });
 
-test("buffers a value at a huge index without allocating the gap", () => {
+test("buffers a value at a huge index without allocating space for the indices before it", () => {
   const runs = [["n2", 1, Number.MAX_SAFE_INTEGER, [7]]];
   expect(sendPush({ runs })).toEqual({ errorCode: undefined, values: [] });
 });

@@ -1,6 +1,6 @@
 /**
- * A minimal Maelstrom runtime for the benchmark nodes. It is independent of eddy's library, so
- * that the nodes are tested as ordinary processes.
+ * A minimal Maelstrom runtime for the nodes that ../benchmark.ts fuzzes. The runtime is independent
+ * of eddy's library, so that the nodes are tested as ordinary processes.
  */
 
 export interface Body {
@@ -67,7 +67,7 @@ export function rpcWithRetry(dest: string, body: Body, intervalMs: number): Prom
   return reply.finally(() => clearInterval(timer));
 }
 
-/** A client of a key-value service. Services never lose a message, so it needs no timeouts. */
+/** A client of a key-value service. It needs no timeouts, because services never lose a message. */
 export class KeyValueStore {
   readonly #service: string;
 

@@ -17,7 +17,7 @@ function read(chunks: Iterable<Uint8Array>): { lines: string[]; overlongCount: n
   return { lines, overlongCount };
 }
 
-/** Divides `bytes` into chunks at the given offsets, which wrap around. */
+/** Divides `bytes` into chunks at the given offsets. An offset past the end wraps around. */
 function toChunks(bytes: Uint8Array, offsets: readonly number[]): Uint8Array[] {
   const sorted = [0, ...offsets.map((offset) => offset % (bytes.length + 1)), bytes.length];
   sorted.sort((a, b) => a - b);
@@ -91,7 +91,7 @@ test("reports an endless line once, and does not hold it in memory", () => {
   // The buffer for a partial line can grow to twice MAX_LINE_BYTES. The bound is higher than that
   // to allow for memory that the garbage collector has not freed yet.
   expect(liveBytes() - before).toBeLessThan(6 * MAX_LINE_BYTES);
-  // Using the splitter here also keeps it alive during the measurement.
+  // Using the splitter after the measurement also keeps it from being garbage-collected too early.
   splitter.end();
   expect(overlongCount).toBe(1);
 });

@@ -30,7 +30,8 @@ async function run(
 
 /**
  * Returns the kinds of the run's suspects, which are the failures that slowness does not explain.
- * The user's own test is taken to have no latency, so any latency counts as added by the fuzzer.
+ * The fuzzer derives its runs from a base test. Here the base test has no latency, so all of the
+ * run's latency counts as added by the fuzzer.
  */
 function suspects(trial: Trial): string[] {
   return suspectsIn(trial, { ...trial.command, latencyMs: 0 }).map(({ kind }) => kind);
@@ -62,11 +63,11 @@ function nodeWithRoundTrips(count: number): MakeNode {
 
 const FINAL_READ = "-w g-counter --node-count 1 --rate 0 --time-limit 1 --latency 200";
 
-test("a node that never replies to the final read is a suspect", async () => {
+test("a final read that the node never replies to is a suspect", async () => {
   expect(suspects(await run(nodeWithRoundTrips(Infinity), FINAL_READ))).toEqual(["hang"]);
 });
 
-test("a node that times out while still making slow round trips is not a suspect", async () => {
+test("a read that times out while the node is making slow round trips is not a suspect", async () => {
   const trial = await run(nodeWithRoundTrips(20), FINAL_READ);
   expect(trial.checked.verdict?.timeoutCount).toBe(1);
   expect(suspects(trial)).toEqual([]);

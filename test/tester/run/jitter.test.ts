@@ -11,7 +11,7 @@ function sample(seed: number, usesOtherStream: boolean): readonly number[] {
   return [jitter.oversleepMs("n1"), jitter.schedulingMs("n1"), jitter.oversleepMs("n1")];
 }
 
-test("each receiver and each node has its own seeded random stream", () => {
+test("one node's delays depend on the seed, and not on the delays drawn for other nodes", () => {
   expect(sample(1, true)).toEqual(sample(1, false));
   expect(sample(2, false)).not.toEqual(sample(1, false));
 });

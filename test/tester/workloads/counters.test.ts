@@ -13,7 +13,8 @@ describe("recorded counter histories", () => {
   test.each(
     readRecorded("counter").map(({ name, history, result }) => [name, history, result] as const),
   )("%s matches the recorded verdict", (_name, history, result) => {
-    // Ignore EDN tags, because the operations of the small, constructed histories have none.
+    // Ignore the EDN tag on operations. Some of the histories are small, synthetic ones whose
+    // operations have no tag.
     const text = writeEdn(workloadResults(checkWorkload("pn-counter", history)));
     expect(toMapKey(readEdn(untagged(text)))).toBe(toMapKey(readEdn(untagged(writeEdn(result)))));
   });
@@ -69,7 +70,7 @@ describe("the counter checker", () => {
     );
   });
 
-  test("points out when a node counts only its own adds", () => {
+  test("points out that a node has counted only its own adds", () => {
     const history = parseShorthand(`
       0 does add 2
       1 does add 1

@@ -54,7 +54,7 @@ describe("every partition", () => {
     );
   });
 
-  test("lists only receivers with at least one cut link", () => {
+  test("lists a receiver only if at least one of its inbound links is cut", () => {
     fc.assert(
       fc.property(kinds, clusters, seeds, (kind, nodes, seed) => {
         for (const sources of makePartition(kind, nodes, seed).values())
@@ -123,7 +123,7 @@ describe("majorities-ring", () => {
     );
   });
 
-  test("up to 5 nodes: each node sees a distinct, minimal majority", () => {
+  test("3 to 5 nodes: each node receives from a distinct, minimal majority", () => {
     fc.assert(
       fc.property(fc.integer({ min: 3, max: 5 }).map(nodeNames), seeds, (nodes, seed) => {
         const cuts = makePartition(kind, nodes, seed);
@@ -153,7 +153,7 @@ describe("majorities-ring", () => {
     }
   });
 
-  test("over 5 nodes: cuts are symmetric, and each node sees at most a majority plus one", () => {
+  test("over 5 nodes: cuts are symmetric, and each node receives from at most a majority plus one", () => {
     fc.assert(
       fc.property(fc.integer({ min: 6, max: 30 }).map(nodeNames), seeds, (nodes, seed) => {
         const cuts = makePartition(kind, nodes, seed);
@@ -219,7 +219,7 @@ describe("target group sizes match Jepsen's", () => {
   });
 });
 
-test("targets are picked uniformly at random and keep the order of the nodes", () => {
+test("targets are picked uniformly at random, and are returned in node order", () => {
   const random = new Random(1, "targets");
   const nodes = nodeNames(12);
   const counts = new Map<string, number>();

@@ -2,8 +2,9 @@
  * Chooses which of a node's threads runs next, and advances the node's clock.
  *
  * One thread runs at a time, until its next ptrace stop. A thread whose system call would block is
- * parked: the tracer leaves it stopped until the call can return. A turn is one event on the test's
- * clock, in which the node's threads run until all are parked or MAX_TURN_NS has passed.
+ * parked: the tracer leaves it stopped until the call can return. A node runs in turns, each of
+ * which is one event on the test's clock. A turn lasts until all of the node's threads are parked,
+ * or until the node's clock has advanced by MAX_TURN_NS.
  */
 
 import { type Random } from "../../random.ts";
@@ -25,10 +26,10 @@ const MAX_TURN_NS = 1e6;
 const MAX_SLEEP_WITHIN_TURN_NS = 200_000;
 
 /**
- * Timer coalescing: a timeout may end late by up to this much, so that it shares a turn with
- * another thread's timeout. This helps Go, which rounds each timer down to whole milliseconds.
+ * Timer coalescing: a timeout may fire up to this much late, so that it shares a turn with another
+ * thread's timeout. This saves turns for Go, which rounds each timer down to whole milliseconds.
  * Without coalescing, a Go node would wake up once just before a timer is due, and once more to run
- * it.
+ * the timer.
  */
 const MAX_COALESCING_NS = 1_100_000;
 
@@ -42,12 +43,13 @@ const MAX_COALESCING_FRACTION = 0.1;
 const PREEMPTION_PROBABILITY = 1 / 8;
 
 /**
- * Stops take virtual time only when a node has many of them without going idle: the clock advances
- * after each batch of this many. Without that, threads that keep waking each other would keep the
- * clock from ever advancing.
+ * Stops take virtual time only when a node makes many of them without going idle: the clock
+ * advances after each batch of STOPS_PER_BATCH stops. Otherwise, threads that keep waking each
+ * other would prevent the clock from ever advancing.
  *
- * The time per stop starts at MIN_STOP_NS and doubles with every batch, up to MAX_STOP_NS. That is
- * about the real duration of a traced call, so such a node runs no slower than real time.
+ * The time per stop starts at MIN_STOP_NS and doubles with every batch, up to MAX_STOP_NS. The
+ * maximum is about the real duration of a traced call, so the clock of a node that stays busy
+ * advances about as fast as real time.
  */
 const STOPS_PER_BATCH = 256;
 const MIN_STOP_NS = 250;
@@ -118,9 +120,9 @@ export class Scheduler {
   }
 
   /**
-   * Returns the thread to run next, or undefined when the turn is over. The caller must run that
-   * thread before any other, because another thread could consume the input or the signal that it
-   * was woken for.
+   * Returns the thread to run next, or undefined when the turn is over. The caller must run the
+   * chosen thread before any other. Otherwise, another thread could consume the input or the signal
+   * that woke the chosen thread.
    */
   next(): Choice | undefined {
     const clock = this.#clock;

@@ -76,7 +76,7 @@ export class SyscallError extends Error {
   }
 }
 
-/** Returns the result of a system call, or throws if it is an error. */
+/** Returns the result of a system call unchanged, or throws if the result is an error number. */
 export function check(name: string, result: number): number {
   if (result < 0) throw new SyscallError(name, result);
   return result;
@@ -94,7 +94,7 @@ export function allocate(byteCount: number): NativeBuffer {
   return { bytes, address: ptr(bytes) };
 }
 
-/** Reads a signed 64-bit integer. It is exact up to 2^53. */
+/** Reads a signed 64-bit integer. The result is exact if its magnitude is at most 2^53. */
 export function readInt64(bytes: Buffer, offset: number): number {
   return bytes.readUInt32LE(offset) + bytes.readInt32LE(offset + 4) * 2 ** 32;
 }
