@@ -1,7 +1,7 @@
 /**
  * The `eddy/testing` entry point: tools for testing your own node.
  *
- * `MemoryHost` lets a unit test feed a node input, advance its clock and inspect its output:
+ * `MemoryHost` lets a unit test send input to a node, advance the clock and inspect the output:
  *
  *     const host = new MemoryHost();
  *     const node = makeNode(host);
@@ -36,8 +36,8 @@ export {
   type SimulationResult as Figures,
 } from "./tester/tester.ts";
 
-// TypeScript 5.9 has no types for these methods. They are declared here because a project that
-// imports this module type-checks eddy's sources along with its own.
+// eddy's sources use these methods, but TypeScript 5.9 has no types for them. They are declared
+// here because a project that imports this module type-checks eddy's sources along with its own.
 declare global {
   interface Map<K, V> {
     getOrInsert(key: K, value: V): V;

@@ -1,4 +1,7 @@
-/** Runs the property-based tests with other seeds: `bun test/properties.ts --seed 17`. */
+/**
+ * Runs the property-based tests with seeds other than their fixed default:
+ * `bun test/properties.ts --seed 17`.
+ */
 
 import { Glob } from "bun";
 import { parseSeedArgs, runSeeds } from "./support/seeds.ts";

@@ -1,4 +1,4 @@
-/** Tests the starter nodes: the example broadcast nodes that a release ships in four languages. */
+/** Tests the starter nodes: example broadcast nodes in four languages, shipped in each release. */
 
 import { expect, test } from "bun:test";
 import { join } from "node:path";
@@ -8,7 +8,8 @@ import { STARTER_NODES, testHeaderCommands } from "./starter-nodes.ts";
 
 const directory = emptyDirectory();
 
-// This test is slow, so it runs here for only one language. heavy-broadcast.ts covers the others.
+// Running the commands in a node's header comment is slow, so this file does it for only one
+// language. heavy-broadcast.ts covers the other languages.
 for (const node of STARTER_NODES.slice(0, 1)) testHeaderCommands(node, directory);
 
 for (const { language, file, interpreters } of STARTER_NODES) {

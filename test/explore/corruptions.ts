@@ -1,6 +1,6 @@
 /**
- * Corrupts what a `tree` node believes about a peer, as a bug or a forged message might. This is
- * the only part of the explorer that depends on protocol internals.
+ * Corrupts a node's beliefs about a peer under the `tree` strategy, as a bug or a forged message
+ * might. This is the only part of the explorer that depends on protocol internals.
  */
 
 import { type Gossip } from "../../src/broadcast/gossip/gossip.ts";

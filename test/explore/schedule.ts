@@ -57,7 +57,8 @@ export interface ScheduleResult {
   /** The first violation, if any. */
   readonly failure: string | undefined;
   /**
-   * True if every deviation applied to a step of a suitable kind, within the scenario's horizon.
+   * True if every deviation fell on a step of a suitable kind, and no later than the scenario's
+   * `horizonMs` allows.
    */
   readonly isApplicable: boolean;
   /** The steps after the last deviation at which another deviation could be applied. */
@@ -67,14 +68,14 @@ export interface ScheduleResult {
 }
 
 /**
- * In a cluster with a severed link, a client reads from every node this long after the link fails,
- * and again this long after each restart.
+ * Once a link has been severed (cut permanently), a client reads from every node. The reads happen
+ * this long after the link is severed, and again this long after each restart of a node.
  */
 const READ_DELAY_MS = 5000;
 
 /**
- * A schedule with more steps than this is treated as non-terminating. Those that terminate take
- * fewer than 400 steps.
+ * A schedule with more steps than this is treated as non-terminating. Schedules that do terminate
+ * take fewer than 400 steps.
  */
 const MAX_STEPS = 2000;
 
@@ -152,7 +153,7 @@ class Schedule implements Environment {
     while (this.#advance(settledMs));
     checker.startQuiescenceCheck();
     while (this.#advance(settledMs + QUIESCENCE_CHECK_MS));
-    // Nodes keep probing a severed link, so such a cluster never fully quiesces.
+    // Nodes keep probing a severed link, so a cluster with such a link never fully quiesces.
     if (!this.#isSevered) checker.endQuiescenceCheck();
     checker.checkFinalReads();
     return this.#result(convergenceMs);
@@ -317,7 +318,7 @@ class Schedule implements Environment {
 
   /**
    * Schedules a read on every node. A restarted node may stay silent until it receives a message,
-   * and its peers may never send it one. The read makes sure that it receives one.
+   * and its peers may never send it one. The read guarantees that the node receives a message.
    */
   #readAll(): void {
     for (const node of this.#nodes) {
@@ -353,8 +354,8 @@ class Schedule implements Environment {
       if (other.node === node) nextMs = Math.min(nextMs, deliveryMs(other));
     }
     if (nextMs === Infinity) nextMs = this.nowMs + this.#scenario.latencyMs;
-    // Add a fraction of a millisecond. At exactly the same time, the message would still be
-    // delivered before a timer.
+    // Add a fraction of a millisecond, because the next event may be a timer. If the two were due
+    // at exactly the same time, the message would still go first.
     this.#redeliver(event, nextMs - this.nowMs + 1 / 1024);
   }
 
@@ -389,7 +390,7 @@ class Schedule implements Environment {
   }
 }
 
-/** When an event will be delivered, allowing for its node being paused. */
+/** The time at which an event will be delivered. If its node is paused, the event waits. */
 function deliveryMs(event: PendingEvent | undefined): number {
   if (event === undefined) return Infinity;
   return Math.max(event.timeMs, event.node.pausedUntilMs);

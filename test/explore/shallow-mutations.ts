@@ -1,6 +1,6 @@
 /**
- * Runs the explorer on every mutant. That takes too long for `make test`, so `make soak` runs this
- * file.
+ * Checks that the explorer catches every bug that mutations.ts can inject. These checks take too
+ * long for `make test`, so `make soak` runs this file.
  */
 
 import { expect, test } from "bun:test";

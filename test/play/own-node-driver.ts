@@ -1,4 +1,4 @@
-/** Starts `eddy play` with a user's node, and opens its page. */
+/** Starts `eddy play` with a user's node, and opens the playground in a browser. */
 
 import { readFileSync, chmodSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -37,7 +37,7 @@ export async function serve(
 
 /**
  * Starts `eddy play` in real time. Virtual time is tested in run-own-node.test.ts instead, with
- * nodes that can run in it without being traced.
+ * nodes that support virtual time without being traced.
  */
 export async function start(...args: readonly string[]): Promise<Started> {
   const line = Promise.withResolvers<string>();
@@ -46,7 +46,7 @@ export async function start(...args: readonly string[]): Promise<Started> {
   return { url: await line.promise, server };
 }
 
-/** Opens the page and records the runs that it requests. */
+/** Opens the page. `runs` collects the URL of each POST request, such as one that starts a run. */
 export async function open(
   browser: Browser,
   url: string,

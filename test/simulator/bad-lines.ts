@@ -1,7 +1,7 @@
 /**
- * Generates bad input by mutating the lines that a node has received. There are two kinds.
- * "Garbage" is malformed, and the node must reject it. "Lies" are well-formed messages with wrong
- * contents.
+ * Generates bad input by mutating the lines that a node has received. There are two kinds of bad
+ * input. "Garbage" is malformed, and the node must reject it. "Lies" are well-formed messages with
+ * wrong contents.
  */
 
 import { isClient } from "../../src/node/message.ts";
@@ -11,8 +11,8 @@ import { isRecord } from "../support/json.ts";
 export type BadLineKind = "none" | "garbage" | "lies";
 
 /**
- * The client ID that bad lines use unless they claim to come from a node. Replies to this client
- * are discarded.
+ * The client ID that appears as the sender of a bad line, unless the line claims to come from a
+ * node. Replies to this client are discarded.
  */
 export const BAD_CLIENT = "c999999";
 

@@ -41,7 +41,7 @@ test("a lost update is shown as the writer's last read, the overwritten update a
   const { messages } = readEvents(exchange(calls.flat())).finish();
   // Each call is two messages, so `write("n1", 8)` has ID 14.
   expect(lostUpdateMessages(messages, 14).map(({ id }) => id)).toEqual([2, 3, 6, 7, 14, 15]);
-  // The journal may be truncated before the write.
+  // A truncated journal might not include the write.
   expect(lostUpdateMessages(messages.slice(0, 14), 14)).toEqual([]);
 });
 

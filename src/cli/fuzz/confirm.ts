@@ -24,7 +24,7 @@ export interface Suspect {
   readonly run: FuzzRun;
   readonly trial: Trial;
   readonly failure: Failure;
-  /** True if the run already had a long recovery period. */
+  /** True if the run was given a long recovery period from the start. */
   readonly hadLongRecovery: boolean;
 }
 
@@ -49,10 +49,13 @@ export interface RerunContext {
   readonly signal: AbortSignal;
 }
 
-/** In real time, up to this many copies of a run start together, because a race may not recur. */
+/**
+ * A race may not recur in a single rerun, so in real time up to this many copies of the run start
+ * together.
+ */
 const MAX_COPIES = 3;
 
-/** A large cluster gets fewer copies, so that the copies have about this many nodes in all. */
+/** A run with a large cluster gets fewer copies, to keep the total number of nodes near this. */
 const MAX_NODES_IN_COPIES = 10;
 
 /** The result of rerunning a suspect. */
@@ -67,8 +70,8 @@ export type Confirmation =
  * Reruns a suspect. A failure that may be due to slow convergence is also rerun with a long
  * recovery period.
  *
- * With `shouldScreenFirst`, the suspect is first rerun alongside the other runs. They are stopped
- * only if that rerun fails too.
+ * With `shouldScreenFirst`, the suspect is first rerun while the fuzzer's other runs continue.
+ * Those runs are stopped only if this first rerun fails too.
  */
 export async function confirm(
   suspect: Suspect,
@@ -118,7 +121,7 @@ export async function confirm(
 
 /**
  * True if reruns of this suspect must use real time. Virtual time would hide a data race that a
- * real-time run has found, and it cannot show whether a node is fast enough.
+ * real-time run has found. Nor can virtual time show whether a node is fast enough.
  */
 export function needsRealTime({ trial, failure }: Suspect, pool: Pool): boolean {
   return pool.hasRealTime && (trial.clock === "real" || dependsOnSpeed(failure));
@@ -128,8 +131,9 @@ export function needsRealTime({ trial, failure }: Suspect, pool: Pool): boolean 
 function classifyUnrepeated(suspect: Suspect): Confirmation {
   const { failure } = suspect;
   if (isSelfEvident(failure)) return { ...suspect, status: "seen-once" };
-  // A protocol violation, such as two interleaved messages, is usually a rare race. It is not proof
-  // of a bug, because a stalled process can also appear to omit a newline or to stop reading.
+  // A protocol violation, such as two interleaved messages, usually comes from a rare race. But one
+  // violation does not prove a bug, because a process that has merely stalled can appear to have
+  // omitted a newline or stopped reading its input.
   return failure.kind === "crash" && !dependsOnSpeed(failure) ? "inconclusive" : "false-alarm";
 }
 

@@ -1,6 +1,6 @@
 /**
- * Group commit for a node with durable storage. Output is buffered until every record appended
- * before it is on disk, so the node never acknowledges a value that a crash could lose.
+ * Group commit for a node with durable storage. Each line of output is buffered until all earlier
+ * records are on disk, so the node never acknowledges a value that a crash could lose.
  */
 
 import { type AppendRecord } from "../host.ts";
@@ -17,7 +17,7 @@ const MAX_HELD_LENGTH = 1024 * 1024;
 export interface Disk {
   /** Adds a record, which may stay buffered until the next commit. */
   append(record: string): void;
-  /** Blocks until all appended records are durable. On failure they stay buffered. */
+  /** Blocks until all appended records are durable. If the commit fails, they stay buffered. */
   commit(): void;
 }
 

@@ -30,7 +30,7 @@ export function noteList(store: Store): HTMLElement {
   };
   store.watch(({ clock }) => clock, render);
   store.watch(shownRuns, render);
-  // The stylesheet needs the height of the notes to make the viewer fill the rest of the window.
+  // The stylesheet uses the notes' height to size the viewer, which fills the rest of the window.
   new ResizeObserver(() => {
     document.body.style.setProperty("--notes-height", `${root.offsetHeight}px`);
   }).observe(root);

@@ -1,9 +1,10 @@
 /**
- * Pairs each invocation in a history with its completion, and works out which node served it.
+ * Pairs each invocation in a history with its completion, and works out which node served the call.
  *
- * A history records only process numbers. Each worker (a client thread) starts as the process with
- * its own number, and adds the concurrency to that number after every `:info` completion. Process p
- * therefore runs on worker p mod concurrency. With n nodes, worker w uses node w mod n.
+ * A history records process numbers, but not nodes. Worker w (a client thread) starts as process w.
+ * After every `:info` completion, the worker's process number increases by the concurrency, which
+ * is the number of workers. Process p therefore runs on worker p mod concurrency. With n nodes,
+ * worker w uses node w mod n.
  */
 
 import { compareNames } from "../../node/names.ts";
@@ -11,7 +12,7 @@ import { Keyword, Tagged } from "./edn.ts";
 import { HistoryError, type Operation, toEdn, toEdnLine } from "./history.ts";
 import { excerpt } from "./text.ts";
 
-/** A node's name or, if the node list is unknown, the number of the worker that uses it. */
+/** A node's name or, if the node list is unknown, the number of the worker that uses the node. */
 export type NodeName = string | number;
 
 /** A client's invocation paired with its completion. */
@@ -27,7 +28,7 @@ export interface Call {
 
 /**
  * Returns the calls in completion order. Calls that never completed come last, since they may take
- * effect at any time. `nodes` must be in test order.
+ * effect at any time. `nodes` must be in the order in which the test assigned them to workers.
  *
  * Throws HistoryError where Jepsen would throw: on a completion without an invocation, on a second
  * invocation by a busy process, and on an index that does not increase.
@@ -84,7 +85,10 @@ export function isCompleted({ invocation, completion }: Call): boolean {
 
 const NET_TIMEOUT = Keyword.of("net-timeout");
 
-/** Maelstrom's g-set and counter clients record a timeout as the message of an exception. */
+/**
+ * True if a call timed out. Most clients record a timeout as `:net-timeout`, but Maelstrom's g-set
+ * and counter clients record the text of an exception.
+ */
 export function hasTimedOut({ completion: { error } }: Call): boolean {
   return error === NET_TIMEOUT || error === "indeterminate: Client read timeout";
 }
@@ -108,7 +112,7 @@ export function formatNode(node: NodeName): string {
   return typeof node === "string" ? node : `worker ${node}`;
 }
 
-/** Longer lists of nodes are shown as a count. */
+/** A list with more nodes than this is shown as a count. */
 const MAX_NAMED_NODES = 5;
 
 /** `n1, n2` or `6 nodes` */
@@ -170,10 +174,10 @@ export function makeNodeResolver(
 }
 
 /**
- * Infers the number of workers. A candidate fits the history if every process p at or above it
- * replaced a process, p − candidate, that crashed with `:info`. The number of final reads is tried
- * first, because each worker makes one. If it does not fit, the smallest number that does is used.
- * Returns undefined for a history without clients.
+ * Infers the number of workers. A candidate c fits the history if, for every process p ≥ c, process
+ * p − c crashed with `:info`, so that p can be its replacement. The first candidate is the number
+ * of final reads, because each worker makes one such read. If that candidate does not fit, the
+ * smallest one that fits is used. Returns undefined for a history without clients.
  */
 export function inferConcurrency(history: readonly Operation[]): number | undefined {
   const processes = new Set<number>();

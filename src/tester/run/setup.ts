@@ -41,7 +41,7 @@ interface Setup extends NodeControl {
   start(): Promise<void>;
   /**
    * Opens one client per node, as Jepsen does for every workload. If `hasTopology` is true, each
-   * client then sends its node the topology.
+   * client then sends the topology to its node.
    */
   sendTopology(hasTopology: boolean): Promise<void>;
   /** Stops the test, reporting the reply that the client expected and what it got instead. */

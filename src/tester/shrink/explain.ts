@@ -31,8 +31,8 @@ export interface Explanation<Run> {
 }
 
 /**
- * The longest description of a failure that can be the last row of the table of steps. A longer
- * description gets a paragraph of its own.
+ * A failure's description becomes the last row of the table of steps only if it has at most this
+ * many characters. A longer description gets a paragraph of its own.
  */
 const MAX_ENDING_LENGTH = 64;
 
@@ -56,10 +56,10 @@ export function explain<Run extends RecordedRun>(minimal: Minimal<Run>): Explana
 }
 
 /**
- * Chooses the run to explain. For a phantom value (one that was read but never added), it prefers a
- * probe, which is a rerun of the plan with PROBE_OFFSET added to every value. A phantom is often a
- * corrupted copy of a real value, and that is easier to see when the real values are too large to
- * be confused with message IDs or counters.
+ * Chooses the run to explain. If the failure is a phantom value (one that was read but never
+ * added), a probe is preferred. A probe is a rerun of the plan with PROBE_OFFSET added to every
+ * value. A phantom is often a corrupted copy of a real value, and the resemblance is easier to see
+ * when the real values are too large to be confused with message IDs or counters.
  */
 function pickShown<Run>({ shown, probes }: Minimal<Run>): FailedAttempt<Run> {
   if (shown.failure.type !== "phantom") return shown;
@@ -72,8 +72,8 @@ function pickShown<Run>({ shown, probes }: Minimal<Run>): FailedAttempt<Run> {
 
 /**
  * Finds the cause of a failure in a set workload by tracing the affected value through the
- * messages. A small number cannot be told apart from the IDs and counters in those messages, so it
- * is traced in a probe (a rerun with large values) that failed in the same way.
+ * messages. A small number cannot be told apart from the IDs and counters in those messages. Such a
+ * value is therefore traced in a probe (a rerun with large values) that failed in the same way.
  */
 function explainSet<Run extends RecordedRun>(
   { probes, failedCount, rerunCount, isDeterministic }: Minimal<Run>,

@@ -37,8 +37,9 @@ function gridCoordinate(index: number, count: number): number {
 
 /**
  * Places the root in the centre and each level of the tree on a ring around it. There can be
- * several roots, because killed nodes and subtrees that have not joined yet have no parent. In that
- * case, the root with the most children goes in the centre.
+ * several roots, because a node has no parent if it has been killed, or if it heads a subtree that
+ * has not yet joined the tree. If there are several, the root with the most children goes in the
+ * centre.
  */
 export function radialTreeLayout(
   nodes: readonly string[],

@@ -34,8 +34,8 @@ async function readSum(node: Node, service: string): Promise<number> {
 }
 
 /**
- * A counter that keeps its sum in a key-value service. `store` writes the new sum and resolves with
- * a truthy value if it succeeded. Otherwise the add is retried.
+ * A counter that keeps its sum in a key-value service. `store` tries to write the new sum. The add
+ * is retried until `store` resolves with a truthy value.
  */
 function counter(
   service: string,
@@ -59,7 +59,7 @@ function casCounter(service: string, firstTimeoutMs?: number): NodeFactory {
   });
 }
 
-/** Shrinks a run, and checks that the printed command fails. */
+/** Shrinks a failing run, and checks that the command for reproducing the failure also fails. */
 async function shrink(args: string, makeNode: NodeFactory): Promise<Shrunk> {
   const shrunk = expectShrunk(
     await shrinkInProcess(`--seed 1 --time-limit 1 --rate 50 ${args}`, makeNode),
@@ -90,7 +90,7 @@ describe("counters", () => {
     ]);
   });
 
-  test("an add applied twice by a retried cas shrinks to one add, and keeps the latency", async () => {
+  test("a run in which a retried cas applies an add twice shrinks to one add, at the same latency", async () => {
     const { title, plan } = await shrink(
       "-w g-counter --latency 150 --node-count 1 --time-limit 3 --seed 4",
       casCounter("lin-kv", 250),
@@ -152,7 +152,7 @@ test("a register that is not replicated shrinks to a write and a later read", as
   expect((await shrink("-w lin-kv", node)).plan.operations.length).toBeLessThanOrEqual(2);
 });
 
-/** A single-node log. `pollFrom` maps the requested offset to the first one that is returned. */
+/** A single-node log. `pollFrom` maps a poll's requested offset to the first offset returned. */
 function log(pollFrom: (offset: number) => number): NodeFactory {
   return serve(() => {
     const logs = new Map<unknown, [number, unknown][]>();
@@ -257,7 +257,7 @@ test.each([
   [2, 2, 18],
   [1, 0, 30],
 ])(
-  "if %d of 8 runs show the failure and %d exit with an error, reproducing it takes %d tests",
+  "if %d of 8 runs show the failure and %d exit with an error, the command to reproduce the failure runs %d tests",
   (failedCount, rejectedCount, count) => {
     expect(testCountFor({ rerunCount: 8, failedCount, rejectedCount })).toBe(count);
   },

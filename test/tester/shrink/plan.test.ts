@@ -87,7 +87,7 @@ test("a plan repeats overlapping faults, even though each heal step ends every n
   }
 });
 
-test("every starting point and every reduced plan has valid test options", async () => {
+test("every plan that the shrinker starts from or reduces to has valid test options", async () => {
   const { history } = await runVirtual(FAULTY, strategyNode("local"));
   const plan = planFromHistory(history, FAULTY);
   const failure = { kind: "missing", title: "", text: "", invokedMs: [2000] } as const;

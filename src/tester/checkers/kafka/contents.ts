@@ -23,7 +23,10 @@ export interface LogAnomaly extends Anomaly {
    * or offsets are in conflict.
    */
   readonly size?: number;
-  /** The affected messages. The summary omits the anomaly if earlier ones cover all of these. */
+  /**
+   * The affected messages. The summary omits this anomaly if earlier anomalies already cover all of
+   * its messages.
+   */
   readonly messages: readonly Message[];
 }
 
@@ -91,8 +94,9 @@ function formatObserver(subject: string, operation: KafkaOperation): string {
 
 /**
  * Finds acknowledged messages that no poll returned, although a later message in the log was
- * polled. A duplicated message has several indexes. To avoid false positives, its lowest index is
- * used if it was polled, and its highest index if it was not.
+ * polled. Messages are compared by index (position in the log), and a duplicated message has
+ * several indexes. To avoid false positives, such a message counts at its lowest index if it was
+ * polled, and at its highest index if it was not.
  */
 function* findLostWrites(messages: readonly Message[], log: Log): Generator<LogAnomaly> {
   const polled = messages.filter(({ isPolled }) => isPolled);
@@ -164,8 +168,8 @@ const MAX_UNSEEN_PER_KEY = 32;
 
 /**
  * Finds acknowledged messages that no successful poll returned. `matchJepsen` reproduces a quirk of
- * Jepsen's: if a key first appears in the very last operation, its messages count as unseen, even
- * if that operation is a poll that returned them.
+ * Jepsen's: if a key first appears in the very last operation, that key's messages count as unseen,
+ * even if the operation is a poll that returned them.
  */
 export function* findUnseen(
   operations: readonly KafkaOperation[],

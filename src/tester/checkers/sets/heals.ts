@@ -3,8 +3,9 @@
  * value that was known before the heal. A value is known once it has been acknowledged or read.
  *
  * Reads only sample a node's state, so the result is an interval. A read is complete if it returns
- * all of those values, and stale otherwise. The lower bound is the invocation of the last stale
- * read, and the upper bound is the completion of the slowest node's first complete read.
+ * every value known before the heal, and stale otherwise. The lower bound is the time at which the
+ * last stale read was invoked. The upper bound is the time by which every node had returned a
+ * complete read.
  */
 
 import { EdnMap, isVector, getItems, type Edn } from "../../history/edn.ts";
@@ -72,14 +73,14 @@ function knownAt({ known }: Timeline): number {
 }
 
 /**
- * Returns, for each read, the length of the longest prefix of the sorted values that this read or
- * an earlier one returned in full. `ranks` maps a value's ID to its position in the sorted list.
- * The lengths never decrease, so a binary search can be used on them.
+ * Returns one prefix length per read. A prefix of the sorted values counts if that read or an
+ * earlier one returned all of it, and the longest such prefix is used. The lengths never decrease,
+ * so they can be binary-searched. `ranks` maps a value's ID to its position in the sorted list.
  */
 function longestPrefixes({ deltas }: Incarnation, ranks: ReadonlyMap<number, number>): number[] {
   const isPresent = new Uint8Array(ranks.size);
   let longest = 0;
-  /** The number of values within the longest prefix that the current read lacks. */
+  /** The number of values that are in the longest prefix but missing from the current read. */
   let gapCount = 0;
   const update = (id: number, present: 0 | 1): void => {
     const rank = ranks.get(id);
@@ -95,7 +96,10 @@ function longestPrefixes({ deltas }: Incarnation, ranks: ReadonlyMap<number, num
   });
 }
 
-/** Counts the items that satisfy `predicate` by binary search. They must precede all the others. */
+/**
+ * Uses binary search to count the items that satisfy `predicate`. Those items must precede all the
+ * others.
+ */
 function countLeading<Item>(items: readonly Item[], predicate: (item: Item) => boolean): number {
   let low = 0;
   let high = items.length;
@@ -109,8 +113,8 @@ function countLeading<Item>(items: readonly Item[], predicate: (item: Item) => b
 }
 
 /**
- * Finds the operations that ended a fault. A stop does not count if no fault was in effect, as can
- * happen with the nemesis's final stop or after a partition that cut no links.
+ * Finds the nemesis operations that ended a fault. A `stop` operation does not count if no fault
+ * was in effect, as can happen at the end of the test or after a partition that cut no links.
  */
 function findHeals(history: readonly Operation[]): Operation[] {
   const started = new Set<string>();

@@ -18,8 +18,8 @@ import { shellQuote } from "../../history/text.ts";
 import { excerptLog } from "./log-excerpt.ts";
 
 /**
- * The number of bytes to read from the start of a file. This covers any #! line, because kernels
- * read only 127 to 255 bytes of that line.
+ * The number of bytes to read from the start of a file. This is enough for the #! line, because
+ * kernels ignore anything beyond the first 127 to 255 bytes of that line.
  */
 const HEAD_BYTES = 256;
 
@@ -72,8 +72,8 @@ function wrapperScript(command: string): string {
 
 /**
  * Returns a warning if `path` is a symlink that would behave differently under Maelstrom. Maelstrom
- * resolves symlinks, which bypasses a Python virtual environment and changes the name that a
- * multi-call binary sees.
+ * runs a symlink's target directly. Doing so bypasses a Python virtual environment, and changes the
+ * name that a multi-call binary sees in argv[0].
  */
 export function checkSymlink(path: string): string | undefined {
   if (!lstatSync(path).isSymbolicLink()) return undefined;
@@ -163,7 +163,8 @@ function explainMissingFile(path: string): string {
 }
 
 /**
- * Detects a byte order mark or whitespace before `#!`. In UTF-16, `#!` is interleaved with NULs.
+ * Returns an error message if a byte order mark or whitespace precedes `#!`. The pattern allows
+ * NULs because in a UTF-16 file, each ASCII character is paired with a NUL byte.
  */
 function explainHiddenShebang(path: string): string | undefined {
   const [, mark, space] =
@@ -190,7 +191,10 @@ function readShebang(path: string): string {
   return head.startsWith("#!") ? (head.split("\n")[0] ?? "") : "";
 }
 
-/** The first bytes of a file, as Latin-1. Empty if it cannot be read (it may be execute-only). */
+/**
+ * The first bytes of a file, as Latin-1. Returns "" if the file cannot be read, for example because
+ * it is execute-only.
+ */
 function readHead(path: string, byteCount = HEAD_BYTES): string {
   const bytes = Buffer.alloc(byteCount);
   try {

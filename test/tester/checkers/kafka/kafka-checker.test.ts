@@ -51,7 +51,7 @@ const HANDMADE = parseCases(await Bun.file(`${RECORDED}/handmade.edn`).bytes());
 /** True if Jepsen's checker threw on this history. */
 const jepsenCrashed = ({ result }: Case): boolean => result.get("error") !== undefined;
 
-/** Strips the fields and tags that the recorded results of the small histories lack. */
+/** Strips the fields and tags that are absent from the results recorded in handmade.edn. */
 function normalize({ entries }: EdnMap): Edn {
   const omitted = new Set<Edn>([Keyword.of("worst-realtime-lag"), Keyword.of("info-txn-causes")]);
   return withoutTags(new EdnMap(entries.filter(([key]) => !omitted.has(key))));
@@ -115,7 +115,7 @@ describe("histories that crash Maelstrom's checker", () => {
     ]);
   });
 
-  test("a key whose polls were all empty is valid", () => {
+  test("a history is valid even if every poll of one key was empty", () => {
     const { validity, validText, maelstromCrash } = checkWorkload(
       "kafka",
       parseShorthand(`
@@ -212,7 +212,7 @@ describe("anomaly descriptions", () => {
     ],
   ])("%s", (name, expected) => expect(reasonsFor(name)).toEqual(expected));
 
-  test("reports a constant shift between send and poll offsets once", () => {
+  test("gives a single reason if send and poll offsets differ by a constant", () => {
     const sends = [1, 2, 3].map(
       (at) => `0 invoke send [[:send "k" ${at}]]\n0 ok send [[:send "k" [${at} ${at}]]]`,
     );

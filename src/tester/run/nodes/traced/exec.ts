@@ -18,9 +18,9 @@ const AT_SYSINFO_EHDR = 33;
 const AT_RANDOM_BYTES = 16;
 
 /**
- * Replaces the random bytes that the kernel gives a new program (AT_RANDOM) with bytes from the
- * seed, and makes the vDSO return the virtual time. If the vDSO cannot be patched, it is hidden
- * from the program instead.
+ * Replaces the random bytes that the kernel gives a new program (AT_RANDOM) with bytes derived from
+ * the test's seed, and patches the vDSO to return the virtual time. If the vDSO cannot be patched,
+ * it is hidden from the program instead.
  */
 export function prepareProgram(thread: Thread, random: Random): void {
   const { process } = thread;
