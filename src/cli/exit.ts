@@ -60,10 +60,10 @@ export function abortOnSignal(): AbortSignal {
 }
 
 /**
- * Runs the current command line in a worker thread and returns its exit code. This keeps Ctrl+C
- * working when a program under test runs inside eddy and blocks its thread forever. The main thread
- * receives each signal and forwards it to the worker. If the worker does not acknowledge the signal
- * within a second, the main thread ends the process.
+ * Runs the current command line in a worker thread and returns the command's exit code. This keeps
+ * Ctrl+C working even if an in-process program under test blocks the worker forever. The main
+ * thread receives each signal and forwards it to the worker. If the worker does not acknowledge the
+ * signal within a second, the main thread ends the process.
  */
 export async function runInWorker(): Promise<number> {
   const worker = new Worker(Bun.main, { argv: process.argv.slice(2) });

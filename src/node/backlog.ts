@@ -2,9 +2,9 @@
  * Tracks the input that queued up while the process was stalled, for example by SIGSTOP.
  *
  * After a long stall, the clients that sent this input have timed out and left the network. The
- * node must not reply to them, because Maelstrom stops reading from a node that does. Messages
- * carry no timestamps, so all input is treated as stale for a short time after the stall. That time
- * is called the window.
+ * node must not reply to them, because such a reply makes Maelstrom stop reading the node's output.
+ * Messages carry no timestamps, so all input is treated as stale for a short time after the stall.
+ * That short time is called the window.
  */
 
 /**
@@ -14,8 +14,9 @@
 export const MIN_STALL_MS = 4500;
 
 /**
- * How long the window stays open after a stall, and after each read that fills its buffer. A pipe
- * holds only 64 KiB, so a large backlog arrives in several chunks as the sender refills the pipe.
+ * How long the window stays open after a stall, and after each read from stdin that fills the read
+ * buffer. A pipe holds only 64 KiB, so a large backlog arrives in several chunks as the sender
+ * refills the pipe.
  */
 const WINDOW_MS = 200;
 
@@ -50,7 +51,7 @@ export class Backlog {
     }
   }
 
-  /** Records that a read filled its buffer, which suggests that more input is queued. */
+  /** Records that a read from stdin filled the buffer, which suggests that more input is queued. */
   noteFullRead(nowMs: number): void {
     if (this.isOpen(nowMs)) this.#extend(nowMs);
   }

@@ -41,13 +41,16 @@ function readStrategySource(strategy: string): string {
   return readFileSync(join(import.meta.dir, `../broadcast/strategies/${strategy}.ts`), "utf8");
 }
 
-/** Licence texts of the bundled packages, which must be distributed with every page. */
+/** Returns the licence texts of the bundled packages. Every page must include these texts. */
 export function packageLicenses(): string {
   const byLicense = Map.groupBy(bundledPackages(), readLicense);
   return [...byLicense].map(([text, group]) => `${group.join(", ")}:\n\n${text}\n`).join("\n");
 }
 
-/** Names of the bundled packages, taken from the source path comments in an unminified bundle. */
+/**
+ * Returns the names of the bundled packages. They are read from an unminified bundle, in which a
+ * comment gives the path of each source file.
+ */
 export function bundledPackages(): readonly string[] {
   const pages = ["page/report-script.ts", "../play/page/app.ts"].map((path) => bundleScript(path));
   const names = pages.join("\n").matchAll(/^\/\/ .*\bnode_modules\/([^/]+)/gmu);

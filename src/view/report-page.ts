@@ -1,7 +1,7 @@
 /**
- * Builds report.html: a single offline file containing a run and the viewer. Node output cannot
- * execute in it, because the data is embedded as compressed base64 and the content security policy
- * allows only the viewer's own script and stylesheet.
+ * Builds report.html: a single offline file containing a run and the viewer. Nothing that a node
+ * wrote can execute in the page, because the data is embedded as compressed base64 and the content
+ * security policy allows only the viewer's own script and stylesheet.
  */
 
 import { reportBundle } from "./bundle.ts" with { type: "macro" };
@@ -36,7 +36,7 @@ export function reportHtml({ record, journal }: ReportData): string {
  * Embeds bytes in a script element that browsers neither run nor display. Base64 needs no escaping.
  */
 function dataBlock(id: string, bytes: Uint8Array, omittedLines = 0): string {
-  // Bun's types rule out shared memory, which these bytes never are.
+  // The type of `Bun.gzipSync` rejects shared memory. The cast is safe, as `bytes` is never shared.
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion
   const text = Bun.gzipSync(bytes as Uint8Array<ArrayBuffer>, {
     level: 3,

@@ -6,12 +6,12 @@ import { MemoryHost } from "../../src/testing/memory-host.ts";
 import { init, line, message, topology } from "../support/messages.ts";
 import { startNode } from "./fixtures.ts";
 
-/** The request with which `retry` forwards the value 5. */
+/** The request with which the `retry` strategy forwards the value 5. */
 function request(dest: string, msgId: number): unknown {
   return message(dest, { type: "broadcast", message: 5, msg_id: msgId });
 }
 
-test("retry sends a new request every second until the neighbour acknowledges", () => {
+test("the retry strategy sends a new request every second until the neighbour acknowledges", () => {
   const { host, node } = startNode("retry", ["n2", "n3"]);
   node.receive(line("c2", { type: "broadcast", message: 5 }));
   expect(host.take()).toEqual([request("n2", 1), request("n3", 2)]);
@@ -25,14 +25,14 @@ test("retry sends a new request every second until the neighbour acknowledges", 
   expect([host.take(), host.wakeMs]).toEqual([[], Infinity]);
 });
 
-test("retry never gives up, however long a partition lasts", () => {
+test("the retry strategy never gives up, however long a partition lasts", () => {
   const { host, node } = startNode("retry", ["n2"]);
   node.receive(line("c2", { type: "broadcast", message: 5 }));
   host.pass(600_000, node);
   expect(host.take().length).toBe(601);
 });
 
-test("retry does not treat an error reply as an acknowledgement", async () => {
+test("the retry strategy does not treat an error reply as an acknowledgement", async () => {
   const { host, node } = startNode("retry", ["n2"]);
   node.receive(line("c2", { type: "broadcast", message: 5 }));
   host.take();
@@ -48,7 +48,7 @@ test("replies with gossip_ok to a broadcast that has a g_id", () => {
   expect(host.take()).toEqual([message("n2", { type: "gossip_ok", g_id: 7 })]);
 });
 
-test("resend retries every second until the recipient acknowledges the matching g_id", () => {
+test("the resend strategy retries every second until the recipient acknowledges the g_id", () => {
   const { host, node } = startNode("resend", ["n2", "n3"]);
   node.receive(line("c2", { type: "broadcast", message: 5 }));
   const toN2 = message("n2", { type: "broadcast", message: 5, g_id: 1 });
@@ -91,7 +91,7 @@ function forwarded(dest: string): unknown {
   return message(dest, { type: "broadcast", message: 5 }, "n2");
 }
 
-test("uses the grid if no topology arrives within a second, and switches when one does", () => {
+test("falls back to a grid after waiting 1 s for the topology, but adopts a late topology", () => {
   const host = new MemoryHost();
   const node = new Node(host);
   new BroadcastServer(node, STRATEGIES.relay.make);
@@ -110,7 +110,7 @@ test("uses the grid if no topology arrives within a second, and switches when on
   ]);
 });
 
-test("storm logs a warning when it starts", () => {
+test("the storm strategy logs a warning when it starts", () => {
   expect(startNode("storm").host.logged).toEqual([
     "warn The storm strategy forwards every value forever. Expect requests to time out.",
   ]);

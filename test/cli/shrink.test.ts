@@ -10,7 +10,7 @@ const directory = sharedDirectory();
 const LOAD = ["--seed", "3", "--node-count", "3", "--rate", "10", "--time-limit", "2"];
 const PARTITIONS = ["--nemesis", "partition", "--nemesis-interval", "1"];
 
-test("stores the minimal run, prints commands for it, and leaves no temporary files", async () => {
+test("stores the minimal run, prints how to replay it, and leaves no temporary files", async () => {
   const store = `${directory}/relay`;
   const TMPDIR = `${directory}/tmp`;
   mkdirSync(TMPDIR);
@@ -57,8 +57,8 @@ test("suggests a larger time budget if the search runs out of time", async () =>
   expect(await child.exited).toBe(143);
 });
 
-describe("nothing to shrink", () => {
-  test("exits with 0 for a valid run", async () => {
+describe("when there is nothing to shrink", () => {
+  test("exits with 0 for a run that passed", async () => {
     const store = `${directory}/valid`;
     await runEddy("", ["test", "--virtual", ...LOAD, "--store", store]);
     const { exitCode, stdout } = await runEddy("", ["shrink", store]);

@@ -48,7 +48,7 @@ const GREEN = "\u001b[32m";
 const RED = "\u001b[31m";
 const YELLOW = "\u001b[33m";
 
-test("opens the browser without a shell, which would execute what follows an & in a link", () => {
+test("opens the browser without a shell, because a shell would split a URL at an &", () => {
   const link = new URL("http://127.0.0.1:9/#strategy=relay&nodes=2");
   const windows = ["rundll32", "url.dll,FileProtocolHandler"];
   expect(openCommand(link, "win32")).toEqual([...windows, link.href]);

@@ -17,8 +17,8 @@ const MILDER: Partial<Record<DeviationKind, readonly DeviationKind[]>> = {
 };
 
 /**
- * Offsets to try on the step numbers of the later deviations when one is removed. Removing a
- * deviation can change how the steps after it are numbered.
+ * Removing a deviation can change how the steps after it are numbered. To compensate, the shrinker
+ * tries adding each of these offsets to the step numbers of the later deviations.
  */
 const SHIFTS = [0, -1, 1, -2, 2];
 
@@ -41,7 +41,7 @@ export function shrink(scenario: Scenario, deviations: readonly Deviation[]): De
   }
 }
 
-/** True if the schedule fails and every one of its deviations applied to a suitable step. */
+/** True if the schedule fails and each of its deviations was applied at a suitable step. */
 function isGenuineFailure(scenario: Scenario, deviations: readonly Deviation[]): boolean {
   const { failure, isApplicable } = runSchedule(scenario, deviations);
   return failure !== undefined && isApplicable;

@@ -2,8 +2,8 @@
  * Measures the cost of an idle 25-node cluster. Run with `bun test/measure/idle.ts` (about two
  * minutes). Both measurements start one minute after the last broadcast. Server messages are
  * counted over ten minutes of virtual time. CPU time (user and system, all threads) is measured
- * over one real minute for 25 dist/eddy processes. It is read from /proc/PID/stat, so this works
- * only on Linux.
+ * over one real minute for 25 dist/eddy processes. The script reads CPU time from /proc/PID/stat,
+ * so it works only on Linux.
  */
 
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -20,7 +20,7 @@ import { cpuSeconds } from "../support/process.ts";
 
 const NODES = 25;
 
-/** Time after the last broadcast for outstanding acknowledgements and syncs to finish. */
+/** The wait after the last broadcast, which lets outstanding acknowledgements and syncs finish. */
 const SETTLING_SECONDS = 60;
 
 const LOAD = { rate: 100, timeLimitSeconds: 5, seed: 1 };

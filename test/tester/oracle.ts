@@ -1,8 +1,8 @@
 /**
  * The oracle is an idealised broadcast node that gives a lower bound on latency. It forwards each
  * new value to every peer immediately. It also resends its whole state as soon as a partition
- * starts or heals, which a real node would have no way of knowing. Any latency that remains under
- * partitions is therefore caused by the partitions themselves.
+ * starts or heals, although a real node could not know when that happens. Any latency that remains
+ * under partitions is therefore caused by the partitions themselves.
  */
 
 import { type Host } from "../../src/node/host.ts";

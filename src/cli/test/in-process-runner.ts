@@ -62,7 +62,7 @@ export async function programRunner(path: string, nodeArgs: readonly string[]): 
 
 /**
  * The simulation engine for a user's program. Globals such as `setTimeout` are virtual while a
- * node's code runs, and this engine restores them as soon as that code finishes or is aborted.
+ * node's code runs. This engine restores the real ones as soon as that code finishes or is aborted.
  */
 const PROGRAM_ENGINE: typeof engine = {
   ...engine,

@@ -1,8 +1,8 @@
 /**
- * Validates every line that a node writes before it enters the network. The rules are Maelstrom's
- * (process.clj, and `validate-msg` in net.clj), but this validator also reports problems that
- * Maelstrom silently ignores. A node that breaks a rule is muted, which means that its further
- * output is ignored.
+ * Validates each line of a node's output before the line enters the network. The rules are
+ * Maelstrom's (process.clj, and `validate-msg` in net.clj), but this validator also reports
+ * problems that Maelstrom silently ignores. A node that breaks a rule is muted, which means that
+ * its further output is ignored.
  */
 
 import { isClient } from "../../node/message.ts";
@@ -26,7 +26,7 @@ interface ValidatorContext {
   readonly incidents: Incidents;
   readonly exceptions: ExceptionCollector;
   readonly options: Pick<RunOptions, "nodes" | "isFaithful">;
-  /** For set workloads: the key of a read reply that holds the values. */
+  /** For set workloads: the key under which a read reply lists the values. */
   readonly readKey: string | undefined;
   /** Called once per server message. Returns true if the nodes are in a message storm. */
   readonly detectStorm: () => boolean;
@@ -159,7 +159,7 @@ export class OutputValidator implements NodeObserver {
     }
   }
 
-  /** If an invalid line was caused by unsynchronised writes, returns the output that shows it. */
+  /** If unsynchronised writes caused this invalid line, returns the interleaved output to quote. */
   #findInterleaving(name: string, line: string): string | undefined {
     // Python's print writes the newline separately from the text. Two threads can therefore produce
     // one line with both messages, followed by an empty line.

@@ -5,7 +5,7 @@ import { type Operation } from "../history/history.ts";
 import { type PacketContent } from "../run/network.ts";
 import { WORKLOADS, type WorkloadName } from "../workloads/index.ts";
 
-/** Returns the request body that repeats a recorded invocation in a scenario's `ask` step. */
+/** Converts a recorded invocation into a request body, so that an `ask` step can repeat it. */
 export function toRequest(workload: WorkloadName, { f: type, value }: Operation): PacketContent {
   const json = toJson(value);
   const [first = null, second = null] = asArray(json);
@@ -68,14 +68,14 @@ export function sampleWrite(workload: WorkloadName, index: number): PacketConten
 
 /**
  * Returns a read that observes the effect of `sampleWrite`. Returns undefined if the workload has
- * no reads, or ends with final reads and so needs no extra one.
+ * no reads, or if it already ends with final reads, which observe that effect anyway.
  */
 export function sampleRead(workload: WorkloadName): PacketContent | undefined {
   if (workload === "lin-kv") return { type: "read", key: 0 };
   return workload.startsWith("txn-") ? { type: "txn", txn: [["r", 0, null]] } : undefined;
 }
 
-/** The keys that a request names, as JSON text. A kafka poll names none. */
+/** Returns the keys used by a request, as JSON text. A kafka poll lists no keys. */
 export function requestKeys(body: PacketContent): readonly string[] {
   const keys = [
     ...("key" in body ? [body["key"]] : []),

@@ -42,7 +42,8 @@ async function showReport(): Promise<void> {
 }
 
 /**
- * Gives the browser time to paint. Uses a timer because background tabs get no animation frames.
+ * Gives the browser time to paint. Uses a timer rather than `requestAnimationFrame`, because
+ * background tabs get no animation frames.
  */
 function waitForPaint(): Promise<void> {
   return new Promise((resolve) => {

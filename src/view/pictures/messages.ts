@@ -3,9 +3,9 @@
  * called a lane. Each network event is drawn one step below the previous one, regardless of the
  * time between them.
  *
- * The drawing code is shared with the web UI, where time runs from left to right, and `SvgPen`
- * swaps the axes. So a `Scene`'s x, left and right are vertical here, and its y, top and bottom are
- * horizontal.
+ * The drawing code is shared with the web UI, where time runs from left to right. In this diagram
+ * time runs downwards, because `SvgPen` swaps the axes. So a `Scene`'s x, left and right are
+ * vertical here, and its y, top and bottom are horizontal.
  */
 
 import { mapPalette } from "../palette.ts";
@@ -92,7 +92,7 @@ export function messagesSvg(run: Run, options: MessagesSvgOptions = {}): string 
 
   const width = scene.bottom + RIGHT;
   const height = scene.right + FOOTER;
-  // A nested <svg> clips arrows that extend beyond the range.
+  // A nested <svg> clips arrows that extend beyond the plot.
   const plot = {
     y: TOP,
     width,
@@ -123,7 +123,7 @@ function eventIndices({ sendIndex, endIndex, copies }: Message): readonly number
 
 /**
  * Creates a scene that draws into `parts` and places `events` one step apart. Earlier and later
- * events continue at the same spacing beyond the plot, so that arrows to them have a direction.
+ * events are placed outside the plot at the same spacing, so that arrows to them have a direction.
  */
 function makeScene(
   run: Run,

@@ -106,7 +106,7 @@ export interface Network {
   /** All messages, in send order. There can be hundreds of thousands. */
   readonly messages: readonly Message[];
   readonly kinds: readonly Kind[];
-  /** Parallel arrays giving the message and time of each event. */
+  /** Parallel arrays that give each event's message and each event's time. */
   readonly events: readonly Message[];
   readonly eventMs: Float64Array;
   /** Number of events lost to journal truncation. */
@@ -139,7 +139,7 @@ export interface MessageReader {
   finish(clock?: Pick<RunRecord, "originMs" | "firstOperationMs">): Network;
 }
 
-/** One empty array that all messages without values or copies share, to save allocations. */
+/** A shared default for a message's `values` and `copies`. Sharing one array saves allocations. */
 const EMPTY: readonly never[] = [];
 
 type Mutable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
@@ -218,8 +218,8 @@ class NetworkBuilder implements MessageReader {
       eventMs: new Float64Array(this.#eventMs).map((timeMs) => timeMs + shiftMs),
       missingEvents: this.#missingEvents,
       maxFlightMs: this.#maxFlightMs,
-      // An ack request identifies a node's parent only if other messages do not request one. If all
-      // of them do, as in the `direct` strategy, there is no tree.
+      // The recipient of an ack request is the sender's parent only in a tree. If every gossip
+      // message requests an ack, as in the `direct` strategy, there is no tree.
       parentChanges: this.#isTree ? this.#parentChanges : [],
       logs: this.#logs,
       logsTruncatedMs:
@@ -281,8 +281,8 @@ class NetworkBuilder implements MessageReader {
 
   /**
    * Infers the sender's parent from a message of eddy's `tree` strategy, in which a node requests
-   * acks only from its parent. Journals recorded by older releases have a `path` key instead. It
-   * lists the nodes from the sender to the root, so its second entry is the parent.
+   * acks only from its parent. Journals recorded by older releases identify the parent with a `path`
+   * key. The path lists the nodes from the sender to the root, so its second entry is the parent.
    */
   #inferParent({ src, dest, sendMs }: Message, { path, ack, runs }: Body): void {
     if (path === undefined && runs === undefined) return;

@@ -117,7 +117,7 @@ describe("setup", () => {
     expect((await run({ rate: 0 }, chatty)).outcome.violations).toEqual([]);
   });
 
-  test("unmutes a restarted node in faithful mode", async () => {
+  test("accepts a node's output again once the node has restarted, in faithful mode", async () => {
     let isBroken = false;
     const breaking = interceptRequests("read", ({ host, pass }) => {
       if (!isBroken) host.write("not JSON");
@@ -144,16 +144,16 @@ describe("setup", () => {
     expect((await run({ isFaithful: true }, silent)).outcome.end).toBe("violation");
   });
 
-  test("sends a restarted node init but no topology", async () => {
-    const starts = new Map<string, string[]>();
+  test("sends init to a restarted node, but does not send the topology again", async () => {
+    const typesByNode = new Map<string, string[]>();
     const recording = interceptAll(({ message, pass }) => {
-      const types = starts.get(message.dest) ?? [];
-      if (message.src.startsWith("c")) starts.set(message.dest, [...types, message.body.type]);
+      const types = typesByNode.get(message.dest) ?? [];
+      if (message.src.startsWith("c")) typesByNode.set(message.dest, [...types, message.body.type]);
       pass();
     });
     const options = { faults: ["kill"], killGroups: ["all"], timeLimitSeconds: 20 } as const;
     await run({ ...options, rate: 0, nodes: ["n1"], nemesisIntervalSeconds: 5 }, recording);
-    const types = starts.get("n1") ?? [];
+    const types = typesByNode.get("n1") ?? [];
     expect(types.filter((type) => type === "init").length).toBeGreaterThan(1);
     expect(types.filter((type) => type === "topology").length).toBe(1);
   });

@@ -1,6 +1,6 @@
 /**
- * The lattice of consistency models and the anomalies that each forbids, following
- * elle.consistency-model. Its sources are Adya's thesis (1999), Bailis et al. (Highly Available
+ * The lattice of consistency models, and the anomalies that each model forbids. Both follow
+ * elle.consistency-model, which draws on Adya's thesis (1999), Bailis et al. (Highly Available
  * Transactions), Cerone et al. (2015) and Daudjee and Salem (2004, 2006).
  */
 

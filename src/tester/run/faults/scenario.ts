@@ -26,9 +26,9 @@ export type ScenarioStep = {
 export type ScenarioAction = FaultAction | RequestAction;
 
 export type FaultAction =
-  /** Drops messages between these nodes and the others, in both directions. */
+  /** Drops messages between `nodes` and the nodes in `from`, in both directions. */
   | { readonly action: "cut"; readonly nodes: readonly string[]; readonly from: Others }
-  /** Drops messages from these nodes to the others. Written as `cut n1 to n2`. */
+  /** Drops messages that `nodes` send to the nodes in `to`. Written as `cut n1 to n2`. */
   | { readonly action: "cut-one-way"; readonly nodes: readonly string[]; readonly to: Others }
   /** Cuts each of these nodes off from all other nodes, including the others in this list. */
   | { readonly action: "isolate"; readonly nodes: readonly string[] }
@@ -72,8 +72,8 @@ export interface DropAction {
 type Others = readonly string[] | "rest";
 
 /**
- * The `:f` that is recorded for an `ask` step whose request is not one of the workload's. The
- * effect of such a request is unknown.
+ * The operation name (`:f`) that the history records for an `ask` step if the workload does not
+ * recognise the step's request. The effect of such a request is unknown.
  */
 export const ASK = "ask";
 
@@ -103,9 +103,9 @@ const NAME = String.raw`(?:${STRING}|[^\s,;"]+)`;
 const NAMES = String.raw`${NAME}(?:\s*,\s*${NAME})*`;
 
 /**
- * Matches a string or a separator (group 1) and any comment that follows it, so replacing each
- * match with group 1 removes the comments. Strings are matched whole, so a `#` inside a string does
- * not start a comment.
+ * Matches a string or a separator, followed by an optional comment. Group 1 captures everything
+ * except the comment, so replacing each match with group 1 removes the comments. Strings are
+ * matched whole, so a `#` inside a string does not start a comment.
  */
 const COMMENT = new RegExp(String.raw`(${STRING}|^|[\s;,])(?:#[^\r\n]*)?`, "gu");
 const STEP = new RegExp(String.raw`(?:${STRING}|[^";\r\n]+|")+`, "gu");

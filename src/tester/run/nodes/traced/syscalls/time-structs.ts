@@ -53,8 +53,8 @@ export function writeTime(
   originSeconds = 0,
 ): void {
   if (address === 0) return;
-  // Programs pass the largest time_t to wait forever. A double rounds that value up, so it would
-  // overflow when it is written back unless it is capped.
+  // Programs pass the largest time_t to wait forever. Converting that value to a double rounds it
+  // up, so without this cap it would overflow when written back.
   const seconds = Math.min(originSeconds + Math.floor(timeNs / 1e9), Number.MAX_SAFE_INTEGER);
   const bytes = transferBuffer(TIME_BYTES);
   writeInt64(bytes, 0, seconds);
