@@ -44,9 +44,9 @@ export class DurableLog {
     const replay = new Replay(node);
     const append = node.openDisk((record) => replay.apply(record));
     if (append === undefined) return undefined;
-    // A node normally sends nothing until a message other than `init` shows that all nodes have
-    // joined. Restored state proves that they joined before the restart, so the node need not wait.
-    // This matters if every node was restarted, because such a message might then never arrive.
+    // A node normally sends nothing to its peers until it knows that all nodes have joined. Any
+    // message other than `init` proves that. So does restored state, so this node need not wait.
+    // If every node was restarted, waiting could take forever: `init` might be the only message.
     if (replay.segments.length > 0 || replay.neighbours !== undefined) node.wasUp();
     return new DurableLog(append, replay, randomIncarnation(node));
   }
@@ -98,7 +98,7 @@ class Replay {
   readonly #node: Node;
   /** The incarnation that wrote the current record. */
   #incarnation = 0;
-  /** The number of values that this incarnation has accepted in the records so far. */
+  /** The number of value records that have been replayed so far for `#incarnation`. */
   #localLength = 0;
   /**
    * Consecutive value records are collected into one segment, and this is its array of values.

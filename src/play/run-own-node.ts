@@ -26,8 +26,8 @@ export interface OwnRunOptions {
 }
 
 /**
- * Runs the experiment. If the verdict could be misleading, also runs a variant of the experiment to
- * check it. Rejects if the node cannot run.
+ * Runs the experiment. If the verdict could be misleading, also runs a recheck: a variant of the
+ * experiment that confirms or overrules the verdict. Rejects if the node cannot run.
  */
 export function runOwnNode(
   experiment: Experiment,

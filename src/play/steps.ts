@@ -93,8 +93,8 @@ export type AskStep = Extract<Scenario[number], { action: "ask" }>;
 
 /** Describes the reply to the request that an `ask` step sent. */
 export function describeReply({ messages }: Run, { atMs, node, body }: AskStep): string {
-  // The request can appear up to 1 ms early, because the run's times are measured from its first
-  // message.
+  // Message times are rounded and then shifted to match the history, so the request can appear
+  // slightly before `atMs`. Allow up to 1 ms.
   const sent = messages.find(({ dest, type, sendMs }) => {
     return dest === node && type === body["type"] && sendMs >= atMs - 1;
   });
@@ -106,10 +106,13 @@ export function isRequestStep({ action }: ScenarioAction): boolean {
   return action === "broadcast" || action === "ask";
 }
 
-/** The base recovery period for a run without faults. */
+/** The recovery period for a run without faults, before `transitSeconds` is added. */
 const SYNC_SECONDS = 1;
 
-/** The base recovery period for a run with faults. It leaves time to resend lost messages. */
+/**
+ * The recovery period for a run with faults, before `transitSeconds` is added. It leaves time to
+ * resend lost messages.
+ */
 const REPAIR_SECONDS = 3;
 
 /**
@@ -172,17 +175,17 @@ function endFaultsAt(steps: Scenario, atMs: number): Scenario {
  */
 export function nextValue({ rate, timeLimitSeconds, steps }: Experiment): number {
   const first = 10 ** Math.max(3, Math.ceil(Math.log10(rate * timeLimitSeconds + 1)));
-  const known = steps.map((step) =>
+  const successors = steps.map((step) =>
     step.action === "broadcast" && typeof step.value === "number" ? step.value + 1 : 0,
   );
-  return Math.max(first, ...known);
+  return Math.max(first, ...successors);
 }
 
 type CutAction = Extract<ScenarioAction, { action: "cut" }>;
 
 /**
- * Returns the partition made by the line through two points: the smaller side is cut off from the
- * rest. Returns undefined if all nodes are on the same side.
+ * Splits the nodes along the line through `from` and `to`, and returns an action that cuts off the
+ * smaller group from the rest. Returns undefined if all nodes are on the same side of the line.
  */
 export function partitionByLine(
   from: Point,

@@ -1,6 +1,7 @@
 /**
- * Formats a schedule as a list of steps, with the command that reproduces it. A schedule is a run
- * that is identified by its deviations from the fault-free run, such as a dropped message.
+ * Formats a schedule as a list of steps, followed by the command that reproduces the schedule. A
+ * schedule identifies a run by its deviations from the fault-free run. A dropped message is one
+ * kind of deviation.
  */
 
 import { isRecord } from "../support/json.ts";

@@ -26,7 +26,7 @@ const OPTIONS: ReadonlyMap<string, string> = new Map([
   ["seed", "--seed"],
 ]);
 
-/** The metrics of one run. Percentiles are stable latencies in ms. */
+/** The metrics of one run. `p50` to `max` are percentiles of Maelstrom's stable latency, in ms. */
 export interface Result {
   readonly perBroadcast: number;
   readonly p50: number;
@@ -37,7 +37,8 @@ export interface Result {
 }
 
 /**
- * Runs the `eddy test` executable in real time. Throws with its output if it cannot run the test.
+ * Runs `eddy test` in real time. If the command reaches no verdict, throws an error that contains
+ * the command's output.
  */
 export async function realRun(
   options: Partial<TestOptions>,

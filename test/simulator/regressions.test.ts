@@ -1,6 +1,6 @@
 /**
- * Regression tests for bugs that the simulator found. Each runs a trial: a cluster with its load
- * and faults.
+ * Regression tests for bugs that the simulator found. Each test runs one trial, which consists of a
+ * cluster, its load and its faults.
  */
 
 import { describe, expect, test } from "bun:test";
@@ -96,8 +96,8 @@ test.each(REGRESSIONS)("%s", async (_, trial) => {
 });
 
 describe.each(["tree", "direct"] as const)("%s", (strategy) => {
-  // If the link is cut from the start, the nodes have no RTT samples. Their retry backoff must
-  // still stay below the recovery period of 10 s.
+  // The link is cut from the start, so the nodes have no RTT samples on which to base their retry
+  // backoff. The backoff must still stay below the recovery period of 10 s.
   test.each([
     { seconds: 362, isOneWay: false },
     { seconds: 1000, isOneWay: true },

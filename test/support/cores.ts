@@ -47,7 +47,7 @@ async function runWorker<Job, Result>(
     child.send(job);
     done(job, await pending.promise);
   }
-  // Killing the worker rejects `pending` if it never got a job. That is not an error.
+  // If the worker never got a job, killing the worker rejects `pending`. That is not an error.
   pending.promise.catch(() => {});
   child.kill();
 }

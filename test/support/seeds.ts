@@ -1,6 +1,6 @@
 /**
- * The command line shared by the randomised test scripts, which run one test case per seed on all
- * cores:
+ * The command line shared by the randomised test scripts. Each script runs one test case per seed,
+ * and spreads the seeds across all cores.
  *
  *     --seeds 1000                 seeds 1 to 1000
  *     --seed 17                    one seed

@@ -1,7 +1,7 @@
 /**
  * Direct mail: each node sends its clients' values straight to every other node, and nothing is
  * relayed. One hop gives the lowest possible latency. If a node crashes after reaching only some of
- * its peers, periodic anti-entropy spreads its values to the rest.
+ * its peers, periodic anti-entropy spreads that node's values to the other peers.
  */
 
 import { type Node } from "../../node/node.ts";
@@ -43,7 +43,7 @@ class DirectMail implements GossipPolicy {
   onTick(): void {
     const now = this.#node.now();
     // Acknowledgements are normally piggybacked on values. If nothing has been sent to a peer for a
-    // while, send them on their own.
+    // while, send that peer a message with just the acknowledgements.
     for (const peer of this.#peers) {
       const isIdle = now - peer.lastSentMs > DIRECT_ACK_DELAY_MS;
       if (isIdle && this.gossip.hasAcksFor(peer)) this.gossip.sendDelta(peer);

@@ -46,9 +46,9 @@ export function parseTestArgs(args: readonly string[]): SeededCommand | undefine
 }
 
 /**
- * Ensures that a challenge with partitions really does partition the network, which does not happen
- * with every seed. If the seed was chosen at random, it is replaced by one that causes a partition.
- * A seed that the user gave is never replaced, but the user is warned if it causes no partition.
+ * Ensures that a challenge with partitions really does partition the network. Some seeds cause no
+ * partition. If such a seed was chosen at random, it is replaced by one that does cause a
+ * partition. If the user gave the seed, it is kept and the user is warned.
  */
 function ensurePartition(command: TestCommand, isSeedGiven: boolean): SeededCommand {
   if (command.challenge === undefined) return command;
@@ -75,8 +75,8 @@ function tokenizeTestArgs(args: readonly string[]): readonly Token[] {
 
 /**
  * Rejects positional arguments, and suggests a corrected command. Maelstrom passes such arguments
- * to the node, but eddy requires them to follow `--`, so that a mistyped option does not go
- * unnoticed.
+ * to the node, where a mistyped option can go unnoticed. With eddy, the node's arguments must
+ * therefore come after `--`.
  */
 function rejectStrayArguments(tokens: readonly Token[], nodeArgs: readonly string[]): void {
   const stray = groupByName(tokens).get(POSITIONAL) ?? [];

@@ -44,8 +44,8 @@ export function isLibraryProgram(path: string): boolean {
   }
   const source = readFileSync(path, "utf8");
   if (source.includes("StdioHost")) return true;
-  // A standalone script may have its own function called makeNode, so also require an export or an
-  // import of eddy.
+  // A standalone script may have its own function called makeNode, so the name is not enough. The
+  // script must also export something or import eddy.
   return source.includes("makeNode") && /\bexports?\b|["']eddy["']/u.test(source);
 }
 
@@ -122,8 +122,9 @@ export function findNodeByStack(stack: string): string | undefined {
 
 /**
  * Loads a fresh copy of the program's modules, so that nodes share no state and a killed node loses
- * its memory. Errors are ignored here, because `require` throws if the main module awaits
- * `StdioHost.run`, even though the node has started by then. `loadShared` reports real errors.
+ * its memory. Errors are ignored here because they do not always mean failure: if the main module
+ * awaits `StdioHost.run`, `require` throws after the node has started. `loadShared` reports real
+ * errors.
  */
 function loadIsolated(path: string): ProgramModule {
   for (const module of loaded) delete require.cache[module];

@@ -44,8 +44,9 @@ const CORRUPTION_CODES: ReadonlySet<unknown> = new Set([
 const SEPARATOR = "\t";
 
 /**
- * Buffered records are committed once they exceed this many characters. Commits are normally
- * triggered by output, so the buffer of a node that only receives would otherwise grow forever.
+ * Buffered records are committed once they exceed this many characters. A commit normally happens
+ * when the node sends a message. Without this limit, the buffer of a node that never sends would
+ * grow forever.
  */
 const MAX_UNCOMMITTED_LENGTH = 1024 * 1024;
 
@@ -136,7 +137,7 @@ export class DataFile implements Disk {
     const { path, header, legacyPath, warn } = this.#options;
     this.#database.run(PRAGMAS);
     // Older versions of eddy lock the legacy `.lock` file while they run. Attaching that file makes
-    // the exclusive transaction lock it as well as the database.
+    // the exclusive transaction lock both the `.lock` file and the database.
     if (legacyPath !== undefined) this.#database.run("ATTACH ? AS legacy", [`${legacyPath}.lock`]);
     this.#database.run("BEGIN EXCLUSIVE");
 
@@ -160,8 +161,8 @@ export class DataFile implements Disk {
   }
 
   /**
-   * True if the database has never been written to. Call this inside a transaction, because it
-   * expects SQLite to have created the first page already.
+   * True if the database has never been written to. Call this method inside a transaction, so that
+   * SQLite has already created the first page. The check relies on that page being there.
    */
   #isEmpty(): boolean {
     return this.#queryValue("PRAGMA page_count") === 1 && this.#readSchema() === null;

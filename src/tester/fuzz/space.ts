@@ -11,7 +11,7 @@ export interface FuzzRun extends TestOptions {
   readonly availability: AvailabilityGoal | undefined;
 }
 
-/** The aspects of a run that vary, unless the user has fixed them. */
+/** An aspect of a run that the fuzzer varies, unless the user has set it explicitly. */
 export type Dimension =
   | "nodes"
   | "concurrency"
@@ -21,7 +21,10 @@ export type Dimension =
   | "latencyDistribution"
   | "keyCount"
   | "maxTxnLength"
-  /** The timing and targets of faults. If this is fixed, only the nemesis injects faults. */
+  /**
+   * The timing and targets of faults. If the user has set them, the fuzzer scripts no faults of its
+   * own and leaves fault injection to the nemesis.
+   */
   | "faultSchedule"
   | "scenario";
 
@@ -58,7 +61,7 @@ export function withNodes(run: FuzzRun, nodes: readonly string[]): FuzzRun {
   return { ...run, nodes, concurrency: Math.ceil(clientsPerNode(run) * nodes.length) };
 }
 
-/** The minimum duration of a run in real time. */
+/** The minimum time that a run takes on the real clock. */
 export function minDurationMs({
   workload,
   timeLimitSeconds,

@@ -68,9 +68,9 @@ export function findExchanges(events: readonly NetworkEvent[]): readonly Exchang
  * Attributes the messages that one node sends to the client requests that caused them. Network
  * events do not record causes, so this is a heuristic.
  *
- * The messages that the node receives without sending a request in between form a batch of inputs.
- * The node is assumed to react to them in order, so the first message that it then sends is
- * attributed to the first input, the second message to the second input, and so on.
+ * Consecutive messages that the node receives form a batch of inputs. The batch ends when the node
+ * sends a request. The node is assumed to react to the inputs in order, so the first message that
+ * it sends is attributed to the first input, the second message to the second input, and so on.
  */
 class NodeActivity {
   /** Client requests that the node has not replied to, oldest first. */

@@ -14,7 +14,8 @@ export function drawAxis(
   { colours, left, right, top, bottom }: Scene,
   x: ScaleLinear<number, number>,
 ): void {
-  // If events are spaced evenly, the scale has a point for each one, and the ticks go there.
+  // When the diagram spaces events evenly, the ticks go at the events' times. Those times are the
+  // inner points of the scale's domain.
   const eventTimes = x.domain().slice(1, -1);
   pen.font = `11px ${colours.font}`;
   pen.fillStyle = colours.muted;
@@ -66,8 +67,8 @@ export function drawLaneLabels(
   const size = laneHeight < 18 ? 10 : 12;
   pen.textAlign = "right";
   pen.textBaseline = "middle";
-  // A label is skipped if it would overlap an earlier one, so draw the labels of the filtered and
-  // hovered nodes first.
+  // A label is skipped if it would overlap an earlier one, so draw the emphasised labels first.
+  // They belong to the node that the filter selects and to the node under the pointer.
   const isEmphasised = (label: string): boolean => label === nodeFilter || label === hoveredNode;
   const usedYs: number[] = [];
   for (const label of [...labels.filter(isEmphasised), ...labels]) {

@@ -1,4 +1,7 @@
-/** Tests the runtime APIs that a node built on eddy's library can use inside eddy's process. */
+/**
+ * A node built on eddy's library can run inside eddy's own process. These tests cover the runtime
+ * APIs that such a node can use.
+ */
 
 import { expect, test } from "bun:test";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
@@ -66,7 +69,7 @@ test.each([
   expect(checkHistory(history, { ...OPTIONS, isDurable: false }).validity).toBe(true);
 });
 
-test("clocks follow virtual time, and the clocks and Math.random are reproducible", async () => {
+test("clocks follow virtual time, and a rerun gets the same times and random numbers", async () => {
   const code = `const start = Date.now();
     await Bun.sleep(200);
     console.error("slept", Math.round((Date.now() - start) / 10), new Date(), Math.random())`;
@@ -80,7 +83,7 @@ test.each([
   ["process.exit(3)", "exited with code 3"],
   ["process.abort()", "was killed by SIGABRT"],
   ["process.kill(process.pid, 'SIGKILL')", "was killed by SIGKILL"],
-])("%s ends only the node", async (code, how) => {
+])("%s ends the node but not the harness", async (code, how) => {
   const { end, violations, log } = await run(`console.error("giving up"); ${code}`);
   expect([end, violations[0]?.kind]).toEqual(["violation", "early-exit"]);
   expect(violations[0]?.message).toStartWith(`Node n0 ${how} during the test.`);
@@ -88,7 +91,7 @@ test.each([
   expect(log).toEndWith(" giving up\n");
 });
 
-test("reports an exit while the program loads", async () => {
+test("reports that the program exited while it was loading", async () => {
   const { violations } = await run("", "process.exit(2);");
   expect(violations[0]?.message).toStartWith("Node n0 exited with code 2 before writing any");
 });

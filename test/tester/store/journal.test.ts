@@ -59,7 +59,7 @@ describe("the journal", () => {
     expect(lines).toMatchObject([{ event: "send", type, body: JSON.parse(body) }, { type }]);
   });
 
-  test("records log lines and violations separately, without the violation's log excerpt", () => {
+  test("keeps log lines and violations out of the events, and strips log excerpts", () => {
     const violation = { kind: "bad-line", node: "n1", timeMs: 1.23456 } as const;
     const message = "It is not a message:\n    hello\nThe end of its log:\n  bye";
     const lines = written((journal) => {
@@ -85,7 +85,7 @@ describe("size limits", () => {
   const bodies = [981, 982].map((length) => `{"type":"t","m":"${"x".repeat(length)}"}`);
 
   test.each([["c1", "n1"] as const, ["n1", "c1"] as const])(
-    "a body over 1000 characters from %s to %s is omitted",
+    "a message from %s to %s is recorded without its body if the body exceeds 1000 characters",
     (src, dest) => {
       const lines = written((journal) => {
         for (const body of bodies) journal.recordEvent("send", packet(body, { src, dest }), 0);
@@ -96,7 +96,7 @@ describe("size limits", () => {
     },
   );
 
-  test("long bodies between servers are kept until their budget is used up", () => {
+  test("long bodies sent between servers are kept until the long-body budget is used up", () => {
     const [, long = ""] = bodies;
     const lines = written(
       (journal) => {

@@ -1,7 +1,8 @@
 /**
  * Set checks that Maelstrom lacks, reported under `:eddy` in results.edn. Phantom, duplicated and
- * vanished values make a run invalid. Server messages per broadcast, convergence times after heals
- * and values missing from the final reads are informational.
+ * vanished values make a run invalid. The other results are only informational: the number of
+ * server messages per broadcast, the time to converge after each heal, and the values that are
+ * missing from the final reads.
  */
 
 import { EdnList, EdnMap, compare, ednMap, singleFloat, type Edn } from "../../history/edn.ts";
@@ -15,7 +16,7 @@ import { type Timeline, type Timelines } from "./set-full.ts";
 export interface ExtraResults {
   /** Values that a read returned before any client had broadcast them, sorted. */
   readonly phantoms: readonly Edn[];
-  /** Values that occur more than once in a single read, with their highest count, sorted. */
+  /** Values that one read repeats, sorted. `count` is the most copies found in any one read. */
   readonly duplicates: readonly (readonly [value: Edn, count: number])[];
   readonly vanished: readonly VanishedValue[];
   /** Lost values that were held only by nodes that were later killed. */
@@ -28,8 +29,8 @@ export interface ExtraResults {
 
 /**
  * A non-monotonic read. One read of a node returned the value, and a later read of the same node
- * omitted it. The second read was invoked after the first completed, and the node was not killed
- * in between.
+ * omitted it. The second read was invoked after the first completed. Unless the node is durable, a
+ * kill between the two reads excuses the omission.
  */
 interface VanishedValue {
   readonly element: Edn;
@@ -162,9 +163,10 @@ export function findVanished(
  * Finds values that are absent from a node's final read. The result is empty if no read is marked
  * `:final?`.
  *
- * Maelstrom can miss these values. It counts a value as lost only if a read that omits the value
- * was invoked after every read that returns it. The final reads are concurrent, so a value that one
- * node never receives can still count as stable.
+ * Maelstrom can overlook these values. It counts a value as lost only if a read that omits the
+ * value was invoked after every read that returns it. The final reads are concurrent, so the read
+ * that omits the value may not be the last one invoked. A value that one node never receives can
+ * therefore still count as stable.
  */
 export function findMissingAtEnd(
   nodes: readonly Incarnation[],

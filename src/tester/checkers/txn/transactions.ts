@@ -10,7 +10,7 @@ import { type Call } from "../../history/calls.ts";
 import { EDGE_TYPES, type Graph } from "./graph.ts";
 
 export interface Transaction extends Call {
-  /** The transaction's position in completion order, used as its node in the dependency graph. */
+  /** The transaction's position in completion order, and its vertex in the dependency graph. */
   readonly number: number;
   /** The micro-operations of the invocation. */
   readonly requested: readonly MicroOp[];
@@ -74,7 +74,7 @@ export interface Version {
   readonly value: Edn;
   /**
    * The committed or indeterminate writes of this version. There are several only if a node sent
-   * faulty replies, and then the last one is treated as the writer.
+   * faulty replies. In that case, the last write is treated as the one that created the version.
    */
   readonly writers: Access[];
   readonly readers: Access[];
@@ -185,9 +185,9 @@ export function* findDependencies({ key, all }: Versions): Generator<Dependency,
 
 /**
  * Adds the dependencies of one key to the graph. A transaction's dependencies on itself are skipped
- * unless `allowSelfLoops` is set. In that case, a transaction that read its own later write gets a
- * wr self-loop. A ww or rw dependency on itself becomes an edge with no type. Searches never follow
- * such an edge, but the graph no longer counts as empty.
+ * unless `allowSelfLoops` is set. If it is set, a transaction that read its own later write gets a
+ * wr self-loop, and a ww or rw self-dependency becomes an edge with no type. Searches never follow
+ * an untyped edge. Its only effect is that the checker does not report the graph as empty.
  */
 export function addDependencies(versions: Versions, graph: Graph, allowSelfLoops: boolean): void {
   for (const { edgeType, source, target } of findDependencies(versions)) {

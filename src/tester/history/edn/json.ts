@@ -21,8 +21,8 @@ export type Json =
   null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
 /**
- * Converts a result of `JSON.parse`, which may also contain bigints and `JSON.rawJSON` numbers.
- * Throws TypeError for anything else.
+ * Converts a parsed JSON value to EDN. The value may also contain bigints, `JSON.rawJSON` numbers
+ * and SharedVectors. Throws TypeError for anything else.
  */
 export function fromJson(value: unknown): Edn {
   if (value === null || typeof value === "boolean" || typeof value === "string") return value;
@@ -59,8 +59,8 @@ function fromKey(key: string): Edn {
 }
 
 /**
- * Converts a value for results.json. Keywords become strings without the colon. Integers that a
- * double cannot hold exactly, and other values that JSON lacks, also become strings.
+ * Converts a value for results.json. Keywords become strings without the colon. An integer becomes
+ * a string if a double cannot hold it exactly. Other values that JSON lacks also become strings.
  */
 export function toJson(value: Edn): Json {
   if (value === null || typeof value === "boolean" || typeof value === "string") return value;

@@ -1,7 +1,7 @@
 /**
  * Prefix sharing for long lists of integers. A node with thousands of values returns all of them in
  * every read, and each read is usually the previous one plus a few more values. Consecutive reads
- * can therefore share their storage, and the work of parsing and serialising their common prefix.
+ * can therefore share storage, and their common prefix need only be parsed and serialised once.
  */
 
 /** An append-only list of integers, shared by successive reads of one node. */
@@ -58,13 +58,13 @@ interface CachedList {
   readonly list: GrowingList;
 }
 
-/** The fast path is skipped for shorter lines, which are as quick to parse as to compare. */
+/** Shorter lines skip the fast path, because it would not save any time. */
 const MIN_LINE_LENGTH = 2000;
 
 /** The fast path is skipped for a list that starts later in the line than this. */
 const MAX_HEAD_LENGTH = 500;
 
-/** A quick filter for the text between the brackets. The real parser validates it. */
+/** A quick, loose check of the text between the brackets. The real parser validates that text. */
 const INTEGERS = /^[-\d,\s]*$/u;
 
 /**

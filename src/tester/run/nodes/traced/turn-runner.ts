@@ -1,10 +1,10 @@
 /**
  * The Engine that the virtual clock uses for traced nodes.
  *
- * A turn is one event on that clock, in which a node's threads run until all are waiting. A turn
- * normally ends within the clock's callback. If a thread runs for a long time, the turn is
- * suspended so that the event loop can handle Ctrl+C. The clock does not advance until the turn has
- * ended, so the run stays deterministic.
+ * A turn is a single event on that clock. During a turn, one node's threads run until all of them
+ * are waiting. A turn normally ends within the clock's callback. If a thread runs for a long time,
+ * the turn is suspended so that the event loop can handle Ctrl+C. The clock does not advance until
+ * the turn has ended, so the run stays deterministic.
  */
 
 import { engine } from "../../engine.bun.ts";
@@ -42,8 +42,9 @@ export class TurnRunner implements Engine {
   }
 
   /**
-   * Runs `work` with the heartbeat signal on, which interrupts long turns. No timeout is needed,
-   * because each node's watchdog limits the length of a turn and can report why the node is stuck.
+   * Runs `work` with the heartbeat enabled. The heartbeat is a periodic signal that interrupts long
+   * turns. No timeout is needed, because each node's watchdog limits the length of a turn and can
+   * report why the node is stuck.
    */
   runInTime(work: () => void): boolean {
     this.#heartbeat.during(work);
