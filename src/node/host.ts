@@ -12,7 +12,7 @@ export interface Host {
   random(): number;
 
   /**
-   * Sends one message per line. Lines are separated by line feeds, with none after the last.
+   * Sends each line as one message. Lines are separated by line feeds, with none after the last.
    *
    * `canExpire` marks a reply to a client, which must not be sent once the client has timed out. A
    * host that delays output, for example to commit to disk, drops such a reply if the delay was too
@@ -26,13 +26,13 @@ export interface Host {
    */
   writeAround(head: string, bytes: Uint8Array, tail: string, canExpire?: boolean): void;
 
-  /** Schedules a call to `wake` at or soon after `timeMs`, replacing any earlier request. */
+  /** Schedules a call to `wake` at or soon after `timeMs`. Cancels any call still pending. */
   wakeAt(timeMs: number): void;
 
   /**
    * True while the host is delivering input that may have queued up during a long stall of the
-   * process. The clients that sent such input may have timed out, so the node does not reply to
-   * them. A host that never stalls can omit this property.
+   * process. The node does not reply to clients during this time, because their requests may have
+   * timed out. A host that never stalls can omit this property.
    */
   readonly isBacklog?: boolean;
 

@@ -1,5 +1,6 @@
 /**
- * Property tests of a whole node: values keep their exact JSON, however the request is formatted.
+ * Property tests of a whole node. They check that a value keeps its exact JSON text, no matter how
+ * the request is formatted.
  */
 
 import { expect, test } from "bun:test";
@@ -56,8 +57,8 @@ const CARRIERS: readonly ((value: string, id: number) => string)[] = [
   (value, id) => rawLine("c1", `{"type":"broadcast","message":${value},"msg_id":${id}}`),
   (value) => rawLine("n2", `{"type":"broadcast","message":${value}}`),
   (value) => rawLine("n2", `{"type":"broadcast","g_id":${value},"message":${value}}`),
-  // A gossip push. It uses `id` as the sender's incarnation number, so that each value starts a new
-  // log at index 0.
+  // A gossip push. A node keeps one log of values per incarnation of the sender. Using `id` as the
+  // incarnation number puts each value in a new log, so its index is always 0.
   (value, id) => push([["n2", id, 0, [value]]]),
 ];
 

@@ -50,7 +50,7 @@ test.each([
     makeRegisters,
     { ...REGISTERS, consistencyModels: parseModels("read-committed") },
   ],
-] as const)("%s is valid under faults", async (_, makeNode, options) => {
+] as const)("%s passes its workload's checker under faults", async (_, makeNode, options) => {
   const { validity, workloadVerdict, operationCount, availability } = await runAndCheck(
     makeNode,
     options,
@@ -60,7 +60,7 @@ test.each([
   if (options.workload.endsWith("counter")) expect(availability.okFraction).toBe(1);
 });
 
-test("registers.ts fails a check stronger than read committed", async () => {
+test("registers.ts does not satisfy strong serializability, the default model", async () => {
   const { validity } = await runAndCheck(makeRegisters, REGISTERS);
   expect(validity).toBe(false);
 });

@@ -33,7 +33,7 @@ export function testHeaderCommands(
   directory: string,
 ): void {
   test.skipIf(interpreters.some((name) => Bun.which(name) === null))(
-    `the ${language} starter node passes the commands in its header comment`,
+    `the commands in the ${language} starter node's header comment succeed`,
     async () => {
       writeFileSync(join(directory, "archive"), tarGz(examples()));
       Bun.spawnSync(["tar", "-xzf", "archive"], { cwd: directory });

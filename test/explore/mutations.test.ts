@@ -4,7 +4,7 @@ import { expect, test } from "bun:test";
 import { join } from "node:path";
 import { MUTATIONS, runExplorer } from "./mutations.ts";
 
-test.each(MUTATIONS)("the mutation matches exactly one place: $name", async ({ file, from }) => {
+test.each(MUTATIONS)("the text to mutate occurs exactly once: $name", async ({ file, from }) => {
   const source = await Bun.file(join(import.meta.dir, "../../src/broadcast", file)).text();
   expect(source.split(from)).toHaveLength(2);
 });

@@ -15,9 +15,9 @@ export interface WalkResult {
 }
 
 /**
- * Builds a schedule by appending one random deviation at a time, until it has `deviations` of them,
- * and runs it after each addition. Repeats this with new schedules for as long as `shouldContinue`
- * returns true, and stops at the first failure.
+ * Builds a schedule by appending one random deviation at a time, up to a total of `deviations`, and
+ * runs the schedule after each addition. Keeps building new schedules until one fails or
+ * `shouldContinue` returns false.
  */
 export function walk(
   scenario: Scenario,

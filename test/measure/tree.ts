@@ -10,8 +10,8 @@
  *
  * Times are in ms, and latencies are listed as p50, p95, p99 and max. The columns are:
  *
- * - msgs/op: half the server messages per broadcast, which is the cost per operation when reads and
- *   broadcasts are equally frequent. For a row without reads, the count is not halved.
+ * - msgs/op: server messages per operation. This is half the number per broadcast, because the load
+ *   has as many reads as broadcasts. For a row without reads, the number is not halved.
  * - spread: the time from the first node receiving a value until the last one does.
  * - stable latency: as reported in the verdict.
  * - convergence: the time from the end of all faults until every node has every value that any node
@@ -46,7 +46,7 @@ interface Line {
 interface Run extends Result {
   /** The time that each value took to reach every node, in ascending order. */
   readonly spreadsMs: readonly number[];
-  /** The time to converge after each heal. */
+  /** The time to converge after each heal, which is a point at which all faults have ended. */
   readonly healsMs: readonly number[];
 }
 
@@ -89,8 +89,8 @@ function print({ name, row, runs }: Line): void {
   const heals = runs.flatMap(({ healsMs }) => healsMs).map(Math.round);
   const healed = heals.length === 0 ? "" : `${median(heals)}, ${Math.max(...heals)}`;
   const lost = runs.reduce((sum, run) => sum + run.lost, 0);
-  const operations = row.options.rate === 0 ? 1 : 2;
-  const messages = (perBroadcast / operations).toFixed(2);
+  const operationsPerBroadcast = row.options.rate === 0 ? 1 : 2;
+  const messages = (perBroadcast / operationsPerBroadcast).toFixed(2);
   printCells(
     name,
     messages,

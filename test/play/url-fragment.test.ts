@@ -108,7 +108,7 @@ describe("the URL fragment", () => {
     );
   });
 
-  test("does not restore a lesson's steps after they were removed", () => {
+  test("does not bring back a lesson's scenario steps if the user has removed them", () => {
     for (const lesson of LESSONS) {
       const experiment = { ...lesson.experiment, steps: [] };
       expect(parseFragment(formatPageFragment(experiment, { lesson })).experiment).toEqual(

@@ -105,7 +105,7 @@ function explain(conclusion: Conclusion, { test }: FuzzCommand): readonly string
   const paragraphs = [
     ...(shrunk?.paragraphs ?? [
       toSentence(failure.text, run.nodes),
-      "No smaller run failed in time.",
+      "No smaller failing run was found in the time available.",
     ]),
   ];
   if (shrunk === undefined && realTime !== undefined) paragraphs.push(REAL_TIME_TEXTS[realTime]);
@@ -147,9 +147,9 @@ function explain(conclusion: Conclusion, { test }: FuzzCommand): readonly string
 }
 
 /**
- * The command that reproduces a real-time failure repeats the test for about this long, even if the
- * test has failed every time so far. The machine was heavily loaded during the search, and a race
- * may be rarer without that load.
+ * For a real-time failure, the printed command repeats the test for about this long, even if the
+ * test has failed every time so far. The repeats are needed because the machine was heavily loaded
+ * during the search, and a race may be rarer without that load.
  */
 const REPEAT_MS = 20_000;
 const MIN_REPEATS = 3;
@@ -165,15 +165,16 @@ function reproduceCommand(conclusion: Conclusion): string {
   return formatCommandLine(args.toSpliced(1, 0, "--test-count", `${count}`));
 }
 
-/** The arguments that repeat the run that the search generated. */
+/** The arguments that repeat the original run, as it was before shrinking. */
 function originalArgs({ trial, failure }: Suspect): readonly string[] {
   const { command } = trial;
   if (failure.kind !== "hang" || trialExitCode(trial) !== ExitCode.valid) return testArgs(command);
-  // A request without a reply fails a test only if every request is required to succeed.
+  // The run hung but still passed. An unanswered request fails a test only if every request is
+  // required to succeed, so add that requirement.
   return testArgs({ ...command, repeatArgs: [...command.repeatArgs, "--availability", "total"] });
 }
 
-/** A shrunk run that fails less often than this needs minutes of repeats to reproduce the bug. */
+/** If a shrunk run's failure rate is below this, reproducing the bug takes minutes of repeats. */
 const MIN_FAILURE_RATE = 0.4;
 
 /**

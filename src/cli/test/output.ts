@@ -61,7 +61,7 @@ export function printVerdict(
   out.print(`Shrink:  ${formatCommandLine(["shrink", ...storeArgs])}`);
 }
 
-/** Prints the command that repeats a failed test, then the result as JSON or EDN. */
+/** Prints the "Repeat:" command if the test did not pass. Then prints the JSON or EDN result. */
 export function printFooter(
   { command, index, out }: TestInstance,
   { run: { end, exitCode, repeat, reason }, results }: TestResult,
@@ -74,7 +74,7 @@ export function printFooter(
   }
   if (isValid && index === command.testCount) suggestFuzzing(command, out);
   if (command.isJson && (!isValid || index === command.testCount)) {
-    // Details of the run, printed alongside the contents of results.json if there is a verdict.
+    // The JSON output has these run details and, if there is a verdict, all of results.json.
     const summary = {
       end,
       "exit-code": exitCode,
@@ -101,8 +101,8 @@ export function printFooter(
 function suggestFuzzing(command: TestCommand, out: Stream): void {
   const { challenge, bin, shellCommand, isVirtual, nodeArgs } = command;
   if (challenge === undefined || (bin ?? shellCommand) === undefined) return;
-  // Leave out the test's other options, because `eddy fuzz` does not vary a setting that is given
-  // on its command line.
+  // Leave out the test's other options, so that `eddy fuzz` is free to vary them. It never varies a
+  // setting that is given on its command line.
   const args = ["fuzz", "--challenge", challenge];
   if (isVirtual) args.push("--virtual");
   if (bin !== undefined) args.push("--bin", bin);

@@ -1,5 +1,5 @@
 /**
- * Finds the conditions of a failing fuzz run that the user's own test never has, such as extra
+ * Finds the conditions that a failing fuzz run has but the user's own test never has, such as extra
  * latency or a smaller cluster. Each condition comes with a control, which is the same run without
  * that condition. If the control passes, the failure depends on the condition.
  */
@@ -81,8 +81,8 @@ export function unusualConditions(run: FuzzRun, { base }: SearchSpace): readonly
 }
 
 /**
- * The maximum time limit of `ordinaryRun`. It is long enough for a common race to occur, and short
- * enough for the run to finish while the failure is being shrunk.
+ * The maximum time limit of `ordinaryRun`. This is long enough to trigger a race that occurs often,
+ * and short enough for the run to finish before shrinking does.
  */
 const CONTROL_SECONDS = 5;
 

@@ -3,8 +3,8 @@
  * with the failure and that any correct node handles successfully.
  *
  * Maelstrom's checkers reject a run in which no cas or no read succeeded, or in which no
- * transaction depends on another, even if the node is correct. A shrunk run is often that small.
- * With control operations, the command that reproduces the failure passes once the bug is fixed.
+ * transaction depends on another, even if the node is correct. A shrunk run is often so small that
+ * this happens. Without control operations, such a run would still fail after the bug was fixed.
  */
 
 import { type PacketContent } from "../run/network.ts";

@@ -57,7 +57,7 @@ export const NO_VERDICT_HEADLINES = {
   aborted: "The test was interrupted, so there is no verdict.",
   failed: "The test failed, so there is no verdict.",
   "cut off":
-    "The history is truncated (results.edn counts more operations), so there is no verdict. To check the remaining operations, pass history.edn itself.",
+    "The history is truncated (results.edn counts more operations), so there is no verdict. To check the operations that are present, pass history.edn instead of its directory.",
   running:
     "The test did not finish, so there is no verdict. It is still running, was killed, or ran out of disk space.",
 } as const;
@@ -72,9 +72,9 @@ const NO_SERVER_MESSAGES =
 const MAX_MISSING_GROUPS = 5;
 
 /**
- * Summarises a verdict. `recorded` is the validity in the run's stored results.edn, if it has one.
- * `logDirectory` is the directory of the nodes' logs, as it should appear in messages. It defaults
- * to a path relative to the run's directory.
+ * Summarises a verdict. `recorded` is the validity stored in the run's results.edn, if that file
+ * exists. `logDirectory` is the directory of the nodes' logs, written as messages should show it.
+ * The default `logDirectory` is relative to the run's directory.
  */
 export function summarizeVerdict(
   verdict: Verdict,
@@ -89,8 +89,8 @@ export function summarizeVerdict(
     ...metric,
     text: printable(metric.text),
   }));
-  // In an invalid run, an exception that a node logged is the likeliest root cause, so it is the
-  // first reason. In any other run it is still worth mentioning, as a caveat.
+  // In an invalid run, an exception that a node logged is the likeliest root cause, so exceptions
+  // come first among the reasons. In any other run, they are listed as caveats.
   const exceptions = verdict.loggedExceptions.map((logged) =>
     describeException(logged, logDirectory),
   );
@@ -107,7 +107,7 @@ export function summarizeVerdict(
     text,
     reasons: reasons.map((reason) => ({ ...reason, text: printable(reason.text) })),
     caveats: caveats
-      // The headline of an unknown verdict already gives its reason.
+      // Omit a caveat that only repeats the headline, as can happen with an unknown verdict.
       .filter((caveat) => `${caveat}.` !== headline.text)
       .map(printable),
     rows: metrics.map(({ label, text }) => [label, text]),
@@ -168,8 +168,8 @@ function validHeadline(verdict: Verdict): Headline {
 }
 
 /**
- * Builds the headline of a valid run in which some node's final read lacks a value. Maelstrom's
- * rules accept some of these runs, but the usual "no values lost" would be misleading.
+ * Builds the headline of a valid run in which some node's final read lacks a value. A missing value
+ * does not always count as lost, but the usual "no values lost" would be misleading.
  */
 function missingHeadline({ maelstromValidity, faults }: Verdict, values: ValuesVerdict): Headline {
   const nodes = values.missing.map(({ node }) => node);
@@ -179,7 +179,7 @@ function missingHeadline({ maelstromValidity, faults }: Verdict, values: ValuesV
   const missing = [...byKey.values()].toSorted(compare);
   const isSameEverywhere = values.missing.every(({ values }) => values.length === missing.length);
   const noun = missing.length === 1 ? "value" : isSameEverywhere ? "values" : "some of the values";
-  // Do not say "never received" if a node was killed. It may have received the value and lost it.
+  // Do not say "never received" of a killed node, which may have lost the value in the crash.
   const wasKilled = faults.some(
     (fault) =>
       fault.kind === "kill" &&
@@ -296,12 +296,13 @@ function listCaveats(verdict: Verdict): string[] {
   for (const limit of challenge?.limits ?? []) {
     if (limit.validity === "unknown") caveats.push(formatLimit(limit));
   }
-  // A requested fault may have no effect. For example, a fault that targets a minority third of a
-  // three-node cluster selects no nodes.
+  // A requested fault may have no effect. For example, the `minority-third` target selects no nodes
+  // in a three-node cluster.
   if (faultTotals?.length === 0) {
     caveats.push("no fault took effect, so this run did not test fault tolerance");
   }
-  // Set workloads do not need this caveat, because their final reads show whether a node recovered.
+  // Skip this caveat for set workloads such as broadcast. Their final reads already show whether a
+  // node recovered.
   if (values === undefined && unrecoveredNodes.length > 0) {
     caveats.push(
       `no operation succeeded on ${formatNodes(unrecoveredNodes)} after a kill, so this run did not test recovery there`,

@@ -26,7 +26,7 @@ const DEFAULT_NODES = ["n1", "n2", "n3", "n4", "n5"] as const;
  */
 const PACKET_PROBABILITY = 0.2;
 
-/** The same defaults as in Maelstrom's core.clj, except that Maelstrom's workload is lin-kv. */
+/** These defaults match Maelstrom's core.clj, except for the workload, which is lin-kv there. */
 export const DEFAULT_OPTIONS: TestOptions = {
   workload: "broadcast",
   nodes: DEFAULT_NODES,
@@ -59,8 +59,8 @@ export const DEFAULT_OPTIONS: TestOptions = {
 };
 
 /**
- * Fills in the defaults. Concurrency defaults to the workload's minimum. Throws on an unknown
- * option or workload, because JavaScript callers are not type-checked.
+ * Fills in the defaults. Concurrency defaults to one worker per node, unless the workload needs
+ * more. Throws on an unknown option or workload, because JavaScript callers are not type-checked.
  */
 export function completeOptions(overrides: Partial<TestOptions>): TestOptions {
   const unknown = Object.keys(overrides).find((name) => !Object.hasOwn(DEFAULT_OPTIONS, name));
@@ -109,6 +109,6 @@ function checkScenario({ scenario, nodes, timeLimitSeconds, workload }: TestOpti
     }
   }
   // A scenario built in code has not been through the parser, so it may refer to an unknown node.
-  // Format it and parse it to find out.
+  // Format the scenario and parse the result, so that the parser throws on any such node.
   parseScenario(scenario.map(formatStep).join(";"), nodes);
 }

@@ -95,7 +95,7 @@ describe("shrinking a buggy broadcast node", () => {
     ]);
   });
 
-  test("for a value lost in a crash, names its original sender rather than a later ack", async () => {
+  test("for a value lost in a crash, names the original sender and not a peer whose ack quoted the value", async () => {
     const args = [
       ..."--node-count 2 --rate 0 --time-limit 1 --seed 1".split(" "),
       "--scenario",
@@ -142,7 +142,7 @@ describe("shrinking a buggy broadcast node", () => {
     ]);
   });
 
-  test("reports that a node may be slow rather than incorrect", async () => {
+  test("reports when a node might be merely slow rather than incorrect", async () => {
     const args = [
       ..."--seed 2 --rate 10 --time-limit 5 --recovery 1".split(" "),
       "--scenario",
@@ -152,11 +152,11 @@ describe("shrinking a buggy broadcast node", () => {
   });
 });
 
-describe("real time", () => {
+describe("checking a failure in real time", () => {
   const SMALL = "--seed 3 --rate 10 --time-limit 1 --node-count 2";
   const SMALL_CUT = [...SMALL.split(" "), "--scenario", "0s cut n0 from n1"];
 
-  test("reports a wrong result whether or not it reproduces in real time, and says which", async () => {
+  test("reports a wrong result even if it does not reproduce in real time, and says whether it did", async () => {
     const buggy = gossip("lost-update");
     const args = `${SMALL} --rate 100`;
     expect(await shrinkInProcess(args, buggy, { realTimeNode: buggy })).toMatchObject({
@@ -190,7 +190,7 @@ describe("real time", () => {
     expect(lines).toEqual([expect.stringMatching(/^The failure does not occur in virtual time/u)]);
   });
 
-  test("reports an interrupt as such, and does not fall back to real time after it", async () => {
+  test("reports that it was interrupted, and does not then fall back to real time", async () => {
     const stop = new AbortController();
     const lines: string[] = [];
     const result = await shrinkInProcess(SMALL_CUT, gossip(), {

@@ -1,7 +1,8 @@
 /**
- * A counter in a single key of seq-kv.
+ * A counter that is stored under a single key in seq-kv.
  *
- * Bug: an add writes the new sum instead of using cas, and so overwrites other nodes' adds.
+ * Bug: the `add` handler stores the new sum with a plain write instead of a cas, so it can
+ * overwrite another node's update.
  */
 
 import { cluster, handle, hasBug, KeyValueStore, serve } from "./runtime.ts";

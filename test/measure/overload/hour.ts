@@ -1,6 +1,7 @@
 /**
- * Runs five nodes for up to an hour of virtual time at rate 100, with every fault enabled. Reads
- * return an empty list, because returning every value each time would dominate the measurement.
+ * Runs five nodes for up to an hour of virtual time, at 100 operations per second and with every
+ * fault enabled. The values are left out of each read reply, because sending every value in
+ * every reply would dominate the measurement.
  */
 
 import { heapStats } from "bun:jsc";
@@ -12,7 +13,7 @@ import { type NodeProgram, type Host, type AppendRecord } from "../../../src/nod
 import { isClient } from "../../../src/node/message.ts";
 import { Node } from "../../../src/node/node.ts";
 
-/** The durations to run. Comparing them shows that memory grows only with the number of values. */
+/** The durations to run. Comparing the runs shows that memory depends only on the value count. */
 const MINUTES = [10, 30, 60];
 const WINDOW_MS = 10 * 60_000;
 const NOTHING = new Uint8Array();
@@ -82,7 +83,7 @@ async function measure(minutes: number): Promise<void> {
 
 /**
  * Wraps a host so that read replies omit their values. After `detach`, the node no longer
- * references the harness, so its own heap usage can be measured.
+ * references the harness, so the node's heap usage can be measured separately.
  */
 function detachableHost(host: Host): { readonly wrapper: Host; readonly detach: () => void } {
   let inner: Host | undefined = host;

@@ -74,14 +74,14 @@ function finalReads(...processes: readonly number[]): string[] {
 }
 
 describe("inferConcurrency", () => {
-  test("counts the final reads", () => {
+  test("takes the concurrency from the number of final reads", () => {
     expect(infer("0 invoke broadcast 1", "0 ok broadcast 1", ...finalReads(0, 1, 2, 3))).toBe(4);
     expect(
       infer("0 invoke read nil", "0 info read nil", ...finalReads(2, 1), "1 info read nil"),
     ).toBe(2);
   });
 
-  test("ignores final polls", () => {
+  test("does not count final polls as final reads", () => {
     const polls = [0, 1, 0, 1].flatMap((process) => [
       `${process} invoke poll [[:poll]] | :final? true`,
       `${process} ok poll [[:poll {}]]`,

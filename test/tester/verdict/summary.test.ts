@@ -338,7 +338,7 @@ describe("reasons and caveats", () => {
     expect(findings(verdict).slice(0, 2)).toEqual(["Invalid:", "no read succeeded"]);
   });
 
-  test("lists the errors of an operation that never succeeded as a reason, and not in the errors row", () => {
+  test("if an operation never succeeded, lists its errors among the reasons and not in the errors row", () => {
     const builder = history();
     for (let i = 0; i < 20; i++) builder.fail("broadcast", "txn-conflict", "CAS failed");
     const verdict = builder.fail("broadcast", "crash").timeOut("broadcast").read().check();
@@ -550,14 +550,14 @@ function slowHistory(): HistoryBuilder {
 describe("challenge limits", () => {
   const challenge = "3d";
 
-  test("are shown with the measured values when met", () => {
+  test("are shown with the measured values if the run stays within them", () => {
     const verdict = history().broadcast(0).read().read(0).check({ challenge });
     expect(row(verdict, "challenge")).toBe(
       "passed: 6.67 messages per operation, 50 ms p50 latency, 50 ms max latency",
     );
   });
 
-  test("make a valid run invalid when reached or exceeded", () => {
+  test("make an otherwise valid run invalid if it reaches or exceeds them", () => {
     const net = netCounts(300);
     expect(slowHistory().check({ net }).validity).toBe(true);
     expect(findings(slowHistory().check({ net, challenge }))).toEqual([

@@ -13,7 +13,7 @@ function parse(...args: string[]): SeededCommand {
   return command;
 }
 
-/** Runs the nemesis without any load, and returns the total time for which a link was cut. */
+/** Runs the nemesis without any load, and returns the total duration of the partitions. */
 async function measurePartitionsMs(options: TestOptions): Promise<number> {
   const { history } = await runVirtual({ ...options, rate: 0 }, (host) => new Node(host));
   const limitMs = options.timeLimitSeconds * 1000;
@@ -31,7 +31,7 @@ test("predicts which seeds of challenge 6b partition the network", async () => {
     expect([seed, partitionsNetwork(command)]).toEqual([seed, isPartitioned]);
     if (!isPartitioned) seedsWithoutPartition.push(seed);
     const chosen = { ...command, seed: findPartitioningSeed(command) ?? NaN };
-    // The chosen seed must partition the network for a tenth of the 20 s test.
+    // The chosen seed must partition the network for at least a tenth of the 20 s test.
     expect(await measurePartitionsMs(chosen)).toBeGreaterThan(1990);
   }
   expect(seedsWithoutPartition).toHaveLength(8);
@@ -44,7 +44,7 @@ test("without --seed, each run of a challenge gets a different seed that partiti
   expect(new Set(commands.map(({ seed }) => seed)).size).toBe(30);
 });
 
-test("an explicit --seed is kept, with a note if it does not partition the network", () => {
+test("an explicit --seed is kept, and a note is added if that seed causes no partition", () => {
   const command = parse("--challenge", "6b", "--seed", "2");
   expect([1, 2].map((index) => makeInstance(command, index).command.seed)).toEqual([2, 3]);
   const better = findPartitioningSeed(command);

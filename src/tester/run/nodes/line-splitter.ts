@@ -6,15 +6,15 @@ export const MAX_LINE_BYTES: number = 64 * 1024 * 1024;
 const NEWLINE = 10;
 
 /**
- * The number of bytes from the start of an overlong line that are passed to `onTooLong`. This is
- * more than any excerpt shows to the user.
+ * `onTooLong` receives this many bytes from the start of an overlong line. That is enough for any
+ * excerpt shown to the user.
  */
 const PREFIX_BYTES = 1024;
 
 /**
- * Reassembles lines from arbitrary chunks of bytes. It is stricter than the line reader in eddy's
- * node (src/node/stdio/lines.ts), because the harness has to report protocol violations. It passes
- * blank lines to `onLine`, and it never passes on a last line that has no newline.
+ * Reassembles lines from arbitrary chunks of bytes. This class is stricter than the line reader in
+ * eddy's node (src/node/stdio/lines.ts), because the harness has to report protocol violations.
+ * `onLine` is called even for a blank line, and is never called for a last line without a newline.
  */
 export class LineSplitter {
   readonly #onLine: (line: string) => void;
@@ -43,7 +43,8 @@ export class LineSplitter {
 
   /** Processes the next chunk. The bytes are not copied, so the caller must not reuse them. */
   push(bytes: Uint8Array): void {
-    // Reading `buffer` is slow for a small array, because it makes the engine allocate one.
+    // Avoid `bytes.buffer` if possible. For a small array, reading that property is slow, because
+    // the engine has to allocate an ArrayBuffer.
     const chunk = Buffer.isBuffer(bytes)
       ? bytes
       : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);

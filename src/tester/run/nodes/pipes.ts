@@ -3,8 +3,8 @@
  *
  * Maelstrom gives a node real pipes, which the node can also open by path (`/dev/stdin`,
  * `/dev/stderr`). Bun creates socket pairs instead, and Linux cannot open those by path. On Linux
- * the harness therefore uses FIFOs, which it unlinks as soon as they are open. FIFOs do not slow
- * down a line's round trip, but they add 2 ms to the start of a node.
+ * the harness therefore uses FIFOs, which it unlinks as soon as they are open. Compared with socket
+ * pairs, FIFOs add nothing to a message's round-trip time, but add 2 ms to a node's start-up time.
  *
  * On macOS the harness uses Bun's socket pairs. They are sufficient there, because opening
  * `/dev/stdin` just duplicates the descriptor. FIFOs would not work, because of two problems with
@@ -31,8 +31,8 @@ export interface PipedProcess {
   readonly stdin: FileSink;
   readonly stdout: AsyncIterable<Uint8Array>;
   /**
-   * The caller must read this stream until EOF, because only that closes it. EOF may come after the
-   * child has exited.
+   * The caller must read this stream until EOF, because the stream is closed only then. EOF may
+   * come after the child has exited.
    */
   readonly stderr: AsyncIterable<Uint8Array>;
   /**
@@ -128,8 +128,8 @@ async function* readAndClose(fd: number): AsyncIterable<Uint8Array> {
 }
 
 /**
- * Ends a sink and ignores any error. Ending fails if the sink still has unwritten input for a
- * process that has exited.
+ * Calls `sink.end()` and ignores any error. That call fails if the sink still holds unwritten input
+ * for a process that has exited.
  */
 function endQuietly(sink: FileSink): void {
   Promise.resolve(sink.end()).catch(() => {});

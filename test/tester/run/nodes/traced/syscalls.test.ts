@@ -62,9 +62,9 @@ describe.if(canTrace && isInstalled("cc", "the system call tests"))("traced syst
     expect((await run("long_sleep")).stdout).toBe("86400\n");
   });
 
-  test("a long sleep is extended to match another that ends within a millisecond of it", async () => {
-    // The case prints three durations in microseconds, and only the first sleep is extended. The
-    // second ends 2 ms before the other thread's sleep, and the third is too short to be extended.
+  test("a long sleep is extended to end with another thread's sleep that ends up to 1 ms later", async () => {
+    // The case prints the durations of three sleeps in microseconds. Only the first is extended.
+    // The second ends 2 ms before the other thread's sleep, and the third is too short to qualify.
     expect((await run("nearby_sleeps")).stdout).toBe("100800\n100000\n2000\n");
   });
 

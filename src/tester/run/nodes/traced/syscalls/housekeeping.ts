@@ -1,8 +1,8 @@
 /**
- * Housekeeping calls are system calls that the tracer intercepts, but at which it does not switch
- * threads. How often a program makes them can depend on the real file system. For example, a JVM
- * cleans up the files that earlier JVMs left behind. If these calls took virtual time or advanced
- * the random generator, runs would not be deterministic.
+ * Housekeeping calls are system calls that the tracer intercepts but lets through at once, without
+ * switching threads. The number of such calls that a program makes can depend on the real file
+ * system. For example, a JVM cleans up the files that earlier JVMs left behind. If these calls took
+ * virtual time or advanced the random generator, runs would not be deterministic.
  */
 
 import { SYS } from "../arch/index.ts";
