@@ -281,7 +281,7 @@ class NetworkBuilder implements MessageReader {
 
   /**
    * Infers the sender's parent from a message of eddy's `tree` strategy, in which a node requests
-   * acks only from its parent. Journals recorded by older releases identify the parent with a `path`
+   * acks only from its parent. Journals recorded by older releases give the parent in a `path`
    * key. The path lists the nodes from the sender to the root, so its second entry is the parent.
    */
   #inferParent({ src, dest, sendMs }: Message, { path, ack, runs }: Body): void {
