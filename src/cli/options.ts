@@ -154,8 +154,8 @@ export function tokenize(
 }
 
 /**
- * Rejects typographic dashes, curly quotes and non-breaking spaces. They end up in commands that
- * are copied from web pages and word processors.
+ * Rejects typographic dashes, curly quotes and non-breaking spaces. Commands that are copied from
+ * web pages and word processors often contain these characters.
  */
 function rejectTypographicCharacters(arg: string): void {
   const [, dashes, name = ""] = /^(-?[‐-―−]+-?)(\w[\w-]*)/u.exec(arg) ?? [];
@@ -189,7 +189,7 @@ export function groupByName(tokens: readonly Token[]): OptionValues {
   return new Map([...byName].map(([name, group]) => [name, group.map(({ value }) => value)]));
 }
 
-/** Applies options in definition order, so an option may depend on those defined before it. */
+/** Applies options in the order of `options`, so that each one can depend on the earlier ones. */
 export function applyOptions<Settings>(
   options: readonly Option<Settings>[],
   values: OptionValues,

@@ -33,7 +33,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
       .waitFor();
   });
 
-  test("opening a link during playback seeks to its position, clamped to the end", async () => {
+  test("opening a URL during playback seeks to the time in the URL, clamped to the run's end", async () => {
     const page = await open("");
     const now = page.locator(".now");
     for (const [atMs, shown] of [
@@ -56,12 +56,13 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     await lesson.selectOption("3. Flooding");
     await ready(page);
     expect(await page.evaluate("scrollY")).toBe(0);
-    // Before the guess there is nothing to undo and no node to click.
+    // The lesson first asks for a guess. Until the user gives one, there is nothing to undo and no
+    // node to click.
     expect(await undo.isDisabled()).toBe(true);
     expect(await page.locator(".map-node:visible").count()).toBe(0);
     await page.getByLabel("Your guess, messages").fill("8");
     await page.keyboard.press("Enter");
-    // Steps can still be added after playback has passed the time limit.
+    // The user can still add a broadcast after playback has passed the time limit.
     await seek(page, 1500);
     await page.getByRole("button", { name: "n4", exact: true }).click();
     await page.getByRole("button", { name: "Broadcast here" }).click();
@@ -110,14 +111,15 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     // A change made after playback has ended replays the run from the start.
     await page.locator(".scrubber").press("End");
     await toggle(page, "Settings");
-    // Nodes must not move on the map while the run is replaced.
+    // Nodes must not move on the map while the new run replaces the old one.
     await page.evaluate(`globalThis.positions = new Set();
       const sample = () => {
         positions.add(document.querySelector(".map-node")?.style.transform);
         requestAnimationFrame(sample);
       };
       sample();`);
-    // Playback restarts even though the new run is longer and the old position is not its end.
+    // The new run is longer, so the old playback position is no longer the end. Playback must
+    // restart anyway.
     await page.getByRole("spinbutton", { name: "Time limit" }).fill("4");
     await page.keyboard.press("Enter");
     await page.locator(".now", { hasText: /^\d{1,3}(?:\.\d+)? ms$/u }).waitFor();

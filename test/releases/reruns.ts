@@ -1,6 +1,6 @@
 /**
- * Reruns the commands of runs that past releases stored, and checks that the `--json` output still
- * has all the recorded keys.
+ * Takes the runs that past releases stored and executes their commands again. Checks that the
+ * `--json` output still has all the recorded keys.
  */
 
 import { expect, test } from "bun:test";
@@ -20,8 +20,8 @@ export function testReruns(directory: string, isSelected: (run: string) => boole
   const read = (file: string): string => readFileSync(join(directory, file), "utf8");
   const readOutput = (run: string): Output => JSON.parse(read(join(run, "output.json")));
   const allRuns = find(directory, "store/*/output.json").map((file) => dirname(file));
-  // Group the runs by command and program source, so that identical runs of several releases are
-  // rerun only once.
+  // Group the runs by their command and their node's source code. A command that several releases
+  // share is then executed only once.
   const byCommand = Map.groupBy(allRuns, (run) => {
     const { repeat } = readOutput(run).run;
     const [, program] = / --bin (\S+)/u.exec(repeat) ?? [];

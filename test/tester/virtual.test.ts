@@ -60,7 +60,7 @@ describe("partitions", () => {
     seed: 1,
   };
 
-  test("make the relay strategy lose values, but not the retry strategy", async () => {
+  test("the relay strategy loses values, but the retry strategy does not", async () => {
     expect((await simulate(partitioned, strategyNode("relay"))).lost).toBeGreaterThan(40);
     const retry = await simulate(partitioned, strategyNode("retry"));
     expect([retry.lost, retry.neverRead]).toEqual([0, 0]);
@@ -68,7 +68,7 @@ describe("partitions", () => {
 
   // The oracle is an ideal node whose latency is a lower bound for any real node (see oracle.ts).
   // In a majorities ring, every node can still reach every other node within two hops.
-  test("in a majorities ring delay the oracle by at most two network hops", async () => {
+  test("a majorities ring delays the oracle by at most two network hops", async () => {
     const { max, lost } = await simulateOracle({
       ...partitioned,
       timeLimitSeconds: 4,
@@ -79,7 +79,7 @@ describe("partitions", () => {
     expect(lost).toBe(0);
   });
 
-  test("that isolate a minority delay the oracle by about as long as they last", async () => {
+  test("isolating a minority delays the oracle for about as long as the partition lasts", async () => {
     const { max, lost, outcome } = await simulateOracle({
       ...partitioned,
       partitionKinds: ["majority"],
@@ -130,7 +130,7 @@ describe("the Bun and browser engines produce identical runs", () => {
   }
 });
 
-test("simulated CPU time per input line slows a message storm and makes requests time out", async () => {
+test("requests time out in a message storm if each input line costs simulated CPU time", async () => {
   const { timedOut } = await simulate(
     { rate: 10, timeLimitSeconds: 10, seed: 1 },
     strategyNode("storm"),

@@ -9,9 +9,9 @@ import { exchange, type Sent } from "./exchange.ts";
 const { record: base } = await recordRun({ nodes: nodeNames(2), timeLimitSeconds: 0 }, "local");
 
 /**
- * Builds a run in which clients broadcast 1 and 2 at n0, and 0 at n1. Next, n0 sends n1 a `sync`
- * message containing `payload`, and the messages in `later` are sent. Finally, a client reads n1
- * and gets `read`.
+ * Builds a run in which clients broadcast the values 1 and 2 at n0, and the value 0 at n1. Next, n0
+ * sends n1 a `sync` message containing `payload`, and the messages in `later` are sent. Finally, a
+ * client reads from n1 and gets the values in `read`.
  */
 function runWith(
   payload: Body,
@@ -57,7 +57,7 @@ test.each([
   expect(carried(runWith(payload, read))).toEqual([]);
 });
 
-test("rejects a field if the sender received its items only through another rejected field", () => {
+test("finds no values in a field whose items reached the sender only in a digest", () => {
   const { messages } = runWith({ have: [1, 2] }, [0], [["n1", "n0", { type: "pull", want: [1] }]]);
   expect(messages.find(({ type }) => type === "pull")?.values).toEqual([]);
 });

@@ -88,7 +88,7 @@ export class Log {
     return this.#cachedSegment;
   }
 
-  /** Encodes an empty segment at the end of the log, which reports just its length. */
+  /** Encodes an empty segment at the end of the log. It tells a peer only the log's length. */
   encodeLength(): string {
     return encodeSegment(this.origin, this.length, []);
   }
@@ -122,7 +122,7 @@ export class LogStore {
   readonly #values: ValueSet;
   readonly #durableLog: DurableLog | undefined;
 
-  /** Restores the logs of earlier incarnations from disk, if the node has one. */
+  /** If the node has a durable log, restores the logs of earlier incarnations from it. */
   constructor({ node, values, durableLog }: StrategyContext) {
     this.#values = values;
     for (const segment of durableLog?.takeRestored() ?? []) {
@@ -152,15 +152,18 @@ export class LogStore {
     return log;
   }
 
-  /** Appends to the local log. The caller has already stored and persisted the value. */
+  /**
+   * Appends a value to the local log. The caller has already added the value to the set that
+   * clients read, and written the value to disk.
+   */
   appendLocal(value: Value): void {
     this.local.append(value);
     this.total++;
   }
 
   /**
-   * Merges a segment into its log, and stores and persists the new values. Returns true if the log
-   * grew.
+   * Merges a segment into `log`, adds the new values to the set that clients read, and writes them
+   * to disk. Returns true if the log grew.
    */
   merge(log: Log, { first, values }: LogSegment): boolean {
     const oldLength = log.length;
@@ -177,9 +180,9 @@ export class LogStore {
   }
 
   /**
-   * Appends to the local log any restored values that lie beyond a gap in their own log. Older
-   * releases wrote such values to disk. The gap may never be filled, so the values would otherwise
-   * never be read or reach other nodes.
+   * Finds restored values that lie beyond a gap in their origin's log, and appends them to the
+   * local log. Older releases wrote such values to disk. The gap may never be filled, so the values
+   * would otherwise never be read or reach other nodes.
    */
   #adoptStrandedValues(): void {
     for (const log of this.logs) {

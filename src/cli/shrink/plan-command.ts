@@ -24,8 +24,8 @@ const INHERITED_OPTIONS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Returns the test that runs `plan` with the same node and checker options as `base`. If `base` is
- * a challenge, its performance limits are dropped.
+ * Returns the test that runs `plan`. It takes the node program and the checker's options from
+ * `base`. If `base` is a challenge, the challenge's performance limits are dropped.
  */
 export function planCommand(base: TestCommand, plan: Plan): TestCommand {
   const { availability, consistencyModels } = base;
@@ -37,7 +37,8 @@ export function planCommand(base: TestCommand, plan: Plan): TestCommand {
   const repeatArgs = [
     // Remove the seed, because `makeInstance` appends it to the arguments of each test.
     ...planArgs.toSpliced(planArgs.indexOf("--seed"), 2),
-    // Write out these two options, because they may have come from a challenge's preset.
+    // Spell out these two options instead of inheriting them. They may have come from a challenge's
+    // preset, and the new command has no `--challenge`.
     ...(hasCustomModels ? ["--consistency-models", consistencyModels.join()] : []),
     ...(availability === undefined ? [] : ["--availability", `${availability}`]),
     ...inherited.flatMap(({ args }) => args),

@@ -54,7 +54,10 @@ export const MAX_SEED: number = Number.MAX_SAFE_INTEGER;
 const MAX_COUNT = 100_000;
 export const boundedCount: Parser<number> = integer(1, MAX_COUNT);
 
-/** The shortest nemesis interval. Anything shorter is a typo, and zero would stop the clock. */
+/**
+ * The shortest nemesis interval. Anything shorter is probably a typo. With zero, the nemesis would
+ * act forever at the same instant, and virtual time would never advance.
+ */
 const MIN_INTERVAL_SECONDS = 0.001;
 
 /** Parses `total` or a fraction between 0 and 1. */
@@ -110,8 +113,8 @@ export const COMMON_OPTIONS: readonly Option<Draft>[] = [
 ];
 
 /**
- * The options that name or count nodes have no `set` function. command.ts reads them directly,
- * because other options depend on the list of nodes.
+ * The options that give the names or the number of nodes have no `set` function. command.ts reads
+ * them before it applies the other options, because some of those depend on the list of nodes.
  */
 const NODES: readonly Option<Draft>[] = [
   defineOption(
@@ -179,7 +182,7 @@ const NETWORK: readonly Option<Draft>[] = [
   ),
 ];
 
-/** Wraps an option that tunes `fault`, adding a warning if that fault is not enabled. */
+/** Wraps an option that configures `fault`, so that it warns if that fault is not enabled. */
 function requiresFault(
   fault: FaultName,
   behaviour: OptionBehaviour<Draft>,
@@ -290,8 +293,8 @@ const EXECUTION: readonly Option<Draft>[] = [
   defineOption(
     "--virtual",
     "run in virtual time, as fast as the CPU allows. The same options and seed always give the " +
-      "same run. On Linux this works for any executable; on other systems, only for the built-in " +
-      "node and programs built on eddy's library",
+      "same run. On Linux, virtual time works with any executable; on other systems, only with " +
+      "the built-in node and programs built on eddy's library",
     set("isVirtual", enable),
   ),
   defineOption(
@@ -302,7 +305,7 @@ const EXECUTION: readonly Option<Draft>[] = [
   defineOption(
     "--test-count N",
     "run N tests with different seeds, counting up from --seed, and stop at the first test " +
-      "that is not valid",
+      "that does not pass",
     { ...set("testCount", integer(1, MAX_SEED)), omitFromRepeat: true },
   ),
 ];
@@ -361,7 +364,7 @@ const COMPATIBILITY: readonly Option<Draft>[] = [
     "--ssh-private-key FILE",
     "--strict-host-key-checking",
     "--no-ssh",
-    // The SSH options may include a password, so they are left out of the printed repeat command.
+    // The SSH options may include a password, so leave them out of the command that repeats a test.
   ].map((heading) => defineOption<Draft>(heading, "", { omitFromRepeat: true })),
   ...["--hiccup-interval S", "--hiccup-length MS", "--hiccup-targets LIST"].map((heading) =>
     defineOption<Draft>(heading, "", {

@@ -59,9 +59,7 @@ function ownNodeButtons(store: Store, { goal }: OwnNode): readonly HTMLElement[]
   return [challenge, shrink, clockSwitch(store)];
 }
 
-/**
- * Builds the control that shows and selects whether the user's node runs in virtual or real time.
- */
+/** Builds the control that switches the user's node between virtual and real time. */
 function clockSwitch(store: Store): HTMLElement {
   const options = [
     ["virtual", "Virtual time"],

@@ -20,7 +20,7 @@ export interface FaultWindow {
  */
 const LONG_FAULT_PROBABILITY = 0.5;
 
-/** The ranges of time for which a long fault outlasts the operations. One is picked at random. */
+/** Ranges for the time that a long fault lasts after the operations. One is picked at random. */
 const LONG_TAILS_MS = [
   [3000, 8000],
   [8000, 16_000],
@@ -30,7 +30,7 @@ const LONG_TAILS_MS = [
 
 /**
  * Replaces `LONG_TAILS_MS` for a workload without final reads. In such a workload, a fault matters
- * only until the last operation has timed out, which takes 5 s.
+ * only until the last operation times out, 5 s after it is invoked.
  */
 const TIMEOUT_TAIL_MS = [5000, 6000] as const;
 

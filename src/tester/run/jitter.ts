@@ -21,14 +21,17 @@ const MEAN_SCHEDULING_MS = 0.4;
  */
 const LINE_MS = 0.015;
 
-/** The number of nodes that share a simulated core. The means above were measured at this ratio. */
+/**
+ * The number of nodes that share a simulated core. It equals the size of the cluster on which the
+ * means above were measured.
+ */
 const NODES_PER_CORE = 25;
 
 /** The delays that a machine adds on top of the configured network latency. */
 export interface Delays {
   /** Time for a receiver's network thread to dequeue a message and read the clock. */
   readonly dequeueMs: number;
-  /** Extra time that the thread then sleeps beyond what it requested. */
+  /** Time by which the receiver's network thread oversleeps when it waits for a message. */
   oversleepMs(receiver: string): number;
   /** Time from when a core schedules the node until the node reads its input. */
   schedulingMs(node: string): number;
@@ -54,10 +57,10 @@ export const NO_DELAYS: Delays = {
  * 100). In those journals:
  *
  * - Delayed messages were delivered up to 1 ms early, because sleeps are truncated to whole
- *   milliseconds. They were 0.9 ms late at p90 and 5 ms late at p99.
+ *   milliseconds. They could also be late: by 0.9 ms at p90, and by 5 ms at p99.
  * - On an idle machine, a node replied in 0.5 ms at p50.
- * - When 24 nodes received a message in the same millisecond, they replied one after another, in
- *   5 ms at p50 and 10 ms at p90.
+ * - When 24 nodes received a message in the same millisecond, they replied one after another. A
+ *   reply then took 5 ms at p50 and 10 ms at p90.
  *
  * In the model, nodes therefore share a core, and each time slice takes about 0.4 ms.
  */

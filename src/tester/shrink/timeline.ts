@@ -22,7 +22,7 @@ import { microOperations, toRequest } from "./requests.ts";
 export interface ObservedRun {
   readonly plan: Plan;
   readonly history: readonly Operation[];
-  /** The start of the history, on the clock of the network events. */
+  /** The time at which the history starts, on the clock that timestamps the network events. */
   readonly originMs: number;
   readonly exchanges: readonly Exchange[];
 }
@@ -40,8 +40,8 @@ const MAX_ROWS = 40;
 const MAX_EFFECTS = 6;
 const MAX_VALUE_LENGTH = 40;
 /**
- * If the text of an operation is longer than this, effects are listed below their operations rather
- * than beside them.
+ * Effects are listed beside their operations, unless the text of one of those operations is longer
+ * than this. In that case, all effects are listed below their operations.
  */
 const MAX_INLINE_TEXT_LENGTH = 24;
 
@@ -100,7 +100,7 @@ function takeCall(plan: Plan, calls: Call[], { node, body }: PlannedOperation): 
 
 /**
  * Finds the client request that a call sent, removes it from `requests` and returns it. For a kafka
- * poll, the result also includes the `commit_offsets` request that follows it.
+ * poll, the result also includes the `commit_offsets` request that follows the poll.
  */
 function takeRequests(requests: Exchange[], call: Call, originMs: number): readonly Exchange[] {
   const { f, timeNs } = call.invocation;
@@ -178,7 +178,8 @@ function describeKeyRequest({ type, key, value, from, to, msg }: PacketContent):
 
 /**
  * Describes the messages that an operation caused. Identical messages, such as retransmissions, are
- * listed once with their count. Service requests are merged only if they are consecutive.
+ * listed once with their count. Identical service requests are combined in this way only if they
+ * are consecutive.
  */
 function describeEffects(caused: readonly Exchange[]): readonly string[] {
   const effects: { readonly text: string; count: number }[] = [];

@@ -32,8 +32,8 @@ function noOpFaultsBadge(): HTMLElement {
 }
 
 /**
- * The first line of the error that aborted the run. If there is none, the first line of the first
- * failure reason or of the success message.
+ * Returns the first line of the error that aborted the run. If the run was not aborted, uses the
+ * first failure reason instead, or else the success message.
  */
 function summaryLine({ stopped, verdict }: RunRecord): string {
   const [reason] = verdict.reasons;
@@ -155,9 +155,10 @@ function definitionList(rows: readonly (readonly [string, string])[]): HTMLEleme
   return element("dl", {}, items);
 }
 
+/** The number of suspect values that a list shows at first. */
 const INITIAL_SUSPECT_LINKS = 16;
 
-/** Further links are added in batches, because a run can lose a hundred thousand values. */
+/** The remaining values are shown in batches, because a run can lose a hundred thousand values. */
 const SUSPECT_LINKS_PER_BATCH = 2000;
 
 /**

@@ -19,15 +19,16 @@ import { WORKLOADS, type WorkloadName } from "../../../src/tester/workloads/inde
 export const NODES: readonly string[] = ["n0", "n1", "n2", "n3", "n4"];
 export const CONCURRENCY = 10;
 
-/** The share of operations that time out. Half of them take effect. */
+/** The fraction of operations that time out. Half of those operations still take effect. */
 export const INDETERMINATE_FRACTION = 0.3;
 
-/** A partition starts and heals once per this many operations. */
+/** The number of operations from one partition to the next. Each partition heals immediately. */
 const OPERATIONS_PER_PARTITION = 50;
 
 /**
- * The number of kills, which does not grow with the history. A restarted node's next read stores
- * the whole set again, so each kill takes time in proportion to the number of values.
+ * The number of kills, which is the same for a history of any length. Kills are expensive: after a
+ * restart, the node's next read is stored as a whole set instead of as a difference, which takes
+ * time in proportion to the number of values.
  */
 const KILL_COUNT = 10;
 
@@ -179,8 +180,8 @@ function registerModel(random: Random): Model {
 }
 
 /**
- * The model for the kafka workload. Clients only send messages until the end, when the final polls
- * read every log in full.
+ * The model for the kafka workload. During the run, clients send messages but never poll. At the
+ * end, the final polls read every log in full.
  */
 function logModel(): Model {
   const send = Keyword.of("send");
@@ -201,7 +202,7 @@ function logModel(): Model {
   };
 }
 
-/** Each transaction reads one key and writes another. */
+/** Each transaction reads one random key and then writes one random key. */
 function transactionModel(random: Random, write: "append" | "w"): Model {
   const writes = new Map<number, readonly number[]>();
   return {

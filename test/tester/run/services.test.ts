@@ -72,7 +72,8 @@ describe("replays exchanges recorded from Maelstrom's services:", () => {
     ["svc-tso", "lin-tso"],
   ] as const)("%s", (run, name) => {
     const exchanges = RECORDED.filter((exchange) => exchange.run === run);
-    // A single node always sees its own writes, so the replies are deterministic.
+    // The replies are deterministic. Of these services, only seq-kv makes random choices, and its
+    // run has a single node, which always sees its own writes.
     const service = makeService(name);
     const replies = exchanges.map((exchange) => [
       exchange.note,
@@ -91,7 +92,8 @@ describe("replays exchanges recorded from Maelstrom's services:", () => {
       const request = parseBody(exchange.request);
       const reply = parseBody(exchange.answer ?? "{}");
       const choices = [...Array(model.choices(source)).keys()];
-      // Choosing the oldest matching state leaves the most options for later requests.
+      // A node never goes back to an older state, so choosing the oldest state that matches leaves
+      // the most choices for later requests.
       choice = choices.find((index) => model.explains(source, request, index, reply)) ?? -1;
       expect(choice).toBeGreaterThanOrEqual(0);
       model.handle(source, request, choice);
@@ -132,7 +134,7 @@ function findReplicaChoices(
   return undefined;
 }
 
-describe("a service", () => {
+describe("services called directly", () => {
   const key = fc.constantFrom<unknown>(0, "0", null);
   const value = fc.constantFrom<unknown>(1, JSON.rawJSON("1.0"), "1", null, { a: 1, b: [] });
   const requests = fc.array(
@@ -200,7 +202,7 @@ describe("a service", () => {
     expect(service("n1", read)).toEqual({ body: { type: "read_ok", value: 2 }, writesBehind: 0 });
   });
 
-  test("seq-kv drops a write that is a no-op in the older state it ran against", () => {
+  test("seq-kv drops a write that runs against an older state and would not change that state", () => {
     let choice = 0;
     const service = makeService("seq-kv", () => choice);
     for (const value of [1, 2]) service("n1", { type: "write", key: "a", value });
@@ -213,7 +215,7 @@ describe("a service", () => {
     expect(read?.body).toEqual({ type: "read_ok", value: 2 });
   });
 
-  test("formats an integer beyond Java's long without Clojure's N suffix", () => {
+  test("lin-kv omits Clojure's N suffix from an integer that is too large for Java's long", () => {
     const service = makeService("lin-kv");
     service("n1", parseBody('{"type": "write", "key": 1, "value": 12345678901234567890123}'));
     const reply = service("n1", parseBody('{"type": "cas", "key": 1, "from": 9007199254740993}'));
@@ -233,7 +235,7 @@ function withServices(latencyMs = 0) {
 }
 
 describe("a service on the network", () => {
-  test("has server latency, and its messages count as server messages", () => {
+  test("has the same latency as a node, and its messages count as server messages", () => {
     const { network, send } = withServices(100);
     send(0, "n1", "lin-kv", '{"type":"write","key":"a","value":1.0,"msg_id":7}');
     send(50, "n2", "lin-kv", '{"type":"read","key":"a","msg_id":8}');
@@ -354,6 +356,6 @@ test("partitions never affect services", async () => {
   expect(dropped.length).toBeGreaterThan(0);
   expect(dropped.filter((link) => link.includes("lin-tso"))).toEqual([]);
   // A round trip takes just over 100 ms, so a node that is never cut off completes more than 170
-  // during the load and the recovery period (10 s each).
+  // round trips during the workload and the recovery period (10 s each).
   expect([...counts.values()].every((count) => count > 170)).toBeTrue();
 });

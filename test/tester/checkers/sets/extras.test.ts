@@ -3,7 +3,7 @@ import { describe, expect, test } from "bun:test";
 import { resultField, checkBroadcast, reasonTexts } from "../../verdict/histories.ts";
 import { summarizeVerdict } from "../../../../src/tester/verdict/summary.ts";
 
-/** A history in which two nodes return the value 1, and omit it after `victims` are killed. */
+/** A history in which both nodes return the value 1, then omit it after `victims` are killed. */
 function afterKill(victims: string): string {
   return `
     0 does broadcast 1
@@ -16,7 +16,7 @@ function afterKill(victims: string): string {
     1 does read []`;
 }
 
-/** Checks a history in which 1 (sent to n1) and 2 (sent to n2) are lost after a kill of `names`. */
+/** Checks a history that kills `names` and loses the values 1 (sent to n1) and 2 (sent to n2). */
 function checkWithKills(names: string, isDurable = false): Verdict {
   return checkBroadcast(
     `
@@ -71,7 +71,7 @@ describe("checks that Maelstrom lacks", () => {
     2 does read []
     1 does read [1]`;
 
-  test("a value vanishes if a later read of the same node omits it, even via another worker", () => {
+  test("a value has vanished if a later read of the same node omits it, even by another client", () => {
     const verdict = checkBroadcast(vanishing, { nodes, concurrency: 4 });
     expect(resultField(verdict, "eddy", "vanished")).toBe(
       '({:element 1, :node "n0", :shown-at 3, :missing-at 5})',
@@ -79,7 +79,7 @@ describe("checks that Maelstrom lacks", () => {
     expect([verdict.validity, verdict.values?.validity]).toEqual([false, true]);
   });
 
-  test("without node names, each worker counts as a separate node", () => {
+  test("without node names, each worker (client thread) counts as a separate node", () => {
     expect(resultField(checkBroadcast(vanishing, { concurrency: 4 }), "eddy", "vanished")).toBe(
       "()",
     );
@@ -88,7 +88,7 @@ describe("checks that Maelstrom lacks", () => {
     );
   });
 
-  test("a concurrent read may omit the value", () => {
+  test("a read may omit a value that a concurrent read returned", () => {
     const lines = `
       0 does broadcast 1
       2 invoke read nil
@@ -104,7 +104,7 @@ describe("checks that Maelstrom lacks", () => {
     ['["n1"]', '({:element 1, :node "n0", :shown-at 3, :missing-at 9})'],
     ['#{"n0" "n1"}', "()"],
     [":one", "()"],
-  ])("values do not count as vanished from killed nodes: %s", (victims, vanished) => {
+  ])("a value that a killed node omits does not count as vanished: %s", (victims, vanished) => {
     expect(resultField(checkBroadcast(afterKill(victims), { nodes }), "eddy", "vanished")).toBe(
       vanished,
     );
@@ -139,7 +139,7 @@ describe("checks that Maelstrom lacks", () => {
     expect(resultField(checkBroadcast(lines, { nodes }), "eddy", "vanished")).toBe("()");
   });
 
-  test("a value lost with a killed node fails the run only if nodes must be durable", () => {
+  test("losing a value when its node is killed fails the run only if nodes must be durable", () => {
     const verdict = checkWithKills('"n1" :killed');
     expect(resultField(verdict, "workload", "lost")).toBe("(2)");
     expect(resultField(verdict, "eddy", "lost-with-node")).toBe("(1)");
@@ -213,7 +213,7 @@ describe("a value missing from a final read", () => {
     expect(summarizeVerdict(verdict).caveats).toEqual(["missing from the final reads: 7 on n2"]);
   });
 
-  test("is reported once for all nodes that miss the same values", () => {
+  test("is reported once for each group of nodes that lack the same values", () => {
     expect(caveatsFor(["[]", "[7]", "[7]"])).toEqual([
       "missing from the final reads: 7–8 on n0; 8 on n1, n2",
     ]);
@@ -222,7 +222,7 @@ describe("a value missing from a final read", () => {
     ]);
   });
 
-  test("is explained by the absence of server messages, if there were none", () => {
+  test("is blamed on the lack of server messages if the nodes sent none", () => {
     const net = { all: NO_MESSAGES, clients: NO_MESSAGES, servers: NO_MESSAGES };
     expect(caveatsFor(["[]", "[7 8]"], { net })).toEqual([
       "the nodes sent each other no messages, so each knows only what its own clients sent it",

@@ -36,7 +36,7 @@ function check(
   return checkWorkload(workload, operations, { consistencyModels: parseModels(model) });
 }
 
-/** Returns true if the verdict reports an anomaly other than an empty graph. */
+/** Returns true if the verdict reports an anomaly. An empty dependency graph does not count. */
 function hasAnomaly(verdict: WorkloadVerdict): boolean {
   return anomalyTypes(verdict).some((type) => type !== "empty-transaction-graph");
 }
@@ -50,7 +50,7 @@ export function checkSeed(seed: number): string[] {
   ];
 }
 
-/** Checks that a history generated at some isolation level passes at that and all weaker levels. */
+/** Generates a history at one isolation level, and checks it at that level and every weaker one. */
 export function checkIsolationLevels(seed: number): string[] {
   const random = new Random(seed, "levels");
   const write = random.pick(["append", "w"] as const);
@@ -92,7 +92,7 @@ export function checkAgainstBruteForce(seed: number): string[] {
   });
 }
 
-/** Returns the invocation and completion of a transaction that reads both keys at the end. */
+/** Returns the invocation and completion of a final transaction that reads both keys. */
 function finalRead(operations: readonly Operation[]): Operation[] {
   const state = new Map<number | string, Edn>();
   const keys = [0, 1];
@@ -170,8 +170,9 @@ export function checkInjectedAnomaly(seed: number): string[] {
   const operations = injected.map((operation, index) => ({ ...operation, index }));
   const verdict = check(operations, fixture.write, fixture.model);
   const types = anomalyTypes(verdict);
-  // Real-time edges can join other transactions to the cycle's component, and the checker may then
-  // find a different type of cycle. Accept any type for the real-time fixtures.
+  // Real-time edges can pull other transactions into the strongly connected component of the
+  // injected cycle, and the checker may then find a different type of cycle. Accept any type for
+  // the real-time fixtures.
   const hasExpectedType =
     fixture.type.endsWith("-realtime") || types.some((type) => type === fixture.type);
   if (verdict.validity === false && hasExpectedType) return [];

@@ -1,23 +1,23 @@
 /**
  * The time that one node sees. The node runs in turns, each of which is one event on the test's
- * clock. Its own clock catches up with the test's at the start of a turn, and may run slightly
- * ahead during the turn.
+ * clock. The node's clock catches up with the test's clock at the start of a turn, and may run
+ * slightly ahead during the turn.
  */
 
 /** CLOCK_REALTIME at the start of every test: 2027-01-15T08:00:00Z. */
 export const REALTIME_ORIGIN_SECONDS = 1_800_000_000;
 
-/** The value of CLOCK_MONOTONIC, and of the remaining clocks, at the start of every test. */
+/** CLOCK_MONOTONIC, and every other clock that is not a wall clock, at the start of every test. */
 export const MONOTONIC_ORIGIN_SECONDS = 1000;
 
 /**
- * The smallest amount by which the clock advances. Each process has its own copy of the time, which
- * it advances slightly on every read (see vdso.ts). The copy gains less than one step in this way,
- * so it never moves backwards when the tracer overwrites it with a later time.
+ * The smallest amount by which the clock advances. Each process has its own copy of the time, and
+ * advances that copy slightly on every read (see vdso.ts). Between updates by the tracer, these
+ * reads add up to less than one step, so an update never moves the copy backwards.
  */
 export const MIN_STEP_NS = 1000;
 
-/** Linux lets a sleep end this much late by default. */
+/** By default, Linux may extend a sleep by up to this much. */
 const TIMER_SLACK_NS = 50_000;
 
 export class NodeClock {

@@ -1,6 +1,6 @@
 /**
  * Kills a traced shell while it is in the ptrace stop that reports its fork. At that moment the
- * child exists, but the tracer does not know its ID yet.
+ * child exists, but the tracer does not know the child's ID yet.
  */
 
 import { describe, expect, test } from "bun:test";
@@ -11,7 +11,7 @@ import { canTrace } from "../../../../support/tracing.ts";
 
 /**
  * Emulates a read of the CPU's cycle counter, so that the thread can continue. The dynamic loader
- * makes such reads, and they fault under the tracer.
+ * reads the counter, and under the tracer each such read causes a CPU fault.
  */
 function skipCycleCounterRead(thread: Thread, counter: CycleCounter): void {
   const { registers, process } = thread;
