@@ -109,8 +109,8 @@ async function fuzz(command: FuzzCommand, pool: Pool, signal: AbortSignal): Prom
 }
 
 /**
- * Shrinks a finding, and shows the progress. If the harness fails, prints the error and returns the
- * finding as it is, so that it can still be reported.
+ * Shrinks a finding, and shows the progress. If the harness fails, prints the error and returns a
+ * conclusion without shrinking, so that the finding can still be reported.
  */
 async function shrink(
   finding: Finding,
@@ -129,8 +129,8 @@ async function shrink(
 }
 
 /**
- * Saves a run in the store and returns its directory. If that fails, prints the error and returns
- * undefined, so that the failure that the search found can still be reported.
+ * Saves a run in the store and returns the run's directory. If saving fails, prints the error and
+ * returns undefined, so that the search's finding can still be reported.
  */
 function store(trial: Trial): string | undefined {
   try {
@@ -143,9 +143,9 @@ function store(trial: Trial): string | undefined {
 }
 
 /**
- * Chooses the failure to report. The search may have ended before it could confirm some failures.
- * If one of them proves a bug by occurring once, as a wrong result does, it is chosen in preference
- * to reporting nothing or only slow convergence.
+ * Chooses the failure to report. The search's finding comes first, unless it is only slow
+ * convergence. Next comes a failure that the search had no time to confirm, provided that a single
+ * occurrence proves a bug, as it does for a wrong result. Slow convergence comes last.
  */
 function bestFinding({ finding, pending }: Search): Finding | undefined {
   if (finding !== undefined && finding.status !== "slow") return finding;

@@ -27,7 +27,7 @@ import { type Timer, Timers } from "./timers.ts";
 export type Handler = (message: Message) => void | Promise<void>;
 
 export interface RpcOptions {
-  /** Reject with error 0 (timeout) after this long. Defaults to 5 s; Infinity disables it. */
+  /** Reject with error 0 (timeout) after this long. Defaults to 5 s. Infinity means no timeout. */
   readonly timeoutMs?: number;
   /** Resend the request at this interval until it settles. By default it is sent once. */
   readonly resendMs?: number;
@@ -59,7 +59,10 @@ export class Node {
   /** Reply callbacks of outstanding RPCs, by `msg_id`. */
   readonly #pendingRpcs = new Map<number, (reply: Message) => void>();
   #lastMsgId = 0;
-  /** Envelopes by destination. An entry also means that the destination has been validated. */
+  /**
+   * Envelopes by destination. An envelope is the start of a message's line, with `src` and `dest`.
+   * A destination that has an entry has already been validated.
+   */
   readonly #sendEnvelopes = new Map<string, string>();
   /** Created by `init`. */
   #replyEnvelopes: EnvelopeCache | undefined;
@@ -150,9 +153,9 @@ export class Node {
   }
 
   /**
-   * Opens this node's durable storage, and calls `restore` with each record saved before the node
-   * last stopped. Returns a function that appends a record, or undefined if the host has no
-   * storage. Call it from an `onInit` listener.
+   * Opens this node's durable storage, and calls `restore` with each record that the node saved
+   * before it last stopped. Returns a function that appends a record, or undefined if the host has
+   * no storage. Call this method from an `onInit` listener.
    */
   openDisk(restore: (record: string) => void): AppendRecord | undefined {
     return this.#host.openDisk?.(this.id, this.nodeIds, restore);
@@ -337,8 +340,8 @@ export class Node {
   }
 
   /**
-   * Reports the failure of an async handler. This is a separate method because a closure inside
-   * `#dispatch` would allocate a scope for every message.
+   * Reports the failure of an async handler. If this closure were inside `#dispatch`, the engine
+   * would allocate a scope for it on every message, even for synchronous handlers.
    */
   #failOnRejection(message: Message, result: Promise<void>): void {
     result.catch((error: unknown) => this.#fail(message, error));
@@ -368,7 +371,7 @@ export class Node {
     this.log("warn", `Cannot parse line: ${error.message}: ${excerpt(line)}`);
     const { src, dest = this.#id, msgId } = error;
     if (src === undefined || dest === undefined || msgId === undefined) return;
-    // As for well-formed messages, only clients get a reply before init.
+    // Before init, only clients get a reply. The same rule applies to well-formed messages.
     if (this.#id === undefined && !isClient(src)) return;
     const request: Message = {
       src,
@@ -405,8 +408,8 @@ export class Node {
   }
 
   /**
-   * Returns the envelope for a reply. Before `init` the node has no name, so it uses the name to
-   * which the request was addressed.
+   * Returns the envelope for a reply. Before `init` the node has no name, so the reply's `src` is
+   * the name to which the request was addressed.
    */
   #replyEnvelope({ src, dest }: Message): string {
     return this.#replyEnvelopes?.get(src) ?? formatEnvelope(dest, src);
@@ -433,7 +436,7 @@ export class Node {
 
 /**
  * True for a request whose sender gives up after 5 s. That applies to every client request except
- * `init`, which has a longer timeout.
+ * `init`, for which Maelstrom waits longer.
  */
 function canExpire({ src, body }: Message): boolean {
   return isClient(src) && body.type !== "init";

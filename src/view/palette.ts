@@ -72,7 +72,7 @@ const ASSIGNABLE_COLOURS = [
 
 /**
  * Gives each message kind its fixed colour, if it has one. The other kinds take the unused colours
- * in order, and share one last colour when those run out.
+ * in order. If the colours run out, all remaining kinds share "kind-7".
  */
 export function assignKindColours(
   kinds: readonly { readonly id: string; colour: ColourName }[],

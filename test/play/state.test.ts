@@ -36,7 +36,7 @@ beforeAll(async () => {
   runs = [await play({ ...DEFAULT_EXPERIMENT, nodeCount: 2, timeLimitSeconds: 1 })];
 });
 
-/** The state after a link has been opened and its run shown. */
+/** The state after the page has opened a URL with this fragment and has shown the run. */
 function shown(fragment: string, own?: OwnNode): AppState {
   return finishRun(openLink({ own, prefersReducedMotion: false }, fragment), runs);
 }
@@ -82,7 +82,7 @@ test("an edit keeps the playback position, unless playback had ended", () => {
   expect(withSeed({ ...ended, prefersReducedMotion: true }, 2).positionMs).toBe(700);
 });
 
-test("an unmodified lesson waits for a guess, then reveals the run it has already computed", () => {
+test("an unmodified lesson waits for a guess, then reveals the run without recomputing it", () => {
   const state = shown("lesson=flood");
   expect(state.isAwaitingGuess).toBe(true);
   expect(reveal(state).isAwaitingGuess).toBe(false);
@@ -90,7 +90,7 @@ test("an unmodified lesson waits for a guess, then reveals the run it has alread
   expect(shown("lesson=flood&seed=99").isAwaitingGuess).toBe(false);
 });
 
-test("a save reports how the outcome changed", () => {
+test("saving the node's source reruns the test and reports how the outcome changed", () => {
   const broken = failRun(save(shown("", OWN_NODE)), "syntax error");
   expect(broken).toMatchObject({
     result: { heading: "node.py saved: was valid, now broken" },
@@ -102,7 +102,7 @@ test("a save reports how the outcome changed", () => {
   });
 });
 
-test("a save retries virtual time, unless the last attempt was slow or the user chose real time", () => {
+test("saving the source retries virtual time, unless the last attempt was slow or the user chose real time", () => {
   const state = shown("", OWN_NODE);
   const afterFallback = (isCostly: boolean): AppState => fallBack(state, { text: "", isCostly });
   expect(withSeed(afterFallback(false), 2).clock.kind).toBe("real");

@@ -1,6 +1,7 @@
 /**
- * Upper bounds on convergence time and message counts. They are deliberately independent of
- * src/broadcast/gossip/config.ts, so that a change to the protocol has to be justified here too.
+ * Upper bounds on convergence time and message counts. They are deliberately not derived from
+ * src/broadcast/gossip/config.ts. A change that makes the protocol slower or more costly therefore
+ * has to raise these bounds explicitly.
  */
 
 import { type StrategyName } from "../../src/broadcast/strategies/index.ts";
@@ -20,7 +21,8 @@ export function hasKills({ options, outage }: Trial): boolean {
 
 /**
  * The delays on the path to convergence. In the worst case, a value incurs all of them. A tick is
- * one period of the gossip protocol's timer.
+ * one period of the gossip protocol's timer. In a sync, two nodes compare what they have in order
+ * to repair a loss.
  */
 interface RepairDelays {
   /** The time to notice a lost message, plus the wait for the next retry of a sync request. */
@@ -37,7 +39,7 @@ const REPAIR_DELAYS: Readonly<Record<AntiEntropyStrategy, RepairDelays>> = {
   tree: {
     // Four ticks to notice the loss, and eight until the next retry.
     retryMs: (tickMs) => (4 + 8) * tickMs,
-    // A parent sends a heartbeat every 8 s, and is probed after 10 s of silence.
+    // A parent sends a heartbeat every 8 s. A child probes a parent that has been silent for 10 s.
     catchUpMs: () => 10_000,
     windowMs: 1000,
     // Seven ticks to give up on a parent, and four to find another.
@@ -53,10 +55,10 @@ const REPAIR_DELAYS: Readonly<Record<AntiEntropyStrategy, RepairDelays>> = {
   },
 };
 
-/** The retry interval of `retry` and `resend`. */
+/** The retry interval of the `retry` and `resend` strategies. */
 const RETRY_MS = 1000;
 
-/** The CPU time that the harness simulates, in virtual time, for handling one line of input. */
+/** In virtual time, the harness charges a node this much CPU time for each line of input. */
 const CPU_MS_PER_LINE = 0.015;
 
 /** Allowance per message for queueing in the node and the network. */
@@ -86,7 +88,7 @@ export function repairLimitMs(strategy: AntiEntropyStrategy, conditions: RepairC
   const { retryMs, catchUpMs, windowMs, failoverMs } = REPAIR_DELAYS[strategy];
   const tickMs = Math.min(Math.max(3 * hopMs, 600), 2000);
   const depth = strategy === "tree" ? Math.ceil(Math.log2(nodeCount + 1)) : 0;
-  // One sync takes two round trips. Allow another 100 ms to spare.
+  // One sync takes two round trips. Add a margin of 100 ms.
   const syncMs = 4 * hopMs + 100;
   return (
     retryMs(tickMs) +
@@ -98,8 +100,8 @@ export function repairLimitMs(strategy: AntiEntropyStrategy, conditions: RepairC
 }
 
 /**
- * The deadline for convergence after a heal. By then, every node must have all the values that any
- * node had at the heal.
+ * The time allowed for convergence after the network heals. Within this time, every node must have
+ * all the values that any node had when the network healed.
  */
 export function convergenceLimitMs(trial: Trial): number {
   const { options, node, slowMs, jumps } = trial;
@@ -146,16 +148,16 @@ function retryBacklogMs({ nodes, rate, timeLimitSeconds, topology }: TestOptions
 export const MAX_IDLE_MESSAGES_PER_SECOND = 0.4;
 
 /**
- * The limit on messages per node per second in an idle cluster that is partitioned. For `direct` it
- * grows with the cluster's size, because `direct` retries every unreachable peer.
+ * The limit on messages per node per second in an idle cluster that is partitioned. For `direct`,
+ * the limit grows with the cluster's size, because `direct` keeps retrying every unreachable peer.
  */
 export function maxPartitionedRate({ options, node }: Trial): number {
   return node.strategy === "direct" ? 4 + options.nodes.length / 10 : 3;
 }
 
 /**
- * The limit on messages to deliver one value to one node in a run without faults. Three are
- * expected: the message that carries the value, a sync request and its response. The rest allow for
- * `direct`, which retries the sync request if the RTT is longer than a tick.
+ * The limit on messages per value per receiving node, in a run without faults. Three messages are
+ * expected: the one that carries the value, a sync request and its response. The limit is higher
+ * because `direct` retries the sync request if the RTT is longer than a tick.
  */
 export const MAX_MESSAGES_PER_DELIVERY = 7;

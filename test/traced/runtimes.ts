@@ -1,6 +1,6 @@
 /**
- * The language runtimes that the tracer is tested with. Each runs its own version of the same
- * retrying broadcast node, from nodes/.
+ * The language runtimes that the tracer is tested with. Each runtime runs a broadcast node that
+ * retries its messages. The directory nodes/ has one version of that node per language.
  */
 
 import { join } from "node:path";
@@ -10,9 +10,7 @@ export interface Runtime {
   readonly name: string;
   /** The command that must be installed. */
   readonly tool: string;
-  /**
-   * Builds the node in this directory if necessary, and returns the `eddy test` arguments for it.
-   */
+  /** Builds the node in `directory` if necessary. Returns the `eddy test` arguments that run it. */
   prepare(directory: string): readonly string[];
 }
 

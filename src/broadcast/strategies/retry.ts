@@ -1,12 +1,15 @@
 import { type Strategy } from "../strategy.ts";
 
 /**
- * The retry interval used in Maelstrom's tutorial. It is well above a round trip (200 ms) and well
- * below the length of a partition (10 s).
+ * The retry interval used in Maelstrom's tutorial. It is much longer than a round trip (200 ms) and
+ * much shorter than a partition (10 s).
  */
 export const RETRY_MS = 1000;
 
-/** Like `relay`, but retries until each neighbour acknowledges, so values survive partitions. */
+/**
+ * Like `relay`, but resends a value until each neighbour acknowledges it, so values survive
+ * partitions.
+ */
 export const retry: Strategy = ({ onValue, rpc, sleep }) => {
   onValue(async (value, isNew, neighbours, source) => {
     if (!isNew) return;

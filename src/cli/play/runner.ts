@@ -36,22 +36,23 @@ export interface RunListener {
 }
 
 /**
- * If an attempt in virtual time takes this long before it falls back to real time, the page is told
- * that virtual time is not worth trying again after every save.
+ * The page normally retries virtual time whenever the user saves the node's source. It stops doing
+ * so if an attempt in virtual time ran for at least this long before falling back to real time.
  */
 const COSTLY_FALLBACK_MS = 8000;
 
-/** The user is waiting, so abandon a virtual run that has fallen this far behind real time. */
+/** The user is waiting, so abandon a virtual-time run that falls this far behind real time. */
 const MAX_LAG_MS = 4000;
 
 export class PlayRunner {
   /**
-   * A fallback to real time that the page has not been told about yet. If a virtual-time run
-   * finishes but is slower than real time, this stays set, and the next run falls back at once.
+   * A fallback to real time that the page has not been told about yet. A virtual-time run can
+   * finish and still be slower than real time. In that case this field stays set, and the next run
+   * falls back at once.
    */
   #pendingFallback: Fallback | undefined;
 
-  /** Resolves with undefined if aborted, once the nodes have stopped. */
+  /** Runs the test. If `signal` aborts, waits for the nodes to stop and resolves with undefined. */
   async run(
     command: TestCommand,
     clock: ClockKind,
@@ -71,7 +72,7 @@ export class PlayRunner {
   /**
    * Runs the test in virtual time. Resolves with undefined if the run is aborted, or if the worker
    * pool falls back to real time. Every run gets a new pool, because a reused worker would keep
-   * running the version of the node that it loaded first.
+   * running the first version of the node that it loaded.
    */
   async #runVirtual(command: TestCommand, signal: AbortSignal): Promise<Trial | undefined> {
     const startMs = performance.now();

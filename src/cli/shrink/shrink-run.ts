@@ -33,8 +33,8 @@ export interface FailedRun {
   readonly command: TestCommand;
   readonly checked: Pick<CheckedRun, "history">;
   /**
-   * The failures of the run. Only those of the same kind as the first are used, and the minimal run
-   * must reproduce one of them.
+   * The failures of the run. The shrinker uses only the failures of the same kind as the first one.
+   * The minimal run must reproduce at least one failure of that kind.
    */
   readonly failures: readonly Failure[];
 }
@@ -52,12 +52,15 @@ export interface ShrinkOptions {
 
 export interface Shrunk {
   readonly plan: Plan;
-  /** A recorded run of the plan that shows the failure. */
+  /** A recorded run of the plan, in which the failure occurred. */
   readonly trial: Trial;
   readonly failure: Failure;
   /** The test that reproduces the failure. */
   readonly command: TestCommand;
-  /** The arguments of `command`, starting with "test". A flaky failure adds `--test-count`. */
+  /**
+   * The arguments of `command`, starting with "test". They include `--test-count` if the failure is
+   * flaky.
+   */
   readonly reproduceArgs: readonly string[];
   /** The plan was rerun with `rerunCount` different seeds, and failed with `failedCount` of them. */
   readonly failedCount: number;
@@ -95,7 +98,10 @@ export function shrinkRun(run: FailedRun, options: ShrinkOptions): Promise<Shrun
 const END_FRACTION = 0.95;
 /** If no run has failed in virtual time by this point, the search falls back to real time. */
 const VIRTUAL_START_FRACTION = 0.4;
-/** At these points the search stops trying smaller plans, to leave time to confirm its result. */
+/**
+ * The search stops trying smaller plans at this point, to leave time to confirm its result. There
+ * is one deadline for a search in virtual time and one for a search in real time.
+ */
 const VIRTUAL_REDUCE_FRACTION = 0.75;
 const REAL_REDUCE_FRACTION = 0.65;
 
@@ -122,7 +128,8 @@ class Shrinker {
 
   async shrink(): Promise<Shrunk | NotShrunk> {
     const { pool, onFallback } = this.#options;
-    // If the original run failed in virtual time, falling back to real time cannot help.
+    // If the original run used virtual time, the failure does not depend on real time, so falling
+    // back cannot help.
     const canFallBack =
       pool.clock === "virtual" && pool.hasRealTime && !this.#run.command.isVirtual;
     const found = await this.#search(pool.clock === "real", canFallBack);
@@ -136,7 +143,7 @@ class Shrinker {
     } else if (found === "slow" || !canFallBack || this.#finalDeadline.aborted) {
       return this.#toNotShrunk(found);
     } else if (pool.clock === "virtual") {
-      // Explain the fallback, unless the pool has switched to real time and explained it already.
+      // If the pool has itself switched to real time, it has already told the user why.
       onFallback?.(`${FALLBACK_TEXTS[found]}, so the search continues in real time.`);
     }
     const real = await this.#search(true, false);
@@ -197,8 +204,8 @@ class Shrinker {
   async #replay({ shown, failedCount, rerunCount }: Minimal<Trial>): Promise<Shrunk["realTime"]> {
     if (shown.run.clock === "real" || !this.#options.pool.hasRealTime) return undefined;
     const { seed } = shown.plan.options;
-    // For a missing value, shorten the recovery period to save time. The runs in virtual time have
-    // already shown that the value is still missing after the full period.
+    // If the failure is a missing value, shorten the recovery period to save time. The runs in
+    // virtual time have already shown that the value is still missing after the full period.
     const plan =
       shown.failure.kind === "missing"
         ? withOptions(shown.plan, { recoverySeconds: SHORT_RECOVERY_SECONDS })
@@ -208,7 +215,7 @@ class Shrinker {
     const count = failedCount < rerunCount ? 2 * REPLAY_COUNT : REPLAY_COUNT;
     const attempts = await Promise.all(
       Array.from({ length: count }, async (_, index) => {
-        // Half of the replays use the seed that is known to fail.
+        // Half of the replays use the seed with which the failure is known to occur.
         const replay = withOptions(plan, { seed: index % 2 === 0 ? seed : seed + index });
         const attempt = await this.#attempt(replay, signal, true);
         if (attempt !== undefined && attempt.failures.length > 0) reproduced.abort();
@@ -284,8 +291,8 @@ class Shrinker {
 }
 
 /**
- * The minimum number of concurrent runs in a real-time search. In virtual time the pool allows only
- * one run per core, but real-time runs mostly sleep, so many more of them fit.
+ * A real-time search attempts at least this many runs at once. In virtual time the pool allows only
+ * one run per core, but real-time runs mostly sleep, so a core can handle many of them.
  */
 const REAL_TIME_CONCURRENCY = 16;
 

@@ -1,4 +1,4 @@
-/** The first row of a data file, which identifies the node, cluster and run that it belongs to. */
+/** The first row of a data file. It identifies the node, cluster and run that own the file. */
 
 import { isObject } from "../json.ts";
 

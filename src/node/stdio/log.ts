@@ -1,15 +1,15 @@
 /**
  * Non-blocking logging to stderr. Logging must never stall the node, so lines are dropped when the
- * reader falls too far behind.
+ * process that reads stderr falls too far behind.
  */
 
 /**
  * Lines are dropped while more than this many characters are waiting to be written. The limit
- * leaves room for a burst of bad input, which logs a few hundred thousand characters.
+ * leaves room for the few hundred thousand characters that a burst of bad input adds to the log.
  */
 const MAX_QUEUED_LENGTH = 1024 * 1024;
 
-/** How long an exiting process waits for the reader. */
+/** How long an exiting process waits for its queued lines to be written. */
 const FLUSH_TIMEOUT_MS = 200;
 
 export class Log {

@@ -1,12 +1,12 @@
 /**
- * The services that virtual time needs from the JavaScript engine. package.json maps `#engine` to
- * the Bun implementation or, in a browser bundle, to the browser one.
+ * The operations that virtual time needs from the JavaScript engine. package.json maps `#engine` to
+ * the Bun implementation or, in a browser bundle, to the browser implementation.
  */
 export interface Engine {
   /**
    * Drains the microtask queue, either synchronously or by returning a promise. `clockReads`
-   * returns the number of times that the clock has been read. An engine with no access to the queue
-   * assumes that it is empty once this number stops growing.
+   * returns the number of times that the clock has been read. An engine that cannot access the
+   * queue lets microtasks run until this number stops growing, and then assumes an empty queue.
    */
   settle(clockReads: () => number): void | Promise<void>;
   /**

@@ -17,7 +17,10 @@ export interface Cause {
   readonly text: string;
 }
 
-/** A request to a service that took effect or returned a value. Values are JSON text. */
+/**
+ * A service request that stored or read a key's value. Failed writes and failed cas requests do not
+ * count. Values are JSON text.
+ */
 interface Access {
   readonly exchange: Exchange;
   readonly type: "read" | "write" | "cas";
@@ -32,8 +35,8 @@ interface Access {
 }
 
 /**
- * A write that replaced a value which the writing node had not read, although the node had read the
- * same key earlier.
+ * A write that replaced a value which the writing node had not read. The node had read the same key
+ * earlier, but had seen a different value.
  */
 interface BlindWrite {
   readonly write: Access;
@@ -88,8 +91,8 @@ function findMiscount(
 }
 
 /**
- * Returns the accesses in the order in which the services handled them. lww-kv is left out, because
- * its replicas can disagree, so a key has no single newest value.
+ * Returns the accesses in the order in which the services handled them. Accesses to lww-kv are left
+ * out: its replicas can disagree, so a key there has no single newest value.
  */
 function findAccesses(exchanges: readonly Exchange[]): readonly Access[] {
   const newest = new Map<string, Pick<Access, "node" | "value">>();
@@ -132,8 +135,9 @@ function findBlindWrites(accesses: readonly Access[]): readonly BlindWrite[] {
         )?.value;
         for (const read of reads) found.push({ write: access, read, finalValue });
       }
-      // Pair each write with one read, and remove that read from the list. This keeps concurrent
-      // read-modify-write cycles on the same node apart.
+      // Pair each write with the read that saw the replaced value, or else with the latest read,
+      // and remove that read from the list. Concurrent read-modify-write cycles on the same node
+      // then cannot share a read.
       reads.splice(index, 1);
     }
   }
@@ -141,8 +145,9 @@ function findBlindWrites(accesses: readonly Access[]): readonly BlindWrite[] {
 }
 
 /**
- * True if a blind write destroyed another update. Many blind writes are harmless: the node may be
- * caching a key that only it writes, initialising a key, or writing a marker to force a fresh read.
+ * True if a blind write destroyed another update. Many blind writes are harmless. The node may be
+ * caching a key that no other node writes, or initialising a key. It may also be writing only to
+ * make seq-kv serve the node's next read from an up-to-date state.
  */
 function losesUpdate(
   { write, read, finalValue }: BlindWrite,
@@ -157,8 +162,9 @@ function losesUpdate(
   if (write.service === "seq-kv" && write.value === read.value) return false;
   const base = Number(before ?? 0);
   if (miscount !== undefined && typeof replaced === "number") {
-    // For a counter, the overwritten amount must equal the amount missing from the total. The final
-    // read may itself be stale, so also compare with the total that is stored in the service.
+    // For a counter, the update was lost if the overwritten increase equals the amount missing from
+    // the total. The final read may itself be stale, so also work out the missing amount from the
+    // total that is stored in the service.
     const shortfalls = [miscount.shortfall, miscount.expected - Number(finalValue)];
     return replaced !== base && shortfalls.includes(replaced - base);
   }
@@ -170,13 +176,13 @@ function losesUpdate(
   // if the node wrote a number that had already been handed out.
   if (typeof replaced === "number") return base < Number(written) && Number(written) <= replaced;
   // Overwriting an opaque value, such as a pointer, matters only if the write depends on the read.
-  // That is assumed if both were made while handling the same client request.
+  // Assume that it does if the node sent both while handling the same client request.
   if (typeof replaced !== "object" && !isOneRequest) return false;
   const known = new Set([...leaves(before), ...leaves(written)]);
   return leaves(replaced).some((leaf) => !known.has(leaf));
 }
 
-/** The scalars in a JSON value, each with the object keys that lead to it. */
+/** Lists the scalars in a JSON value, each prefixed with its path of object keys. */
 function leaves(json: unknown, path = ""): readonly string[] {
   if (Array.isArray(json)) return json.flatMap((item) => leaves(item, path));
   if (!isObject(json)) return json === undefined ? [] : [`${path}=${JSON.stringify(json)}`];

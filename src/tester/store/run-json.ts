@@ -19,9 +19,9 @@ export function formatRun(run: StoredRun): string {
 }
 
 /**
- * Parses run.json. Throws UnreadableFile if the text is corrupt or truncated, for example by a full
- * disk, because it is then unknown whether the test finished. `readResults` returns the text of the
- * run's results.json, which is needed only for format version 1.
+ * Parses run.json. Throws UnreadableFile if the text is corrupt or truncated, as it can be after
+ * the disk fills up. Such a file does not tell whether the test finished. `readResults` returns the
+ * text of the run's results.json, which is needed only for format version 1.
  */
 export function parseRun(text: string, readResults = (): string => "{}"): StoredRun {
   try {
@@ -39,13 +39,16 @@ export function parseRun(text: string, readResults = (): string => "{}"): Stored
   }
 }
 
-/** A JSON reviver. No field of run.json is nullable. */
+/** A JSON reviver that throws on null, because no field of run.json is nullable. */
 function rejectNull(key: string, value: unknown): unknown {
   if (value === null) throw new Error(`${key} is null`);
   return value;
 }
 
-/** The fields of results.json that version 1 relies on. An unfinished test has none of them. */
+/**
+ * The fields of results.json that format version 1 relies on. They are all absent if the test did
+ * not finish.
+ */
 interface Version1Results {
   readonly challenge?: { readonly name: string };
   readonly eddy?: {

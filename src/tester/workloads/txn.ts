@@ -39,7 +39,7 @@ function transactions(write: keyof typeof REPLY_FORMATS, example: string): Workl
       txn.every((step: unknown) => {
         if (!Array.isArray(step) || step.length !== 3) return false;
         const [f, , value] = step;
-        // Maelstrom's schema accepts null in place of a list.
+        // In a read of a list, Maelstrom's schema also accepts null as the value.
         return f === "r" ? write === "w" || value === null || Array.isArray(value) : f === write;
       }),
   };

@@ -14,7 +14,7 @@ import { getPropagation } from "./trace.ts";
 
 export interface LogEntry {
   readonly timeMs: number;
-  /** The node, or a message's sender and receiver. */
+  /** The node that the entry is about or, for a message, the sender and the receiver. */
   readonly subject: string;
   readonly text: string;
   /** A log line as the node wrote it, including its timestamp. */
@@ -51,7 +51,7 @@ export function makeEntryLister(run: Run): (filter: LogFilter) => LogEntries {
       : [{ timeMs, subject: "eddy", text: describeLogTruncation(timeMs), kind: "truncation" }];
   return ({ selection, nodeFilter, tracedValue, search, showsEchoes }) => {
     const isShownNode = (node: string): boolean => nodeFilter === "" || node === nodeFilter;
-    // A search also covers the messages that the diagram hides.
+    // `selection` holds only the messages that the diagram shows. A search covers hidden ones too.
     const messages =
       search === ""
         ? selection

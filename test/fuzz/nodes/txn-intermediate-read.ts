@@ -1,8 +1,8 @@
 /**
  * Totally available, read-committed transactions with asynchronous replication.
  *
- * Bug: each write is replicated in a message of its own, so a peer can expose a value that the same
- * transaction overwrote (G1b).
+ * Bug: each write is replicated in a message of its own. If a transaction writes a key twice, a
+ * read on a peer can therefore see the intermediate value (G1b).
  */
 
 import { type MicroOperation, Registers, type Write } from "./registers.ts";

@@ -115,7 +115,7 @@ describe("parsing", () => {
     ["0.10M", new Float(0.1)],
     ["[\\a \\newline]", ["\\a", "\\newline"].map((name) => new EdnSymbol(name))],
   ];
-  test.each(cases)("%j", (source, value) => {
+  test.each(cases)("parses %j", (source, value) => {
     expect(readEdn(source)).toEqual(value);
   });
 
@@ -208,7 +208,7 @@ describe("printing", () => {
     },
   );
 
-  test("wraps a collection that extends past column 70", () => {
+  test("breaks a collection into lines if it would extend past column 70", () => {
     const long = "x".repeat(60);
     const fits = `{:a 1, :b "${long.slice(3)}"}`;
     const wraps = `{:a 1, :b "${long.slice(2)}"}`;

@@ -45,7 +45,8 @@ export function step(state: State, request: PacketContent, canCreate: boolean): 
 
 /**
  * A model of seq-kv. A request runs against any of the last 32 states, but never against a state
- * older than one that its node has already seen.
+ * older than one that its sender has already seen. If the request would change the chosen state, it
+ * runs against the newest state instead.
  */
 export class SequentialModel {
   readonly #states: State[] = [new Map()];
@@ -85,7 +86,7 @@ export class SequentialModel {
 
 /**
  * True if `state` could have produced this reply. If the reply is an error that quotes an integer
- * as the current value, the state must also have that value.
+ * as the key's current value, the key must also have that value in `state`.
  */
 export function explains(
   state: State,

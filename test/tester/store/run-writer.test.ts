@@ -21,7 +21,7 @@ function read(file: string): string {
   return readFileSync(`${root}/${file}`, "utf8");
 }
 
-test("each run gets its own directory, and the `latest` links point to the newest run", () => {
+test("each run gets its own directory, and the `latest` symlinks point to the newest run", () => {
   const first = new Store(`${root}/store`, "broadcast", STARTED);
   const second = new Store(`${root}/store`, "broadcast", STARTED);
   first.journal.close();
@@ -32,7 +32,7 @@ test("each run gets its own directory, and the `latest` links point to the newes
   expect(readlinkSync(`${root}/store/broadcast/latest`)).toBe("20261121T103755.769Z");
 });
 
-test("a directory in place of the `latest` link is kept and causes a warning", () => {
+test("if `latest` is a directory instead of a symlink, the store keeps it and warns", () => {
   mkdirSync(`${root}/store/latest/node-logs`, { recursive: true });
   const store = new Store(`${root}/store`, "broadcast", STARTED);
   store.journal.close();

@@ -44,7 +44,7 @@ interface Findings {
   readonly anomalies: readonly CycleAnomaly[];
   /** The weakest models that the anomalies rule out, sorted. */
   readonly not: readonly string[];
-  /** The remaining, stronger models that they rule out, sorted. */
+  /** The remaining, stronger models that the anomalies rule out, sorted. */
   readonly alsoNot: readonly string[];
   /** The reason why the history could not be checked, if it could not. */
   readonly error?: string;
@@ -91,7 +91,8 @@ function analyzeHistory(
   const all = [...analysis.anomalies, ...cycles];
   const anomalies = all.filter(({ type }) => forbidden.has(type) || UNKNOWN_TYPES.has(type));
   const isInvalid = anomalies.some(({ type }) => forbidden.has(type));
-  // For registers, Maelstrom treats every reported anomaly as an error, even an empty graph.
+  // For registers, Maelstrom treats every reported anomaly as an error, even an empty dependency
+  // graph.
   const isEmptyRegisterGraph = write === "w" && anomalies.includes(EMPTY_GRAPH);
   const validity =
     isInvalid || isEmptyRegisterGraph ? false : anomalies.length > 0 ? "unknown" : true;
@@ -110,7 +111,8 @@ export function checkTransactions(
   const findings = analyzeHistory(transactions, write, consistencyModels);
   const { validity, anomalies, error } = findings;
   const models = (consistencyModels ?? DEFAULT_MODELS).join(" and ");
-  // If no transaction succeeded, the summary already explains why the graph is empty.
+  // Report an empty graph only if it is the sole anomaly and some transaction succeeded. If none
+  // succeeded, the summary says so, and that already explains the empty graph.
   const reportsEmptyGraph =
     anomalies.length === 1 && transactions.some(({ type }) => type === "ok");
   const reportable = anomalies.filter((anomaly) => reportsEmptyGraph || anomaly !== EMPTY_GRAPH);

@@ -33,7 +33,7 @@ export class Float {
   }
 }
 
-/** A keyword, such as `:ok`. Keywords are interned, so `===` compares them. */
+/** A keyword, such as `:ok`. Keywords are interned, so they can be compared with `===`. */
 export class Keyword {
   static readonly #interned = new Map<string, Keyword>();
   /** The name without the colon, including any namespace. */
@@ -77,7 +77,10 @@ export class EdnMap {
     this.entries = entries;
   }
 
-  /** Looks up a keyword by name. A linear scan is fine, because a history's maps are small. */
+  /**
+   * Returns the value whose key is the keyword with this name. A linear scan is fine, because a
+   * history's maps are small.
+   */
   get(name: string): Edn | undefined {
     for (const [key, value] of this.entries) {
       if (key instanceof Keyword && key.name === name) return value;
@@ -113,8 +116,8 @@ export function ednMap(fields: Readonly<Record<string, Edn | undefined>>): EdnMa
 }
 
 /**
- * Rounds a number to a 32-bit float, as Maelstrom does with its fractions. The result prints as
- * 0.9412674 rather than as 0.9412673879443585.
+ * Rounds a number to a 32-bit float, as Maelstrom does with its fractions. For example, 609 / 647
+ * then prints as 0.9412674 rather than as 0.9412673879443585.
  */
 export function singleFloat(value: number): Float {
   const single = Math.fround(value);
@@ -135,7 +138,7 @@ export function getItems(value: Edn): readonly Edn[] | undefined {
   return value instanceof Items || value instanceof SharedVector ? value.items : undefined;
 }
 
-/** A key for Map and Set: two values are equal if and only if their keys are. */
+/** Returns a key for a Map or a Set. Two values get the same key if and only if they are equal. */
 export function toMapKey(value: Edn): number | string {
   return typeof value === "number" ? value : toStringKey(value);
 }

@@ -1,6 +1,6 @@
 /**
- * Small histories with one anomaly each, for injection into random histories. Their keys are
- * negative so that they do not collide with the keys of the random history.
+ * Small histories with one anomaly each, for injection into random histories. The fixtures use
+ * negative keys, which cannot collide with the keys of a random history.
  */
 
 export interface AnomalyFixture {

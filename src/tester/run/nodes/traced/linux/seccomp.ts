@@ -22,15 +22,15 @@ const HEADER_BYTES = 2 * WORD_BYTES;
 interface Instruction {
   readonly code: number;
   readonly operand: number;
-  /** The number of instructions to skip if the comparison is true, and if it is false. */
+  /** How many instructions a conditional jump skips, for each outcome of its comparison. */
   readonly skipIfTrue?: number;
   readonly skipIfFalse?: number;
 }
 
 /**
- * Returns a struct sock_fprog followed by its instructions. The struct points to the instructions,
- * so the caller must copy the result to `address`. The filter returns `action` for the listed
- * system calls and allows all others.
+ * Returns a struct sock_fprog followed by the filter's instructions. The struct holds an absolute
+ * pointer to the instructions, which is correct only once the caller has copied the result to
+ * `address`. The filter returns `action` for the listed system calls and allows all others.
  */
 export function buildFilter(syscalls: readonly number[], action: number, address: number): Buffer {
   const instructions: readonly Instruction[] = [
