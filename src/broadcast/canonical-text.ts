@@ -1,6 +1,6 @@
 /**
- * Matches JSON text that may have an equivalent spelling, because it contains an object, a string
- * escape or a surrogate. Any other text is already canonical.
+ * Matches JSON text that contains an object, a string escape or a surrogate. The same value might
+ * then be spelt in more than one way. Text that does not match is already canonical.
  */
 const MAY_HAVE_VARIANTS = /[{\\\ud800-\udfff]/;
 

@@ -1,6 +1,7 @@
 /**
- * Tests the explorer itself, mostly against strategies with known flaws. The explorer runs
- * schedules, which are runs that deviate from the fault-free run at given steps.
+ * Tests the explorer itself, mostly against strategies with known flaws. The explorer executes
+ * schedules. A schedule is a list of deviations, each of which is a fault at a numbered step of an
+ * otherwise fault-free run.
  */
 
 import { describe, expect, test } from "bun:test";
@@ -12,7 +13,7 @@ import { findScenario } from "./scenarios.ts";
 import { shrink } from "./shrink.ts";
 import { walk } from "./walk.ts";
 
-describe("finds the known flaws of the tutorial strategies", () => {
+describe("the explorer finds the known flaws of the tutorial strategies", () => {
   test.each(["relay 2", "flood 2"])("%s loses a value if one message is dropped", (name) => {
     const { failures, schedules } = explore(findScenario(name), { deviations: 1 });
     expect(failures).toHaveLength(1);
@@ -21,7 +22,7 @@ describe("finds the known flaws of the tutorial strategies", () => {
     expect(schedules).toBeLessThan(20);
   });
 
-  test("local never converges and storm never quiesces, even without deviations", () => {
+  test("`local` never converges and `storm` never quiesces, even without deviations", () => {
     expect(runSchedule(findScenario("local 2"), []).failure).toStartWith("Not converged");
     expect(runSchedule(findScenario("storm 2"), []).failure).toStartWith(
       "The cluster did not quiesce",
@@ -66,7 +67,7 @@ describe("a schedule", () => {
     );
   });
 
-  test("shrinks by removing deviations, weakening them and moving them earlier", () => {
+  test("is shrunk by removing deviations, weakening them and moving them earlier", () => {
     const deviations = parseDeviations("0 behind, 2 part");
     expect(runSchedule(findScenario("relay 2"), deviations).failure).toBeDefined();
     expect(formatDeviations(shrink(findScenario("relay 2"), deviations))).toBe("1 drop");

@@ -19,7 +19,7 @@ function toObject(topology: Topology): Record<string, readonly string[]> {
   return Object.fromEntries(topology);
 }
 
-describe("matches Maelstrom's recorded topology, including neighbour order", () => {
+describe("a topology matches the one that Maelstrom sent, including neighbour order", () => {
   test("grid of 5", () => {
     const names = ["n1", "n2", "n3", "n4", "n5"];
     expect(toObject(grid(names))).toEqual(recorded("grid-5", "n1"));

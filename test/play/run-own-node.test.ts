@@ -90,7 +90,7 @@ test("rejects --real-time with --virtual, and a --watch path that does not exist
   expect(() => describeNode("--bin", NODE, "--watch", "nowhere")).toThrow("does not exist");
 });
 
-test("a node that syncs slowly gets the full recovery period, unless the user chose a short one", async () => {
+test("a node that syncs slowly gets the full recovery period, unless the user chose a shorter period", async () => {
   const { run, initial, own } = await serve("--bin", NODE, "--", "timer");
   const first = await run();
   expect(first.record.verdict.validity).toBe("valid");
@@ -133,7 +133,7 @@ test("explains that a restarted node has no topology, and keeps --build in the c
   expect(details.testCommand).not.toContain("--build true");
 });
 
-test("shrinks a failed run, reloads the node after an edit, and reports if it is deleted", async () => {
+test("shrinks a failed run, reloads the node after an edit, and reports an error once its file is deleted", async () => {
   const path = join(directory, "node.ts");
   copyFileSync(NODE, path);
   const { url, own, run } = await serve("--bin", path, "--recovery", "10");
@@ -155,7 +155,7 @@ test("shrinks a failed run, reloads the node after an edit, and reports if it is
   await expect(run()).rejects.toThrow(problem);
 });
 
-test("shrinks a unique-ids run to a link that fails in the same way", async () => {
+test("shrinks a unique-ids run, and returns the URL of a run that fails in the same way", async () => {
   const path = join(directory, "ids.ts");
   const handler =
     'node.on("generate", (request) => node.reply(request, { type: "generate_ok", id: 1 }));';
@@ -172,8 +172,8 @@ test("shrinks a unique-ids run to a link that fails in the same way", async () =
 
 test("falls back to real time, and says why, if the node cannot run in virtual time", async () => {
   const path = join(directory, "node.js");
-  // The word StdioHost makes the file look like a program built on eddy's library, but it can run
-  // only as a shell script.
+  // The word StdioHost makes the file look like a program built on eddy's library, but the file is
+  // really a shell script.
   writeFileSync(path, "#!/bin/sh\n# StdioHost\nexit 7\n", { mode: 0o755 });
   const { run, initial } = await serve("--bin", path);
   const updates: ServerUpdate[] = [];

@@ -33,7 +33,7 @@ test("only the macOS archives explain how to lift the quarantine", () => {
   expect(explained.map(({ name }) => name)).toEqual(["darwin-arm64", "darwin-x64"]);
 });
 
-test("an archive's quick start works in the unpacked directory", () => {
+test("the quick-start commands in an archive's README succeed in the unpacked directory", () => {
   mkdirSync(`${directory}/examples`);
   for (const { path, bytes } of examples()) writeFileSync(join(directory, path), bytes);
   symlinkSync(executable(), `${directory}/eddy`);

@@ -4,7 +4,10 @@
 
 export const VALID = "Valid: no values lost (";
 
-/** The headline of a valid broadcast run. `more` follows the count, as in `, 1 never read`. */
+/**
+ * The headline of a valid broadcast run. `more` is extra text for the end of the parentheses, such
+ * as `, 1 never read`.
+ */
 export function validHeadline(count: number, more = ""): string {
   return `${VALID}${count} broadcast${more}).`;
 }

@@ -5,12 +5,12 @@ import { PROTOCOL_VERSION } from "../../src/broadcast/gossip/wire.ts";
 /** The node IDs of the default five-node cluster. */
 export const FIVE_NODES: readonly string[] = ["n1", "n2", "n3", "n4", "n5"];
 
-/** An input line addressed to n1. */
+/** A line of input for a node, by default n1. */
 export function line(src: string, body: object, dest = "n1"): string {
   return JSON.stringify({ src, dest, body });
 }
 
-/** A parsed message from n1. */
+/** A parsed message from a node, by default n1. */
 export function message(dest: string, body: object, src = "n1"): unknown {
   return { src, dest, body };
 }

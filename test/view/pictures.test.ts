@@ -22,7 +22,7 @@ function countCrosses(svg: string): number {
 }
 
 describe("messages.svg", () => {
-  test("traces a value with an arrow per message and a dot per node", async () => {
+  test("draws an arrow per message and a dot per node when tracing a value", async () => {
     const svg = await renderPicture("flood");
     // There are 11 broadcasts: the client's request, and one in each direction on the links n1-n2,
     // n2-n3, n1-n4, n2-n5 and n4-n5. Only the client's request gets a reply.
@@ -72,7 +72,7 @@ describe("messages.svg", () => {
     expect(countOccurrences(messagesSvg(run), 'stroke-dasharray="4 3"')).toBe(copies.length);
   });
 
-  test("marks a kill only in ranges that contain it", async () => {
+  test("marks a kill only if the requested time range contains it", async () => {
     const killGroups = ["all"] as const;
     const options = { ...OPTIONS, timeLimitSeconds: 8, killGroups, faults: ["kill"] as const };
     const { run } = await recordRun({ ...options, nemesisIntervalSeconds: 1 }, "relay");
@@ -90,7 +90,7 @@ describe("messages.svg", () => {
     expect(countCrosses(messagesSvg(run, { fromMs: endMs + 100, toMs: nextFaultMs - 1 }))).toBe(0);
   });
 
-  test("counts the events missing from a truncated journal in its total", async () => {
+  test("shows a total that includes the events missing from a truncated journal", async () => {
     const { record, events, run } = await recordRun(OPTIONS, "relay");
     expect(messagesSvg(run, { maxEvents: 10_000 })).not.toContain("The first ");
     const reader = readEvents(events.slice(0, 100));

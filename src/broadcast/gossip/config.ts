@@ -5,8 +5,8 @@
  *
  * Repair timeouts are counted in ticks of a periodic timer. A tick lasts one retransmission
  * timeout, which is derived from the measured round-trip time (RTT) as in TCP, so the timeouts
- * adapt to the network. Counting ticks also keeps a process from suspecting its peers after it was
- * stalled, because a stall of any length counts as a single tick.
+ * adapt to the network. Counting ticks also keeps a process that was stalled from suspecting its
+ * peers, because a stall of any length counts as a single tick.
  */
 
 // Ticks and RTT
@@ -29,8 +29,8 @@ export const MAX_TICK_MS = 3500;
 export const INITIAL_RTT_MS = 140;
 
 /**
- * The number of RTT samples needed before the estimate is trusted to detect a failure early. With
- * fewer samples, all of them could be short by chance.
+ * The number of RTT samples needed before the estimate is trusted for early failure detection. If
+ * there are fewer samples, they could all be unusually low by chance.
  */
 export const MIN_RTT_SAMPLES = 4;
 
@@ -71,9 +71,9 @@ export const DEAD_TICKS = 6;
 export const EAGER_RETRY_TICKS = 3;
 
 /**
- * After `EAGER_RETRY_TICKS`, the retry interval grows to at most the length of the outage so far,
- * divided by this number. When the network heals, the delay until the next retry is therefore small
- * compared with the outage.
+ * After `EAGER_RETRY_TICKS`, the retry interval starts at two ticks and grows with the outage, up
+ * to the outage's length divided by this number. When the network heals after a long outage, the
+ * wait for the next retry is therefore short in comparison.
  */
 export const BACKOFF_DIVISOR = 16;
 
@@ -86,8 +86,8 @@ export const MAX_BACKOFF_MS = 7000;
 // Message sizes, in characters of JSON
 
 /**
- * A log segment is cut off after the value that brings it to this size. The receiver then requests
- * the remaining values.
+ * A log segment is a range of consecutive values from one log. A segment ends with the value that
+ * brings it to this size. The receiver then requests the remaining values.
  */
 export const MAX_SEGMENT_CHARS: number = 2 ** 19;
 
@@ -98,9 +98,9 @@ export const MAX_SEGMENT_CHARS: number = 2 ** 19;
 export const MAX_PUSH_CHARS: number = 2 ** 21;
 
 /**
- * Limit on the total size of the values in a sync request. It is small because requests are
- * retried, and because the peer may already have the values. If the peer's response shows that it
- * lacks some, they are sent in a later push.
+ * Limit on the total size of the values in a sync request. The limit is low because requests are
+ * retried, and because the peer may already have the values. If the response shows that the peer
+ * lacks some values, they are sent in a later push.
  */
 export const MAX_SYNC_REQUEST_CHARS: number = 2 ** 14;
 
@@ -120,9 +120,9 @@ export const LARGE_CLUSTER_FANOUT = 32;
 
 /**
  * The default batching window is `WINDOW_RTT_FACTOR` × RTT + `WINDOW_SLACK_MS`. Suppose that a
- * client broadcasts its next value as soon as a batch reaches its node. That value arrives at the
- * root one RTT after the batch left. The window is slightly longer than one RTT so that the value
- * joins the next batch instead of just missing it.
+ * client broadcasts its next value as soon as a batch reaches the client's node. That value arrives
+ * at the root one RTT after the batch left. The window is slightly longer than one RTT so that the
+ * value joins the next batch instead of just missing it.
  */
 export const WINDOW_RTT_FACTOR = 1.04;
 export const WINDOW_SLACK_MS = 2;
@@ -133,17 +133,17 @@ export const WINDOW_SLACK_MS = 2;
 export const MAX_WINDOW_MS = 1000;
 
 /**
- * After this long without a batch, a node syncs with its parent and children if they seem to be
- * behind. A node normally notices a lost batch when the next batch arrives, so the loss of the last
- * batch would otherwise go unnoticed. The delay is twice `MAX_WINDOW_MS`, so that it never elapses
+ * After this long without a batch, a node syncs with any parent or child that seems to be behind. A
+ * node normally notices a lost batch when the next batch arrives, so without this sync, the loss of
+ * the last batch would go unnoticed. The delay is twice `MAX_WINDOW_MS`, so that it never elapses
  * under steady load.
  */
 export const TAIL_LOSS_PROBE_MS = 2000;
 
 /**
  * A parent sends a heartbeat to any child to which it has sent nothing for this long. A restarted
- * node must not send until it has received a message, so this interval bounds how long a restarted
- * child stays without values. It also determines the message rate of an idle cluster.
+ * node stays silent until it receives a message, so this interval bounds how long a restarted child
+ * goes without values. The interval also determines the message rate of an idle cluster.
  */
 export const HEARTBEAT_MS = 8000;
 
@@ -154,23 +154,23 @@ export const HEARTBEAT_MS = 8000;
 export const PARENT_TIMEOUT_MS = 10_000;
 
 /**
- * A node that has lost its parent looks for a new one among this many nodes, taken from the start
- * of the sorted node IDs. All such nodes try the same candidates, so they converge on one root
- * without an election.
+ * A node that has lost its parent is an orphan. It looks for a new parent among this many nodes,
+ * taken from the start of the sorted node IDs, plus one random node. All orphans thus try the same
+ * first candidates, so they converge on one root without an election.
  */
 export const ROOT_CANDIDATES = 4;
 
 // The `direct` strategy
 
 /**
- * How long an acknowledgement may wait to be piggybacked on a value. Acknowledging every value at
- * once would double the message count.
+ * How long an acknowledgement may wait to be piggybacked on a value. Acknowledging each value
+ * immediately would double the message count.
  */
 export const DIRECT_ACK_DELAY_MS = 3000;
 
 /**
  * Interval between syncs with a random peer. These syncs are needed only when a node crashes after
- * its values have reached part of the cluster. The interval is therefore long, which keeps an idle
- * cluster quiet.
+ * its values have reached only part of the cluster. That is rare, so the interval is long, which
+ * keeps an idle cluster quiet.
  */
 export const ANTI_ENTROPY_INTERVAL_MS = 6000;

@@ -1,7 +1,7 @@
 import { type Strategy } from "../strategy.ts";
 
 /**
- * No gossip. The server stores each value and nothing forwards it, so it stays on the node that
- * received it. This is the first step in Maelstrom's tutorial.
+ * No gossip. A node stores each value that it receives, but never forwards the value to another
+ * node. This is the first step in Maelstrom's tutorial.
  */
 export const local: Strategy = () => {};

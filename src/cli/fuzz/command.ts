@@ -1,4 +1,4 @@
-/** Parses the command line of `eddy fuzz`: the options of `eddy test`, plus a few of its own. */
+/** Parses the command line of `eddy fuzz`: the options of `eddy test`, plus a few for fuzzing. */
 
 import { makeSearchSpace, type Dimension, type SearchSpace } from "../../tester/tester.ts";
 import { integer, number, UsageError } from "../option-values.ts";
@@ -40,7 +40,7 @@ const DEFAULTS: FuzzSettings = {
   injectsFaults: true,
 };
 
-/** The maximum for `--time`, about 11 days. It keeps timers within their limit of 24 days. */
+/** The maximum for `--time`, about 11 days. A timer cannot wait much longer than 24 days. */
 const MAX_SECONDS = 1_000_000;
 
 const set = fieldSetter<FuzzSettings>(DEFAULTS);
@@ -65,11 +65,11 @@ export const FUZZ_OPTIONS: readonly Option<FuzzSettings>[] = [
 ];
 
 /**
- * A dimension is an aspect of a run that the fuzzer varies. It stays fixed if the user passes any
- * of the options that are listed for it here.
+ * A dimension is an aspect of a run that the fuzzer varies. A dimension is held constant if the
+ * user passes any of the options that are listed for it here.
  */
 const FIXING_OPTIONS: readonly (readonly [Dimension, readonly string[]])[] = [
-  // --scenario and --isolated-node fix the cluster too, because they refer to nodes by name.
+  // --scenario and --isolated-node refer to nodes by name, so they also hold the nodes constant.
   ["nodes", ["node-count", "node", "nodes", "nodes-file", "scenario", "isolated-node"]],
   ["concurrency", ["concurrency"]],
   ["rate", ["rate"]],
@@ -129,8 +129,8 @@ export function parseFuzzArgs(args: readonly string[]): FuzzCommand | undefined 
 function fixedDimensions(values: OptionValues): ReadonlySet<Dimension> {
   const given = FIXING_OPTIONS.filter(([, names]) => names.some((name) => values.has(name)));
   const fixed = new Set(given.map(([dimension]) => dimension));
-  // A total number of clients ("6") suits only one cluster size, so it fixes the nodes too. A
-  // number per node ("2n") does not.
+  // If --concurrency is a total ("6"), it suits only one cluster size, so the nodes are held
+  // constant too. A number of clients per node ("2n") suits any size.
   if (/\d$/u.test(values.get("concurrency")?.at(-1) ?? "")) fixed.add("nodes");
   return fixed;
 }

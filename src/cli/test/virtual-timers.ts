@@ -22,8 +22,8 @@ const EPOCH_MS = Date.UTC(2025, 0, 1);
 type Callback = (...args: unknown[]) => unknown;
 
 /**
- * For each process, the timers that its program has converted to numbers. They are kept by numeric
- * ID, because `clearTimeout` accepts the ID in place of the timer object.
+ * For each process, the timer objects that its program has converted to numeric IDs. The map is
+ * needed because `clearTimeout` accepts such an ID in place of the timer object.
  */
 const timersById = new WeakMap<ProgramProcess, Map<number, VirtualTimeout>>();
 

@@ -18,8 +18,8 @@ export function listenForSaves(store: Store): void {
 }
 
 /**
- * Asks the server for a minimal failing run whenever `isShrinkRequested` becomes true. Starting
- * another run resets that flag, which cancels the search.
+ * Asks the server to search for a minimal failing run whenever `isShrinkRequested` becomes true.
+ * Starting another run resets that flag, and so cancels the search.
  */
 export function shrinkOnRequest(store: Store): void {
   let search: AbortController | undefined;

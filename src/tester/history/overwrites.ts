@@ -1,7 +1,8 @@
 /**
- * Detects lost updates at a key-value service: a node reads a key, another node changes it, and the
- * first node then writes it without having seen the change. The services allow this, so a lost
- * update never fails a run. It is only shown as a hint when the run is invalid for another reason.
+ * Detects lost updates at a key-value service: a node reads a key, another node changes the key,
+ * and the first node then writes the key without having seen the change. The services allow this,
+ * so a lost update never fails a run. It is only shown as a hint when the run is invalid for
+ * another reason.
  */
 
 import { excerpt } from "./text.ts";
@@ -10,13 +11,13 @@ import { excerpt } from "./text.ts";
 export interface Overwrite {
   readonly service: string;
   readonly key: string;
-  /** The write that overwrote a value that its node had not seen. */
+  /** The later write. Its node had not seen the value that this write replaced. */
   readonly write: KeyWrite;
   /** The ID of that write's message in the journal. */
   readonly messageId: number;
   /** The earlier write, whose value was lost. */
   readonly overwritten: KeyWrite;
-  /** The number of such writes to this service, including the first. */
+  /** The number of lost updates at this service, including this one. */
   readonly count: number;
 }
 
@@ -42,7 +43,7 @@ export interface ServiceExchange {
   readonly reply: Body;
 }
 
-/** The limit on tracked keys, which bounds memory in long runs. The oldest key is dropped first. */
+/** The most keys to track. This bounds memory in long runs. The oldest key is dropped first. */
 const MAX_TRACKED_KEYS = 10_000;
 
 export class OverwriteDetector {
@@ -57,7 +58,7 @@ export class OverwriteDetector {
 
   /** Records an exchange. Pass every exchange, in the order that the services handled them. */
   record({ service, node, messageId, request, reply }: ServiceExchange): void {
-    // lww-kv's replicas are independent, so a write need not overwrite the previous one.
+    // lww-kv's replicas are independent, so a write does not always overwrite the previous write.
     if (service === "lww-kv") return;
     const key = JSON.stringify(request["key"] ?? null);
     if (request["type"] === "read") {
@@ -72,7 +73,8 @@ export class OverwriteDetector {
     const write = { node, value: JSON.stringify(request[isWrite ? "value" : "to"] ?? null) };
     const seenValue = seen.get(node);
     // The node is writing back the value that it read. seq-kv may apply that write to the old state
-    // that the node saw, where it changes nothing, so the key's current value is no longer known.
+    // that the node saw, where the write changes nothing. The detector cannot tell whether seq-kv
+    // did so, and therefore no longer knows the key's current value.
     if (isWrite && service === "seq-kv" && write.value === seenValue) {
       state.lastWrite = undefined;
       return;

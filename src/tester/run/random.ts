@@ -1,7 +1,7 @@
 /**
- * Seeded random number generation. Each consumer has its own named stream, so how many numbers one
- * consumer takes never affects another. A seed therefore gives the same operations, faults and
- * latencies regardless of what the nodes do.
+ * Seeded random number generation. Each consumer has its own named stream, so it gets the same
+ * numbers however many the other consumers draw. A seed therefore gives the same operations, faults
+ * and latencies regardless of what the nodes do.
  */
 
 /** The number of outputs to discard after seeding. PractRand's sfc32 discards the same number. */

@@ -17,8 +17,8 @@ import {
 import { addedValue, restrictToKeys } from "./requests.ts";
 
 /**
- * A network latency high enough that operations which start together overlap, however busy the
- * machine is.
+ * A network latency that makes operations overlap if they start together, however busy the machine
+ * is.
  */
 export const RACE_LATENCY_MS = 10;
 
@@ -33,11 +33,11 @@ export function withSteps(plan: Plan, steps: Partial<Omit<Plan, "options">>): Pl
   const { timeLimitSeconds } = plan.options;
   const edited = { ...plan, ...steps };
   const savedSeconds = (lastStepMs(plan) - lastStepMs(edited)) / 1000;
-  // If only some of the faults were removed, one of them may have been a heal. The fault that it
-  // ended then lasts until the time limit, so a lower limit could make that fault shorter than it
-  // was. Keep the limit in that case.
-  const isFaultCutShort = edited.faults.length > 0 && edited.faults.length < plan.faults.length;
-  if (isFaultCutShort) return edited;
+  // If only some of the faults were removed, a heal may be among the removed ones. The fault that
+  // the heal used to end now lasts until the time limit, so lowering the limit could make that
+  // fault shorter than it was. Keep the limit in that case.
+  const mayHaveLostHeal = edited.faults.length > 0 && edited.faults.length < plan.faults.length;
+  if (mayHaveLostHeal) return edited;
   return withOptions(edited, {
     timeLimitSeconds: Math.max(1, Math.ceil(timeLimitSeconds - savedSeconds)),
   });
@@ -51,7 +51,7 @@ export function retime(plan: Plan, move: (atMs: number) => number): Plan {
   });
 }
 
-/** A fault that starts up to this long after an operation can still affect its messages. */
+/** An operation's messages can be affected by a fault that starts up to this much later. */
 const IN_FLIGHT_MS = 1000;
 
 /**
@@ -86,8 +86,8 @@ function isNodeFault({ action }: PlannedFault): boolean {
 }
 
 /**
- * Keeps only the parts of the operations that use these keys. Each key is JSON text, as returned by
- * `requestKeys`.
+ * Keeps only those parts of each operation that use the given keys. Each key is JSON text, as
+ * returned by `requestKeys`.
  */
 export function keepKeys(plan: Plan, keys: ReadonlySet<string>): Plan {
   const operations = plan.operations.flatMap((operation) => {
@@ -118,15 +118,15 @@ export function keepNodes(plan: Plan, kept: readonly string[], others: "drop" | 
 }
 
 export function withNodes(plan: Plan, nodes: readonly string[]): Plan {
-  // A single node may forget a value that it has already returned. Detecting that takes two final
-  // reads, so such a plan gets two clients.
+  // The only node of a cluster might forget a value that it has already returned. Detecting that
+  // takes two final reads, and each client makes one, so a one-node plan gets two clients.
   const needsSecondReader = nodes.length === 1 && isSetPlan(plan);
   return withOptions(plan, { nodes, concurrency: needsSecondReader ? 2 : undefined });
 }
 
 /**
- * Renames the nodes in a fault. Returns no fault if all of its nodes have been removed, or all the
- * nodes on one side of a partition.
+ * Renames the nodes in a fault. Returns an empty list if all of the fault's nodes have been
+ * removed, or if one side of a partition has no nodes left.
  */
 function renameInFault(
   fault: PlannedFault,
@@ -145,7 +145,7 @@ function renameInFault(
   return [fault.action === "cut-one-way" ? { ...fault, nodes, to: others } : { ...fault, nodes }];
 }
 
-/** Replaces each value that the plan adds to a set. Has no effect unless it is a set workload. */
+/** Replaces each value that the plan adds to a set. Has no effect on a workload without a set. */
 export function mapAddedValues(plan: Plan, replace: (value: unknown) => unknown): Plan {
   const { workload } = plan.options;
   const operations = plan.operations.map((operation) => {
@@ -163,8 +163,8 @@ export function isSetPlan({ options }: Plan): boolean {
 }
 
 /**
- * Renames the clients a, b, c, … in order of appearance. A client with only one operation loses its
- * name, because the name serves only to make operations wait for each other.
+ * Renames the clients a, b, c, … in order of appearance. A client's name serves only to make each
+ * of its operations wait for the previous one, so a client with only one operation loses its name.
  */
 export function normalizeClients(plan: Plan): Plan {
   const sessions = Map.groupBy(plan.operations, sessionKey);

@@ -1,12 +1,15 @@
 /**
- * Chooses seeds for the challenges that test partitions. With some seeds, no partition cuts any
- * link, and such a run would test no faults.
+ * Chooses seeds for the challenges that inject partitions. With some seeds, no partition cuts any
+ * network link, so the run would not test fault tolerance.
  */
 
 import { willPartition } from "../run/faults/nemesis.ts";
 import { type TestOptions } from "./test-options.ts";
 
-/** The limit on seeds to try. With some options, such as a single node, no seed ever partitions. */
+/**
+ * The most seeds to try. A limit is needed because with some options, such as a cluster of one
+ * node, no seed partitions the network.
+ */
 export const MAX_SEED_ATTEMPTS = 100;
 
 /**
@@ -15,7 +18,7 @@ export const MAX_SEED_ATTEMPTS = 100;
  */
 const MIN_PARTITIONED_FRACTION = 0.1;
 
-/** True if the nemesis cuts any link with these options and their seed. */
+/** True if the nemesis cuts at least one link in a run with these options, including the seed. */
 export function partitionsNetwork(options: TestOptions): boolean {
   return willPartition(options, options.timeLimitSeconds * 1000, 0);
 }

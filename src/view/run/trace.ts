@@ -39,7 +39,7 @@ export function propagationMs(run: Run, value: Value | undefined): number | unde
 
 /**
  * The messages that carried a value, and their replies, in send order. Replies to client reads are
- * excluded, because once the value has spread, every one of them contains it.
+ * excluded, because every such reply contains the value once it has spread.
  */
 export function messagesCarrying({ messages }: Run, value: Value): readonly Message[] {
   const carriers = new Set<number>();
@@ -53,9 +53,9 @@ export function messagesCarrying({ messages }: Run, value: Value): readonly Mess
  * Removes late retransmissions from the messages that carried a value. The messages must be in send
  * order.
  *
- * After every node has received the value, the list is cut at the first quiet period that is longer
- * than the value took to reach them all. If some node never received it, nothing is removed,
- * because the messages may show why.
+ * Once every node has the value, the list ends at the next gap that is longer than the value's
+ * propagation time. A gap is a period with none of these messages in flight. If some node never
+ * received the value, nothing is removed, because the messages may show why.
  */
 export function trimTrace(
   run: Run,

@@ -77,7 +77,7 @@ test("buffers an out-of-order value, and syncs to fill the gap", () => {
   ]);
 });
 
-test("detects a lost batch from the value count in the next batch, which has another origin", () => {
+test("detects a lost batch from the total in the next batch, even if their values have different origins", () => {
   const cluster = new Cluster(FOUR_NODES);
   cluster.shouldDrop = (_, dest) => dest === "n1";
   cluster.broadcast("n3", 7);
@@ -100,7 +100,7 @@ test("recovers a lost final batch by probing the children", () => {
   expect(cluster.readAll()).toEqual([[7], [7], [7], [7]]);
 });
 
-test("uses the lowest live node as the root until the original root restarts", () => {
+test("uses the live node with the lowest ID as the root until the original root restarts", () => {
   const cluster = new Cluster(FOUR_NODES);
   cluster.kill("n0");
   cluster.broadcast("n3", 7);
@@ -132,7 +132,7 @@ test("brings a restarted child up to date after a heartbeat", () => {
   expect(cluster.read("n1")).toEqual([7]);
 });
 
-test("direct sends to every node, and syncs with a node that does not acknowledge", () => {
+test("the `direct` strategy sends to every node, and syncs with a node that does not acknowledge", () => {
   const cluster = new Cluster(["n0", "n1", "n2"], "direct");
   cluster.broadcast("n1", 5);
   expect(cluster.takeTrace()).toEqual([

@@ -1,6 +1,6 @@
 /**
- * A broadcast node that retransmits each value until every neighbour acknowledges it. Its argument
- * selects a bug to inject.
+ * A broadcast node that retransmits each value until every neighbour acknowledges it. The first
+ * command-line argument selects a bug to inject.
  */
 
 import { type Body, type Host, type Message, Node, StdioHost } from "eddy";

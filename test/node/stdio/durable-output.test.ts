@@ -5,7 +5,7 @@ import { MIN_ZERO_COPY_BYTES } from "../../../src/node/stdio/output.ts";
 interface Fixture {
   readonly output: DurableOutput;
   readonly append: (record: string) => void;
-  /** Every commit and every line that reached the underlying output, in order. */
+  /** The commits to the disk and the lines written to the underlying output, in order. */
   readonly events: string[];
 }
 
@@ -34,7 +34,7 @@ function setUp(): Fixture {
   return { output, append: output.openDisk("n1", ["n1"], () => {}), events };
 }
 
-test("commits a whole batch once, before any of its output is written", () => {
+test("commits a batch with a single commit, before writing any of the batch's output", () => {
   const { output, append, events } = setUp();
   for (const record of ["1", "2"]) {
     append(record);

@@ -85,7 +85,7 @@ describe("parseMessageLine accepts what Maelstrom accepts, but reports a quirk f
     ['{"src":"n1","dest":"n2","body":null}', "null"],
     ['{"src":"n1","dest":"n2","body":[]}', "[]"],
     ['{"src":"n1","dest":"n2","body":""}', '""'],
-  ])("a missing or empty non-object body: %s", (line, actual) => {
+  ])("a body that is missing, or is empty but not an object: %s", (line, actual) => {
     const { body, content, quirk } = parseMessageLine(line);
     expect([body, content]).toEqual(["{}", {}]);
     expect(quirk?.kind).toBe("empty-body");
@@ -140,7 +140,7 @@ function read(parse: MessageParser, text: string): string {
 }
 
 describe("a long list of integers", () => {
-  test("shares storage with the node's previous read", () => {
+  test("shares storage with the list in the node's previous read reply", () => {
     const parse = makeMessageParser("messages");
     const texts = [1000, 1000, 1001, 1400].map((count) => line(JSON.stringify(upTo(count))));
     const messages = texts.map((text) => parse("n1", text).content["messages"]);
@@ -157,7 +157,7 @@ describe("a long list of integers", () => {
     expect(read(parse, line(`${spaced(902).replace(" ]", "")}, -5]`))).toBe("shared 903");
   });
 
-  test("is parsed from scratch if it does not extend the previous read", () => {
+  test("is parsed from scratch if it does not extend the previous list", () => {
     const parse = makeMessageParser("messages");
     const reversed = JSON.stringify(upTo(1000).toReversed());
     expect(read(parse, line(JSON.stringify(upTo(1000))))).toBe("shared 1000");
@@ -171,7 +171,7 @@ describe("incremental parsing falls back to a full parse for", () => {
   const long = JSON.stringify(upTo(1000)).slice(0, -1);
   const cases: Readonly<Record<string, string>> = {
     "a float": line(`${long},1.0]`),
-    "an integer too large for a double": line(`${long},12345678901234567]`),
+    "an integer that a double cannot represent exactly": line(`${long},12345678901234567]`),
     "negative zero": line(`${long},-0]`),
     "a string": line(`${long},"a"]`),
     "a nested list": line(`${long},[1]]`),
@@ -198,7 +198,10 @@ describe("incremental parsing falls back to a full parse for", () => {
   });
 });
 
-/** The results of parsing these lines with Jackson 2.17.2, configured as in Cheshire 5.13.0. */
+/**
+ * Lines that Maelstrom's JSON parser accepts, each with its parsed value. That parser is
+ * Jackson 2.17.2, configured as in Cheshire 5.13.0.
+ */
 const ACCEPTED: readonly [line: string, value: unknown][] = [
   ['{"a":1}', { a: 1 }],
   [' \t{ "a" : 1 }', { a: 1 }],
@@ -246,7 +249,7 @@ function nested(levels: number): string {
   return `{"a":${"[".repeat(levels)}${"]".repeat(levels)}}`;
 }
 
-describe("parses JSON like Maelstrom:", () => {
+describe("parseFirstValue, like Maelstrom,", () => {
   test.each(ACCEPTED)("accepts %j", (line, value) => {
     expect(parseFirstValue(line).value).toEqual(value);
     expect(JSON.parse(parseFirstValue(line).text)).toEqual(value);

@@ -23,7 +23,7 @@ const TWO_REQUESTS: readonly Message[] = [
   [0, "c2", "n0", { msg_id: 1 }],
 ];
 
-test("attributes messages to concurrent client requests by following replies, even on a slow node", () => {
+test("follows replies to tell which concurrent client request caused a message, even on a slow node", () => {
   const ids = causedIds([
     ...TWO_REQUESTS,
     [200, "n0", "lin-kv", { msg_id: 10 }],
@@ -39,7 +39,7 @@ test("attributes messages to concurrent client requests by following replies, ev
   ]);
 });
 
-test("attributes messages to client requests that a node handles one at a time", () => {
+test("tells which client request caused a message when a node handles one request at a time", () => {
   const ids = causedIds([
     ...TWO_REQUESTS,
     [0, "n0", "lin-kv", { msg_id: 10 }],

@@ -1,7 +1,7 @@
 /**
  * Loads histories together with the results that Maelstrom's own checkers gave for them. Some
- * histories come from real Maelstrom runs, and others are minimal constructed cases. There is one
- * file per workload, in which each line is a map with the keys `:name`, `:history` and `:result`.
+ * histories come from real Maelstrom runs, and others are minimal constructed cases. Each workload
+ * has one file. Each line of a file is a map with the keys `:name`, `:history` and `:result`.
  */
 
 import { readFileSync } from "node:fs";

@@ -35,7 +35,7 @@ describe("the g-set workload", () => {
     expect(checkValidity(outcome)).toBe(true);
   });
 
-  test("converges after partitions without being sent a topology", async () => {
+  test("passes under partitions, even though it sends the nodes no topology", async () => {
     const outcome = await run({ faults: ["partition"], nemesisIntervalSeconds: 1 });
     expect(checkValidity(outcome)).toBe(true);
   });

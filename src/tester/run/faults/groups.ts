@@ -11,8 +11,8 @@ export const PARTITION_KINDS = ["one", "majority", "minority-third", "majorities
 export type PartitionKind = (typeof PARTITION_KINDS)[number];
 
 /**
- * The sizes of group that a one-way partition can cut off. Each is the same size as the group that
- * the two-way partition with that name cuts off.
+ * The sizes of group that a one-way partition can cut off. Each name stands for the same size as it
+ * does in a two-way partition.
  */
 export const GROUP_KINDS = ["one", "majority", "minority-third"] as const;
 export type GroupKind = (typeof GROUP_KINDS)[number];
@@ -62,8 +62,8 @@ export function cutLinks(
 }
 
 /**
- * Arranges the nodes in a random ring, where each receives only from the ⌊n/2⌋ + 1 nodes centred on
- * itself. Every node sees a majority, and no two see the same one (Jepsen's
+ * Arranges the nodes in a random ring. Each node receives only from the ⌊n/2⌋ + 1 nodes centred on
+ * itself. Every node therefore sees a majority, and no two nodes see the same majority (Jepsen's
  * majorities-ring-perfect).
  */
 function perfectRing(nodes: readonly string[], random: Random): Cuts {
@@ -80,8 +80,9 @@ function perfectRing(nodes: readonly string[], random: Random): Cuts {
 
 /**
  * Builds a partition in which every node sees a majority, counting itself (Jepsen's
- * majorities-ring-stochastic). Starting with no links, it repeatedly links the least-connected node
- * to the least-connected node that is not yet its neighbour. Ties are broken at random.
+ * majorities-ring-stochastic). Starting with no links, the algorithm repeatedly takes the node with
+ * the fewest links, and links it to the least-connected node that is not yet its neighbour. Ties
+ * are broken at random.
  */
 function stochasticRing(nodes: readonly string[], random: Random): Cuts {
   const majority = Math.floor(nodes.length / 2) + 1;
@@ -116,8 +117,8 @@ function cutWhere(
 }
 
 /**
- * The sizes of group that can be killed or paused. `some` means a random, non-zero number of nodes,
- * and Jepsen writes it as nil.
+ * The sizes of group that can be killed or paused. `some`, which Jepsen writes as nil, means a
+ * random, non-zero number of nodes.
  */
 export const TARGET_KINDS = [
   "some",

@@ -1,6 +1,6 @@
 /**
- * Turns a node process's stdout and exit status into `NodeObserver` calls and diagnostics. It has
- * no timers and does not depend on how the process is run or how its output is read.
+ * Turns a node process's stdout and exit status into `NodeObserver` calls and diagnostics. The
+ * monitor has no timers, and does not depend on how the process is run or how output is read.
  */
 
 import { appendFileSync } from "node:fs";
@@ -14,8 +14,8 @@ import { MAX_QUEUED_BYTES } from "./pipes.ts";
 import { type ProcessOptions } from "./process-options.ts";
 
 /**
- * How long a node may keep running after it closes stdin or stdout before that is reported as a
- * violation. Such a node is usually just about to exit.
+ * A violation is reported if a node is still running this long after it closed stdin or stdout. The
+ * report is delayed because a node that closes either pipe is usually about to exit.
  */
 export const EXIT_GRACE_MS = 1000;
 
@@ -147,14 +147,14 @@ export class ProcessMonitor {
 }
 
 /**
- * The most output that is saved after a violation. A limit is needed because with `--faithful`, the
- * node keeps running until the test ends.
+ * The maximum amount of output to save after a violation. A limit is needed because `--faithful`
+ * keeps the node running until the test ends.
  */
 const MAX_IGNORED_CHARACTERS = 1024 * 1024;
 
 /**
- * The number of lines shown after the invalid one. This is enough to recognise where the output
- * came from.
+ * The number of lines to show after a node's first invalid line of stdout. That many lines are
+ * enough to recognise where the output came from.
  */
 const IGNORED_LINES_SHOWN = 8;
 

@@ -6,7 +6,7 @@
 export interface StackTrace {
   /** The index of the trace's first line, counting from 0. */
   readonly start: number;
-  /** The index of the line that gives the reason. In a Python traceback, this is the last line. */
+  /** The index of the line that gives the reason. A Python traceback gives it on the last line. */
   readonly reasonIndex: number;
   /**
    * The exception's type and message, such as "TypeError: Object of type set is not JSON
@@ -31,8 +31,8 @@ const MAX_LINE_LENGTH = 1000;
 const GO_PANIC = /^(?:panic|fatal error): /u;
 
 /**
- * The first line of a Rust panic. Since Rust 1.73, it ends with a colon and the message follows on
- * the next line.
+ * The first line of a Rust panic. Since Rust 1.73, this line ends with a colon, and the message is
+ * on the next line.
  */
 const RUST_PANIC = /^thread '.*' (?:\(\d+\) )?(panicked at .*|has overflowed its stack)/u;
 
@@ -69,8 +69,8 @@ const ERROR_HEADER =
 const NESTED_HEADER = /^\s*(?:Caused by:|Suppressed:|\[cause\]:|--->)/u;
 
 /**
- * The most lines between a header and its first frame. The same limit applies between a line such
- * as Python's "Exception in thread" and the traceback that follows it.
+ * The maximum distance, in lines, from a header to its first frame. The same limit applies from a
+ * line such as Python's "Exception in thread" to the traceback that follows that line.
  */
 const MAX_HEADER_LINES = 8;
 
@@ -86,7 +86,7 @@ export class StackTraceScanner {
   /** True if the next line is the message of a Rust panic. */
   #awaitsRustMessage = false;
   /**
-   * True if a trace has been reported from its first line, and its first frame is still to come.
+   * True if a trace was reported as soon as its first line arrived, and no frame has followed yet.
    */
   #awaitsFrames = false;
 
@@ -114,7 +114,7 @@ export class StackTraceScanner {
     this.#awaitsFrames = false;
   }
 
-  /** Matches the formats that start with the reason. */
+  /** Matches the formats in which a trace starts with its reason. */
   #matchReason(line: string): boolean {
     if (this.#awaitsRustMessage && this.#latest !== undefined) {
       this.#awaitsRustMessage = false;

@@ -1,6 +1,6 @@
 /**
- * Kills the nodes if the harness dies without cleaning up, even if it is killed with SIGKILL. Most
- * nodes would exit on EOF anyway, but a node that is paused or is not reading stdin would be
+ * Kills the nodes if the harness dies without cleaning up, even if the harness receives SIGKILL.
+ * Most nodes would exit on EOF anyway, but a node that is paused or is not reading stdin would be
  * orphaned.
  *
  * The watchdog is a detached shell that reads lists of process groups from a pipe. The OS closes

@@ -7,7 +7,7 @@ function explain(workload: TransactionWorkload, lines: string): string {
   return reasons.filter((reason) => !reason.includes("--consistency-models")).join("\n");
 }
 
-describe("list-append explanations", () => {
+describe("explanations of list-append anomalies", () => {
   test("explain every edge of a cycle", () => {
     const lines = `
       0 invoke txn [[:append 1 1] [:append 2 1]]
@@ -72,7 +72,7 @@ garbage-read: a transaction read 3 in key 2, which was never written
   });
 });
 
-describe("register explanations", () => {
+describe("explanations of register anomalies", () => {
   test("describe a lost update and the versions in its cycle", () => {
     const lines = `
       0 invoke txn [[:r 1 nil] [:w 1 1]]

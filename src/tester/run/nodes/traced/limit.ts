@@ -1,12 +1,12 @@
 /**
- * Thrown when the tracer cannot run a program. It reports a limit of virtual time, never a bug in
- * the node, so the run ends without a verdict.
+ * Thrown when the tracer cannot run a program. The cause is a limitation of virtual time, never a
+ * bug in the node, so the run ends without a verdict.
  */
 export class TracerLimit extends Error {
   override readonly name = "TracerLimit";
   /**
-   * The message without the advice that follows it. It starts with a verb, as in "uses signalfd",
-   * until `forNode` puts the node's name in front.
+   * The first part of the message, without the advice. The reason starts with a verb, as in "uses
+   * signalfd", until `forNode` puts the node's name in front.
    */
   readonly reason: string;
 

@@ -60,7 +60,7 @@ function futex(thread: Thread, node: NodeContext): Completion | Wait {
       // optimisation and futex users must tolerate spurious wake-ups.
       return wake(thread, node, Infinity, FUTEX_BITSET_MATCH_ANY);
     case FUTEX_UNLOCK_PI:
-      // glibc calls this to test for priority-inheritance futexes. The call never blocks.
+      // glibc calls this to detect support for priority-inheritance futexes. The call never blocks.
       return PASS_THROUGH;
     default:
       throw new TracerLimit(`uses futex operation ${operation}, which is not supported`);
@@ -80,8 +80,8 @@ function wait(thread: Thread, clock: NodeClock, deadlineNs: number, bitset: numb
       : deadlineNs,
     futex: { address, expected, bitset },
     onTimeout: timedOut,
-    // A signal makes a timed wait fail with EINTR, as it does in the kernel. The call cannot be
-    // passed through, because the kernel would apply the virtual deadline to the real clock.
+    // A signal makes a timed wait fail with EINTR, as in the kernel. A timed wait cannot be passed
+    // through to the kernel, which would measure the virtual deadline against the real clock.
     onSignal: deadlineNs === Infinity ? passThrough : interrupted,
   };
 }
@@ -105,8 +105,8 @@ function wake(waker: Thread, node: NodeContext, maxCount: number, bitset: number
       : waiters;
   for (const thread of woken) thread.returnFromSyscall(0);
 
-  // Another process may map a shared futex at a different address, so its waiters cannot be found
-  // by address. Wake those whose futex has changed its value instead.
+  // Another process may map a shared futex at a different address, so waiters in other processes
+  // cannot be found by address. Instead, wake each such waiter if its futex's value has changed.
   const isShared = (waker.registers.intArgument(OPERATION) & FUTEX_PRIVATE_FLAG) === 0;
   if (!isShared) return woken.length;
   const others = node.threads.filter(({ process }) => process !== waker.process);
@@ -115,8 +115,8 @@ function wake(waker: Thread, node: NodeContext, maxCount: number, bitset: number
 
 /**
  * Wakes each thread whose futex no longer has the value that the thread expected, and returns the
- * number woken. Use it when the tracer does not know the address of a wake-up. For example, the
- * kernel itself wakes a futex when a thread exits.
+ * number woken. Use this function when the tracer does not know which address to wake. For example,
+ * when a thread exits, the kernel itself wakes a futex, without a system call that names it.
  */
 export function wakeChangedFutexes(threads: readonly Thread[]): number {
   const woken = threads.filter(hasFutexChanged);
