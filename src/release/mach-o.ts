@@ -1,8 +1,8 @@
 /**
  * Strips the code signature from a Mach-O executable (see Apple's mach-o/loader.h). When Bun 1.4.5
- * compiles for x64, it leaves the Bun runtime's signature in the executable. That signature no
- * longer matches, so macOS kills the process. Removing it is safe, because macOS requires a
- * signature only on arm64. Delete this file once Bun signs x64 builds too.
+ * compiles for x64, it leaves the Bun runtime's signature in the executable. That signature does
+ * not match the compiled file, so macOS kills the process. Removing the signature is safe, because
+ * macOS requires one only on arm64. Delete this file once Bun signs x64 builds too.
  *
  *     bun src/release/mach-o.ts EXECUTABLE
  */
@@ -12,10 +12,9 @@ import { closeSync, openSync, readFileSync, readSync, writeFileSync } from "node
 const MAGIC_64 = 0xfeedfacf;
 const CPU_TYPE_X86_64 = 0x1000007;
 const HEADER_BYTES = 32;
-/**
- * LC_CODE_SIGNATURE, the load command that points to the signature, and the size of that command.
- */
+/** LC_CODE_SIGNATURE, the load command that points to the signature. */
 const CODE_SIGNATURE = 0x1d;
+/** The size of that load command. */
 const COMMAND_BYTES = 16;
 
 /**
@@ -35,7 +34,7 @@ function isForIntelMac(path: string): boolean {
 
 /**
  * Returns a copy of the executable without its signature, as `codesign_allocate -r` would. The
- * signature's load command must be the last one, and its data must be at the end of the file.
+ * signature's load command must be the last command, and the signature itself must end the file.
  */
 export function stripSignature(executable: Uint8Array): Buffer {
   const bytes = Buffer.from(executable);

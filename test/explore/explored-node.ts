@@ -33,8 +33,8 @@ export class ExploredNode implements Host {
   /** Set only for the `tree` strategy. */
   #gossip: Gossip | undefined;
   /**
-   * The simulated disk, which survives restarts. A record is durable as soon as it is written, and
-   * so before any message from the same step is sent.
+   * The simulated disk, which survives restarts. A record is durable as soon as it is written. It
+   * is therefore durable before the node sends any message from the same step.
    */
   readonly #records: string[] = [];
   #incarnation = 0;
@@ -141,7 +141,8 @@ export class ExploredNode implements Host {
 
   #createIncarnation(): [Node, BroadcastServer] {
     this.#incarnation++;
-    // Mix the index and incarnation with arbitrary odd constants, so that each gets its own seed.
+    // Mix the index and the incarnation number with arbitrary odd constants, so that every
+    // incarnation of every node gets its own seed.
     this.#randomState =
       0x9e3779b9 ^ ((this.#index + 1) * 0x85ebca6b) ^ (this.#incarnation * 0xc2b2ae35);
     const node = new Node(this);

@@ -31,7 +31,7 @@ export interface Trial extends Environment {
    */
   readonly options: TestOptions;
   readonly node: NodeOptions;
-  /** With disks, no acknowledged value may be lost, even if its node is killed. */
+  /** With disks, losing an acknowledged value fails the trial, even if its node was killed. */
   readonly hasDisks: boolean;
   readonly outage?: Outage | undefined;
 }
@@ -39,7 +39,7 @@ export interface Trial extends Environment {
 export interface TrialResult {
   /** Empty if the trial passed. */
   readonly failures: readonly string[];
-  /** The time to converge after each heal. */
+  /** The time that the cluster took to converge after each heal. */
   readonly healsMs: readonly number[];
   /** Number of messages between servers. */
   readonly messages: number;
@@ -107,7 +107,7 @@ export async function runTrial(
   return { failures, healsMs: heals.healsMs, messages: outcome.net.servers.messages };
 }
 
-/** The time by which the last cut outlasts the load. */
+/** How long the last cut continues after the load has ended; 0 if no cut outlasts the load. */
 function cutOverhangMs(cuts: readonly Cut[], options: TestOptions): number {
   const lastEndMs = Math.max(0, ...cuts.map(({ untilMs }) => untilMs));
   return Math.max(0, lastEndMs - options.timeLimitSeconds * 1000);
@@ -190,7 +190,7 @@ function monitorIdleRate(trial: Trial, recoverySeconds: number, withinMs: number
       }
       if (phase !== "recover") return;
       addPeriod(timeMs, timeMs + recoverySeconds * 1000, MAX_IDLE_MESSAGES_PER_SECOND);
-      // The other strategies keep resending every value for as long as a cut lasts.
+      // Strategies without anti-entropy keep resending every value for as long as a cut lasts.
       if (!hasAntiEntropy(node.strategy)) return;
       for (const { untilMs } of cuts) addPeriod(timeMs, untilMs, maxPartitionedRate(trial));
     },

@@ -115,7 +115,7 @@ test("the viewer's metrics match the verdict's", async () => {
   expect(summary.stableLatency).toContain(`max ${metrics.maxLatencyMs} ms`);
 });
 
-test("message usage counts replies separately from their requests", async () => {
+test("computeMessageUsage counts replies separately from their requests", async () => {
   const { run } = await recordRun(GRID, "retry");
   const [requests, replies, ...others] = computeMessageUsage(run);
   const count = requests?.count;
@@ -124,7 +124,7 @@ test("message usage counts replies separately from their requests", async () => 
   expect(others).toEqual([]);
 });
 
-test("messages per operation are taken from the verdict, not counted from the messages", async () => {
+test("the messages-per-operation metric comes from the verdict, not from the recorded messages", async () => {
   const { run } = await recordRun(GRID, "relay");
   const { perOperation } = computeMetrics(run);
   expect(perOperation).toBeGreaterThan(0);

@@ -2,11 +2,11 @@
  * Anti-entropy with version vectors, after Scuttlebutt (van Renesse et al., "Efficient
  * Reconciliation and Flow Control for Anti-Entropy Protocols", 2008).
  *
- * Nodes exchange one type of message, `push`. New values travel in a kind of push called a delta,
- * which is sent only once. If a peer reports values that this node lacks, or if an acknowledgement
- * is overdue, the two nodes sync: they exchange version vectors, and each sends what the other is
- * missing. Only sync requests are retried. Timeouts are counted in ticks of a periodic timer, and
- * each tick lasts one retransmission timeout.
+ * Nodes exchange one type of message, `push`. New values travel in a kind of push called a delta.
+ * A delta is never retransmitted. If a peer reports values that this node lacks, or if an
+ * acknowledgement is overdue, the two nodes sync: they exchange version vectors, and each sends
+ * what the other is missing. Only sync requests are retried. Timeouts are counted in ticks of a
+ * periodic timer, and each tick lasts one retransmission timeout.
  *
  * This file is the mechanism. Which peers get deltas, and when, is decided by a `GossipPolicy`: see
  * strategies/tree.ts and strategies/direct.ts.
@@ -99,8 +99,9 @@ export class Gossip {
   peer(name: string): Peer {
     let peer = this.peers.get(name);
     if (peer === undefined) {
-      // When nodes relay values, a peer notices a lost delta from the totals that other nodes report.
-      // Without relaying, the sender has to detect the loss, so it requires acknowledgements.
+      // When nodes relay values, every push reports how many values its sender has in total. A peer
+      // that missed a delta therefore notices that it is behind. Without relaying, the delta's
+      // sender has to detect the loss, so it requires acknowledgements.
       const mustAck = !this.#policy.relays;
       peer = new Peer(name, mustAck, this.#node.now());
       this.peers.set(name, peer);
@@ -180,8 +181,8 @@ export class Gossip {
         segments.push(segment.json);
         budget -= segment.json.length;
       }
-      // Every push reports the log's full length, even if some values did not fit. The peer then
-      // sees that it is behind, and starts a sync to get them.
+      // Report the log's full length even if some of its values did not fit. The peer then sees
+      // that it is behind, and starts a sync to get the remaining values.
       if (!fits || segment.end < log.length) segments.push(log.encodeLength());
       peer.recordSent(log, segment !== undefined);
     }
@@ -232,7 +233,8 @@ export class Gossip {
   }
 
   #sampleRtt(nowMs: number, echoMs: number): void {
-    // After a stall, the sample would measure the stall rather than the network.
+    // If the next tick is long overdue, this process has stalled. The sample would then measure the
+    // stall rather than the network.
     if (nowMs > this.#nextTickMs + STALL_THRESHOLD_MS) return;
     // An echoed timestamp that lies in the future came from the clock of an earlier incarnation of
     // this node, that is, from before a restart.
@@ -305,9 +307,9 @@ export class Gossip {
   /**
    * Exponential backoff: true if a pending sync request should be retried on this tick.
    *
-   * Every interval is a power of two, so a tick that is due under a longer interval is also due
-   * under every shorter one. When the interval changes, the gap between two retries therefore never
-   * exceeds the longer of the two intervals.
+   * Every interval is a power of two, so a retry that is due on some tick under a longer interval
+   * is also due on that tick under every shorter interval. When the interval changes, the gap
+   * between two retries therefore never exceeds the longer of the two intervals.
    */
   isRetryDue({ syncWaitTicks }: Peer): boolean {
     if (syncWaitTicks <= EAGER_RETRY_TICKS) return true;

@@ -31,8 +31,8 @@ interface NodeState {
    */
   shared: SharedVector | undefined;
   /**
-   * For each value ID, its position in the order in which this node first returned its values,
-   * counted from 1. It is 0 if the node does not have the value.
+   * For each value ID, the value's rank: 1 for the first value that this node returned, 2 for the
+   * next new value, and so on. The rank is 0 if the node's latest read does not contain the value.
    */
   readonly ranks: number[];
   lastRank: number;
@@ -179,8 +179,8 @@ export interface SetRead extends Delta {
   readonly previous: SetRead | undefined;
   /**
    * The list exactly as the node returned it. It is kept only if two conditions hold. First, the
-   * delta cannot reproduce the list, because it is reordered or has duplicates. Second, results.edn
-   * may quote the read, because it was the first evidence that some value had been added.
+   * list is reordered or has duplicates, so the delta cannot reproduce it. Second, the read was the
+   * first evidence that some value had been added, so results.edn might quote the read.
    */
   readonly exact: Edn | undefined;
 }
@@ -244,7 +244,10 @@ export function makeCompactWriter(): (read: SetRead, index: number) => Edn {
 export function makeCompactReader(
   store: ReadStore,
 ): (value: Edn, index: number) => SetRead | undefined {
-  /** Maps the index of each node's latest read to the index of its first, used as the node's ID. */
+  /**
+   * Maps the index of each node's latest read to the index of that node's first read. The first
+   * read's index serves as the node's ID.
+   */
   const nodes = new Map<number, number>();
   return (value, index) => {
     const isCompact = value instanceof Tagged && value.tag === TAG;

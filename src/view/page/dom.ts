@@ -1,5 +1,6 @@
 /**
- * DOM helpers. Strings are always inserted as text, never as markup, so node output cannot execute.
+ * DOM helpers. Strings are always inserted as text, never as markup, so a node program's output
+ * cannot inject a script into the page.
  */
 
 import { printable } from "../../tester/tester.ts";
@@ -92,7 +93,7 @@ export function prepareCanvas(
   const ratio = window.devicePixelRatio || 1;
   const pixelWidth = Math.round(width * ratio);
   const pixelHeight = Math.round(height * ratio);
-  // Assigning a size reallocates the bitmap even if the size is unchanged.
+  // Assign only a size that has changed, because every assignment reallocates the bitmap.
   if (canvas.width !== pixelWidth) canvas.width = pixelWidth;
   if (canvas.height !== pixelHeight) canvas.height = pixelHeight;
   canvas.style.height = `${height}px`;

@@ -26,7 +26,7 @@ export interface Viewer {
 }
 
 interface ViewerOptions {
-  /** The name of the node program, for pages that can run several. */
+  /** The name of the node program, for pages that can run several programs. */
   readonly name?: string;
   /** Extra usage hint shown below the map and diagram. */
   readonly hint?: string;
@@ -103,7 +103,8 @@ function mapAndDiagram(
   ]);
   const evidenceElements = evidence(run);
   map.root.prepend(...evidenceElements);
-  // Hide the map if it would show nothing: no links between nodes, no values and no evidence.
+  // Hide the map if it would show nothing: no links between nodes, no values, and no evidence of a
+  // failure (such as a crashed node's log).
   map.root.hidden = links.length + run.record.values.texts.length + evidenceElements.length === 0;
   addPanel(state, container, signal, actions);
   return container;

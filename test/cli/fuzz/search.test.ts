@@ -82,9 +82,9 @@ test.each([
   expect(fuzzExitCode({ ...result, ...unused })).toBe(exitCode);
 });
 
-test("a suspect that is still waiting when the budget runs out is confirmed afterwards", async () => {
-  // Runs 1 and 2 both time out. Rerunning run 1 outlasts the budget and passes, while run 2 waits
-  // in the backlog. Rerunning run 2 fails.
+test("a failure that awaits its rerun when the time budget ends is still confirmed", async () => {
+  // Runs 1 and 2 both time out. The rerun of run 1 outlasts the budget and passes. Meanwhile, run 2
+  // waits in the backlog. Its rerun comes afterwards, and fails.
   const budgetSpent = Promise.withResolvers<void>();
   const command = parseFuzzArgs(`${BASE_ARGS} --test-count 2`.split(" "))!;
   const pool = fakePool(async (callNumber) => {
@@ -109,7 +109,7 @@ test("a suspect that is still waiting when the budget runs out is confirmed afte
   expect(search.finding).toMatchObject({ runNumber: 2, status: "confirmed" });
 });
 
-test("latency is not blamed for a crash that occurs only in real time, at any latency", async () => {
+test("latency is not blamed for a crash that needs real time but occurs at any latency", async () => {
   // The fifth run is the first that uses real time.
   const { command, pool, search } = await fuzz("--test-count 5", (_, { isRealTime }) =>
     isRealTime ? "early-exit" : undefined,

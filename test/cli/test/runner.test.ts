@@ -75,7 +75,7 @@ test("writes an unhandled rejection to the log of the node that caused it", asyn
   expect([errors, exitCode]).toEqual(["", 0]);
 });
 
-test("suggests eddy fuzz once after a user's node passes a challenge", async () => {
+test("suggests eddy fuzz only once when a user's node passes a challenge twice", async () => {
   const path = writeEcho("");
   const args = ["--virtual", "--challenge", "1", "--test-count", "2", "--bin", path];
   const { output } = await startIn(directory, args).ended;

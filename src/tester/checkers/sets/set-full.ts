@@ -28,7 +28,10 @@ export interface SetFullVerdict {
   readonly stable: readonly ElementOutcome[];
   /** Stable values that were absent from some read after they were known. */
   readonly stale: readonly ElementOutcome[];
-  /** The lost values, except those whose loss is tolerated because only killed nodes held them. */
+  /**
+   * The lost values, excluding tolerated losses. A loss can be tolerated if every node that held
+   * the value was killed.
+   */
   readonly lost: readonly ElementOutcome[];
   readonly neverRead: readonly ElementOutcome[];
   /** The latencies of the stable values, in ascending order. */
@@ -47,7 +50,8 @@ const MAX_WORST_STALE = 8;
 
 /**
  * Classifies every value. The verdict is invalid if a value is lost and `isLossTolerated` returns
- * false for it. Otherwise the verdict is unknown if no value is stable, and valid if some value is.
+ * false for that value. Otherwise the verdict is valid if at least one value is stable, and unknown
+ * if none is.
  */
 export function checkSetFull(
   timelines: Iterable<Timeline>,
@@ -179,8 +183,8 @@ export interface Timeline {
 export type Timelines = readonly (Timeline | undefined)[];
 
 /**
- * Builds the timeline of every value. `nodes` must group the reads by node alone, ignoring kills,
- * so that no read is left out.
+ * Builds the timeline of every value. `nodes` must hold a single incarnation per node, as if there
+ * had been no kills. Otherwise, reads that are concurrent with a kill would be left out.
  */
 export function buildTimelines(
   adds: readonly Call[],
@@ -213,8 +217,8 @@ export function buildTimelines(
       // Search backwards for the read in the run that was invoked last.
       let latest = -1;
       for (let index = until - 1; index >= from; index--) {
-        // Stop at a read that completed before `latest` or the add was invoked. Reads are in
-        // completion order, so the same is true of every earlier read.
+        // Stop at a read that completed before the invocation of either the add or the read at
+        // `latest`. Reads are in completion order, so the same is true of every earlier read.
         if ((completedAt[index] ?? 0) <= Math.max(invokedAt[latest] ?? -1, start)) break;
         if (latest < 0 || (invokedAt[index] ?? 0) > (invokedAt[latest] ?? 0)) latest = index;
       }

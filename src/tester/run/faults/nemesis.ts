@@ -1,12 +1,12 @@
 /**
- * The nemesis injects faults at random. Each enabled kind of fault follows a schedule: it starts
- * immediately, and is then alternately stopped and started. The time between two of these steps is
- * uniformly distributed between 0 and twice the nemesis interval. Each schedule has its own random
- * stream, so faults overlap in every combination.
+ * The nemesis injects faults at random. Each enabled kind of fault follows a schedule: the fault
+ * starts immediately, and is then alternately stopped and started. Each start or stop is a step.
+ * The time between two steps is uniformly distributed between 0 and twice the nemesis interval.
+ * Each schedule has its own random stream, so faults overlap in every combination.
  *
  * As in Maelstrom (jepsen.nemesis.combined), the nemesis performs one step at a time, and `pause`
- * and `kill` share a schedule. Each step of that schedule picks one of the two at random, and
- * starts or stops it.
+ * and `kill` share a schedule. Each step of that schedule picks one of the two faults at random,
+ * and starts or stops that fault.
  */
 
 import { Keyword } from "../../history/edn.ts";
@@ -131,8 +131,8 @@ function nextIntervalMs(random: Random, { nemesisIntervalSeconds }: FaultOptions
  * Predicts whether partitions will be in effect for more than `minDurationMs` in total before
  * `endMs`. It does so by replaying the partition schedule's random stream.
  *
- * A partition that cuts no links does not count. For example, in a cluster of two nodes, a minority
- * third is empty and a majorities ring leaves both nodes connected.
+ * A partition that cuts no links does not count. For example, in a cluster of two nodes, a
+ * `minority-third` partition isolates no node, and `majorities-ring` leaves both nodes connected.
  */
 export function willPartition(
   options: FaultOptions,

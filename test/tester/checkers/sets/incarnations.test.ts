@@ -12,9 +12,9 @@ import { strategyNode } from "../../node-programs.ts";
 import { resultField, checkBroadcast } from "../../verdict/histories.ts";
 
 /**
- * Appends an empty read of n2 to the history, checks it, and returns `:lost-with-node`. That lists
- * the lost values that are excused (do not fail the run) because only killed nodes held them.
- * Process 0 uses n1, and process 1 uses n2.
+ * Appends an empty read from n2 to the history, checks the history, and returns `:lost-with-node`.
+ * That field lists the lost values that are excused (do not fail the run) because only killed nodes
+ * held them. Process 0 uses n1, and process 1 uses n2.
  */
 function lostWithNode(...lines: readonly string[]): string {
   const options = { nodes: ["n1", "n2"], concurrency: 2, isDurable: false };
@@ -52,7 +52,7 @@ describe("a lost value", () => {
     expect(lostWithNode(ACKNOWLEDGED, read(1, "7"), killed("n1"), killed("n2"))).toBe("(7)");
   });
 
-  test("is not excused if a restarted node returned it", () => {
+  test("is not excused if a node returned it after restarting", () => {
     const again = [read(0, "7"), killed("n2")];
     expect(lostWithNode(ACKNOWLEDGED, read(1, "7"), killed("n1"), ...again)).toBe("()");
     expect(lostWithNode(ACKNOWLEDGED, read(0, "7"), killed("n1"), ...again)).toBe("()");

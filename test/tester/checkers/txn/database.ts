@@ -166,8 +166,9 @@ class Database {
 
   /**
    * Records the completion, and returns false if the reply was lost. The reply of a failed
-   * transaction is never lost if others may have read its writes. The checker treats an
-   * indeterminate write as committed once it has been read, so it would report false anomalies.
+   * transaction is never lost if other transactions might have read its writes. Losing that reply
+   * would make the writes indeterminate. The checker treats an indeterminate write as committed
+   * once the write has been read, and so would report false anomalies.
    */
   #reply({ process, mops, results, status }: ActiveTransaction): boolean {
     const { level, losesReplies } = this.#options;

@@ -224,7 +224,7 @@ asyncio.run(main())
     await until(() => !isAlive(pid));
   });
 
-  test("discards a killed node's input, and appends to the same log after a restart", async () => {
+  test("discards input sent to a killed node, and appends to its log after a restart", async () => {
     const nodes = startScript(`echo $$ >&2; echo ready; while read -r line; do echo "$line"; done`);
     await until(() => stdoutLines.length === 1);
     nodes.kill("n1");
@@ -390,17 +390,14 @@ describe("a node's exit", () => {
   });
 
   test.each([
-    ["from the script itself", "#!/usr/bin/env sh\necho why >&2; exit 127\n"],
+    ["the script itself", "#!/usr/bin/env sh\necho why >&2; exit 127\n"],
+    ["a shell that cannot find a command", "#!/bin/sh\necho why >&2; exec nowhere 2> /dev/null\n"],
+    ["a shell that cannot execute a file", "#!/bin/sh\necho why >&2; exec / 2> /dev/null\n"],
     [
-      "from a shell that cannot find a command",
-      "#!/bin/sh\necho why >&2; exec nowhere 2> /dev/null\n",
-    ],
-    ["from a shell that cannot execute a file", "#!/bin/sh\necho why >&2; exec / 2> /dev/null\n"],
-    [
-      "from a script whose env line sets a variable",
+      "a script whose #! line sets a variable",
       "#!/usr/bin/env -S A=1 sh\necho why >&2; exit 127\n",
     ],
-  ])("with code 126 or 127 %s is an ordinary exit", async (_, text) => {
+  ])("is not a start failure if code 126 or 127 comes from %s", async (_, text) => {
     startCommand([script(text)]);
     await until(() => exits.length > 0);
     expect([126, 127]).toContain(exits[0]?.exitCode ?? 0);
@@ -445,7 +442,7 @@ describe("a node's exit", () => {
     expect(lines.slice(2)).toEqual(Array.from({ length: 32 }, (_, index) => `  ${68 + index}`));
   });
 
-  test("stops the cluster from signalling the process, because its PID may have been reused", async () => {
+  test("stops the cluster from sending signals to the node's PID, which may have been reused", async () => {
     const nodes = startScript("exit 1");
     await until(() => exits.length > 0);
     const kill = spyOn(process, "kill").mockReturnValue(true);
@@ -481,7 +478,7 @@ describe("a node", () => {
     expect(readFileSync(`${directory}/n1.log`, "utf8")).toBe("one\ntwo\n");
   });
 
-  test("and its children are killed when the cluster closes, even while paused", async () => {
+  test("is killed along with its children when the cluster closes, even if it is paused", async () => {
     const nodes = startScript("sleep 60 & echo $!; echo $$; wait");
     await until(() => stdoutLines.length === 2);
     nodes.pause("n1");
@@ -547,7 +544,7 @@ describe("an executable is rejected with advice", () => {
     );
   });
 
-  test("when it needs a wrapper script, and the advice includes that script", () => {
+  test("when it needs a wrapper script, which the advice spells out", () => {
     const path = `${directory}/my node.ts`;
     for (const mode of [0o644, 0o755]) {
       writeFileSync(path, 'import { Node } from "eddy";\n');
@@ -576,19 +573,19 @@ describe("an executable is rejected with advice", () => {
     );
   });
 
-  test("but not when it is valid", () => {
+  test("unless nothing is wrong with it", () => {
     expect(checkExecutable(script("#!/bin/sh\n"))).toBeUndefined();
   });
 });
 
-describe("a text file without #! is run by the shell, as in Maelstrom", () => {
-  test("with its arguments", async () => {
+describe("a text file without #!", () => {
+  test("is run by the shell with its arguments, as in Maelstrom", async () => {
     startCommand([script('echo "$1"; cat > /dev/null\n'), "hello"]);
     await until(() => stdoutLines.length > 0);
     expect(stdoutLines).toEqual(["n1: hello"]);
   });
 
-  test("and a script in another language gets a hint to add #!", async () => {
+  test("gets a hint to add #! if it is not a shell script", async () => {
     const path = script("import sys\n");
     startCommand([path]);
     await until(() => exits.length > 0);

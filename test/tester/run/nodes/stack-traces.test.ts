@@ -180,7 +180,7 @@ describe("the excerpt of a log", () => {
     expect(shown).toEndWith("\n  line 49");
   });
 
-  test("starts at a panic shortly before the last one, but not at a much earlier panic", () => {
+  test("includes a panic shortly before the last panic, but not a much earlier one", () => {
     const [old, first, second] = ["old", "first", "second"].map(
       (text) => `thread 'a' panicked at ${text}`,
     );
@@ -209,7 +209,7 @@ function collect(logs: Record<string, string>): ExceptionCollector {
 describe("logged exceptions", () => {
   const handled = "Traceback (most recent call last):\nTimeoutError: request 12";
 
-  test("are quoted once, with the nodes and the path of a log", () => {
+  test("are quoted once, with the nodes that logged them and the path of one log", () => {
     const exceptions = collect({ n10: PYTHON_THREAD, n2: PYTHON_THREAD, n3: "fine" }).list();
     expect(exceptions.map((exception) => describeException(exception))).toEqual([
       "n2 and n10 logged an exception and kept running (node-logs/n2.log): " +
@@ -217,7 +217,7 @@ describe("logged exceptions", () => {
     ]);
   });
 
-  test("are grouped regardless of numbers, with uncaught ones first", () => {
+  test("are grouped even if they contain different numbers, and uncaught ones come first", () => {
     const logs = {
       n0: handled,
       n1: handled.replace("12", "7"),
