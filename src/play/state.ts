@@ -18,8 +18,8 @@ import { formatFragment, formatPageFragment, parseFragment } from "./url-fragmen
 
 export interface AppState extends Environment {
   /**
-   * The link that was last opened. It is a new object each time, even for the same lesson, so that
-   * views know when to reset.
+   * Describes the URL that was last opened. Opening a URL always creates a new object, even for the
+   * same lesson, so that views know when to reset.
    */
   readonly visit: Visit;
   /** True while a lesson waits for a guess. Only the nodes are shown until then. */
@@ -67,8 +67,8 @@ interface Clock {
 interface Snapshot {
   readonly experiment: Experiment;
   /**
-   * Runs to show instead of computing new ones. The undo history keeps them only for a user's node,
-   * because the node's code may have changed since they ran.
+   * Runs to show instead of computing new ones. The undo history keeps runs only for a user's node.
+   * Those runs cannot be recomputed, because the node's code may have changed since then.
    */
   readonly runs?: readonly ShownRun[] | undefined;
   /** The clock to run on. Defaults to the current clock. */
@@ -119,7 +119,7 @@ const LEAD_IN_MS = 300;
  */
 export const MAX_CACHED_RUNS = 10;
 
-/** Returns the state for a newly opened link, with an empty undo history. */
+/** Returns the state for a newly opened URL, with an empty undo history. */
 export function openLink({ own, prefersReducedMotion }: Environment, fragment: string): AppState {
   const { experiment, lesson, atMs, problems } = parseFragment(fragment || (own?.fragment ?? ""));
   const isOriginalLesson = lesson !== undefined && isSame(lesson.experiment, experiment);
@@ -144,7 +144,7 @@ export function openLink({ own, prefersReducedMotion }: Environment, fragment: s
   };
 }
 
-/** Opens another link in the same page. */
+/** Opens another URL in the same page. */
 export function navigate(state: AppState, fragment: string): AppState {
   const { areLessonsShown, isDisconnected, clock } = state;
   return { ...openLink(state, fragment), areLessonsShown, isDisconnected, clock };
@@ -193,8 +193,8 @@ export function redo(state: AppState): AppState {
 /** Reruns the user's node after a change such as "main.go saved". */
 export function rerunAfterSave(state: AppState, change: string): AppState {
   const { fallback } = state.clock;
-  // The change may have fixed whatever prevented virtual time, so try it again unless the last
-  // attempt was slow.
+  // The change may have fixed whatever forced the fallback to real time. Try virtual time again,
+  // unless the last attempt was slow to fail.
   const clock: Clock = fallback?.isCostly === false ? { kind: "virtual" } : state.clock;
   return rerun(state, clock, change);
 }
@@ -244,8 +244,8 @@ export function shownRuns({ result }: AppState): readonly ShownRun[] | undefined
 }
 
 /**
- * The notes to show above the run: why it is in real time, why it fails if it was shrunk, and how
- * to interpret its verdict.
+ * The notes to show above the run. They explain why the run is in real time, why a shrunk run
+ * fails, and how to interpret the verdict.
  */
 export function shownNotes(state: AppState): readonly string[] {
   const [run] = shownRuns(state) ?? [];

@@ -22,7 +22,7 @@ export interface ArchiveFile {
 const MTIME_SECONDS = 946_684_800;
 const ZIP_MTIME = "2000-01-01T00:00:00";
 
-/** The zip host system ID that makes extractors honour Unix file modes. */
+/** The zip format's ID for a Unix host system. This ID makes extractors honour Unix file modes. */
 const UNIX = 3;
 
 /** libdeflate at level 6 compresses as well as zlib at level 9, in a third of the time. */

@@ -50,8 +50,8 @@ ${data}
 }
 
 /**
- * Escapes `</` as `<\/`, so that it cannot close the enclosing element. Inside a JavaScript string,
- * both forms mean the same.
+ * Escapes `</` as `<\/`, so that the text cannot close the enclosing element. Inside a JavaScript
+ * string, both forms mean the same.
  */
 export function escapeEndTags(text: string): string {
   return text.replaceAll("</", String.raw`<\/`);

@@ -11,8 +11,8 @@ import { recordRun } from "../support/view-run.ts";
 import { findValue } from "../../src/view/run/carried-values.ts";
 
 /**
- * The run to draw: a grid with n1, n2 and n3 above n4 and n5. This seed generates a single
- * broadcast, at n2, and a few reads.
+ * The run to draw. Its topology is a grid with n1, n2 and n3 in the top row, and n4 and n5 below
+ * them. This seed generates a single broadcast, at n2, and a few reads.
  */
 const SETTING = {
   nodes: ["n1", "n2", "n3", "n4", "n5"],
@@ -41,7 +41,7 @@ const END_MS = 3000;
 
 export async function renderPicture(strategy: StrategyName): Promise<string> {
   const isStorm = strategy === "storm";
-  // `storm` gets no recovery period, because its queues would exhaust memory during one.
+  // `storm` gets no recovery period, because its queues would keep growing until memory ran out.
   const recoverySeconds = isStorm ? 0 : 10;
   const { run } = await recordRun({ ...SETTING, recoverySeconds }, strategy);
   return messagesSvg(run, {

@@ -1,7 +1,7 @@
 /**
- * Replaces the runtime's globals for a user's nodes that run inside eddy's process, in virtual
- * time. Each such node has a ProgramProcess, which emulates its own OS process. A replaced function
- * either behaves as it would in a real process, or produces a warning that names the function.
+ * Replaces the runtime's globals so that a user's nodes can run inside eddy's process, in virtual
+ * time. Each such node has a ProgramProcess, which emulates the node's OS process. A replaced
+ * function either behaves as it would in a real process, or warns that it was called.
  */
 
 import { Console } from "node:console";

@@ -11,8 +11,8 @@ import { WORKLOADS } from "../workloads/index.ts";
 import { type TestOptions } from "../workloads/test-options.ts";
 
 /**
- * The choices for the mean gap between operations. The longer gaps lie on both sides of the
- * intervals at which nodes commonly flush a batch or retry.
+ * The choices for the mean gap between operations. Nodes commonly flush a batch or retry on a
+ * timer, so the choices include gaps both shorter and longer than a typical timer interval.
  */
 const MEAN_GAPS_MS = [0, 0, 2, 10, 30, 70, 150, 300] as const;
 
@@ -22,7 +22,10 @@ const MEAN_IDLE_GAP_MS = 1000;
 /** Some runs delay their first operation, so that the nodes can elect a leader or become idle. */
 const LATE_START_PROBABILITY = 0.2;
 
-/** Returns `count` operations no later than `maxMs`, plus any `assign` that a Kafka poll needs. */
+/**
+ * Returns `count` operations, all scheduled at or before `maxMs`. Also inserts any `assign` that a
+ * Kafka poll needs.
+ */
 export function generateOperations(
   random: Random,
   options: TestOptions,
@@ -31,7 +34,7 @@ export function generateOperations(
 ): PlannedOperation[] {
   const { workload, nodes, concurrency } = options;
   const nextRequest = makeRequestGenerator(random, options);
-  // Some runs use only two of the clients, because a few clients conflict more often than many do.
+  // Some runs use only two of the clients, because conflicts are more frequent with fewer clients.
   const workers = random.shuffle(Array.from({ length: concurrency }, (_, index) => index));
   const active = random.chance(0.3) ? workers.slice(0, 2) : workers;
   const assigned = new Set<number>();

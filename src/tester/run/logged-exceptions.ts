@@ -1,6 +1,6 @@
 /**
- * Collects the exceptions that nodes log while they keep running. A dead background thread is often
- * the real cause of a failure that otherwise looks like a missing feature.
+ * Collects exceptions that a node logged but that did not end its process. A dead background thread
+ * is often the real cause of a failure that otherwise looks like a missing feature.
  */
 
 import { excerpt, formatList } from "../history/text.ts";
@@ -15,7 +15,7 @@ export interface LoggedException {
    */
   readonly reason: string;
   readonly nodes: readonly string[];
-  /** When it was first logged, on the test's clock. */
+  /** When the exception was first logged, on the test's clock. */
   readonly timeMs: number;
 }
 
@@ -24,7 +24,7 @@ interface Occurrence {
   readonly timeMs: number;
 }
 
-/** The most distinct exceptions that are reported. */
+/** The maximum number of distinct exceptions to report. */
 const MAX_EXCEPTIONS = 3;
 
 /**
@@ -51,8 +51,8 @@ export class ExceptionCollector {
 
   /**
    * Returns the distinct exceptions, each with the nodes that logged it. Uncaught exceptions come
-   * first, and otherwise they are in order of time. An exception that one of `crashedNodes` logged
-   * is omitted, because the report of the crash already quotes that node's log.
+   * before the others, and each of the two groups is ordered by time. An exception that one of
+   * `crashedNodes` logged is omitted, because the crash report already quotes that node's log.
    */
   list(crashedNodes: readonly (string | undefined)[] = []): LoggedException[] {
     const occurrences = [...this.#occurrences]

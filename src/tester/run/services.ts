@@ -32,8 +32,8 @@ export const SERVICES: Readonly<Record<ServiceName, (randomInt: RandomInt) => Se
 };
 
 /**
- * A linearizable key-value store. With `isLww`, it serves as one replica of lww-kv, whose `cas`
- * differs slightly.
+ * A linearizable key-value store. If `isLww` is true, the store serves as one replica of lww-kv,
+ * whose `cas` differs slightly (see `applyRequest`).
  */
 function linearizable(isLww = false): Service {
   const values = new Map<Key, unknown>();
@@ -52,8 +52,8 @@ function linearizable(isLww = false): Service {
 const MAX_OLD_STATES = 31;
 
 /**
- * A sequentially consistent store. A request runs against a random one of the last 32 states, but
- * never against a state older than one that its node has already seen.
+ * A sequentially consistent store. Each request runs against a state chosen at random from the last
+ * 32. The chosen state is never older than a state that the requesting node has already seen.
  *
  * If the request would change the chosen state, it is applied to the newest state instead. A write
  * or cas that leaves the chosen state unchanged succeeds without being applied to the newest state.
@@ -63,8 +63,8 @@ function sequential(randomInt: RandomInt): Service {
   const values = new Map<Key, unknown>();
   let newest = 0;
   /**
-   * An undo log with one entry per retained state. `key` is undefined if the request that created
-   * the next state changed nothing.
+   * An undo log with one entry per retained past state. Each entry undoes the request that turned
+   * that state into the next. `key` is undefined if the request changed nothing.
    */
   const changes: { readonly key: Key | undefined; readonly before: unknown }[] = [];
   /** The last state that each node has seen. */
@@ -130,8 +130,8 @@ export interface CasCount {
 /** Statistics on the nodes' use of the services. They are updated as the test runs. */
 export interface ServiceUse {
   /**
-   * The stale reads that were a node's latest read of their key. Only the last three for each node
-   * are listed.
+   * Stale reads after which the node did not read the same key again. Only the last three for each
+   * node are listed.
    */
   readonly staleReads: readonly StaleRead[];
   readonly casCounts: readonly CasCount[];
@@ -140,8 +140,8 @@ export interface ServiceUse {
 }
 
 /**
- * The most stale reads that are reported per node. A node may use thousands of keys, but only its
- * latest reads can explain a final result.
+ * The maximum number of stale reads to report per node. A node may use thousands of keys, but only
+ * its latest reads can explain a final result.
  */
 const MAX_STALE_READS_PER_NODE = 3;
 
@@ -206,8 +206,8 @@ interface StoreReply extends ServiceReply {
  *
  * Keys and values are arbitrary JSON, and are compared as in Clojure: 1 differs from 1.0, and the
  * order of an object's keys is irrelevant. Floats and large integers arrive as raw JSON (see
- * `withExactNumbers`) and are returned unchanged. With `isLww`, cas never creates a key, and its
- * error text is formatted differently.
+ * `withExactNumbers`) and are returned unchanged. If `isLww` is true, a cas never creates a key,
+ * and the error text of a failed cas is formatted differently.
  */
 function applyRequest(
   current: unknown,
@@ -266,6 +266,7 @@ function toClojure(value: unknown): Edn {
     return new EdnMap(Object.entries(value).map(([key, item]) => [key, toClojure(item)]));
   }
   const edn = fromJson(value);
-  // Jackson parses an integer beyond a long as a BigInteger, which prints without the N suffix.
+  // Maelstrom's JSON parser, Jackson, reads an integer that exceeds 64 bits as a BigInteger, which
+  // prints without the N suffix.
   return typeof edn === "bigint" ? new EdnSymbol(`${edn}`) : edn;
 }

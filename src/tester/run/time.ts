@@ -54,9 +54,9 @@ export class RealClock implements Clock {
   }
 
   /**
-   * Sets the timeout for the earliest timer. The delay is rounded up, because Bun truncates it to
-   * whole milliseconds and would otherwise always fire early. If the timeout fires early anyway, no
-   * timer is due and the timeout is simply set again.
+   * Sets the timeout for the earliest timer. The delay is rounded up, because Bun truncates a
+   * fractional delay to whole milliseconds, which would make the timeout fire early. If the timeout
+   * fires early anyway, no timer is due and the timeout is simply set again.
    */
   #arm(): void {
     const { next } = this.#timers;
@@ -79,7 +79,8 @@ function rethrow(error: unknown): never {
 }
 
 /**
- * A virtual run yields to the event loop after this much real time, to handle signals and output.
+ * A run in virtual time yields to the event loop after this much real time, so that the event loop
+ * can handle signals and output.
  */
 const SLICE_MS = 50;
 

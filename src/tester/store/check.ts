@@ -73,8 +73,9 @@ async function loadAndCheck(path: string, options: CheckFileOptions): Promise<Ch
   const { load, challenge, countedOperations = 0 } = metadata;
   const checkOptions = { challenge, ...metadata.judgedWith, ...overrides };
   const isComplete = metadata.end === "complete";
-  // Successive reads of one node are similar, so the reader keeps each read as a delta from that
-  // node's previous read. If the nodes are unknown, each process is treated as a separate node.
+  // Successive reads at one node return similar values, so `readHistoryFile` keeps each value as a
+  // delta from that node's previous value. If the nodes are unknown, each worker or process is
+  // treated as a separate node.
   const nodeForProcess = makeNodeResolver(checkOptions.nodes, checkOptions.concurrency);
   const stored = await readHistoryFile(historyPath, nodeForProcess, !isComplete, progress);
   const history = isSingleRegister(stored) ? stored.map(addPlaceholderKey) : stored;

@@ -1,7 +1,7 @@
 /**
  * Finds the nodes whose final state is unknown because their final reads did not succeed.
- * Maelstrom's checkers ignore such reads, so a cluster in which every node has deadlocked can pass
- * them.
+ * Maelstrom's checkers ignore such reads, so they can report a run as valid even if every node has
+ * deadlocked.
  */
 
 import {
@@ -16,9 +16,7 @@ import { EdnList, ednMap } from "../history/edn.ts";
 import { describeFirstFew, pluralize } from "../history/text.ts";
 import { type FaultRecord } from "../run/faults/fault-records.ts";
 
-/**
- * A node on which a final read timed out, although it was neither killed nor paused at the time.
- */
+/** A node that was neither killed nor paused during a final read, and yet that read timed out. */
 export interface UnresponsiveNode {
   readonly node: NodeName;
   /** The first final read that timed out. */

@@ -1,6 +1,7 @@
 /**
- * The counter workloads (Maelstrom's workload/pn_counter.clj and g_counter.clj). Clients add small
- * deltas and read, with equal probability. Each worker's final read must equal the sum of all
+ * The counter workloads (Maelstrom's workload/pn_counter.clj and g_counter.clj). Each operation is
+ * either a read or an add of a small delta. The two are equally likely, except that g-counter
+ * discards adds with a negative delta. Each worker's final read must equal the sum of all
  * acknowledged adds plus any subset of the indeterminate ones. Maelstrom's client does not handle
  * errors, so every operation without a successful reply is indeterminate.
  */
@@ -69,8 +70,8 @@ function add(delta: number): Invocation {
 }
 
 /**
- * Returns false for a successful read that did not return a number. This tells a counter's history
- * from a g-set's, which has the same operation names.
+ * Returns false for a successful read that did not return a number. This distinguishes a counter's
+ * history from a g-set's, which has the same operation names.
  */
 function isCounterOperation({ f, type, value }: Operation): boolean {
   return f !== "read" || type !== "ok" || typeof value === "number" || typeof value === "bigint";

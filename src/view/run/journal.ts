@@ -38,15 +38,15 @@ export function truncateJournal(journal: Journal, maxBytes: number): Journal {
 }
 
 /**
- * Counts the send and recv lines, which start like `{"time":1.5,"event":"send",…`. It scans the raw
- * bytes, because decoding a 100 MB journal would be slow.
+ * Counts the send and recv lines, which start like `{"time":1.5,"event":"send",…`. This function
+ * scans the raw bytes, because decoding a 100 MB journal would be slow.
  */
 export function countMessages(bytes: Uint8Array): number {
   let count = 0;
   for (let offset = 0, next = 0; next >= 0; offset = next + 1) {
     next = bytes.indexOf(LINE_FEED, offset);
     if (bytes[offset] !== OPEN_BRACE) continue;
-    // The event name starts at the first quote after the second colon.
+    // The event name follows the first quote after the line's second colon.
     const initial =
       bytes[bytes.indexOf(QUOTE, bytes.indexOf(COLON, offset + '{"time":'.length)) + 1];
     if (initial === SEND_INITIAL || initial === RECV_INITIAL) count++;
@@ -116,8 +116,8 @@ function readLine(line: string, reader: MessageReader): void {
   // Prepending a space and slicing it off forces a copy of the body. A plain substring would keep
   // the whole journal text in memory.
   const text = parsedBody && ` ${rawBody(line)}`.slice(1);
-  // List the fields explicitly. With an object spread here, V8 takes 1.6 µs per line, which is
-  // about 100 times as long.
+  // List the fields explicitly, because an object spread is about 100 times slower here: in V8 it
+  // takes 1.6 µs per line.
   reader.addEvent({ timeMs: time, event, id, src, dest, type, body: parsedBody, text });
 }
 

@@ -14,8 +14,9 @@ export interface RunMetrics {
   /** Server messages per operation; undefined if there were no operations. */
   readonly perOperation: number | undefined;
   /**
-   * The median and maximum stable latency, which is the time until every read returns a value. Lost
-   * values are excluded. Both are undefined if no value became stable.
+   * The median and maximum stable latency. A value's stable latency is the time until every read
+   * includes that value. Lost values are excluded. Both fields are undefined if no value became
+   * stable.
    */
   readonly medianLatencyMs: number | undefined;
   readonly maxLatencyMs: number | undefined;
@@ -98,7 +99,7 @@ interface MessageUsage {
   readonly count: number;
   /** Messages that delivered a value that was new to the receiver. */
   readonly useful: number;
-  /** Messages whose values the receiver already had, or that were dropped. */
+  /** Messages that were dropped, or that carried only values that the receiver already had. */
   readonly redundant: number;
   /** Messages that carried no values, such as acknowledgements and sync requests. */
   readonly empty: number;

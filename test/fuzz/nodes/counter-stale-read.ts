@@ -1,8 +1,8 @@
 /**
  * A counter in a single key of seq-kv, updated with cas.
  *
- * Bug: a read returns the sum from seq-kv without writing first. seq-kv may serve an old state to a
- * node that has not written recently, so the sum can be stale.
+ * Bug: the node reads the sum from seq-kv without first writing to seq-kv. The service may serve an
+ * old state to a node that has not written recently, so the sum can be stale.
  */
 
 import { cluster, handle, hasBug, KeyValueStore, serve } from "./runtime.ts";

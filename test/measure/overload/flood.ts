@@ -1,6 +1,6 @@
 /**
- * Floods one node of five with broadcasts. The processes are wired together directly, without the
- * harness.
+ * Floods one node of a five-node cluster with broadcasts. The nodes' processes are wired together
+ * directly, without the harness.
  */
 
 import { quantile } from "../../../src/tester/checkers/sets/set-full.ts";

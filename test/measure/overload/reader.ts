@@ -1,6 +1,6 @@
 /**
- * Tests backpressure: stops reading a node's stdout for 10 s while input continues, then floods the
- * node.
+ * Measures how a node handles backpressure. The node keeps receiving input for 10 s while nothing
+ * reads its stdout. Reading then resumes, and the node is flooded with broadcasts.
  */
 
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";

@@ -21,7 +21,7 @@ function runToEnd(lateMs = 0): LoadSchedule {
 }
 
 describe("LoadSchedule", () => {
-  test("starts immediately, and spaces operations by 0 to 2/rate", () => {
+  test("starts immediately, and leaves gaps of up to twice the mean interval", () => {
     const schedule = makeSchedule();
     expect(schedule.nextMs).toBe(0);
     const gaps = Array.from({ length: 1000 }, () => {
@@ -103,7 +103,7 @@ describe("describeLag", () => {
     expect(text).toContain("behind schedule 40% of the time");
   });
 
-  test("warns below 90% of the target, unless the shortfall is due to chance", () => {
+  test("warns if the rate is below 90% of the target, unless the shortfall is random", () => {
     const near = { askedRate: 50, reachedRate: 45, busyFraction: 0.1, lateFraction: 0 };
     expect(describeLag(near)).toBeUndefined();
     expect(describeLag({ ...near, reachedRate: 44.9 })).toBeDefined();

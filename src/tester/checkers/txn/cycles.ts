@@ -1,8 +1,8 @@
 /**
  * Finds and classifies cycles in a transaction dependency graph. Each consistency model forbids
- * cycles of certain edge types, so it is violated if the subgraph of those edges has a strongly
- * connected component. That takes linear time to detect. A breadth-first search then extracts a
- * shortest cycle as the witness.
+ * cycles of certain edge types. A model is therefore violated if the subgraph of those edges has a
+ * non-trivial strongly connected component. Finding such a component takes linear time. A
+ * breadth-first search then extracts a shortest cycle as the witness.
  *
  * The anomaly names are those of elle.txn. Adya (1999) defines G0 (ww edges only), G1c (ww and wr
  * edges), G-single (exactly one rw edge, also called an anti-dependency) and G2-item (several rw
@@ -22,7 +22,7 @@ type CycleType = `${BaseCycleType}${"" | "-process" | "-realtime"}`;
 export interface Witness {
   /** `cycle-search-timeout` means that the search for a G-single-item cycle was inconclusive. */
   readonly type: CycleType | "cycle-search-timeout";
-  /** The edges of the cycle. The last one leads back to the first. */
+  /** The edges of the cycle. The last edge ends where the first edge starts. */
   readonly steps: readonly Step[];
   /** The size of the component, if the search timed out. */
   readonly componentSize?: number;
@@ -40,8 +40,9 @@ const SHORTEST_CYCLE_BUDGET = 1_000_000;
 const SINGLE_RW_BUDGET = 20_000_000;
 
 /**
- * Searches each strongly connected component for cycles. A model is not tested if the cycles
- * already found in the component violate it, so the witnesses are for the weakest violated models.
+ * Searches each strongly connected component for cycles. Weaker models are tested first, and a
+ * model is skipped if a cycle already found in the component violates it. Each witness is therefore
+ * for one of the weakest models that the component violates.
  */
 export function findWitnesses(graph: Graph): Witness[] {
   // As in Elle, a self-loop counts only within a larger component.
@@ -56,7 +57,7 @@ export function findWitnesses(graph: Graph): Witness[] {
       const witness = toWitness(component, cycle, test);
       found.push(witness);
       // Models such as consistent view allow this cycle, but forbid a cycle with a single rw edge.
-      // Search for one of those too.
+      // To check those models, search for a cycle with a single rw edge too.
       if (witness.type === "G-nonadjacent-item") found.push(...findSingleRwCycle(component, test));
     }
     return found.map(({ steps, ...witness }) => ({

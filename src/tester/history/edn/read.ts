@@ -43,7 +43,7 @@ const SEPARATORS = /(?:[\s,]+|;[^\n]*)*/uy;
 const INTEGER_VECTOR = /\[[\d ]+\]/uy;
 
 /**
- * Short vectors and strings, such as `[:append 7 1]` or a log's key, repeat throughout a history.
+ * Short vectors and strings, such as `[:append 7 1]` or a Kafka key, repeat throughout a history.
  * Interning them halves the memory that the parsed history takes.
  */
 const INTERNABLE = /\[[^"()[\]{};\\#]{0,60}\]|"[^"\\]{0,20}"/uy;
@@ -55,7 +55,7 @@ const TOKEN = /[^\s,;"()[\]{}]*/uy;
 const ESCAPE = /\\(u[\da-fA-F]{4}|[^])/gu;
 const ESCAPED: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", b: "\b", f: "\f" };
 
-/** The limit on nesting. Values are processed recursively, so deep ones overflow the stack. */
+/** Values are processed recursively, so unlimited nesting could overflow the stack. */
 const MAX_DEPTH = 5000;
 
 class Reader {
@@ -152,8 +152,8 @@ class Reader {
       if (this.#text.startsWith(close, this.#offset)) {
         this.#offset++;
         this.#depth--;
-        // Return a copy. An array grown by `push` often has capacity for four times its length, and
-        // the copy does not.
+        // Return a copy to save memory. An array grown by `push` often has capacity for four times
+        // its length, whereas the copy has no spare capacity.
         return items.slice();
       }
       items.push(this.read());

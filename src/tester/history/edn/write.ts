@@ -35,7 +35,8 @@ function write(value: Edn, isReadable: boolean): string {
 }
 
 function writeItems(items: readonly Edn[], isReadable: boolean): string {
-  // Reads are long lists of integers; `join` writes them four times as fast as a loop.
+  // The values of read operations are long lists of integers. `join` formats such a list four times
+  // as fast as a loop does.
   if (items.every((item) => typeof item === "number")) return items.join(" ");
   return items.map((item) => write(item, isReadable)).join(" ");
 }

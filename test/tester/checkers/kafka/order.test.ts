@@ -13,7 +13,7 @@ import {
 
 const OUTCOMES = ["ok", "ok", "ok", "info", "fail"] as const;
 
-/** Generates randomly interleaved sends and polls. A poll may return a message not yet sent. */
+/** Generates randomly interleaved sends and polls. Some polls see a message before it is sent. */
 function randomOperations(random: Random): KafkaOperation[] {
   const count = 2 + random.below(14);
   const values = Array.from({ length: count }, (_, value) => value);

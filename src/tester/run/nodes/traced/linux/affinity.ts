@@ -1,7 +1,7 @@
 /**
- * Pins the tracer's thread to one core. The nodes that it starts inherit the pin. The tracer and
- * the nodes never run at the same time, so one core is enough, and a context switch within a core
- * is several times faster than waking another core.
+ * Pins the tracer's thread to one core. The nodes that the tracer starts inherit the pin. The
+ * tracer and the nodes never run at the same time, so one core is enough. Pinning saves time,
+ * because a context switch within a core is several times faster than waking another core.
  */
 
 import { SYS } from "../arch/index.ts";
@@ -14,7 +14,10 @@ export class CorePin {
   readonly #tid = syscall(SYS.gettid);
   readonly #allowed = allocate(CPU_SET_BYTES);
 
-  /** Pins this thread to the `index`th core that it may use, or by default to its current core. */
+  /**
+   * Pins this thread to one core. `index` selects from the cores that the thread is allowed to use.
+   * Without `index`, the thread is pinned to its current core.
+   */
   constructor(index?: number) {
     const { bytes, address } = this.#allowed;
     syscall(SYS.sched_getaffinity, this.#tid, CPU_SET_BYTES, address);
