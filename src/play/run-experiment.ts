@@ -21,8 +21,8 @@ import { makeRun, type Run } from "../view/run/run.ts";
 import { OWN, type Experiment } from "./experiment.ts";
 
 /**
- * The default limit on network events in a run, which amounts to a few seconds of CPU time. For
- * scale, 25 `retry` nodes produce 240,000 events in 20 s at rate 100.
+ * The default limit on network events in a run. Reaching the limit takes a few seconds of CPU time.
+ * For scale, 25 `retry` nodes produce 240,000 events in 20 s at rate 100.
  */
 const MAX_EVENTS = 500_000;
 
@@ -40,7 +40,10 @@ interface PlayOptions {
   readonly challenge?: string | undefined;
 }
 
-/** Runs the experiment's first strategy. Rejects if the options are invalid. */
+/**
+ * Runs the experiment's `strategy`, ignoring `versus`. Rejects if the experiment's settings are
+ * invalid.
+ */
 export async function play(experiment: Experiment, options: PlayOptions = {}): Promise<Run> {
   const { maxEvents = MAX_EVENTS, onProgress, challenge } = options;
   const { strategy, flushMs, fanout, hasDisks } = experiment;
@@ -53,8 +56,8 @@ export async function play(experiment: Experiment, options: PlayOptions = {}): P
   const network: NetworkObserver = (event, packet, timeMs) => {
     const { id, src, dest, body, content } = packet;
     const isKept = event === "send" && keepsBody(packet);
-    // Keep this a plain object literal. With an object spread, it is 100 times slower in V8 (1.6 µs
-    // per event).
+    // Keep the argument a plain object literal. An object spread is 100 times slower in V8, and
+    // takes 1.6 µs per event.
     reader.addEvent({
       timeMs: toJournalTime(timeMs),
       event,
@@ -96,12 +99,10 @@ export async function play(experiment: Experiment, options: PlayOptions = {}): P
   return makeRun(toRunRecord(strategy, { run, history, summary }), reader);
 }
 
-/**
- * Converts an experiment to the test options that `eddy test` would parse from its command line.
- */
-export function toTestOptions(contender: Experiment): TestOptions {
-  const { topology, latencyMs, latencyDistribution, rate, timeLimitSeconds, seed } = contender;
-  const { nodeCount, recoverySeconds, faults, nemesisIntervalSeconds, steps } = contender;
+/** Returns the test options that the equivalent `eddy test` command would use. */
+export function toTestOptions(experiment: Experiment): TestOptions {
+  const { topology, latencyMs, latencyDistribution, rate, timeLimitSeconds, seed } = experiment;
+  const { nodeCount, recoverySeconds, faults, nemesisIntervalSeconds, steps } = experiment;
   return completeOptions({
     nodes: nodeNames(nodeCount),
     topology,

@@ -1,10 +1,10 @@
 /**
- * Encodes an experiment as a URL fragment, so that a shared link reproduces the same run:
+ * Encodes an experiment as a URL fragment, so that a shared URL reproduces the same run:
  *
  *     #strategy=relay&versus=retry&nodes=25&…&steps=2s+cut+n1,n2+from+rest;+6s+heal
  *
- * Links spell out every setting, so they survive changes to the defaults. Parsing is lenient: it
- * keeps the valid parameters and reports the rest.
+ * A fragment spells out every setting, so it keeps its meaning if the defaults change. Parsing is
+ * lenient: it keeps the valid parameters and reports the rest.
  */
 
 import { formatScenario, nodeNames, parseScenario, ScenarioError } from "../tester/tester.ts";
@@ -19,7 +19,7 @@ import {
 } from "./experiment.ts";
 import { LESSONS, type Lesson } from "./lessons.ts";
 
-/** The UI state that a link carries in addition to the experiment. */
+/** The UI state that a fragment carries in addition to the experiment. */
 interface ViewState {
   readonly lesson?: Lesson | undefined;
   /** The playback position. */
@@ -70,8 +70,8 @@ interface ParsedFragment extends ViewState {
 }
 
 /**
- * Parses a fragment. Missing or invalid settings take their default values, except that a fragment
- * with only a lesson selects that lesson's experiment.
+ * Parses a fragment. Missing or invalid settings take their default values. However, a fragment
+ * that names a lesson and has no settings selects that lesson's experiment.
  */
 export function parseFragment(fragment: string): ParsedFragment {
   // URLSearchParams decodes plus signs as spaces.

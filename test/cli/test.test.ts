@@ -52,7 +52,7 @@ describe("--durable", () => {
     );
   });
 
-  test("gives other programs a fresh working directory for each test", async () => {
+  test("gives a --bin node a fresh working directory for each test", async () => {
     const bin = `${directory}/node`;
     writeFileSync(bin, `#!/bin/sh\n: > "written by $$"\nexec '${executable()}'\n`);
     chmodSync(bin, 0o755);
@@ -131,7 +131,7 @@ describe("a test in virtual time", () => {
     expect(output).toStartWith(`Seed 7\n${results}\n${VALID}`);
   });
 
-  test("summarises its faults, and eddy check agrees", async () => {
+  test("summarises the injected faults, and eddy check gives the same results", async () => {
     const args = ["--virtual", "--seed", "13", "--challenge", "3c", "--", "--strategy", "flood"];
     const { exitCode, output } = await start(args).ended;
     expect(exitCode).toBe(0);
@@ -247,7 +247,7 @@ describe("a test in real time", () => {
     expect(exitCode).toBe(0);
   });
 
-  test("injects a scenario's faults on schedule, and inlines it in the repeat command", async () => {
+  test("follows a scenario on schedule, and inlines the steps in the repeat command", async () => {
     writeNode("");
     const steps =
       '100ms cut n1 from rest; 0.2s heal; 200ms kill n3; 0.3s broadcast "it\'s" at n2; ' +
@@ -321,7 +321,7 @@ describe("no node outlives the harness", () => {
     for (const pid of pids) if (isAlive(pid)) process.kill(pid, "SIGKILL");
   });
 
-  /** Starts a test and waits for its five nodes, each of which has a child process. */
+  /** Starts a test, and waits until its five nodes have each started a child process. */
   async function startUnresponsive(script?: string): Promise<Run> {
     const run = start(["--bin", bin], script);
     await until(() => {
@@ -370,7 +370,7 @@ describe("no node outlives the harness", () => {
     },
   );
 
-  test("when the harness is killed with SIGKILL, which leaves no verdict", async () => {
+  test("when the harness is killed with SIGKILL before it reaches a verdict", async () => {
     const run = await startUnresponsive();
     // Give the harness time to register the last node that it started.
     await Bun.sleep(200);

@@ -42,7 +42,8 @@ test("a restarted node still has the values it acknowledged", async () => {
 test("commits values at exit even if no output depends on them", async () => {
   const args = ["--strategy", "local", "--data-dir", dataDir, "--run-id", "7"];
   // The broadcast has no msg_id, so it gets no reply. It also has no line feed, so it is handled at
-  // end of input, after the commit that precedes init_ok. Only the exit can commit it.
+  // end of input, after the commit that precedes init_ok. Only the commit at exit can store the
+  // value.
   const first = await runEddy(`${INIT_SINGLE_NODE}\n${broadcast(1)}`, args);
   expect(parseMessages(first)).toEqual([INIT_OK]);
   expect(parseMessages(await runNode([read(2)]))).toEqual([INIT_OK, readOk([1], 2)]);
@@ -71,7 +72,7 @@ test("exits with code 3 on a full disk, without losing an acknowledged value", a
 });
 
 /**
- * Runs `prepare`, then expects a node to exit with `message` and leave its data file unchanged.
+ * Runs `prepare`, then expects a node to log `message`, exit and leave its data file unchanged.
  * "FILE" in the message stands for the file's path.
  */
 async function expectInitFailure(prepare: () => void, message: string): Promise<void> {
@@ -85,7 +86,7 @@ async function expectInitFailure(prepare: () => void, message: string): Promise<
   expect(readFileSync(file)).toEqual(before);
 }
 
-describe("exits with code 3 and an error, overwriting nothing, given", () => {
+describe("exits with code 3 and an error, overwriting nothing, when the node is given", () => {
   test("a corrupt file", async () => {
     await runNode([broadcast(1, 1)]);
     await runNode([broadcast(23, 2)]);

@@ -70,7 +70,7 @@ test("readInteger returns the integer or the fallback, and rejects otherwise", a
   expect(outcomes).toEqual([7, 0, MISSING_KEY_ERROR, notInteger, new RpcError(11, "busy")]);
 });
 
-test("KV ignores replies from other senders and honours its timeout", async () => {
+test("KV ignores a reply that is not from its service, and honours its timeout", async () => {
   const options = { timeoutMs: 100 };
   const result = exchange((node) => new KV(node, "lin-kv", options).read("a"), "n2", {
     type: "ok",

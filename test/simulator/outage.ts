@@ -18,22 +18,20 @@ export interface Outage {
  */
 const MAX_BROADCASTS = 200;
 
-/**
- * An extra value is broadcast this long before the outage ends, and another this long after it
- * ends.
- */
+/** Two extra values are broadcast, this long before and this long after the end of the outage. */
 export const LATE_BROADCAST_MS = 1000;
 
 /**
  * Returns test options that script the outage as a scenario. A scenario cannot outlast the time
  * limit, so the limit is extended. The generated load would then continue for the whole outage, so
- * it is turned off and replaced with scripted broadcasts.
+ * that load is turned off and replaced with scripted broadcasts.
  */
 export function withOutage(options: TestOptions, outage: Outage): TestOptions {
   const { nodes, rate, timeLimitSeconds, seed } = options;
   const { kind, names, fromMs, untilMs } = outage;
   const random = new Random(seed, "broadcasts");
-  // Script as many broadcasts as the load would have generated, which is half of its operations.
+  // Script as many broadcasts as the load would have generated. Half of all generated operations
+  // are broadcasts.
   const length = Math.min(Math.ceil((rate * timeLimitSeconds) / 2), MAX_BROADCASTS);
   const timesMs = [
     ...Array.from({ length }, () => random.below(timeLimitSeconds * 1000)),

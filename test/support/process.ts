@@ -19,7 +19,7 @@ export async function runEddy(
     stdin: typeof input === "string" ? Buffer.from(input) : input,
     stdout: "pipe",
     stderr: "pipe",
-    // By default, Bun passes the environment with which this process started.
+    // Without this, Bun passes the environment as it was at startup, ignoring any later changes.
     env: process.env,
     ...options,
   });
@@ -102,8 +102,8 @@ export class Process {
 export function cpuSeconds(pid: number): number | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-    // Skip past the program name, which may contain spaces. After it, the fields at index 11 and 12
-    // are utime and stime.
+    // Skip past the program name, which may contain spaces. Among the remaining fields, utime is at
+    // index 11 and stime at index 12.
     const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
     return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
   } catch {
@@ -111,7 +111,7 @@ export function cpuSeconds(pid: number): number | undefined {
   }
 }
 
-/** USER_HZ, which is 100 on every Linux. */
+/** USER_HZ, which is 100 on every Linux system. */
 const TICKS_PER_SECOND = 100;
 
 /** Resident set size of a process. Linux only. */

@@ -19,18 +19,19 @@ import { type FuzzCommand } from "./command.ts";
 import { confirm, type Finding, type Suspect } from "./confirm.ts";
 import { toTestCommand } from "./run-command.ts";
 
-/** Confirming and shrinking may continue for this long after the search budget is spent. */
+/** The extra time allowed for confirming and shrinking after the time budget is spent. */
 export const FOLLOW_UP_MS = 60_000;
 
 /**
- * This many runs are submitted even if they are too long for the time budget. The search continues
- * past the budget until at least one run has finished.
+ * The first `MIN_RUNS` runs are submitted even if they are too long for the time budget. The search
+ * continues past the budget until at least one run has finished.
  */
 const MIN_RUNS = 4;
 
 /**
- * Virtual time hides data races, because it switches threads only at system calls. One run in this
- * many is therefore a side run: it uses real time while the rest of the search uses virtual time.
+ * Virtual time hides data races, because threads are switched only at system calls. One in every
+ * `REAL_TIME_PERIOD` runs is therefore a side run, which uses real time while the rest of the
+ * search uses virtual time.
  */
 const REAL_TIME_PERIOD = 4;
 
@@ -47,12 +48,13 @@ const QUEUED_RUNS_PER_WORKER = 3;
 const MAX_SKIPPED_RUNS = 200;
 
 /**
- * Confirming a suspect stops the other runs, and in real time that wastes a lot of work. The search
- * therefore first waits for up to this long, so that runs that are nearly done can finish.
+ * Confirming a suspect stops the other runs, which wastes a lot of work if they use real time.
+ * Before it confirms a suspect from a real-time run, the search therefore waits for up to this
+ * long, so that runs that are nearly done can finish.
  */
 const MAX_GATHER_MS = 3000;
 
-/** Up to this many suspects are confirmed together, because any one of them may fail to recur. */
+/** Up to this many suspects are confirmed together, because a single failure might not recur. */
 const BATCH_SIZE = 3;
 
 /** When suspects are ranked by cost, each entry in the history counts as this much run time. */
@@ -95,7 +97,8 @@ export class Search {
   readonly #backlog = new Map<FailureKind, readonly Suspect[]>();
   /**
    * The kinds of failure that have already stopped the other runs without being confirmed. The next
-   * such failure stops them only if it first recurs while they are running.
+   * suspect of such a kind is first rerun alongside the other runs. Those runs are stopped only if
+   * that rerun fails too.
    */
   readonly #falseAlarms = new Set<FailureKind>();
   #isTimeUp = false;
@@ -187,8 +190,8 @@ export class Search {
 
   #hasRoomForSideRun(index: number): boolean {
     const { hasRealTime, concurrency } = this.#pool;
-    // Side runs may use only half of --jobs. Each occupies a slot for long enough to have executed
-    // many virtual runs.
+    // Side runs are limited to half of --jobs, because each side run occupies a slot in which many
+    // virtual-time runs could have finished.
     const limit = Math.min(
       REAL_TIME_RUNS_PER_WORKER * concurrency,
       Math.floor((this.#command.jobs ?? Infinity) / 2),
@@ -259,7 +262,10 @@ export class Search {
     this.#batches.delete(kind);
   }
 
-  /** False once the budget is spent and there is a finding. The time left is then for shrinking. */
+  /**
+   * False once the budget is spent and there is a finding. The remaining time is then reserved for
+   * shrinking.
+   */
   #shouldKeepConfirming(): boolean {
     return !this.#budget.signal.aborted || this.finding === undefined;
   }
@@ -292,9 +298,10 @@ function confirmationCost({ trial }: Suspect): number {
 }
 
 /**
- * True if the next failure of this kind may stop the other runs straight away, even though this one
- * was not confirmed. A wrong result or a missing value that does not recur is probably a rare race
- * rather than an effect of load, so the next occurrence is still worth confirming in full.
+ * True if the next failure of this kind is allowed to stop the other runs straight away, even
+ * though this failure was not confirmed. If a wrong result or a missing value does not recur, its
+ * cause is probably a rare race rather than an overloaded machine. The next occurrence is therefore
+ * still worth confirming in full.
  */
 function canStopOthersAgain({ failure }: Suspect): boolean {
   return failure.kind === "safety" || failure.kind === "missing";

@@ -55,8 +55,8 @@ function processRunner(command: TestCommand, run: typeof runTraced): Runner {
       const logDir = resolve(directory, "node-logs");
       const dataDir = resolve(directory, "node-data");
       mkdirSync(logDir);
-      // A fresh working directory keeps files written to relative paths from leaking into the next
-      // test.
+      // Each test gets a fresh working directory. Otherwise, files that a node writes to relative
+      // paths would leak into the next test.
       if (needsWorkDir) mkdirSync(dataDir);
       const dataArgs = ["--data-dir", dataDir, "--run-id", basename(resolve(directory))];
       const needsDataArgs = command.isDurable && isBuiltIn && !hasDataDir;

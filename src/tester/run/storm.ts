@@ -1,7 +1,7 @@
 /**
- * Detects a message storm, in which nodes keep sending to each other forever. This is the most
- * common beginner's mistake. The test is stopped early, while its journal of messages is still
- * small enough to inspect.
+ * Detects a message storm, in which nodes keep sending to each other forever. Causing a storm is
+ * the most common mistake that beginners make. A test with a storm is stopped early, while its
+ * journal of messages is still small enough to inspect.
  *
  * The nodes have a budget of messages, which is measured in rounds of flooding. In one round, every
  * node sends every value to every neighbour.
@@ -19,8 +19,8 @@ export const STORM_MESSAGES = 10_000;
 const INITIAL_ROUNDS = 25;
 
 /**
- * The budget grows by `ROUNDS_PER_REFILL` rounds at this interval, so that nodes may resend their
- * values periodically.
+ * The budget grows by `ROUNDS_PER_REFILL` rounds at this interval, so that periodic resends are not
+ * mistaken for a storm.
  */
 const REFILL_INTERVAL_MS = 50;
 const ROUNDS_PER_REFILL = 2;
@@ -64,8 +64,8 @@ interface ServiceTraffic {
 }
 
 /**
- * The most request types that are counted separately. Services support only a few types, but a
- * broken node could send any number of different ones.
+ * The maximum number of request types that are counted separately. Services support only a few
+ * types, but a broken node could send any number of different ones.
  */
 const MAX_REQUEST_TYPES = 8;
 
@@ -102,7 +102,7 @@ export class StormDiagnosis {
     }
   }
 
-  /** Explains the storm and how to fix it. `messageCount` is the total between servers. */
+  /** Explains the storm and how to fix it. `messageCount` counts the messages between servers. */
   describe(messageCount: number): string {
     const all = [...this.#traffic.values()].flatMap((byService) => [...byService.values()]);
     const [busiest] = all.toSorted((a, b) => b.count - a.count);

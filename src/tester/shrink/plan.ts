@@ -23,8 +23,8 @@ export interface Plan {
 }
 
 /**
- * The options of a planned run. Faults that are still active at the time limit are ended then, and
- * the recovery period follows.
+ * The options of a planned run. At the time limit, any faults that are still active are ended, and
+ * the recovery period begins.
  */
 export interface PlanOptions extends Pick<
   TestOptions,
@@ -47,8 +47,8 @@ export interface PlannedOperation {
   readonly body: PacketContent;
   /**
    * The name of the client. Operations with the same node and client form a session, in which each
-   * operation waits for the previous one to complete. An operation that names no client is sent by
-   * a client of its own.
+   * operation waits for the previous one to complete. An operation that names no client gets a
+   * dedicated client.
    */
   readonly client?: string | undefined;
 }

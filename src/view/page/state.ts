@@ -38,7 +38,7 @@ export interface View extends MessageFilter, MessageSelection {
   readonly openNode: string | undefined;
   /** The event log's search text. */
   readonly search: string;
-  /** True if the event log includes log lines that only repeat a message. */
+  /** True if the event log includes log lines that only repeat a message, such as `Sent {…}`. */
   readonly showsEchoes: boolean;
   /** True if each client has its own line in the diagram. Otherwise they all share one. */
   readonly areClientsExpanded: boolean;
@@ -57,8 +57,8 @@ const FILTER_FIELDS = ["hiddenKinds", "nodeFilter", "tracedValue", "pinnedMessag
 const MIN_RANGE_MS = 0.05;
 
 /**
- * `before` is the view at the previous call. It is undefined on the first call and after a theme
- * change, when everything must be redrawn.
+ * `before` is the view at the previous call. `before` is undefined when everything must be redrawn:
+ * on the first call, and after a theme change.
  */
 type Listener = (state: ViewerState, before: View | undefined) => void;
 
@@ -119,7 +119,7 @@ export class ViewerState {
     }
   }
 
-  /** The layout the user chose for the previous run, if it also suits this one. */
+  /** The layout that the user chose for the previous run, if that layout also suits this run. */
   #inheritedLayout(before: ViewerState | undefined): Layout | undefined {
     const layout = before?.view.layout;
     const isChosen = layout !== before?.layouts[0];
@@ -232,8 +232,8 @@ export class ViewerState {
   }
 
   /**
-   * The time range that playback covers: that of the pinned messages or the traced value if there
-   * are any, and otherwise the whole workload.
+   * The time range that playback covers. This is the range of the pinned messages if there are any,
+   * or else of the traced value if there is one, or else of the whole workload.
    */
   get #playbackRange(): TimeRange {
     const { run } = this;
@@ -247,7 +247,7 @@ export class ViewerState {
     return [Math.max(0, run.startMs), run.endMs];
   }
 
-  /** Resumes playback, or restarts it from just before the beginning if it has finished. */
+  /** Resumes playback. If playback has finished, restarts from just before the beginning. */
   play(): void {
     const [firstMs, lastMs] = this.#playbackRange;
     if (this.#view.cursorMs >= lastMs) this.moveTo(Math.max(this.run.startMs, firstMs - 1));
@@ -281,7 +281,10 @@ export class ViewerState {
     this.change({ openNode: undefined, selected: undefined, hoveredNode: undefined });
   }
 
-  /** Moves to the next or previous event among the visible messages, and selects its message. */
+  /**
+   * Moves the cursor to the next or previous start or end of a visible message, and selects that
+   * message.
+   */
   step(direction: 1 | -1): void {
     const { selection, cursorMs } = this.#view;
     let next: { readonly message: Message; readonly timeMs: number } | undefined;

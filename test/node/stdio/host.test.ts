@@ -81,7 +81,7 @@ test("logs unhandled rejections and uncaught exceptions, and keeps running", asy
   expect(stderr).toContain("uncaught exception");
 });
 
-test("logs an exception from the program and continues with the next line", async () => {
+test("logs an exception thrown by receive, and continues with the next line", async () => {
   const { node, written } = start("async-node.ts");
   node.write(line("c1", { type: "break", msg_id: 1 }), init(["n1"]));
   await until(() => written.length === 1);
@@ -108,8 +108,8 @@ function repliedIds(written: readonly unknown[]): readonly unknown[] {
 }
 
 /**
- * Repeats a request until it gets a reply. A node withholds client replies for a short time after a
- * stall, and on a busy machine that can last for seconds.
+ * Repeats a request until it gets a reply. After a stall, a node withholds its replies to clients.
+ * It normally does so only briefly, but can do so for seconds on a busy machine.
  */
 async function requestUntilReply(
   node: Process,

@@ -42,7 +42,7 @@ test("writes a batch whose UTF-8 encoding is larger than the reusable buffer", (
 });
 
 test.each([10, MIN_ZERO_COPY_BYTES])(
-  "keeps a payload of %d bytes in order, and lets the caller reuse its buffer",
+  "writes a payload of %d bytes between other lines, and lets the caller reuse the payload buffer",
   (byteCount) => {
     const payload = Buffer.alloc(byteCount, "x");
     output.write("before");

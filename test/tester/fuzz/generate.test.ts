@@ -33,7 +33,7 @@ test("the seed alone determines the sequence of runs", () => {
   expect(generate("--challenge 4 --seed 2", 20)).not.toEqual(generate("--challenge 4", 20));
 });
 
-test("runs start tiny and grow to the challenge's cluster size", () => {
+test("the first runs are tiny, and later runs grow to the challenge's cluster size", () => {
   const runs = generate("--challenge 3d");
   for (const { nodes, rate, scenario } of runs.slice(0, 4)) {
     expect(nodes.length).toBeLessThanOrEqual(2);
@@ -43,7 +43,7 @@ test("runs start tiny and grow to the challenge's cluster size", () => {
   expect(Math.max(...runs.map(({ nodes }) => nodes.length))).toBe(25);
 });
 
-test("latency, its distribution and the key count vary", () => {
+test("runs differ in latency, latency distribution and key count", () => {
   const runs = generate("--challenge 5b");
   expect(distinct(runs, (run) => run.latencyMs)).toEqual(expect.arrayContaining([0, 10, 200]));
   expect(distinct(runs, (run) => run.latencyDistribution)).toHaveLength(3);
@@ -117,7 +117,7 @@ describe("unusualConditions", () => {
     expect(unusualConditions(space.base, space)).toEqual([]);
   });
 
-  test("gives each condition the options that exclude it and a control run that lacks it", () => {
+  test("returns, for each condition, options to exclude it and a control run without it", () => {
     const scenario = [
       { atMs: 0, action: "isolate", nodes: ["n0"] },
       { atMs: 0, action: "broadcast", value: 1, node: "n0" },

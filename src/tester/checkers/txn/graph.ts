@@ -67,7 +67,7 @@ export function cyclicComponents(graph: Graph, mask: number): number[][] {
   const components: number[][] = [];
   /** Each node's discovery time, counted from 1. It is 0 until the node is visited. */
   const discovery = new Int32Array(graph.size);
-  /** For each node, the earliest discovery time among the nodes on the stack that it can reach. */
+  /** For each node v, the earliest discovery time of any node on the stack that v can reach. */
   const lowLink = new Int32Array(graph.size);
   const isOnStack = new Uint8Array(graph.size);
   let clock = 0;

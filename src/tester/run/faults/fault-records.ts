@@ -33,11 +33,11 @@ export interface FaultRecord extends FaultDisplay {
   readonly endMs: number | null;
   /** The nodes that were killed or paused. Empty for a network fault. */
   readonly nodes: readonly string[];
-  /** For each receiver, the nodes whose messages it could not receive. */
+  /** For each receiver, the nodes from which it could not receive messages. */
   readonly cuts: readonly (readonly [receiver: string, sources: readonly string[]])[];
   /** For loss and duplication: the probability that a message is affected. */
   readonly probability?: number;
-  /** For a single dropped message: its link. */
+  /** For a single dropped message: its sender and receiver. */
   readonly drop?: { readonly src: string; readonly dest: string };
 }
 
@@ -69,7 +69,7 @@ const ENTRY_TYPES: readonly EntryType[] = [
   { startName: DROP, kind: "loss", effect: () => "a message is dropped" },
 ];
 
-/** The values of a result entry that mean that the action had no effect. */
+/** If a result entry has one of these values, the action had no effect. */
 const NO_OP_RESULTS: ReadonlySet<string> = new Set([
   "already-down",
   "already-paused",
@@ -99,7 +99,7 @@ class FaultTracker {
   readonly #active = new Map<MutableFault, string>();
   /** Start requests that are waiting for their result entry, keyed by `:f`. */
   readonly #startRequests = new Map<string, Edn>();
-  /** When a node's restart or resume was last requested, keyed by `${f} ${node}`. */
+  /** The time of the latest request to restart or resume each node, keyed by `${f} ${node}`. */
   readonly #stopRequestedMs = new Map<string, number>();
 
   add(f: string, value: Edn, timeMs: number): void {
@@ -276,8 +276,8 @@ function totalForKind(
 
 /**
  * The nodes that a partition is attributed to: those that lost more than half as many links as the
- * worst-affected node. Isolating one node thus affects only that node, while a majority/minority
- * split affects both sides.
+ * worst-affected node. A partition that isolates one node is thus attributed to that node alone,
+ * while a majority/minority split is attributed to both sides.
  */
 function isolatedNodes(cuts: FaultRecord["cuts"]): readonly string[] {
   const lostLinks = new Map<string, number>();

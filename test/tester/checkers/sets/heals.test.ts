@@ -37,7 +37,7 @@ describe("convergence time after a heal", () => {
     expect(heals("\n @20 0 invoke read nil\n @21 0 ok read [1]")).toBe(never.replace("9", "0"));
   });
 
-  test("ignores a node's earlier reads if it was killed before the heal", () => {
+  test("ignores a node's earlier reads if the node was killed before the heal", () => {
     const killed = `
       @0 1 invoke broadcast 1
       @1 1 ok broadcast 1
@@ -74,7 +74,7 @@ describe("convergence time after a heal", () => {
   test.each([
     ["eddy's", "{}"],
     ["Jepsen's", '{"n0" #{} "n1" #{} "n2" #{}}'],
-  ])("is not measured without a fault, or after an empty partition in %s format", (_, cuts) => {
+  ])("is not measured if a heal follows no partition, or an empty one in %s format", (_, cuts) => {
     const unneeded = `
       @14 n info stop-partition nil
       @14 n info stop-partition :network-healed

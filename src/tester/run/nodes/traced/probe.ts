@@ -1,4 +1,4 @@
-/** Checks that this kernel, and the container if there is one, lets eddy trace its children. */
+/** Checks that the kernel, and the container if there is one, let eddy trace child processes. */
 
 import { explainLimit } from "../failures.ts";
 import { SYS } from "./arch/index.ts";

@@ -18,8 +18,8 @@ export async function trace(
   command: readonly [string, ...string[]],
   { logDirectory, seed = 1, name = "n0" }: TraceOptions,
 ): Promise<Trace> {
-  // These modules are imported here because they fail to load on systems other than Linux, where
-  // these tests are skipped.
+  // These modules load only on Linux. On other systems the tracer's tests are skipped, but a static
+  // import would still fail.
   const { TracedCluster } = await import("../../../../../src/tester/run/nodes/traced/cluster.ts");
   const { TurnRunner } = await import("../../../../../src/tester/run/nodes/traced/turn-runner.ts");
   const turns = new TurnRunner();
