@@ -6,8 +6,8 @@ import { type Node } from "../node/node.ts";
 import { grid } from "../node/topology.ts";
 
 /**
- * How long to wait for a `topology` message. Maelstrom sends it right after the last `init`, so if
- * it has not arrived by then, it never will.
+ * How long to wait for a `topology` message. Maelstrom sends the message right after the last
+ * `init`, so a node that has waited this long will never receive one.
  */
 const TOPOLOGY_TIMEOUT_MS = 1000;
 
@@ -62,7 +62,7 @@ export class Topology {
 
   /**
    * Applies the `topology` field of a request, `{node: [neighbour, …], …}`, and returns the new
-   * neighbours. Throws a malformed-request error if it is invalid.
+   * neighbours. Throws a malformed-request error if the field is invalid.
    */
   update(topology: unknown): Neighbours {
     if (!isObject(topology)) throw malformed("topology must map node IDs to arrays of node IDs");

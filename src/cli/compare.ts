@@ -89,7 +89,8 @@ const CONFIGURATIONS: readonly (readonly [title: string, options: Partial<TestOp
 /**
  * The `storm` strategy never stops sending, so it needs special settings. Its runs are kept short,
  * and a node takes 10 ms of simulated CPU time to handle each message, on a core that up to 25
- * nodes share. Even so, the nodes' input queues grow until client requests time out.
+ * nodes share. This throttles the storm, but the nodes' input queues still grow until client
+ * requests time out.
  */
 const STORM: StrategyName = "storm";
 const STORM_LINE_MS = 10;
@@ -178,7 +179,10 @@ async function measure(
   return { settings, metrics };
 }
 
-/** Formats a table row, or the header if there are no metrics. Only the averages have decimals. */
+/**
+ * Formats a table row, or the header if there are no metrics. Only the messages per operation and
+ * per broadcast have decimals.
+ */
 function formatRow(name: string, metrics?: SimulationResult): string {
   const cells = COLUMNS.map(([key, title, select]) => {
     const digits = key.startsWith("msgs") ? 2 : 0;

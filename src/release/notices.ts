@@ -6,7 +6,7 @@ import { bundledPackages } from "../view/bundle.ts";
 
 const ROOT = join(import.meta.dir, "../..");
 
-/** Returns the file's contents. Rejects if a bundled package has no LICENSE file. */
+/** Returns the text of NOTICES. Rejects if a bundled package has no LICENSE file. */
 export async function makeNotices(): Promise<string> {
   const [, bunVersion] = packageJson.packageManager.split("@");
   const bunLicence = await Bun.file(
@@ -18,7 +18,7 @@ export async function makeNotices(): Promise<string> {
     "In addition to eddy itself (see LICENSE), the eddy executable contains:\n",
     `- Bun ${bunVersion}, with JavaScriptCore and other libraries\n`,
     "- the packages listed at the end of this file, bundled into the HTML pages it generates\n",
-    "You can rebuild it with a different Bun, and therefore a different JavaScriptCore: `make build`\n" +
+    "You can rebuild eddy with a different Bun, and therefore a different JavaScriptCore: `make build`\n" +
       "uses the version in package.json, and `bun build --compile-executable-path` accepts any other.\n",
     section(`Bun ${bunVersion}`),
     withoutFrontMatter(bunLicence),

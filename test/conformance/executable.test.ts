@@ -86,7 +86,8 @@ test("exits quietly when its reader closes the pipe", async () => {
 test("blocks on a stalled reader, with bounded memory and no lost output", async () => {
   const reads = 10_000;
   const value = "x".repeat(20_000);
-  // The reads come from a peer, because replies to a client are withheld after a long stall.
+  // The read requests come from a peer, because the node withholds replies to clients after a long
+  // stall.
   const ids = Array.from({ length: reads }, (_, id) => id);
   const input = [
     init(["n1", "n2"]),
@@ -166,7 +167,7 @@ test("garbage between valid lines never stops the node or reaches stdout", async
   ]);
 });
 
-test("a healthy node logs nothing at warn, its startup at info, and every message at debug", async () => {
+test("a healthy node logs nothing at level warn, its startup at info, and every message at debug", async () => {
   const input = [init(["n1", "n2"]), topology(["n2"]), broadcast(5, 1)]
     .map((text) => `${text}\n`)
     .join("");

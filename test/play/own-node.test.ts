@@ -40,7 +40,7 @@ describe("the server for a user's node", () => {
     const policy = (await fetch(url)).headers.get("content-security-policy");
     expect(policy).toBe("frame-ancestors 'none'");
     expect(await fetchStatus(url, { origin: `http://${host}` })).toBe(200);
-    // A forwarded port changes the Host header.
+    // Port forwarding changes the port in the Host header, so the server accepts any port there.
     expect(await fetchStatus(url, { host: "localhost:1" })).toBe(200);
     for (const [target, headers] of [
       [`http://127.0.0.1:${port}/`, {}],
@@ -76,7 +76,7 @@ describe("the server for a user's node", () => {
     expect(await run(alone)).toContain('"1, topology grid"');
   });
 
-  test("stops the nodes when the page disconnects or the server exits or is killed", async () => {
+  test("stops the nodes when the page disconnects, and when the server exits or is killed", async () => {
     const { url, path, server } = await serve(directory, UNRESPONSIVE);
     const started = async (count: number): Promise<void> =>
       until(() => {

@@ -44,7 +44,7 @@ describe("tracing a value", () => {
     ["tree", "add", { workload: "g-set" }],
     ["relay", "broadcast", { topology: "tree4" }],
   ] as const)(
-    "with the %s strategy, every node gains the value of a client's %s and keeps it",
+    "with the %s strategy, every node gains and keeps the value in a client's %s request",
     async (strategy, type, options) => {
       const { run } = await recordRun({ ...TREE, ...options }, strategy);
       const { broadcastMs = NaN, changes } = getPropagation(run, 10);
@@ -57,7 +57,7 @@ describe("tracing a value", () => {
     },
   );
 
-  test("ignores retransmissions long after every node has the value", async () => {
+  test("ignores retransmissions that are sent long after every node has the value", async () => {
     const { run } = await recordRun(TREE, "flood");
     const messages = messagesCarrying(run, 10);
     expect(trimTrace(run, 10, messages)).toEqual(messages);
@@ -157,7 +157,7 @@ test("a message keeps its type when its body is oddly formatted or missing", asy
   expect(kinds.map(({ name }) => name)).toEqual(["read", "broadcast"]);
 });
 
-test("only the tree strategy, not relay, gives nodes a parent, even when nodes are killed", async () => {
+test("the tree strategy gives nodes a parent and relay does not, even when nodes are killed", async () => {
   const killGroups = ["one"] as const;
   const options = { ...TREE, faults: ["kill"], killGroups, nemesisIntervalSeconds: 1 } as const;
   const hasTree = async (strategy: "tree" | "relay"): Promise<boolean> =>
@@ -174,7 +174,7 @@ function parentsObject(run: Run, atMs: number): unknown {
   return Object.fromEntries(parentsAt(run, [], atMs));
 }
 
-test("a node's parent is the peer it requests acks from, until it stops requesting them", async () => {
+test("a peer is a node's parent for as long as the node requests acks from that peer", async () => {
   const { record: base } = await recordRun({ ...TREE, timeLimitSeconds: 0 }, "local");
   const record = { ...base, originMs: 0 };
   const ackRequests = [push(0, "n1", "n0", true), push(1, "n2", "n1", true)];
@@ -196,7 +196,7 @@ test("message kinds named after Object.prototype members get a colour too", () =
   expect(kinds.map(({ colour }) => colour)).toEqual(["kind-1", "kind-0", "kind-2"]);
 });
 
-test("readJournal skips a partial last line and counts truncated events", () => {
+test("readJournal skips a partial last line and counts the events lost to truncation", () => {
   const line =
     '{"time":1,"event":"send","id":0,"src":"n1","dest":"n2","type":"x","body":{"type":"x"}}';
   const text = `${line}\n{"event":"truncated","missing":7}\n{"time":2,"eve`;

@@ -1,8 +1,8 @@
 import { type Log } from "./logs.ts";
 
 /**
- * This node's view of another node: its replication progress and its liveness. The two nodes
- * exchange `push` messages, and timeouts are counted in ticks of the gossip timer (see gossip.ts).
+ * This node's view of a peer: the peer's replication progress and liveness. The two nodes exchange
+ * `push` messages, and timeouts are counted in ticks of the gossip timer (see gossip.ts).
  */
 export class Peer {
   readonly name: string;
@@ -14,7 +14,10 @@ export class Peer {
   readonly sent: Map<Log, number> = new Map();
   /** The peer's version vector: the length of each log that it has reported having. */
   readonly has: Map<Log, number> = new Map();
-  /** The number of values in all of the peer's logs, as reported in its last push. */
+  /**
+   * The number of values in all of the peer's logs, as reported in its last push. A peer that does
+   * not relay other nodes' values always reports 0.
+   */
   total = 0;
   /**
    * The tree root that the peer advertised in its last push. Undefined if the peer must not be
@@ -33,7 +36,7 @@ export class Peer {
 
   lastReceivedMs: number;
   lastSentMs: number;
-  /** The timestamp of the peer's last push, minus the local time at which it arrived. */
+  /** The timestamp of the peer's last push, minus the local time at which that push arrived. */
   clockOffsetMs: number | undefined;
   /** True once the peer has sent a push of another protocol version. */
   isIncompatible = false;
@@ -59,7 +62,8 @@ export class Peer {
   }
 
   /**
-   * Index of the next value in `log` to send, skipping those that the peer has or was already sent.
+   * Index of the next value in `log` to send. Values are skipped if the peer has them, or if they
+   * have already been sent to the peer.
    */
   nextIndex(log: Log): number {
     return Math.max(this.sent.get(log) ?? 0, this.has.get(log) ?? 0);
@@ -75,7 +79,7 @@ export class Peer {
     return false;
   }
 
-  /** Records that a push covered `log`, either with values or with just its length. */
+  /** Records that a push carried values from `log`, or only the log's length. */
   recordSent(log: Log, hadValues: boolean): void {
     this.sent.set(log, log.length);
     if (!hadValues || !this.mustAck) return;

@@ -1,7 +1,7 @@
 /**
- * Runs many tests at once in real time, for a pool (see pool.ts). Nodes sleep most of the time, so
- * far more than one cluster fits on each core. The lane measures the load on the machine, and
- * admits further runs until the machine is busy.
+ * Runs many tests at once in real time, on behalf of a pool (see pool.ts). Nodes sleep most of the
+ * time, so many clusters fit on each core. The lane measures the load on the machine, and admits
+ * further runs until the machine is busy.
  */
 
 import { availableParallelism, cpus, totalmem } from "node:os";
@@ -13,8 +13,9 @@ import { record, type LaneOptions, type Recording } from "./trial.ts";
 const CORES = availableParallelism();
 
 /**
- * The maximum number of nodes across all runs. At an estimated 50 MB each, the nodes may use half
- * of the memory. The cap of 192 keeps their pipes within a low limit on file descriptors.
+ * The maximum number of nodes across all runs. The nodes are limited to half of the machine's
+ * memory, at an estimated 50 MB each. The cap of 192 leaves enough file descriptors for the nodes'
+ * pipes, even on a system with a low descriptor limit.
  */
 const MAX_NODES = Math.min(48 * CORES, 192, totalmem() / 2 / 50e6);
 
@@ -66,6 +67,7 @@ export class RealTimeLane implements Lane {
     this.#nodeCount += command.nodes.length;
     this.#startingCount++;
     let isStarting = true;
+    /** Called when the cluster has started and the workload begins, and again when the run ends. */
     const onLoad = (): void => {
       if (isStarting) this.#startingCount--;
       isStarting = false;

@@ -2,8 +2,9 @@
  * The hidden subcommand `search-worker`. It runs tests in virtual time, one at a time, at the
  * request of its parent process (see virtual-lane.ts).
  *
- * A worker is a process rather than a thread because tracing nodes affects the whole process: the
- * tracer pins the process to one core, and its wait calls accept any child of the process.
+ * A worker is a process rather than a thread because of the tracer, which runs a node's executable
+ * in virtual time by intercepting its system calls. The tracer pins the whole process to one core,
+ * and the tracer's wait calls accept any child of the process.
  */
 
 import { encodeOutcome, type EncodedOutcome } from "../../tester/tester.ts";
@@ -36,7 +37,7 @@ export type WorkerReply =
       readonly rssBytes: number;
     } & Omit<Recording, "outcome">)
   /**
-   * Virtual time cannot run this node. `message` is the full error message, and `reason` is the
+   * This node cannot run in virtual time. `message` is the full error message, and `reason` is the
    * cause alone, as a clause that can be embedded in another message.
    */
   | { readonly type: "unsupported"; readonly reason: string; readonly message: string }

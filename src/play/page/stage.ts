@@ -93,7 +93,8 @@ export class Stage {
     this.root.dataset["run"] = result.phase;
     if (result.phase !== "done") return;
     const { request, positionMs, isAwaitingGuess } = this.#store.state;
-    // A shrunk run has a timeline of its own, so the previous position and zoom do not apply.
+    // Only a shrunk run (a failing run reduced to a minimal one) has a `cause`. Such a run has a
+    // timeline of its own, so the previous position and zoom do not apply.
     const isShrunk = request.cause !== undefined;
     if (isShrunk) for (const side of this.#sides) side.closeViewer();
     const contenders = splitContenders(request.experiment);
@@ -119,9 +120,9 @@ export class Stage {
   }
 
   /**
-   * Starts playing the new run if autoplay was requested. A user's node is treated differently: if
-   * a new experiment fails its checks, or a rerun changes the outcome, the viewer highlights the
-   * result instead.
+   * Starts playing the new run if autoplay was requested. With a user's node, there are two cases
+   * in which the viewer stays paused and focuses on the result: a new experiment fails its checks,
+   * or a rerun changes the outcome.
    */
   #startPlayback(viewer: ViewerState, hasOutcomeChanged: boolean): void {
     const { state } = this.#store;
@@ -179,9 +180,9 @@ export class Stage {
 }
 
 /**
- * Sets the initial view of a shrunk run. If the run stopped early or broadcast a value, the view
- * focuses on that failure or value. Otherwise it shows the whole run, because every operation in a
- * minimal run matters.
+ * Sets the initial view of a shrunk run. If the run stopped early, the view focuses on the failure.
+ * If the run contains broadcasts, the view focuses on one of their values. Otherwise the view shows
+ * the whole run, because every operation in a minimal run matters.
  */
 function focusShrunkRun(viewer: ViewerState): void {
   const { stopped, values } = viewer.run.record;

@@ -4,8 +4,9 @@ import { type Engine } from "./engine.ts";
 
 /**
  * The microtask queue is assumed to be empty once this many microtasks have run without anything
- * reading the clock. Browsers do not expose the queue, so its state has to be inferred. A client or
- * node that resumes after an `await` reads the clock within 5 microtasks.
+ * reading the clock. Browsers do not expose the queue, so its state has to be inferred. This number
+ * is enough because a client or node that resumes after an `await` reads the clock within 5
+ * microtasks.
  */
 const IDLE_MICROTASKS = 12;
 

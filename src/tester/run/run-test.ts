@@ -42,8 +42,9 @@ export interface Environment {
   /** Simulated scheduling delays, for virtual time only. */
   readonly delays?: Delays;
   /**
-   * The number of server messages beyond the expected budget that counts as a message storm.
-   * Infinity disables detection, so that a deliberate storm (the `storm` strategy) can run.
+   * How far the number of server messages may exceed the budget (see storm.ts) before the test is
+   * stopped as a message storm. Infinity disables detection, so that a deliberate storm (the
+   * `storm` strategy) can run.
    */
   readonly stormMessages?: number | undefined;
   /** Aborts the test. */
@@ -52,8 +53,8 @@ export interface Environment {
 
 export interface Outcome extends ServiceUse {
   /**
-   * How the test ended. "unanswered" means that no node ever sent a valid reply to one of the
-   * workload's request types.
+   * How the test ended. "unanswered" means that the workload has a request type to which no node
+   * ever sent a valid reply.
    */
   readonly end: "complete" | "violation" | "unanswered" | "aborted";
   readonly history: readonly Operation[];
@@ -70,7 +71,7 @@ export interface Outcome extends ServiceUse {
   readonly pace: Pace | undefined;
   readonly violations: readonly Violation[];
   readonly warnings: readonly Readonly<Warning>[];
-  /** Exceptions that nodes logged without exiting, the most likely root cause first. */
+  /** Exceptions that nodes logged without exiting. The most likely root cause comes first. */
   readonly exceptions: readonly LoggedException[];
   /** The duration of the whole test, in real or virtual time. */
   readonly durationMs: number;
@@ -187,8 +188,8 @@ export async function runTest(
 }
 
 /**
- * If an invalid line ended the test, appends the output that followed it, which may reveal its
- * source.
+ * If a node ended the test by printing an invalid line, appends the node's later output to that
+ * violation's message. The output may reveal which code printed the line.
  */
 async function withIgnoredOutput(
   violations: readonly Violation[],

@@ -25,7 +25,7 @@ export interface RunRecord
   /** The shell command that reruns the test. */
   readonly repeat?: string | undefined;
   readonly verdict: VerdictRecord;
-  /** Why the test stopped early, followed by the offending node's final log lines. */
+  /** Why the test stopped early. If a node was the cause, its final log lines follow. */
   readonly stopped?: string | undefined;
   readonly values: ValuesRecord;
   readonly faults: readonly FaultRecord[];
@@ -34,7 +34,7 @@ export interface RunRecord
   readonly firstOperationMs?: number | undefined;
   /** Time of the last entry in the history. */
   readonly lastOperationMs: number;
-  /** The limits of the run's challenge, if it has any. */
+  /** The limits that the run's challenge sets. Undefined without a challenge that sets limits. */
   readonly challenge?: (Limits & { readonly name: string }) | undefined;
 }
 
@@ -99,7 +99,7 @@ const SUSPECT_GROUPS = [
   {
     id: "stale",
     name: "stale",
-    explanation: "missing from a read after being acknowledged or read, slowest first",
+    explanation: "missing from a read after being acknowledged or read; listed slowest first",
   },
   { id: "never-read", name: "never read", explanation: "neither lost nor stable" },
 ] as const;
@@ -131,7 +131,7 @@ interface ValuesRecord {
  */
 interface ObservationsRecord {
   readonly timeMs: readonly number[];
-  /** Index into the run's nodes, or the worker number if the nodes are unknown. */
+  /** An index into the run's nodes. If the nodes are unknown, the number of the client's worker. */
   readonly node: readonly number[];
   /** Integers are stored as numbers, other values as JSON text. */
   readonly value: readonly (number | string)[];
@@ -144,7 +144,7 @@ export function toRunRecord(name: string, checked: CheckedRun): RunRecord {
   const { settings = [], repeat, challenge, reason } = run;
   const { nodes, concurrency, isDurable } = run.judgedWith;
   const { workload = "broadcast" } = checked.verdict ?? run.judgedWith;
-  const isSet = WORKLOADS[workload].adds !== undefined;
+  const isSetWorkload = WORKLOADS[workload].adds !== undefined;
   const verdict = run.end === "complete" ? checked.verdict : undefined;
   const remarks = run.remarks ?? (reason === undefined ? [] : [reason]);
   const first = history.find(isClientOperation);
@@ -173,9 +173,9 @@ export function toRunRecord(name: string, checked: CheckedRun): RunRecord {
       },
       hadOnlyNoOpFaults: verdict?.faultTotals?.length === 0,
     },
-    values: toValuesRecord(isSet ? history : [], verdict?.values),
+    values: toValuesRecord(isSetWorkload ? history : [], verdict?.values),
     faults: verdict?.faults ?? extractFaults(history),
-    observations: isSet ? findObservations(history, nodes, concurrency) : NO_OBSERVATIONS,
+    observations: isSetWorkload ? findObservations(history, nodes, concurrency) : NO_OBSERVATIONS,
     firstOperationMs: first && first.timeNs / 1e6,
     lastOperationMs: (history.at(-1)?.timeNs ?? 0) / 1e6,
     challenge: limits && { name: challenge ?? "", ...limits },
@@ -261,8 +261,9 @@ function toJsonSet(values: readonly Edn[]): Set<string> {
 const MAX_OBSERVATIONS = 500_000;
 
 /**
- * Finds the first read in which each node returned each value. A restarted node may have lost its
- * state, so each incarnation of a node (from one start to the next kill) is treated separately.
+ * For each node and value, finds the first read in which the node returned the value. A restarted
+ * node may have lost its state, so each incarnation of a node (from one start to the next kill) is
+ * treated separately.
  */
 function findObservations(
   history: readonly Operation[],

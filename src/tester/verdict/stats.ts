@@ -37,8 +37,8 @@ export interface Stats {
 type Tally = Record<Call["type"], number>;
 
 /**
- * The `:f` of a deliberate client crash, which never succeeds (jepsen.tests.kafka,
- * `stats-checker`).
+ * The `:f` of the operation that deliberately crashes a client. This operation never succeeds (see
+ * `stats-checker` in jepsen.tests.kafka).
  */
 export const CRASH = "crash";
 
@@ -125,7 +125,8 @@ export function checkAvailability(
 }
 
 /**
- * The earliest invoked operation that counts against availability, other than a deliberate crash.
+ * Returns the earliest-invoked operation that completed without succeeding, and so counts against
+ * availability. Deliberate client crashes are skipped.
  */
 export function findFirstUnavailable(calls: readonly Call[]): Call | undefined {
   let first: Call | undefined;
@@ -143,9 +144,9 @@ export function availabilityToEdn({ validity, okFraction }: Availability): EdnMa
 }
 
 /**
- * `:exceptions` in results.edn: operations that ended in a Maelstrom exception, such as a malformed
- * reply. They are grouped by class, most frequent first, with one example each, and never make a
- * run invalid. Follows jepsen.checker/unhandled-exceptions.
+ * `:exceptions` in results.edn: operations during which Maelstrom threw an exception, for example
+ * because a reply was malformed. The exceptions are grouped by class, most frequent first, with one
+ * example each. They never make a run invalid. Follows jepsen.checker/unhandled-exceptions.
  */
 export function checkExceptions(history: readonly Operation[]): EdnMap {
   const thrown = history.filter(({ type, exception }) => type === "info" && exception);

@@ -34,7 +34,7 @@ test("splits a long log into segments of bounded size", () => {
   expect(JSON.parse(log.encodeLength())).toEqual(["n1", 5, 100_000, []]);
 });
 
-test("removes buffered values from the buffer when they are resent with their predecessors", () => {
+test("removes out-of-order values from the buffer when a segment repeats them and fills the gap", () => {
   const log = new Log(ORIGIN);
   log.merge(1, [11, 12]);
   expect(log.outOfOrder.size).toBe(2);

@@ -2,8 +2,8 @@
  * Totally available transactions. A node keeps an outbox of writes for each peer, and resends them
  * until the peer acknowledges them.
  *
- * Bug: a transaction waits for its writes to be replicated before it replies, so the node is
- * unavailable during a long partition.
+ * Bug: the node replies to a transaction only after every peer has acknowledged the writes, so the
+ * node is unavailable during a long partition.
  */
 
 import { type MicroOperation, Registers, type Write } from "./registers.ts";

@@ -5,8 +5,9 @@ const SMALL_CHUNK_BYTES = 100;
 const FULL_CHUNK_BYTES = 64 * 1024;
 
 /**
- * The times at which a test starts its pause. They are spread out so that a pause begins at every
- * point between two of the detector's periodic clock readings.
+ * The times at which a test starts its pause. The detector reads the clock periodically, so the
+ * result can depend on how soon after a reading the pause begins. These times cover the whole
+ * period, in steps of 10 ms.
  */
 const PAUSE_STARTS_MS = Array.from({ length: 101 }, (_, index) => 10 * index);
 

@@ -47,7 +47,7 @@ describe("register semantics", () => {
     });
   });
 
-  test("an illegal read lists every value that the register could have held during it", () => {
+  test("the verdict lists every value that the register could have held during an illegal read", () => {
     const illegal = read(9, [3, 8]);
     const others = [write(1, [0, 1]), write(2, [4, 5]), cas(2, 3, [6, 9]), write(4, [10, 11])];
     expect(checkRegister([...others, illegal])).toEqual({
@@ -57,7 +57,7 @@ describe("register semantics", () => {
     });
   });
 
-  test("a stale read after thousands of distinct writes lists only the last of them", () => {
+  test("the verdict on a stale read after thousands of writes lists only the last value", () => {
     const writes = Array.from({ length: 3000 }, (_, at) => write(at, [2 * at, 2 * at + 1]));
     const stale = read(0, [6000, 6001]);
     expect(checkRegister([...writes, stale])).toEqual({
@@ -130,11 +130,11 @@ describe("linearizability search", () => {
     const indeterminate = Array.from({ length: 50 }, (_, at): RegisterOperation => {
       return { call: randomCall(random), invoked: at, completed: undefined };
     });
-    // Occasionally one of them takes effect, and later reads observe it.
-    const late = indeterminate.map(({ call }) => call);
+    // Occasionally one of the indeterminate operations takes effect, and later reads observe it.
+    const unapplied = indeterminate.map(({ call }) => call);
     let value: Edn = null;
     const reads = Array.from({ length: 300 }, (_, at) => {
-      const [call] = random.chance(0.1) ? late.splice(random.below(late.length), 1) : [];
+      const [call] = random.chance(0.1) ? unapplied.splice(random.below(unapplied.length), 1) : [];
       value = (call && applyCall(value, call)) ?? value;
       return read(value, [100 + 2 * at, 101 + 2 * at]);
     });
@@ -219,7 +219,7 @@ function applyCall(value: Edn, call: RegisterCall): Edn | undefined {
 
 /**
  * Simulates a correct register. Each operation takes effect at a random time between its invocation
- * and its completion, and 1 in 1,000 is indeterminate.
+ * and its completion. One operation in 1,000 is indeterminate.
  */
 function simulateRegister(count: number, clients: number): RegisterOperation[] {
   const random = new Random(1, "linearizable");

@@ -25,7 +25,7 @@ describe("finding the newest run in a store", () => {
     expect(findRun(saved)).toBe(join(saved, NEW));
   });
 
-  test("falls back to the modification time of renamed directories", () => {
+  test("uses a directory's modification time if its name is not a timestamp", () => {
     const store = makeDirectory({ "broadcast/a/history.edn": "", "broadcast/b/history.edn": "" });
     utimesSync(join(store, "broadcast/b"), 1, 1);
     expect(findRun(store)).toBe(join(store, "broadcast/a"));
@@ -81,7 +81,7 @@ describe("detecting an unfinished test", () => {
   });
 });
 
-test("an unreadable jepsen.log is an error and is not skipped", () => {
+test("throws on an unreadable jepsen.log instead of skipping it", () => {
   const log = Buffer.from([0xfd, 0x37, 0x7a, 0x58, 0x5a, 0]);
   expect(() => readRunMetadata(makeDirectory({ "jepsen.log.xz": log }))).toThrow(
     "extract it first with unxz",

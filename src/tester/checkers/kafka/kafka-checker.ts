@@ -38,9 +38,10 @@ import {
 import { findCycles, findOrderAnomalies } from "./order.ts";
 
 /**
- * Checks a history, and treats any anomaly as invalid. Jepsen tolerates some types, such as skips
- * between sends, but they cannot occur here: they require multi-send transactions or consumer
- * rebalancing, and this workload has neither. Throws HistoryError if an operation is malformed.
+ * Checks a history. Any anomaly makes the history invalid. Jepsen tolerates some types of anomaly,
+ * such as skips between sends, but those types cannot occur here: they require multi-send
+ * transactions or consumer rebalancing, and this workload has neither. Throws HistoryError if an
+ * operation is malformed.
  */
 export function checkKafka({ calls }: WorkloadInput): WorkloadVerdict {
   const operations = parseKafkaOperations(calls);
@@ -105,23 +106,24 @@ function describeAnomalies(
 }
 
 /**
- * Returns the sends and polls of the first three messages, for the report to link to. With any
- * more, the operations would overlap in the report.
+ * Returns the sends and polls of the first three messages, so that the report can link to those
+ * operations. With more than three messages, the operations would overlap in the report.
  */
 function involvedOperations(messages: readonly Message[]): readonly KafkaOperation[] {
   return messages.slice(0, 3).flatMap(({ send, poll }) => [send ?? [], poll ?? []].flat());
 }
 
 /**
- * Detects a common bug: every offset in a poll differs by the same amount from the offset that the
- * send returned, for example because one counts from 0 and the other from 1.
+ * Detects a common bug: for every message, the offset that the poll returned differs by the same
+ * amount from the offset that the send returned. For example, polls may count from 0 and sends
+ * from 1.
  */
 function findOffsetShift(
   operations: readonly KafkaOperation[],
 ): { readonly text: string; readonly messages: readonly Message[] } | undefined {
   const sends = operations.filter(({ kind }) => kind === "send");
-  // Cache each poll's offsets. One poll may be the first to return every message, and building its
-  // map again for each message would take quadratic time.
+  // Cache each poll's map of offsets. A single poll may be the first to return all the messages,
+  // and rebuilding that poll's map for each message would take quadratic time.
   const offsetsByPoll = new Map<KafkaOperation, ReadonlyMap<Message, Offset | undefined>>();
   const shifted = sends.flatMap(getMessages).flatMap((message) => {
     const { send, poll } = message;
@@ -215,9 +217,10 @@ function toEdn(
 }
 
 /**
- * A poll's lag (`realtime-lag` in jepsen.tests.kafka). Take the oldest known message that the
- * process still has not seen when the poll completes. The lag is how long that message had been
- * known when the poll was invoked. Lag is informational and never makes a run invalid.
+ * A poll's lag (`realtime-lag` in jepsen.tests.kafka). A message is known once any send or poll has
+ * returned its offset or a higher one. Take the oldest known message that the polling process still
+ * has not seen when the poll completes. The lag is how long that message had been known when the
+ * poll was invoked. Lag is informational and never makes a run invalid.
  */
 interface Lag {
   /** The time of the poll's invocation. */
@@ -233,13 +236,15 @@ const NO_OFFSET: Offset = -1;
 function findWorstLag(operations: readonly KafkaOperation[]): Lag {
   /** Per key, each new highest offset and the time it became known. */
   const highWaterMarks = new Map<string, { readonly offset: Offset; readonly timeNs: number }[]>();
+  /** A process's position in a key is the highest offset that the process has polled there. */
   const positionsByProcess = new Map<number, Map<string, Offset>>();
   /** The invocation time of each process's last poll. */
   const lastPollNs = new Map<number, number>();
   let worst: Lag | undefined;
   /**
-   * Measures the lag of a process's latest poll, and updates `worst`. It is enough to call this
-   * just before a position changes, because until then each poll lags more than the one before.
+   * Measures the lag of a process's latest poll, and updates `worst`. While a position stays the
+   * same, the lag only grows from poll to poll. It is therefore enough to measure just before a
+   * position can change, and once more at the end of the history.
    */
   const measure = (process: number, keys?: readonly string[]): void => {
     const timeNs = lastPollNs.get(process);

@@ -30,7 +30,7 @@ function withString(length: number): string {
 }
 
 describe("parseScenario", () => {
-  test("accepts strings up to the length that eddy's node accepts", () => {
+  test("accepts a broadcast string only if it is short enough for eddy's node", () => {
     expect(parse(withString(524_288))).toHaveLength(2);
     for (const length of [524_289, 2_000_000]) {
       expect(parseError(withString(length))).toEndWith("the limit is 524288 characters");
@@ -46,7 +46,7 @@ describe("parseScenario", () => {
     ]);
   });
 
-  test("accepts one step per line, comments and blank lines", () => {
+  test("accepts comments, blank lines and steps separated by newlines", () => {
     expect(
       parse('# the hub\n\n2s pause "n1"# stalls\r\n  4.5s resume n1; # up\n# the end'),
     ).toEqual([
