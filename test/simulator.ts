@@ -1,13 +1,13 @@
 /**
  * Deterministic simulation testing of the broadcast strategies. Each seed generates a cluster, a
- * workload and faults. Each random choice, such as the number of nodes, is called a knob and can be
- * fixed with an option. Seeds run in virtual time, on all cores.
+ * workload and faults. Each random choice, such as the number of nodes, is called a knob. An option
+ * can pin a knob to one value. Seeds run in virtual time, on all cores.
  *
  *     bun test/simulator.ts --seeds 1000                 run seeds 1 to 1000
  *     bun test/simulator.ts --seed 17                    run one seed
  *     bun test/simulator.ts --seed 5000 --seconds 60     run as many seeds as fit in a minute
  *     bun test/simulator.ts --seed 17 --narrow           find the mildest settings that still fail
- *     bun test/simulator.ts --strategy tree --nodes 3    fix some knobs for all seeds
+ *     bun test/simulator.ts --strategy tree --nodes 3    pin some knobs for all seeds
  *     bun test/simulator.ts --outage kill --seeds 100    keep nodes down for up to an hour
  *     bun test/simulator.ts --calm --seeds 100           run without faults
  *     bun test/simulator.ts --knobs                      list the knobs and their values
@@ -73,8 +73,8 @@ async function fails(trial: Trial): Promise<boolean> {
 }
 
 /**
- * Describes a failure after `--narrow`: the knobs that are not at their mildest value, and the
- * command that reproduces it.
+ * Describes a failure after `--narrow`. The text lists the knobs that are not at their mildest
+ * value, and gives the command that reproduces the failure.
  */
 function describeNarrowed(seed: number, narrowed: Settings): string {
   const remaining = formatArgs(generateTrial(seed, narrowed).settings);

@@ -146,7 +146,7 @@ clojure.lang.ExceptionInfo: ${message}
   describe("on a run of eddy test", () => {
     const load = ["--node-count", "2", "--time-limit", "1", "--recovery", "0.1", "--seed", "1"];
 
-    /** Runs `eddy test` on a node that makes it fail, and returns the run directory. */
+    /** Runs `eddy test` on a faulty node, expects exit code 3, and returns the run directory. */
     async function runFailingTest(
       name: string,
       node: string,
@@ -181,7 +181,7 @@ clojure.lang.ExceptionInfo: ${message}
       });
     });
 
-    test("exits with 3, like the original test, if a node exited early", async () => {
+    test("exits with 3, as eddy test did, if a node exited early", async () => {
       const reply = '{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}';
       const node = `read -r line; echo '${reply}'; sleep 0.3`;
       // With no operations, no client waits for a reply from the dead node.

@@ -1,8 +1,8 @@
 /**
  * Measures `eddy fuzz` on the buggy nodes in nodes/: how many bugs it finds, how small the shrunk
  * runs are, and how reliably the printed command reproduces each bug. With --correct, it instead
- * checks that the fuzzer reports nothing for correct nodes. These are the same nodes with their
- * bugs turned off (their "twins"), the examples and the built-in node.
+ * checks that the fuzzer reports nothing for correct nodes. The correct nodes are the examples, the
+ * built-in node, and each buggy node's "twin", which is the same node with its bug turned off.
  *
  *     bun test/fuzz/benchmark.ts              # the buggy nodes, in real time (about 20 minutes)
  *     bun test/fuzz/benchmark.ts --correct    # the correct nodes
@@ -84,8 +84,8 @@ function script(file: string, ...args: readonly string[]): readonly string[] {
 }
 
 /**
- * Removes --rate and --time-limit from the arguments. If they were given, the fuzzer would use them
- * in every run instead of varying them.
+ * Removes --rate and --time-limit from the arguments. If these options were given, the fuzzer would
+ * keep their values in every run instead of varying the load.
  */
 function withoutLoad(args: readonly string[]): readonly string[] {
   const load: ReadonlySet<string | undefined> = new Set(["--rate", "--time-limit"]);
@@ -160,8 +160,8 @@ async function countFailures(commandLine: string, count: number): Promise<number
         .exited;
     }),
   );
-  // `eddy test` exits with 1 if the run is invalid, 2 if unknown, and 3 if the test or a node
-  // failed.
+  // `eddy test` exits with 1 if the run is invalid, 2 if the verdict is unknown, and 3 if the test
+  // or a node failed.
   return exitCodes.filter((code) => code >= 1 && code <= 3).length;
 }
 

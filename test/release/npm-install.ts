@@ -22,7 +22,8 @@ export const OFFLINE: readonly string[] = [
 
 export async function installPackages(directory: string): Promise<void> {
   writeFileSync(join(directory, "package.json"), "{}");
-  // Pack a wrapper script in place of the executable. It behaves the same and packs much faster.
+  // Pack a wrapper script in place of the executable. The script behaves the same, and is much
+  // faster to pack.
   const script = Buffer.from(`#!/bin/sh\nexec '${executable()}' "$@"\n`);
   const targets = HOST_TARGETS.filter(({ libc }) => libc !== "musl");
   const packages = [

@@ -1,7 +1,7 @@
 /**
  * `bun test/releases/add.ts` records compatibility fixtures for the current version: stored runs, a
- * node's data directory, and the example programs. They go in a directory named after the version.
- * Files that common/ already has are omitted.
+ * node's data directory, and the example programs. The fixtures go in a directory named after the
+ * version. A file is omitted if common/ already has it.
  */
 
 import {
@@ -78,7 +78,7 @@ function record(path: string, text: string): void {
   writeFileSync(join(release, path), text);
 }
 
-/** True if common/ has the same file, ignoring the numbers that vary between runs. */
+/** True if common/ has the same file. Numbers are ignored, because some vary between runs. */
 function isCommon(path: string, text: string): boolean {
   const common = join(import.meta.dir, "common", path);
   return (
@@ -93,7 +93,8 @@ function withoutNumbers(text: string): string {
 /** Records a node's data directory, by broadcasting the values in kept.json to a node. */
 async function recordValues(): Promise<void> {
   const requests = kept.values.map((value, index) => {
-    // Each value is JSON text. It replaces a placeholder, because parsing it could round a number.
+    // Each value is JSON text, and parsing it could round a number. So the text is spliced into the
+    // line in place of a placeholder.
     const body = { type: "broadcast", msg_id: index + 2, message: "?" };
     return line("c1", body).replace('"?"', () => value);
   });

@@ -1,6 +1,6 @@
 /**
- * Runs the simulator on a few seeds, and checks that it detects failures. `make soak` runs
- * thousands of seeds.
+ * Runs the simulator on a few seeds, and checks that the simulator can detect failures. `make soak`
+ * runs thousands of seeds.
  */
 
 import { describe, expect, test } from "bun:test";

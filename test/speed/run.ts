@@ -1,14 +1,15 @@
 /**
- * `make bench`: compares eddy's CPU time, latency and memory with a relay node written in C, in
- * idiomatic Bun and in idiomatic Node.js. Absolute times on a shared machine mean little, so the
- * programs run interleaved and each result is also shown as a multiple of the C reference.
+ * `make bench`: compares eddy's CPU time, latency and memory with those of three relay nodes: a
+ * reference in C, and idiomatic baselines for Bun and Node.js. Absolute times on a shared machine
+ * mean little, so the programs run interleaved and each result is also shown as a multiple of the C
+ * reference.
  *
  *     bun test/speed/run.ts [--full] [--against EDDY]
  *
- * The default run takes about two minutes. `--full` runs more rounds and includes the slow
- * baselines in the largest rows. It also measures memory over a long run, the CPU time of the
- * `tree` strategy at the root and at a leaf, and the test harness. `--against` adds columns for
- * another eddy executable, for paired comparisons.
+ * The default run takes about two minutes. `--full` runs more rounds, and gives even the largest
+ * inputs to the idiomatic baselines. It also measures the cost of the test harness, eddy's memory
+ * after millions of messages, and the CPU time of the `tree` strategy at the root and at a leaf.
+ * `--against` adds columns for another eddy executable, for paired comparisons.
  */
 
 import { parseArgs } from "node:util";
@@ -51,8 +52,8 @@ async function printComparison(): Promise<void> {
     ...(reference === undefined ? [] : [reference]),
   ];
   const all = [...fast, ...idiomaticRunners()];
-  // The idiomatic baselines would take minutes on the largest inputs, so only `--full` includes
-  // them.
+  // The idiomatic baselines would take minutes on the largest inputs, so they skip those inputs
+  // unless `--full` is given.
   const large = options.full ? all : fast;
 
   async function printRow(
@@ -84,8 +85,9 @@ async function printComparison(): Promise<void> {
 
 /**
  * Runs the programs in turn and keeps each one's lowest result, because noise can only increase a
- * result. The lowest overhead is found separately and then subtracted. Taking the lowest difference
- * instead would favour a round in which noise inflated the overhead.
+ * result. The lowest overhead is found separately and then subtracted. Subtracting within each
+ * round and keeping the lowest difference would favour a round in which noise inflated the
+ * overhead.
  */
 async function measureInterleaved(
   runners: readonly Runner[],

@@ -1,6 +1,6 @@
 /**
- * Runs `eddy test` as a child process. By default it uses the compiled executable, which starts
- * three times as fast as running from source.
+ * Runs `eddy test` as a child process. The default is to run the compiled executable, which starts
+ * three times as fast as eddy does from source.
  */
 
 import { writeFileSync } from "node:fs";
@@ -8,7 +8,7 @@ import { executable } from "./executable.ts";
 
 const MODULE = `${import.meta.dir}/../../src/cli/test.ts`;
 
-/** A script that runs `eddy test` from source, for tests that prepend their own set-up. */
+/** A script that runs `eddy test` from source. A test can prepend its own set-up code. */
 export const SCRIPT: string = `const { testCommand } = await import(${JSON.stringify(MODULE)});
 process.exit(await testCommand(process.argv.slice(2)));`;
 

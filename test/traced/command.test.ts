@@ -16,7 +16,7 @@ const directory = emptyDirectory();
 const ECHO = "--virtual --seed 1 -w echo --node-count 1 --time-limit 3".split(" ");
 
 /**
- * The start of a node written as a shell script. `reply FIELDS` replies to the next request,
+ * The preamble of a node written as a shell script. `reply FIELDS` replies to the next request,
  * without a trailing newline. `init` replies to the init request.
  */
 const SHELL_NODE = String.raw`#!/bin/sh
@@ -35,7 +35,7 @@ function shellNode(script: string): readonly string[] {
   return ["--bin", path];
 }
 
-/** Runs a traced test under a seccomp profile from container.c, which imitates a container. */
+/** Runs a traced test under one of container.c's seccomp profiles, which imitate containers. */
 function runUnder(profile: string): readonly [exitCode: number, errors: string] {
   const container = join(directory, "container");
   compileC(join(import.meta.dir, "container.c"), container);
@@ -44,7 +44,7 @@ function runUnder(profile: string): readonly [exitCode: number, errors: string] 
   return [exitCode, stderr.toString().replaceAll(/\s+/gu, " ")];
 }
 
-test("explains why other systems cannot trace", async () => {
+test("explains why tracing is unavailable on an unsupported OS or CPU", async () => {
   expect(await checkTracing("darwin", "arm64")).toBe("tracing needs Linux, and this is macOS");
   expect(await checkTracing("win32", "x64")).toBe("tracing needs Linux, and this is Windows");
   expect(await checkTracing("linux", "riscv64")).toContain("this one is riscv64");
@@ -90,14 +90,14 @@ describe.if(canTrace)("a traced node", () => {
     expect(output.replaceAll(/\s+/gu, " ")).toContain("an interpreter that does not exist");
   });
 
-  test("that runs eddy out of file descriptors gets the advice to raise ulimit -n", () => {
+  test("that eddy cannot start for lack of file descriptors gets advice to raise ulimit -n", () => {
     const eddy = [executable(), "test", ...ECHO, "--node-count", "25", ...shellNode("sleep 100")];
     const limited = ["/bin/sh", "-c", 'ulimit -n 60 && exec "$@"', "sh", ...eddy];
     const { exitCode, stderr } = Bun.spawnSync(limited, { cwd: directory });
     expect([exitCode, stderr.toString()]).toEqual([3, expect.stringContaining("try: ulimit -n")]);
   });
 
-  test("in a busy loop is reported as a limit of virtual time", async () => {
+  test("in a busy loop stops the test, with advice to run without --virtual", async () => {
     const { exitCode, output } = await runTest(...ECHO, ...shellNode("init; while :; do :; done"));
     expect(exitCode).toBe(3);
     expect(output.replaceAll(/\s+/gu, " ")).toMatch(/Node n0 .* busy loop .* without --virtual/u);

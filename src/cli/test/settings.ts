@@ -32,11 +32,11 @@ export interface TestCommand extends TestOptions {
   readonly notes: string[];
   /** The arguments after `--`. */
   readonly nodeArgs: readonly string[];
-  /** The arguments that repeat this test, without `--seed`, `--test-count` and `nodeArgs`. */
+  /** The arguments that repeat this test. They exclude `--seed`, `--test-count` and `nodeArgs`. */
   readonly repeatArgs: readonly string[];
 }
 
-/** A TestCommand under construction. `nodes` is set before any option is applied. */
+/** A TestCommand under construction. `nodes` is set before the other options are applied. */
 export type Draft = { -readonly [Field in keyof TestCommand]: TestCommand[Field] };
 
 export const DEFAULTS: TestCommand = {

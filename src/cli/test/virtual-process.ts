@@ -28,7 +28,10 @@ export function leaveProcess(): void {
   running = undefined;
 }
 
-/** Wraps harness code that a node's code may call into, so that it sees the real globals. */
+/**
+ * Wraps harness code that a node can call, so that the harness code sees the real globals rather
+ * than the virtual ones.
+ */
 export function outsideProcess<Args extends unknown[]>(
   work: (...args: Args) => void,
 ): (...args: Args) => void {
@@ -49,8 +52,8 @@ export class ProcessExit extends Error {
 }
 
 /**
- * A host that can also report a program's exit and its warnings, through `process`. On a host that
- * lacks `process`, such as a MemoryHost, they go unreported.
+ * A host that can also report a program's exit and warnings, through `process`. If the host lacks
+ * `process`, as a MemoryHost does, the exit and warnings go unreported.
  */
 export interface ProgramHost extends Host {
   readonly process?: ProcessControl;
@@ -116,7 +119,7 @@ export class ProgramProcess implements Host, NodeProgram {
     this.#scheduleWake();
   };
 
-  /** Mirrors `StdioHost.run`. The promise never resolves, as the real one ends by exiting. */
+  /** Mirrors `StdioHost.run`, which ends by exiting the process. So the promise never resolves. */
   run(source: NodeProgram | ((host: Host) => NodeProgram)): Promise<never> {
     this.#program = typeof source === "function" ? source(this) : source;
     return new Promise(() => {});

@@ -96,9 +96,9 @@ export class Client {
         this.#warnAbout(type, reply, result);
       resolve(result);
     };
-    // In virtual time, the node can reply and then throw before `send` returns. The call is made
-    // outside a promise executor, because an executor swallows any exception that is thrown after
-    // its promise has been resolved.
+    // In virtual time, the node can reply and then throw before `send` returns. A promise executor
+    // would swallow that exception, because the reply has already resolved the promise. So `send`
+    // must not be called inside an executor.
     network.send(this.#name, this.node, JSON.stringify(content), content);
     return promise;
   }
@@ -191,7 +191,7 @@ function slowStartHint(timeoutMs: number): string {
   );
 }
 
-/** The expected shape of a reply. Its type must always be the request's type followed by `_ok`. */
+/** The expected shape of a reply. The reply's `type` must be the request's `type` plus `_ok`. */
 export interface ReplySchema {
   /** The key that holds the result, if there is one. */
   readonly payload?: string;
@@ -269,8 +269,9 @@ function kebabCase(name: string): string {
 }
 
 /**
- * Returns the reply if it is valid, and otherwise an error for a timeout (no reply), an error reply
- * or a schema mismatch. Follows `check-body` and `with-errors` in Maelstrom's client.clj.
+ * Returns the reply if it is valid. Otherwise returns a RequestError that describes a timeout (no
+ * reply), an error reply or a schema mismatch. Follows `check-body` and `with-errors` in
+ * Maelstrom's client.clj.
  */
 export function validateReply(
   reply: PacketContent | undefined,

@@ -1,7 +1,8 @@
 /**
- * The ways to simplify a failing plan (a run's options, timed operations and timed faults). Each
- * reduction is a generator of candidate plans, and yields the simplest ones first. No candidate is
- * more complex than the original plan, so repeated reduction terminates.
+ * The ways to simplify a failing plan. A plan consists of a run's options, timed operations and
+ * timed faults. Each reduction is a generator of candidate plans, and yields the simplest ones
+ * first. No candidate is more complex than the original plan, and the search skips a candidate that
+ * is unchanged, so repeated reduction terminates.
  */
 
 import {
@@ -43,8 +44,8 @@ const MAX_FINE_GRAINED_STEPS = 12;
 const MAX_FINE_GRAINED_NODES = 5;
 
 /**
- * Keeps only the operations that show the anomaly or lead up to it. The last candidate instead
- * removes the idle time before the first step.
+ * Keeps only the operations that show the anomaly or lead up to it. The last candidate is
+ * different: it keeps every operation, and removes the idle time before the first step.
  */
 function* trimToAnomaly(plan: Plan, { invokedMs }: Failure): Generator<Plan> {
   if (invokedMs.length > 0) {
@@ -56,7 +57,7 @@ function* trimToAnomaly(plan: Plan, { invokedMs }: Failure): Generator<Plan> {
     }
     yield withSteps(plan, { operations: prefix });
   }
-  // Shift the steps by whole seconds, which keeps them in phase with most of the nodes' timers.
+  // Shift by whole seconds, so that the steps stay in phase with most of the nodes' timers.
   const idleMs = Math.floor((toScenario(plan)[0]?.atMs ?? 0) / 1000) * 1000;
   yield retime(plan, (atMs) => atMs - idleMs);
 }
@@ -103,8 +104,8 @@ function* removeOperations(plan: Plan): Generator<Plan> {
 }
 
 /**
- * Yields the list with each half removed, then each quarter, and so on (delta debugging, Zeller
- * 2002).
+ * Yields copies of the list, each with one chunk removed: first each half, then each quarter, and
+ * so on (delta debugging, Zeller 2002).
  */
 function* sublists<Item>(items: readonly Item[]): Generator<readonly Item[]> {
   for (let size = items.length; size > 1;) {
@@ -139,8 +140,8 @@ function* shortenWaits(plan: Plan): Generator<Plan> {
   const times = [...new Set([0, ...steps.map(({ atMs }) => atMs)])];
   for (const [index, endMs] of times.slice(1).entries()) {
     const startMs = times[index] ?? 0;
-    // Try only no wait and SETTLE_MS. Searching for the shortest wait that still fails would make
-    // the failure flaky.
+    // Try only two waits: 0 and SETTLE_MS. The shortest wait that still causes the failure would
+    // leave no margin, so searching for that wait would make the failure flaky.
     const waits = [...(restartTimes.includes(startMs) ? [] : [0]), SETTLE_MS];
     for (const waitMs of waits.filter((ms) => ms < endMs - startMs)) {
       yield retime(plan, (atMs) => (atMs < endMs ? atMs : atMs - (endMs - startMs - waitMs)));

@@ -5,8 +5,8 @@
  *     {"time":22.5,"event":"recv","id":7,"src":"n1","dest":"n2","type":"broadcast"}
  *
  * `time` is in milliseconds since the start of the test. `event` is send, recv or drop. `type` is
- * null if the message has none. The body appears only in the send event, and only within the size
- * limits below.
+ * null if the message has none. The body appears only in the send event, and only if it fits the
+ * size limits below.
  *
  * logs.jsonl records the nodes' stderr lines ("log") and protocol violations ("wrong"). It is a
  * separate file so that the journal contains only messages, however much the nodes log.
@@ -29,21 +29,21 @@ const MAX_EVENTS = 1_000_000;
 
 /**
  * Message bodies up to this length are always recorded. Longer bodies to or from a client are
- * omitted: a read reply can hold thousands of values, and the history already records them.
+ * omitted: a read reply can hold thousands of values, and the history already records those values.
  */
 const MAX_SHORT_BODY_LENGTH = 1000;
 
 /**
- * The total number of characters to record of longer bodies sent between servers. These bodies are
- * worth keeping because one message after a partition heals may carry thousands of values, and no
- * other file records which ones. The budget stops a node that always sends its full state from
- * filling the disk.
+ * The budget, in characters, for all longer bodies that servers send each other. These bodies are
+ * worth keeping: after a partition heals, one message may carry thousands of values, and no other
+ * file records which values it carried. The budget protects the disk from a node that always sends
+ * its full state.
  */
 const LONG_BODY_BUDGET = 32_000_000;
 
 /**
- * The total number of characters to record of log lines. Later lines appear only in the nodes' own
- * log files.
+ * The budget, in characters, for all log lines. Once it is spent, further lines appear only in the
+ * nodes' own log files.
  */
 const LOG_BUDGET = 16_000_000;
 

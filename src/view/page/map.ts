@@ -18,12 +18,12 @@ import { PREFERS_REDUCED_MOTION } from "./theme.ts";
 const LAYOUTS = { grid: gridLayout, line: serpentineLayout, circle: circleLayout } as const;
 
 /**
- * How long the trail of a delivered message takes to fade, as a fraction of the median message
- * latency.
+ * The time that a delivered message's trail takes to fade at playback speed 1, as a fraction of the
+ * median message latency.
  */
 const FADE_HOPS = 0.16;
 
-/** The pointer counts as being on a message within this distance. */
+/** The pointer counts as being on a message if it is within this distance of the message. */
 const HIT_RADIUS_PX = 9;
 
 /** In each animation frame, a moving node covers this fraction of its remaining distance. */
@@ -48,8 +48,9 @@ export function clusterMap(state: ViewerState): ClusterMap {
   const summary = element("p", { class: "map-summary note" });
   const names = [...run.nodes, ...run.services];
   /**
-   * The buttons exist for keyboard access. They can overlap, so they ignore mouse clicks (whose
-   * `detail` is not 0), and the frame's click handler picks the nearest node instead.
+   * The buttons exist for keyboard access. They can overlap, so they ignore mouse clicks, and the
+   * frame's click handler picks the nearest node instead. A click event's `detail` is 0 only if the
+   * click did not come from the mouse.
    */
   const buttons = names.map((name, index) => {
     const nodeButton = button("", { class: "map-node", "aria-label": name }, ({ detail }) => {
@@ -71,7 +72,7 @@ export function clusterMap(state: ViewerState): ClusterMap {
   frame.addEventListener("pointermove", (event) => {
     const hovered = messageAt(event);
     canvas.style.cursor = hovered === undefined ? "" : "pointer";
-    // Messages are drawn over nodes, so they take priority.
+    // A message takes priority over a node, because messages are drawn on top.
     state.change({ hovered, hoveredNode: hovered === undefined ? nodeAt(event) : undefined });
   });
   frame.addEventListener("pointerleave", () =>
@@ -144,7 +145,7 @@ export function clusterMap(state: ViewerState): ClusterMap {
   }
 
   /**
-   * Moves the nodes one animation step towards their layout positions. Returns true while any is
+   * Moves the nodes one animation step towards their layout positions. Returns true if any node is
    * still moving.
    */
   function animate(parents: Parents, isImmediate: boolean): boolean {

@@ -1,6 +1,6 @@
 /**
- * Plain-text descriptions of the cluster, nodes, messages and values, and notices about missing
- * data.
+ * Plain-text descriptions of the cluster, nodes, messages and values. Also the notices about data
+ * that is missing from a run.
  */
 
 import { fromJson, formatList, formatRanges } from "../../tester/tester.ts";
@@ -137,7 +137,7 @@ const MAX_SHOWN_BODY_LENGTH = 20_000;
 
 /**
  * Returns a title, such as "n1 → n2: push, sent at 100 ms, received at 200 ms", followed by the
- * body.
+ * message's body.
  */
 export function describeMessage(message: Message): readonly string[] {
   const { src, dest, type, body } = message;
@@ -157,8 +157,8 @@ export function describeTiming({ sendMs, end, endMs }: Message): string {
 const MAX_LISTED_NODES = 8;
 
 /**
- * Describes how far a value spread. If some nodes never received it, the text names them, and gives
- * the cause if the recorded messages show one.
+ * Describes how far a value spread. If some nodes never received the value, the text names those
+ * nodes, and gives the cause if the recorded messages show one.
  */
 export function describeTrace(run: Run, value: Value): string {
   const caveat = opaqueProtocolCaveat(run);
@@ -233,7 +233,7 @@ function explainMissedValue(run: Run, value: Value, nodes: readonly string[]): s
 
 /**
  * Returns a warning that nodes may have more values than the viewer can detect. Returns undefined
- * if the run has no opaque messages, that is, none whose payload the viewer cannot decode.
+ * if the run has no opaque messages. A message is opaque if the viewer cannot decode its payload.
  */
 function opaqueProtocolCaveat({ opaqueKinds }: Run): string | undefined {
   if (opaqueKinds.length === 0) return undefined;
@@ -271,14 +271,14 @@ export function missingDataNotices(run: Run): readonly string[] {
   if (opaqueProtocol !== undefined) notices.push(opaqueProtocol);
   const omittedBodies = messages.filter(({ body }) => body === undefined).length;
   if (omittedBodies > 0) {
-    const notice = `Bodies over 1,000 characters were not recorded (${plural(omittedBodies, "message")}).`;
+    const notice = `Some bodies over 1,000 characters were not recorded (${plural(omittedBodies, "message")}).`;
     const caveat = "The values in them are unknown, except for those returned by reads.";
     notices.push(hasValues ? `${notice} ${caveat}` : notice);
   }
   if (record.observations.isTruncated) {
     const observations = plural(record.observations.value.length, "observation");
     notices.push(
-      `The time at which a node's reads first returned a value is recorded for only the first ${observations}.`,
+      `Only the first ${observations} were recorded. An observation is the time at which a node first returned a given value in a read.`,
     );
   }
   return notices;

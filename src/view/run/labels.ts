@@ -18,7 +18,7 @@ const PAYLOAD_KEYS = [
 ];
 
 /**
- * Returns a message's type followed by its key and value, if it has them: "broadcast 7",
+ * Returns a message's type, followed by the message's key and value if it has them: "broadcast 7",
  * "write 3 = 5" or "cas 3 = 4 → 5". A transaction is labelled with its operations instead:
  * "r 8, w 8 = 10".
  */

@@ -18,7 +18,7 @@ describe("history.edn", () => {
     },
   );
 
-  test("parses the standard keys, :final? and :error", () => {
+  test("parses :final? and :error as well as the standard keys", () => {
     const line =
       "{:index 7, :time 105, :type :fail, :process 2, :f :read, :value nil, :final? true, " +
       ':error [:crash "no"]}';

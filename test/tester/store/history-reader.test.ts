@@ -150,7 +150,7 @@ describe("a history with multi-line operations", () => {
   });
 
   pipeTest(
-    "fails with the line number if it is truncated, or drops the partial line if truncation is allowed",
+    "fails to parse if truncated, naming the line; with allowTruncated, the partial line is dropped",
     async () => {
       const text = line("ok", "add", "0") + PRETTY.slice(0, -10);
       await expect(readPiped(text)).rejects.toThrow(

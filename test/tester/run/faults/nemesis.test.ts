@@ -105,9 +105,10 @@ describe("history entries match Jepsen's format", () => {
 });
 
 describe("the nemesis", () => {
-  test("starts a fault immediately, then stops and starts it at random intervals with the given mean", async () => {
+  test("starts a fault immediately, then toggles it at random intervals that average nemesisIntervalSeconds", async () => {
     const operations = await entries({ faults: ["partition"], timeLimitSeconds: 2000 });
-    // Each step has two entries, the request and the result. The final stop is not scheduled.
+    // Each step has two entries, the request and the result. Exclude the final stop, which is
+    // triggered by the end of the workload and not by the schedule.
     const requests = operations.filter((_, index) => index % 2 === 0).slice(0, -1);
     expect(requests[0]?.timeNs).toBe(0);
     requests.forEach(({ f }, index) => {
@@ -139,7 +140,7 @@ describe("the nemesis", () => {
   test("schedules each fault independently of the others", async () => {
     const alone = await entries({ faults: ["partition"] });
     const together = await entries({ faults: ["partition", "loss", "pause"] });
-    // Exclude the final stop, because the workload may end at a different time.
+    // Exclude the final stop, because the workload may end at different times in the two runs.
     const own = together.filter(({ f }) => f.endsWith("partition")).slice(0, -2);
     expect(timed(own)).toEqual(timed(alone.slice(0, -2)));
   });
@@ -149,7 +150,7 @@ describe("the nemesis", () => {
     const ends = operations.slice(-2 * FAULTS.length).map(({ f }) => f);
     const names = FAULTS.map((fault) => FAULT_KINDS[fault].stopName);
     expect(ends.toSorted()).toEqual([...names, ...names].toSorted());
-    // Maelstrom's faults are stopped first.
+    // The faults that Maelstrom also has (partition, pause and kill) are stopped first.
     expect(ends.slice(0, 6).join(" ")).toBe(
       "stop-partition stop-partition resume resume start start",
     );
@@ -191,7 +192,7 @@ describe("the nemesis", () => {
     expect(history.at(-1)?.type).toBe("ok");
   });
 
-  test("can pause a node beyond the client timeout without causing late replies", async () => {
+  test("can pause a node for longer than the client timeout without a late-reply violation", async () => {
     const nodes = { nodes: nodeNames(3), rate: 20, isFaithful: true } as const;
     const { violations, warnings, history } = await runVirtual(
       completeOptions({ ...nodes, faults: ["pause"], nemesisIntervalSeconds: 8, seed: 1 }),
@@ -210,7 +211,7 @@ describe("the nemesis", () => {
     expect(pauses).toContain('info pause {"n1" :paused}');
   });
 
-  test("does nothing else while a node is restarting", async () => {
+  test("waits for a node's restart to finish before taking another step", async () => {
     const { end, history } = await runVirtual(
       completeOptions({
         faults: ["kill", "pause", "partition"],

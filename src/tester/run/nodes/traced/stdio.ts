@@ -1,6 +1,6 @@
 /**
- * The pipes to a traced node. The harness's ends are non-blocking. The node is stopped while the
- * harness uses them, so a blocking read or write would never return.
+ * The pipes to a traced node. The harness's end of each pipe is non-blocking. The node is stopped
+ * while the harness uses the pipes, so a read or write that blocked would never return.
  */
 
 import { SYS } from "./arch/index.ts";
@@ -110,15 +110,15 @@ export class OutputPipe {
   }
 
   /**
-   * True if enough output is buffered that the pipe may have been full before it was drained. The
-   * threshold is well below the pipe's capacity, because short writes can leave the end of each
-   * page unused.
+   * True if so much output is buffered that the pipe may have been full before it was drained. The
+   * threshold is well below the pipe's capacity, because a pipe can fill up early: short writes can
+   * leave the end of each of its pages unused.
    */
   get mayHaveBeenFull(): boolean {
     return this.#bufferedBytes >= this.#initialCapacity / 4;
   }
 
-  /** Moves the pipe's contents into a buffer. Returns false if it was empty. */
+  /** Moves the pipe's contents into a buffer. Returns false if the pipe was empty. */
   drain(): boolean {
     const byteCount = syscall(SYS.read, this.fd, transfer.address, transfer.bytes.length);
     if (byteCount === 0) this.hasEnded = true;

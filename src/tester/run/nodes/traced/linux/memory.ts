@@ -38,7 +38,10 @@ export class ProcessMemory {
     this.#fd = openSync(`/proc/${pid}/mem`, "r+");
   }
 
-  /** Reads into the start of the transfer buffer and returns it. The next access overwrites it. */
+  /**
+   * Copies `byteCount` bytes from `address` to the start of the transfer buffer, and returns the
+   * whole buffer. The next read or write overwrites those bytes.
+   */
   read(address: number, byteCount: number): Buffer {
     const bytes = transferBuffer(byteCount);
     const readCount = syscall(SYS.pread64, this.#fd, transfer.address, byteCount, address);

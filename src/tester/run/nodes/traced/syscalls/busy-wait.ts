@@ -1,7 +1,7 @@
 /**
- * Slows down busy-wait loops. Computation takes no virtual time, so a thread that keeps polling or
- * reading the clock would otherwise keep the clock from advancing. It would also starve the thread
- * that it is waiting for.
+ * Slows down busy-wait loops. Computation takes no virtual time, so without a delay, a thread that
+ * keeps polling or reading the clock would stop the clock from advancing. That thread would also
+ * starve any thread that it is waiting for.
  */
 
 import { MIN_STEP_NS } from "../node-clock.ts";
