@@ -1,10 +1,10 @@
 /**
  * `make soak`: runs the slow and randomised tests on all cores for HOURS hours (default 0.1).
  *
- * The suites with a fixed amount of work run first, and all of them run even if that takes longer.
- * For the remaining time, the randomised suites take turns, each time with fresh seeds. The output
- * of each failure is saved in `store/soak/` with a command that reproduces it. The exit code is 1
- * if anything failed.
+ * The suites with a fixed amount of work run first. All of them run, even if they need more than
+ * HOURS hours. For the remaining time, the randomised suites take turns, each time with fresh
+ * seeds. The output of each failure is saved in `store/soak/`, together with a command that
+ * reproduces the failure. The exit code is 1 if anything failed.
  */
 
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -73,7 +73,7 @@ function nextSlice(leftSeconds: number): Suite {
   return suite;
 }
 
-/** Totals of the lines such as "count: 120 schedules" that the suites print, by unit. */
+/** The suites print lines such as "count: 120 schedules". This map totals them by unit. */
 const counts = new Map<string, number>();
 const failures: string[] = [];
 

@@ -1,6 +1,6 @@
 /**
- * Identifies the git commit being built. Imported as a Bun macro, so the result is inlined at build
- * time and the executable never runs git.
+ * Identifies the git commit being built. This module is imported as a Bun macro, so the result is
+ * inlined at build time and the executable never runs git.
  */
 
 import { realpathSync } from "node:fs";
@@ -19,7 +19,7 @@ export function currentCommit(
     return stdout.toString().trim();
   };
   if (Bun.which("git") === null) return undefined;
-  // If the sources are vendored inside another project's repository, its commit is not eddy's.
+  // If eddy's sources are vendored in another project, git would report that project's commit.
   if (git("rev-parse", "--show-toplevel") !== root) return undefined;
   const described = git("describe", "--always", "--dirty", "--abbrev=10", "--exclude=*");
   return described === "" ? undefined : described;

@@ -2,7 +2,7 @@
 
 import { getErrorMessage } from "../node/errors.ts";
 
-/** An invalid command line. The message names the option and what it accepts. */
+/** An invalid command line. The message names the option and says what the option accepts. */
 export class UsageError extends Error {
   override readonly name = "UsageError";
 }
@@ -83,7 +83,7 @@ export function oneOf<Name extends string>(names: readonly Name[]): Parser<Name>
   };
 }
 
-/** Accepts a comma-separated subset of `names`, and returns it in the order of `names`. */
+/** Accepts a comma-separated subset of `names`. The result is in the same order as `names`. */
 export function subsetOf<Name extends string>(names: readonly Name[]): Parser<readonly Name[]> {
   return (option, input) => {
     const chosen = new Set(commaList(option, input).map((name) => oneOf(names)(option, name)));

@@ -38,8 +38,8 @@ export class Timers {
   }
 
   /**
-   * Fires the timers that are due at `nowMs`. A timer that a callback sets does not fire until the
-   * next call, even if it is already due. This guarantees that the loop terminates.
+   * Fires the timers that are due at `nowMs`. If a callback sets a new timer, that timer waits for
+   * the next call to `run`, even if its deadline has passed. The loop therefore always terminates.
    */
   run(nowMs: number, onError: (error: unknown) => void): void {
     const sequenceLimit = this.#sequence;

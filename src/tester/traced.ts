@@ -16,8 +16,8 @@ export { findTracingProblem } from "./run/nodes/traced/probe.ts";
 
 export interface TracedRunOptions extends ProcessRunOptions {
   /**
-   * The CPU core to pin the test to, modulo the number of cores. Parallel workers pass different
-   * indexes, so that each gets its own core.
+   * Selects the CPU core to which the test is pinned. The index is taken modulo the number of
+   * cores. Parallel workers pass different indexes, so that each worker gets its own core.
    */
   readonly coreIndex?: number | undefined;
 }
@@ -48,8 +48,8 @@ export async function runTraced(
       ...environment,
       clock,
       delays,
-      // A TracerLimit stops the clock, so `runTest` never gets to close the cluster. It is
-      // therefore also closed here.
+      // `runTest` normally closes the cluster, but never gets that far if a TracerLimit stops the
+      // clock. `cleanup` therefore closes the cluster too.
       makeCluster: (observer) =>
         cleanup.adopt(new TracedCluster(clusterOptions, observer), (cluster) => cluster.close()),
     }),

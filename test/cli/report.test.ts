@@ -27,7 +27,7 @@ describe.skipIf(process.platform !== "linux")("--open", () => {
     expect(realpathSync(opened)).toBe(realpathSync(join(directory, "latest/report.html")));
   });
 
-  test("without xdg-open, prints the report's path and keeps the exit code", async () => {
+  test("without xdg-open, eddy test prints the report's path and succeeds", async () => {
     const args = ["test", "--virtual", "--seed", "1", "--time-limit", "1", "--open"];
     const { exitCode, stdout, stderr } = await runEddy("", [...args, "--store", directory], {
       env: { PATH: directory },
@@ -37,7 +37,7 @@ describe.skipIf(process.platform !== "linux")("--open", () => {
     expect(stderr).toMatch(/Cannot open .*\/report\.html: xdg-open is not installed\n/u);
   });
 
-  test("without xdg-open, eddy report also prints a warning and succeeds", async () => {
+  test("without xdg-open, eddy report prints a warning and succeeds", async () => {
     const target = join(directory, "page.html");
     const { exitCode, stderr } = await runEddy("", ["report", "--open", "-o", target, RECORDED], {
       env: { PATH: directory },

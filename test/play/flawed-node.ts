@@ -1,6 +1,6 @@
 /**
- * A broadcast node for the playground's tests. Its argument selects how it spreads values: `flood`,
- * `storm` or `timer`. With no argument, it never forwards them.
+ * A broadcast node for the playground's tests. A command-line argument selects how the node spreads
+ * values: `flood`, `storm` or `timer`. With no argument, the node never forwards a value.
  */
 
 import { type Host, Node, StdioHost } from "eddy";
@@ -8,7 +8,8 @@ import { type Host, Node, StdioHost } from "eddy";
 const [mode] = process.argv.slice(2);
 
 /**
- * The gossip interval in `timer` mode. It is longer than the playground's initial recovery period.
+ * The gossip interval in `timer` mode. It is deliberately longer than the playground's initial
+ * recovery period, so that the node needs a longer run to converge.
  */
 const SYNC_INTERVAL_MS = 2000;
 

@@ -215,14 +215,14 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     ]);
     const badges = page.locator(".verdict-line .badge");
     expect(await badges.allTextContents()).toEqual(["Invalid", "Valid"]);
-    // Flood sends fewer messages, but it is not marked as better because it loses values.
+    // Flood sends fewer messages, but it loses values, so it is not marked as better.
     const marks = page.locator(".comparison tbody tr").first().locator(".is-better");
     expect(await marks.count()).toBe(0);
     // A single slider controls both runs.
     expect(await page.locator(".scrubber:visible").count()).toBe(1);
     await seek(page, 1234);
-    const facts = page.locator(".map-summary", { hasText: "broadcast by 1.234 s" });
-    await facts.nth(1).waitFor();
+    const summaries = page.locator(".map-summary", { hasText: "broadcast by 1.234 s" });
+    await summaries.nth(1).waitFor();
     await page.getByRole("button", { name: "Close Settings" }).click();
     await page.getByRole("button", { name: "Play", exact: true }).click();
     // During playback, both runs show the same time in every frame.

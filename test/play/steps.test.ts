@@ -64,7 +64,7 @@ test("suggests a value that neither the workload nor another step broadcasts", (
   expect(nextValue({ ...DEFAULT_EXPERIMENT, rate: 100, timeLimitSeconds: 20 })).toBe(10_000);
 });
 
-describe("a line across the map", () => {
+describe("a line drawn across the map", () => {
   const nodes = ["n0", "n1", "n2"];
   const points = [
     { x: 0, y: 0 },
@@ -117,7 +117,7 @@ test.each([
   },
 );
 
-test("adding a step after the time limit extends the limit, but ends active faults at the old one", () => {
+test("adding a step after the time limit extends the limit, but ends active faults at the old limit", () => {
   const steps = parseScenario("0s isolate n0; 0s pause n1,n2; 150ms kill n1", nodeNames(3));
   const read = { atMs: 2000, action: "ask", node: "n2", body: { type: "read" } } as const;
   const extended = extendWith({ ...DEFAULT_OWN_EXPERIMENT, steps }, [read], read.atMs);

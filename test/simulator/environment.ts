@@ -1,7 +1,8 @@
 /**
  * Faults that the nemesis cannot inject: slow links, overlapping partitions, clock jumps, arbitrary
- * JSON values and bad input. A proxy between each node and its host injects them. The harness is
- * therefore unaware of them, and its clients still broadcast and read plain integers.
+ * JSON values and bad input. These faults are injected by a proxy between each node and its host.
+ * The harness is therefore unaware of them, and its clients still broadcast and read plain
+ * integers.
  */
 
 import {
@@ -76,7 +77,7 @@ class EnvironmentProxy implements NodeProgram, Host {
   readonly #badLines: BadLines;
   /** Messages that a slow link has delayed, ordered by delivery time. */
   readonly #delayed: { readonly atMs: number; readonly line: string }[] = [];
-  /** The time at which the node has asked to be woken, on the host's clock. */
+  /** The wake-up time that the node has requested, converted to the host's clock. */
   #wakeMs = Infinity;
 
   constructor(host: Host, makeProgram: ProgramFactory, environment: Environment) {
@@ -101,7 +102,8 @@ class EnvironmentProxy implements NodeProgram, Host {
     this.#name = name;
     if (isClient(source)) this.#program.receive(this.#replaceValue(line));
     else if (!this.#isCut(source)) this.#receiveFromNode(line, source);
-    // Bad input starts after `init`, because nodes may not send before the cluster is up.
+    // Bad input starts only after `init`, because it can make the node send messages. A node must
+    // not send to other nodes before the cluster is up.
     if (line.includes('"type":"init"')) return;
     for (const bad of this.#badLines.after(line)) this.#program.receive(bad);
   }
@@ -147,7 +149,8 @@ class EnvironmentProxy implements NodeProgram, Host {
   }
 
   /**
-   * A timer set before a clock jump fires late, as it does in a real process that was suspended.
+   * A clock jump does not move a timer that is already set. By the node's clock, such a timer fires
+   * late, as it would in a real process that was suspended.
    */
   wakeAt(timeMs: number): void {
     this.#wakeMs = timeMs - this.#clockOffsetMs(this.#host.now());

@@ -41,8 +41,8 @@ async function countFuzzRuns(...args: readonly string[]): Promise<number> {
   return result.fuzz["run-count"];
 }
 
-// Node.js parses the certificates that this variable names whenever it starts. That can take longer
-// than the rest of its start-up, and would distort the measurement.
+// Every time Node.js starts, it parses the certificate file named by this variable. The parsing can
+// take longer than the rest of start-up, and would distort the measurement.
 delete process.env["NODE_EXTRA_CA_CERTS"];
 
 const problem = await checkTracing();

@@ -1,7 +1,4 @@
-/**
- * Checks the prerequisites of the tests that trace processes. For each missing prerequisite, a
- * warning is printed once per test file.
- */
+/** Checks the prerequisites of the tracer's tests, and prints a warning for each missing one. */
 
 import { checkTracing } from "../../src/tester/system.ts";
 

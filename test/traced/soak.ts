@@ -16,8 +16,8 @@ const SEED_COUNT = 20;
 const LEAK_RUN_COUNT = 1000;
 
 /**
- * These options use fewer nodes and less time than the real challenge, because most of a run's time
- * goes into starting the runtime.
+ * To keep the runs quick, these options use fewer nodes and a shorter time limit than the real
+ * challenge. Most of a run's time goes into starting the runtime on each node.
  */
 const OPTIONS =
   "--virtual --challenge 3c --node-count 3 --time-limit 8 --nemesis-interval 2 --recovery 3";
@@ -43,7 +43,7 @@ function countDescriptors(): number {
 
 async function checkDescriptors(logDir: string): Promise<boolean> {
   const options = completeOptions({ nodes: ["n0", "n1"] });
-  // The nodes have children, and never reply to init, so the harness has to kill them.
+  // Each node starts a child process and never replies to init, so the harness has to kill both.
   const run = (): Promise<unknown> =>
     runTraced(options, { command: ["/bin/sh", "-c", "sleep 100 & cat >/dev/null"], logDir }, {});
   await run();

@@ -18,7 +18,7 @@ export class Builder {
     this.#command = command;
   }
 
-  /** Stops any build in progress and then starts a new one, so that their outputs cannot mix. */
+  /** Starts a new build. Any build in progress is stopped first, so that no two builds overlap. */
   rebuild(): void {
     const command = this.#command;
     if (command === undefined) return;
@@ -32,7 +32,7 @@ export class Builder {
 
   /**
    * Waits until the latest build has ended. If another build starts in the meantime, waits for that
-   * one instead. If the build fails, rejects with an error that contains its output.
+   * one instead. If the build fails, rejects with an error that contains the build's output.
    */
   async finished(): Promise<void> {
     let build: Promise<void>;

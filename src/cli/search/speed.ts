@@ -6,7 +6,7 @@
 /** Real time sustains at least this many clusters per core, because nodes mostly sleep. */
 const REAL_TIME_RUNS_PER_CORE = 4;
 
-/** The speed is judged only after the finished runs have taken this much wall-clock time in all. */
+/** The speed is judged only after the finished runs' wall-clock times add up to this much. */
 const MIN_SAMPLE_MS = 8000;
 
 /** Compares the throughput of finished virtual runs with what real time would have achieved. */
@@ -18,7 +18,8 @@ export class SpeedMeter {
 
   /**
    * Records a finished run. `runsPerCore` is the number of runs per core that were running or
-   * queued at that moment. Queued runs count, because real time could have run them concurrently.
+   * queued when this run finished. Queued runs are included, because in real time they could have
+   * run concurrently.
    */
   record(virtualMs: number, wallMs: number, runsPerCore: number): void {
     this.#virtualMs += virtualMs;
@@ -48,7 +49,10 @@ export class LagMonitor implements Disposable {
     this.#onLag = onLag;
   }
 
-  /** Records the run's progress. `onLag` is called if the next report does not arrive in time. */
+  /**
+   * Records the run's progress. `onLag` is called if the lag reaches `maxLagMs` before the next
+   * report arrives.
+   */
   report(virtualMs: number, wallMs: number = performance.now()): void {
     if (this.#maxLagMs === undefined) return;
     this.#offsetMs ??= wallMs - virtualMs;

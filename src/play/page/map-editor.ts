@@ -33,7 +33,8 @@ export interface EditorOptions {
   /** The suggested value to broadcast, or undefined if the workload has no broadcast operation. */
   readonly value: number | undefined;
   /**
-   * Called with new steps, the time they take effect, and the node they were chosen for, if any.
+   * Called with the new steps and the time at which they take effect. `node` is set if the user
+   * chose the steps in that node's panel.
    */
   readonly onAdd: (steps: Scenario, atMs: number, node?: string) => void;
   /** Called with the reason when an edit is rejected. */
@@ -154,7 +155,7 @@ export function enableDragToPartition(
   const isDragClick = (event: MouseEvent): boolean => wasDrag && event.detail > 0;
   frame.addEventListener("click", (event) => isDragClick(event) && event.stopPropagation(), true);
 
-  /** Draws the line and highlights the nodes it would cut off. */
+  /** Draws the line, and highlights the nodes that the line would cut off. */
   function drawLine(event: PointerEvent, from: Point): void {
     const to = pointerPosition(frame, event);
     if (!wasDrag) {
@@ -176,8 +177,8 @@ export function enableDragToPartition(
   }
 
   function mark(names: readonly string[]): void {
-    for (const [node, name] of nodes.entries()) {
-      map.buttons[node]?.classList.toggle("is-cut-off", names.includes(name));
+    for (const [index, name] of nodes.entries()) {
+      map.buttons[index]?.classList.toggle("is-cut-off", names.includes(name));
     }
   }
 }

@@ -117,10 +117,10 @@ const LIST_START = /^(?:[^"\\]*"[^"\\]*")*\s*:\s*\[$/u;
 export type MessageParser = (name: string, line: string) => WireMessage;
 
 /**
- * Returns a parser that is optimised for replies to reads of a set. Such a reply holds a list under
- * `key`, and that list usually starts with the list from the node's previous reply. If it is a long
- * list of integers, only the new items are parsed. The list is returned as a `SharedVector`, which
- * shares its storage with the previous list.
+ * Returns a parser that is optimised for workloads in which clients read a set. Each reply to a
+ * read holds a list under `key`, and that list usually starts with the list from the node's
+ * previous reply. For a long list of integers, only the new items are parsed. The list is returned
+ * as a `SharedVector`, which shares its storage with the previous list.
  */
 export function makeMessageParser(key: string | undefined): MessageParser {
   const readList = makeListReader<string>(/^\s*,(?=\s*[-\d])/u, (items) =>
@@ -176,7 +176,10 @@ export class InvalidLineError extends Error {
   override readonly name = "InvalidLineError";
 }
 
-/** An escape sequence, or a raw control character (invalid in JSON, but accepted by Jackson). */
+/**
+ * Matches an escape sequence or a raw control character. Raw control characters are invalid in a
+ * JSON string, but Maelstrom accepts them.
+ */
 const ESCAPES_AND_CONTROLS = /\\[^]|[^ -\u{10ffff}]/gu;
 
 /**
@@ -189,7 +192,7 @@ const LONG_LINE_LENGTH = 1024 * 1024;
  * Parses JSON the way Maelstrom does (Jackson 2.17, configured by Cheshire 5.13). Unlike
  * `JSON.parse`, Jackson ignores everything after the first value, allows control characters in
  * strings, limits nesting to 1,000 levels, and distinguishes 1.0 from 1 (see `withExactNumbers`).
- * The two agree on almost every line, so the faster `JSON.parse` is tried first. Throws an
+ * The two parsers agree on almost every line, so the faster `JSON.parse` is tried first. Throws an
  * `InvalidLineError` where Jackson would throw.
  */
 export function parseFirstValue(line: string): FirstValue {

@@ -22,9 +22,9 @@ import { request, type Workload } from "./workload.ts";
 
 /** Mean time between crashes of a single client. */
 const CRASH_INTERVAL_MS = 30_000;
-/** Probability that an assign is inserted before the next operation. */
+/** Probability that an `assign` operation is inserted before the next send or poll. */
 const ASSIGN_PROBABILITY = 1 / 64;
-/** Probability that an assign also includes every key that has unpolled messages. */
+/** Probability that an `assign` also includes every key that has unpolled messages. */
 const UNSEEN_PROBABILITY = 1 / 3;
 /** Mean interval between a client's final polls. */
 const FINAL_POLL_MS = 200;
@@ -70,11 +70,11 @@ export function makeKafkaGenerator(
 ): Required<ScriptableGenerator> {
   const nextMicroOp = makeMicroOpGenerator(random, keys);
   let nextCrashMs = 0;
-  /** The send or poll that was postponed to make way for an assign. */
+  /** The send or poll that was postponed to make way for an `assign`. */
   let postponed: MicroOp | undefined;
   /** Clients by worker index. A worker gets a new client after an indeterminate operation. */
   const clients = new Map<number, KafkaClient>();
-  /** The highest offset observed for each key, by a send or a poll. */
+  /** For each key, the highest offset that any send or poll has returned. */
   const highest = new Map<string, Offset>();
   // The highest sent offset and the highest polled offset of each key. A key is in these maps only
   // while its polls are behind its sends.
@@ -156,8 +156,8 @@ export function makeKafkaGenerator(
       finalEndMs ??= nowMs + MAX_FINAL_PHASE_MS;
       const final = finals.getOrInsertComputed(caller.index, () => {
         const keys = [...highest.keys()].toSorted((left, right) => Number(left) - Number(right));
-        const first = [CRASH, assign(caller, keys, true)];
-        return { missing: new Map(highest), setup: first, nextPollMs: nowMs };
+        const setup = [CRASH, assign(caller, keys, true)];
+        return { missing: new Map(highest), setup, nextPollMs: nowMs };
       });
       if (final.missing.size === 0 || Math.max(nowMs, final.nextPollMs) >= finalEndMs) {
         return undefined;
@@ -218,7 +218,7 @@ function isPair(value: unknown): boolean {
 interface PollResult {
   /** In the history's format: `{key [[offset message] …]}`. */
   readonly messages: EdnMap;
-  /** The highest offset of each key that returned messages. */
+  /** The highest offset received for each key. Keys with no messages are left out. */
   readonly highest: ReadonlyMap<string, Offset>;
 }
 

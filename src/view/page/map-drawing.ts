@@ -38,7 +38,7 @@ const MERGE_DISTANCE_PX = 18;
 /** At most this many messages are drawn, because more would be unreadable. */
 const MAX_DOTS = 1500;
 
-/** If the run has more links than this, they are drawn fainter the more there are. */
+/** If the run has more links than this, the links become fainter as their number grows. */
 const MAX_OPAQUE_LINKS = 60;
 
 /** If the run has more links than this, only the links of the hovered node are drawn. */
@@ -53,7 +53,7 @@ const CLIENT_FADE_FACTOR = 8;
 /** Nodes with a smaller radius than this are drawn without text. */
 const MIN_LABELLED_RADIUS = 9;
 
-/** Paints a single frame. Create a new one for each frame. */
+/** Paints a single frame. Create a new painter for each frame. */
 export class MapPainter {
   readonly #state: ViewerState;
   readonly #scene: MapScene;
@@ -220,7 +220,7 @@ export class MapPainter {
     }
   }
 
-  /** Draws a client next to a node, labelled with the value it broadcast. */
+  /** Draws a client next to a node. The label shows the value that the client broadcast, if any. */
   #drawClient({ kind, values }: Message, node: Point, fade: number): void {
     const { colours } = this.#state;
     const { context, points, radius } = this.#scene;
@@ -272,8 +272,8 @@ export class MapPainter {
     if (isDown) context.setLineDash([3, 3]);
     context.stroke();
     context.setLineDash([]);
-    // A progress ring shows the share of all values that the node holds, unless one value is being
-    // traced.
+    // A progress ring shows what fraction of the broadcast values the node holds. The ring is
+    // hidden while a value is being traced.
     if (fraction > 0 && !isDown && view.tracedValue === undefined) {
       context.strokeStyle = ringColour;
       context.lineWidth = Math.max(2, radius / 5);

@@ -13,7 +13,7 @@ test("warns once about directories that cannot be watched, and keeps watching th
     onSave: saved.resolve,
     onWarning: (text) => warnings.push(text),
   });
-  // Emit fake errors. Real permissions would not cause EACCES when the tests run as root.
+  // Fake the errors, because the tests may run as root, and root can read any directory.
   for (const name of ["a", "b"]) watcher.emit("error", new Error(`EACCES: ${name}`));
   writeFileSync(join(directory, "main.go"), "");
   writeFileSync(join(directory, "notes.txt"), "");

@@ -19,7 +19,7 @@ import { type Recovery } from "./temp-data-file.ts";
 const dataDir = emptyDirectory();
 const legacyPath = `${dataDir}/n1.values`;
 
-/** A file written by a release that predates SQLite. */
+/** A legacy file: a data file in the text format that eddy used before SQLite. */
 const LEGACY_SAMPLE = join(import.meta.dir, "../../releases/388d081/data/odd/n1.values");
 
 /**
@@ -37,13 +37,13 @@ function open(name: string, nodes = [name], runId = "7"): DataFile {
   return file;
 }
 
-test("escapes any node name to make its file name", () => {
+test("escapes unsafe characters when it turns a node's name into a file name", () => {
   for (const name of ["n1", "../a b", "\ud800"]) open(name).close();
   const files = readdirSync(dataDir).filter((file) => !file.endsWith("-journal"));
   expect(files.toSorted()).toEqual(["%EF%BF%BD.sqlite", "..%2Fa%20b.sqlite", "n1.sqlite"]);
 });
 
-/** Opens n1's data, commits each of `newRecords` separately, and closes it. */
+/** Opens n1's data file, commits each of `newRecords` separately, and closes the file. */
 function session(run = "A", ...newRecords: readonly string[]): Recovery {
   const records: string[] = [];
   const warnings: string[] = [];
@@ -93,7 +93,7 @@ test("imports new legacy commits when old and new versions of eddy run alternate
   }
 });
 
-test("holds the legacy lock while the file is open", () => {
+test("holds the legacy file's lock while the SQLite file is open", () => {
   cpSync(LEGACY_SAMPLE, legacyPath);
   const disk = open("n1", ["n1", "n2"], "A");
   const lock = new Database(`${legacyPath}.lock`);

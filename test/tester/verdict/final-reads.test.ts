@@ -36,7 +36,7 @@ function summarize(lines: string, options: Partial<CheckOptions> = {}): Summary 
 }
 
 describe("a final read that times out", () => {
-  test("makes a valid run unknown, and names the node and its last reply", () => {
+  test("turns a valid verdict into unknown, and reports the node and when it last replied", () => {
     const verdict = checkBroadcast(BEFORE + N1_TIMES_OUT, TWO_NODES);
     expect(verdict).toMatchObject({ validity: "unknown", maelstromValidity: true });
     expect(summarizeVerdict(verdict)).toMatchObject({
@@ -77,7 +77,7 @@ describe("a final read that times out", () => {
     ["kill", "killed", "start", "started"],
     ["pause", "paused", "resume", "resumed"],
   ])(
-    "leaves the run valid only if a %s of that node is still in effect",
+    "leaves the run valid only if a %s is still in effect on the node that timed out",
     (start, started, stop, stopped) => {
       const fault = `\n@3000 n info ${start} ["n1"]\n@3000 n info ${start} {"n1" :${started}}`;
       const end = `\n@4000 n info ${stop} ["n1"]\n@4000 n info ${stop} {"n1" :${stopped}}`;
@@ -107,7 +107,7 @@ describe("a final read that times out", () => {
     expect(unresponsiveNodes).toMatchObject([{ node: "n0", lastReplyMs: 1 }]);
   });
 
-  test("can be a Kafka poll, and a final assign before it does not count as a reply", () => {
+  test("can be a Kafka poll, in which case the preceding final assign does not count as a reply", () => {
     const lines = `
       0 invoke send [[:send "k" 1]]
       0 ok send [[:send "k" [0 1]]]

@@ -20,7 +20,7 @@ describe("echo", () => {
     expect(checkLines(lines)).toBe("{:valid? true, :errors ()} true");
   });
 
-  test("counts a mismatched reply or a failure as an error, but not a timeout", () => {
+  test("counts mismatched replies and failures as errors, but ignores timeouts", () => {
     const lines = `
       0 invoke echo "a"
       1 invoke echo "b"

@@ -29,8 +29,8 @@ const SHELL = "/bin/sh";
  * The launcher's script. Its `read` waits for the newline that the tracer sends once it has
  * attached. If eddy dies before that, `read` sees the end of input and the shell exits.
  *
- * The script unsets the variables that record how eddy was invoked, because even the length of
- * their values can change when a runtime collects garbage.
+ * To keep runs repeatable, the script unsets the variables that record how eddy was invoked. Even
+ * the length of their values can affect the timing of a runtime's garbage collections.
  */
 const LAUNCHER =
   'read -r attached && kill -s USR1 $$ && cd "$0" && unset _ OLDPWD SHLVL && exec "$@"';
@@ -63,7 +63,7 @@ export interface SpawnOptions {
   readonly syscalls: readonly number[];
 }
 
-/** Returns the process ID. The process is stopped, shortly before it execs the program. */
+/** Returns the process ID. The process is left stopped, shortly before it execs the program. */
 export function spawnTraced(options: SpawnOptions): number {
   const pid = spawnLauncher(options);
   try {
@@ -162,8 +162,8 @@ function configure(pid: number, syscalls: readonly number[]): void {
     return scratch.values.result;
   }
 
-  // These calls only make runs more repeatable, so it is not an error if the kernel or the
-  // container refuses them.
+  // The only purpose of these calls is to make runs more repeatable, so it is not an error if the
+  // kernel or the container refuses them.
   inject(SYS.close_range, FIRST_NON_STDIO_FD, LAST_FD);
   inject(SYS.personality, ADDR_NO_RANDOMIZE);
   if (ARCH.cycleCounter !== undefined) inject(SYS.prctl, ...ARCH.cycleCounter.trapArguments);
