@@ -19,7 +19,8 @@ function platformPackageName(): string {
 }
 
 /**
- * Node.js has no way to detect musl, so assume musl if its diagnostic report has no glibc version.
+ * Node.js has no way to detect musl, so assume musl if the process's diagnostic report lists no
+ * glibc version.
  */
 function isMusl(): boolean {
   const report: unknown = process.report.getReport();
@@ -59,7 +60,7 @@ function runAsChild(path: string, args: readonly string[]): void {
   });
   child.on("exit", (code, signal) => {
     if (signal === "SIGINT") {
-      // Re-raise SIGINT, because a shell aborts a loop only if its child died of the signal.
+      // Re-raise SIGINT. On Ctrl+C, a shell aborts a loop only if the command died of SIGINT.
       process.removeAllListeners(signal);
       process.kill(process.pid, signal);
     }

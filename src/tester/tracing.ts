@@ -1,6 +1,6 @@
 /**
- * Loads the tracer, which runs executables in virtual time, on demand. Commands that do not trace
- * start faster without it, and systems other than Linux cannot load it.
+ * Loads the tracer on demand. The tracer runs executables in virtual time. Commands that do not
+ * trace start faster without it, and systems other than Linux cannot load it.
  */
 
 import { type runTraced as RunTraced } from "./traced.ts";

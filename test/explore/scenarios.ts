@@ -63,8 +63,8 @@ function standardBroadcasts(nodes: number, latencyMs: number): readonly Broadcas
 const DEFAULT_LATENCY_MS = 100;
 
 /**
- * The time allowed for a cluster to quiesce. It is long enough for delayed messages, and requests
- * from paused nodes, to get their replies.
+ * The time allowed for a cluster to quiesce. It is long enough for replies to arrive even if the
+ * request was delayed or its sender was paused.
  */
 const SETTLE_MS = 10_000;
 
@@ -98,8 +98,8 @@ function convergenceDeadlineMs(
 }
 
 /**
- * Lists all network and process faults. `sever`, which cuts a link permanently, is omitted for two
- * nodes because they could never converge after it.
+ * Lists all network and process faults. `sever`, which cuts a link permanently, is omitted for a
+ * two-node cluster, which could never converge without its only link.
  */
 function faultKinds(nodes: number): readonly DeviationKind[] {
   return DEVIATION_KINDS.filter((kind) => !isCorruption(kind) && (kind !== "sever" || nodes > 2));
@@ -117,8 +117,9 @@ function treeScenario(
     strategy: "tree",
     nodes,
     latencyMs,
-    // With a fanout of 1, the tree is a chain. Chains get the same faults as two nodes, which omits
-    // `sever`. A node that can reach only its own descendants cannot rejoin the tree.
+    // With a fanout of 1, the tree is a chain. Like a two-node cluster, a chain gets no `sever`
+    // fault. Severing a link could leave a node able to reach only its own descendants, and such a
+    // node cannot rejoin the tree.
     kinds: faultKinds(fanout === undefined ? nodes : 2),
     ...(fanout !== undefined && { fanout }),
     broadcasts: standardBroadcasts(nodes, latencyMs),
@@ -131,7 +132,7 @@ function treeScenario(
 }
 
 /**
- * A scenario that combines message loss with corrupting what nodes believe about their peers. The
+ * A scenario in which messages are lost and the nodes' beliefs about their peers are corrupted. The
  * cluster must still converge within a minute.
  */
 function corruptedScenario(nodes: number): Scenario {
@@ -165,9 +166,9 @@ function directScenario(nodes: number): Scenario {
 }
 
 /**
- * A scenario for one of the tutorial strategies. `retry` and `resend` retransmit every second.
- * Kills are excluded, because a killed node loses values that it has already acknowledged to its
- * peers.
+ * A scenario for one of the tutorial strategies. The convergence deadline allows a second per node,
+ * because `retry` and `resend` retransmit once a second. Kills are excluded, because a killed node
+ * loses values that it has already acknowledged to its peers.
  */
 function tutorialScenario(strategy: StrategyName, nodes: number): Scenario {
   return {
@@ -214,7 +215,7 @@ export const RELIABLE_SCENARIOS: readonly Scenario[] = [
   tutorialScenario("resend", 4),
 ];
 
-/** Scenarios for the strategies that are known to lose values or never quiesce. */
+/** Scenarios for the strategies that are known either to lose values or never to quiesce. */
 const FLAWED_SCENARIOS: readonly Scenario[] = (["local", "storm", "flood", "relay"] as const).map(
   (strategy) => tutorialScenario(strategy, 2),
 );

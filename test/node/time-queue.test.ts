@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import fc from "../support/properties.ts";
 import { type Scheduled, TimeQueue } from "../../src/node/time-queue.ts";
 
-test("behaves like a sorted list under random adds, takes and removals", () => {
+test("behaves like a sorted list under a random sequence of calls to add, take and remove", () => {
   const step = fc.oneof(
     fc.record({ add: fc.nat(20) }),
     fc.constant("take" as const),

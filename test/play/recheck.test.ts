@@ -1,6 +1,7 @@
 /**
- * Tests the playground's detection of message storms that send too few messages for the harness to
- * detect, as happens on a slow machine.
+ * On a slow machine, a message storm can send too few messages to reach the harness's threshold.
+ * These tests check that the playground still detects such a storm, by repeating the run with a
+ * different latency.
  */
 
 import { expect, test } from "bun:test";
@@ -39,8 +40,8 @@ async function shownValidity(
   clock: ClockKind = "real",
 ): Promise<string> {
   const run = async (variant: Experiment): Promise<OwnRun> => {
-    // Keep the recovery period short. `play` does not stop a storm at the harness's threshold, so a
-    // long run would take far too long.
+    // Keep the recovery period short. `play` does not stop a storm at the harness's threshold, so
+    // simulating a full recovery period would be far too slow.
     const slowed = {
       ...variant,
       latencyMs: Math.max(variant.latencyMs, hopMs),
@@ -53,7 +54,7 @@ async function shownValidity(
   return (await runWithRechecks(OWN_NODE, experiment, run)).record.verdict.validity;
 }
 
-test("a growing storm is not reported as valid, even if removing latency does not speed it up", async () => {
+test("a growing storm is not reported as valid, even if the machine is too slow for it to run faster without latency", async () => {
   expect(await shownValidity(STORM, 100)).toBe("unknown");
 });
 
@@ -64,7 +65,7 @@ test.each([100, 0])(
   },
 );
 
-test("keeps the harness's verdict in virtual time, where the machine's speed is irrelevant", async () => {
+test("in virtual time the harness's verdict stands, because the machine's speed is irrelevant", async () => {
   expect(await shownValidity(STORM, 100, "virtual")).toBe("valid");
 });
 

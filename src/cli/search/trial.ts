@@ -53,7 +53,9 @@ interface RecordOptions extends LaneOptions {
   readonly onLoad?: () => void;
 }
 
-/** Events and log lines beyond these limits are dropped, because many trials share the memory. */
+/**
+ * Events and log lines beyond these limits are dropped, because many trials are in memory at once.
+ */
 const LIMITS = { events: 200_000, logCharacters: 4_000_000 } as const;
 
 /** The limits with `isDetailed`. They match those of a stored run's journal. */
@@ -96,8 +98,8 @@ export async function record(
       },
     },
   });
-  // Remove the temporary directory from the log paths in these messages. A relative path is still
-  // correct if the trial is later stored somewhere else.
+  // These messages contain the paths of node logs. Make the paths relative to the temporary
+  // directory, so that they are still correct if the trial is later stored somewhere else.
   const violations = outcome.violations.map((violation) => ({
     ...violation,
     message: violation.message.replaceAll(`${directory}/`, ""),

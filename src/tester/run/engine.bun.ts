@@ -40,7 +40,7 @@ export const engine: Engine = {
 
 /**
  * Forces a full collection once RSS passes the threshold. Bun rarely collects the old generation by
- * itself. Without this, a five-minute run needs over 300 MB instead of 200 MB.
+ * itself, so without forced collections a five-minute run needs over 300 MB instead of 200 MB.
  */
 function collectGarbage(): void {
   if (process.memoryUsage.rss() < gcThresholdBytes) return;

@@ -32,8 +32,8 @@ const REQUEST_TIMEOUT_MS = 5000;
 const MAX_INITIAL_FAILURES = 3;
 
 /**
- * Timeouts do not stop the test for this long after the load starts, because nodes may be warming
- * up or electing a leader.
+ * The length of the warm-up period at the start of the load. Timeouts do not stop the test during
+ * this period, because nodes may still be starting up or electing a leader.
  */
 const WARM_UP_MS = 2 * REQUEST_TIMEOUT_MS;
 
@@ -97,7 +97,8 @@ export class Load {
   }
 
   /**
-   * The achieved rate against the target. Undefined before the load starts, or if the rate is 0.
+   * The achieved operation rate, compared with the target. Undefined before the load starts, or if
+   * the target is 0.
    */
   get pace(): Pace | undefined {
     return this.#schedule?.pace;
@@ -164,8 +165,9 @@ export class Load {
   }
 
   /**
-   * Sends a scenario's request outside the schedule. Requests to one node with the same `client`
-   * name run one after another. Without a name, the request gets a fresh client and process number.
+   * Sends a scenario's request at once, regardless of the load's schedule. However, requests to one
+   * node with the same `client` name run one after another. Without a name, the request gets a
+   * fresh client and process number.
    */
   async sendScenarioRequest(node: string, body: PacketContent, client?: string): Promise<void> {
     if (client === undefined) return this.#sendInSession({ node, isNamed: false }, body);
@@ -182,8 +184,8 @@ export class Load {
   }
 
   /**
-   * Sends one request of a session. If the request is not one of the workload's, its reply cannot
-   * be checked, so this function does not wait for it.
+   * Sends one request of a session. If the workload does not define the request, the reply cannot
+   * be checked, so this function does not wait for a reply.
    */
   async #sendInSession(session: Session, body: PacketContent): Promise<void> {
     const { clients, options, workload, record } = this.#context;
@@ -191,9 +193,9 @@ export class Load {
     const { nodes, rate } = options;
     const process = scenarioProcess(this.#scenarioProcessCount, nodes.indexOf(node), nodes.length);
     const worker = session.worker ?? makeWorker(process, node);
-    // Passing a request to the generator can change its state. An unnamed client's request must not
-    // change the operations that a seed generates, so it bypasses the generator, unless the rate is
-    // 0 and the load generates nothing.
+    // The generator's state can change when it is given a request. An unnamed client's request must
+    // not change the operations that a seed generates, so such a request bypasses the generator.
+    // The exception is a rate of 0, at which the load generates no operations.
     const generator = isNamed || rate === 0 ? this.#generator : undefined;
     const invocation = generator?.invocationFor?.(body, worker) ?? workload.invocationFor?.(body);
     if (invocation === undefined) {
@@ -207,8 +209,8 @@ export class Load {
     await this.#invoke(worker, invocation, false);
     const isRetired = worker.process !== worker.index;
     if (isRetired) session.worker = undefined;
-    // A named session keeps its client connected, as a worker does, so that a late reply is
-    // harmless.
+    // A named session keeps its client connected, as a worker does, so that the client can still
+    // receive and ignore a late reply.
     if (!isNamed) worker.client?.close();
   }
 
@@ -256,8 +258,8 @@ export class Load {
   }
 
   /**
-   * Maps errors to `:fail` or `:info` as Maelstrom's `with-errors` and Jepsen's exception handling
-   * do.
+   * Performs an operation. An error becomes `:fail` or `:info`, by the same rules as in Maelstrom's
+   * `with-errors` and Jepsen's exception handling.
    */
   async #perform({ value, failsOn, perform }: Invocation, client: Client): Promise<Completion> {
     try {

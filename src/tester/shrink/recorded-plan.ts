@@ -64,7 +64,8 @@ function generatedOperations(history: readonly Operation[], test: TestOptions): 
   return history.flatMap((operation) => {
     const { process, type, f, isFinal, timeNs } = operation;
     if (typeof process !== "number" || process >= firstScenarioProcess) return [];
-    // A crashed client is replaced by a new process, so the crash itself needs no step.
+    // A `crash` operation needs no step. Its effect is to start a new process, and each process
+    // already gets its own client.
     if (type !== "invoke" || isFinal || f === "crash") return [];
     return {
       atMs: Math.min(Math.round(timeNs / 1e6), test.timeLimitSeconds * 1000),

@@ -93,7 +93,7 @@ class HistoryParser {
   #parseLine(line: string): void {
     const parsed = this.#parseList(line, (prefix) => this.#nodeForPrefix(prefix));
     if (parsed === undefined) {
-      // Parse the whole line first, so that a syntax error leaves no operations behind.
+      // Parse the whole line first, so that no operation is added if the line has a syntax error.
       const forms = [...readAllEdn(line)];
       for (const form of forms) this.#addForm(form);
     } else {

@@ -1,7 +1,7 @@
 /**
- * Runs every checker over a history, Maelstrom's and eddy's own, and merges their results into one
+ * Runs Maelstrom's checkers and eddy's own over a history, and merges their results into one
  * verdict. The verdict is a pure function of the history and the options. store/results.ts converts
- * it to Maelstrom's results map.
+ * the verdict to Maelstrom's results map.
  */
 
 import { type Edn, type EdnMap } from "../history/edn.ts";
@@ -54,10 +54,10 @@ export interface CheckOptions extends RunContext {
   /** Exceptions that nodes logged without exiting, likeliest cause first. */
   readonly exceptions?: readonly LoggedException[] | undefined;
   /**
-   * Whether the test ran with --faithful, which follows Maelstrom's rules. If it is false, a final
-   * read that times out on a running node turns a valid verdict into an unknown one. It is
-   * undefined for runs recorded by Maelstrom or by an eddy release without this rule, so that those
-   * runs keep their original verdict.
+   * Whether the test ran with --faithful, which follows Maelstrom's rules. If this field is false,
+   * a final read that times out on a running node turns a valid verdict into an unknown one. The
+   * field is undefined for runs recorded by Maelstrom or by an eddy release without that timeout
+   * rule, so that those runs keep their original verdict.
    */
   readonly isFaithful?: boolean | undefined;
 }
@@ -100,7 +100,7 @@ export interface Verdict extends Omit<CheckOptions, "availability" | "challenge"
   readonly faults: readonly FaultRecord[];
   /** One total per kind of fault that took effect. Undefined if no faults were requested. */
   readonly faultTotals: readonly FaultTotal[] | undefined;
-  /** Nodes on which no operation succeeded after they were killed. */
+  /** Nodes that were killed, and on which no operation succeeded after the first kill. */
   readonly unrecoveredNodes: readonly string[];
   /** Running nodes on which a final read timed out. */
   readonly unresponsiveNodes: readonly UnresponsiveNode[];

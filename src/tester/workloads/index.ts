@@ -43,10 +43,10 @@ export const ADD_OPERATIONS: ReadonlySet<string> = new Set(
 );
 
 /**
- * Infers the workload of a stored history from its operations and their values. If several match,
- * the one named `directory` is preferred. That is the name of the run's parent directory in the
- * store. A history with no client operations is treated as broadcast. Throws a HistoryError if the
- * operations match no workload, or do not match the `requested` one.
+ * Infers the workload of a stored history from its operations and their values. `directory` is the
+ * name of the run's parent directory in the store. If several workloads match, the one with that
+ * name is preferred. A history with no client operations is treated as broadcast. Throws a
+ * HistoryError if the operations match no workload, or do not match the `requested` one.
  */
 export function inferWorkload(
   operations: readonly Operation[],

@@ -55,7 +55,7 @@ function setWorkload({ adds, key, readKey, handlesErrors }: SetProtocol): Worklo
   return {
     initialScenario: "100ms broadcast 7 at n0",
     operations: [adds, "read"],
-    // A read is invoked with nil and returns a list, or nil, which Maelstrom also accepts.
+    // A read is invoked with nil and returns a list. Maelstrom also accepts nil as the result.
     accepts: ({ f, type, value }) =>
       f !== "read" || value === null || (type === "ok" && getItems(value) !== undefined),
     adds: { f: adds, key },

@@ -34,9 +34,10 @@ export const UNIQUE_IDS: Workload = {
   check: checkUniqueIds,
 };
 
-/** An ID that was returned more than once, with the calls that received it in completion order. */
+/** An ID that was returned more than once. */
 interface Duplicate {
   readonly id: Edn;
+  /** The calls that received the ID, in completion order. */
   readonly calls: readonly Call[];
 }
 
@@ -90,8 +91,9 @@ function duplicatesToEdn(duplicates: readonly Duplicate[]): EdnMap {
 }
 
 /**
- * The most calls that the report links to for one duplicated ID. Each link takes a search of the
- * message journal, and a node may return the same ID to every request.
+ * The report links to at most this many calls for one duplicated ID. A limit is needed because each
+ * link requires a search of the message journal, and a faulty node might return the same ID to
+ * every request.
  */
 const MAX_LINKED_CALLS = 8;
 

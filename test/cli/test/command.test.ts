@@ -66,7 +66,7 @@ describe("nodes", () => {
     expect(parse("-n", "a", "--node", "b", "--nodes", "x, y").nodes).toEqual(["x", "y", "a", "b"]);
   });
 
-  test("can be listed in a file, and are ordered as in Maelstrom", () => {
+  test("can be listed in a file, and names from several options are ordered as in Maelstrom", () => {
     const file = write("n3\r\n\n  n1 \n");
     expect(parse("--nodes-file", file).nodes).toEqual(["n3", "n1"]);
     const all = parse("-n", "a", "--nodes", "x", "--nodes-file", file);
@@ -293,7 +293,7 @@ describe("positional arguments", () => {
     ["./node --rate=2 -- --d", "--rate=2 --bin ./node -- --d"],
     ["python3 node.py", "--command 'python3 node.py'"],
   ])(
-    "prompt a suggestion to use --bin or --command if no node is given: %s",
+    "are rejected, with a suggestion to use --bin or --command if no node is given: %s",
     (input, corrected) => {
       expect(() => parseTestArgs(input.split(" "))).toThrow(
         `To test that program:\n    ${formatCommandLine(["test"])} ${corrected}`,
@@ -385,7 +385,7 @@ describe("a scenario", () => {
     );
   });
 
-  test("may be longer than the maximum file name length", () => {
+  test("can be given inline even if its text is too long to be a file name", () => {
     const steps = Array.from({ length: 1000 }, (_, step) => `${step}ms heal`);
     expect(parse("--scenario", steps.join("; ")).scenario).toHaveLength(1000);
   });
@@ -412,7 +412,7 @@ describe("a scenario", () => {
 });
 
 describe("a challenge", () => {
-  test("presets options, which explicit ones override", () => {
+  test("supplies default options, and explicit options override them", () => {
     const command = parse("--challenge", "3d", "--time-limit", "5");
     expect(command).toMatchObject({
       challenge: "3d",
@@ -440,7 +440,7 @@ describe("a challenge", () => {
   });
 });
 
-test("--test-count may use seeds up to and including the largest safe integer", () => {
+test("--test-count is accepted if the last seed is exactly the largest safe integer", () => {
   const { seed, testCount } = parse("--seed", "9007199254740990", "--test-count", "2");
   expect([seed, testCount]).toEqual([9007199254740990, 2]);
 });

@@ -41,7 +41,7 @@ function explainTotal(deltas: number[], total: number, accesses: Exchange[]): Ca
 }
 
 describe("the cause of a wrong counter total", () => {
-  test("is a lost update only if the overwritten amount is what the stored total lacks", () => {
+  test("is a lost update only if the overwritten increase equals the amount missing from the stored total", () => {
     const race = [read("n0"), read("n1"), write("n0", 1), write("n1", 2)];
     expect(explainTotal([1, 2], 2, race)?.title).toBe("lost update");
     expect(explainTotal([1, 2], 0, race)?.title).toBe("lost update");

@@ -26,7 +26,7 @@ test("ignores a value that arrived after the final read", () => {
   expect(setCause(events, MISSING)).toBe("");
 });
 
-test("reports a dropped message when the sender forwarded the value before it was killed", () => {
+test("blames a dropped message rather than a kill if the killed node had already forwarded the value", () => {
   const forwarded = received("n0", "broadcast", 7001);
   const events: readonly NetworkEvent[] = [
     { ...received("c0", "init"), dest: "n0" },
@@ -51,7 +51,7 @@ test.each([
   ],
   ["at no point, as in g-set", ["init", "init"], "n0 received value 7001 from a"],
 ])(
-  "explains why a restarted node forwarded nothing if it received a topology %s",
+  "explains the failure of a restarted node to forward a value, when the node received a topology %s",
   (_, types, start) => {
     const atOrigin = [...types.map((type) => received("c0", type)), received("c1", "add", 7001)];
     const events = [

@@ -1,6 +1,7 @@
 /**
- * Loads the recorded transaction histories and Maelstrom's verdicts on them under many models. The
- * histories are Maelstrom's own runs (without timestamps), and small constructed or random ones.
+ * Loads the recorded transaction histories, with Maelstrom's verdict on each history under many
+ * consistency models. Some histories come from Maelstrom's own runs (without timestamps). The rest
+ * are small, and were either written as test cases or generated at random.
  */
 
 import {

@@ -63,7 +63,7 @@ test("a session gets a new process after an indeterminate operation", async () =
   expect(second?.process).not.toBe(first?.process);
 });
 
-test("a kafka session resumes polling where it left off, and the final polls return all that it sent", async () => {
+test("a kafka session resumes polling where it left off, and the final polls return every message that the session sent", async () => {
   const bodies = [
     { type: "send", key: "k", msg: 7 },
     { type: "assign", keys: ["k"] },

@@ -97,9 +97,9 @@ export class Tracer {
   }
 
   /**
-   * Runs the turn, and returns true when it is over. If the turn is taking long, it returns false
-   * early, so that the caller can handle Ctrl+C and then call again. A Heartbeat must be running,
-   * because its signal is what interrupts the wait for a thread.
+   * Runs the turn, and returns true when the turn is over. During a long turn this method returns
+   * false early, so that the caller can handle Ctrl+C and then call again. A Heartbeat must be
+   * running, because its signal is what interrupts the wait for a thread.
    */
   run(): boolean {
     while (this.exitStatus === undefined) {
@@ -179,8 +179,8 @@ export class Tracer {
       try {
         this.#onStop(thread, status);
       } catch (error) {
-        // Ignore the error if the thread was killed during its stop, because its memory can then no
-        // longer be accessed. The next wait reports its death.
+        // If the thread was killed during its stop, its memory can no longer be accessed, so an
+        // error is expected. Ignore that error. The next wait reports the thread's death.
         if (ptrace.isInStop(thread.tid)) throw error;
       }
     } else if (status === ptrace.NO_SUCH_THREAD && !thread.isLeader) {
@@ -207,8 +207,8 @@ export class Tracer {
         this.#tree.addCreatedBy(thread);
         break;
       case ptrace.EVENT_VFORK: {
-        // Park the parent until the child execs or exits. The kernel would block it for that long,
-        // even if a signal arrived.
+        // Park the parent until the child execs or exits. The kernel would block the parent for
+        // that long, even if a signal arrived.
         const child = this.#tree.addCreatedBy(thread);
         if (child === undefined) break;
         const isReady = (): boolean => child.hasExeced || child.hasExited;
@@ -242,8 +242,9 @@ export class Tracer {
   }
 
   /**
-   * Emulates a read of the CPU's cycle counter. Returns false if the SIGSEGV had another cause. The
-   * tracer makes such reads fault, because runtimes seed random generators from the counter.
+   * Emulates a read of the CPU's cycle counter. Returns false if the SIGSEGV had another cause.
+   * Runtimes seed random generators from the counter, so its real value would make a run
+   * unrepeatable. The tracer therefore makes every read of the counter raise SIGSEGV.
    */
   #emulateCycleCounter(thread: Thread): boolean {
     const { cycleCounter } = ARCH;

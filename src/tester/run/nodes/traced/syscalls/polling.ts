@@ -16,7 +16,7 @@ import { readTime, type TimeFormat, TIMESPEC, TIMEVAL, writeTime } from "./time-
 /** The kernel's default limit on open files per process. */
 const MAX_FILES = 1024 * 1024;
 
-/** The events of select's three sets, which are its arguments 1 to 3. */
+/** The event that each of select's three descriptor sets (arguments 1 to 3) waits for. */
 const SELECT_EVENTS = [POLLIN, POLLOUT, POLLPRI];
 
 interface Timeout {
@@ -29,9 +29,7 @@ interface Timeout {
 }
 
 interface PollRequest {
-  /**
-   * The files to wait for. The descriptor numbers are the node's, not those of the tracer's copies.
-   */
+  /** The files to wait for, identified by the node's own descriptor numbers. */
   readonly files: readonly WatchedFile[];
   readonly timeout: Timeout;
   readonly signalMaskAddress: number;
@@ -158,7 +156,7 @@ function waitForFiles(thread: Thread, clock: NodeClock, request: PollRequest): C
     thread.idlePolls = 0;
     const { update } = timeout;
     if (update === undefined) return PASS_THROUGH;
-    // Overwrite the remaining time that the kernel derives from the real clock.
+    // The kernel computes the remaining time from the real clock. Replace it with the virtual one.
     return { onReturn: () => update(clock.remainingTimeout(deadlineNs)) };
   }
 
@@ -181,13 +179,13 @@ function waitForFiles(thread: Thread, clock: NodeClock, request: PollRequest): C
   // A descriptor that could not be copied is not open in the node. That counts as ready, because
   // the kernel reports such a descriptor without blocking.
   const isReady = files.length < request.files.length || isAnyReady(files);
-  const isPoll = timeout.durationNs === 0;
-  const delayNs = isPoll && !isReady ? busyWaitDelayNs(thread) : 0;
-  if (isReady || (isPoll && delayNs === 0)) {
+  const isNonBlocking = timeout.durationNs === 0;
+  const delayNs = isNonBlocking && !isReady ? busyWaitDelayNs(thread) : 0;
+  if (isReady || (isNonBlocking && delayNs === 0)) {
     for (const { fd } of files) close(fd);
     return isReady ? enterKernel() : onTimeout();
   }
-  if (!isPoll) thread.idlePolls = 0;
+  if (!isNonBlocking) thread.idlePolls = 0;
   return {
     deadlineNs: deadlineNs + delayNs,
     files,

@@ -7,7 +7,7 @@ import { type Handlers } from "./handler.ts";
 
 /**
  * Larger requests are capped at this size. That is safe because the real kernel can also return
- * fewer bytes than were requested, so programs must already handle it.
+ * fewer bytes than were requested, so programs must already handle a short result.
  */
 const MAX_BYTES_PER_CALL = 1024 * 1024;
 
