@@ -1,4 +1,4 @@
-/** Command-line entry point: dispatches to a command, or runs a node if none is given. */
+/** Command-line entry point: dispatches to a command, or runs a node if no command is given. */
 
 import { description } from "../../package.json";
 import { type Command } from "./command.ts";
@@ -49,8 +49,8 @@ export async function main(args: readonly string[]): Promise<never> {
 }
 
 /**
- * `eddy test --virtual --bin SCRIPT` may run the user's code inside this process, where it could
- * block forever. Such a test runs in a worker, so that the main thread can still handle signals.
+ * `eddy test --virtual --bin SCRIPT` can run the user's code inside this process, and that code
+ * might block forever. Such a test runs in a worker, so the main thread can still handle signals.
  */
 function mayRunUserCode(testArgs: readonly string[]): boolean {
   const hasBin = testArgs.some((arg) => /^--bin\b/u.test(arg));

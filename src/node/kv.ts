@@ -6,7 +6,7 @@
  *     await store.write("name", ["any", "JSON"]);
  *     await store.compareAndSet("count", 1, 2);
  *
- * A failed call rejects with an RpcError. Its code is `ErrorCode.keyDoesNotExist`,
+ * A failed request rejects with an RpcError whose code is `ErrorCode.keyDoesNotExist`,
  * `ErrorCode.preconditionFailed` or `ErrorCode.timeout`. After a timeout, the operation may or may
  * not have taken effect.
  */

@@ -1,7 +1,7 @@
 /**
  * A schedule is the sequence of steps in one run of a cluster. In the fault-free schedule, every
  * event happens as early as possible. This file defines the ways in which a schedule can deviate
- * from that one.
+ * from the fault-free one.
  *
  * A schedule is written as a scenario's name and a list of deviations, each with the number of the
  * step that it applies to: `tree 3: 12 drop, 17 late`.
@@ -25,7 +25,7 @@ type FaultKind =
   | "pause"
   | "freeze";
 
-/** A fault, or a corruption of what the receiver believes about the sender. */
+/** A fault, or a corruption of what a message's receiver believes about its sender. */
 export type DeviationKind = FaultKind | CorruptionKind;
 
 interface Fault {
@@ -52,10 +52,7 @@ const FAULTS: Readonly<Record<FaultKind, Fault>> = {
 
 export const DUPLICATE_DELAY_MS = 150;
 export const LATE_MS = 700;
-/**
- * The delay of a late timer. It is short enough that the node does not detect a stall. The `pause`
- * deviation covers longer delays.
- */
+/** The delay of a late timer. The `pause` deviation covers longer delays. */
 export const LATE_TIMER_MS = 300;
 export const CUT_MS = 4000;
 export const KILL_MS = 50;

@@ -1,4 +1,4 @@
-/** The configurations that tree.ts benchmarks: each row is a cluster, a load and its faults. */
+/** The configurations measured by tree.ts. Each row specifies a cluster, a load and any faults. */
 
 import { type StrategyName } from "../../src/broadcast/strategies/index.ts";
 import { parseScenario, type Scenario } from "../../src/tester/run/faults/scenario.ts";
@@ -44,7 +44,7 @@ function scripted(rate: number, steps: string, nodeCount = 25): Partial<TestOpti
   return cluster(nodeCount, { rate, scenario: parseScenario(steps, nodeNames(nodeCount)) });
 }
 
-/** Broadcasts ten long values per second, rotating through the nodes. */
+/** Broadcasts ten values per second, rotating through the nodes. `length` is in characters. */
 function longValues(length: number): Scenario {
   return Array.from({ length: 200 }, (_, index) => {
     const value = `${index} `.padEnd(length, "x");
@@ -73,8 +73,8 @@ export const ROWS: readonly Row[] = [
       };
     }),
   ),
-  // Use a line, because every node parses the whole topology message and a line has the shortest
-  // one.
+  // Every node parses the whole topology message, so use the line topology, whose message is the
+  // shortest.
   { name: "1000 nodes, rate 20", options: cluster(1000, { rate: 20, topology: "line" }) },
   { name: "1 % lost, rate 10", options: scripted(10, "0s lose 1%") },
   { name: "10 % lost, rate 10", options: scripted(10, "0s lose 10%") },

@@ -72,8 +72,8 @@ export function readFragment(page: Page): string {
 }
 
 /**
- * Shares one browser tab between the tests of a `describe` block. Returns a function that opens a
- * link in that tab and waits for its first run.
+ * Shares one browser tab between the tests of a `describe` block. Returns a function that opens the
+ * page in that tab with a given URL fragment, and waits for the first run.
  */
 export function sharedPlayground(
   path: string,

@@ -6,7 +6,7 @@ import { RUNTIMES } from "./runtimes.ts";
 
 const directory = sharedDirectory();
 
-/** The partition outlasts several retries, so the run is valid only if the node's timer works. */
+/** The partition outlasts several retries, so the node passes only if its retry timer works. */
 const OPTIONS = [
   ..."--virtual --seed 1 --node-count 2 --time-limit 2 --rate 10 --recovery 1".split(" "),
   "--scenario",

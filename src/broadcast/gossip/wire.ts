@@ -11,8 +11,8 @@
  * - `total`, `at`, `echo`, `root` and `ack`: see `PushHeader`.
  *
  * Integers are sent as numbers. Any other value is sent as a string containing its JSON, so that
- * parsing the push cannot round the numbers in it. Unknown keys are ignored. If any field is
- * invalid, the whole push is rejected.
+ * parsing the push cannot round any numbers inside the value. Unknown keys are ignored. If `runs`,
+ * `total`, `at` or `echo` is invalid, the whole push is rejected.
  */
 
 import { malformed } from "../../node/errors.ts";
@@ -32,7 +32,7 @@ export interface Origin {
 
 /** Consecutive values from one origin's log. */
 export interface LogSegment extends Origin {
-  /** Index of the first value in the log. */
+  /** The log index at which this segment starts. */
   readonly first: number;
   readonly values: readonly Value[];
 }
@@ -46,13 +46,13 @@ export type PushKind = "delta" | "syncRequest" | "syncResponse";
 
 export interface PushHeader {
   readonly kind: PushKind;
-  /** Number of values in all of the sender's logs, or 0 if it does not relay values. */
+  /** Number of values in all of the sender's logs, or 0 if the sender does not relay values. */
   readonly total: number;
   /** The sender's clock, in ms. */
   readonly at: number;
   /**
-   * Echoes the `at` of the last push in the opposite direction, plus the time since that push
-   * arrived. The receiver subtracts this from its own clock to measure the round-trip time.
+   * The `at` of the last push that the sender received from the receiver, plus the time since that
+   * push arrived. The receiver subtracts `echo` from its own clock to measure the round-trip time.
    */
   readonly echo: number | undefined;
   /** Root of the tree that the receiver would join by adopting the sender as its parent. */
@@ -65,7 +65,7 @@ export interface Push extends PushHeader {
   readonly segments: readonly LogSegment[];
 }
 
-/** Encodes the body of a push from results of `encodeSegment`. */
+/** Encodes the body of a push. Each of `segments` must be a result of `encodeSegment`. */
 export function encodePush(segments: readonly string[], header: PushHeader): string {
   const { kind, total, at, echo, root, ack } = header;
   let json = `{"type":"push","v":${PROTOCOL_VERSION},"runs":[${segments.join()}],"total":${total},"at":${at}`;

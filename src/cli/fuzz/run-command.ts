@@ -21,8 +21,9 @@ const REPLACED_OPTIONS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Returns the test that executes `run` with the node program of `base`. The test is no longer a
- * challenge, because a challenge's limits on messages and latency apply only to its own settings.
+ * Returns the test that executes `run` with the node program of `base`. The test drops any
+ * `--challenge`, because a challenge's limits on messages and latency apply only under the
+ * challenge's own settings.
  */
 export function toTestCommand(base: TestCommand, run: FuzzRun): TestCommand {
   const options = describeOptions(run);
@@ -37,7 +38,7 @@ export function toTestCommand(base: TestCommand, run: FuzzRun): TestCommand {
 }
 
 /**
- * Returns the values, by option name, of the options that may differ from the user's command line.
+ * Maps the name of each option that may differ from the user's command line to its value in `run`.
  * A value is undefined if it equals the default, in which case the option can be omitted.
  */
 function describeOptions(run: FuzzRun): ReadonlyMap<string, string | undefined> {

@@ -78,9 +78,9 @@ export class LineSplitter {
   }
 
   /**
-   * Decodes one line and passes it to `onLine`. Lines are decoded one at a time because a substring
-   * of a decoded chunk would keep the whole chunk in memory for as long as the node stores a value
-   * from it.
+   * Decodes one line and passes it to `onLine`. Decoding a whole chunk and then splitting it would
+   * waste memory: a substring keeps its parent string alive, so one value stored by the node would
+   * retain the whole chunk.
    */
   #emit(bytes: Buffer, start: number, end: number): void {
     // Trimming also removes a carriage return and a byte order mark.

@@ -1,6 +1,6 @@
 /**
  * The settings form and the step editor. Form fields are named after their URL parameters, so the
- * form is parsed by the same code as a shared link.
+ * form is parsed by the same code as a shared URL.
  */
 
 import { nodeNames, parseScenario, ScenarioError } from "../../tester/tester.ts";
@@ -97,8 +97,8 @@ function checkboxes({ key, choices = [] }: Setting<unknown>): readonly HTMLEleme
 }
 
 const STEPS_NOTE =
-  "Steps are scripted faults and requests, each at a given time. You can also add one by clicking a " +
-  "node on the map or by drawing a line across it.";
+  "Steps are scripted faults and requests, each at a given time. You can also add a step on the " +
+  "map: click a node, or draw a line across the map.";
 
 /** Builds a text editor for the steps, one per line. */
 export function stepsEditor(store: Store): HTMLElement {

@@ -1,6 +1,6 @@
 /**
- * Converts a run's outcome to plain data and back, so that a worker process can send it to its
- * parent.
+ * Converts a run's outcome to plain data and back, so that a worker process can send the outcome to
+ * the parent process.
  */
 
 import { makeNodeResolver } from "../history/calls.ts";

@@ -30,7 +30,10 @@ export interface Observation {
 /** The kinds of failure, starting with the strongest evidence of a bug. */
 const KIND_ORDER: readonly FailureKind[] = ["crash", "safety", "missing", "availability", "hang"];
 
-/** Returns the failures that slowness does not explain. `base` is the user's own test. */
+/**
+ * Returns the failures that slowness does not explain. `base` is the test that the user specified,
+ * before the fuzzer varied its options.
+ */
 export function suspectsIn(observation: Observation, base: TestOptions): readonly Failure[] {
   const { checked, outcome, command } = observation;
   const failures = failuresIn(checked, outcome.violations);
@@ -49,7 +52,7 @@ export function suspectsIn(observation: Observation, base: TestOptions): readonl
 
 /**
  * True if the failure could be caused by a busy machine, or by the overhead of tracing the nodes in
- * virtual time. Such a failure has to be confirmed in real time.
+ * virtual time. Such a failure has to be confirmed by a rerun on the real clock.
  */
 export function dependsOnSpeed(failure: Failure): boolean {
   return isTimeout(failure) || failure.type === "no-start" || failure.type === "overload";
@@ -60,7 +63,10 @@ export function isSelfEvident({ kind, type }: Failure): boolean {
   return kind === "safety" || type === "early-exit";
 }
 
-/** True if the failure may be in the final reads, so a longer recovery period might prevent it. */
+/**
+ * True if the failure may have come from the final reads. A longer recovery period might prevent
+ * such a failure.
+ */
 export function mayRecover({ kind, type }: Failure, { workload }: TestOptions): boolean {
   return kind === "missing" || (type === "no-reply" && hasFinalPhase(workload));
 }
@@ -72,8 +78,8 @@ const MIN_VIRTUAL_LONG_RECOVERY_SECONDS = 90;
 
 /**
  * Returns the same run with a recovery period that should be long enough even for a slow node. If
- * the run has faults, the period exceeds the time limit, because exponential backoff can delay a
- * retry for as long as the fault lasted.
+ * the run has faults, the period exceeds the time limit. That is because a fault can last until the
+ * time limit, and exponential backoff can then delay a retry for as long as the fault lasted.
  */
 export function withLongRecovery(run: FuzzRun, isVirtual: boolean): FuzzRun {
   // Only the request steps of a scenario have a `node` field. Every other step is a fault.
@@ -114,12 +120,12 @@ function mayBeElecting(run: TestOptions, base: TestOptions): boolean {
   return run.workload === "lin-kv" && isHarder;
 }
 
-/** The clients' timeout. A reply that takes longer than this is late. */
+/** The clients' default timeout. A reply that takes longer than this is late. */
 const LATE_REPLY_MS = 5000;
 
 /**
- * The nodes count as still working on a request if one of them received an RPC reply shortly before
- * the request timed out. The window is this long, plus three round trips.
+ * The nodes count as still working on a request if any node received an RPC reply shortly before
+ * the request timed out. "Shortly" means within this time plus three round trips.
  */
 const RECENT_REPLY_MS = 1000;
 

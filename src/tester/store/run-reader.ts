@@ -30,8 +30,9 @@ const LINK_NAMES: readonly string[] = ["latest", "current"];
 const UNREACHABLE_GOAL: AvailabilityGoal = Number.POSITIVE_INFINITY;
 
 /**
- * Returns `path` if it is a run directory, or else the newest run below it, as for `store` or
- * `store/broadcast`. Returns undefined for a file, and throws if the path does not exist.
+ * Returns `path` if it is a run directory. If it is a directory of runs, such as `store` or
+ * `store/broadcast`, returns the newest run. If it contains no run, returns `path` itself. Returns
+ * undefined for a file, and throws if the path does not exist.
  */
 export function findRun(path: string): string | undefined {
   if (!statSync(path).isDirectory()) return undefined;
@@ -83,8 +84,8 @@ export function findHistory(directory: string, { settings, reason }: RunMetadata
 }
 
 /**
- * Reads all metadata in a run directory. An unreadable file is not skipped but throws
- * UnreadableFile, because the file might show that the test did not finish.
+ * Reads all metadata in a run directory. Throws UnreadableFile instead of skipping a file that it
+ * cannot read, because that file might show that the test did not finish.
  */
 export function readRunMetadata(directory: string): RunMetadata {
   const settings = readRunSettings(directory);
@@ -106,8 +107,8 @@ export function readRunMetadata(directory: string): RunMetadata {
 }
 
 /**
- * Reads a run's settings from run.json, or from jepsen.log if there is no run.json. It ignores
- * results.edn, so it is suitable when the user asks to check only history.edn.
+ * Reads a run's settings from run.json, or from jepsen.log if there is no run.json. This function
+ * ignores results.edn, so it is suitable when the user asks to check only history.edn.
  */
 export function readRunSettings(directory: string): RunMetadata {
   const runPath = findFile(directory, "run.json");

@@ -106,7 +106,7 @@ describe("a run", () => {
     expect((at.get("read") ?? 0) - (at.get("recover") ?? 0)).toBeCloseTo(10_000, 6);
   });
 
-  test("ends the load when the next operation would be due at or after the time limit", async () => {
+  test("ends the load phase when the next operation would be due at or after the time limit", async () => {
     const { history } = await run({ timeLimitSeconds: 1, rate: 100 });
     const load = history.filter(({ type, isFinal }) => type === "invoke" && !isFinal);
     expect(load[0]?.timeNs).toBe(0);
@@ -149,8 +149,8 @@ describe("a run", () => {
   });
 });
 
-describe("without latency", () => {
-  test("an exception thrown just after a reply still fails the run", async () => {
+describe("a run without latency", () => {
+  test("fails if a node throws an exception, even just after replying", async () => {
     const failing = interceptRequests("read", ({ pass }) => {
       pass();
       throw new Error("node bug");
@@ -184,7 +184,7 @@ describe("workers", () => {
   });
 });
 
-test("the load phase waits for a restart in progress", async () => {
+test("the load phase does not end while a node is restarting", async () => {
   let initsReceived = 0;
   let initsHandled = 0;
   const slow = interceptRequests("init", ({ node, pass }) => {
@@ -209,7 +209,7 @@ test("the load phase waits for a restart in progress", async () => {
 });
 
 describe("clients", () => {
-  test("get the same names in the echo workload, even though it sends no topology", async () => {
+  test("get the same names in the echo workload as in broadcast, although echo sends no topology", async () => {
     const outcome = await run({ workload: "echo" }, echoNode);
     expect(outcome.history.some(({ isFinal }) => isFinal)).toBeFalse();
     expect(outcome.history.at(-1)?.type).toBe("ok");
@@ -218,7 +218,7 @@ describe("clients", () => {
     expect(lines.find((line) => line.includes("echo"))).toMatch(/^c10>n\d echo 1$/);
   });
 
-  test("fail a read after 5 s, and keep the same process", async () => {
+  test("mark an unanswered read as failed after 5 s, and keep the same process", async () => {
     const silent = interceptRequests("read", () => {});
     const operations = clientOperations(await run({ nodes: ["n1"], concurrency: 1 }, silent));
     const [invoked, failed] = operations.filter(({ f }) => f === "read");
@@ -231,7 +231,7 @@ describe("clients", () => {
     expect(new Set(operations.map(({ process }) => process))).toEqual(new Set([0]));
   });
 
-  test("mark a broadcast indeterminate after 5 s, and continue with a new process and client", async () => {
+  test("mark an unanswered broadcast as indeterminate after 5 s, and continue with a new process and client", async () => {
     const silent = interceptRequests("broadcast", () => {});
     const options = {
       nodes: ["n1", "n2"],
@@ -296,11 +296,11 @@ describe("clients", () => {
   });
 
   test("silently ignore a duplicate reply", async () => {
-    const eager = interceptRequests("read", (call) => {
+    const repliesTwice = interceptRequests("read", (call) => {
       call.pass();
       call.pass();
     });
-    expect((await run({}, eager)).warnings).toEqual([]);
+    expect((await run({}, repliesTwice)).warnings).toEqual([]);
   });
 
   test("record a malformed reply as an exception, even for a read", async () => {
@@ -381,7 +381,7 @@ describe("storm detection", () => {
     },
   );
 
-  test("can be tightened or disabled", async () => {
+  test("can be given a lower threshold, or be disabled", async () => {
     expect((await runStorm(100)).net.servers.messages).toBeLessThan(STORM_MESSAGES / 2);
     expect((await runStorm(Infinity)).end).toBe("complete");
   });

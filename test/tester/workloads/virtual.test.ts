@@ -70,7 +70,7 @@ describe("unique-ids", () => {
     ]);
   });
 
-  test("reports both nodes that returned a duplicate", async () => {
+  test("names both nodes if two nodes return the same ID", async () => {
     expect(getHeadline(await runAndCheck(options, idGenerator(false)))).toEqual([
       false,
       expect.stringMatching(
@@ -134,7 +134,7 @@ function store(isBuggy: boolean): Record<string, Handler> {
   };
 }
 
-/** A store that replies to every seventh update only after the client has timed out. */
+/** A store that delays its reply to every seventh update until the client has timed out. */
 function lateStore(host: Host): NodeProgram {
   const node = new Node(host);
   let count = 0;
@@ -183,7 +183,7 @@ describe("lin-kv", () => {
     expect(warnings).toEqual([]);
   });
 
-  test("requires a multiple of two clients per node", async () => {
+  test("requires an even number of clients per node", async () => {
     await expect(runAndCheck({ workload, concurrency: 3 }, () => store(false))).rejects.toThrow(
       "The lin-kv workload needs a multiple of 2 clients per node, but concurrency is 3. Use --concurrency 2n (2 clients)",
     );
@@ -226,7 +226,7 @@ describe.each([
   });
 });
 
-test("kafka operations keep their extra entries in the history", async () => {
+test("kafka operations keep their :seek-to-beginning? and :poll-ms entries in the history", async () => {
   const options = {
     nodes: nodeNames(1),
     rate: 20,

@@ -1,6 +1,6 @@
 /**
  * Checks workloads in which clients add values to a set and read the whole set (broadcast, g-set).
- * It combines Jepsen's set-full checker with eddy's extra checks. Each value ends up as one of:
+ * Combines Jepsen's set-full checker with eddy's extra checks. Each value ends up as one of:
  *
  *     stable          from some point on, every read returned it
  *     lost            acknowledged or read, but absent from the final reads
@@ -44,7 +44,7 @@ export function checkSet(input: WorkloadInput): WorkloadVerdict {
   const adds = calls.filter(({ invocation }) => invocation.f !== "read");
   const findKills = makeKillLookup(history);
   const incarnations = groupByIncarnation(reads, findKills);
-  /** One incarnation per node, ignoring kills. */
+  /** The reads grouped by node alone, as if no node had been killed. */
   const mergedNodes = groupByIncarnation(reads);
   const timelines = buildTimelines(adds, mergedNodes, store);
   const surviving = survivingValues(adds, incarnations, findKills, store);
@@ -68,8 +68,9 @@ export function checkSet(input: WorkloadInput): WorkloadVerdict {
     serverMessagesPerBroadcast:
       net && adds.length > 0 ? net.servers.messages / adds.length : undefined,
   };
-  // set-full's never-read category also includes an indeterminate add whose value was read once and
-  // never again. Count only the values that no read returned.
+  // set-full can classify a value as never-read even though a read returned it. That happens if a
+  // concurrent read omitted the value and no read followed. Count only the values that no read
+  // returned.
   const unread = neverRead.filter(({ lastPresent }) => lastPresent === undefined);
   const verb = adds[0]?.invocation.f === "add" ? "added" : "broadcast";
   const counts = [`${outcomes.length} ${verb}`];

@@ -28,8 +28,8 @@ export function formatKey(key: Edn): string {
 }
 
 /**
- * Builds an anomaly about a single read. Its description is "a transaction" followed by `what`, for
- * example "read 3 in key 2, which was never written".
+ * Builds an anomaly about a single read. The anomaly's description is "a transaction" followed by
+ * `what`. An example of `what` is "read 3 in key 2, which was never written".
  */
 export function readAnomaly(
   type: string,

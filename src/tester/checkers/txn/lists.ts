@@ -1,7 +1,7 @@
 /**
  * Dependency analysis for txn-list-append, following elle.list-append. Each element is appended
- * only once and a read returns the whole list, so the longest read of a key reveals its version
- * order (Kingsbury and Alvaro, "Elle", VLDB 2020).
+ * only once and a read returns the whole list, so the longest read of a key reveals that key's
+ * version order (Kingsbury and Alvaro, "Elle", VLDB 2020).
  */
 
 import { EdnMap, EdnSymbol, ednMap, isEqual, isVector, type Edn } from "../../history/edn.ts";
@@ -26,7 +26,7 @@ import {
 
 type List = readonly Edn[];
 
-/** The versions of a key whose order is known, from first to last. */
+/** Those versions of a key that have a known order, from first to last. */
 type Order = ReadonlySet<Version>;
 
 /**
@@ -114,9 +114,9 @@ function* findKeyAnomalies(versions: Versions, order: Order): Generator<Anomaly>
   yield* dirtyUpdates(key, order);
   for (const { access, list } of reads) {
     const observed = list.map((element) => versions.of(element));
-    // Report a garbage element (one that was never appended) only in a read of the greatest length,
-    // which is where Elle crashes on it. In a shorter read, such an element is already reported as
-    // an incompatible order.
+    // Report a garbage element (one that was never appended) only if it is in one of the longest
+    // reads. That is the case in which Elle crashes. In a shorter read, such an element is already
+    // reported as an incompatible order.
     yield* invalidReads(access, key, observed, list.length === lists.at(-1)?.length);
   }
   yield* lostUpdates(versions);

@@ -64,7 +64,7 @@ describe("a simulated node", () => {
     expect(sim.events).toEqual(["0 received a", "0 n1 wrote reply to a"]);
   });
 
-  test("copies bytes at the time of the write", () => {
+  test("copies the bytes that it writes, so later changes to the buffer have no effect", () => {
     const bytes = new TextEncoder().encode("é,2");
     const sim = new TestCluster((host) => {
       host.writeAround("[", bytes, "]");
@@ -120,7 +120,7 @@ describe("a simulated node", () => {
     expect(sim.hosts[1]?.random()).not.toBe(first);
   });
 
-  test("waits for its core, then processes all pending input and runs its timers", () => {
+  test("waits for a simulated CPU core, then processes all pending input and runs its timers", () => {
     const sim = new TestCluster(() => {}, { schedulingMs: () => 5 });
     sim.hosts[0]?.wakeAt(14);
     for (const line of ["a", "b"]) sim.cluster.write("n1", line);
@@ -142,7 +142,7 @@ describe("a simulated node", () => {
     expect(sim.run()).toEqual(["0 received a", "2 received b", "2 received c", "6 received d"]);
   });
 
-  test("loses its time slice if paused while waiting, and is rescheduled on resume", () => {
+  test("loses its time slice if paused while waiting for its core, and is rescheduled on resume", () => {
     const sim = new TestCluster(() => {}, { schedulingMs: () => 5 });
     sim.cluster.write("n1", "a");
     sim.clock.at(3, () => sim.cluster.pause("n1"));

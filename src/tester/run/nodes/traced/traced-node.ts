@@ -1,7 +1,7 @@
 /**
  * One incarnation of a traced node, with its pipes and its diagnostics. The node runs in turns. A
- * turn is one event on the test's clock, which writes the pending input, runs the node's threads
- * until all are waiting, and reads the output.
+ * turn is one event on the test's clock. Each turn writes the pending input, runs the node's
+ * threads until all are waiting, and reads the output.
  */
 
 import { constants } from "node:os";
@@ -36,7 +36,7 @@ const STARTUP_MS = 50;
  */
 const STARTUP_SPREAD_MS = 250;
 
-/** Maps the exit codes with which the launching shell reports a failed exec to error codes. */
+/** The error code for each exit code that the launching shell uses to report a failed exec. */
 const EXEC_ERRORS: Readonly<Record<number, string>> = { 126: "ENOEXEC", 127: "ENOENT" };
 
 export interface TracedNodeContext {
@@ -44,7 +44,7 @@ export interface TracedNodeContext {
   readonly observer: NodeObserver;
   readonly clock: Clock;
   readonly delays: Delays;
-  /** Called when a turn starts. It must call `continueTurn` until that returns true. */
+  /** Called when a turn starts. It must call `continueTurn` until `continueTurn` returns true. */
   readonly runTurn: (node: TracedNode) => void;
 }
 
@@ -129,8 +129,9 @@ export class TracedNode {
   }
 
   /**
-   * Runs the current turn. Returns true when the turn is over, or false if it is taking long and
-   * the caller must call again. Throws a TracerLimit if the node cannot continue.
+   * Runs the current turn. Returns true when the turn is over. If the turn takes a long time,
+   * returns false, and the caller must call again. Throws a TracerLimit if the node cannot
+   * continue.
    */
   continueTurn(): boolean {
     if (this.#isDead) return true;
@@ -195,7 +196,7 @@ export class TracedNode {
     const code = getErrorCode(error);
     if (code !== "EPERM" && code !== "EACCES") throw error;
     throw new TracerLimit(
-      "cannot be inspected, because its executable is not readable or it has disabled core dumps with prctl",
+      "cannot be inspected, because its executable is not readable or its process has disabled core dumps with prctl",
     );
   }
 
@@ -229,7 +230,7 @@ export class TracedNode {
     for (const pipe of drained) pipe.enlarge();
     this.#deliverOutput();
     // The test cannot report a violation until the turn ends, and a node that prints forever never
-    // ends its turn. Killing the node ends it.
+    // ends its turn. Killing the node ends the turn.
     if (this.#hasViolatedProtocol) this.kill();
     return drained.length > 0;
   }

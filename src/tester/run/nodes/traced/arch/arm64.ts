@@ -80,7 +80,7 @@ const PC = 32;
 
 /**
  * The machine code of `int clock_gettime(clockid_t w0, struct timespec *x1)`, which replaces the
- * vDSO's function (see vdso.ts). It loads constants that `assembleClockStub` appends to the code.
+ * vDSO's function (see vdso.ts). The code loads constants that `assembleClockStub` appends to it.
  */
 const CLOCK_STUB = [
   0xd503245f, //         bti c
@@ -125,8 +125,8 @@ function assembleClockStub(stub: ClockStub): Buffer {
 }
 
 /**
- * There is no `cycleCounter`, because most kernels cannot make a read of arm64's counter
- * (CNTVCT_EL0) fault, and so the tracer cannot emulate it.
+ * There is no `cycleCounter`. The tracer can emulate a read of arm64's counter (CNTVCT_EL0) only if
+ * the read traps, and most kernels cannot make it trap.
  */
 export const ARM64: Architecture = {
   auditArch: AUDIT_ARCH_AARCH64,

@@ -61,8 +61,9 @@ export class Heartbeat {
 }
 
 /**
- * Installs a signal handler that has no effect. The handler must be native code, so libc's `getpid`
- * is used. SA_RESTART is not set, so the signal makes a blocked call fail with EINTR.
+ * Installs a signal handler that has no effect. A handler must be native code, so libc's harmless
+ * `getpid` serves as one. SA_RESTART is not set, so the signal makes a blocked call fail with
+ * EINTR.
  */
 function installHandler(): void {
   const action = Buffer.alloc(SIGACTION_BYTES);
