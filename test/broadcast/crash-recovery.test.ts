@@ -42,7 +42,7 @@ test.each(["tree", "direct", "retry", "resend"] as const)(
   async (strategy) => expect(await countLost(strategy, KILL_ALL)).toBe(0),
 );
 
-test("without disks the same kills lose values", async () => {
+test("without disks, values are lost when all nodes are repeatedly killed at once", async () => {
   expect(await countLost("tree", KILL_ALL, false)).toBeGreaterThan(10);
 });
 

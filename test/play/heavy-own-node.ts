@@ -22,7 +22,7 @@ describe.skipIf(!hasBrowser)("a user's node in the browser", () => {
   });
   afterAll(() => browser.close());
 
-  test("shows build errors in every open page, and recovers once they are fixed", async () => {
+  test("every open page shows build errors, and recovers once the errors are fixed", async () => {
     const path = join(directory, "node.mjs");
     const source = readFileSync(join(import.meta.dir, "../../src/examples/broadcast.mjs"), "utf8");
     writeFileSync(path, source);
@@ -58,8 +58,8 @@ describe.skipIf(!hasBrowser)("a user's node in the browser", () => {
     expect(await lines.nth(-2).textContent()).toContain("NameError: name 'nowhere' is not defined");
     expect(await page.locator(".verdict-line p").textContent()).toStartWith("Node n0 exited with");
     await page.getByText("n0 is stopped.").waitFor();
-    // The page quotes the node's stderr. It cannot refer to the log file, which is deleted along
-    // with the run's temporary directory.
+    // The page quotes the node's stderr instead of referring to the log file, because that file is
+    // deleted along with the run's temporary directory.
     expect(await page.locator("main").textContent()).toContain("Error in stderr:");
     writeFileSync(path, `#!/bin/sh\necho '\u001b[31m<b>hello' >&2\necho hi\n`);
     await page.getByText("node.py saved: still stopped").waitFor();

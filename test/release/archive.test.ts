@@ -24,7 +24,7 @@ function expectUnpacked(): void {
   }
 }
 
-test("tar extracts a tarGz archive with its modes, no owner and a fixed timestamp", () => {
+test("tar extracts a tarGz archive, whose files have modes, no owner and a fixed timestamp", () => {
   writeFileSync(`${directory}/a.tar.gz`, tarGz(FILES));
   run("tar", "-xzpf", "a.tar.gz");
   expectUnpacked();
@@ -34,7 +34,7 @@ test("tar extracts a tarGz archive with its modes, no owner and a fixed timestam
   for (const line of listed.trim().split("\n")) expect(line).toMatch(entry);
 });
 
-test("Python's zipfile verifies and extracts a zip archive with its modes", () => {
+test("Python's zipfile verifies and extracts a zip archive, and reads the file modes", () => {
   writeFileSync(`${directory}/a.zip`, zip(FILES));
   const script = `import zipfile
 archive = zipfile.ZipFile("a.zip")

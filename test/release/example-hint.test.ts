@@ -1,6 +1,6 @@
 /**
  * If the built-in node does not support a workload, eddy suggests an example node. These tests
- * check that it finds the examples in each kind of installation.
+ * check that eddy finds the examples in each kind of installation.
  */
 
 import { expect, test } from "bun:test";
@@ -32,7 +32,7 @@ test.each([
   ["an archive", "eddy-1.0/eddy", "eddy-1.0/examples"],
   ["git", "node_modules/eddy/dist/eddy", "node_modules/eddy/src/examples"],
   ["the npm tarballs", "node_modules/eddy-linux-x64/eddy", "node_modules/eddy/examples"],
-])("names the example that was installed from %s", (_, program, examples) => {
+])("suggests the example's path when eddy was installed from %s", (_, program, examples) => {
   const example = `${examples}/unique-ids.ts`;
   expect(hintAfterInstall(program, example)).toContain(` --virtual --bin ${example}\n`);
 });

@@ -1,7 +1,7 @@
 /**
  * Generates a trial (a cluster with its load and faults) from a seed. Each parameter of the trial
- * is called a knob. Every knob has its own random stream, so setting one on the command line does
- * not change the others.
+ * is called a knob. Every knob has its own random stream, so setting one knob on the command line
+ * does not change the others.
  */
 
 import { type NodeOptions } from "../../src/broadcast/make-node.ts";
@@ -70,7 +70,7 @@ export function generateTrial(seed: number, settings: Settings = {}): GeneratedT
   };
 }
 
-/** Shrinks a failing trial by turning each knob to the mildest choice at which it still fails. */
+/** Shrinks a failing trial by giving each knob the mildest choice with which the trial fails. */
 export async function narrow(
   seed: number,
   settings: Settings,
@@ -92,8 +92,8 @@ export async function narrow(
 }
 
 /**
- * Chooses a value for each knob, and records the choice. The value comes from the settings if they
- * have one, and is otherwise random.
+ * Chooses a value for each knob, and records the choice. A knob that appears in the settings gets
+ * the value given there. Any other knob gets a random value.
  */
 class Knobs {
   readonly used: Knob[] = [];
@@ -139,8 +139,8 @@ const SOMETIMES = [false, false, true];
 
 function generateLoad(knobs: Knobs, isCalm: boolean): Partial<TestOptions> {
   const nodeCount = knobs.number("nodes", [1, 2, 3, 3, 5, 5, 7, 7, 12, 12, 25, 25, 25, 120, 200]);
-  // Large clusters avoid two topologies: a value takes minutes to cross a line, and a full mesh
-  // overloads `retry`.
+  // Large clusters avoid two topologies. In a line, a value takes minutes to reach the far end. A
+  // full mesh overloads the `retry` strategy.
   const topology = knobs.oneOf(
     "topology",
     nodeCount > 12 ? ["tree4", "grid", "tree2"] : TOPOLOGIES,
@@ -222,8 +222,8 @@ function generateEnvironment(
 ): Omit<Environment, "isCalm"> {
   const extraDelayMs = knobs.number("slow", [0, 0, 0, 0, 0, 0, 0, 0, 50, 400]);
   const jumpMs = knobs.number("jump", [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 700, 10_000, 3_600_000]);
-  // Clusters of over 25 nodes get no "lies" (forged messages). One forged message can trigger a
-  // message to every node, which would take too long to simulate.
+  // Clusters of over 25 nodes get no "lies" (forged messages). One forged message can cause a
+  // message to be sent to every node, which would take too long to simulate.
   const worstLines = nodes.length > 25 ? "none" : "lies";
   const badLines = knobs.oneOf<BadLineKind>("bad-lines", [
     "none",
@@ -234,9 +234,9 @@ function generateEnvironment(
     "garbage",
     worstLines,
   ]);
-  // Payloads, the JSON values that replace the clients' integers, are not combined with lies. A
-  // forged value could equal a payload, and would then be mistaken for a value that a client
-  // broadcast.
+  // Payloads are JSON values that replace the clients' integers. They are never combined with lies,
+  // because a forged value could equal a payload, and would then be mistaken for a value that a
+  // client had broadcast.
   const hasPayloads = knobs.flag("payloads", badLines === "lies" ? [false] : SOMETIMES);
   // `retry` and `resend` have no backoff, so a long cut takes too long to simulate.
   const worstCuts = hasAntiEntropy(strategy) ? "long" : "two";

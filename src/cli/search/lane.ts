@@ -1,6 +1,6 @@
 /**
  * A lane is the part of a pool (see pool.ts) that runs tests on one kind of clock, real or virtual.
- * It also decides how many of them the machine can run at once.
+ * The lane also decides how many tests the machine can run at once.
  */
 
 import { type TestCommand } from "../test/settings.ts";

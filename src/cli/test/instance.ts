@@ -83,8 +83,8 @@ function describeSettings(command: TestCommand): StoredRun["settings"] {
 }
 
 /**
- * Returns the checker's inputs other than the history. After the run, pass its `outcome` to include
- * the statistics that were collected while it ran.
+ * Returns the checker's inputs other than the history. Once the run has ended, pass `outcome` to
+ * include the statistics that were collected during the run.
  */
 function checkerOptions(
   command: TestCommand,

@@ -10,7 +10,7 @@ import { readFileSync } from "node:fs";
 import { checkHeader, type FileHeader } from "./file-header.ts";
 
 const LINE_FEED = 10;
-/** The length of the two numbers that start a line, each of eight digits followed by a space. */
+/** The length of a line's prefix: two eight-digit numbers, each followed by a space. */
 const PREFIX_BYTES = 18;
 
 /**

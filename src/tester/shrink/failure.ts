@@ -22,7 +22,7 @@ export type FailureKind =
   | "hang"
   /** Fewer operations succeeded than `--availability` requires. */
   | "availability"
-  /** The final reads lack an acknowledged write. It might arrive with a longer recovery period. */
+  /** The final reads lack an acknowledged write, which might still arrive if given more time. */
   | "missing";
 
 /** A failure, as plain JSON data. */
@@ -39,8 +39,8 @@ export interface Failure {
   /** The affected value of a set workload, or the total that a counter should have. */
   readonly value?: Json;
   /**
-   * The invocation times of the operations that show the failure, measured from the start of the
-   * history. May be empty.
+   * The invocation times of the operations that show the failure. Times are measured from the start
+   * of the history. The list may be empty.
    */
   readonly invokedMs: readonly number[];
 }
@@ -50,7 +50,7 @@ export interface Failure {
  * and neither is an invalid verdict that is due only to the run being short.
  *
  * `violations` lists the run's protocol violations. If a violation stopped the run but the caller
- * omits this list, the resulting failure has no `type`.
+ * omits `violations`, the resulting failure has no `type`.
  */
 export function failuresIn(
   { run, history, verdict }: Omit<CheckedRun, "summary">,
@@ -81,9 +81,9 @@ export function failuresIn(
 }
 
 /**
- * True if two failures are of the same kind and type. All hangs count as the same failure, because
- * the type of a hang depends on the load. Two crashes or hangs whose logs show different exceptions
- * are different failures.
+ * True if two failures are of the same kind and type. Hangs need not be of the same type, because
+ * the type of a hang depends on the load. However, two crashes or hangs are different failures if
+ * their logs show different exceptions.
  */
 export function isSameFailure(a: Failure, b: Failure): boolean {
   const [one, other] = [a, b].map((failure) =>
@@ -149,8 +149,8 @@ function malformedReplies(calls: readonly Call[]): Failure[] {
 }
 
 function hangs({ workload, faults }: Verdict, calls: readonly Call[]): Failure[] {
-  // Timeouts before the final reads are acceptable if the run has faults. They are also acceptable
-  // in lin-kv, where a leader election can take longer than the clients' short timeout.
+  // A final read must always get a reply. Other requests are allowed to time out if the run has
+  // faults, and also in lin-kv, where a leader election can outlast the clients' short timeout.
   const mustReply = faults.length === 0 && workload !== "lin-kv";
   const isSilentCluster = calls.every(hasTimedOut);
   return [...Map.groupBy(calls, ({ node }) => formatNode(node))].flatMap(([node, nodeCalls]) => {
@@ -158,8 +158,8 @@ function hangs({ workload, faults }: Verdict, calls: readonly Call[]): Failure[]
     const [first] = silence;
     if (first === undefined) return [];
     const final = silence.find(({ invocation }) => invocation.isFinal);
-    // One burst of timeouts may be due to contention, so look for a later request that timed out
-    // too.
+    // One burst of timeouts may be due to contention, so look for a request that was sent after the
+    // first timeout and also timed out.
     const later = silence.find(({ invocation }) => invocation.index > first.completion.index);
     if (final === undefined && !(mustReply && (later !== undefined || isSilentCluster))) return [];
     const text =
@@ -327,8 +327,9 @@ function setFailures({ values, isDurable }: Verdict, calls: readonly Call[]): Fa
     ...(isDurable ? values.lostWithNode : []).map((value) =>
       missing(value, `Value ${formatValue(value)} was lost when every node that had it was killed`),
     ),
-    // A value has vanished if a node returned it and a later read of that node lacks it. This is
-    // classified as "missing", because it looks like that in a shrunk run with only final reads.
+    // A value has vanished if a node returned it and a later read of that node lacks it. The kind
+    // is "missing", because a shrunk run with only final reads shows the same bug as a missing
+    // value.
     ...values.vanished.map(({ node, element }) =>
       missing(element, `${formatNode(node)} lost value ${formatValue(element)}`, node),
     ),

@@ -1,5 +1,6 @@
 /**
- * The event log: a searchable list of messages and node stderr that follows the playback cursor.
+ * The event log: a searchable list of messages and of the nodes' stderr. The list scrolls to follow
+ * the playback cursor.
  */
 
 import { binarySearch } from "../run/arrays.ts";
@@ -9,8 +10,8 @@ import { button, element, select } from "./dom.ts";
 import { type ViewerState } from "./state.ts";
 
 /**
- * The entries are rebuilt when one of these view fields changes. The other filters need not be
- * listed, because changing them also changes `selection`.
+ * The entries are rebuilt when one of these view fields changes. `nodeFilter` and `tracedValue`
+ * also affect the entries, but need not be listed, because changing either one changes `selection`.
  */
 const FILTER_FIELDS = ["selection", "search", "showsEchoes"] as const;
 
@@ -78,8 +79,8 @@ class EntryList {
   /** How much taller the expanded row is than a collapsed one. */
   #extraHeight = 0;
   /**
-   * The rendered rows by index. They are reused, because replacing one would clear the text
-   * selection.
+   * The rendered rows by index. They are reused, because replacing a row would deselect any text
+   * that the user has selected in it.
    */
   #rows = new Map<number, HTMLElement>();
 
@@ -159,7 +160,7 @@ class EntryList {
   }
 
   #toggle(index: number): void {
-    // Keep the row in place when one above it collapses.
+    // If the row that is about to collapse is above the toggled row, keep the toggled row in place.
     const shrinkPx = index > this.#expanded ? this.#extraHeight : 0;
     this.#expand(index === this.#expanded ? -1 : index);
     this.root.scrollTop -= shrinkPx;
@@ -186,9 +187,9 @@ const MIN_WIDTH_PX = 240;
 const KEY_STEPS_PX: Readonly<Record<string, number>> = { ArrowLeft: -40, ArrowRight: 40 };
 
 /**
- * A resize handle on the log's right edge, for pages that put the log beside the diagram. It stores
- * the width in the CSS variable `--log-width` on `root`. That element outlives the viewer, so the
- * width carries over to the next run.
+ * A resize handle on the log's right edge, for pages that put the log beside the diagram. The
+ * handle stores the log's width in the CSS variable `--log-width` on `root`. Because `root`
+ * outlives the viewer, the width carries over to the next run.
  */
 function resizeHandle(root: HTMLElement): HTMLElement {
   const label = "Resize the event log by dragging or with the arrow keys";

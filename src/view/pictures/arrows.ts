@@ -119,13 +119,14 @@ const CHARACTER_WIDTH_PX = 5.2;
 const LABEL_HEIGHT_PX = 11;
 
 /**
- * With up to this many arrows, a label may be as long as its arrow. With more, the arrow must be
- * longer than the label by a margin, to reduce clutter.
+ * With up to this many arrows, a label is drawn if it is no longer than its arrow. With more
+ * arrows, an arrow must be longer than its label by a margin, to reduce clutter.
  */
 const MAX_SPARSE_ARROWS = 12;
 
 /**
- * Labels each arrow that has space for a label. The label is centred slightly nearer the sender.
+ * Labels each arrow that has space for a label. The label's centre is slightly nearer to the sender
+ * than to the receiver.
  */
 function drawLabels({ pen, colours }: Scene, arrows: readonly Arrow[]): void {
   pen.font = `10px ${colours.font}`;

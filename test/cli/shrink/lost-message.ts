@@ -1,7 +1,7 @@
 /**
- * Shrinks a lost message in real time. This takes half a minute, because each attempt has a
- * ten-second recovery period, so `make test` leaves it out. Run it with `make soak` or with
- * `bun test ./test/cli/shrink/lost-message.ts`.
+ * Shrinks, in real time, a failure that is caused by a lost message. Each attempt has a ten-second
+ * recovery period, so the test takes half a minute and `make test` leaves it out. Run it with
+ * `make soak` or with `bun test ./test/cli/shrink/lost-message.ts`.
  */
 
 import { expect, test } from "bun:test";
@@ -12,7 +12,7 @@ import { sharedDirectory } from "../../support/directory.ts";
 const directory = sharedDirectory();
 
 test.skipIf(Bun.which("python3") === null)(
-  "shrinks the failure of a Python node that never retransmits to one broadcast on two nodes",
+  "if a Python node never retransmits, its failure shrinks to one broadcast on two nodes",
   async () => {
     const program = ["--command", `python3 ${join(import.meta.dir, "gossip.py")}`];
     const load = ["--seed", "3", "--rate", "20", "--time-limit", "3", "--recovery", "2"];

@@ -22,7 +22,7 @@ describe("a reply", () => {
     expect(read(numbered)).toBe(numbered);
   });
 
-  test("may use null for an empty list, as Maelstrom's schema allows", () => {
+  test("is valid with null in place of an empty list, as in Maelstrom's schema", () => {
     const empty = { type: "read_ok", in_reply_to: 1, messages: null };
     expect(read(empty)).toBe(empty);
   });
@@ -54,7 +54,7 @@ describe("a reply", () => {
   }
 });
 
-test("an error code written as a float is unknown", () => {
+test("treats an error code as unknown if it is written as a float", () => {
   const text = '{"type":"error","in_reply_to":1,"code":11.0}';
   expect(read(withExactNumbers({}, text))).toMatchObject({
     kind: "error",

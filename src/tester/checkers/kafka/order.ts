@@ -23,7 +23,7 @@ import {
 
 type Logs = ReadonlyMap<string, Log>;
 
-/** A process's position in a log: the last message that it sent or polled, and in which call. */
+/** A process's position in a log: the last message it sent or polled, and the call that did so. */
 interface Position {
   readonly message: Message;
   readonly operation: KafkaOperation;
@@ -74,7 +74,7 @@ export function findOrderAnomalies(
   return found;
 }
 
-/** Checks one step of a process from a message to the next one of the same key. */
+/** Checks a process's step from one message to the next that it sent or polled on the same key. */
 function checkStep(logs: Logs, before: Position | undefined, after: Position): LogAnomaly[] {
   if (before === undefined) return [];
   const { message: from, operation: first } = before;
@@ -115,17 +115,17 @@ function checkStep(logs: Logs, before: Position | undefined, after: Position): L
 }
 
 /**
- * Returns a message's index in its log. Only slots where it was the first message observed count.
- * If there are several such slots, the last one is used.
+ * Returns a message's index in its log. A message can occupy several slots, and a slot can hold
+ * conflicting messages. This uses the last slot in which this message was the first to be observed.
  */
 function findLogIndex(message: Message): number | undefined {
   return message.slots.findLast((slot) => slot.message === message)?.index;
 }
 
 /**
- * Finds cycles of write-read and real-time edges. These arise only when a poll returns a message
- * before it was sent. As in Elle, each strongly connected component yields two anomalies: an
- * example cycle, and a list of all the operations in the component.
+ * Finds cycles of write-read and real-time edges. Such a cycle arises only when a poll returns a
+ * message that has not been sent yet. As in Elle, each strongly connected component yields two
+ * anomalies: an example cycle, and a list of all the operations in the component.
  */
 export function findCycles(operations: readonly KafkaOperation[]): LogAnomaly[] {
   const nodes = operations.filter(isSendOrPoll);

@@ -64,14 +64,14 @@ export const DROP = "drop";
 export class ScenarioPlayer {
   readonly #context: FaultContext;
   readonly #adds: RunnableWorkload["adds"];
-  /** Active network faults, keyed by the id they are registered under in the network. */
+  /** Active network faults, keyed by the id under which each is registered with the network. */
   readonly #networkFaults = new Map<string, NetworkAction>();
   /**
-   * `drop` steps that are still waiting for their message, also keyed by their id in the network.
+   * `drop` steps that are still waiting for a message to drop. Keyed like `#networkFaults`.
    */
   readonly #pendingDrops = new Map<string, DropAction>();
 
-  /** `adds` describes the workload's request for adding a value, which `broadcast` steps send. */
+  /** `adds` describes the request that adds a value in this workload. `broadcast` steps send it. */
   constructor(context: FaultContext, adds: RunnableWorkload["adds"]) {
     this.#context = context;
     this.#adds = adds;
@@ -188,8 +188,8 @@ export class ScenarioPlayer {
   #finishDrop(id: string, { src, dest }: DropAction, result: "dropped" | "no-message"): void {
     this.#pendingDrops.delete(id);
     this.#context.network.heal(id);
-    // The entry omits the step's message type and count. It is timestamped at the moment of the
-    // drop, and at that moment the dropped message is simply the next one on the link.
+    // The history entry omits the step's message type and count. They are not needed, because the
+    // entry has the time of the drop, and at that time the dropped message is the next on the link.
     this.#record(DROP, formatAction({ action: "drop", src, dest }), Keyword.of(result));
   }
 

@@ -18,8 +18,8 @@ import { type Clock, type ScheduledCall } from "../time.ts";
 import { type Delays } from "../jitter.ts";
 
 /**
- * Used by code that emulates a node's OS process inside the harness, to report that process's exit
- * and any warnings.
+ * An interface for code that emulates a node's OS process inside the harness. That code uses it to
+ * report warnings and the exit of the process.
  */
 export interface ProcessControl {
   readonly name: string;
@@ -52,8 +52,8 @@ export interface InProcessOptions {
 }
 
 /**
- * The most lines that a node processes in one time slice. A real process reads up to 64 KiB of
- * input at a time, which is about this many lines.
+ * The maximum number of lines that a node handles in one time slice. A real process reads up to
+ * 64 KiB of input at a time, which is about this many lines.
  */
 const MAX_LINES_PER_SLICE = 650;
 
@@ -169,8 +169,8 @@ class InProcessNode implements Task {
   }
 
   /**
-   * Runs one time slice. Like the event loop of a real node process, it handles input before
-   * timers.
+   * Runs one time slice. Input is handled before timers, as in the event loop of a real node
+   * process.
    */
   run(): number {
     const { clock, running } = this.#context;
@@ -295,8 +295,8 @@ let scratch = new Uint8Array(0);
 
 /**
  * Concatenates the three parts as UTF-8 bytes, and decodes the result. This is faster than joining
- * strings: read replies are long, and joining them as strings took a sixth of the time of a long
- * run.
+ * strings. Replies to `read` are large, and joining them as strings took a sixth of a long test's
+ * running time.
  */
 function concatUtf8(head: string, bytes: Uint8Array, tail: string): string {
   const needed = MAX_UTF8_BYTES_PER_CODE_UNIT * (head.length + tail.length) + bytes.length;

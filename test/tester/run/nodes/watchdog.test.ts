@@ -3,7 +3,10 @@ import { isAlive, until } from "../../../support/waiting.ts";
 
 const WATCHDOG = `${import.meta.dir}/../../../../src/tester/run/nodes/watchdog.ts`;
 
-/** A stand-in harness: starts a node that ignores stdin, prints its PID, and kills itself. */
+/**
+ * A stand-in harness that starts a node, prints the node's PID, and kills itself. The node ignores
+ * stdin.
+ */
 const HARNESS = `
 const { startWatchdog } = await import(${JSON.stringify(WATCHDOG)});
 const node = Bun.spawn(["sleep", "60"], { detached: true, stdio: ["ignore", "ignore", "ignore"] });

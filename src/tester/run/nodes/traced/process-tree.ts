@@ -1,4 +1,4 @@
-/** Tracks the processes and threads of one node as they are created, exec and exit. */
+/** Tracks the processes and threads of one node through fork, clone, exec and exit. */
 
 import { SYS } from "./arch/index.ts";
 import { SIGKILL } from "./linux/constants.ts";
@@ -36,7 +36,7 @@ export class ProcessTree {
 
   /**
    * Adds the thread or process that a fork, vfork or clone event reports, and returns its process.
-   * Returns undefined if the creator or the new thread was killed first.
+   * Returns undefined if the creator or the new thread has already been killed.
    */
   addCreatedBy(creator: Thread): Process | undefined {
     const tid = createdThreadId(creator.tid);
@@ -86,8 +86,8 @@ export class ProcessTree {
     this.#removeThreads((thread) => thread.process === process);
     this.processes.delete(process);
     this.#timers.deleteAll(process);
-    // Listing the threads in /proc needs a descriptor. Closing the process's descriptors first
-    // ensures that one is free, even if eddy has reached its limit.
+    // Listing the threads in /proc needs a file descriptor. First close the descriptors that eddy
+    // holds for this process, so that one is free even if eddy has reached its limit on open files.
     process.close();
     const status = leaderStatus ?? reapThreadGroup(process.pid);
     if (process.parent !== undefined) process.parent.mayHaveSignals = true;
@@ -127,8 +127,8 @@ export class ProcessTree {
 
 /**
  * Reaps every thread of a process, and returns the leader's wait status. The leader comes last,
- * because the kernel reports its exit only after the others. The threads are listed from /proc,
- * because the process may have died before it could report a thread that it had just created.
+ * because the kernel reports its exit only after the other threads have been reaped. The thread IDs
+ * come from /proc, because the process may have died before reporting its newest thread.
  */
 function reapThreadGroup(pid: number): number {
   for (const tid of listThreads(pid)) if (tid !== pid) reap(tid);

@@ -28,8 +28,8 @@ export const CHILD_HANDLERS: Handlers = {
     if (idType !== P_PIDFD) {
       return waitForChild(thread, clock, idType === P_PID ? id : undefined, options);
     }
-    // The pidfd may refer to a process that is not a child. For example, Go tests for pidfd support
-    // by waiting for its own process.
+    // The pidfd may refer to a process that is not a child. For example, a Go program detects pidfd
+    // support by waiting for its own process.
     const pid = readPidfdTarget(process.pid, id);
     return pid === undefined ? PASS_THROUGH : waitForChild(thread, clock, pid, options);
   },

@@ -54,8 +54,8 @@ function whenReadable(thread: Thread, clock: NodeClock, neverBlocks: boolean): C
 }
 
 /**
- * Lets the kernel run a read as soon as it cannot block. `copy` is the tracer's duplicate of the
- * node's descriptor, and this function takes ownership of it.
+ * Holds a read back until it would not block, then lets the kernel run it. `copy` is the tracer's
+ * duplicate of the node's descriptor. This function takes ownership of `copy`.
  */
 function waitForInput(
   thread: Thread,

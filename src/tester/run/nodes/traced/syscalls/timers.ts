@@ -55,8 +55,8 @@ export const TIMER_HANDLERS: Handlers = {
   },
 
   setitimer({ registers, process }, { clock, timers }) {
-    // The other interval timers count CPU time. They never fire, because computation takes no
-    // virtual time.
+    // Interval timers other than ITIMER_REAL count CPU time. They never fire, because computation
+    // takes no virtual time.
     if (registers.intArgument(0) !== ITIMER_REAL) return 0;
     const timer = alarmTimer(process, timers);
     writeSetting(timer, clock, registers.argument(2), TIMEVAL);
@@ -70,7 +70,7 @@ export const TIMER_HANDLERS: Handlers = {
     return 0;
   },
 
-  // The kernel runs this call, so that it validates the arguments and allocates the timer's ID.
+  // Let the kernel run this call, to validate the arguments and allocate the timer's ID.
   timer_create({ registers, process }, { timers }) {
     const clockId = registers.intArgument(0);
     const eventAddress = registers.argument(1);
@@ -136,9 +136,9 @@ function findFileTimer(timers: TimerTable, process: Process, fd: number): Kernel
 }
 
 /**
- * Restores a first argument that a handler has changed, because compilers assume that a system call
- * preserves its argument registers. The exception is arm64, where the same register holds the
- * result and must be left alone.
+ * Restores a system call's first argument after a handler has changed it. Compilers assume that a
+ * system call preserves its argument registers. The exception is arm64, where the first argument's
+ * register also holds the result and must be left alone.
  */
 function restoreFirstArgument(thread: Thread, value: number): void {
   const { registers } = thread;
