@@ -138,7 +138,8 @@ export function isExactInteger(value: unknown): value is number {
  * Throws a malformed-request error if JSON text exceeds the limits for a value.
  *
  * The same limits must apply to values from clients and from peers. Otherwise a node could reject a
- * value that a peer had accepted, and with it every other value in the same gossip message.
+ * value that a peer had accepted. The node would then also reject every other value in the same
+ * gossip message.
  */
 export function validateValueText(json: string): void {
   // UTF-8 cannot encode a lone surrogate, so reads would return a different value.
@@ -183,8 +184,9 @@ function parseField(line: string, field: string): Value | undefined {
  *     …,"body":{"type":"broadcast","message":7,"msg_id":1}}
  *
  * A match proves that the value was written as an integer, rather than as 7.0 or 7e0, so the caller
- * can use the parsed number. The match cannot come from a nested "body" key or from an overridden
- * duplicate, because the last two braces of the line close the real body and the message.
+ * can use the parsed number. The match cannot come from a nested "body" key, or from a duplicate
+ * key that a later one overrides, because the line's last two braces close the real body and the
+ * message.
  *
  * This fast path takes 50 ns, compared with 150 ns for a regular expression and more for
  * `parseField`.

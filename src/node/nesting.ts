@@ -8,8 +8,8 @@ import { endOfString, isClosing, isOpening, QUOTE } from "./scan.ts";
 export const MAX_NESTING_DEPTH = 1000;
 
 /**
- * Replaces each array or object nested deeper than `maxDepth` with null, and drops whatever follows
- * it in the enclosing array or object. Returns `text` unchanged if nothing is nested that deep.
+ * Replaces each array or object nested deeper than `maxDepth` with null, and drops the siblings
+ * that follow it. Returns `text` unchanged if nothing is nested that deep.
  */
 export function truncateNesting(maxDepth: number, text: string): string {
   // Most messages are too short to exceed the limit.

@@ -21,7 +21,10 @@ export interface OwnNode {
   readonly workload: WorkloadName;
   /** The URL fragment of the initial experiment. */
   readonly fragment: string;
-  /** The challenge that the node should pass, with the URL fragment of the full challenge run. */
+  /**
+   * The challenge that the node should pass. Its `fragment` is the URL fragment of an experiment
+   * that runs the challenge in full.
+   */
   readonly goal?: { readonly name: string; readonly fragment: string } | undefined;
   /** The clock to start with. */
   readonly clock: ClockKind;
@@ -44,7 +47,7 @@ export interface Fallback {
   readonly isCostly: boolean;
 }
 
-/** The server's details of a run, in addition to its record. */
+/** The details of a run that the server sends in addition to the run's record. */
 export interface RunDetails {
   /** The URL fragment of the experiment that ran. */
   readonly fragment: string;
@@ -74,8 +77,8 @@ export interface OwnRun extends Run {
 export type ShownRun = Run & Partial<OwnRun>;
 
 /**
- * The initial experiment for a user's node. It is so short that its verdict can mislead, so
- * recheck.ts confirms a doubtful verdict with a second run.
+ * The initial experiment for a user's node. The experiment is so short that its verdict can
+ * mislead, so recheck.ts checks a doubtful verdict with a second run.
  */
 export const DEFAULT_OWN_EXPERIMENT: Experiment = {
   ...DEFAULT_EXPERIMENT,
@@ -95,7 +98,7 @@ export function acceptsValues(own: OwnNode | undefined): boolean {
   return WORKLOADS[own?.workload ?? "broadcast"].adds !== undefined;
 }
 
-/** Returns the workload's initial scenario, in which LAST is a placeholder for the last node. */
+/** Returns the workload's initial scenario, with the placeholder LAST replaced by the last node. */
 export function firstSteps(workload: WorkloadName, nodes: readonly string[]): Scenario {
   const { initialScenario = "" } = WORKLOADS[workload];
   return parseScenario(initialScenario.replace("LAST", nodes.at(-1) ?? ""), nodes);

@@ -10,11 +10,12 @@ const directory = sharedDirectory();
 
 /**
  * Runs a shell script and then `eddy test` in the same shell, and returns stderr. In the script, $0
- * is the temporary directory. `shell` is an optional command that wraps the shell, such as unshare.
+ * is the temporary directory. `wrapper` is an optional command, such as unshare, that runs the
+ * shell.
  */
-function failureAfter(script: string, ...shell: readonly string[]): string {
+function failureAfter(script: string, ...wrapper: readonly string[]): string {
   const line = `${script} && exec "$1" test --node-count 50 --time-limit 1 --store "$0" --bin "$0/node"`;
-  const { stderr } = Bun.spawnSync([...shell, "sh", "-c", line, directory, executable()]);
+  const { stderr } = Bun.spawnSync([...wrapper, "sh", "-c", line, directory, executable()]);
   return stderr.toString();
 }
 

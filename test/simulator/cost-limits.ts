@@ -58,8 +58,8 @@ export async function expectSpreadWithin(name: string, limits: SpreadLimits): Pr
   const row = ROWS.find((candidate) => candidate.name === name);
   if (row === undefined) throw new Error(`Unknown benchmark: ${name}`);
   const { strategy = "tree", isPartitioned } = row;
-  // Run only the first 50 steps of the scenario. They are representative, and this keeps the test
-  // fast.
+  // To keep the test fast, run only the first 50 steps of the scenario. Those steps are
+  // representative of the rest.
   const options = { ...row.options, scenario: row.options.scenario?.slice(0, 50) ?? [] };
   const nodes = inspectableNodes({ strategy });
   const spread = watchSpread(nodes, { ...options, isPartitioned });

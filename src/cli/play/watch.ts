@@ -24,7 +24,7 @@ const IGNORED_PATH =
 export interface WatchTarget {
   readonly path: string;
   readonly isDirectory: boolean;
-  /** True for a compiled program, which changes when it is rebuilt rather than saved. */
+  /** True for a compiled program. It changes when the user rebuilds, not when the user saves. */
   readonly isBinary: boolean;
 }
 

@@ -21,7 +21,10 @@ export interface RunOptions extends OperationOptions, NetworkOptions, FaultOptio
   /** Number of workers. Worker i sends to node i mod n, one request at a time. */
   readonly concurrency: number;
   readonly topology: TopologyName;
-  /** On a protocol violation, mute the node and continue as Maelstrom does, instead of stopping. */
+  /**
+   * On a protocol violation, do as Maelstrom does: ignore the node's further output and continue
+   * the run, instead of stopping it.
+   */
   readonly isFaithful: boolean;
   /** In virtual time, simulate the scheduling delays of a real machine. */
   readonly hasJitter: boolean;

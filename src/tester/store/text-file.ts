@@ -1,6 +1,7 @@
 /**
  * Text file IO for the store. Stored runs get copied, re-encoded and compressed, so every read goes
- * through this module, which detects the compression and encoding, or fails with a clear error.
+ * through this module. The module detects a file's compression and encoding, and throws a clear
+ * error if it cannot read the file.
  */
 
 import { existsSync, lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -156,8 +157,8 @@ async function openStream(
 const MAX_BUFFER_LENGTH = 64 * 1024;
 
 /**
- * Writes lines to a file. It buffers them, because writing each line separately would take longer
- * than formatting it.
+ * Writes lines to a file. The lines are buffered, because a separate write for each line would take
+ * longer than formatting the line.
  */
 export class TextFile {
   readonly #path: string;
@@ -188,11 +189,11 @@ export function replaceText(path: string, text: string): void {
 
 /**
  * Atomically replaces a file with the one that `write` creates. If `write` fails, the old file
- * stays. Anything but a regular file is written in place, without these guarantees.
+ * stays. A path that is not a regular file is written in place, without these guarantees.
  */
 export function replaceFile(path: string, write: (path: string) => void): void {
   const isRegularFile = lstatSync(path, { throwIfNoEntry: false })?.isFile() ?? true;
-  // Write links and devices such as /dev/stdout in place, because a rename would replace them.
+  // A rename would replace a symlink or a device such as /dev/stdout, so write to those in place.
   if (!isRegularFile) return write(path);
   const temporary = `${path}.next`;
   try {

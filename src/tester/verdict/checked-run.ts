@@ -40,7 +40,7 @@ export interface StoredRun {
   readonly originMs?: number | undefined;
   /** The shell command that reruns the test. */
   readonly repeat: string;
-  /** The arguments of `repeat` and their working directory. Absent from older runs. */
+  /** The arguments of `repeat`, and the directory to run it in. Absent from older runs. */
   readonly test?: { readonly args: readonly string[]; readonly folder: string } | undefined;
 }
 
@@ -61,8 +61,8 @@ export interface CheckedRun {
   readonly run: RunMetadata;
   readonly history: readonly Operation[];
   /**
-   * The checkers' results. Unless the test ran to completion, they are meaningless and may be
-   * absent.
+   * The checkers' results. If the test did not run to completion, the results are meaningless and
+   * may be absent.
    */
   readonly verdict?: Verdict;
   readonly summary: Summary;

@@ -6,8 +6,9 @@
  * Half of a group's workers read, and the rest write and compare-and-set. In Jepsen only the first
  * group has readers, but here every group does.
  *
- * Each indeterminate operation starts a new process. A group moves to a new key once a fixed number
- * of processes have used the current one, which bounds the indeterminate operations per key.
+ * After an indeterminate operation, a worker continues as a new Jepsen process. A group moves to a
+ * new key once a fixed number of processes have used the current key. This bounds the number of
+ * indeterminate operations per key.
  */
 
 import {
@@ -139,7 +140,7 @@ interface KeyOperation extends Call, RegisterOperation {
 
 interface KeyVerdict {
   readonly key: Edn;
-  /** The key's operations in invocation order, except failed ones and unsuccessful reads. */
+  /** The key's operations in invocation order, without failed operations or indeterminate reads. */
   readonly operations: readonly KeyOperation[];
   /** Writes and compare-and-sets that definitely failed. */
   readonly failed: readonly KeyOperation[];
@@ -154,7 +155,7 @@ function checkLinKv({ calls }: WorkloadInput): WorkloadVerdict {
   const budget = newSearchBudget();
   const keys = [...Map.groupBy(operations, ({ key }) => toMapKey(key)).values()]
     // All keys share one search budget. Keys with many indeterminate operations are expensive, so
-    // check them last, where they cannot use up the budget of the others.
+    // check them last. Otherwise they could use up the budget before the cheap keys are checked.
     .toSorted((a, b) => countIndeterminate(a) - countIndeterminate(b))
     .map((keyOps): KeyVerdict => {
       // A read that did not succeed places no constraint on the register.
@@ -173,8 +174,8 @@ function checkLinKv({ calls }: WorkloadInput): WorkloadVerdict {
     unknownText: unknowns[0],
     caveats: validity === true ? describeUnmatchedCas(calls) : unknowns,
     reasons: keys.flatMap(describeFailure),
-    // The per-key results do not follow Knossos's format. Knossos runs two algorithms at once, and
-    // its output depends on which of them finishes first.
+    // The per-key results do not follow the format of Knossos, Jepsen's linearizability checker.
+    // Knossos has no single format: it races two algorithms, and the winner determines the output.
     toEdn: () =>
       ednMap({
         "valid?": validityToEdn(validity),
@@ -185,7 +186,7 @@ function checkLinKv({ calls }: WorkloadInput): WorkloadVerdict {
 }
 
 /**
- * Returns a caveat if every cas failed because it did not find the value that it expected.
+ * Returns a caveat if every cas failed for lack of the expected value. The caveat is needed because
  * Maelstrom reports a run with no successful cas as invalid, even when the nodes are not at fault.
  */
 function describeUnmatchedCas(calls: readonly Call[]): string[] {
@@ -263,11 +264,11 @@ function describeFailure({ key, operations, failed, verdict }: KeyVerdict): Reas
     call.kind === "cas" ? `acknowledged a ${formatCall(call)}` : `read ${formatValue(call.value)}`;
   const needed = call.kind === "cas" ? call.from : call.value;
   const values = formatList(possible.map(formatValue), "or");
-  const isExplained = possible.some((value) => isEqual(value, needed));
+  const couldHoldNeeded = possible.some((value) => isEqual(value, needed));
   const sentences = [
     `key ${formatValue(key)} is not linearizable: ` +
       `${formatNode(wrong.node)} ${observed} (${formatCallTimes(wrong)}).`,
-    isExplained
+    couldHoldNeeded
       ? `The value could have been ${values} at that point, but no ordering is consistent with both this cas and the other replies.`
       : `At that point the value could only have been ${values}.`,
   ];
@@ -277,7 +278,7 @@ function describeFailure({ key, operations, failed, verdict }: KeyVerdict): Reas
   if (setters.length > 0)
     sentences.push(`It was set by ${formatList(setters.map(describeOperation), "or")}.`);
   const rejected = failed.findLast((op) => op.invoked < completion.index && setsValue(needed, op));
-  if (!isExplained && rejected !== undefined && !changes.some((op) => setsValue(needed, op))) {
+  if (!couldHoldNeeded && rejected !== undefined && !changes.some((op) => setsValue(needed, op))) {
     const error = formatValue(rejected.completion.error ?? null);
     sentences.push(
       `Only the ${describeOperation(rejected)} could explain it, but that failed with ${error} and must not take effect.`,

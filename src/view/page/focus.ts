@@ -37,17 +37,18 @@ interface FailureMessages {
 }
 
 /**
- * How many of an aborted run's last messages to show. With this few, all labels fit in the diagram.
+ * The number of final messages to show for an aborted run. It is small enough for all their labels
+ * to fit in the diagram.
  */
 const MAX_FINAL_MESSAGES = 20;
 
 /**
  * Returns the messages that explain a failure, with a caption. If a node caused the run to abort,
- * they are that node's last messages. Otherwise they belong to the first of the verdict's reasons
- * that has any messages.
+ * the result holds the last messages to and from that node. If the run did not abort, the result
+ * holds the messages of the first reason in the verdict that has any.
  *
- * The caption omits the first line of the first reason, because the page already shows that line
- * next to the verdict.
+ * If that reason is the verdict's very first, the caption omits the reason's opening line, because
+ * the page already shows that line next to the verdict.
  */
 export function failureMessages(run: Run): FailureMessages | undefined {
   const { stopped, verdict } = run.record;
@@ -68,7 +69,7 @@ export function failureMessages(run: Run): FailureMessages | undefined {
 
 /**
  * A caption that describes the traced value or the pinned messages. While the viewer shows all
- * messages, the caption becomes a link that focuses on the failure.
+ * messages, the caption becomes a button that focuses the viewer on the failure.
  */
 export function focusCaption(state: ViewerState): HTMLElement {
   const { run } = state;
@@ -94,10 +95,14 @@ export function focusCaption(state: ViewerState): HTMLElement {
 }
 
 /**
- * Sets the initial view. For an aborted run, it shows the last messages. Otherwise it traces a
- * value: an anomalous one if there is any, else the slowest one if that may be why the run is
- * invalid, else one from the middle of the run. If the run has no values, it shows the failing
- * operations.
+ * Sets the initial view. For an aborted run, the view shows the last messages. Otherwise it traces
+ * the first of these that exists:
+ *
+ * 1. An anomalous value.
+ * 2. The slowest value, if latency may be the reason why the run is invalid.
+ * 3. A value from the middle of the run.
+ *
+ * If the run has no values, the view shows the failing operations.
  */
 export function showInitialFocus(state: ViewerState): void {
   const { run } = state;

@@ -97,7 +97,7 @@ describe("backoff", () => {
 describe("size limits", () => {
   const anyIncarnation = expect.any(Number);
 
-  test("a sync request reports only the log's length if its values are too large to resend", () => {
+  test("a sync request reports only the log's length if the values are too large to resend", () => {
     const child = startTree(["n0", "n1"]);
     child.node.receive(broadcast("x".repeat(20_000)));
     child.host.take();
@@ -106,7 +106,7 @@ describe("size limits", () => {
     ]);
   });
 
-  test("a truncated segment is followed by the full length of its log", () => {
+  test("a truncated segment is followed by an empty one that gives the log's full length", () => {
     const root = startTree();
     for (const letter of "abc") root.node.receive(broadcast(letter.repeat(300_000)));
     const twoValues = [expect.any(String), expect.any(String)];
@@ -118,7 +118,7 @@ describe("size limits", () => {
 });
 
 describe("tree", () => {
-  test("sends no batches to a dead child, and sends the missed values when it responds", () => {
+  test("sends no batches to a child that is presumed dead, and catches it up once it responds", () => {
     const root = startTree();
     sentDuring(root, 10_000);
     root.node.receive(broadcast(7));
@@ -129,7 +129,7 @@ describe("tree", () => {
     ]);
   });
 
-  test("notifies its substitute parent when it returns to the preferred one", () => {
+  test("a child that returns to its preferred parent notifies its substitute parent", () => {
     const child = startTree(["n0", "n1", "n2"]);
     sentDuring(child, 10_000);
     child.node.receive(emptyPush("n2", { re: true, root: "n0" }));

@@ -52,7 +52,7 @@ test("--json prints the results and run details on stdout, and everything else o
   expect(errors).toStartWith(`Seed 7\n${VALID}`);
 });
 
-test("--json reports the first invalid test of several", async () => {
+test("with --test-count, --json reports the first test that is invalid", async () => {
   const args = [...VIRTUAL, "--test-count", "3", "--", "--strategy", "local"];
   const { run, results } = await runJson(args);
   expect([run.end, run["exit-code"], run["test-count"], run.seed]).toEqual(["complete", 1, 1, 7]);

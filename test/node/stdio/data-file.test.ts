@@ -133,7 +133,7 @@ describe("rejects, and does not modify,", () => {
       `${CORRUPT}row 2 is missing or fails its checksum. The file was not modified.`,
     ],
     [
-      "a file with a modified row whose checksum covers only that row",
+      "a file in which a modified row has a checksum that leaves out the earlier rows",
       () =>
         data.execute(
           `UPDATE commits SET (crc, records) = (${Bun.hash.crc32("5")}, '5') WHERE id = 2`,
@@ -243,7 +243,7 @@ posixTest("on a full disk every commit throws, and earlier commits survive", () 
   expect(data.session()).toEqual({ records: ["1"], warnings: [] });
 });
 
-describe("names the path when it cannot open", () => {
+describe("the error names the path when opening fails for", () => {
   test("a directory", () => {
     mkdirSync(data.path, { recursive: true });
     expect(() => data.open()).toThrow(`${data.path} cannot be opened or written: `);

@@ -33,7 +33,7 @@ function runJson(judgedWith: StoredRun["judgedWith"]): string {
   return formatRun({ ...RUN, judgedWith });
 }
 
-test("explains a missing history if the test ran with --history none", async () => {
+test("explains why the history is missing if the test ran with --history none", async () => {
   const run = formatRun({ ...RUN, settings: [["history", "none"]] });
   const directory = makeDirectory({ "run.json": run });
   const store = makeDirectory({});
@@ -146,7 +146,7 @@ describe("checking a run directory", () => {
     expect(resultAt(check, "availability")).toBe("{:valid? true, :ok-fraction 0.5}");
   });
 
-  test("allows values held only by a killed node to be lost, but only if the nodes are not durable", async () => {
+  test("excuses the loss of a value that only a killed node held, unless the nodes are durable", async () => {
     const [empty = "", invoke = "", ok = "", ...later] = LOST.replaceAll(/:index \d+ /gu, "").split(
       "\n",
     );
@@ -172,7 +172,7 @@ describe("checking a run directory", () => {
     expect(check.verdict.pace).toEqual(pace);
   });
 
-  test("infers the nodes from their logs, in numeric order", async () => {
+  test("infers the node names from the log files, and sorts the names numerically", async () => {
     const logs = Array.from({ length: 11 }, (_, node) => [`node-logs/n${node}.log`, ""]);
     const history = `
       {:type :invoke :process 2 :f :broadcast :value 7} {:type :ok :process 2 :f :broadcast :value 7}
@@ -230,7 +230,7 @@ describe("checking a run directory", () => {
   test.each([
     [50, false],
     [10, true],
-  ])("applies the run's challenge limits to %d server messages", async (messages, isMet) => {
+  ])("applies the challenge's limits to a run with %d server messages", async (messages, isMet) => {
     const history = `
       {:type :invoke :process 0 :f :broadcast :value 7} {:type :ok :process 0 :f :broadcast :value 7}
       {:type :invoke :process 0 :f :read} {:type :ok :process 0 :f :read :value [7]}`;
@@ -251,7 +251,7 @@ describe("checking a run directory", () => {
     [0.13, "unknown"],
     [0.05, false],
   ] as const)(
-    "if the harness lagged for %d of the run, a missed latency limit gives validity %s",
+    "if the harness lagged for a fraction %d of the run, exceeding a latency limit gives validity %s",
     async (late, validity) => {
       const history = `
         {:time 0 :type :invoke :process 0 :f :broadcast :value 7}
@@ -340,7 +340,7 @@ describe("checking a run directory", () => {
     );
   });
 
-  test("rejects a truncated results.edn, though the history can be checked directly", async () => {
+  test("rejects a truncated results.edn, but still checks history.edn if given its path", async () => {
     const directory = makeDirectory({ "history.edn": READ, "results.edn": "{:net {:all" });
     expect(String(await errorFor(directory))).toContain("results.edn is corrupt");
     expect(resultAt(await checkFile(join(directory, "history.edn")), "net")).toBe("nothing");
@@ -425,7 +425,7 @@ describe("checking a history file", () => {
       "{:type :invoke :process 0 :f :echo} {:type :invoke :process 1 :f :read}",
       "(:echo, :read) do not match",
     ],
-  ])("rejects %j with the path and the reason", async (text, reason) => {
+  ])("rejects %j, and reports the path and the reason", async (text, reason) => {
     const path = join(makeDirectory({ "history.edn": text }), "history.edn");
     const problem = await errorFor(path);
     expect(problem).toBeInstanceOf(BrokenInput);
@@ -433,7 +433,7 @@ describe("checking a history file", () => {
     expect(String(problem)).toContain(reason);
   });
 
-  test("rejects a missing file, a directory without a history, and a dangling link", async () => {
+  test("rejects a missing file, a directory without a history, and a dangling symlink", async () => {
     const directory = makeDirectory({ "jepsen.log": "" });
     expect(String(await errorFor(join(directory, "history.edn")))).toContain(
       `Cannot check ${directory}/history.edn: ENOENT`,

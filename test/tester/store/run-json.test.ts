@@ -26,7 +26,7 @@ describe("run.json", () => {
     }
   });
 
-  test("is rejected if it has an unknown end or a null field", () => {
+  test("is rejected if `end` has an unknown value or a field is null", () => {
     const unknownEnd = formatRun(RUN).replace('"violation"', '"never"');
     expect(() => parseRun(unknownEnd)).toThrow('run.json is corrupt (unknown end "never")');
     const nullField = formatRun(RUN).replace('"concurrency": 4', '"concurrency": null');

@@ -1,7 +1,7 @@
 /**
  * The kinds of fault that the nemesis can inject. `partition`, `kill` and `pause` come from
- * Maelstrom (jepsen.nemesis.combined). The other kinds name their history entries in the same
- * style.
+ * Maelstrom (jepsen.nemesis.combined). The other kinds are eddy's own, and their history entries
+ * are named in Maelstrom's style.
  *
  * To add a kind, extend FAULTS and FAULT_KINDS. The options, the history, the verdict and the web
  * UI all derive from those two tables. `eddy shrink` replays faults as scenario steps, so a new
@@ -76,8 +76,8 @@ export interface FaultContext {
   record(f: string, value: Edn): void;
   /**
    * Sends a request to a node from the named client, or from a new client if no name is given.
-   * Resolves when the operation completes. If the request is not one of the workload's, it resolves
-   * without waiting for the reply.
+   * Resolves when the operation completes. If the workload does not define the request, the promise
+   * resolves without waiting for the reply.
    */
   ask(node: string, body: PacketContent, client?: string): Promise<void>;
   /** Reports an internal error in the harness. */
@@ -233,7 +233,7 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
     }),
   },
 
-  /** Delivers random server messages twice. */
+  /** Duplicates server messages at random. */
   duplicate: {
     affects: "messages",
     colour: "duplicate",

@@ -1,6 +1,7 @@
 /**
- * The harness's view of the nodes under test: lines go in and lines come out. Implemented for real
- * processes in processes.ts and for in-process node programs in in-process.ts.
+ * The harness's view of the nodes under test: lines go in and lines come out. It is implemented in
+ * processes.ts for processes in real time, in traced/cluster.ts for processes in virtual time, and
+ * in in-process.ts for node programs that run inside the harness.
  */
 
 import { type ProgramWarningKind } from "../incidents.ts";
@@ -22,9 +23,9 @@ export interface NodeExit {
 /** Receives the output and the exits of a cluster's nodes. */
 export interface NodeObserver {
   /**
-   * Called for each line of stdout, without its newline. Returns false if the node is muted, which
-   * means that its output is ignored because it has violated the protocol. The first line for which
-   * it returns false is the offending line itself.
+   * Called for each line of stdout, without its newline. Returns false if the node is muted. A node
+   * is muted when it violates the protocol, and its output is ignored from then on. The call for
+   * the offending line is the first to return false.
    */
   onLine(name: string, line: string): boolean;
 
@@ -65,9 +66,9 @@ export interface Cluster {
   /** Kills all nodes, and resolves when they have exited. */
   close(): Promise<void>;
 
-  /** The last lines that a process wrote to stdout. */
+  /** The last lines that a node's process wrote to stdout. */
   lastLines?(name: string): readonly string[];
 
-  /** Waits briefly for more output, then describes what a process wrote after it was muted. */
+  /** Waits briefly for more output, then describes what a node wrote after it was muted. */
   describeIgnoredOutput?(name: string): Promise<string>;
 }

@@ -28,7 +28,8 @@ const NO_SYSCALL = -1;
 export class Registers {
   readonly bytes: Uint8Array;
   /**
-   * The system call number passed to `replaceSyscall`, until it is written to `syscallRegisterSet`.
+   * Holds the system call number that was passed to `replaceSyscall`, until the tracer writes that
+   * number to `syscallRegisterSet`.
    */
   replacedSyscall: number | undefined;
   readonly #layout: RegisterLayout;

@@ -41,8 +41,8 @@ export const SIGNAL_HANDLERS: Handlers = {
     };
   },
 
-  // The tracer cannot wait on a signalfd for the node. Polling one reports the signals of the
-  // process that polls, which would be the tracer.
+  // The tracer cannot wait on a signalfd on the node's behalf. A signalfd reports the signals of
+  // whichever process polls it, so the tracer would see its own signals instead of the node's.
   signalfd4() {
     throw new TracerLimit("uses signalfd, which is not supported");
   },
