@@ -19,7 +19,7 @@ beforeAll(() => {
   cpSync(join(ROOT, "src/examples/g-set.ts"), join(directory, "g-set.ts"));
 });
 
-test("the manual contains a unit test and a simulation test", () => {
+test("the library's README contains a unit test and a simulation test", () => {
   expect(programs.length).toBe(2);
 });
 

@@ -39,7 +39,7 @@ const OPTIONS: readonly Option<CheckSettings>[] = [
   defineOption(
     "-w, --workload NAME",
     "the workload to check against (default: inferred from the operations in the history and " +
-      "from its directory)",
+      "from the name of the run's parent directory)",
     set("workload", oneOf(WORKLOAD_NAMES)),
   ),
   defineOption(
@@ -73,8 +73,9 @@ Checks a history recorded by Maelstrom or by eddy test and prints the verdict.
 FILE is a history.edn or a directory that contains one.
 
 eddy is stricter than Maelstrom. A run is also invalid if a read returns a value
-twice, if it returns a value that was never broadcast, or if a value disappears.
-If Maelstrom would have accepted such a run, the verdict's first line says so.
+twice, if a read returns a value that was never broadcast, or if a value
+disappears. If Maelstrom would have accepted such a run, the verdict's first
+line says so.
 
 ${formatOptions(OPTIONS, 23)}
 

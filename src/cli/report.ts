@@ -69,7 +69,7 @@ const PLOT_OPTIONS: readonly Option<ReportSettings>[] = [
   defineOption("--to SECONDS", "end of that range", set("toMs", secondsAsMs)),
   defineOption(
     "--value VALUE",
-    "show only the messages that carry this JSON value, and their replies. The diagram is " +
+    "show only the messages that carry this JSON value, and the replies to them. The diagram is " +
       "then named messages-VALUE.svg",
     set("value", canonicalJson),
   ),
@@ -157,7 +157,7 @@ function rejectConflicts(settings: ReportSettings): void {
   }
 }
 
-/** Builds the record of a run titled `name`, and loads its journal if the directory has one. */
+/** Builds the run's record, with `name` as its title. Also loads the journal, if there is one. */
 function loadReportData(directory: string, name: string, checked: CheckedRun): ReportData {
   return { record: toRunRecord(name, checked), journal: loadJournal(directory, checked.run) };
 }
@@ -193,9 +193,7 @@ function loadJournal(
  */
 const JOURNAL_PREFIX_BYTES = 4_000_000;
 
-/**
- * While the process uses less memory than this, forcing garbage collection is not worth the time.
- */
+/** Forcing garbage collection is not worth the time if the process uses less memory than this. */
 const GC_THRESHOLD_BYTES = 150e6;
 
 /**

@@ -71,8 +71,8 @@ async function shrink(
   const { test } = check.run;
   if (test === undefined) {
     throw new UsageError(
-      `${directory} does not record the test's command line; rerun it with eddy test, then shrink ` +
-        "the new run",
+      `${directory} does not record the test's command line; run the test again with eddy test, ` +
+        "then shrink the new run",
     );
   }
   const failures = failuresIn(check);
@@ -132,8 +132,8 @@ function printFollowUps(shrunk: Shrunk, runDirectory: string, originalCwd: strin
 }
 
 /**
- * Returns the arguments that make `eddy play` replay a run of the built-in node: a single link
- * fragment. Returns no arguments if the playground cannot replay the run.
+ * Returns the arguments that make `eddy play` replay a run of the built-in node. The only argument
+ * is a URL fragment. Returns an empty list if the playground cannot replay the run.
  */
 function playLinkArgs(command: TestCommand): readonly string[] {
   const { workload, isVirtual, isDurable, bin, nodes, scenario, nodeArgs } = command;

@@ -129,7 +129,7 @@ export const LESSONS: readonly Lesson[] = [
     },
     explanation:
       "Each value stays on the node that received it. The final reads from the other nodes do not return " +
-      "it, so it counts as lost and the verdict at the top is Invalid.",
+      "the value, so the checker counts it as lost and the verdict at the top is Invalid.",
     exercise:
       "Open Settings and choose the *flood* strategy. The map now shows links between the nodes, and the " +
       "verdict changes to Valid.",
@@ -149,10 +149,11 @@ export const LESSONS: readonly Lesson[] = [
     measure: measureMessages,
     explanation:
       "The rule has no stopping condition: every message triggers more messages, and many are still in " +
-      "flight when the run ends. A number inside a dot shows how many messages it represents.",
+      "flight when the run ends. A number inside a dot shows how many messages that dot represents.",
     exercise:
       "Open Settings and raise the network latency to 200 ms, which halves the number of rounds. The " +
-      "message count at the top falls by far more than half, because it grows exponentially with each round.",
+      "message count at the top falls by far more than half, because the count grows exponentially with " +
+      "the number of rounds.",
     link: chapter("tell your neighbours", "01-broadcast.md#tell-your-friends-tell-your-neighbors"),
   },
   {
@@ -170,8 +171,9 @@ export const LESSONS: readonly Lesson[] = [
     explanation:
       "Each node sends the value to each neighbour once, so all five links carry it in both directions.",
     exercise:
-      "Find an arrow in the diagram that carries the value back to the node it came from. That message is " +
-      "wasted. Then click n4 on the map and broadcast another value there: the message count doubles.",
+      "Find an arrow in the diagram that carries the value back to the node that just sent it. That " +
+      "message is wasted. Then click n4 on the map and broadcast another value there: the message count " +
+      "doubles.",
     link: chapter("tell your neighbours", "01-broadcast.md#tell-your-friends-tell-your-neighbors"),
   },
   {
@@ -253,8 +255,8 @@ export const LESSONS: readonly Lesson[] = [
     title: "Latency versus messages",
     text: [
       "Twenty-five nodes in a line use the relay strategy. Each value takes the minimum of 24 messages, " +
-        "but it travels one hop at a time. The latency of a value is the time from its acknowledgement until " +
-        "the last read that does not return it.",
+        "but it travels one hop at a time. A value's latency is the time from its acknowledgement until " +
+        "the last read from which the value is missing.",
       "Gossip Glomers is a series of distributed systems challenges. Challenge 3d allows 30 messages per " +
         "operation (a client's broadcast or read), a median latency of 400 ms and a maximum latency of 600 ms.",
     ],
@@ -279,7 +281,8 @@ export const LESSONS: readonly Lesson[] = [
     }),
     explanation:
       "It takes 24 hops to get from one end to the other, so a line is cheap but slow. The maximum latency " +
-      "is slightly lower because no client happened to read from the last node just before the value arrived.",
+      "is slightly lower than this travel time, because no client happened to read from the last node just " +
+      "before the value arrived.",
     exercise:
       "Open Settings and try the *grid*, *tree4* and *total* topologies. The new measurements appear here. " +
       "Only one of the three passes challenge 3d.",
@@ -292,7 +295,8 @@ export const LESSONS: readonly Lesson[] = [
       "One message can carry many values. If a node waits briefly before forwarding, it can collect " +
         "several values into a single batch.",
       "The tree strategy sends values up to a root node, which sends them down to all the others. Here 25 " +
-        "nodes handle the same load twice: once with a 500 ms batch window at the root, and once with none.",
+        "nodes handle the same load twice: once with a 500 ms batch window at the root, and once with no " +
+        "batch window.",
     ],
     question: "What percentage of the messages does batching save?",
     guess: { unit: "%" },
@@ -329,7 +333,8 @@ export const LESSONS: readonly Lesson[] = [
     title: "Losing the root",
     text: [
       "A tree needs few messages, but it has no redundant links. In this cluster of thirteen nodes the " +
-        "root is n0, in the middle. It is killed at 3 s and restarts at 9 s with no memory of earlier values.",
+        "root is n0, in the middle. The root is killed at 3 s and restarts at 9 s with no memory of earlier " +
+        "values.",
     ],
     question:
       "What happens to values that are broadcast to the other nodes while the root is down?",
@@ -365,7 +370,7 @@ export const LESSONS: readonly Lesson[] = [
     text: [
       "A node that is killed loses everything it had in memory. That is usually harmless, because other " +
         "nodes have copies. Here, though, n4 is isolated at 1 s and acknowledges a client's value at 1.5 s. " +
-        "It is killed at 2 s and restarts at 3 s. The network heals at 4 s.",
+        "Then n4 is killed at 2 s and restarts at 3 s. The network heals at 4 s.",
       "In this first run, the nodes have no disks.",
     ],
     question: "Does the value survive?",
@@ -393,11 +398,11 @@ export const LESSONS: readonly Lesson[] = [
       return { value: holders === nodes ? SURVIVES : DOES_NOT_SURVIVE, text };
     },
     explanation:
-      "The only copy was in n4's memory. The verdict is still Valid, because no in-memory protocol could " +
-      "have saved a value that never left the node. A node with a disk persists each value before " +
-      "acknowledging it.",
+      "The only copy was in n4's memory. The verdict is Valid despite the loss, because no in-memory " +
+      "protocol could have saved a value that never left the node. A node with a disk persists each value " +
+      "before acknowledging it.",
     exercise:
-      "Open Settings and give each node a disk. The thick line for n4 in the diagram shows that it keeps " +
+      "Open Settings and give each node a disk. The thick line for n4 in the diagram shows that n4 keeps " +
       "the value through the crash. The value spreads once the network heals.",
     link: { text: "Gossip Glomers, challenge 3c", url: "https://fly.io/dist-sys/3c/" },
   },

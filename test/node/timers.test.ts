@@ -31,7 +31,7 @@ test("a periodic timer does not drift when it fires late", () => {
   expect(timers.next).toBe(20);
 });
 
-test("skips missed periods", () => {
+test("a periodic timer skips the periods that it missed", () => {
   const timers = new Timers();
   let count = 0;
   timers.set(10, 10, () => count++);
@@ -40,7 +40,7 @@ test("skips missed periods", () => {
   expect([count, timers.next]).toEqual([1, 1010]);
 });
 
-test("a timer that reschedules itself immediately waits for the next run", () => {
+test("a timer that reschedules itself with no delay fires only once per call to run", () => {
   const timers = new Timers();
   let count = 0;
   const reschedule = (): void => {

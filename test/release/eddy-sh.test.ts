@@ -42,8 +42,8 @@ test("a failed build exits with 3, not with a verdict's exit code", () => {
   expect(runScript()).toEqual([3, "", `${BUILD_NOTICE}no Bun\n`]);
 });
 
-test("suggests sudo instead of building if the package is not writable", () => {
-  // Put a file where the dist directory should be, because permissions would not stop root.
+test("if the package is not writable, skips the build and suggests sudo", () => {
+  // Put a file in place of the dist directory. A read-only directory would not stop the root user.
   writeFileSync(`${directory}/package/dist`, "");
   const [exitCode, output, errors] = runScript();
   expect([exitCode, output]).toEqual([3, ""]);

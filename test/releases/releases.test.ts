@@ -17,7 +17,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 
 const read = (file: string): string => readFileSync(join(directory, file), "utf8");
 
-/** Every line of this file in every release, paired with the release's directory. */
+/** Every line of each release's file called `name`, paired with that release's directory. */
 function linesIn(name: string): readonly (readonly [string, string])[] {
   return find(directory, name).flatMap((file) => {
     return readLines(join(directory, file)).map((text) => [dirname(file), text] as const);
@@ -25,14 +25,14 @@ function linesIn(name: string): readonly (readonly [string, string])[] {
 }
 
 /**
- * Recorded commands that are skipped. They expect a usage error for options that eddy deliberately
- * accepts in later releases.
+ * Recorded commands that are skipped. Each expects a usage error, but later releases deliberately
+ * accept its options.
  */
-const LIFTED_REFUSALS = new Set([
+const SKIPPED_COMMANDS = new Set([
   "eddy test --virtual --time-limit 1 --command true; test $? = 64",
 ]);
 
-const commands = linesIn("commands.txt").filter(([, command]) => !LIFTED_REFUSALS.has(command));
+const commands = linesIn("commands.txt").filter(([, command]) => !SKIPPED_COMMANDS.has(command));
 
 test.each(commands)("%s: %s", async (release, command) => {
   // Use a fixed seed. With a random one, a one-second workload may contain no broadcast, and such a
@@ -88,7 +88,8 @@ test.each(dataDirectories)(
 );
 
 /**
- * Splits a JSON array into the source text of its elements, since JSON.parse rounds large numbers.
+ * Splits a JSON array into the source text of its elements. JSON.parse is unsuitable here, because
+ * it rounds large numbers.
  */
 function splitArray(list: string): readonly string[] {
   const elements: string[] = [];

@@ -10,7 +10,7 @@ interface Recorder {
   readonly program: NodeProgram;
   /** The host, as the program sees it. */
   readonly inner: Host;
-  /** The messages and wake-ups that reached the program, with the time on its own clock. */
+  /** The messages and wake-ups that reached the program, each timed by the program's clock. */
   readonly seen: string[];
 }
 
@@ -51,7 +51,7 @@ test("drops messages to a node for as long as it is cut off", () => {
   expect(seen).toEqual(["100: delivered"]);
 });
 
-test("fires a timer late if the clock jumps while it is pending", () => {
+test("fires a pending timer late if the clock jumps forward", () => {
   const jumps = [{ name: "n1", atMs: 10, byMs: 1000 }];
   const { host, program, inner, seen } = startRecorder({ jumps });
   program.receive(line("c1", { type: "client" }));

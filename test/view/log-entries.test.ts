@@ -49,7 +49,7 @@ describe("the event log", async () => {
   const kinds = (filter: Partial<LogFilter>): string[] =>
     list(filter).entries.map(({ kind, message }) => message?.type ?? kind);
 
-  test("hides timestamps, and hides lines that only repeat a message unless asked", () => {
+  test("hides timestamps, and by default hides lines that only repeat a message", () => {
     const { entries, echoCount } = list({});
     expect(entries[0]).toMatchObject({ text: "retrying", original: journal[2]?.text });
     expect(echoCount).toBe(1);

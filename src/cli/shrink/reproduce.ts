@@ -17,7 +17,8 @@ const MAX_TEST_COUNT = 30;
 export interface Reproduction {
   readonly command: TestCommand;
   /**
-   * The command's arguments, starting with "test". They include `--test-count` for a flaky failure.
+   * The command's arguments, starting with "test". If the failure is flaky, they include
+   * `--test-count`.
    */
   readonly args: readonly string[];
 }
@@ -46,9 +47,9 @@ export function makeReproduction(
 }
 
 /**
- * Returns how many tests the command must run to be likely to fail. The plan was run `rerunCount`
- * times, the failure occurred in `failedCount` of those runs, and `eddy test` would have exited
- * with a non-zero code for `rejectedCount` of them.
+ * Returns how many tests the command must run so that at least one is likely to fail. The shrunk
+ * plan was rerun `rerunCount` times, and the failure occurred in `failedCount` of those reruns.
+ * `eddy test` would have exited with a non-zero code for `rejectedCount` of the failed reruns.
  *
  * A flaky failure needs several tests even in virtual time, where runs are deterministic. Any
  * change to the node can alter the schedule that a seed produces, so one seed could pass by luck.
@@ -59,7 +60,7 @@ export function testCountFor({
   rejectedCount,
 }: Pick<Minimal<unknown>, "rerunCount" | "failedCount" | "rejectedCount">): number {
   if (failedCount === rerunCount) return 1;
-  // The sample is small, so add 2 to the denominator to underestimate the failure rate.
+  // The sample is small, so estimate the failure rate conservatively: add 2 to the denominator.
   const rate = Math.max(rejectedCount, 1) / (rerunCount + 2);
   return Math.min(MAX_TEST_COUNT, Math.ceil(Math.log(MAX_MISS_PROBABILITY) / Math.log(1 - rate)));
 }

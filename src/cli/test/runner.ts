@@ -43,9 +43,9 @@ export function needsTracing({ bin, shellCommand, isDurable }: TestCommand): boo
 
 /** Where each kind of installation keeps the examples, relative to the executable or to main.ts. */
 const EXAMPLE_DIRECTORIES = [
-  // An archive, or the sources.
+  // A release archive, or eddy run from source.
   "examples",
-  // A clone, or a package installed from git.
+  // A git clone, or a package installed from git.
   "../src/examples",
   // The npm tarballs, where the executable is in a package of its own.
   "../eddy/examples",

@@ -1,16 +1,16 @@
 /**
- * Detects stalls of this process, such as SIGSTOP or a slow disk. The detector reads the clock on
- * every chunk of input and on a periodic tick, so a long gap between readings means a stall.
- * See backlog.ts for why stalls matter.
+ * Detects stalls of this process, caused for example by SIGSTOP or a slow disk. The detector reads
+ * the clock on every chunk of input and on a periodic tick, so a long gap between readings means a
+ * stall. See backlog.ts for why stalls matter.
  */
 
 import { Backlog, BACKLOG_TICK_MS, MIN_STALL_MS } from "../backlog.ts";
 
 /**
- * The tick interval while there is no backlog. The gap between two clock readings includes up to
- * one interval from before the pause began, so a pause as short as MIN_STALL_MS minus IDLE_TICK_MS
- * can count as a stall. A shorter interval would be more precise, but an idle process would use
- * more CPU.
+ * The tick interval while there is no backlog. When the process is paused, the gap between two
+ * clock readings also includes up to one interval from before the pause. A pause as short as
+ * MIN_STALL_MS minus IDLE_TICK_MS can therefore count as a stall. A shorter interval would be more
+ * precise, but an idle process would use more CPU.
  */
 const IDLE_TICK_MS = 250;
 

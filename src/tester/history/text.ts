@@ -21,7 +21,7 @@ export function formatValue(value: Edn): string {
   return excerpt(writeEdn(value));
 }
 
-/** Control characters except \n and \t, lone surrogates, bidi controls and line separators. */
+/** Lone surrogates, bidi controls, line separators, and control characters other than \n and \t. */
 const UNPRINTABLE = /(?![\n\t])[\p{Cc}\p{Cs}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu;
 
 /** Replaces characters that could disrupt the display of nearby text with `\uXXXX` escapes. */
@@ -31,7 +31,7 @@ export function printable(text: string): string {
   });
 }
 
-/** Items beyond this many are shown as a count. */
+/** A list shows at most this many items, followed by a count of the rest. */
 const MAX_LISTED_ITEMS = 8;
 
 /** "a, b and 3 more" */

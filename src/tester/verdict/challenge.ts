@@ -12,7 +12,7 @@ export interface Challenge {
   readonly title: string;
   /** The `eddy test` arguments that run the challenge. */
   readonly args: readonly string[];
-  /** Exclusive upper bounds on the run's metrics. Without limits, any valid run passes. */
+  /** Exclusive upper bounds on the run's metrics. If undefined, any valid run passes. */
   readonly limits: Limits | undefined;
 }
 

@@ -31,13 +31,13 @@ export interface Run extends Omit<Network, "events"> {
   readonly faults: readonly Fault[];
   readonly values: ReadonlyMap<Value, Propagation>;
   /**
-   * Server message kinds whose payload the viewer cannot decode. If there are any, `values` may be
-   * incomplete.
+   * The kinds of inter-server message whose payload the viewer cannot decode. If there are any,
+   * `values` may be incomplete.
    */
   readonly opaqueKinds: readonly Kind[];
   /**
    * The start and end of the run. Like all times in the viewer, they are relative to the first
-   * operation, so `startMs` is negative if messages were sent before it.
+   * operation, so `startMs` is negative if messages were sent before that operation.
    */
   readonly startMs: number;
   readonly endMs: number;
@@ -51,13 +51,13 @@ export interface Fault extends Omit<FaultRecord, "kind"> {
 
 /** How one value propagated through the cluster. */
 export interface Propagation {
-  /** Undefined if no client broadcast it. */
+  /** Undefined if no client broadcast the value. */
   readonly broadcastMs: number | undefined;
   /** In chronological order. */
   readonly changes: readonly ValueChange[];
 }
 
-/** A node gained a value, or lost it when it was killed. */
+/** A node gained a value, or lost a value by being killed. */
 export interface ValueChange {
   readonly node: string;
   readonly timeMs: number;
@@ -88,7 +88,7 @@ export function makeRun(record: RunRecord, journal?: MessageReader): Run {
     .flatMap((kill) => kill.nodes.map((node) => ({ timeMs: kill.startMs, node })));
   return {
     ...network,
-    // A killed node has no parent until its messages reveal a new one.
+    // A killed node has no parent in the broadcast tree until its messages reveal a new parent.
     parentChanges: [...parentChanges, ...kills].toSorted(byTime),
     record,
     hasJournal: journal !== undefined,

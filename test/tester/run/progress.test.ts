@@ -93,7 +93,7 @@ test("the status line shows the time, the phase, the counts and the active fault
   progress.close();
 });
 
-test("the status line shows a scenario's kill until all its nodes restart, and a cut until it heals", async () => {
+test("the status line shows a scenario's kill until every killed node restarts, and shows a cut until it heals", async () => {
   const { progress, statusLines } = makeRecordingProgress({ isTerminal: true });
   const note = (f: string, value: Operation["value"]): void =>
     progress.operation(operation("nemesis", f, value));

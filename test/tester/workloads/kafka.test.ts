@@ -129,7 +129,7 @@ describe("the kafka workload", () => {
     expect(Object.fromEntries(counts)).toEqual({ send: 2813, poll: 3077, assign: 110, crash: 12 });
   });
 
-  test("finishes by crashing, assigning all keys and polling until caught up", async () => {
+  test("in the final phase, a client crashes, assigns all keys and polls until it has caught up", async () => {
     const { operations, finalMs } = await run(1, logNode(false));
     const first = operations.findIndex(({ timeNs }) => timeNs >= finalMs[0] * 1e6);
     const firstWorker = operations.slice(first).filter(({ process }) => Number(process) % 4 === 0);
@@ -196,7 +196,7 @@ describe("KafkaClient", () => {
     ]);
   });
 
-  test("keeps its position in a key that is assigned again, unless it seeks to the beginning", async () => {
+  test("keeps its position when a key is assigned again, unless told to seek to the beginning", async () => {
     const { sendRequest, requests } = scriptedNode(
       '{"type":"poll_ok","msgs":{"a":[[7,1]]}}',
       COMMITTED,

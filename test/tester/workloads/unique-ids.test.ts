@@ -109,7 +109,7 @@ function crashNote(a: string, b: string): string {
   );
 }
 
-test("the reason for a duplicated ID links to at most 8 operations", () => {
+test("the explanation of a duplicated ID refers to at most 8 operations", () => {
   const history = parseShorthand("0 does generate 7\n".repeat(100).trim());
   const [reason] = checkWorkload("unique-ids", history).reasons;
   expect(reason?.text).toStartWith("ID 7 was returned 100 times");

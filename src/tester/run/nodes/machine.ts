@@ -20,7 +20,7 @@ export class Core {
   readonly #delays: Delays;
   readonly #runQueue: Task[] = [];
   #isBusy = false;
-  /** The time at which the core becomes free, having spent the previous task's CPU time. */
+  /** The time at which the previous task's simulated CPU time ends and the core becomes free. */
   #freeAtMs = 0;
 
   constructor(clock: Clock, delays: Delays) {
@@ -34,8 +34,8 @@ export class Core {
   }
 
   /**
-   * Runs the queued tasks in order. It uses a loop instead of recursion, because without delays any
-   * number of tasks can run at the same virtual time, which could overflow the stack.
+   * Runs the queued tasks in order. If there are no delays, any number of tasks can run at the same
+   * virtual time. Recursion could then overflow the stack, so this method uses a loop.
    */
   #drain(): void {
     this.#isBusy = true;

@@ -1,6 +1,6 @@
 /**
- * Generates random histories of a simulated log service, either correct or with one injected bug.
- * The checker must accept the correct ones and detect the bug in the others.
+ * Generates random histories of a simulated log service. The service is either correct or has one
+ * injected bug. The checker must accept a correct service's histories and detect each injected bug.
  */
 
 import { EdnMap, Keyword, type Edn } from "../../../../src/tester/history/edn.ts";
@@ -32,9 +32,12 @@ interface Client {
   process: number;
   /** The next offset to poll, per key. */
   positions: Map<string, number>;
-  /** The offset of the last send per key. Like the checker, a crash or an assign drops entries. */
+  /**
+   * The offset of the last send, per key. A crash clears the map, and an assign keeps only the
+   * assigned keys. The checker forgets earlier sends at the same points.
+   */
   lastSends: Map<string, number>;
-  /** The remaining steps of its pending operation. */
+  /** The remaining steps of the client's pending operation. */
   steps: (() => void)[];
 }
 

@@ -74,7 +74,7 @@ test("killing a paused node ends its pause", () => {
   ).toEqual(["pause n2 1-3", "pause n1 1-2", "kill n1 2-"]);
 });
 
-test("a scenario's heal ends all of its cuts, but not the nemesis's partitions", () => {
+test("a scenario's heal step ends all of the scenario's cuts, but not the nemesis's partitions", () => {
   expect(
     faults(`
       @1 n info start-cut "cut n1 from n2"
@@ -134,7 +134,7 @@ describe("a partition is attributed to", () => {
     ).toEqual([["2 partition 30", "a", "b", "c", "d", "e", "n1", "n2", "n10"]]);
   });
 
-  test("the sender, if its outbound links are cut", () => {
+  test("the sender, if only the sender's outbound links are cut", () => {
     expect(
       describeTotals(`
         @0 n info start-one-way [:mute :one]
@@ -144,8 +144,8 @@ describe("a partition is attributed to", () => {
     ).toEqual([["1 one-way 8", "n1"]]);
   });
 
-  // The second form is how Maelstrom records a majorities ring of two nodes.
-  test.each(["{}", '{"n0" #{}, "n1" #{}}'])("no node if it cuts no links: %s", (cuts) => {
+  // The second case is how Maelstrom records a majorities-ring partition of a two-node cluster.
+  test.each(["{}", '{"n0" #{}, "n1" #{}}'])("no node, if no links are cut: %s", (cuts) => {
     const lines = `
       @0 n info start-partition :majorities-ring
       @0 n info start-partition [:isolated ${cuts}]`;

@@ -116,8 +116,8 @@ const CYCLE_COUNTER: CycleCounter = {
 };
 
 /**
- * Returns the machine code of `int clock_gettime(clockid_t edi, struct timespec *rsi)`, which
- * replaces the vDSO's function (see vdso.ts).
+ * Returns the machine code of `int clock_gettime(clockid_t edi, struct timespec *rsi)`. This code
+ * replaces the vDSO's own `clock_gettime` (see vdso.ts).
  */
 function assembleClockStub(stub: ClockStub): Buffer {
   // prettier-ignore
@@ -170,7 +170,7 @@ export const X86_64: Architecture = {
   },
   cycleCounter: CYCLE_COUNTER,
   // The RDRAND instruction cannot be trapped. This variable tells OpenSSL and BoringSSL (which Bun
-  // uses) that the CPU does not have it.
+  // uses) that the CPU lacks RDRAND.
   environment: { OPENSSL_ia32cap: "~0x4000000000000000:~0x0" },
   assembleClockStub,
 };
