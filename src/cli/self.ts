@@ -22,8 +22,11 @@ export function formatCommandLine(args: readonly string[]): string {
 }
 
 /**
- * Returns a short way to invoke the executable at `path`. That is its bare name if a lookup on PATH
- * finds it, a relative path if it is below the working directory, and otherwise its absolute path.
+ * Returns a short way to invoke the executable at `path`:
+ *
+ * - its bare name, if a lookup on PATH finds this executable;
+ * - otherwise a relative path, if the executable is below the working directory;
+ * - otherwise its absolute path.
  */
 function shortestInvocation(path: string): string {
   const name = basename(path);

@@ -76,7 +76,7 @@ export interface SimulationResult {
   readonly lostValues: readonly Json[];
   /** The number of values that were held only by nodes that were killed. Not included in `lost`. */
   readonly lostWithNode: number;
-  /** The number of values that the reads show to be neither stable nor lost. */
+  /** The number of values that are neither stable nor lost. Jepsen calls them "never read". */
   readonly neverRead: number;
   /** The number of client operations that timed out. */
   readonly timedOut: number;

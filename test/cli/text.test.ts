@@ -12,7 +12,7 @@ describe("layout for 80 columns", () => {
     expect(hangingIndent("", "")).toBe("");
   });
 
-  test("uses all 80 columns, and puts a longer word on its own line", () => {
+  test("uses all 80 columns, and puts an overlong word on its own line", () => {
     const full = "x".repeat(80);
     const long = "y".repeat(90);
     expect(wrap(full)).toBe(full);

@@ -13,7 +13,7 @@ const ROUNDS = 5;
 const BURST = 1_000_000;
 
 /**
- * The load with one request in flight is smaller, because each of its requests waits several
+ * The first load has fewer requests in total. With only one in flight, each request waits several
  * milliseconds for its own fsync.
  */
 const LOADS = [
@@ -22,8 +22,8 @@ const LOADS = [
 ];
 
 /**
- * Added to a broadcast's value to form its `msg_id`, which keeps it clear of the setup messages'
- * IDs.
+ * Added to a broadcast's value to form its `msg_id`, so that no broadcast has the same ID as a
+ * setup message.
  */
 const MSG_ID_OFFSET = 10;
 

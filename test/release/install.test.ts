@@ -18,15 +18,12 @@ function make(...args: readonly string[]): void {
 test.each([
   ["PREFIX/bin", ["PREFIX=/a b", `DESTDIR=${directory}`], "a b/bin/eddy"],
   ["the home directory if PREFIX has an unexpanded tilde", ["PREFIX=~/.local"], ".local/bin/eddy"],
-])(
-  "make install copies the executable to %s, and make uninstall removes it",
-  (_, variables, path) => {
-    const bytes = statSync(executable()).size;
-    make("install", ...variables);
-    const installed = join(directory, path);
-    expect(statSync(installed).size).toBe(bytes);
-    expect(statSync(installed).mode & 0o777).toBe(0o755);
-    make("uninstall", ...variables);
-    expect(existsSync(installed)).toBe(false);
-  },
-);
+])("make uninstall removes the executable that make install copies to %s", (_, variables, path) => {
+  const bytes = statSync(executable()).size;
+  make("install", ...variables);
+  const installed = join(directory, path);
+  expect(statSync(installed).size).toBe(bytes);
+  expect(statSync(installed).mode & 0o777).toBe(0o755);
+  make("uninstall", ...variables);
+  expect(existsSync(installed)).toBe(false);
+});

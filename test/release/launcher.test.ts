@@ -1,4 +1,7 @@
-/** Tests the npm launcher on a Node.js without `process.execve`, where eddy runs as its child. */
+/**
+ * Tests the npm launcher on a Node.js that lacks `process.execve`. The launcher then runs eddy as a
+ * child process.
+ */
 
 import { beforeEach, describe, expect, test } from "bun:test";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
@@ -9,7 +12,7 @@ import { until } from "../support/waiting.ts";
 const SOURCES = join(import.meta.dir, "../../src");
 const directory = emptyDirectory();
 
-/** A stand-in for eddy that handles signals in the same way, and takes a moment to shut down. */
+/** A stand-in for eddy. It handles signals as eddy does, and takes a moment to shut down. */
 const PROGRAM = `#!${process.execPath}
 import { writeFileSync } from "node:fs";
 import { abortOnSignal, reraiseSigintOnExit } from ${JSON.stringify(`${SOURCES}/cli/exit.ts`)};
@@ -23,7 +26,7 @@ console.log("shut down");
 process.exit(signal.reason);
 `;
 
-describe.skipIf(Bun.which("node") === null)("lets the executable shut down after", () => {
+describe.skipIf(Bun.which("node") === null)("the launcher", () => {
   beforeEach(async () => {
     for (const libc of ["", "-musl"]) {
       const path = `${directory}/node_modules/eddy-${process.platform}-${process.arch}${libc}`;
@@ -43,7 +46,7 @@ describe.skipIf(Bun.which("node") === null)("lets the executable shut down after
     ["Ctrl+C, which signals the whole process group", "SIGINT", true, 130],
     ["a SIGINT to the launcher alone", "SIGINT", false, 130],
     ["a SIGTERM to the whole process group", "SIGTERM", true, 143],
-  ] as const)("%s", async (_, signal, isGroup, exitCode) => {
+  ] as const)("lets the executable shut down after %s", async (_, signal, isGroup, exitCode) => {
     const launcher = Bun.spawn(["node", "--require", "./no-execve.cjs", "launcher.mjs"], {
       cwd: directory,
       stdout: "pipe",

@@ -1,4 +1,4 @@
-/** Measures propagation time: how long after the first node gets a value the last node gets it. */
+/** Measures propagation time: the time that a value takes from the first node to the last. */
 
 import { type Value } from "../../src/broadcast/values.ts";
 import { type Host } from "../../src/node/host.ts";
@@ -21,7 +21,7 @@ interface SpreadOptions {
 interface SpreadWatch {
   readonly makeProgram: NodeFactory;
   readonly observer: RunObserver;
-  /** Sorted propagation times of the values that reached every node. */
+  /** Sorted propagation times of the values that reached every steady node (see `steadyNodes`). */
   readonly spreadsMs: () => readonly number[];
 }
 
@@ -52,8 +52,8 @@ export function watchSpread(
       const held = servers.get(node.id)?.values;
       if (held === undefined || !names.includes(node.id)) return;
       values ??= held[Symbol.iterator]();
-      // Read exactly as many values as there are. If the iterator ever reported that it was done,
-      // it would not yield the values that are added later.
+      // Never advance the iterator past the last value. An iterator that has reported that it is
+      // done does not yield values that are added later.
       for (; seen < held.size; seen++) record(values.next().value, host.now());
     };
     return {

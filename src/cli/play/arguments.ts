@@ -1,7 +1,7 @@
 /**
- * Parses the command line of `eddy play --bin`. The playground page describes each run as an
- * experiment, a set of settings that it encodes in the fragment of its URL. This file also converts
- * between those fragments and `eddy test` commands.
+ * Parses the command line of `eddy play --bin`. In the playground, the settings of a run are called
+ * an experiment, and are encoded in the fragment of the page's URL. This file also converts between
+ * those fragments and `eddy test` commands.
  */
 
 import { basename } from "node:path";
@@ -111,7 +111,7 @@ export interface PlayCommand {
   readonly initial: TestCommand;
   readonly node: OwnNode;
   readonly watched: WatchTarget;
-  /** Builds the test for the experiment encoded in a link fragment. */
+  /** Builds the test for the experiment encoded in a URL fragment. */
   commandFor(fragment: string): TestCommand;
   /** Returns the shell commands that repeat a test, one for `eddy play` and one for `eddy test`. */
   commandLines(command: TestCommand): Pick<RunDetails, "playCommand" | "testCommand">;
@@ -132,8 +132,8 @@ export function parsePlayArgs(args: readonly string[]): PlayCommand | undefined 
   const goalName = values.get("challenge")?.at(-1)?.toLowerCase();
   const challenge = CHALLENGES.find(({ name }) => name === goalName);
   const testTokens = tokens.filter(({ name }) => !PLAY_OPTION_NAMES.has(name));
-  // These arguments apply to every run, because the page has no controls for them. They include
-  // the workload and the checker options that a challenge presets.
+  // These arguments apply to every run, because the page has no controls for them. Some come from
+  // the challenge, if there is one: its workload and its checker options.
   const fixedArgs = [...tokenize(challenge?.args ?? [], TEST_OPTIONS), ...testTokens]
     .filter(({ name }) => !EXPERIMENT_OPTION_NAMES.has(name))
     .flatMap((token) => token.args);
@@ -180,8 +180,8 @@ export function parsePlayArgs(args: readonly string[]): PlayCommand | undefined 
       const { experiment, problems } = parseFragment(fragment);
       if (problems[0] !== undefined) throw new UsageError(problems[0]);
       const limits = goal?.fragment === fragment ? ["--challenge", goal.name] : [];
-      // Use a grid for a single node. The line topology would have no entry for that node, which
-      // crashes many implementations.
+      // Use a grid for a single node. The line topology would have no entry for that node, and many
+      // implementations crash if their entry is missing.
       const topology = experiment.nodeCount === 1 ? "grid" : experiment.topology;
       return commandWith([...limits, ...testArgs({ ...experiment, topology })]);
     },
@@ -189,8 +189,8 @@ export function parsePlayArgs(args: readonly string[]): PlayCommand | undefined 
 }
 
 /**
- * Options that the printed `eddy play` command copies from the original command line, because they
- * cannot be recovered from the arguments of the test.
+ * Options that cannot be recovered from a test's arguments. The printed `eddy play` command copies
+ * them from the original command line.
  */
 const REOPEN_OPTION_NAMES: ReadonlySet<string> = new Set(["build", "watch", "challenge"]);
 

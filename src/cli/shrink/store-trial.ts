@@ -12,7 +12,10 @@ import { writeReportAndPlots } from "../report.ts";
 import { type Trial } from "../search/pool.ts";
 import { trialExitCode } from "./reproduce.ts";
 
-/** Writes the run with its logs, report and plots to the command's store. Returns its directory. */
+/**
+ * Writes the run, with its logs, report and plots, to the store that the trial's command specifies.
+ * Returns the run's directory.
+ */
 export function storeTrial(trial: Trial): string {
   const { command, outcome, checked, events, logs } = trial;
   const store = new Store(command.storeDir, command.workload, new Date());

@@ -26,7 +26,7 @@ export interface RunContext {
   readonly isDurable?: boolean | undefined;
   /** The models that transactions must satisfy. Defaults to strict serializability. */
   readonly consistencyModels?: readonly string[] | undefined;
-  /** Reads that a service, such as seq-kv, served to a node from an older state. */
+  /** Nodes' reads that a service, such as seq-kv, answered from an out-of-date state. */
   readonly staleReads?: readonly StaleRead[] | undefined;
 }
 
@@ -45,7 +45,7 @@ export interface Reason {
   readonly calls?: readonly Call[] | undefined;
   /** A dependency cycle to draw below the text. */
   readonly cycle?: Cycle | undefined;
-  /** The write to a service that the text describes. */
+  /** The lost update at a key-value service, if `text` describes one. */
   readonly overwrite?: Overwrite | undefined;
 }
 
@@ -99,8 +99,8 @@ export interface WorkloadVerdict {
 export type Cycle = readonly {
   readonly process: number;
   /**
-   * The positions of the transaction's invocation and completion, when the invocations and
-   * completions of all the transactions in the cycle are sorted by time.
+   * `from` and `to` are the positions of this transaction's invocation and completion in a list
+   * that holds all the cycle's invocations and completions, sorted by time.
    */
   readonly from: number;
   readonly to: number;

@@ -12,11 +12,11 @@
  * Four reductions keep the set small:
  *
  * 1. A pending read of the current value is linearized at once, since it has no effect.
- * 2. A write can be linearized immediately before another write without being observed. After a
- *    write, the other pending writes are therefore "free": they can count as linearized or not.
+ * 2. A write is never observed if it is linearized immediately before another write. So once one
+ *    write is linearized, the other pending writes are "free": each can count as linearized or not.
  * 3. Identical indeterminate operations are linearized in invocation order.
- * 4. A configuration is dropped if another one dominates it, meaning that the other one allows
- *    every continuation that it allows.
+ * 4. A configuration is dropped if another one dominates it. X dominates Y if X allows every
+ *    continuation that Y allows.
  *
  * Dozens of indeterminate operations on one key can still exhaust the search budget. The checker
  * then falls back to a beam search, which keeps only the configurations that have linearized the
@@ -50,7 +50,7 @@ export type RegisterVerdict<Operation extends object = RegisterOperation> =
       readonly validity: false;
       /** The first operation that cannot be linearized. It is always a read or a cas. */
       readonly operation: Operation;
-      /** The values that a read could legally have returned in its place. */
+      /** The values that a read could legally have returned in place of that operation. */
       readonly possible: readonly Edn[];
     }
   | {
@@ -62,8 +62,9 @@ export type RegisterVerdict<Operation extends object = RegisterOperation> =
 
 /**
  * The number of configuration comparisons left before the search falls back to a beam search. The
- * beam search may make another MAX_COMPARISONS, and the two together take a few seconds. Counting
- * comparisons rather than time keeps the verdict deterministic. Several keys can share one budget.
+ * beam search may make up to MAX_COMPARISONS further comparisons. The two searches together take a
+ * few seconds. Counting comparisons rather than time keeps the verdict deterministic. Several keys
+ * can share one budget.
  */
 interface SearchBudget {
   comparisonsLeft: number;
@@ -118,7 +119,10 @@ function findCandidateValues(
   return distinct([null, ...mentioned.filter((value) => live.has(toMapKey(value)))]);
 }
 
-/** Returns true if the history up to `failed` would be linearizable if it had read `value`. */
+/**
+ * Returns true if the history up to `failed` would be linearizable had `failed` been a read of
+ * `value`. Also returns true if the search is inconclusive.
+ */
 function couldRead(
   operations: readonly RegisterOperation[],
   failed: RegisterOperation,
@@ -250,8 +254,8 @@ class Search {
   #linearize(bit: bigint): readonly Configuration[] {
     const visited: Groups = new Map();
     const survivors: Groups = new Map();
-    // Visit configurations in order of `usedCount`. One that has linearized more indeterminate
-    // operations cannot dominate one that has linearized fewer.
+    // Visit configurations in ascending order of `usedCount`, because a configuration cannot
+    // dominate one that has linearized fewer indeterminate operations.
     const byUsedCount: Configuration[][] = [];
     for (const configuration of this.#configurations) {
       const { free } = configuration;

@@ -115,7 +115,7 @@ export class Network {
   readonly #faultCounts = { dropped: 0, doubled: 0 };
   #nextId = 0;
 
-  /** Pass `delays` only in virtual time. In real time the machine adds its own. */
+  /** Pass `delays` only in virtual time. In real time the machine causes delays of its own. */
   constructor(
     clock: Clock,
     options: NetworkOptions,
@@ -165,7 +165,7 @@ export class Network {
     return this.#inboxes.has(name);
   }
 
-  /** Drops in-flight and future messages to a node. It remains a valid destination. */
+  /** Drops in-flight and future messages to a node. Sending to a killed node is not an error. */
   kill(name: string): void {
     const inbox = this.#inboxes.get(name);
     if (inbox === undefined) return;
@@ -175,7 +175,7 @@ export class Network {
     }
   }
 
-  /** Sends a message, given its body both as text and parsed. Both endpoints must be connected. */
+  /** Sends a message. `content` is the parsed form of `body`. Both endpoints must be connected. */
   send(src: string, dest: string, body: string, content: PacketContent): void {
     const inbox = this.#inboxes.get(dest);
     if (inbox === undefined) throw new Error(`Cannot send to ${dest}: not in the network`);
@@ -251,7 +251,7 @@ export class Network {
    * Mimics Maelstrom's receiver thread, which dequeues the earliest message, sleeps until it is
    * due, delivers it, and only then dequeues the next. This has two consequences:
    *
-   * - Head-of-line blocking: a message that arrives during the sleep waits, even if it is due sooner.
+   * - Head-of-line blocking: a message queued during the sleep must wait, even if it is due sooner.
    * - Partitions apply when a message is dequeued, which may be long before it is due.
    */
   #drain(inbox: Inbox): void {

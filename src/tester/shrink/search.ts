@@ -3,9 +3,9 @@
  * the same way as a recorded run.
  *
  * The search first finds a starting point, which is any plan that reproduces the failure. It then
- * reduces that plan for as long as it still fails. Finally it confirms the result, by rerunning it
- * with several seeds to measure how often it fails. Candidate plans run concurrently, through the
- * `attempt` function that the caller supplies.
+ * keeps reducing that plan for as long as the reduced plan still fails. Finally it confirms the
+ * result, by rerunning the plan with several seeds to measure how often it fails. Candidate plans
+ * run concurrently, through the `attempt` function that the caller supplies.
  */
 
 import { isSetPlan, mapAddedValues, normalizeClients } from "./edits.ts";
@@ -59,7 +59,7 @@ export interface Minimal<Run> {
   readonly rejectedCount: number;
   /**
    * Reruns of the plan with `PROBE_OFFSET` added to its values, so that each value can be traced
-   * through the messages. Empty unless it is a set workload.
+   * through the messages. Empty unless the plan is for a set workload.
    */
   readonly probes: readonly Attempt<Run>[];
   /** True if the runs were in virtual time, where the same plan always gives the same run. */
@@ -75,8 +75,8 @@ export const PROBE_OFFSET = 7_000_000;
 /** The recovery period while searching in real time. It is short so that attempts are quick. */
 export const SHORT_RECOVERY_SECONDS = 2;
 /**
- * The minimum recovery period when confirming a failure. It allows for a correct node that
- * retransmits only every few seconds after a fault.
+ * The minimum recovery period when confirming a failure. A correct node may retransmit only every
+ * few seconds, so it needs this long to recover from a fault.
  */
 export const FAIR_RECOVERY_SECONDS = 5;
 /**
@@ -94,7 +94,7 @@ const PROBE_COUNT = 2;
  * run and to reducing a plan further.
  */
 const RETRY_COUNT = 4;
-/** A recorded run with at most this many operations is retried with more seeds. */
+/** A recorded run with at most this many operations is retried with more seeds than usual. */
 const SMALL_RUN_OPERATIONS = 100;
 /** A plan with at most this many operations is often minimal already. */
 const TINY_PLAN_OPERATIONS = 3;
@@ -119,7 +119,7 @@ export function findMinimal<Run>(options: SearchOptions<Run>): Promise<Minimal<R
 class Search<Run> {
   readonly #options: SearchOptions<Run>;
   readonly #fullRecoverySeconds: number;
-  /** The plans that have been run to the end, as command lines. */
+  /** The command lines of the plans that have already run without being aborted. */
   readonly #tried = new Set<string>();
   #lastSeed = 0;
 
@@ -191,8 +191,8 @@ class Search<Run> {
       if (previous === undefined || signal.aborted) {
         // No plan failed reliably, or time ran out. A safety violation or a crash is still
         // reported, however rare it is. Other failures may be due to a short recovery period or a
-        // busy machine, so a missing write is reported only if it recurred with the full recovery
-        // period.
+        // busy machine. Of those, only a missing write is reported, and only if the failure
+        // recurred with the full recovery period.
         const { kind } = smallest.shown.failure;
         const isConclusive =
           kind === "safety" || kind === "crash" || (kind === "missing" && smallest.failedCount > 0);
@@ -247,9 +247,9 @@ class Search<Run> {
   /**
    * Yields simpler plans, and records in `reductionIndexes` which reduction produced each of them.
    *
-   * The first reduction, `trimToAnomaly`, is always tried first, because it depends on the latest
+   * Reduction 0, `trimToAnomaly`, is always tried first, because its result depends on the latest
    * failure. The order then continues from `firstIndex`, the reduction that last succeeded. The
-   * reductions before that index have just been tried, so they come last.
+   * other reductions before that index have just been tried, so they come last.
    */
   *#candidates(
     { plan, failure }: FailedAttempt<Run>,
@@ -337,9 +337,9 @@ class Search<Run> {
   }
 
   /**
-   * If a value is missing but `eddy test` would still pass the run, looks for a seed with which
-   * `eddy test` rejects it. Jepsen counts a value as lost only if the very last read lacks it, and
-   * the order of the final reads depends on the seed.
+   * If a value is missing but `eddy test` would still pass the run, looks for a seed that makes
+   * `eddy test` reject the plan. Jepsen counts a value as lost only if the very last read lacks it,
+   * and the order of the final reads depends on the seed.
    */
   async #withRejectedRun(minimal: Minimal<Run>): Promise<Minimal<Run>> {
     const { plan, failure, isRejected } = minimal.shown;

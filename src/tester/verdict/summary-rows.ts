@@ -21,7 +21,7 @@ import { type Verdict } from "./verdict.ts";
 
 export type SummaryRow = readonly [label: string, value: string];
 
-/** How each metric that a challenge limits is displayed. */
+/** The label and unit of each metric on which a challenge can set a limit. */
 const LIMIT_FORMATS: Readonly<Record<LimitVerdict["name"], { label: string; unit: string }>> = {
   "server-msgs-per-op": { label: "messages per operation", unit: "" },
   "median-latency-ms": { label: "p50 latency", unit: " ms" },
@@ -86,8 +86,8 @@ function describeOperations({ stats, operationCount, timeoutCount, pace }: Verdi
 }
 
 /**
- * Lists the errors that the summary does not report elsewhere. That excludes timeouts, and the
- * errors of any kind of operation that never succeeded.
+ * Lists the errors that the summary does not report elsewhere. Timeouts are therefore left out, and
+ * so are the errors of any kind of operation that never succeeded.
  */
 function describeErrors({ stats, errors }: Verdict): string {
   const neverSucceeded = new Set(operationsWithoutSuccess(stats.byF));
@@ -133,8 +133,8 @@ function describeFaults({ faultTotals, faultCounts, nodes }: Verdict): string {
 }
 
 /**
- * Describes one kind of fault, as in "2 kills (3.5 s on n0, n2)". The nodes are listed only if some
- * nodes were not affected.
+ * Describes one kind of fault, as in "2 kills (3.5 s on n0, n2)". The affected nodes are listed
+ * unless they are the whole cluster.
  */
 function describeFault(total: FaultTotal, clusterSize: number | undefined): string {
   const faults = pluralize(total.count, FAULT_KINDS[total.name].noun);
@@ -146,9 +146,9 @@ function describeFault(total: FaultTotal, clusterSize: number | undefined): stri
 
 /**
  * Describes how long the nodes took to converge after a fault was healed. Reads only sample a
- * node's state, so the exact time is unknown. It is later than the last stale read, and no later
- * than the slowest node's first complete read. If there were several heals, the highest value of
- * each bound is reported.
+ * node's state, so the exact time of convergence is unknown. That time is later than the last stale
+ * read, and no later than the slowest node's first complete read. If there were several heals, the
+ * highest value of each bound is reported.
  */
 function describeConvergence({ values }: Verdict): string {
   const heals = values?.heals ?? [];

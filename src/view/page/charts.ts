@@ -11,7 +11,7 @@ import { type ViewerState } from "./state.ts";
 
 const HEIGHT = 240;
 
-/** Time shown on either side of a request when jumping to it. */
+/** The time shown on either side of a request after the user clicks its point. */
 const MARGIN_MS = 200;
 
 interface Chart {
@@ -47,8 +47,8 @@ interface Charts {
 export function mountCharts(state: ViewerState, scrollToDiagram: () => void): Charts {
   const root = element("div", { class: "charts" });
   let plots: uPlot[] = [];
-  // Build the charts only when there is no previous view: on the first render, and after a theme
-  // change, which needs new colours.
+  // Build the charts only when everything must be redrawn, which is when `before` is undefined.
+  // That happens on the first render, and after a theme change has replaced the colours.
   state.listen((_, before) => {
     if (before !== undefined) return;
     close();
@@ -105,7 +105,7 @@ export function mountCharts(state: ViewerState, scrollToDiagram: () => void): Ch
   }
 }
 
-/** A series that plots items with no latency (lost or unanswered) above all other points. */
+/** A series for lost or unanswered items. They have no latency, so they are plotted at the top. */
 function missingLatencySeries(
   { colours }: ViewerState,
   label: string,
@@ -202,7 +202,7 @@ function seriesStyle(
   return { label: name, colour: colours[colour] };
 }
 
-/** The message rate chart uses at most this many time buckets. More would be too narrow to see. */
+/** The bucket limit of the message rate chart. With more buckets, each would be too narrow. */
 const MAX_BUCKETS = 150;
 
 const BUCKET_WIDTHS_MS = [
@@ -234,7 +234,7 @@ function messageRateCharts(state: ViewerState): readonly Chart[] {
     {
       title: "Server messages",
       description:
-        "Messages sent between nodes per second, by type. Replies count with their requests.",
+        "Messages sent between nodes per second, by type. Each type includes its replies.",
       label: "time",
       isTime: true,
       unit: "/s",

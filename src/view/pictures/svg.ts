@@ -33,7 +33,10 @@ export function formatCoordinate(value: number): string {
   return `${Math.round(value * 10) / 10 + 0}`;
 }
 
-/** Matches markup and anything but printable ASCII. Most attribute values contain neither. */
+/**
+ * Matches a markup character, or any character that is not printable ASCII. Most attribute values
+ * contain neither.
+ */
 const MAY_NEED_ESCAPING = /[&<>"]|[^ -~]/u;
 
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -70,8 +73,8 @@ export class SvgPen implements Pen {
   #path = "";
   #dashes = "";
   /**
-   * The position and rotation of the next `fillText`. Unlike on a canvas, they do not affect
-   * shapes.
+   * The position and rotation for the next `fillText`. On a canvas they would also apply to shapes,
+   * but here they apply only to text.
    */
   #textX = 0;
   #textY = 0;

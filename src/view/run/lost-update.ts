@@ -4,8 +4,8 @@ import { type Body } from "./carried-values.ts";
 import { type Message } from "./messages.ts";
 
 /**
- * `writeId` identifies a write to a key-value service that overwrote a value which the writing node
- * had not read. Returns these three requests and their replies, in send order:
+ * `writeId` identifies a write request to a key-value service. That write overwrote a value that
+ * the writing node had not read. Returns these three requests and their replies, in send order:
  *
  * - the writing node's last read of the key;
  * - the write or cas whose value was overwritten;

@@ -17,7 +17,8 @@ export class Registers {
   #clock = 0;
 
   /**
-   * Runs a transaction atomically. Returns it with the reads filled in, and its writes in order.
+   * Runs a transaction atomically. Returns the transaction with its reads filled in, and a list of
+   * its writes in order.
    */
   execute(operations: readonly MicroOperation[]): { txn: MicroOperation[]; writes: Write[] } {
     const time = ++this.#clock;

@@ -23,7 +23,7 @@ async function check(
   return checkRun(history, { end: "complete", judgedWith: { ...options, isDurable } });
 }
 
-test("a value lost when its only node is killed is a failure only if nodes are durable", async () => {
+test("losing a value by killing its only holder is a failure only with durable nodes", async () => {
   const steps = "0s broadcast 7 at n0; 1s kill n0";
   expect(failuresIn(await check("broadcast", steps, strategyNode("relay")))).toEqual([]);
   expect(failuresIn(await check("broadcast", steps, strategyNode("relay"), true))).toMatchObject([
@@ -35,7 +35,7 @@ test.each([
   ["lin-kv", '{"type":"cas","key":0,"from":1,"to":2}', makeProxy],
   ["txn-rw-register", '{"type":"txn","txn":[["r",0,null]]}', makeRegisters],
 ] as const)(
-  "a %s run that is merely too short to be valid has no failure",
+  "a %s run has no failure if it is too short for a valid verdict but otherwise correct",
   async (workload, body, makeNode) => {
     const checked = await check(workload, `0s ask n0 ${body}`, makeNode);
     expect(checked.summary.validity).not.toBe(true);

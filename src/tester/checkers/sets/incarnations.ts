@@ -34,8 +34,8 @@ export interface Incarnation {
 }
 
 /**
- * A kill by the nemesis. The history records its start and its end, at the indexes `from` and `to`,
- * and it took effect at some point between them.
+ * A kill by the nemesis. `from` and `to` are the history indexes of the kill's start and end. The
+ * kill took effect at some point between them.
  */
 interface Kill {
   readonly from: number;
@@ -101,9 +101,9 @@ function diffReads(last: SetRead | undefined, read: SetRead): Pick<ReadDelta, "a
 
 /**
  * Returns the IDs of the values that were acknowledged or read on a node that was not killed
- * afterwards. Any other value may have been lost when a node was killed, which no in-memory
- * protocol can prevent. Messages between nodes are not used as evidence that a node held a value,
- * because a number in a message could just as well be a counter.
+ * afterwards. Any other value may have been lost when a node was killed, and no in-memory protocol
+ * can prevent such a loss. Messages between nodes are not used as evidence that a node held a
+ * value, because a number in a message may be a counter that happens to equal the value.
  */
 export function survivingValues(
   adds: readonly Call[],
@@ -127,8 +127,8 @@ export function survivingValues(
 
 /**
  * Returns a function that lists the kills that may have hit a node. If it is unclear which nodes a
- * kill hit, it is attributed to all of them. Overlooking a real loss is better than reporting one
- * that a kill caused.
+ * kill hit, the kill is attributed to every node. Overlooking a real loss is better than blaming a
+ * node for a loss that a kill caused.
  */
 export function makeKillLookup(history: readonly Operation[]): KillLookup {
   const entries = history.filter(
@@ -137,7 +137,7 @@ export function makeKillLookup(history: readonly Operation[]): KillLookup {
   const kills = entries.flatMap((started, index): Kill[] => {
     if (index % 2 === 1) return [];
     const ended = entries[index + 1];
-    // A kill can hit no nodes at all. For example, a minority third of three nodes is empty.
+    // A kill can hit no nodes at all. For example, `minority-third` picks none out of three nodes.
     if (ended?.value instanceof EdnMap && ended.value.entries.length === 0) return [];
     const names = extractNodeNames([started.value, ended?.value ?? null]);
     // If the end of the kill was not recorded, it may have taken effect at any later time.

@@ -101,7 +101,7 @@ describe("random graphs", () => {
     }
   });
 
-  test("the witnesses rule out the same models as the set of all cycles", () => {
+  test("the witnesses rule out the same models as an enumeration of all cycles does", () => {
     for (const seed of seeds) {
       const random = new Random(seed, "cycles");
       const size = 2 + random.below(5);

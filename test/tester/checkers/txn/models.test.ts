@@ -60,7 +60,7 @@ describe("the weakest models that forbid an anomaly", () => {
     for (const model of models.split(" ")) expect(forbiddenBy([model])).toContain(type);
   });
 
-  test("are listed under :not, and the stronger models under :also-not", () => {
+  test("are listed under :not, with the stronger models under :also-not", () => {
     expect(modelBoundary(["G2-item"])).toEqual({
       not: ["repeatable-read"],
       alsoNot: ["serializable", "strong-serializable", "strong-session-serializable"],

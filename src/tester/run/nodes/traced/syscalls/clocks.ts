@@ -18,9 +18,9 @@ export const CLOCK_HANDLERS: Handlers = {
   clock_gettime(thread, { clock }) {
     const { registers, process } = thread;
     const origin = clockOrigin(registers.intArgument(0));
-    // A process with a clock cell normally reads the time from that word of its own memory (see
-    // vdso.ts). It makes this system call only after many reads in a row, which suggests a
-    // busy-wait.
+    // A clock cell is a word of a process's own memory that holds the time (see vdso.ts). A process
+    // that has one normally reads the time from there. The process makes this system call only
+    // after many reads in a row, which suggests a busy-wait.
     if (process.hasClockCell) clock.advanceBy(busyWaitDelayNs(thread));
     writeTime(process.memory, registers.argument(1), TIMESPEC, readTrappedClock(clock), origin);
     return 0;
@@ -63,8 +63,9 @@ export const CLOCK_HANDLERS: Handlers = {
 
 /**
  * Serves a clock read that has trapped into the tracer: advances the clock by the smallest step,
- * and returns the new time. It applies no busy-wait backoff. A loop that calls `Date.now()` for
- * each of a thousand items is not waiting, and backoff would delay it by a whole second.
+ * and returns the new time. This function applies no busy-wait backoff, because frequent reads need
+ * not be a wait. For example, backoff would add a whole second to a loop that calls `Date.now()`
+ * for each of a thousand items.
  */
 export function readTrappedClock(clock: NodeClock): number {
   clock.advanceBy(MIN_STEP_NS);
