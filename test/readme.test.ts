@@ -58,7 +58,7 @@ describe("all pages", () => {
     expect(mentions.filter(({ text }) => !targets.has(text))).toEqual([]);
   });
 
-  test("show only eddy test and maelstrom test commands that eddy can parse", () => {
+  test("use valid options in every `eddy test` and `maelstrom test` command", () => {
     const commands = findInPages(/^ {4}(?:(?:dist\/)?eddy|maelstrom) test (.*)$/gm);
     expect(commands.length).toBeGreaterThan(8);
     for (const { page, text } of commands) {
@@ -113,8 +113,8 @@ describe("the tutorial", () => {
     );
   });
 
-  // The built-in strategies stand in for the tutorial's node here, because they run on any system.
-  // `relay` has the same bug as the starter node, and `retry` has the fix.
+  // The built-in strategies stand in for the tutorial's node here, because they can run in virtual
+  // time on any system. `relay` has the same bug as the starter node, and `retry` has the fix.
   test("quotes eddy's output, apart from the numbers", async () => {
     const [invalid = "", shrunk = "", valid = ""] = codeBlocks(page).map(maskNumbers);
     const challenge = ["test", "--virtual", "--challenge", "3c", "--seed", "1", "--", "--strategy"];
@@ -143,7 +143,7 @@ describe("the harness manual", () => {
     const node = interceptRequests("topology", ({ message: { src }, host }) => {
       host.write(`{"src":"n0","dest":"${src}","body":{"type": "topology_ok"}}`);
     });
-    // The harness waits 5 s for a valid reply, which takes no real time in a virtual-time run.
+    // The harness waits 5 s for a valid reply. In virtual time, that wait is instant.
     const { violations } = await runVirtual(completeOptions({ nodes: ["n0"] }), node);
     const errors = violations.map((violation) => `${wrap(violation.message)}\n`);
     expect(errors).toEqual(codeBlocks("src/tester/docs/broken-nodes.md"));

@@ -123,8 +123,8 @@ export class BroadcastServer {
   }
 
   /**
-   * Sends `reply` if the request has a `msg_id`. The `resend` strategy sends a `g_id` instead, and
-   * expects a `gossip_ok` message in return.
+   * Sends `reply` if the request has a `msg_id`. Requests from the `resend` strategy have a `g_id`
+   * instead of a `msg_id`, and are acknowledged with a `gossip_ok` message.
    */
   #acknowledge(request: Message, reply: string): void {
     this.#node.reply(request, reply);
@@ -136,7 +136,7 @@ export class BroadcastServer {
 
   /**
    * On the first topology, passes the pending values to the strategy. On a later topology, passes
-   * it all stored values, to be sent to the added neighbours only.
+   * every stored value to the strategy, to be sent only to the newly added neighbours.
    */
   #onNeighboursChanged(neighbours: Neighbours, added: Neighbours): void {
     if (!this.#usesTopology) return;

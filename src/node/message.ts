@@ -49,7 +49,7 @@ export class MalformedMessage extends Error {
   }
 }
 
-/** True for a client's name. Maelstrom's statistics use the same rule. */
+/** True for a client's name. As in Maelstrom's statistics, that is any name starting with "c". */
 export function isClient(name: string): boolean {
   return name.startsWith("c");
 }

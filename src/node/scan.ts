@@ -21,7 +21,10 @@ export function isClosing(code: number): boolean {
   return (code | BRACE_BIT) === CLOSE_BRACE;
 }
 
-/** Returns the index of the first non-whitespace character at or after `from` in valid JSON. */
+/**
+ * Returns the index of the first non-whitespace character at or after `from`. `text` must be valid
+ * JSON, because all control characters are treated as whitespace.
+ */
 export function skipWhitespace(text: string, from: number): number {
   let at = from;
   while (text.charCodeAt(at) <= SPACE) at++;

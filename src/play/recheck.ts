@@ -1,7 +1,7 @@
 /**
- * The playground's runs of a user's node are short and have few operations, so their verdicts can
- * mislead. This file recognises those cases, and describes a second run that confirms or corrects
- * the verdict.
+ * When the playground tests a user's node, the run is short and has few operations, so its verdict
+ * can mislead. This file recognises doubtful verdicts, and describes a second run that confirms or
+ * corrects each one.
  */
 
 import { FULL_RECOVERY_SECONDS } from "../tester/tester.ts";
@@ -82,9 +82,9 @@ function withFullRecovery(experiment: Experiment): Recheck {
 }
 
 /**
- * Nodes that send this many times more messages without latency than with it are in a message
- * storm. In a storm, each message triggers the next, so lower latency means more messages. Gossip
- * on a timer sends about the same number either way.
+ * A message storm is suspected if removing the latency multiplies the message count by more than
+ * this factor. In a storm, each message triggers the next, so lower latency means more messages.
+ * Gossip on a timer sends about the same number at any latency.
  */
 const SURGE_FACTOR = 4;
 
@@ -109,13 +109,13 @@ function withOtherLatency(experiment: Experiment, first: Run): Recheck {
     experiment: other,
     progress: STORM_PROGRESS,
     overrules: ({ details }) => isThrottled && details.failures.includes("crash"),
-    note: `The nodes never stopped sending at ${experiment.latencyMs} ms of latency, so this run has none, as in eddy test.`,
+    note: `The nodes never stopped sending at ${experiment.latencyMs} ms of latency, so this run has no latency, as in eddy test.`,
     next(second) {
       const throttled = isThrottled ? first : second;
       const unthrottled = isThrottled ? second : first;
       const isSurge = unthrottled.messages.length > SURGE_FACTOR * throttled.messages.length;
-      // An overloaded machine cannot send any faster without latency. So a storm is also suspected
-      // if the traffic in the run with latency was growing.
+      // On an overloaded machine, removing the latency does not speed a storm up, so there is no
+      // surge. A storm is therefore also suspected if traffic was growing in the run with latency.
       const isStorm = isSurge || isGrowing(throttled, isThrottled ? experiment : other);
       return isStorm ? withTimeToReachThreshold(experiment) : undefined;
     },
@@ -142,8 +142,8 @@ const SUSPECTED_STORM =
   "Forward a value only the first time you see it, and do not reply to replies.";
 
 /**
- * Changes a valid verdict in real time to unknown. A storm is already suspected at this point, and
- * on a slow machine it may never reach the harness's threshold.
+ * Changes the verdict of a real-time run from valid to unknown. A storm is already suspected at
+ * this point, and on a slow machine the storm may never reach the harness's threshold.
  */
 function withdrawValidVerdict(run: OwnRun): OwnRun {
   const { record, details } = run;
@@ -176,8 +176,8 @@ function afterWarmUp(experiment: Experiment): Recheck {
 const WINDOW_COUNT = 8;
 
 /**
- * Growing traffic counts as a storm only above this many messages per node. Below that, it may just
- * mean that a value has reached more nodes, which now gossip it too.
+ * Growing traffic counts as a storm only above this many messages per node. Below that, the growth
+ * may just mean that a value has reached more nodes, which now gossip it too.
  */
 const MIN_GROWTH_MESSAGES = 50;
 

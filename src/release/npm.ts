@@ -1,8 +1,8 @@
 /**
  * Builds the npm packages. The `eddy` package contains the library, its type declarations and the
  * launcher script. Each platform has a further package that contains the executable. `eddy` does
- * not list those packages as dependencies, because they are not published, so anyone could claim
- * their names in the registry.
+ * not list the platform packages as dependencies. They are not published, so anyone could claim
+ * their names in the registry and have their own code installed along with `eddy`.
  */
 
 import { isolatedDeclarationSync } from "oxc-transform";
@@ -97,7 +97,7 @@ export function examples(): readonly ArchiveFile[] {
 
 /**
  * Reads a Markdown file and replaces each link that leaves the examples directory with the target's
- * path in eddy's source. The links would be broken, because their targets are not shipped.
+ * path in eddy's source. Such links would otherwise break, because their targets are not shipped.
  */
 function unlinkSourcePages(path: string): Buffer {
   const text = readFileSync(path, "utf8");
@@ -153,9 +153,7 @@ async function bundleLibrary(): Promise<readonly ArchiveFile[]> {
   );
 }
 
-/**
- * Reads a build artifact. Its type declares a `bytes()` method, but that is missing at run time.
- */
+/** Reads a build artifact. The `bytes()` method that its type declares is missing at run time. */
 async function readBytes(output: Blob): Promise<Uint8Array> {
   return new Uint8Array(await output.arrayBuffer());
 }

@@ -1,6 +1,6 @@
 /**
- * Tests that acknowledged values survive a restart, and keep their position in the log of the node
- * that accepted them. An incarnation is one run of a node's process, from start to exit.
+ * Tests that each acknowledged value survives a restart, at the same position in the log of the
+ * node that accepted it. An incarnation is one run of a node's process, from start to exit.
  */
 
 import { describe, expect, test } from "bun:test";
@@ -84,7 +84,7 @@ describe.each(STRATEGY_NAMES)("%s", (strategy) => {
     expect(disk.length).toBe(length);
   });
 
-  test("writes a disk that every other strategy can restore", () => {
+  test("writes records that every other strategy can restore", () => {
     const disk: string[] = [];
     const first = boot(disk, strategy);
     for (const input of LINES) first.node.receive(input);
@@ -94,7 +94,7 @@ describe.each(STRATEGY_NAMES)("%s", (strategy) => {
   });
 });
 
-test("restores its neighbours instead of falling back to the grid", () => {
+test("restores its neighbours instead of falling back to the default grid topology", () => {
   const disk: string[] = [];
   boot(disk, "retry").node.receive(topology(["n3"]));
   const { host, node } = boot(disk, "retry");
@@ -111,7 +111,7 @@ test("forwards restored values again after a restart", () => {
   expect(boot(disk, "flood").host.lines).toContainEqual(expect.stringContaining('"message":7'));
 });
 
-test("restarts empty without a disk", () => {
+test("restarts with no values if it has no disk", () => {
   const { node } = boot(undefined);
   for (const input of LINES) node.receive(input);
   expect(readValues(boot(undefined))).toEqual([]);
@@ -180,7 +180,8 @@ test("converges after a restart from a stale backup", () => {
   for (const value of [3, 4]) broadcast(first, value);
   exchange([first, peer]);
   expect(readValues(peer).toSorted()).toEqual([1, 2, 3, 4]);
-  // The backup lacks 3 and 4. Without a new incarnation, 5 and 6 would reuse their indexes.
+  // The backup lacks 3 and 4. If the restart did not begin a new incarnation, 5 and 6 would get the
+  // log indexes that 3 and 4 already have.
   const second = boot(backup);
   for (const value of [5, 6]) broadcast(second, value);
   exchange([second, peer]);
@@ -206,7 +207,8 @@ test("after a restart, receives only the values that it lacks", () => {
   expect(fromPeer.filter((text) => text.includes("[0,1,"))).toEqual([]);
 });
 
-test("republishes values that an older release stored beyond a gap", () => {
+test("republishes values that an older release stored beyond a gap in a peer's log", () => {
+  // In n3's log, 7 is at index 0 and 9 is at index 5. The entries between them are missing.
   const disk = ['{"life":1}', '["n3",4712,0,[7]]', '["n3",4712,5,[9]]'];
   const first = boot(disk);
   expect(readValues(first)).toEqual([7, 9]);

@@ -13,7 +13,7 @@ test("eddy compare reports null latencies if no value became stable", async () =
   expect(output).toContain('"p50-ms":null');
 });
 
-test("eddy test does not stop the built-in storm strategy as a message storm", async () => {
+test("eddy test does not report a message storm for the built-in `storm` strategy", async () => {
   const load = ["--node-count", "2", "--rate", "0", "--scenario", "0s broadcast 0 at n0"];
   const time = ["--latency", "1", "--time-limit", "1", "--recovery", "20"];
   const args = ["--virtual", "--seed", "1", ...load, ...time, "--", "--strategy", "storm"];

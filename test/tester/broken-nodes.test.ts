@@ -24,9 +24,7 @@ function run(makeProgram: NodeFactory, options: Partial<TestOptions> = {}): Prom
   return runVirtual(completeOptions({ ...short, ...options }), makeProgram);
 }
 
-/**
- * Summarises how a run ended. Includes its protocol violation or, failing that, its first warning.
- */
+/** Summarises a run: how it ended, and its protocol violation or else its first warning. */
 function summarize({ end, violations, warnings }: Outcome): string {
   expect(violations.length).toBeLessThanOrEqual(1);
   const [first] = [...violations, ...warnings];
@@ -71,7 +69,7 @@ describe("an invalid line stops the test:", () => {
     ['{"src":"n1","dest":"n2","body":0}', "body must be an object, but is 0"],
     ['{"id":null,"src":"n1","dest":"n2","body":{}}', "id must be an integer, but is null"],
     ['{"id":"1","src":"n1","dest":"n2","body":{}}', 'id must be an integer, but is "1"'],
-    // Terminal control characters are escaped, including where the parser's error quotes them.
+    // Terminal control characters are escaped, both in the line and in the parser's error message.
     ["\u001b[2J\u009b1A\t!\b", "invalid JSON", "\n    \\u001b[2J\\u009b1A\t!\\u0008"],
   ])("%j: %s", async (line, reason, end = `\n    ${line}`) => {
     const diagnosis = await diagnose(nodeThatWrites(line));
@@ -379,10 +377,10 @@ describe("reports a node that exits", () => {
   });
 });
 
-describe("an empty line", () => {
+describe("an empty line is", () => {
   const joined = ONE_MESSAGE + hello("n1", "n1");
 
-  test("after two joined messages is blamed on interleaving, even after an unrelated warning", () => {
+  test("blamed on interleaving if it follows two joined messages, despite an earlier warning", () => {
     const { validator, incidents } = makeValidator();
     for (const line of [`${ONE_MESSAGE} junk`, joined, ""]) validator.onLine("n1", line);
     expect(listViolations(incidents)).toEqual([`bad-line: ${INTERLEAVED}${joined}`]);
@@ -395,7 +393,7 @@ describe("an empty line", () => {
       "n1",
       `${ONE_MESSAGE.replace("hello", "}{")} junk`,
     ],
-  ])("is not blamed on interleaving if %s", (_, node, line) => {
+  ])("not blamed on interleaving if %s", (_, node, line) => {
     const { validator, incidents } = makeValidator();
     validator.onLine(node, line);
     validator.onLine("n1", "");

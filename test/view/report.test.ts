@@ -101,8 +101,8 @@ describe("report.html", () => {
 });
 
 /**
- * Drags between two fractions of an element's width, and returns the diagram's new range in
- * seconds.
+ * Drags horizontally across an element, and returns the diagram's new range in seconds. `from` and
+ * `to` are fractions of the element's width.
  */
 async function drag(
   page: Page,
@@ -212,12 +212,12 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     const note = page.locator(".diagram", { hasText: "Not to scale" });
     await page.fill('input[placeholder="a value"]', "7");
     await page.keyboard.press("Enter");
-    // Wait for the next frame, in which the page redraws. Until then, it may still be showing the
-    // same note for the previously traced value.
+    // Wait for the next frame, in which the page redraws. Until then, a "Not to scale" note could
+    // be left over from the previously traced value.
     await page.evaluate("new Promise(requestAnimationFrame)");
     await note.waitFor();
-    // These messages take no time, but playback still moves the cursor, because it starts just
-    // before the first one.
+    // These messages take no time, but the cursor still moves, because playback starts just before
+    // the first message.
     const now = page.locator(".now");
     const end = (await now.textContent()) ?? "";
     const played = page.evaluate(`new Promise((resolve) => {
@@ -259,7 +259,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     expect(await page.title()).not.toBe("1");
   });
 
-  test("an invalid run opens on its first lost value, whose messages are visible without scrolling", async () => {
+  test("an invalid run opens on its first lost value, and shows that value's messages without scrolling", async () => {
     const options = { nodes: nodeNames(5), latencyMs: 50, rate: 20, timeLimitSeconds: 4, seed: 1 };
     const faults = ["partition"] as const;
     const lossy = await recordRun({ ...options, faults, nemesisIntervalSeconds: 1 }, "relay");
@@ -294,7 +294,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     }
   });
 
-  test("the first screen shows a crash's reason and says when no fault took effect", async () => {
+  test("the first screen shows the reason for a crash, and a caveat if no fault took effect", async () => {
     const { record } = recorded;
     const noise = Array.from({ length: 30 }, (_, index) => `  line ${index}`);
     const trace = ["  panic: the reason", "  goroutine 1 [running]:", "  main.main()"];
@@ -310,7 +310,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     const box = await page.locator(".error-output").boundingBox();
     const reason = await page.locator(".error-output mark").boundingBox();
     expect((reason?.y ?? NaN) - (box?.y ?? NaN)).toBeWithin(0, (box?.height ?? NaN) / 2);
-    // A long list of suspects grows in batches, and always says how many remain.
+    // A long list of suspect values is revealed in batches, and a button says how many remain.
     const more = page.locator(".suspect button:not(.link)");
     await more.click();
     expect(await more.textContent()).toBe("and 4 more");
@@ -362,8 +362,8 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     ]);
     expect(await page.locator(".chip[aria-pressed=true]").allTextContents()).toContain("echo");
     // The cursor starts at the end of the failing operation.
-    const endMs = formatTime(message.sendMs + latencyMs);
-    expect(await page.locator(".now").textContent()).toBe(endMs);
+    const endTime = formatTime(message.sendMs + latencyMs);
+    expect(await page.locator(".now").textContent()).toBe(endTime);
     const caption = page.locator(".caption", { hasText: "n1 echoed the wrong text" });
     expect(await caption.getByRole("button").count()).toBe(0);
     await page.getByRole("button", { name: "All messages" }).click();

@@ -26,7 +26,7 @@ export interface Operation {
   /** The operation's function: "broadcast", "read", "echo", "start-partition", … */
   readonly f: string;
   readonly value: Edn;
-  /** The result of a set read in compact form. If this is set, `value` is null. */
+  /** For a read of a set, the result in compact form. If this field is present, `value` is null. */
   readonly read?: SetRead;
   /** True for operations issued after the main workload, such as final reads. */
   readonly isFinal?: boolean;
@@ -56,8 +56,9 @@ export function isClientOperation(operation: Operation): boolean {
 }
 
 /**
- * Returns a client operation of a set workload in compact form, where a read is stored as a delta
- * from the node's previous read. `node` can be any key that identifies the node that served it.
+ * Converts a client operation of a set workload to compact form, in which a read is stored as a
+ * delta from the same node's previous read. `node` can be any key that identifies the node that
+ * served the operation.
  */
 export function compactOperation(
   operation: Operation,

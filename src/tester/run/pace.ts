@@ -28,8 +28,8 @@ export interface Pace {
   /** The fraction of time during which an operation was due but every worker was busy. */
   readonly busyFraction: number;
   /**
-   * The fraction of time during which an operation was due and a worker free, but the harness
-   * lagged.
+   * The fraction of time during which an operation was due and a worker was free, but the harness
+   * had not yet dispatched the operation.
    */
   readonly lateFraction: number;
 }
@@ -100,10 +100,9 @@ export class LoadSchedule {
 export type LoadTarget = Pick<RunOptions, "rate" | "timeLimitSeconds" | "concurrency">;
 
 /**
- * Estimates the pace from a history alone, such as one recorded by Maelstrom. The schedule never
- * leaves more than twice the mean interval between two invocations, so any time beyond that is a
- * delay. The delay is attributed to the nodes if all workers were busy, and to the harness
- * otherwise.
+ * Estimates the pace from a history alone, such as one recorded by Maelstrom. Invocations are never
+ * scheduled more than twice the mean interval apart, so if a gap is longer, the excess is a delay.
+ * The delay is attributed to the nodes if all workers were busy, and to the harness otherwise.
  */
 export function estimatePace(history: readonly Operation[], target: LoadTarget): Pace | undefined {
   const { rate, timeLimitSeconds, concurrency } = target;

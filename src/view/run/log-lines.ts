@@ -1,4 +1,7 @@
-/** Recognises the boilerplate in a node's log: timestamps, and lines that only repeat a message. */
+/**
+ * Recognises the boilerplate in a node's log: timestamps, and lines that only quote a message that
+ * the node sent or received.
+ */
 
 const DATE = String.raw`\d{4}[-/]\d\d[-/]\d\d[ T]`;
 const TIME = String.raw`\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[-+]\d\d:?\d\d)?`;
@@ -26,7 +29,7 @@ const MESSAGE_ECHO =
   /^(?:\[[^\]]{1,40}\]:? |(?:info|debug|trace|n\d+):? )*(?:received?|receiving|recv|got|sent|send|sending)(?: message| msg)?:? *\{.*\}$/iu;
 
 /**
- * True for a line that only repeats a message, such as `Sent {"src":"n1",…}`. Maelstrom's libraries
+ * True for a line that only quotes a message, such as `Sent {"src":"n1",…}`. Maelstrom's libraries
  * log such a line for every message. A line that says anything more, such as an error, does not
  * match. The caller must strip the timestamp first.
  */

@@ -7,7 +7,7 @@ function isSlower(speedup: number, runsPerCore: number, runCount = 20): boolean 
   return meter.isSlowerThanRealTime;
 }
 
-test("a modest speedup is faster than real time for one run, but not for many concurrent runs", () => {
+test("virtual time with a modest speedup beats real time for one run, but not for many concurrent runs", () => {
   expect(isSlower(2, 0.5)).toBe(false);
   expect(isSlower(2, 10)).toBe(true);
   expect(isSlower(20, 10)).toBe(false);

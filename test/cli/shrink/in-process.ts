@@ -1,4 +1,4 @@
-/** Shrinks runs of nodes that are given as functions, without starting any process. */
+/** Shrinks a failing run without starting any process. The node is given as a function. */
 
 import { withClock, type Pool, type Trial } from "../../../src/cli/search/pool.ts";
 import { record, toTrial } from "../../../src/cli/search/trial.ts";
@@ -19,8 +19,8 @@ export async function runTrial(command: TestCommand, makeNode: NodeFactory): Pro
 
 interface ShrinkSetup {
   /**
-   * The node to use for runs that the shrinker requests in real time. Those runs are simulated too.
-   * If this is not set, the shrinker is told that real time is unavailable.
+   * The node to use when the shrinker requests a real-time run. Such a run is in fact simulated,
+   * like all the others. Without this node, the shrinker is told that real time is unavailable.
    */
   readonly realTimeNode?: NodeFactory;
   /** The node for the original failing run. It defaults to `realTimeNode`, or else `makeNode`. */
@@ -32,7 +32,7 @@ interface ShrinkSetup {
 
 /**
  * Runs a test that is expected to fail, and shrinks it. `args` are the test's options, either as a
- * list or as one string separated by spaces.
+ * list or as one space-separated string.
  */
 export async function shrinkInProcess(
   args: string | readonly string[],

@@ -2,8 +2,8 @@
  * A Kafka-style log service that keeps its logs in the memory of a fixed leader. Followers forward
  * each request to the leader, and retry until the leader replies.
  *
- * Bug: the leader does not deduplicate retries, so if its reply is slow, it appends a message
- * twice.
+ * Bug: the leader does not deduplicate requests. If its reply is slow, the follower retries, and
+ * the leader appends the message twice.
  */
 
 import { type Body, cluster, handle, hasBug, rpcWithRetry, serve } from "./runtime.ts";

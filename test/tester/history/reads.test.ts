@@ -4,7 +4,7 @@ import { valueIds, ReadStore, readToEdn } from "../../../src/tester/history/read
 
 import fc from "../../support/properties.ts";
 
-/** Records each value as a read of one node, and formats the stored deltas. */
+/** Records each value as the result of a read on n1, and formats the stored deltas. */
 function formatDeltas(values: readonly Edn[], store: ReadStore = new ReadStore()): string[] {
   return values.map((value) => {
     const read = store.recordRead("n1", value);
@@ -52,7 +52,7 @@ test("keeps a reordered read verbatim if it is the first evidence that a value w
   );
 });
 
-test("reconstructs any read, and stores shared vectors exactly like plain ones", () => {
+test("reconstructs any read, and stores the same delta for a SharedVector as for an array", () => {
   const nodeRead = fc.record({ node: fc.nat(2), values: fc.array(fc.nat(9)), grows: fc.boolean() });
   fc.assert(
     fc.property(fc.array(nodeRead), (reads) => {
@@ -73,8 +73,8 @@ test("reconstructs any read, and stores shared vectors exactly like plain ones",
         expect(read && [read.added, read.removed, read.isReordered, read.repeats]).toEqual(
           same && [same.added, same.removed, same.isReordered, same.repeats],
         );
-        const isPlain = read?.isReordered === false && read.repeats.size === 0;
-        if (isPlain) expect(readToEdn(read)).toEqual(list.items);
+        const isExact = read?.isReordered === false && read.repeats.size === 0;
+        if (isExact) expect(readToEdn(read)).toEqual(list.items);
       }
     }),
   );
