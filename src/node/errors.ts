@@ -17,12 +17,17 @@ export const ErrorCode = {
 
 const KNOWN_CODES: ReadonlySet<number> = new Set(Object.values(ErrorCode));
 
-/** True if the code guarantees that the request had no effect. Unknown codes are indeterminate. */
+/**
+ * True if the code guarantees that the request had no effect. An unknown code guarantees nothing.
+ */
 export function isDefinite(code: number): boolean {
   return KNOWN_CODES.has(code) && code !== ErrorCode.timeout && code !== ErrorCode.crash;
 }
 
-/** Formats any thrown value for the log, with its stack trace if it has one. Never throws. */
+/**
+ * Formats any thrown value for the log. Includes the stack trace if there is one, unless the value
+ * is an RpcError. Never throws.
+ */
 export function formatThrown(error: unknown): string {
   try {
     if (error instanceof RpcError) return `${error.message} (error ${error.code})`;

@@ -2,7 +2,8 @@
  * An experiment is an immutable description of a run in the web UI. Its URL encoding, the settings
  * form and the equivalent `eddy test` command are all generated from the SETTINGS table.
  *
- * An experiment can compare two strategies. A "contender" is the experiment for just one of them.
+ * An experiment can compare two strategies. A "contender" is a copy of the experiment that has just
+ * one of those strategies.
  */
 
 import {
@@ -23,14 +24,15 @@ export interface Experiment extends Settings {
 }
 
 /**
- * A placeholder strategy name that selects the user's own node, which the `eddy play` server runs.
+ * The strategy name that stands for the user's own node. The `eddy play` server runs that node.
  */
 export const OWN = "own";
 
 interface Settings {
   readonly strategy: StrategyName | typeof OWN;
   /**
-   * `flushMs` and `fanout` apply only to `tree`, which tunes them automatically if they are unset.
+   * `flushMs` and `fanout` apply only to the `tree` strategy, which tunes them automatically if
+   * they are unset.
    */
   readonly flushMs?: number | undefined;
   readonly fanout?: number | undefined;
@@ -53,7 +55,10 @@ interface Settings {
   readonly nemesisIntervalSeconds: number;
 }
 
-/** The default run is small enough to follow every message, and long enough to inject a fault. */
+/**
+ * The default run is small enough that the user can follow every message, and long enough that the
+ * user can inject a fault.
+ */
 export const DEFAULT_EXPERIMENT: Experiment = {
   strategy: "flood",
   nodeCount: 9,
@@ -100,7 +105,7 @@ interface FieldOptions {
 }
 
 export interface Setting<Value> extends Codec<Value>, FieldOptions {
-  /** The URL parameter. Shared links depend on it, so it must never change. */
+  /** The name of the URL parameter. Shared URLs depend on the name, so it must never change. */
   readonly key: string;
   /** The command-line flag of `eddy test`, or of the node under test. */
   readonly option: string;

@@ -1,7 +1,7 @@
 /**
  * Cross-compiles eddy for each release platform, using the Bun runtimes published on npm. There is
- * no separate x64 build for older CPUs. Bun requires only SSE4.2 and detects newer extensions at
- * run time, and its `-baseline` package contains the same binary as the regular one.
+ * no separate x64 build for older CPUs, because Bun requires only SSE4.2 and detects newer
+ * extensions at run time. Bun's `-baseline` package contains the same binary as its regular one.
  */
 
 import { cpSync, mkdirSync } from "node:fs";
@@ -15,7 +15,7 @@ export interface Target {
   readonly name: string;
   /** The name of Bun's package for this platform, in the @oven scope. */
   readonly runtime: string;
-  /** `os`, `cpu` and `libc` use the values of the package.json fields. */
+  /** `os`, `cpu` and `libc` take the same values as the package.json fields with those names. */
   readonly os: "darwin" | "linux" | "win32";
   readonly cpu: "arm64" | "x64";
   readonly libc?: "glibc" | "musl";

@@ -44,7 +44,7 @@ describe("lessons", () => {
     ]);
   });
 
-  test("alone: values spread only once the nodes flood", async () => {
+  test("alone: values do not spread unless the nodes use the flood strategy", async () => {
     expect(await measured("alone")).toEqual({
       value: 0,
       text: "0 of 3 values reached every node.",
@@ -57,7 +57,7 @@ describe("lessons", () => {
     });
   });
 
-  test("storm: sends over 1,000 messages, and under a fifth as many at twice the latency", async () => {
+  test("storm: sends over 1,000 messages, and doubling the latency cuts the count by more than 80%", async () => {
     const { experiment } = lesson("storm");
     const [run] = await playContenders(experiment);
     const [slower] = await playContenders({ ...experiment, latencyMs: 200 });
@@ -109,9 +109,12 @@ describe("lessons", () => {
       computeMetrics(retry).serverMessages,
     );
     const column = { atMs: 3000, action: "cut", nodes: ["n0", "n3", "n6"], from: "rest" } as const;
-    const { experiment: once } = lesson("partition");
-    const [twice] = await playContenders({ ...once, steps: once.steps.toSpliced(1, 0, column) });
-    expect(computeMetrics(twice).lost ?? 0).toBeGreaterThan(computeMetrics(relay).lost ?? 0);
+    const { experiment: oneCut } = lesson("partition");
+    const [twoCuts] = await playContenders({
+      ...oneCut,
+      steps: oneCut.steps.toSpliced(1, 0, column),
+    });
+    expect(computeMetrics(twoCuts).lost ?? 0).toBeGreaterThan(computeMetrics(relay).lost ?? 0);
   });
 
   test("latency: a line takes 24 hops, and only tree4 passes challenge 3d", async () => {
@@ -136,10 +139,10 @@ describe("lessons", () => {
     const runs = await playContenders(experiment);
     const [batched, unbatched] = runs.map(computeMetrics);
     // Each value waits for the 500 ms window at most once.
-    const spreads = runs[0].record.values.texts.map((text) =>
+    const delaysMs = runs[0].record.values.texts.map((text) =>
       propagationMs(runs[0], findValue(runs[0], text) ?? -1),
     );
-    expect(Math.max(...spreads.map((timeMs) => timeMs ?? Infinity))).toBeWithin(500, 1000);
+    expect(Math.max(...delaysMs.map((timeMs) => timeMs ?? Infinity))).toBeWithin(500, 1000);
     expect(batched?.serverMessages).toBeLessThan((unbatched?.serverMessages ?? 0) / 2);
     expect(batched?.medianLatencyMs).toBeGreaterThan(unbatched?.medianLatencyMs ?? Infinity);
     for (const flushMs of [100, 1000]) {
@@ -152,7 +155,7 @@ describe("lessons", () => {
 
   test("root: killing the root delays values but loses none", async () => {
     expect(await measured("root")).toMatchObject({ value: "They arrive, but late" });
-    // The exercise also kills one of the root's children.
+    // The lesson's exercise asks the user to kill one of the root's children as well.
     const { experiment } = lesson("root");
     const second = { atMs: 6500, action: "kill", nodes: ["n1"] } as const;
     const [run] = await playContenders({

@@ -2,8 +2,8 @@
  * Runs many tests of one node program concurrently, for `eddy fuzz`, `eddy shrink` and `eddy play`.
  * Each run is called a trial: it is recorded in memory and checked, but not stored.
  *
- * The pool prefers virtual time, and falls back to real time if virtual time fails or is slower. It
- * has one lane per clock, which executes the runs and decides how many of them fit on the machine.
+ * The pool prefers virtual time, and falls back to real time if virtual time fails or is slower.
+ * There is one lane per clock. A lane executes runs, and decides how many fit on the machine.
  */
 
 import { mkdtempDisposableSync } from "node:fs";
@@ -35,13 +35,16 @@ export interface TrialOptions {
   /** Run in real time even if the pool uses virtual time. Ignored if `hasRealTime` is false. */
   readonly isRealTime?: boolean;
   /**
-   * Stop all non-exclusive runs before this run starts. They restart from the beginning when the
-   * last exclusive run ends.
+   * Stop all non-exclusive runs before this run starts. The stopped runs restart from the beginning
+   * when the last exclusive run ends.
    */
   readonly isExclusive?: boolean;
   /** Keep as many events and log lines as a stored run's journal does. The default is fewer. */
   readonly isDetailed?: boolean;
-  /** Make the pool fall back to real time if this run's virtual clock lags by this much. */
+  /**
+   * Make the pool fall back to real time if this run's virtual clock lags this far behind the wall
+   * clock.
+   */
   readonly maxLagMs?: number;
   /** Called when the run leaves the queue, and again if it is restarted. */
   readonly onStart?: () => void;
@@ -59,8 +62,8 @@ export interface Pool {
   readonly hasRealTime: boolean;
   /**
    * Runs a test of the pool's node. The pool chooses the clock, and ignores `command.isVirtual`. If
-   * the run is aborted, the promise resolves with undefined once the nodes have stopped. It rejects
-   * only if the harness fails.
+   * the run is aborted, the promise resolves with undefined once the nodes have stopped. The
+   * promise rejects only if the harness fails.
    */
   run(
     command: TestCommand,
@@ -101,7 +104,7 @@ async function makeRealTimeRunner(
 }
 
 interface Job extends TrialOptions {
-  /** Jobs start in order of ID. A job that is preempted keeps its ID, and so its place. */
+  /** Jobs start in order of ID. A preempted job keeps its ID, and thus its place in the queue. */
   readonly id: number;
   readonly command: TestCommand;
   readonly signal: AbortSignal;

@@ -1,4 +1,4 @@
-/** A panel that opens over the page. Escape or a click outside it closes it. */
+/** A panel that opens over the page. It closes when the user presses Escape or clicks elsewhere. */
 
 import { element } from "../../view/page/dom.ts";
 

@@ -1,14 +1,14 @@
 /**
- * Keeps the URL fragment and the state in sync, so that the address bar always holds a link to the
- * view.
+ * Keeps the URL fragment and the page's state in sync, so that the address bar always holds a link
+ * to the current view.
  */
 
 import { currentFragment, navigate } from "../state.ts";
 import { type Store } from "./store.ts";
 
 /**
- * The playback position is written to the URL only once it has been still for this long, because
- * browsers rate-limit URL changes.
+ * The playback position is written to the URL only after the position has stayed the same for this
+ * long, because browsers rate-limit URL changes.
  */
 const DEBOUNCE_MS = 250;
 

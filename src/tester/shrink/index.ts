@@ -1,5 +1,6 @@
 /**
- * The entry point of the shrinker, which reduces a failing run to a minimal one and explains it.
+ * The entry point of the shrinker, which reduces a failing run to a minimal one and explains the
+ * failure.
  */
 
 export { failuresIn, isSameFailure, isTimeout, type Failure, type FailureKind } from "./failure.ts";

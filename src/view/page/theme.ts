@@ -43,8 +43,8 @@ function isDark(): boolean {
 }
 
 /**
- * Returns the saved theme, or "system" if there is none. On file:// pages, `localStorage` may
- * throw.
+ * Returns the saved theme. Returns "system" if no theme is saved or if `localStorage` throws, which
+ * can happen on file:// pages.
  */
 function loadTheme(): Theme {
   try {

@@ -1,7 +1,7 @@
 /**
- * Drawing code for the space-time diagram, shared by the web UI and messages.svg. It draws a line
- * (a lane) for each node, the faults, and the periods in which each node held the traced value,
- * which is the one value that the user chose to follow.
+ * Drawing code for the space-time diagram, shared by the web UI and messages.svg. Each node has a
+ * line, called a lane. The diagram also shows the faults, and the periods in which each node held
+ * the traced value. The traced value is the one that the user chose to follow.
  *
  * Time runs along the x axis. For messages.svg, `SvgPen` swaps the axes so that time runs
  * downwards.
@@ -15,8 +15,8 @@ import { type Fault, type ValueChange, type Run } from "../run/run.ts";
 /** The subset of the canvas 2D API that the diagram uses. `SvgPen` implements it to produce SVG. */
 export interface Pen {
   /**
-   * Both styles are always colours. They are typed as unknown because a canvas also allows
-   * gradients.
+   * The diagram sets `strokeStyle` and `fillStyle` only to colours. The two are typed as unknown
+   * because a canvas also allows gradients.
    */
   strokeStyle: unknown;
   fillStyle: unknown;
@@ -55,7 +55,7 @@ export interface Scene extends Lanes {
   readonly right: number;
   readonly top: number;
   readonly bottom: number;
-  /** The x coordinate of an event. Implementations may use either its time or its index. */
+  /** The x coordinate of an event, which may be based on either the event's time or its index. */
   readonly eventX: (timeMs: number, eventIndex: number) => number;
   readonly timeX: (timeMs: number) => number;
   /** Attaches a tooltip to whatever `draw` draws, if the output format supports it. */
@@ -125,7 +125,7 @@ export function drawFault(scene: Scene, fault: Fault): void {
   pen.globalAlpha = 1;
 }
 
-/** Draws a lane's line, with a gap while the node is down and dots while it is paused. */
+/** Draws a lane's line. The line has a gap while the node is down, and is dotted during a pause. */
 export function drawLane(scene: Scene, label: string): void {
   const { pen, colours, run, left, right } = scene;
   const y = Math.round(scene.laneY(label)) + 0.5;

@@ -63,7 +63,8 @@ test("a flipped bit is either detected or leaves every record intact", () => {
     if (records === undefined) rejectedCount++;
     else expect([offset, ...records]).toEqual([offset, ...RECORDS]);
   }
-  // At least a third of the flips must be detected. The others landed in unused space.
+  // The loop flips a bit in every third byte, and over a third of those flips must be detected.
+  // The undetected flips landed in unused space.
   expect(rejectedCount).toBeGreaterThan(intact.length / 9);
 });
 

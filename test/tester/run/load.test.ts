@@ -28,7 +28,7 @@ function invocationTimes({ history }: Outcome): readonly number[] {
 }
 
 describe("the load", () => {
-  test("runs until the time limit when all workers are busy and the next fault is due after it", async () => {
+  test("runs until the time limit even if all workers are busy and the next fault is due after the limit", async () => {
     const times = invocationTimes(
       await runSlow({ faults: ["partition"], nemesisIntervalSeconds: 1000 }),
     );
@@ -57,7 +57,7 @@ describe("the achieved rate", () => {
     expect(warnings[0]?.message).toMatch(/All clients were waiting for replies/);
   });
 
-  test("causes no warning when the nodes keep up, even if it is low by chance", async () => {
+  test("causes no warning when the nodes keep up, even if the rate is low by chance", async () => {
     for (let seed = 0; seed < 20; seed++) {
       const options = completeOptions({ rate: 2, timeLimitSeconds: 2, seed });
       expect((await runVirtual(options, strategyNode("local"))).warnings).toEqual([]);
@@ -75,8 +75,8 @@ function recorded(name: string): readonly Operation[] {
 
 /**
  * Replays a recorded history. For each operation, returns the index of the worker that invoked it
- * and the index of the worker that `Workers` would choose. A nemesis operation advances the
- * round-robin cursor when it is invoked, but not when it completes.
+ * and the index of the worker that `Workers` would choose. The invocation of a nemesis operation
+ * advances the round-robin cursor, but the operation's completion does not.
  */
 function dispatches(
   history: readonly Operation[],
@@ -104,7 +104,7 @@ function dispatches(
   return pairs;
 }
 
-describe("assigns operations to the same workers as Maelstrom", () => {
+describe("eddy assigns operations to the same workers as Maelstrom does", () => {
   const histories = [
     { name: "grid-5", concurrency: 5 },
     { name: "tree4-25-partition", concurrency: 25 },

@@ -60,7 +60,7 @@ describe("workload inference", () => {
     expect(infer("", "elsewhere")).toBe("broadcast");
   });
 
-  test("ignores the directory name if the values do not match it", () => {
+  test("ignores the directory name if the values do not fit the workload that it names", () => {
     expect(infer("invoke read [0 nil]\n ok read [0 1]", "broadcast")).toBe("lin-kv");
     expect(infer("invoke add 1\n ok add 1\n invoke read nil\n ok read [1]", "g-counter")).toBe(
       "g-set",

@@ -13,13 +13,13 @@ export interface Message {
   readonly value: Edn;
   /** The operation that sent the message. If several did, this is the last of them. */
   send?: KafkaOperation;
-  /** The first poll that returned it, successful or not. */
+  /** The first poll that returned the message, whether or not that poll succeeded. */
   poll?: KafkaOperation;
-  /** True if a successful poll returned it. */
+  /** True if a successful poll returned the message. */
   isPolled: boolean;
-  /** Its most recent observation, cached so that identical observations can share one object. */
+  /** The message's latest observation, cached so that identical observations share one object. */
   lastObservation?: Observation;
-  /** Its positions in the log, in offset order. More than one means it is duplicated. */
+  /** The message's positions in the log, in offset order. A duplicated message has several. */
   readonly slots: Slot[];
 }
 
@@ -45,8 +45,8 @@ interface Observation {
 
 export interface KafkaOperation extends Call {
   /**
-   * After an `assign`, a process polls only its `keys`. After a `crash`, the client loses its state
-   * and continues under a new process number.
+   * After an `assign`, a process polls only the assigned `keys`. After a `crash`, the client loses
+   * its state and continues under a new process number.
    */
   readonly kind: "send" | "poll" | "assign" | "crash";
   /** The messages sent or polled, in order, per key. A poll may return an empty list for a key. */
@@ -72,7 +72,7 @@ export function getMessages(operation: KafkaOperation): Message[] {
 
 /**
  * Formats who invoked an operation, and when: `process 3 on n1 at 0.004 s`. The report turns the
- * time into a link.
+ * time into a hyperlink.
  */
 export function formatCaller({ process, node, invocation }: KafkaOperation): string {
   const where = typeof node === "string" ? ` on ${node}` : "";
@@ -156,7 +156,7 @@ export type Log = readonly Slot[];
 /**
  * Builds the log of each key, like `version-orders` in jepsen.tests.kafka. An indeterminate send
  * counts only if a successful poll returned its message. Every poll counts, because even a failed
- * one must not return messages that are not in the log. Negative offsets are ignored.
+ * poll must not return messages that are not in the log. Negative offsets are ignored.
  */
 export function buildLogs(operations: readonly KafkaOperation[]): Map<string, Log> {
   const logs = new Map<string, Map<Offset, Map<Message, KafkaOperation>>>();

@@ -9,7 +9,10 @@ function checkOutcomes(lines: string): Record<string, string> {
   return Object.fromEntries(keys.map((key) => [key, resultField(verdict, "workload", key)]));
 }
 
-/** Returns `:stale` for a value known at 10 ms and omitted by a read invoked at `missedMs`. */
+/**
+ * Returns `:stale` for a value that is acknowledged at 10 ms and then omitted by a read invoked at
+ * `missedMs`.
+ */
 function staleAfter(missedMs: number): string | undefined {
   return checkOutcomes(`
     @0 0 invoke broadcast 5
@@ -58,7 +61,7 @@ describe("set-full", () => {
     expect(outcome).toMatchObject({ "valid?": "true", "stable-count": "1" });
   });
 
-  test("a known value that the last read omits is lost, and has a lost latency", () => {
+  test("a known value is lost if the last read omits it, and :lost-latencies is then reported", () => {
     const verdict = checkBroadcast(`
       @0 0 invoke broadcast 5
       @10 0 ok broadcast 5
@@ -116,14 +119,14 @@ describe("set-full", () => {
     const lines = values.map(
       (value, index) => `${index} invoke broadcast ${value}\n ${index} ok broadcast ${value}`,
     );
-    const lost = checkOutcomes(
+    const outcome = checkOutcomes(
       `${lines.join("\n")}\n 0 invoke read nil\n 0 ok read [1.0 {:a [1 "x"]}]`,
     );
-    expect(lost["lost"]).toBe('(nil true 1 9 10 "a" "b" [2])');
+    expect(outcome["lost"]).toBe('(nil true 1 9 10 "a" "b" [2])');
   });
 
   test("a value is stale only if its stable latency reaches 1 ms", () => {
-    // The value becomes stable 1 ns after the stale read is invoked.
+    // The value becomes stable 1 ns after the invocation of the read that omits it.
     expect(staleAfter(10.999_998)).toBe("()");
     expect(staleAfter(10.999_999)).toBe("(5)");
   });

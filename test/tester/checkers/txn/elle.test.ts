@@ -1,7 +1,7 @@
 /**
  * Compares eddy's verdicts with those of Elle, Maelstrom's transaction checker, on recorded runs
- * and on small histories. Each run is checked under two models here, and under every model by
- * `make soak`.
+ * and on small histories. These tests check each run under at most two consistency models.
+ * `make soak` checks each run under every model.
  */
 
 import { describe, expect, test } from "bun:test";
@@ -11,7 +11,7 @@ import { recordedRuns, smallHistories } from "./recorded.ts";
 
 describe.each(WORKLOADS)("%s", (workload) => {
   test("agrees with Elle on recorded runs", async () => {
-    // Check each run under the strongest model and one other, which differs from run to run.
+    // Check each run under the strongest model and at most one other, which varies from run to run.
     const { ours, theirs } = compareWithElle(
       workload,
       await recordedRuns(workload),
@@ -31,7 +31,7 @@ describe.each(WORKLOADS)("%s", (workload) => {
   );
 });
 
-test("reports a garbage read where Elle crashes", async () => {
+test("reports garbage reads in the histories that crash Elle, unless an unfinished append explains the read", async () => {
   const cases = [
     ...(await recordedRuns("txn-list-append")),
     ...(await smallHistories("txn-list-append", "handmade")),
@@ -54,7 +54,7 @@ test("reports a garbage read where Elle crashes", async () => {
 });
 
 describe("a reply that does not echo the requested operations", () => {
-  test("is only a caveat if it turns a read into an append that is never observed", () => {
+  test("causes just a caveat when it turns a read into an append that is never observed", () => {
     const history = parseShorthand(`
       0 invoke txn [[:r 8 nil]]
       0 ok txn [[:append 8 nil]]
@@ -87,7 +87,7 @@ describe("a reply that does not echo the requested operations", () => {
     expect([first?.calls?.length, second?.calls?.length]).toEqual([1, 2]);
   });
 
-  test("is only a caveat if it consistently turns numbers into strings", () => {
+  test("causes just a caveat when it consistently turns numbers into strings", () => {
     const history = parseShorthand(`
       0 invoke txn [[:append 3 1]]
       0 ok txn [[:append 3 "1"]]

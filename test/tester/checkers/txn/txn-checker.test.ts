@@ -13,8 +13,9 @@ function resultEdn(workload: TransactionWorkload, models: string, lines: string)
 }
 
 /**
- * Returns the predicted Maelstrom crash for a history of two transactions. `first` is both the
- * request and the reply of the first one, and `second` is the reply of the second one.
+ * Returns the reason why Maelstrom's checker would crash on a history of two transactions, if it
+ * would. `first` is both the request and the reply of the first transaction. `second` is the reply
+ * of the second transaction.
  */
 function predictedCrash(
   workload: TransactionWorkload,

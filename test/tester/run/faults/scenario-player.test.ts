@@ -78,7 +78,7 @@ function between(a: string, b: string, links: readonly string[]): readonly strin
 }
 
 describe("scenario steps", () => {
-  test("cut blocks both directions until the heal", async () => {
+  test("a `cut` step blocks both directions until the heal", async () => {
     const run = await play("2s cut n1,n2 from rest; 6s heal", {}, strategyNode("direct"));
     expect(run.entries).toEqual([
       '2000 start-cut "cut n1,n2 from rest"',
@@ -102,7 +102,7 @@ describe("scenario steps", () => {
     expect(between("n1", "n3", activeLinks(run, 2025, 10_000))).toEqual(["n1>n3", "n3>n1"]);
   });
 
-  test("isolate cuts each listed node off from every other node", async () => {
+  test("an `isolate` step cuts each listed node off from every other node", async () => {
     const run = await play("2s isolate n4,n5", {}, strategyNode("direct"));
     const during = activeLinks(run, 2025, 9900);
     expect(during.filter((link) => /[45]/u.test(link))).toEqual([]);
@@ -122,7 +122,7 @@ describe("scenario steps", () => {
     expect(values?.heals.map(({ timeNs }) => timeNs)).toEqual([5e9]);
   });
 
-  test("drop loses exactly the next message on the link", async () => {
+  test("a `drop` step drops only the next message on the link", async () => {
     const run = await play("2s drop n1 to n2", {}, strategyNode("direct"));
     const lost = run.events.filter(({ event }) => event === "drop");
     expect(lost.map(({ src, dest }) => `${src}>${dest}`)).toEqual(["n1>n2"]);
@@ -140,7 +140,7 @@ describe("scenario steps", () => {
     expect(others).toEqual([]);
   });
 
-  test("drop can select the nth message of a type, and earlier dropped messages count towards n", async () => {
+  test("a `drop` step can select the nth message of a type, and messages dropped earlier count towards n", async () => {
     const steps =
       "0s drop n1 to n2 broadcast 2; 0s drop n1 to n2 broadcast 3; 0s drop n1 to n2 x 1";
     const run = await play(steps, {}, strategyNode("flood"));
@@ -171,7 +171,7 @@ describe("scenario steps", () => {
       'Unknown: a client sent {"type":"gossip"} to n2. The broadcast workload has no such request, so its effect cannot be checked.',
     ],
   ])(
-    "ask is checked as an operation only if the workload defines the request: %s",
+    "an `ask` step is checked as an operation only if the workload defines the request: %s",
     async (body, operations, headline) => {
       const text = `0s broadcast 7 at n1; 1s ask n2 ${body}`;
       const { history } = await play(text, { rate: 0, timeLimitSeconds: 2 }, strategyNode("flood"));
@@ -182,7 +182,7 @@ describe("scenario steps", () => {
     },
   );
 
-  test("drop records no fault if no message is ever sent", async () => {
+  test("a `drop` step records no fault if no message is ever sent", async () => {
     const run = await play("2s drop n1 to n2", {}, strategyNode("local"));
     expect(run.entries.map((entry) => entry.replace(/^\d+ /u, ""))).toEqual([
       'drop "drop n1 to n2"',
@@ -191,7 +191,7 @@ describe("scenario steps", () => {
     expect(extractFaults(run.history)).toEqual([]);
   });
 
-  test("lose and duplicate last until the heal", async () => {
+  test("`lose` and `duplicate` steps stay in effect until the heal", async () => {
     const run = await play("2s lose 100%; 4s heal; 6s duplicate 100%; 8s heal");
     expect(run.entries).toEqual([
       "2000 start-scenario-loss 1.0",
@@ -226,9 +226,9 @@ describe("scenario steps", () => {
     ]);
     expect(run.entries[3]).toMatch(/^50\d\d start \{"n3" :started\}$/u);
     expect(run.entries.length).toBe(4);
-    const own = run.events.filter(({ src, event }) => src === "n3" && event === "send");
-    expect(own.some(({ timeMs }) => timeMs > 2000 && timeMs < 5000)).toBeFalse();
-    expect(own.some(({ timeMs }) => timeMs >= 5000)).toBeTrue();
+    const sends = run.events.filter(({ src, event }) => src === "n3" && event === "send");
+    expect(sends.some(({ timeMs }) => timeMs > 2000 && timeMs < 5000)).toBeFalse();
+    expect(sends.some(({ timeMs }) => timeMs >= 5000)).toBeTrue();
     expect(run.violations).toEqual([]);
   });
 
@@ -240,19 +240,21 @@ describe("scenario steps", () => {
       '4000 resume ["n2"]',
       '4000 resume {"n2" :resumed}',
     ]);
-    const own = run.events.filter(({ src, event }) => src === "n2" && event === "send");
-    expect(own.some(({ timeMs }) => timeMs > 2010 && timeMs < 4000)).toBeFalse();
-    expect(own.some(({ timeMs }) => timeMs >= 4000)).toBeTrue();
+    const sends = run.events.filter(({ src, event }) => src === "n2" && event === "send");
+    expect(sends.some(({ timeMs }) => timeMs > 2010 && timeMs < 4000)).toBeFalse();
+    expect(sends.some(({ timeMs }) => timeMs >= 4000)).toBeTrue();
   });
 
-  test("broadcast sends integers and strings, which are checked like any other value", async () => {
+  test("a `broadcast` step can send an integer or a string, which is checked like any other value", async () => {
     const run = await play('4s broadcast 1000000 at n3; 5s broadcast "</script>" at n1');
-    const own = run.history.filter(({ process }) => Number(process) >= 1e9).map(toEdnLine);
-    expect(own.length).toBe(4);
-    expect(own[0]).toContain(
+    const scripted = run.history.filter(({ process }) => Number(process) >= 1e9).map(toEdnLine);
+    expect(scripted.length).toBe(4);
+    expect(scripted[0]).toContain(
       ":time 4000000000, :type :invoke, :process 1000000002, :f :broadcast, :value 1000000}",
     );
-    expect(own[3]).toContain(':type :ok, :process 1000000005, :f :broadcast, :value "</script>"}');
+    expect(scripted[3]).toContain(
+      ':type :ok, :process 1000000005, :f :broadcast, :value "</script>"}',
+    );
     const request = run.events.find(
       ({ timeMs, dest, src }) => timeMs === 4000 && dest === "n3" && src.startsWith("c"),
     );
@@ -265,10 +267,10 @@ describe("scenario steps", () => {
     }
   });
 
-  test("broadcast sends an add in the g-set workload", async () => {
+  test("a `broadcast` step sends an `add` request in the g-set workload", async () => {
     const { history } = await play("4s broadcast 5000 at n3", { workload: "g-set", rate: 0 });
-    const own = history.filter(({ process }) => process === 1e9 + 2);
-    expect(own.map(({ type, f, value }) => `${type} ${f} ${String(value)}`)).toEqual([
+    const scripted = history.filter(({ process }) => process === 1e9 + 2);
+    expect(scripted.map(({ type, f, value }) => `${type} ${f} ${String(value)}`)).toEqual([
       "invoke add 5000",
       "ok add 5000",
     ]);
@@ -344,7 +346,7 @@ test("when the workload ends, the network is healed and all nodes are resumed or
   expect(validity).toBeTrue();
 });
 
-test("a step exactly at the time limit still runs, and the test waits for its broadcast to complete", async () => {
+test("a step exactly at the time limit still runs, and the test waits for the step's broadcast to complete", async () => {
   const { history, entries } = await play("10s broadcast 77777 at n2; 10s kill n5", { rate: 1 });
   expect(history.some(({ type, value }) => type === "ok" && value === 77_777)).toBeTrue();
   expect(entries[0]).toBe('10000 kill ["n5"]');
@@ -393,7 +395,7 @@ async function traceUntil(
   return [...lines, ...history.filter(({ timeNs }) => timeNs < untilMs * 1e6).map(toEdnLine)];
 }
 
-describe("a scenario does not affect the run before its first step", () => {
+describe("a scenario does not affect the run until the first step is due", () => {
   const text = "4s kill n3; 4s cut n1 from rest; 5s broadcast 5000 at n2; 6s heal; 7s restart n3";
   const nemesis = {
     faults: ["partition", "kill", "pause", "loss"],

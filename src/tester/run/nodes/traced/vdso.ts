@@ -19,8 +19,8 @@ const READS_PER_TRAP = 256;
 /**
  * The amount that each read adds to the cell. The stub makes its system call when the cell's low
  * bits are all zero, so the amount must be odd for that to happen once in every READS_PER_TRAP
- * reads. Those reads together must add less than MIN_STEP_NS, or the tracer's next update could
- * move the time backwards.
+ * reads. Those reads together must add less than the clock's smallest step (MIN_STEP_NS in
+ * node-clock.ts), or the tracer's next update could move the time backwards.
  */
 const NS_PER_READ = 3;
 
@@ -41,7 +41,8 @@ interface FunctionSymbol {
 }
 
 /**
- * Returns false if the vDSO could not be patched. The caller must then hide it from the program.
+ * Returns false if the vDSO could not be patched. The caller must then hide the vDSO from the
+ * program.
  */
 export function patchVdso(
   memory: ProcessMemory,
@@ -78,8 +79,8 @@ export function patchVdso(
 }
 
 /**
- * Returns a copy of the vDSO's ELF image. The section headers come last, so they determine its
- * length.
+ * Returns a copy of the vDSO's ELF image. The section headers come last, so the image ends where
+ * they end.
  */
 function readImage(memory: ProcessMemory, address: number): Buffer {
   const header = memory.read(address, HEADER.bytes);

@@ -30,7 +30,7 @@ export function openPipe(): Pipe {
   return { readEnd: bytes.readInt32LE(0), writeEnd: bytes.readInt32LE(4) };
 }
 
-/** Enlarges a pipe if the user's quota allows it. */
+/** Enlarges a pipe if the user's quota of pipe memory allows it. */
 export function growPipe(fd: number): void {
   syscall(SYS.fcntl, fd, F_SETPIPE_SZ, MAX_PIPE_BYTES);
 }
@@ -72,13 +72,13 @@ const NO_FILES: readonly WatchedFile[] = [];
 
 let pollFds = new Int32Array(64 * WORDS_PER_POLLFD);
 
-/** Returns the files that are ready, have hung up or are in error. Never blocks. */
+/** Returns the files that are ready, have hung up or report an error. Never blocks. */
 export function findReadyFiles(files: readonly WatchedFile[]): readonly WatchedFile[] {
   if (countReadyFiles(files) === 0) return NO_FILES;
   return files.filter((_, index) => pollFds[WORDS_PER_POLLFD * index + 1]! >> REVENTS_SHIFT !== 0);
 }
 
-/** True if `findReadyFiles` would return any file. */
+/** True if `findReadyFiles` would return at least one file. */
 export function isAnyReady(files: readonly WatchedFile[]): boolean {
   return countReadyFiles(files) > 0;
 }
