@@ -26,7 +26,7 @@ export function describeMissing(run: Run): string {
   return `${missing} of ${values} did not reach every node.`;
 }
 
-/** Counts the nodes that have a value at the end of the run. */
+/** Counts the nodes that hold the given value at the end of the run. */
 export function countHolders(run: Run, value: string): number {
   return holdersAt(run, findValue(run, value)).size;
 }

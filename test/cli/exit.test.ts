@@ -7,7 +7,7 @@ import { until } from "../support/waiting.ts";
 
 const directory = emptyDirectory();
 
-test("a second signal exits immediately", async () => {
+test("the process exits immediately on a second signal", async () => {
   const script = `import { abortOnSignal } from "${join(import.meta.dir, "../../src/cli/exit.ts")}";
     abortOnSignal();
     setInterval(() => process.kill(process.pid, "SIGTERM"), 100);

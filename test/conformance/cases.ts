@@ -50,13 +50,13 @@ export const CASES: readonly Case[] = [
     ],
   },
   {
-    name: "local never forwards",
+    name: "the local strategy never forwards a value",
     strategy: "local",
     input: [...SETUP, broadcast(5, 1), read(2)],
     output: [...SETUP_REPLIES, broadcastOk(1), readOk([5], 2)],
   },
   {
-    name: "storm forwards every message to all neighbours",
+    name: "the storm strategy forwards every message to all neighbours",
     strategy: "storm",
     input: [...SETUP, broadcast(5, undefined, "n2"), broadcast(5, undefined, "n2")],
     output: [
@@ -68,13 +68,13 @@ export const CASES: readonly Case[] = [
     ],
   },
   {
-    name: "flood forwards only new values, to all neighbours",
+    name: "the flood strategy forwards only new values, to all neighbours",
     strategy: "flood",
     input: [...SETUP, broadcast(5, undefined, "n2"), broadcast(5, undefined, "n3")],
     output: [...SETUP_REPLIES, forwarded("n2", 5), forwarded("n3", 5)],
   },
   {
-    name: "relay forwards to all neighbours except the sender",
+    name: "the relay strategy forwards to all neighbours except the sender",
     strategy: "relay",
     input: [...SETUP, broadcast(5, undefined, "n2"), broadcast(6, 1)],
     output: [
@@ -86,7 +86,7 @@ export const CASES: readonly Case[] = [
     ],
   },
   {
-    name: "retry forwards with a msg_id, to all neighbours except the sender",
+    name: "the retry strategy forwards with a msg_id, to all neighbours except the sender",
     strategy: "retry",
     input: [...SETUP, broadcast(5, 9, "n2"), line("n3", { type: "broadcast_ok", in_reply_to: 1 })],
     output: [
@@ -96,7 +96,7 @@ export const CASES: readonly Case[] = [
     ],
   },
   {
-    name: "resend forwards with a g_id, to all neighbours except the sender",
+    name: "the resend strategy forwards with a g_id, to all neighbours except the sender",
     strategy: "resend",
     input: [
       ...SETUP,
@@ -110,7 +110,7 @@ export const CASES: readonly Case[] = [
     ],
   },
   {
-    name: "values received before the topology are forwarded when it arrives",
+    name: "when the topology arrives, the node forwards the values that it received earlier",
     strategy: "relay",
     input: [init(), broadcast(5, 1), broadcast(6, undefined, "n2"), topology(["n2", "n4"])],
     output: [
@@ -123,7 +123,7 @@ export const CASES: readonly Case[] = [
     ],
   },
   {
-    name: "a second topology sends existing values to the new neighbours",
+    name: "when a second topology arrives, the node sends its existing values to its new neighbours",
     strategy: "relay",
     input: [...SETUP, broadcast(5, 1), topology(["n3", "n4"]), broadcast(6, 2)],
     output: [

@@ -49,7 +49,7 @@ export function unpackReleases(): string {
   mkdirSync(join(directory, "node_modules"));
   symlinkSync(ROOT, join(directory, "node_modules/eddy"));
   mkdirSync(join(directory, "bin"));
-  // Provide a command named `bun` for the recorded lines, since the running binary may be bun.exe.
+  // The recorded command lines call `bun`, but the running binary may be named bun.exe.
   symlinkSync(process.execPath, join(directory, "bin/bun"));
   return directory;
 }

@@ -1,8 +1,8 @@
 /**
  * Measures the CPU time per value of the `tree` strategy, at the hub (the root of the tree) and at
- * a leaf, and compares it with `relay`. It is part of the full benchmark. When run directly, it can
- * also measure other eddy executables, such as earlier releases, interleaved and on the same
- * values:
+ * a leaf, and compares it with `relay`. The full benchmark includes this measurement. When run
+ * directly, this script can also measure other eddy executables, such as earlier releases. The
+ * executables take turns, and all receive the same values:
  *
  *     bun test/speed/tree.ts [EDDY …]
  */
@@ -26,8 +26,8 @@ const BATCH_SIZE = 10;
 interface Push {
   readonly src: string;
   /**
-   * `from` is the number of values that the sender sent before this push. `to` also counts the
-   * values in this push.
+   * `from` is the number of values that the sender sent before this push. `to` is `from` plus the
+   * number of values in this push.
    */
   readonly from: number;
   readonly to: number;

@@ -1,7 +1,7 @@
 /**
- * The last stage of `eddy fuzz`. It shrinks the finding, which is the failure that will be
- * reported. It also works out whether the failure depends on conditions that the fuzzer introduced
- * and the user's own test never has, such as extra latency.
+ * The last stage of `eddy fuzz`. This stage shrinks the finding, which is the failure that will be
+ * reported. It also works out whether the failure depends on unusual conditions, such as extra
+ * latency. A condition is unusual if the fuzzer introduced it and the user's own test never has it.
  */
 
 import {
@@ -18,7 +18,7 @@ import { needsRealTime, showsFailure, type Finding, type RerunContext } from "./
 
 export interface Conclusion {
   readonly finding: Finding;
-  /** The result of shrinking. Undefined if no smaller run failed within the time budget. */
+  /** The result of shrinking. Undefined if shrinking was skipped or found no usable smaller run. */
   readonly shrunk: Shrunk | undefined;
   /** The run to store and to show. */
   readonly trial: Trial;
@@ -59,8 +59,8 @@ export async function conclude(
     neededConditions(finding, timed),
     shrinkRun({ ...trial, failures }, { pool, seconds, signal, progress }),
   ]);
-  // For slow convergence, discard a shrunk run whose recovery period is shorter than the original.
-  // Failing to converge in a shorter period does not show that the nodes are slow.
+  // If the finding is slow convergence, discard a shrunk run that has a shorter recovery period
+  // than the original run. Failing to converge in less time does not show that the nodes are slow.
   const isUsable =
     "plan" in result &&
     (finding.status !== "slow" ||
@@ -75,8 +75,8 @@ export async function conclude(
 }
 
 /**
- * In virtual time, each control runs with up to this many seeds, because a race may not recur with
- * the first seed.
+ * A control is the failing run with one condition removed. In virtual time, each control runs with
+ * up to this many seeds, because a race may not recur with the first seed.
  */
 const CONTROL_SEEDS = 3;
 
@@ -85,16 +85,15 @@ const MAX_NODES_IN_CONTROLS = 10;
 
 /**
  * Returns the conditions that the failure depends on and that the user's own test never has. Each
- * condition is tested with a control, which is the same run without that condition. The condition
- * is needed if the control passes. If a short version of the user's own test fails too, the result
- * is empty.
+ * condition is tested with a control, and is needed if that control passes. If a short version of
+ * the user's own test fails too, the failure needs none of the conditions, so the result is empty.
  */
 export async function neededConditions(
   finding: Finding,
   context: RerunContext,
 ): Promise<readonly Condition[]> {
   const { run, failure, status, isReliable } = finding;
-  // A passing control would prove nothing, because the failure did not recur in the original run.
+  // A passing control would prove nothing, because the failure did not recur in an exact rerun.
   if (status === "seen-once") return [];
   const { space } = context.command;
   // For a flaky failure, test only latency and partitions. The other controls change the cluster or

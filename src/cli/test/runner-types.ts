@@ -9,8 +9,8 @@ import { type LogListener } from "../../tester/system.ts";
 export interface Runner {
   run(test: TestOptions, context: RunContext): Promise<Outcome>;
   /**
-   * Handles uncaught errors. Only a runner that runs a user's code in this process defines it. With
-   * any other runner, an uncaught error is a bug in the harness.
+   * Handles uncaught errors. It is defined only if the runner executes a user's code in this
+   * process. With any other runner, an uncaught error is a bug in the harness.
    */
   readonly onUncaught?: (error: unknown) => void;
 }

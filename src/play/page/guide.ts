@@ -33,7 +33,7 @@ const TERMS: Glossary = [
   ["An operation", "is a client request: a broadcast or a read."],
   [
     "Latency",
-    "is the time from acknowledging a value until the last read that misses it, or 0 ms if none does.",
+    "is the time from a value's acknowledgement to the last read that lacks the value, or 0 ms if no read lacks it.",
   ],
 ];
 
@@ -186,7 +186,7 @@ function introduction(onSelect: OpenLesson): readonly HTMLElement[] {
         "until every node has it. This is called gossip.",
     ),
     list(LEGEND),
-    paragraph("Try to break it, or work through ten short lessons:"),
+    paragraph("Try to break the cluster, or work through ten short lessons:"),
     element("ol", {}, items),
     list(TERMS),
   ];
@@ -231,7 +231,7 @@ function list(glossary: Glossary): HTMLElement {
   return element("ul", {}, items);
 }
 
-/** Renders text between asterisks in bold. */
+/** Builds a paragraph. Any text between a pair of asterisks becomes bold. */
 function paragraph(text: string): HTMLElement {
   const parts = text
     .split("*")

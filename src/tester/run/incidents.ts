@@ -27,7 +27,7 @@ export type ViolationKind =
   | "no-start"
   /** No valid reply to `init` or `topology`, so the test cannot proceed. */
   | "no-answer"
-  /** No node has ever sent a valid reply to one of the workload's request types. */
+  /** The workload has a request type to which no node has ever sent a valid reply. */
   | "unanswered";
 
 /**
@@ -78,8 +78,8 @@ export class Incidents {
   #isClosed = false;
 
   /**
-   * `stop` is called when a violation ends the test. In faithful mode (`isFaithful`), most
-   * violations only mute the node and the test continues, as in Maelstrom.
+   * `stop` is called when a violation ends the test. In faithful mode (`isFaithful`), the test
+   * continues after most violations, as in Maelstrom, but the offending node's output is ignored.
    */
   constructor(clock: Clock, isFaithful: boolean, stop: StopTest) {
     this.#clock = clock;

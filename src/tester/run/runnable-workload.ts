@@ -17,7 +17,7 @@ export interface Invocation {
   /** The operation's `:f` in the history. */
   readonly f: string;
   readonly value: Edn;
-  /** Additional fields for its history entries. */
+  /** Additional fields for the operation's history entries. */
   readonly extraEntries?: readonly EdnEntry[];
   /**
    * The errors that complete the operation as `:fail`. Any other error leaves it indeterminate
@@ -38,8 +38,8 @@ export interface Caller {
 }
 
 /**
- * Options for the log and transaction workloads. They use `keyCount` keys at a time, and replace a
- * key after `maxWritesPerKey` writes to it.
+ * Options for the `kafka` and transaction workloads. These workloads use `keyCount` keys at a time,
+ * and replace a key after `maxWritesPerKey` writes to it.
  */
 export interface KeyOptions {
   readonly keyCount: number;
@@ -72,15 +72,16 @@ export interface Generator {
 export interface ScriptableGenerator extends Generator {
   /**
    * Returns the operation that sends this request, like `RunnableWorkload.invocationFor`. Implement
-   * it here for operations that depend on the caller's earlier operations, or that the final phase
-   * must know about. If it returns undefined, the workload's method is used.
+   * this method for operations that depend on the caller's earlier operations, or that the final
+   * phase must know about. If this method returns undefined, the workload's method is used.
    */
   invocationFor?(body: PacketContent, caller: Caller): Invocation | undefined;
 }
 
 export interface RunnableWorkload {
   /**
-   * For set workloads: the request type (and `:f`) that adds a value, and the key that holds it.
+   * For set workloads: the request type (and `:f`) that adds a value, and the key of the request
+   * body that holds the value.
    */
   readonly adds?: { readonly f: string; readonly key: string };
   /** Returns the operation that sends this request, or undefined if the workload has none. */

@@ -15,7 +15,7 @@ import { type Failure } from "./failure.ts";
 
 type Events = readonly NetworkEvent[];
 
-/** Converts a value as it appears in the messages to the value to show in the explanation. */
+/** Maps a value from its form in the messages to the form that the explanation shows. */
 type Display = (value: unknown) => unknown;
 
 /**
@@ -94,7 +94,7 @@ interface Loss {
   /** The node whose final read lacks the value. */
   readonly node: string;
   readonly value: Json;
-  /** The event that delivered the client's request to add the value, to this node or to another. */
+  /** The delivery of the client's request to add the value. Any node may have been the receiver. */
   readonly add: NetworkEvent;
 }
 

@@ -1,6 +1,6 @@
 /**
  * Writes a run to `store/<workload>/<time>/`, in the same layout as Maelstrom, and maintains the
- * links `store/<workload>/latest` and `store/latest`.
+ * symbolic links `store/<workload>/latest` and `store/latest`.
  */
 
 import { lstatSync, mkdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
@@ -31,7 +31,7 @@ export class Store {
   /** Non-fatal problems with setting up the directory, to be shown to the user. */
   readonly warnings: readonly string[];
 
-  /** Creates the run's directory, and `root` if necessary, then points the `latest` links at it. */
+  /** Creates the run's directory and points the `latest` links at it. Creates `root` if needed. */
   constructor(root: string, workload: string, startedAt: Date, format: HistoryFormat = "full") {
     const workloadDirectory = join(root, workload);
     mkdirSync(workloadDirectory, { recursive: true });
@@ -131,8 +131,8 @@ export function openHistory(directory: string, format: HistoryFormat): HistoryFi
 }
 
 /**
- * Writes a history.edn in the full format. A read that was kept in memory only as a delta is
- * written with each of its values once, even if the node returned duplicates.
+ * Writes a history.edn in the full format. If a read was kept in memory only as a delta, each of
+ * its values is written once, even if the node returned duplicates.
  */
 export function writeHistory(path: string, operations: readonly Operation[]): void {
   replaceFile(path, (temporary) => {

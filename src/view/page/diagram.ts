@@ -34,11 +34,11 @@ import { type ViewerState } from "./state.ts";
 const AXIS_HEIGHT = 26;
 const RIGHT_MARGIN = 10;
 
-/** Lanes shrink to fit the frame. The minimum height lets 100 nodes fit without scrolling. */
+/** Lanes shrink to fit the diagram. The minimum height lets 100 nodes fit without scrolling. */
 const MAX_LANE_HEIGHT = 100;
 const MIN_LANE_HEIGHT = 2.5;
 
-/** More arrows than this per frame are unreadable and slow to draw. */
+/** With more arrows than this, the diagram would be unreadable and slow to draw. */
 const MAX_ARROWS = 3000;
 
 /** To reduce clutter, arrowheads and labels are omitted when there are more arrows than this. */
@@ -60,7 +60,7 @@ const HIT_RADIUS_PX = 7;
 /** Shorter drags count as clicks. */
 const DRAG_THRESHOLD_PX = 3;
 
-/** The x coordinates of the plot's edges. Lane labels are drawn to the left of it. */
+/** The x coordinates of the plot's edges. Lane labels are drawn to the left of the plot. */
 interface PlotEdges {
   readonly left: number;
   readonly right: number;
@@ -147,7 +147,7 @@ export class Diagram {
   }
 
   /**
-   * Horizontal scrolling pans and Ctrl+wheel zooms. Plain vertical scrolling is left to the
+   * Pans on horizontal scrolling, and zooms on Ctrl+wheel. Plain vertical scrolling is left to the
    * browser.
    */
   #onWheel(event: WheelEvent): void {

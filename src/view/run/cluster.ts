@@ -15,8 +15,8 @@ export interface ValueCounts {
 }
 
 /**
- * Returns a function that gives the value counts at any time. In a long run, nodes gain or lose
- * values a million times, so those times are sorted once and each call uses binary search.
+ * Returns a function that gives the value counts at any time. A long run has a million gains and
+ * losses of values, so their timestamps are sorted once and each call uses binary search.
  */
 export function makeValueCounter({ nodes, values }: Run): (atMs: number) => ValueCounts {
   const broadcasts: number[] = [];
@@ -136,11 +136,11 @@ export function findLinks({ messages, nodes, services }: Run): readonly Link[] {
 export type Parents = ReadonlyMap<string, string | undefined>;
 
 /**
- * Returns each node's parent at the given time, as inferred from the protocol's messages. For times
- * before a node's first known parent, that parent is returned.
+ * Returns each node's parent at the given time, as inferred from the protocol's messages. If a
+ * node's parent is not yet known at that time, its first known parent is returned instead.
  *
- * If the messages reveal no parents, the earlier node of each link is taken as the parent of the
- * later one.
+ * If the messages reveal no parents at all, the first node of each link is taken as the parent of
+ * the second.
  */
 export function parentsAt({ parentChanges }: Run, links: readonly Link[], atMs: number): Parents {
   if (!hasKnownParents(parentChanges)) return new Map(links.map(([a, b]) => [b, a]));
@@ -170,7 +170,7 @@ export function suitableLayouts(
   const gridNeighbours = grid(nodes);
   const isGrid = links.every(([a, b]) => gridNeighbours.get(a)?.includes(b));
   const isLine = links.every(([a, b]) => nodes.indexOf(b) === nodes.indexOf(a) + 1);
-  // In a tree, every node but the root has exactly one link to an earlier node.
+  // In a tree, every node but the root has exactly one link to a node that precedes it in `nodes`.
   const children = new Set(links.map(([, b]) => b));
   const isTree = links.length === children.size && links.length === nodes.length - 1;
   const layouts = new Set<Layout>(hasKnownParents(parentChanges) ? ["tree"] : []);

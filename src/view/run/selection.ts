@@ -155,7 +155,8 @@ function serviceRequestsDuring(messages: readonly Message[], request: Message): 
 const MAX_TRACE_MESSAGES = 400;
 
 /**
- * The time range over which a value propagated. `selection` must hold the messages that carried it.
+ * The time range over which a value propagated. `selection` must hold the messages that carried the
+ * value.
  */
 export function traceRange(run: Run, selection: readonly Message[], value: Value): TimeRange {
   const { changes } = getPropagation(run, value);
@@ -168,10 +169,13 @@ export function traceRange(run: Run, selection: readonly Message[], value: Value
   ]);
 }
 
-/** The median is estimated from the first this many messages. */
+/** The median is estimated from at most this many messages, starting with the earliest. */
 const MAX_HOP_SAMPLES = 1000;
 
-/** Median time in flight of delivered messages, using only server messages if there are any. */
+/**
+ * The median time in flight of the delivered messages. Messages to or from clients are left out,
+ * unless there are no others.
+ */
 function medianHopMs(messages: readonly Message[]): number {
   const received = messages.filter(({ end }) => end === "recv");
   const serverMessages = received.filter(({ kind }) => !kind.isClient);
@@ -199,7 +203,7 @@ const IDLE_PLAYBACK_MS = 100;
 /**
  * Returns the position in the run after playing from `fromMs` for `elapsedMs` of wall-clock time.
  * Playback normally advances by one hop per second. The further away the next event is, the faster
- * it goes, so that long idle periods pass quickly.
+ * playback goes, so that long idle periods pass quickly.
  */
 export function advancePlayback(
   run: Run,

@@ -47,7 +47,7 @@ test("resolves a program's relative imports, and resolves eddy to the built-in l
   expect(host.take()).toEqual([INIT_OK, message("c1", body)]);
 });
 
-/** A program with module-level state: `add` appends to it after 500 ms, and `read` returns it. */
+/** A program with a module-level list. `add` appends after 500 ms, and `read` returns the list. */
 const STATEFUL = `import { type Host, Node, StdioHost } from "eddy";
 import { state } from "./state.ts";
 function makeStatefulNode(host: Host): Node {
@@ -94,11 +94,11 @@ test.each([
   expect(read(second, 1000)).toEqual(readOk([]));
 });
 
-describe("loadProgram shows a template when it rejects a program", () => {
+describe("loadProgram shows a template in its error message", () => {
   const hint =
     "\nA program built on eddy's library must export a makeNode function:\n    import { type Host";
 
-  test("that does not export makeNode", async () => {
+  test("rejects a program that does not export makeNode", async () => {
     const path = write("node.ts", "const makeNode = 1; makeNode;");
     await expect(loadProgram(path)).rejects.toThrow(`${path} does not export makeNode.${hint}`);
   });
@@ -106,7 +106,7 @@ describe("loadProgram shows a template when it rejects a program", () => {
   test.each([
     ["nothing", "", "undefined"],
     ["a promise", "return Promise.resolve();", "Promise { <resolved> }"],
-  ])("whose makeNode returns %s", async (_, text, shown) => {
+  ])("rejects a program whose makeNode returns %s", async (_, text, shown) => {
     const path = write("node.ts", `export function makeNode() { ${text} }`);
     await expect(loadProgram(path)).rejects.toThrow(
       `makeNode in ${path} returned ${shown}, which is not a node.${hint}`,

@@ -1,5 +1,6 @@
 /**
- * Broadcast in batches, with an outbox per peer that is resent until it is acknowledged.
+ * Broadcast in batches, with one outbox per peer. A node keeps resending an outbox's values until
+ * the peer acknowledges them.
  *
  * Bug: an acknowledgement clears the whole outbox, including the values that were queued while the
  * batch was in flight.

@@ -1,8 +1,8 @@
 /**
- * A counter with one subtotal per node. A read asks every peer for its subtotal, and falls back on
- * the last gossiped one if the peer does not reply in time.
+ * A counter with one subtotal per node. A read asks every peer for its subtotal. If a peer does not
+ * reply in time, the read uses the last subtotal received from that peer.
  *
- * Bug: a reply that arrives after its read has timed out crashes the node.
+ * Bug: the node crashes if a peer's reply arrives after the read has timed out.
  */
 
 import { cluster, handle, hasBug, send, serve, withTimeout } from "./runtime.ts";

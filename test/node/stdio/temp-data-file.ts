@@ -14,7 +14,7 @@ export const HEADER: FileHeader = { node: "n1", nodes: ["n1", "n2"], run: "7" };
  */
 const TEMP_ROOT = existsSync("/dev/shm") ? "/dev/shm" : tmpdir();
 
-/** The records replayed and the warnings logged while a file was opened. */
+/** The result of opening a file: the records that were replayed, and any warnings. */
 export interface Recovery {
   readonly records: readonly string[];
   readonly warnings: readonly string[];
@@ -37,7 +37,7 @@ export class TempDataFile {
     return { file, records, warnings };
   }
 
-  /** Opens the file, commits each list of records, and closes it. */
+  /** Opens the file, commits each list of records, and closes the file. */
   session(...commits: readonly (readonly string[])[]): Recovery {
     const { file, ...recovery } = this.open();
     for (const records of commits) {

@@ -1,7 +1,7 @@
 /**
  * A differential test against Maelstrom's own checkers, including Elle and Knossos. It runs eddy's
- * checkers on small random histories of every workload, which are biased towards anomalies. It then
- * compares the results with the verdicts that were recorded from Maelstrom for the same histories.
+ * checkers on small random histories of every workload, and compares the results with the verdicts
+ * recorded from Maelstrom for the same histories. The histories are biased towards anomalies.
  *
  *     bun test/tester/verdict/maelstrom.ts     checks all histories
  *

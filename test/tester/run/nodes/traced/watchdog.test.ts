@@ -1,6 +1,6 @@
 /**
- * Feeds the watchdog the samples that the tracer would take at each heartbeat, its periodic signal.
- * A stop is a ptrace stop, such as a system call that the tracer intercepts.
+ * Feeds the watchdog the samples that the tracer would take at each heartbeat. The heartbeat is a
+ * periodic signal. A stop is a ptrace stop, such as a system call that the tracer intercepts.
  */
 
 import { describe, expect, test } from "bun:test";
@@ -61,7 +61,7 @@ describe.if(canTrace)("the watchdog", () => {
   test.each<[string, Behaviour, number]>([
     ["a thread that spins", {}, 4000],
     ["a thread that prints forever", { activity: "writing" }, 2990],
-    ["a busy loop that reaches stops", { between: stopAfterStartup }, 4010],
+    ["a busy loop with frequent ptrace stops", { between: stopAfterStartup }, 4010],
     ["a busy loop whose clock advances slowly", { between: stopAfterStartup, virtualMs: 2 }, 5010],
     ["a node that is still starting up after 30 s", { between: stop }, 30_000],
   ])("gives up on %s", async (_, behaviour, expectedMs) => {

@@ -129,7 +129,8 @@ export const STILL_RUNNING = -1;
 export const NO_SUCH_THREAD = -2;
 
 /**
- * Waits until the thread stops or exits, or a signal interrupts the wait. Returns its wait status.
+ * Waits until the thread stops or exits, and returns its wait status. Returns `STILL_RUNNING` if a
+ * signal interrupts the wait.
  */
 export function waitForThread(tid: number, flags = 0): number {
   const result = syscall(SYS.wait4, tid, output.address, WAIT_ALL_THREADS | flags);
