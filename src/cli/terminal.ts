@@ -59,7 +59,7 @@ export const printErr: Stream["print"] = stderr.print;
 
 /**
  * A closed pipe, as in `eddy test | head`, is ignored so that the exit code still reflects the
- * verdict. Any other write error, such as a full disk, loses the result and fails the command.
+ * verdict. Any other write error, such as a full disk, loses the result, so the command then fails.
  */
 export const stdout: Stream = openStream(1, (error) => {
   if (error === undefined) return;
@@ -68,7 +68,7 @@ export const stdout: Stream = openStream(1, (error) => {
 });
 export const printOut: Stream["print"] = stdout.print;
 
-/** True if stderr can show a status line. Otherwise `redraw` does nothing. */
+/** True if stderr can show a status line. If it cannot, `redraw` does nothing. */
 export function canRedraw(): boolean {
   return stderr.isTerminal && !isDumb();
 }
@@ -87,8 +87,8 @@ export function redraw(text: string): void {
 
 /**
  * Returns the command that opens a file or URL in the browser. On Windows the command does not go
- * through `cmd`, which would execute whatever follows an & in a shared link. A Windows path is also
- * converted to a URL, because a URL contains no spaces and so reaches rundll32 without quotes.
+ * through `cmd`, which would execute whatever follows an & in a shared URL. A Windows path is also
+ * converted to a URL. A path with spaces would reach rundll32 in quotes, but a URL has no spaces.
  */
 export function openCommand(target: string | URL, platform: string): string[] {
   if (platform !== "win32") return [platform === "darwin" ? "open" : "xdg-open", `${target}`];

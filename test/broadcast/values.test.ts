@@ -132,7 +132,7 @@ test("behaves like a list without duplicates under any mix of adds and reads", (
   );
 });
 
-test("preserves insertion order across many encoding batches", () => {
+test("preserves insertion order when the values are encoded in many batches", () => {
   const values = new ValueSet();
   for (let value = 0; value < 50_000; value++) values.add(value);
   expect(decode(values)).toBe(Array.from({ length: 50_000 }, (_, value) => value).join());

@@ -21,7 +21,7 @@ async function fuzzCounter(bug: string, runCount: number) {
   return { exitCode, text: stderr, ...JSON.parse(stdout) };
 }
 
-test("finds a lost update, shrinks it, and stores only that run", async () => {
+test("finds a lost update, shrinks the run, and stores only the shrunk run", async () => {
   const { exitCode, text, finding } = await fuzzCounter("lost-update", 30);
   expect(exitCode).toBe(1);
   expect(text).toMatch(/^Invalid: lost update \(run \d+, shrunk from \d+ operations to 2/mu);
@@ -51,9 +51,9 @@ test("if it finds no failure, lists the settings that it varied and stores nothi
   expect(readdirSync(directory)).toEqual([]);
 });
 
-test("falls back to real time and says why if a program cannot run in virtual time", async () => {
-  // This shell script mentions StdioHost, so eddy mistakes it for a program built on the library
-  // and fails to import it.
+test("if a program cannot run in virtual time, falls back to real time and gives the reason", async () => {
+  // This shell script mentions StdioHost, so eddy mistakes it for a program built on eddy's
+  // library. eddy then tries to import the script, which fails.
   const script = join(directory, "node.js");
   await Bun.write(script, `#!/bin/sh\n# StdioHost\nexec '${executable()}'\n`);
   Bun.spawnSync(["chmod", "+x", script]);
@@ -65,7 +65,7 @@ test("falls back to real time and says why if a program cannot run in virtual ti
 });
 
 test.if(canTrace)(
-  "with --virtual, exits with 3 if a node reaches a limit of virtual time",
+  "with --virtual, exits with 3 if a node does something that virtual time does not support",
   async () => {
     const args = ["--challenge", "1", "--virtual", "--command", "kill -STOP $$;"];
     const { exitCode, errors } = await runCommand("fuzz", ...args);
@@ -92,7 +92,7 @@ test("Ctrl+C prints the result so far, and leaves no process or temporary file",
   expect(pids.filter(isAlive)).toEqual([]);
 });
 
-test("exits with 3 if a node crashes, and reports the crash even if it cannot be stored", async () => {
+test("exits with 3 if a node crashes, and reports the crash even if the run cannot be stored", async () => {
   const file = join(directory, "file");
   await Bun.write(file, "");
   const args = ["--challenge", "1", "--command", "exit 7;", "--real-time", "--test-count", "1"];

@@ -7,7 +7,7 @@ import { isRecord } from "../support/json.ts";
 import { type ExploredNode } from "./explored-node.ts";
 import { type Scenario } from "./scenarios.ts";
 
-/** How long a converged cluster is observed to check that it is quiescent. */
+/** How long the checker watches a converged cluster to confirm that the cluster is quiescent. */
 export const QUIESCENCE_CHECK_MS = 10_000;
 
 export class Checker {
@@ -91,8 +91,8 @@ export class Checker {
   }
 
   /**
-   * Starts counting messages between nodes, which must stay within the scenario's limit for an idle
-   * cluster.
+   * Starts counting messages between nodes. The count must stay within the scenario's limit for an
+   * idle cluster.
    */
   startQuiescenceCheck(): void {
     this.#isCheckingQuiescence = true;
@@ -105,10 +105,7 @@ export class Checker {
     }
   }
 
-  /**
-   * Fails if the cluster has sent more messages since `startQuiescenceCheck` than an idle cluster
-   * may.
-   */
+  /** Fails if the message count since `startQuiescenceCheck` is too high for an idle cluster. */
   endQuiescenceCheck(): void {
     this.#isCheckingQuiescence = false;
     const { maxIdleMessagesPerSecond, nodes } = this.#scenario;

@@ -76,7 +76,7 @@ export const MUTATIONS: readonly Mutation[] = [
     to: "false",
   },
   {
-    name: "direct skips anti-entropy",
+    name: "the direct strategy skips anti-entropy",
     file: "strategies/direct.ts",
     from: "if (randomPeer !== undefined) this.gossip.requestSync(randomPeer);",
     to: "",

@@ -42,9 +42,9 @@ describe("running an experiment", () => {
       expect(run.record.verdict.validity).toBe("none");
       held.push(valuesHeldBy(run, "n1", 1500).length);
     }
-    const [without = NaN, onDisk = NaN] = held;
-    expect(without).toBe(0);
-    expect(onDisk).toBeGreaterThan(10);
+    const [heldWithoutDisk = NaN, heldWithDisk = NaN] = held;
+    expect(heldWithoutDisk).toBe(0);
+    expect(heldWithDisk).toBeGreaterThan(10);
   });
 
   test("rejects invalid options", async () => {

@@ -49,7 +49,7 @@ test("leaves executables for arm64 and for other systems unchanged", () => {
   }
 });
 
-test("make strips the signature from the executable that Bun compiles on an Intel Mac", () => {
+test("the Makefile strips the signature from the executable that Bun compiles on an Intel Mac", () => {
   for (const file of ["Makefile", "tsconfig.json", "src/release/mach-o.ts"]) {
     cpSync(join(ROOT, file), join(directory, file));
   }

@@ -1,5 +1,6 @@
 /**
- * Runs `eddy test`, and returns its output and result files for the tracer's tests and benchmarks.
+ * A helper for the tracer's tests and benchmarks. It runs `eddy test`, and returns the command's
+ * output and result files.
  */
 
 import { mkdtempDisposableSync, readFileSync } from "node:fs";

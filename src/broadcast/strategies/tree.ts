@@ -3,13 +3,13 @@
  * collects values during a batching window and sends them down in batches, so a few messages carry
  * many values.
  *
- * There is no election. Every node derives the same tree from the sorted node IDs, and its parent
- * in that tree is its preferred parent. Nodes also advertise the root of their current tree. While
- * a node's preferred parent is unreachable, it adopts a substitute parent: the peer that advertises
- * the root with the lowest ID. If it finds no such peer, it becomes a root itself.
+ * There is no election. Every node derives the same tree from the sorted node IDs, and that tree
+ * gives each node a preferred parent. Each node also advertises the root of its current tree. While
+ * a node cannot reach its preferred parent, the node adopts a substitute parent: the peer whose
+ * advertised root has the lowest ID. A node that finds no substitute becomes a root itself.
  *
- * See gossip/gossip.ts for the messages that this strategy uses: deltas, which carry new values,
- * and syncs, which repair losses and test whether a peer is alive.
+ * This strategy uses deltas, which carry new values, and syncs, which repair losses and test
+ * whether a peer is alive. Both are sent as `push` messages. See gossip/gossip.ts for details.
  */
 
 import { compareNames } from "../../node/names.ts";
@@ -62,8 +62,8 @@ class Tree implements GossipPolicy {
   #lastFlushMs = -Infinity;
 
   /**
-   * Estimates the interval between the parent's batches, in order to notice when they stop. It
-   * reuses the RTT estimator, with intervals as its samples.
+   * Estimates the interval between the parent's batches, so that this node notices when they stop.
+   * The estimator is the one for RTTs, but its samples here are intervals.
    */
   readonly #batchInterval = new RttEstimator(0);
   #lastBatchMs: number;
@@ -111,7 +111,8 @@ class Tree implements GossipPolicy {
   }
 
   /**
-   * Forwards the parent's batch at once, so that a value waits for only one window on its way down.
+   * Forwards the parent's batch at once. On its way down, a value therefore waits for a batching
+   * window only at the root, rather than at every level.
    */
   #onParentBatch(): void {
     const now = this.#node.now();
@@ -127,8 +128,8 @@ class Tree implements GossipPolicy {
     // After an idle period, send at once. More values are unlikely to arrive within the window.
     const wasIdle = this.#node.now() - this.#lastFlushMs > 2 * windowMs;
     if (wasIdle) return 0;
-    // A node that has a parent normally flushes when the parent's next batch arrives. Its own timer
-    // is only a fallback, so it waits twice as long.
+    // A node that has a parent normally flushes when the parent's next batch arrives. The node's
+    // own timer is only a fallback, so the timer runs for two windows.
     return this.#parent === undefined ? windowMs : 2 * windowMs;
   }
 
@@ -172,7 +173,7 @@ class Tree implements GossipPolicy {
 
   /**
    * Leaves a parent that has failed. While this node is not attached to its preferred parent, it
-   * keeps trying to reach that parent, and searches for a substitute if it has none.
+   * keeps trying to reach that parent. If the node has no parent, it also looks for a substitute.
    */
   #checkParent(): void {
     const preferred = this.#preferredParent;
@@ -194,8 +195,8 @@ class Tree implements GossipPolicy {
   }
 
   /**
-   * Sends a sync request to the first few nodes in ID order, and to a random node in case they are
-   * all unreachable. `onSynced` then decides whether to adopt a node that responds.
+   * Sends a sync request to the first few nodes in ID order. In case they are all unreachable, also
+   * sends one to a random node. `onSynced` then decides whether to adopt a node that responds.
    */
   #searchForParent(): void {
     const ids = this.#sortedIds;
@@ -222,7 +223,8 @@ class Tree implements GossipPolicy {
     // If the previous parent is the preferred one, leave its `mustAck` set, so that syncs with it
     // are retried until it is reachable again.
     if (previous === undefined || previous === this.#preferredParent || previous === parent) return;
-    // Otherwise send it a push without the `ack` flag, which tells it to stop sending batches.
+    // Otherwise the previous parent was a substitute. Send it a delta without the `ack` flag, so
+    // that it stops sending batches to this node.
     previous.mustAck = false;
     this.gossip.sendDelta(previous);
   }

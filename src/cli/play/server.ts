@@ -1,8 +1,8 @@
 /**
- * The HTTP server through which the playground runs a user's node. Its requests start programs on
- * this machine, so access is restricted in three ways. The server listens only on the loopback
- * interface, it serves only under a secret path that is chosen at random on every start, and it
- * rejects cross-origin requests.
+ * The HTTP server through which the playground runs a user's node. A request to the server can
+ * start programs on this machine, so access is restricted in three ways. The server listens only on
+ * the loopback interface, it serves only under a secret path that is chosen at random on every
+ * start, and it rejects cross-origin requests.
  */
 
 import { getErrorMessage } from "../../node/errors.ts";
@@ -41,8 +41,8 @@ export interface PlayServer {
 }
 
 /**
- * These headers stop other sites from embedding the page in a frame. The page cannot do that
- * itself, because browsers ignore `frame-ancestors` in a meta element.
+ * These headers stop other sites from embedding the page in a frame. The page's own HTML cannot
+ * forbid embedding, because browsers ignore `frame-ancestors` in a meta element.
  */
 const PAGE_HEADERS = {
   "content-type": "text/html; charset=utf-8",

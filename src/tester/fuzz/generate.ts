@@ -14,7 +14,7 @@ import { appliesTo, generateFaults } from "./faults.ts";
 import { generateOperations } from "./operations.ts";
 import { clientsPerNode, usesKeys, withNodes, type FuzzRun, type SearchSpace } from "./space.ts";
 
-/** The upper limits on a run's size double every time this many runs have been generated. */
+/** The number of runs over which the upper limits on a run's size double. */
 const RUNS_PER_DOUBLING = 12;
 
 /** One run in this many is the user's own test, with another seed. */
@@ -27,8 +27,8 @@ const FAULT_PROBABILITY = 0.6;
 const LATENCIES_MS = [0, 2, 5, 10, 20, 50, 100, 150, 200, 300] as const;
 
 /**
- * The maximum of latency times node count, which is roughly how long a message takes to pass
- * through every node. It ensures that a correct node can converge within the recovery period.
+ * The upper limit on latency × node count. That product is roughly how long a message takes to pass
+ * through every node. The limit lets a correct cluster converge within the recovery period.
  */
 const MAX_PATH_LATENCY_MS = 2500;
 
@@ -49,11 +49,12 @@ export function generateRun(space: SearchSpace, index: number): FuzzRun {
     return { ...base, faults: space.faults, seed };
   }
   const growth = 2 ** Math.min(index / RUNS_PER_DOUBLING, 20);
-  // Drop a fractional availability goal, because a short run may be partitioned from start to end.
+  // Ignore an availability goal that is a fraction. A short run may be partitioned from start to
+  // end, so even a correct node could miss such a goal.
   const availability = base.availability === "total" ? base.availability : undefined;
   const run = { ...varyOptions(random, space, growth), seed, availability };
   const needsRandomLoad = fixed.has("rate") || fixed.has("scenario");
-  // Unless the user's options rule scripts out, the first four runs are always scripted.
+  // The first four runs are always scripted, unless the user's options require a random load.
   return needsRandomLoad || (index >= 4 && random.chance(RANDOM_LOAD_PROBABILITY))
     ? withRandomLoad(random, space, run, growth)
     : withScript(random, space, run, growth);

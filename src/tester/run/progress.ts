@@ -1,6 +1,6 @@
 /**
- * Live output during a test. It logs operations and messages if the user asked for that, and shows
- * a status line on a terminal.
+ * Live output during a test: a log of operations and messages, if the user asked for one, and a
+ * status line, if the output goes to a terminal.
  */
 
 import { extractFaults } from "./faults/fault-records.ts";

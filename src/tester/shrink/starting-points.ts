@@ -1,9 +1,10 @@
 /**
  * The plans (timed operations and faults) from which shrinking may start, smallest first.
  *
- * In real time, a minute allows only about ten rounds of reduction, so it is important to start
- * from a small plan. The shrinker first tries guesses, which are tiny generic runs that expose most
- * bugs. It then tries excerpts of the failed run, and only then the whole run.
+ * When tests run in real time, the default budget of one minute allows only about ten rounds of
+ * reduction, so it is important to start from a small plan. The shrinker first tries guesses, which
+ * are tiny generic runs that expose most bugs. It then tries excerpts of the failed run, and only
+ * then the whole run.
  */
 
 import { type FaultAction } from "../run/faults/scenario.ts";
@@ -99,8 +100,8 @@ function minimalLoads(plan: Plan, recorded: Plan): readonly Load[] {
   ][nodes.length - 1] ?? [burst];
   const body = sampleRead(workload);
   if (body === undefined) {
-    // A run ends right after its final reads. A bug that a read triggers, such as a crash on a late
-    // reply, therefore shows only if the run also has an earlier read.
+    // A run ends right after its final reads. If a read triggers a bug, such as a crash on a late
+    // reply, the run must therefore include an earlier read to give the bug time to appear.
     const read = recorded.operations.find((operation) => operation.body["type"] === "read");
     const isUseful = read !== undefined && nodes.length === 2;
     return isUseful ? [[{ atMs: 0, node: first, body: read.body }], ...loads] : loads;
@@ -173,14 +174,14 @@ function minimalFaults(recorded: Plan, nodeCount: number): readonly (readonly Pl
 /** At most this many failures get an excerpt of their own. */
 const MAX_EXCERPTED_FAILURES = 3;
 
-/** Each excerpt has this many times as many operations as the one before. */
+/** The factor by which the number of operations grows from one excerpt to the next. */
 const GROWTH = 4;
 
 /**
  * Yields parts of the recorded run. The first excerpts contain only a failure's witnesses, which
- * are the operations that show it. They are followed by longer and longer sequences of operations
- * that end at the earliest failure. If the failure shows only in the final reads, these sequences
- * begin at the start of the run instead.
+ * are the operations that demonstrate the failure. Later excerpts are longer and longer sequences
+ * of operations that end at the earliest failure. If the failure appears only in the final reads,
+ * these sequences begin at the start of the run instead.
  */
 export function* excerpts(recorded: Plan, failures: readonly Failure[]): Generator<Plan> {
   const { operations } = recorded;

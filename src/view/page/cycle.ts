@@ -56,7 +56,8 @@ export function cycleDiagram(cycle: Cycle): SVGSVGElement {
 
 /**
  * Returns an arrow between two boxes, and its label. Downward arrows curve to the left and upward
- * arrows to the right, so that they do not overlap. An arrow within one lane arcs above it.
+ * arrows to the right, so that they do not overlap. An arrow between two boxes in the same lane
+ * arcs above the boxes.
  */
 function arrow(source: Box, target: Box, reason: string): Element[] {
   const side = Math.sign(target.y - source.y);

@@ -63,8 +63,8 @@ export function bindShortcuts(
   function onKeyDown(event: KeyboardEvent): void {
     const { key, target, shiftKey, ctrlKey, metaKey, altKey } = event;
     if (ctrlKey || metaKey || altKey || !(target instanceof Element)) return;
-    // With two viewers side by side, keys go to the focused one, or to the first if neither has
-    // focus.
+    // With two viewers side by side, a key press goes to the viewer that has focus. If neither has
+    // focus, the key press goes to the first viewer.
     if (!root.contains(target.closest(".board") ?? document.querySelector(".board"))) return;
     if (target.closest(`input, select, textarea${key === " " ? ", button, summary" : ""}`)) return;
     if (key === "?") help.togglePopover();

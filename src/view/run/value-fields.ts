@@ -1,13 +1,14 @@
 /**
- * Infers which lists in a protocol's messages hold broadcast values, whatever their keys are
- * called.
+ * Infers which lists in a protocol's messages hold broadcast values, without relying on the names
+ * of the JSON keys.
  *
  * Broadcast values are small integers, but so are message IDs, counters and version vectors, so a
  * list cannot be identified by its contents alone. Instead, every list field starts as a candidate,
  * and is rejected if either of these happens in the run:
  *
  * - a node sent an item that it had not received from anyone, or
- * - a node received an item, yet a later read of that node did not return it (as with a digest).
+ * - a node received an item, yet a later read of that node did not return the item. This happens
+ *   with a digest, which only announces values.
  */
 
 import { isObject } from "../../node/json.ts";
@@ -27,7 +28,8 @@ class Field {
   /** True for the items of a list, unless the list is a tuple. */
   readonly isListItem: boolean;
   /**
-   * The most recent list found in this field. Further items of the same message are added to it.
+   * The most recent list found in this field. If the same message has further items in this field,
+   * they are appended to that list.
    */
   latest: List | undefined;
   readonly #children = new Map<string | number, Field>();
@@ -95,8 +97,8 @@ const MAX_TUPLE_LENGTH = 3;
 const MAX_PASSES = 8;
 
 /**
- * Extends the `values` of each server message with those found in list fields that `extractValues`,
- * which reads only well-known keys, has missed.
+ * Adds to each server message's `values` any values found in its list fields. `extractValues` can
+ * miss these values, because it reads only well-known keys.
  */
 export function addInferredValues(network: Pick<Network, "messages" | "events">): void {
   const { messages } = network;
@@ -138,8 +140,7 @@ class ListFinder {
     if (kind.isClient) return NO_LISTS;
     const firstList = body.indexOf("[");
     if (firstList < 0 || isEddyPush(message)) return NO_LISTS;
-    // Parsing is slow, so skip a body if it has only one list and `extractValues` has already read
-    // it.
+    // Parsing is slow, so skip a body whose only list has already been read by `extractValues`.
     const isOnlyListRead = values.length > 1 && !body.includes("[", firstList + 1);
     if (isOnlyListRead && values.every((value) => this.#broadcast.has(value))) return NO_LISTS;
     const root = this.#rootByType.get(type) ?? new Field();
@@ -198,8 +199,8 @@ function rejectUntilConsistent(
 
 /**
  * Replays the run on the assumption that the remaining fields hold values, and rejects each field
- * that the run contradicts. Returns true if another replay is needed. That is the case if this one
- * counted values as delivered through a field that it later rejected.
+ * that the run contradicts. Returns true if another replay is needed. That is the case if this
+ * replay rejected a field after it had already counted the field's items as delivered.
  */
 function rejectContradicted(
   { messages, events }: Pick<Network, "messages" | "events">,
@@ -255,8 +256,8 @@ function deliver(
 }
 
 /**
- * Checks the reply to a read. If it omits a value that was delivered to the node well before the
- * read, the field that delivered the value is rejected.
+ * Checks the reply to a read. If the reply omits a value that was delivered to the node well before
+ * the read, the field that carried the value is rejected.
  */
 function checkRead(
   messages: readonly Message[],
@@ -281,7 +282,7 @@ const ENVELOPE_KEYS: ReadonlySet<string> = new Set([
   "text",
 ]);
 
-/** The server message kinds that may carry values in a form that the viewer cannot read. */
+/** Returns the kinds of server message that might carry values in a form the viewer cannot read. */
 export function findOpaqueKinds(messages: readonly Message[]): readonly Kind[] {
   const byKind = Map.groupBy(
     messages.filter(({ kind }) => !kind.isClient),

@@ -25,7 +25,8 @@ handle<{ delta: number }>("add", async ({ delta }) => {
 });
 
 handle("read", async () => {
-  // A write of a new value forces seq-kv to serve this node the latest state.
+  // After this node writes a new value, seq-kv must answer the node's next read from a state that
+  // is at least as recent as that write.
   await store.write(`barrier-${cluster.id}`, barriers++);
   return { type: "read_ok", value: await readSum() };
 });

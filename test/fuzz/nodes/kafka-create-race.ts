@@ -1,7 +1,8 @@
 /**
  * A Kafka-style log service. It stores each key's log as a list in lin-kv, and appends with cas.
  *
- * Bug: a missing log is created with a plain write, so concurrent first sends overwrite each other.
+ * Bug: a missing log is created with a plain write. If two `send` requests for a new key run
+ * concurrently, one can overwrite the other's message.
  */
 
 import { handle, hasBug, KeyValueStore, serve } from "./runtime.ts";

@@ -30,7 +30,7 @@ describe("latency", () => {
     expect(network.run()).toEqual(["100.75 recv n1>n2 a", "199.75 recv n1>n2 b"]);
   });
 
-  test("reorders messages when it varies", () => {
+  test("reorders messages when it differs from one message to the next", () => {
     const network = testNetwork({ latencyDistribution: "exponential" });
     const order: number[] = [];
     network.add("n4", ({ id }) => order.push(id));
@@ -48,14 +48,14 @@ describe("latency", () => {
 });
 
 describe("an inbox", () => {
-  test("delays a client's message while it waits for a server's message to become due", () => {
+  test("holds back a client's message while waiting for a server's message to become due", () => {
     const network = testNetwork();
     network.sendAt(0, "n1", "n2", "slow");
     network.sendAt(10, "c1", "n2", "fast");
     expect(network.run()).toEqual(["100 recv n1>n2 slow", "100 recv c1>n2 fast"]);
   });
 
-  test("dequeues the earliest message next", () => {
+  test("dequeues waiting messages in the order in which they are due", () => {
     const network = testNetwork();
     network.sendAt(0, "n1", "n2", "first");
     network.sendAt(10, "n1", "n2", "third");
@@ -257,15 +257,15 @@ describe("sampleLatencyMs", () => {
     );
   });
 
-  test("always returns the mean when constant", () => {
+  test("always returns the mean for the constant distribution", () => {
     expect(new Set(samples("constant", 100))).toEqual(new Set([100]));
   });
 
-  test("covers 0 to 2·mean − 1 when uniform", () => {
+  test("covers 0 to 2·mean − 1 for the uniform distribution", () => {
     expect(new Set(samples("uniform", 10))).toEqual(new Set(Array.from({ length: 20 }).keys()));
   });
 
-  test("averages 0.5 ms below the mean when exponential, because it rounds down", () => {
+  test("averages 0.5 ms below the mean for the exponential distribution, because samples are rounded down", () => {
     const sum = samples("exponential", 100).reduce((total, latencyMs) => total + latencyMs, 0);
     expect(Math.abs(sum / 2000 - 99.5)).toBeLessThan(5);
   });

@@ -16,7 +16,7 @@ describe("VirtualClock", () => {
     expect(calls).toEqual(["a at 10", "b at 10", "c at 20"]);
   });
 
-  test("fires a timer in the past at the current time, but not synchronously", async () => {
+  test("fires an overdue timer at the current time, but not synchronously", async () => {
     const clock = new VirtualClock();
     const calls: string[] = [];
     const done = Promise.withResolvers<void>();

@@ -16,9 +16,9 @@ const TRACE_LINES = 20;
 const CONTEXT_LINES = 3;
 
 /**
- * If another stack trace starts within this many lines before the last one, the excerpt starts
- * there, because the earlier exception probably caused the later one. In Rust, for example, a panic
- * poisons a mutex and makes other threads panic.
+ * If an earlier stack trace starts at most this many lines before the last trace, the excerpt
+ * starts at the earlier trace, because the earlier exception probably caused the later one. In
+ * Rust, for example, a panic poisons a mutex and makes other threads panic.
  */
 const CASCADE_LINES = 32;
 
@@ -40,7 +40,8 @@ export function excerptLog(log: readonly string[], path: string): string {
     ranges.push([reasonIndex - CONTEXT_LINES, reasonIndex + CONTEXT_LINES + 1]);
   }
   // Show the end of the log too, because the node may have survived the exception and exited later
-  // for another reason. After a Go panic, the end of the log is only a dump of goroutines.
+  // for another reason. Skip this after a Go panic, because the log then ends with nothing but a
+  // dump of goroutines.
   if (!last.isGoPanic) ranges.push([lines.length - (TAIL_LINES - TRACE_LINES), lines.length]);
   return formatSection(`Error in stderr (${path}):`, selectLines(lines, first.start, ranges));
 }

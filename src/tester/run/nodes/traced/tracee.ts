@@ -12,7 +12,7 @@ import { check, syscall } from "./linux/libc.ts";
 import { BadAddress, ProcessMemory } from "./linux/memory.ts";
 import { RegisterFile } from "./linux/ptrace.ts";
 
-/** Lets the kernel execute the system call. The handler has made sure that it will not block. */
+/** Lets the kernel execute the system call. The handler has ensured that the call cannot block. */
 export const PASS_THROUGH = "pass-through";
 
 /** Lets the kernel execute the system call, then calls back with its result. */
@@ -61,7 +61,7 @@ export interface FutexWait {
 export class Process {
   readonly pid: number;
   readonly parent: Process | undefined;
-  /** The children that this process may still wait for, including those that have exited. */
+  /** The children that this process has not yet reaped, including those that have exited. */
   readonly children: Set<Process> = new Set();
   memory: ProcessMemory;
   hasExeced = false;
@@ -114,8 +114,8 @@ export class Process {
   }
 
   /**
-   * True if the vDSO has been patched. Otherwise it is hidden, and every clock read is a system
-   * call.
+   * True if the vDSO has been patched. If the patch failed, the tracer hides the vDSO from the
+   * program, and every clock read is a system call.
    */
   get hasClockCell(): boolean {
     return this.#clockCellAddress !== undefined;
@@ -133,7 +133,7 @@ export class Process {
     try {
       this.memory.writeWord(this.#clockCellAddress, nowNs);
     } catch (error) {
-      // The process was killed from outside. The next wait reports that.
+      // The process was killed from outside. The tracer's next `wait4` will report the exit.
       if (!(error instanceof BadAddress)) throw error;
     }
   }
@@ -188,7 +188,7 @@ export class Thread {
     this.#registerFile.store(this.tid);
   }
 
-  /** Makes the current system call return this result without entering the kernel. */
+  /** Makes the current system call return `result`. The kernel does not execute the call. */
   returnFromSyscall(result: number): void {
     this.unpark();
     this.registers.skipSyscall(result);

@@ -2,9 +2,9 @@
  * Detects a traced node that is stuck: it is in a busy loop, prints endlessly, or is blocked in a
  * system call that the tracer does not handle.
  *
- * A healthy node soon reaches its next ptrace stop, and soon goes idle, with all its threads
- * waiting. While a node does not go idle, the tracer samples its running thread at every heartbeat,
- * which is a periodic signal, and passes the sample to the watchdog.
+ * A healthy node soon reaches its next ptrace stop. It also soon goes idle, which means that all
+ * its threads are waiting. Until the node goes idle, the tracer samples the node's running thread
+ * at every heartbeat (a periodic signal) and passes the sample to the watchdog.
  */
 
 import { syscallName } from "./arch/index.ts";
@@ -13,20 +13,22 @@ import { HEARTBEAT_MS } from "./linux/heartbeat.ts";
 import { readBlockingSyscall } from "./linux/procfs.ts";
 
 /**
- * How long a thread may run without a stop. After start-up, it is also the limit on `#lagMs`. It is
- * measured in CPU time, so that a busy machine cannot cause a false alarm.
+ * How long a thread may run without a ptrace stop. After start-up, this is also the limit on
+ * `#lagMs`. The limit applies to CPU time, so that a busy machine cannot cause a false alarm.
  */
 const MAX_SPIN_MS = 4000;
 
 /**
- * The limit on `#lagMs` until the node's first output. It is higher, because the node may have to
- * be compiled first. In real time, a node that took this long would miss the `init` timeout anyway.
+ * The limit on `#lagMs` until the node's first output. It is higher than `MAX_SPIN_MS`, because the
+ * node may have to be compiled first. No more is needed: in real time, a node that took this long
+ * would miss the `init` timeout.
  */
 const MAX_STARTUP_LAG_MS = 30_000;
 
 /**
- * How long a thread may stay blocked, or keep writing output, without a stop. The time is counted
- * in heartbeats, so that suspending eddy cannot cause a false alarm.
+ * How long a thread may stay blocked, or keep writing output, without a ptrace stop. The time is
+ * counted in heartbeats rather than read from a clock, so that suspending eddy cannot cause a false
+ * alarm.
  */
 const MAX_BLOCKED_MS = 3000;
 

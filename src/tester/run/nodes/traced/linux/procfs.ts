@@ -16,7 +16,8 @@ const SYSTEM_TIME_FIELD = 12;
 
 export interface ThreadState {
   /**
-   * True in an interruptible sleep, which may never end. False while the thread waits for disk IO.
+   * True if the thread is in an interruptible sleep, which might last forever. A wait for disk IO
+   * is uninterruptible, so it does not count.
    */
   readonly isSleeping: boolean;
   readonly isZombie: boolean;
@@ -87,8 +88,8 @@ function readThreadFile(tid: number, name: string): string {
 
 /**
  * Calls `read`, and returns undefined if the process or thread no longer exists. Any other error is
- * rethrown, because the tracer relies on /proc to detect a stuck thread and would otherwise wait
- * for it forever.
+ * rethrown, because the tracer relies on /proc to detect a stuck thread. If the error were ignored,
+ * the tracer could wait for such a thread forever.
  */
 function unlessGone<Result>(read: () => Result): Result | undefined {
   try {

@@ -1,4 +1,4 @@
-/** All system call handlers, by number. The seccomp filter lets every other call run untraced. */
+/** All system call handlers, by number. The seccomp filter lets all other calls run untraced. */
 
 import { SYS } from "../arch/index.ts";
 import { PASS_THROUGH } from "../tracee.ts";
