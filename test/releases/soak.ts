@@ -7,6 +7,15 @@ import { rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { find, readLines, unpackReleases, runLine } from "./workspace.ts";
 
+/**
+ * The exit codes of the command lines whose verdict has been corrected since they were recorded.
+ * Every other command line must exit with 0.
+ */
+const CORRECTED_EXIT_CODES: ReadonlyMap<string, number> = new Map([
+  // The storm keeps four nodes from replying to their final reads, so the verdict is unknown.
+  ["eddy test --virtual --time-limit 1 --seed 1 -- --strategy storm", 2],
+]);
+
 const directory = unpackReleases();
 let count = 0;
 let failed = 0;
@@ -16,7 +25,7 @@ try {
     for (const line of readLines(path)) {
       const { exitCode, errors } = await runLine(dirname(path), line);
       count++;
-      if (exitCode === 0) continue;
+      if (exitCode === (CORRECTED_EXIT_CODES.get(line) ?? 0)) continue;
       failed++;
       console.log(`${dirname(file)}: exit code ${exitCode}: ${line}\n${errors}`);
     }
