@@ -86,6 +86,18 @@ describe("describeTrace", () => {
     expect(text).toMatch(/^Value 7 reached all 5 nodes in [34]\d\d ms\.$/u);
   });
 
+  test("does not blame a node for a value that is still in flight", async () => {
+    const options = {
+      scenario: [SENT],
+      latencyMs: 60_000,
+      timeLimitSeconds: 2,
+      recoverySeconds: 0,
+    };
+    expect(await traceText(options, "flood")).toBe(
+      "Only n1 received value 7: it was still in flight when the run ended.",
+    );
+  });
+
   test("explains why nodes missed the value", async () => {
     expect(await traceText({ scenario: [SENT] }, "local")).toBe(
       "Only n1 received value 7: it was never forwarded.",

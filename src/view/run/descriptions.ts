@@ -220,10 +220,12 @@ function describeSpread(run: Run, value: Value): string {
  */
 function explainMissedValue(run: Run, value: Value, nodes: readonly string[]): string {
   if (!run.hasJournal || run.missingEvents > 0) return "";
-  const dropped = run.messages.filter(
-    ({ kind, values, dest, end }) =>
-      !kind.isClient && end === "drop" && nodes.includes(dest) && values.includes(value),
+  const sent = run.messages.filter(
+    ({ kind, values, dest }) => !kind.isClient && nodes.includes(dest) && values.includes(value),
   );
+  if (sent.some(({ end }) => end === undefined))
+    return ": it was still in flight when the run ended";
+  const dropped = sent.filter(({ end }) => end === "drop");
   if (dropped.length === 0) return ": it was never forwarded";
   const missed = nodes.filter((node) => dropped.some(({ dest }) => dest === node));
   const subject = dropped.length === 1 ? "the message" : `the ${dropped.length} messages`;

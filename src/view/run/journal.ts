@@ -25,7 +25,7 @@ export interface Journal {
 export function truncateJournal(journal: Journal, maxBytes: number): Journal {
   const { bytes, logs } = journal;
   if (bytes.length <= maxBytes) return journal;
-  const end = bytes.lastIndexOf(LINE_FEED, maxBytes) + 1;
+  const end = bytes.subarray(0, maxBytes).lastIndexOf(LINE_FEED) + 1;
   let omittedLines = journal.omittedLines;
   for (
     let offset = bytes.indexOf(LINE_FEED, end);
