@@ -64,7 +64,7 @@ const MAELSTROM_COMMANDS: ReadonlyMap<string, string> = new Map([
     "open a run's report.html instead. Results are plain files in store/, and store/latest " +
       "links to the most recent run",
   ],
-  ["analyze", "use eddy check store/latest, or pass eddy check a history.edn from Maelstrom"],
+  ["analyze", "use eddy check store/latest, or run eddy check on a history.edn from Maelstrom"],
   [
     "demo",
     "use eddy compare, which runs every strategy with the settings from Maelstrom's broadcast " +

@@ -48,7 +48,7 @@ exit codes: 0 valid, 1 invalid, 2 unknown,
             129, 130 or 143 interrupted by a signal
 `;
 
-/** Runs `--test-count` tests in sequence, stopping at the first that is not valid. */
+/** Runs `--test-count` tests in sequence, stopping at the first that does not pass. */
 export const testCommand: Command = async (args) => {
   try {
     const command = parseTestArgs(args);

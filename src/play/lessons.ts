@@ -211,7 +211,7 @@ export const LESSONS: readonly Lesson[] = [
     tracedValue: "4",
     measure: (run) => {
       const { lost = 0 } = computeMetrics(run);
-      const verdict = lost > 0 ? ` The checker reports ${lost} of them as lost.` : "";
+      const verdict = lost > 0 ? ` The checker reports ${lost} of the missing values as lost.` : "";
       return { value: classifyDelivery(run), text: `${describeMissing(run)}${verdict}` };
     },
     explanation:

@@ -79,7 +79,7 @@ describe("lessons", () => {
   test("partition and retry: relay loses values, and retry sends more messages but loses none", async () => {
     expect(await measured("partition")).toEqual({
       value: "Some nodes never get them",
-      text: "5 of 16 values did not reach every node. The checker reports 2 of them as lost.",
+      text: "5 of 16 values did not reach every node. The checker reports 2 of the missing values as lost.",
     });
     const [run] = await playContenders(lesson("partition").experiment);
     const traced = run.record.values.texts.indexOf(lesson("partition").tracedValue ?? "");

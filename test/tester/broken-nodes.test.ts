@@ -261,7 +261,7 @@ describe("the test continues with a warning when a node", () => {
     else node.after(6000, pass);
   });
   const LATE_REPLY =
-    /^complete, late-answer: Node n1 replied to client c\d+ after it had disconnected\. Clients time out after 5 s/u;
+    /^complete, late-answer: Node n1 replied to client c\d+ after the client had disconnected\. Clients time out after 5 s/u;
 
   test.each<[title: string, node: NodeFactory, options: Partial<TestOptions>, expected: RegExp]>([
     [

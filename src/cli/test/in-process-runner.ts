@@ -99,7 +99,7 @@ function withRealGlobals(context: RunContext): RunContext {
 
 /** Printed above an error that cannot go to a node's log, because its node is unknown. */
 const UNCAUGHT_HEADING =
-  "Uncaught error in a node; it keeps running, as it would in its own process:\n";
+  "Uncaught error in a node; the node keeps running, as it would in its own process:\n";
 
 /** Only this many such errors are printed, because the same error may recur on every message. */
 const MAX_UNCAUGHT_REPORTS = 3;

@@ -119,6 +119,6 @@ export function describeOverwrite({ service, key, write, overwritten, count }: O
   const more = count > 1 ? ` (the first of ${count} such writes)` : "";
   return (
     `${write.node} wrote ${write.value} to key ${key} in ${service}, overwriting the ${overwritten.value} ` +
-    `from ${overwritten.node} that it had not seen${more}. To update a shared key, use cas and retry if it fails`
+    `from ${overwritten.node} without having read that value${more}. To update a shared key, use cas and retry if it fails`
   );
 }

@@ -178,7 +178,7 @@ export class OutputValidator implements NodeObserver {
       incidents.violate("too-early", name, text, line);
     } else if (clients.wasOpened(dest)) {
       const text =
-        `Node ${name} replied to client ${dest} after it had disconnected. Clients time out after 5 s, ` +
+        `Node ${name} replied to client ${dest} after the client had disconnected. Clients time out after 5 s, ` +
         "and the client that sends init disconnects after the first reply. Maelstrom would ignore " +
         "this node from now on.";
       if (options.isFaithful) incidents.violate("late-answer", name, text, line);

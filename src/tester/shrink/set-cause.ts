@@ -117,7 +117,7 @@ function explainLoss(events: Events, { node, value, add }: Loss, display: Displa
   }
   const [forgotten] = delivered;
   if (forgotten !== undefined) {
-    const lost = `${node} received value ${shown} from ${describeEndpoint(forgotten.src)}, lost it when it was killed`;
+    const lost = `${node} received value ${shown} from ${describeEndpoint(forgotten.src)}, was then killed and lost the value`;
     // If no message between nodes visibly contains the value, the protocol may encode its values. A
     // peer may then have sent the value back in a form that cannot be recognised here.
     const mayBeEncoded =

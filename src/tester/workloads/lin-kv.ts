@@ -276,7 +276,7 @@ function describeFailure({ key, operations, failed, verdict }: KeyVerdict): Reas
   const past = changes.filter((op) => op !== wrong && op.invoked < completion.index);
   const setters = possible.flatMap((value) => past.findLast((op) => setsValue(value, op)) ?? []);
   if (setters.length > 0)
-    sentences.push(`It was set by ${formatList(setters.map(describeOperation), "or")}.`);
+    sentences.push(`The value was set by ${formatList(setters.map(describeOperation), "or")}.`);
   const rejected = failed.findLast((op) => op.invoked < completion.index && setsValue(needed, op));
   if (!couldHoldNeeded && rejected !== undefined && !changes.some((op) => setsValue(needed, op))) {
     const error = formatValue(rejected.completion.error ?? null);

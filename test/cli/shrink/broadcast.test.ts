@@ -103,7 +103,7 @@ describe("shrinking a buggy broadcast node", () => {
     ];
     const { cause } = await shrink(args, "value-in-ack");
     expect(cause).toBe(
-      "n0 received value 0 from a client, lost it when it was killed, and never received it again.",
+      "n0 received value 0 from a client, was then killed and lost the value, and never received it again.",
     );
   });
 

@@ -61,7 +61,7 @@ test("the g-set example survives partitions and kills", async () => {
 test("reports a node's unhandled rejection and continues", async () => {
   const path = writeEcho('void node.rpc("n1", { type: "gone" }).then((body) => body);');
   const { exitCode, errors } = await startIn(directory, [...ECHO, path]).ended;
-  expect(errors).toStartWith("Uncaught error in a node; it keeps running");
+  expect(errors).toStartWith("Uncaught error in a node; the node keeps running");
   expect(errors).toContain("no handler for gone");
   expect(exitCode).toBe(0);
 });

@@ -65,7 +65,7 @@ const NODES: readonly Omit<BenchmarkNode, "file">[] = [
   {
     name: "kafka-create-race",
     args: ["--challenge", "5b"],
-    bug: "Creates a log with a plain write, so concurrent first sends overwrite each other.",
+    bug: "Creates a log with a plain write, so two sends that race to create the log overwrite each other.",
   },
   {
     name: "kafka-duplicate-send",

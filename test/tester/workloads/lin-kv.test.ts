@@ -27,22 +27,22 @@ describe("recorded lin-kv histories", () => {
       [
         "key 0 is not linearizable: n0 acknowledged a cas from 3 to 2 (process 0, 0.002 to 0.003 s). " +
           "At that point the value could only have been 1. " +
-          "It was set by write 1 at n0 (process 0, 0.000 to 0.001 s).",
+          "The value was set by write 1 at n0 (process 0, 0.000 to 0.001 s).",
       ],
       [
         "key 0 is not linearizable: n1 read 1 (process 1, 0.005 to 0.006 s). " +
           "At that point the value could only have been 2. " +
-          "It was set by write 2 at n0 (process 0, 0.002 to 0.007 s).",
+          "The value was set by write 2 at n0 (process 0, 0.002 to 0.007 s).",
       ],
       [
         "key 0 is not linearizable: n0 read 3 (process 0, 1.866 to 1.868 s). " +
           "At that point the value could only have been 4. " +
-          "It was set by write 4 at n1 (process 1, 1.810 to 1.812 s).",
+          "The value was set by write 4 at n1 (process 1, 1.810 to 1.812 s).",
       ],
       [
         "key 1 is not linearizable: n2 acknowledged a cas from 0 to 4 (process 5, 1.992 to 1.997 s). " +
           "At that point the value could only have been 3. " +
-          "It was set by write 3 at n1 (process 4, 1.948 to 1.953 s).",
+          "The value was set by write 3 at n1 (process 4, 1.948 to 1.953 s).",
       ],
     ]);
   });
@@ -76,7 +76,7 @@ describe("the lin-kv checker", () => {
     expect(reasonTexts(checkWorkload("lin-kv", history))).toEqual([
       "key 0 is not linearizable: n2 acknowledged a cas from 1 to 3 (process 2, 0.003 to 0.006 s). " +
         "The value could have been 1, 2 or 4 at that point, but no ordering is consistent with both " +
-        "this cas and the other replies. It was set by write 1 at n0 (process 0, 0.000 to 0.001 s), " +
+        "this cas and the other replies. The value was set by write 1 at n0 (process 0, 0.000 to 0.001 s), " +
         "cas from 1 to 2 at n1 (process 1, 0.002 to 0.005 s) or write 4 at n0 (process 3, invoked at " +
         "0.004 s, indeterminate).",
     ]);
@@ -94,7 +94,7 @@ describe("the lin-kv checker", () => {
     expect(reasonTexts(checkWorkload("lin-kv", history))).toEqual([
       "key 0 is not linearizable: n0 read 2 (process 0, 0.006 to 0.007 s). " +
         "At that point the value could only have been 1. " +
-        "It was set by cas from 2 to 1 at n1 (process 1, 0.002 to 0.004 s).",
+        "The value was set by cas from 2 to 1 at n1 (process 1, 0.002 to 0.004 s).",
     ]);
   });
 

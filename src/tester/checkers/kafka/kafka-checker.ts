@@ -140,8 +140,8 @@ function findOffsetShift(
   return {
     messages: shifted.map(({ message }) => message),
     text:
-      `Polls return every message at an offset ${distance < 0n ? `${-distance} lower` : `${distance} higher`} ` +
-      `than its send returned. The first is ${formatMessage(message)}: ${formatCaller(send)} sent it and got offset ${sent}, ` +
+      `Every message was polled at an offset ${distance < 0n ? `${-distance} lower` : `${distance} higher`} ` +
+      `than the offset that its send returned. The first is ${formatMessage(message)}: ${formatCaller(send)} sent it and got offset ${sent}, ` +
       `and ${formatCaller(poll)} polled it at offset ${polled}.`,
   };
 }

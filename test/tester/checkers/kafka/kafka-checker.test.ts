@@ -226,7 +226,7 @@ describe("anomaly descriptions", () => {
       `),
     );
     expect(reasonTexts({ reasons })).toEqual([
-      "Polls return every message at an offset 1 lower than its send returned. The first is message 1 of " +
+      "Every message was polled at an offset 1 lower than the offset that its send returned. The first is message 1 of " +
         'key "k": process 0 on n0 at 0.000 s sent it and got offset 1, and process 1 on n1 at ' +
         "0.008 s polled it at offset 0.",
     ]);

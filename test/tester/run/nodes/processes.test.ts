@@ -566,7 +566,7 @@ describe("an executable is rejected with advice", () => {
 
   test.skipIf(process.platform !== "linux")("when its dynamic loader is missing", () => {
     const path = script("");
-    writeFileSync(path, elfFile(64, "/lib/ld-not-here.so.1"));
+    writeFileSync(path, elfFile("/lib/ld-not-here.so.1"));
     expect(checkExecutable(path)).toBeUndefined();
     expect(() => startCommand([path])).toThrow(
       `${path} needs a dynamic loader that does not exist: /lib/ld-not-here.so.1. It was built for another system`,
@@ -617,28 +617,27 @@ test("suggests alternatives on Windows", () => {
 });
 
 /**
- * Builds a minimal ELF executable: the file header, one PT_INTERP program header, and the path of
+ * Builds a minimal 64-bit ELF executable: the file header, one PT_INTERP program header, and the path of
  * the loader. See elf(5) for the offsets.
  */
-function elfFile(bits: number, loader: string): Buffer {
-  const is64 = bits === 64;
-  const headerSize = is64 ? 64 : 52;
-  const entrySize = is64 ? 56 : 32;
+function elfFile(loader: string): Buffer {
+  const headerSize = 64;
+  const entrySize = 56;
   const start = headerSize + entrySize;
   const file = Buffer.alloc(start + loader.length + 1);
-  const machine = is64 ? (process.arch === "arm64" ? 183 : 62) : 3;
+  const machine = process.arch === "arm64" ? 183 : 62;
   file.write("\x7fELF", "latin1");
-  file.set([is64 ? 2 : 1, 1, 1], 4);
+  file.set([2, 1, 1], 4);
   file.writeUInt16LE(2, 16);
   file.writeUInt16LE(machine, 18);
   file.writeUInt32LE(1, 20);
-  file.writeUInt32LE(headerSize, is64 ? 32 : 28);
-  file.writeUInt16LE(headerSize, is64 ? 52 : 40);
-  file.writeUInt16LE(entrySize, is64 ? 54 : 42);
-  file.writeUInt16LE(1, is64 ? 56 : 44);
+  file.writeUInt32LE(headerSize, 32);
+  file.writeUInt16LE(headerSize, 52);
+  file.writeUInt16LE(entrySize, 54);
+  file.writeUInt16LE(1, 56);
   file.writeUInt32LE(3, headerSize);
-  file.writeUInt32LE(start, headerSize + (is64 ? 8 : 4));
-  file.writeUInt32LE(loader.length + 1, headerSize + (is64 ? 32 : 16));
+  file.writeUInt32LE(start, headerSize + 8);
+  file.writeUInt32LE(loader.length + 1, headerSize + 32);
   file.write(loader, start);
   return file;
 }
