@@ -164,7 +164,7 @@ describe("diagnoses a node that sends", () => {
 
 const ALLOWED = "(allowed keys: type, in_reply_to, msg_id, messages)";
 const UNMATCHED_REPLY =
-  "Received this instead, but its in_reply_to does not match the request's msg_id:\n    ";
+  "Received this instead, but its in_reply_to is missing or does not match the request's msg_id:\n    ";
 
 describe("a request that never gets a valid reply stops the test early:", () => {
   const timedOut = "timed out after 10 s";

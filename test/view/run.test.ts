@@ -35,7 +35,7 @@ describe("tracing a value", () => {
     for (const [value, ids] of carriers) {
       const messages = messagesCarrying(run, findValue(run, value) ?? -1);
       const shown = messages.filter(({ type }) => type === "push");
-      expect(shown.length).toBeGreaterThanOrEqual(ids.size);
+      expect(shown.map(({ index }) => index)).toEqual(expect.arrayContaining([...ids]));
     }
   });
 
@@ -44,7 +44,7 @@ describe("tracing a value", () => {
     ["tree", "add", { workload: "g-set" }],
     ["relay", "broadcast", { topology: "tree4" }],
   ] as const)(
-    "with the %s strategy, every node gains and keeps the value in a client's %s request",
+    "with the %s strategy, a value from a client's %s request reaches every node and stays there",
     async (strategy, type, options) => {
       const { run } = await recordRun({ ...TREE, ...options }, strategy);
       const { broadcastMs = NaN, changes } = getPropagation(run, 10);

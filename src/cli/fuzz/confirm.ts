@@ -50,8 +50,8 @@ export interface RerunContext {
 }
 
 /**
- * A race may not recur in a single rerun, so in real time up to this many copies of the run start
- * together.
+ * The maximum number of copies that a real-time rerun starts at once. A single copy may not
+ * reproduce a race.
  */
 const MAX_COPIES = 3;
 
@@ -131,9 +131,9 @@ export function needsRealTime({ trial, failure }: Suspect, pool: Pool): boolean 
 function classifyUnrepeated(suspect: Suspect): Confirmation {
   const { failure } = suspect;
   if (isSelfEvident(failure)) return { ...suspect, status: "seen-once" };
-  // A protocol violation, such as two interleaved messages, usually comes from a rare race. But one
-  // violation does not prove a bug, because a process that has merely stalled can appear to have
-  // omitted a newline or stopped reading its input.
+  // The kind "crash" also covers protocol violations, such as two interleaved messages. A violation
+  // usually comes from a rare race, but it does not prove a bug: a stalled process can also appear
+  // to have omitted a newline or to have stopped reading its input.
   return failure.kind === "crash" && !dependsOnSpeed(failure) ? "inconclusive" : "false-alarm";
 }
 

@@ -40,6 +40,7 @@ export interface DurableOutputContext {
 
 interface HeldWrite {
   readonly lines: string;
+  /** True for a reply that must be withheld if its client may have timed out. */
   readonly canExpire: boolean;
 }
 

@@ -61,6 +61,7 @@ export function unusualConditions(run: FuzzRun, { base }: SearchSpace): readonly
   const faults = run.scenario.filter((step) => !isRequest(step));
   const isScenarioGenerated = base.scenario.length === 0;
   if (isScenarioGenerated && base.faults.length === 0 && faults.length + run.faults.length > 0) {
+    // A partition is the only kind of fault that the fuzzer adds to a test that has no faults.
     conditions.push({
       name: "partition",
       text: "a partition",
@@ -81,10 +82,10 @@ export function unusualConditions(run: FuzzRun, { base }: SearchSpace): readonly
 }
 
 /**
- * The maximum time limit of `ordinaryRun`. This is long enough to trigger a race that occurs often,
- * and short enough for the run to finish before shrinking does.
+ * The maximum time limit of `ordinaryRun`. That run executes while the failure is being shrunk, so
+ * it must be short. It must also be long enough to trigger a frequent race.
  */
-const CONTROL_SECONDS = 5;
+const MAX_ORDINARY_RUN_SECONDS = 5;
 
 /**
  * Returns a short version of the user's own test. If that fails too, the failure does not depend on
@@ -92,7 +93,7 @@ const CONTROL_SECONDS = 5;
  */
 export function ordinaryRun({ base }: SearchSpace): FuzzRun {
   if (base.scenario.length > 0) return base;
-  return { ...base, timeLimitSeconds: Math.min(base.timeLimitSeconds, CONTROL_SECONDS) };
+  return { ...base, timeLimitSeconds: Math.min(base.timeLimitSeconds, MAX_ORDINARY_RUN_SECONDS) };
 }
 
 function isRequest({ action }: Scenario[number]): boolean {

@@ -121,7 +121,7 @@ export class Client {
       const line = formatLine(node, this.#name, JSON.stringify(this.#lastReply));
       actual = `\nReceived:\n    ${excerpt(line)}`;
     } else if (this.#firstUnmatched !== undefined) {
-      actual = `\nReceived this instead, but its in_reply_to does not match the request's msg_id:\n    ${this.#firstUnmatched}`;
+      actual = `\nReceived this instead, but its in_reply_to is missing or does not match the request's msg_id:\n    ${this.#firstUnmatched}`;
     } else if (lastLines !== undefined) {
       const hint = type === "init" && lastLines.length === 0 ? slowStartHint(timeoutMs) : "";
       actual = `\n${describeOutput(lastLines)}${hint}`;

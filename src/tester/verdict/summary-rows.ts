@@ -5,7 +5,7 @@
  *     server messages  2.27 per operation, 4.79 per broadcast
  *     stable latency   p50 207 ms, p95 954 ms, p99 1290 ms, max 1409 ms
  *     faults           2 partitions (2.1 s), 168 messages dropped
- *     convergence      last stale read 678 ms after a heal, converged by 912 ms
+ *     convergence      last stale read 678 ms after a heal, converged within 912 ms
  */
 
 import { type Metric } from "../checkers/checker.ts";
@@ -133,7 +133,7 @@ function describeFaults({ faultTotals, faultCounts, nodes }: Verdict): string {
 }
 
 /**
- * Describes one kind of fault, as in "2 kills (3.5 s on n0, n2)". The affected nodes are listed
+ * Describes one kind of fault, as in "2 kills (3.5 s, affecting n0, n2)". The affected nodes are listed
  * unless they are the whole cluster.
  */
 function describeFault(total: FaultTotal, clusterSize: number | undefined): string {
@@ -141,7 +141,7 @@ function describeFault(total: FaultTotal, clusterSize: number | undefined): stri
   const seconds = (total.durationMs / 1000).toFixed(1);
   const isClusterWide = total.nodes.length === 0 || total.nodes.length === clusterSize;
   if (isClusterWide) return `${faults} (${seconds} s)`;
-  return `${faults} (${seconds} s on ${formatNodes(total.nodes)})`;
+  return `${faults} (${seconds} s, affecting ${formatNodes(total.nodes)})`;
 }
 
 /**
@@ -158,8 +158,8 @@ function describeConvergence({ values }: Verdict): string {
   if (unconverged > 0) return `not observed after ${unconverged} of ${heals.length} heals`;
   const lastStaleMs = Math.max(...heals.map((heal) => heal.lowerBoundMs));
   const convergedMs = Math.max(...heals.map((heal) => heal.upperBoundMs ?? 0));
-  if (lastStaleMs === 0) return `no stale reads after a heal, converged by ${convergedMs} ms`;
-  return `last stale read ${lastStaleMs} ms after a heal, converged by ${convergedMs} ms`;
+  if (lastStaleMs === 0) return `no stale reads after a heal, converged within ${convergedMs} ms`;
+  return `last stale read ${lastStaleMs} ms after a heal, converged within ${convergedMs} ms`;
 }
 
 function describeLostWithNode({ values }: Verdict): string {

@@ -48,7 +48,10 @@ function focusNode(root: HTMLElement, direction: 1 | -1): void {
   nodes.at(next)?.focus({ preventScroll: true });
 }
 
-/** Handles shortcuts for the viewer in `root` until `signal` aborts. Returns the help button. */
+/**
+ * Handles shortcuts for the viewer in `root` until `signal` aborts. Returns an element that holds
+ * the help button and its popover.
+ */
 export function bindShortcuts(
   state: ViewerState,
   root: HTMLElement,

@@ -485,9 +485,9 @@ describe("rows", () => {
       .read(0);
     const faults = (options: Partial<CheckOptions>): string | undefined =>
       row(builder.check(options), "faults");
-    expect(faults({})).toBe("1 partition (0.2 s on n1), 1 kill (0.1 s on 6 nodes)");
+    expect(faults({})).toBe("1 partition (0.2 s, affecting n1), 1 kill (0.1 s, affecting 6 nodes)");
     expect(faults({ nodes, faultCounts: { dropped: 116, doubled: 0 } })).toBe(
-      "1 partition (0.2 s on n1), 1 kill (0.1 s), 116 messages dropped",
+      "1 partition (0.2 s, affecting n1), 1 kill (0.1 s), 116 messages dropped",
     );
     expect(faults({ faultCounts: { dropped: 0, doubled: 3 } })).toEndWith(
       ", 0 messages dropped, 3 duplicated",
@@ -519,11 +519,11 @@ describe("convergence", () => {
   test("is bounded by the last stale read and the first complete one", () => {
     const fresh = history().broadcast(0).partitionAndHeal().read(0);
     expect(row(fresh.check(ONE_NODE), "convergence")).toBe(
-      "no stale reads after a heal, converged by 100 ms",
+      "no stale reads after a heal, converged within 100 ms",
     );
     const stale = history().broadcast(0).partitionAndHeal().read().read(0);
     expect(row(stale.check(ONE_NODE), "convergence")).toBe(
-      "last stale read 50 ms after a heal, converged by 200 ms",
+      "last stale read 50 ms after a heal, converged within 200 ms",
     );
   });
 

@@ -21,14 +21,14 @@ describe.each(WORKLOADS)("%s", (workload) => {
     expect(ours).toEqual([...theirs]);
   });
 
-  test.each(["handmade", "drawn"] as const)(
-    "agrees with Elle on the small %p histories",
-    async (origin) => {
-      const { ours, theirs } = compareWithElle(workload, await smallHistories(workload, origin));
-      expect(theirs.length).toBeGreaterThan(80);
-      expect(ours).toEqual([...theirs]);
-    },
-  );
+  test.each([
+    ["constructed", "handmade"],
+    ["randomly generated", "drawn"],
+  ] as const)("agrees with Elle on small %s histories", async (_, origin) => {
+    const { ours, theirs } = compareWithElle(workload, await smallHistories(workload, origin));
+    expect(theirs.length).toBeGreaterThan(80);
+    expect(ours).toEqual([...theirs]);
+  });
 });
 
 test("reports garbage reads in the histories that crash Elle, unless an unfinished append explains the read", async () => {

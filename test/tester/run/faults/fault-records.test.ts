@@ -121,12 +121,12 @@ describe("a partition is attributed to", () => {
     ).toEqual([["1 partition 40", "n1"]]);
   });
 
-  test("both sides of a majority split", () => {
+  test("both sides of each majority split, however many splits and cuts there are", () => {
     expect(
       describeTotals(`
         @0 n info start-partition :majority
         @0 n info start-partition [:isolated {"n10" #{"n1"}, "n2" #{"n1"}, "n1" #{"n10" "n2"}}]
-        @0 n info start-cut "cut n10 to n2"
+        @0 n info start-cut "cut n2 to n10"
         @0 n info start-cut [:isolated {"n10" #{"n2"}}]
         @5 n info start-partition :majority
         @5 n info start-partition [:isolated {"a" #{"c" "d" "e"}, "b" #{"c" "d" "e"}, "c" #{"a" "b"}, "d" #{"a" "b"}, "e" #{"a" "b"}}]
