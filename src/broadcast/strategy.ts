@@ -37,7 +37,10 @@ export interface StrategyContext {
   onValue(handler: ValueHandler): void;
   /** Sends a value to the given nodes, without asking for an acknowledgement. */
   send(nodeIds: readonly string[], value: Value): void;
-  /** Sends a value to one node. Resolves on its acknowledgement, or rejects with an `RpcError`. */
+  /**
+   * Sends a value to one node. Resolves when that node acknowledges the value, or rejects with an
+   * `RpcError`.
+   */
   rpc(nodeId: string, value: Value): Promise<void>;
   sleep(durationMs: number): Promise<void>;
 

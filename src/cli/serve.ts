@@ -7,7 +7,10 @@ import { type DataOptions } from "../node/stdio/data-file.ts";
 import { makeNode, NODE_DEFAULTS, type NodeOptions } from "../broadcast/make-node.ts";
 import { isatty } from "./tty.ts";
 
-/** By default a node logs only problems, because logging a message is slower than handling it. */
+/**
+ * By default a node logs only warnings and errors. Logging every Maelstrom message would take
+ * longer than handling the messages.
+ */
 export const DEFAULT_LOG_LEVEL: LogLevel = "warn";
 
 const INTERACTIVE_HINT = `eddy is running as a Maelstrom node and reading one JSON message per line from

@@ -14,9 +14,9 @@ export interface Host {
   /**
    * Sends each line as one message. Lines are separated by line feeds, with none after the last.
    *
-   * `canExpire` marks a reply to a client, which must not be sent once the client has timed out. A
-   * host that delays output, for example to commit to disk, drops such a reply if the delay was too
-   * long.
+   * `canExpire` marks a reply to a client. Such a reply must not be sent once the client has timed
+   * out, because Maelstrom would then stop reading the node's output. A host that delays output,
+   * for example to commit to disk, drops the reply if the delay was too long.
    */
   write(lines: string, canExpire?: boolean): void;
 
@@ -26,7 +26,10 @@ export interface Host {
    */
   writeAround(head: string, bytes: Uint8Array, tail: string, canExpire?: boolean): void;
 
-  /** Schedules a call to `wake` at or soon after `timeMs`. Cancels any call still pending. */
+  /**
+   * Schedules a call to `NodeProgram.wake` at or soon after `timeMs`. This replaces any call to
+   * `wake` that is still pending.
+   */
   wakeAt(timeMs: number): void;
 
   /**

@@ -47,7 +47,10 @@ export function paletteCss(): string {
   return `:root { ${Object.values(rules).join(" ")} }`;
 }
 
-/** Fixed colours for common message kinds, so that they look the same in every report. */
+/**
+ * Fixed colours for common message kinds, so that each of these kinds looks the same in every
+ * report. A key is "node" or "client", followed by a message type.
+ */
 const FIXED_COLOURS: ReadonlyMap<string, ColourName> = new Map([
   ["node push", "kind-0"],
   ["node broadcast", "kind-0"],

@@ -12,7 +12,7 @@ function git(...args: readonly string[]): string {
     .trim();
 }
 
-test("returns the ten-digit hash, with -dirty if a file has changed", () => {
+test("currentCommit returns the ten-digit hash, followed by -dirty if a file has changed", () => {
   git("init", "--quiet");
   writeFileSync(`${directory}/file`, "one");
   git("add", "file");
@@ -25,7 +25,7 @@ test("returns the ten-digit hash, with -dirty if a file has changed", () => {
   expect(currentCommit(directory)).toBe(`${hash}-dirty`);
 });
 
-test("returns undefined outside a repository, before the first commit, and in a subdirectory", () => {
+test("currentCommit returns undefined outside a repository, before the first commit, and in a subdirectory", () => {
   expect(currentCommit(directory)).toBeUndefined();
   git("init", "--quiet");
   expect(currentCommit(directory)).toBeUndefined();

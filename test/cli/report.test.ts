@@ -82,7 +82,7 @@ test("warns about a damaged journal and shows the readable part", async () => {
   }
 });
 
-test("--value puts the value in the file name, decoding escapes and replacing unsafe characters", async () => {
+test("report --value names the SVG file after the value, with escapes decoded and unsafe characters replaced", async () => {
   const scenario = ["a/b", "é", "日本"].map((text) => `0s broadcast "${text}" at n1`).join("; ");
   const steps = ["--rate", "0", "--scenario", scenario];
   await runCommand("test", "--virtual", "--time-limit", "1", ...steps, "--store", directory);

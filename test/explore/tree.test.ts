@@ -1,6 +1,7 @@
 /**
- * Explores a few scenarios of the `tree` strategy, with one fault ("deviation") per run.
- * `make soak` explores every scenario, with two deviations.
+ * Explores a few scenarios of the `tree` strategy. A schedule is the sequence of steps in one run
+ * of a scenario, and a deviation is a fault that is injected at one step. The first test runs every
+ * schedule that has one deviation. `make soak` covers all scenarios, with up to two deviations.
  */
 
 import { describe, expect, test } from "bun:test";

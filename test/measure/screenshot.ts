@@ -1,6 +1,6 @@
 /**
- * Captures the README's screenshot, `.github/play.webp`, from a real run. Run with
- * `make screenshot`.
+ * Captures the README's screenshot, `.github/play.webp`, by opening `eddy play` in a browser. Run
+ * this script with `make screenshot`.
  */
 
 import { writeFileSync } from "node:fs";
@@ -20,8 +20,8 @@ const url = Promise.withResolvers<string>();
 const server = new Process(["play", "--bin", NODE, ...RUN, "--scenario", SCENARIO], url.resolve);
 const browser = await launchBrowser();
 try {
-  // Use a small window, because GitHub scales the image down. The scale factor keeps the image
-  // sharp on HiDPI screens.
+  // Use a small window, so that the text is still legible after GitHub scales the image down. The
+  // device scale factor keeps the image sharp on HiDPI screens.
   const page = await browser.newPage({
     viewport: { width: 1160, height: 720 },
     deviceScaleFactor: 2,

@@ -40,7 +40,7 @@ test("a periodic timer skips the periods that it missed", () => {
   expect([count, timers.next]).toEqual([1, 1010]);
 });
 
-test("a timer that reschedules itself with no delay fires only once per call to run", () => {
+test("a timer that reschedules itself with no delay fires only once per run() call", () => {
   const timers = new Timers();
   let count = 0;
   const reschedule = (): void => {
@@ -74,7 +74,7 @@ test("removes cancelled timers from the queue", () => {
   expect(timers.size).toBe(0);
 });
 
-test("behaves like a sorted list under random calls to set, cancel and run", () => {
+test("behaves like a sorted list under a random sequence of set(), cancel() and run() calls", () => {
   const step = fc.oneof(
     fc.record({ set: fc.nat(20) }),
     fc.record({ cancel: fc.nat(30) }),

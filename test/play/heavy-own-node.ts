@@ -1,5 +1,6 @@
 /**
- * The cases of own-node.test.ts that take too long for `make test`. `make soak` runs them.
+ * These tests would be in own-node.test.ts, but they take too long for `make test`. `make soak`
+ * runs them.
  *
  *     bun test ./test/play/heavy-own-node.ts
  */
@@ -45,7 +46,7 @@ describe.skipIf(!hasBrowser)("a user's node in the browser", () => {
     }
   });
 
-  test("shows a crash in the event log, after the node's final output", async () => {
+  test("the event log shows a crashed node's final output, followed by the crash", async () => {
     const { url, path } = await serve(
       directory,
       FLOOD.replace("for neighbour in neighbours", "for one in nowhere"),

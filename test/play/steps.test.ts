@@ -1,3 +1,5 @@
+/** Tests how the playground builds steps, which are the timed faults and requests of a scenario. */
+
 import { describe, expect, test } from "bun:test";
 import { DEFAULT_EXPERIMENT } from "../../src/play/experiment.ts";
 import {
@@ -64,7 +66,7 @@ test("suggests a value that neither the workload nor another step broadcasts", (
   expect(nextValue({ ...DEFAULT_EXPERIMENT, rate: 100, timeLimitSeconds: 20 })).toBe(10_000);
 });
 
-describe("a line drawn across the map", () => {
+describe("a line drawn across the map of nodes", () => {
   const nodes = ["n0", "n1", "n2"];
   const points = [
     { x: 0, y: 0 },

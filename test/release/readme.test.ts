@@ -14,7 +14,7 @@ function decode({ bytes }: ArchiveFile): string {
   return Buffer.from(bytes).toString();
 }
 
-test("the shipped pages link only to shipped files", () => {
+test("every relative link in a shipped Markdown file points to a shipped file", () => {
   const files = [npmReadme(), ...TARGETS.map(archiveReadme), ...examples()];
   const linked = files
     .filter(({ path }) => path.endsWith(".md"))
@@ -26,7 +26,7 @@ test("the shipped pages link only to shipped files", () => {
   expect(linked.filter((link) => !files.some(({ path }) => path === link))).toEqual([]);
 });
 
-test("only the macOS archives explain how to lift the quarantine", () => {
+test("only the READMEs of the macOS archives explain how to remove the quarantine attribute", () => {
   const explained = TARGETS.filter((target) =>
     decode(archiveReadme(target)).includes("xattr -d com.apple.quarantine eddy"),
   );

@@ -38,7 +38,7 @@ async function diagnose(makeProgram: NodeFactory, options?: Partial<TestOptions>
 /** A reply body, or null for no reply. */
 type ReplyBody = Record<string, unknown> | null;
 
-/** A node that sends this reply to every request of the given type. */
+/** A node that replies with `body` to every request of the given type. */
 function replyingWith(type: string, body: ReplyBody): NodeFactory {
   return interceptRequests(type, (call) => body && reply(call, body));
 }
@@ -53,7 +53,7 @@ const EMPTY_LINE = "the line is empty.";
 const CR_HINT = " A carriage return ends a line, as in Maelstrom.\n    ";
 
 describe("an invalid line stops the test:", () => {
-  test.each<[line: string, reason: string, end?: string]>([
+  test.each<[line: string, reason: string, suffix?: string]>([
     ["", EMPTY_LINE],
     ["\r", EMPTY_LINE, "\n    "],
     ['{"src":"n1","dest":"n2","body":{}}\r\r', EMPTY_LINE, CR_HINT],
@@ -71,10 +71,10 @@ describe("an invalid line stops the test:", () => {
     ['{"id":"1","src":"n1","dest":"n2","body":{}}', 'id must be an integer, but is "1"'],
     // Terminal control characters are escaped, both in the line and in the parser's error message.
     ["\u001b[2J\u009b1A\t!\b", "invalid JSON", "\n    \\u001b[2J\\u009b1A\t!\\u0008"],
-  ])("%j: %s", async (line, reason, end = `\n    ${line}`) => {
+  ])("%j: %s", async (line, reason, suffix = `\n    ${line}`) => {
     const diagnosis = await diagnose(nodeThatWrites(line));
     expect(diagnosis).toStartWith(`violation, bad-line: Node n1 ${INVALID_LINE}${reason}`);
-    expect(diagnosis).toEndWith(end);
+    expect(diagnosis).toEndWith(suffix);
     expect(diagnosis).not.toMatch(/(?![\n\t])\p{Cc}/u);
   });
 
@@ -169,7 +169,7 @@ const UNMATCHED_REPLY =
 describe("a request that never gets a valid reply stops the test early:", () => {
   const timedOut = "timed out after 10 s";
 
-  test.each<[type: string, reason: string, body: ReplyBody, end?: string]>([
+  test.each<[type: string, reason: string, body: ReplyBody, suffix?: string]>([
     [
       "init",
       timedOut,
@@ -202,12 +202,12 @@ describe("a request that never gets a valid reply stops the test early:", () => 
       '\n    {"src":"n1","dest":"c7","body":{"type":"read_ok","messages":[1,2],"in_reply_to":7}}\n' +
         'Received:\n    {"src":"n1","dest":"c7","body":{"in_reply_to":7,"type":"read_ok","message":[1]}}',
     ],
-  ])("%s, %s", async (type, reason, body, end = "") => {
+  ])("%s, %s", async (type, reason, body, suffix = "") => {
     const diagnosis = await diagnoseReply(type, body);
     expect(diagnosis).toContain(
       `Node n1 did not reply to ${type} with ${type}_ok: ${reason}. Expected `,
     );
-    expect(diagnosis).toEndWith(end);
+    expect(diagnosis).toEndWith(suffix);
   });
 
   test.each<[reason: string, body: Record<string, unknown>]>([
@@ -221,7 +221,7 @@ describe("a request that never gets a valid reply stops the test early:", () => 
     ],
     ["msg_id must be an integer, but is null", { type: "read_ok", messages: [], msg_id: null }],
     ['"messages" must be a list', { type: "read_ok", messages: 3 }],
-  ])("read, malformed: %s", async (reason, body) => {
+  ])("read gets a malformed reply: %s", async (reason, body) => {
     expect(await diagnoseReply("read", body)).toContain(`: malformed reply: ${reason}. Expected `);
   });
 
@@ -240,7 +240,7 @@ describe("a request that never gets a valid reply stops the test early:", () => 
   }
 });
 
-/** Rejects every lin-kv request with a non-standard error code. */
+/** A node that rejects every request of the lin-kv workload with a non-standard error code. */
 const rejecting: NodeFactory = (host) => {
   const node = new Node(host);
   for (const type of ["read", "write", "cas"]) {
@@ -285,7 +285,7 @@ describe("the test continues with a warning when a node", () => {
       LATE_REPLY,
     ],
     [
-      "sends a malformed reply in faithful mode",
+      "sends a malformed reply under --faithful",
       replyingWith("read", { type: "read_ok", messages: [], value: 1 }),
       { isFaithful: true },
       /^complete, malformed-answer: Node n1 sent a malformed reply to read: unexpected key "value" \(allowed keys: .*\)\.\n {4}\{/u,
@@ -353,7 +353,7 @@ function listViolations({ violations }: Incidents): readonly string[] {
 }
 
 describe("reports a node that exits", () => {
-  test.each<[exit: Partial<NodeExit>, expected: string, starts?: number]>([
+  test.each<[exit: Partial<NodeExit>, expected: string, startCount?: number]>([
     [{}, "early-exit: Node n1 exited with code 7 during the test"],
     [
       { exitCode: null, signal: "SIGSEGV" },
@@ -369,9 +369,9 @@ describe("reports a node that exits", () => {
       "early-exit: Node n1 exited with code 7 during the test. It had been killed and restarted, and a restarted node receives init but no topology",
       2,
     ],
-  ])("%j: %s", (exit, expected, starts = 1) => {
+  ])("%j: %s", (exit, expected, startCount = 1) => {
     const { validator, incidents } = makeValidator();
-    for (let start = 0; start < starts; start++) validator.onStart("n1");
+    for (let start = 0; start < startCount; start++) validator.onStart("n1");
     validator.onExit("n1", { ...EXIT, ...exit });
     expect(listViolations(incidents)).toEqual([`${expected}.\nLast lines of stderr: …`]);
   });
@@ -380,16 +380,20 @@ describe("reports a node that exits", () => {
 describe("an empty line is", () => {
   const joined = ONE_MESSAGE + hello("n1", "n1");
 
-  test("blamed on interleaving if it follows two joined messages, despite an earlier warning", () => {
+  test("blamed on interleaving if it follows two messages on one line, even if an earlier line already caused a warning", () => {
     const { validator, incidents } = makeValidator();
     for (const line of [`${ONE_MESSAGE} junk`, joined, ""]) validator.onLine("n1", line);
     expect(listViolations(incidents)).toEqual([`bad-line: ${INTERLEAVED}${joined}`]);
   });
 
   test.each([
-    ["another node joined two messages", "n2", hello("n2", "n1") + hello("n2", "n1")],
     [
-      "an earlier line only had }{ inside a string",
+      "a different node wrote two messages on one line",
+      "n2",
+      hello("n2", "n1") + hello("n2", "n1"),
+    ],
+    [
+      "an earlier line contained }{ only inside a string",
       "n1",
       `${ONE_MESSAGE.replace("hello", "}{")} junk`,
     ],
@@ -401,7 +405,7 @@ describe("an empty line is", () => {
   });
 });
 
-test("a violation that the cluster detects is reported with its message unchanged", () => {
+test("a violation that is passed to onViolation is reported with its text unchanged", () => {
   const { validator, incidents } = makeValidator();
   validator.onViolation("n1", "Node n1 wrote half a line");
   expect(listViolations(incidents)).toEqual(["bad-line: Node n1 wrote half a line"]);
@@ -428,7 +432,9 @@ describe("diagnoses a process that", () => {
   const directory = sharedDirectory();
   const silent = "Node n1 did not reply to init with init_ok: timed out after 0.5 s. ";
 
-  test.each<[title: string, program: string, expected: string, end: string, isFaithful?: boolean]>([
+  test.each<
+    [title: string, program: string, expected: string, suffix: string, isFaithful?: boolean]
+  >([
     [
       "logs to stdout",
       "#!/bin/sh\necho; echo '12:00 [info] node starting'; cat > /dev/null\n",
@@ -449,13 +455,13 @@ describe("diagnoses a process that", () => {
       '\nLast lines of stdout:\n  {"src":"n1", (no trailing newline)',
     ],
     [
-      "names a missing interpreter",
+      "has a #! line that names a missing interpreter",
       "#!/usr/bin/env python99\n",
       `no-start: Node n1 failed to start: ${directory}/node starts with #!/usr/bin/env python99, but python99 is not on the PATH.\n`,
       "",
       true,
     ],
-  ])("%s", async (_, program, expected, end, isFaithful = false) => {
+  ])("%s", async (_, program, expected, suffix, isFaithful = false) => {
     writeFileSync(`${directory}/node`, program, { mode: 0o755 });
     const options = completeOptions({ nodes: ["n1"], initTimeoutSeconds: 0.5, isFaithful });
     const outcome = await runReal(
@@ -464,6 +470,6 @@ describe("diagnoses a process that", () => {
       {},
     );
     expect(summarize(outcome)).toStartWith(`violation, ${expected}`);
-    expect(summarize(outcome)).toEndWith(end);
+    expect(summarize(outcome)).toEndWith(suffix);
   });
 });

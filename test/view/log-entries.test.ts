@@ -49,14 +49,14 @@ describe("the event log", async () => {
   const kinds = (filter: Partial<LogFilter>): string[] =>
     list(filter).entries.map(({ kind, message }) => message?.type ?? kind);
 
-  test("hides timestamps, and by default hides lines that only repeat a message", () => {
+  test("hides timestamps, and by default hides log lines that only quote a sent or received message", () => {
     const { entries, echoCount } = list({});
     expect(entries[0]).toMatchObject({ text: "retrying", original: journal[2]?.text });
     expect(echoCount).toBe(1);
     expect(kinds({ showsEchoes: true })).toEqual(["echo", "log", "truncation"]);
   });
 
-  test("a search includes messages that the diagram hides, but respects the node filter", () => {
+  test("searches even the messages that the diagram hides, but respects the node filter", () => {
     expect(kinds({ search: "READ_OK" })).toEqual(["read_ok", "truncation"]);
     expect(kinds({ search: "read_ok", nodeFilter: "n2" })).toEqual(["truncation"]);
   });

@@ -31,8 +31,8 @@ export class RttEstimator {
   }
 
   /**
-   * The retransmission timeout (RTO). It is at least 25% above the average, even if all samples are
-   * equal.
+   * The retransmission timeout (RTO). It is at least 25% above `smoothedMs`, even if all samples
+   * are equal and the deviation has therefore decayed to zero.
    */
   get timeoutMs(): number {
     return this.smoothedMs + Math.max(4 * this.#deviationMs, this.smoothedMs / 4);

@@ -8,7 +8,7 @@
 import { getErrorMessage } from "../../node/errors.ts";
 import { type ClockKind, type ServerUpdate } from "../../play/own-node.ts";
 
-/** Streams text to the browser. Does nothing once the client has disconnected. */
+/** Streams text to the browser. Does nothing once the browser has disconnected. */
 export type Send = (text: string) => void;
 
 interface ServerOptions {
@@ -22,6 +22,7 @@ export interface JobRequest {
   /** The settings of the run, encoded as in the fragment of a playground link. */
   readonly fragment: string;
   readonly clock: ClockKind;
+  /** Aborts when the browser disconnects or the server closes. */
   readonly signal: AbortSignal;
 }
 
@@ -125,7 +126,7 @@ function authorisedPath({ url, headers }: Request, secret: string): string | und
   return isAuthorised && extra.length === 0 ? path : undefined;
 }
 
-/** A streaming response that stays open until `write` resolves or the client disconnects. */
+/** A streaming response that stays open until `write` resolves or the browser disconnects. */
 function streamResponse(
   type: string,
   disconnected: AbortSignal,

@@ -41,6 +41,7 @@ export interface FailedRun {
 
 export interface ShrinkOptions {
   readonly pool: Pool;
+  /** The time budget. */
   readonly seconds: number;
   /** Stops the search. The smallest failing run so far is the result. */
   readonly signal: AbortSignal;
@@ -62,7 +63,7 @@ export interface Shrunk {
    * flaky.
    */
   readonly reproduceArgs: readonly string[];
-  /** The plan was rerun with `rerunCount` different seeds, and failed with `failedCount` of them. */
+  /** The plan was rerun `rerunCount` times with different seeds, and failed `failedCount` times. */
   readonly failedCount: number;
   readonly rerunCount: number;
   readonly originalOperationCount: number;
@@ -85,6 +86,7 @@ export interface Shrunk {
 
 export interface NotShrunk {
   readonly reason: NoMinimal | "interrupted";
+  /** An explanation for the user. */
   readonly text: string;
 }
 
@@ -105,12 +107,16 @@ const VIRTUAL_START_FRACTION = 0.4;
 const VIRTUAL_REDUCE_FRACTION = 0.75;
 const REAL_REDUCE_FRACTION = 0.65;
 
-/** How many times a result is replayed in real time. A flaky failure gets twice as many replays. */
+/**
+ * How many times the minimal plan is replayed in real time. If the failure is flaky, the number is
+ * doubled.
+ */
 const REPLAY_COUNT = 4;
 
 class Shrinker {
   readonly #run: FailedRun;
   readonly #options: ShrinkOptions;
+  /** The plan of the original run. */
   readonly #recorded: Plan;
   readonly #startMs = performance.now();
   readonly #finalDeadline: AbortSignal;
@@ -128,8 +134,8 @@ class Shrinker {
 
   async shrink(): Promise<Shrunk | NotShrunk> {
     const { pool, onFallback } = this.#options;
-    // If the original run used virtual time, the failure does not depend on real time, so falling
-    // back cannot help.
+    // A search that finds nothing in virtual time can fall back to real time. That cannot help if
+    // the original run used virtual time, because the failure then does not depend on real time.
     const canFallBack =
       pool.clock === "virtual" && pool.hasRealTime && !this.#run.command.isVirtual;
     const found = await this.#search(pool.clock === "real", canFallBack);
@@ -143,7 +149,8 @@ class Shrinker {
     } else if (found === "slow" || !canFallBack || this.#finalDeadline.aborted) {
       return this.#toNotShrunk(found);
     } else if (pool.clock === "virtual") {
-      // If the pool has itself switched to real time, it has already told the user why.
+      // This notice is skipped if the pool has itself switched to real time, because the pool has
+      // then already told the user why.
       onFallback?.(`${FALLBACK_TEXTS[found]}, so the search continues in real time.`);
     }
     const real = await this.#search(true, false);
@@ -198,8 +205,8 @@ class Shrinker {
 
   /**
    * Replays a failure that was found in virtual time, to see whether it also occurs in real time.
-   * Returns undefined if the failure was found in real time, if real time is unavailable, or if the
-   * time budget runs out.
+   * `shown` is the failing run that will be shown to the user. Returns undefined if the failure was
+   * found in real time, if real time is unavailable, or if the time budget runs out.
    */
   async #replay({ shown, failedCount, rerunCount }: Minimal<Trial>): Promise<Shrunk["realTime"]> {
     if (shown.run.clock === "real" || !this.#options.pool.hasRealTime) return undefined;

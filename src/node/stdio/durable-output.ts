@@ -1,6 +1,7 @@
 /**
- * Group commit for a node with durable storage. Each line of output is buffered until all earlier
- * records are on disk, so the node never acknowledges a value that a crash could lose.
+ * Group commit for a node with durable storage. The node stores its values by appending records.
+ * Each line of output is buffered until all records that were appended before the line are on disk,
+ * so the node never acknowledges a value that a crash could lose.
  */
 
 import { type AppendRecord } from "../host.ts";
@@ -8,8 +9,8 @@ import { excerpt } from "../message.ts";
 import { joinLine, MIN_ZERO_COPY_BYTES, type Output } from "./output.ts";
 
 /**
- * Buffered output is flushed early once it exceeds this many characters. The limit is higher than
- * the one in output.ts, so that a single commit covers the replies to a whole chunk of input.
+ * Buffered output is flushed early once it exceeds this many characters. This limit is higher than
+ * the batch limit in output.ts, so that one commit covers the replies to a whole chunk of input.
  */
 const MAX_HELD_LENGTH = 1024 * 1024;
 
@@ -40,7 +41,10 @@ export interface DurableOutputContext {
 
 interface HeldWrite {
   readonly lines: string;
-  /** True for a reply that must be withheld if its client may have timed out. */
+  /**
+   * True for a reply that must be withheld if its client may have timed out. A reply to a client
+   * that has timed out makes Maelstrom stop reading the node's output.
+   */
   readonly canExpire: boolean;
 }
 
@@ -82,8 +86,8 @@ export class DurableOutput implements Output {
       this.write(joinLine(head, bytes, tail), canExpire);
       return;
     }
-    // Buffering a payload this large would require a copy. Commit now and write it directly
-    // instead.
+    // Buffering a payload this large would require a copy. Instead, commit now and write the
+    // payload directly.
     this.flush();
     this.commit();
     if (canExpire && this.#context.isStalled()) this.#logWithheld(head);

@@ -1,7 +1,8 @@
 /**
  * Detects stalls of this process, caused for example by SIGSTOP or a slow disk. The detector reads
  * the clock on every chunk of input and on a periodic tick, so a long gap between readings means a
- * stall. See backlog.ts for why stalls matter.
+ * stall. Input that queues up during a stall is called the backlog. The node must not reply to the
+ * client requests in the backlog, because the clients may have timed out (see backlog.ts).
  */
 
 import { Backlog, BACKLOG_TICK_MS, MIN_STALL_MS } from "../backlog.ts";
@@ -20,6 +21,7 @@ const FULL_CHUNK_BYTES = 64 * 1024;
 export class StallDetector {
   readonly #now: () => number;
   readonly #backlog = new Backlog();
+  /** The time of the last clock reading, when the process was last known to be running. */
   #lastSeenMs: number;
 
   constructor(now: () => number) {
@@ -32,7 +34,7 @@ export class StallDetector {
     this.#tick();
   }
 
-  /** Records a chunk of input. Returns true if it may have queued up during a stall. */
+  /** Records a chunk of input. Returns true if the chunk may have queued up during a stall. */
   observeInput(byteCount: number): boolean {
     const nowMs = this.#observe();
     if (byteCount >= FULL_CHUNK_BYTES) this.#backlog.noteFullRead(nowMs);

@@ -6,6 +6,7 @@ const MAX_DELAY_MS = 2 ** 31 - 1;
 export class WakeTimer {
   readonly #onFire: () => void;
   #timeout: NodeJS.Timeout | undefined;
+  /** The time at which the timer is due to fire, or Infinity if it is not set. */
   #armedForMs = Infinity;
 
   constructor(onFire: () => void) {

@@ -79,13 +79,13 @@ const PLOT_CHECKERS = {
 /** The `:eddy` section, or undefined if it would be empty. */
 function extensionsToEdn(verdict: Verdict): EdnMap | undefined {
   const { values, pace, faultTotals, faultCounts, isDurable, unresponsiveNodes } = verdict;
-  const setEntries = values ? extrasToEdn(values, isDurable).entries : [];
+  const valueEntries = values ? extrasToEdn(values, isDurable).entries : [];
   const common = ednMap({
     load: pace && paceToEdn(pace),
     nemesis: faultTotals && faultTotalsToEdn(faultTotals, faultCounts),
     unresponsive:
       unresponsiveNodes.length === 0 ? undefined : unresponsiveNodesToEdn(unresponsiveNodes),
   });
-  const entries = [...setEntries, ...common.entries];
+  const entries = [...valueEntries, ...common.entries];
   return entries.length === 0 ? undefined : new EdnMap(entries);
 }

@@ -16,6 +16,8 @@ import { findValue } from "../run/carried-values.ts";
  */
 export function verdictLine(record: RunRecord, run?: Run, name?: string): HTMLElement {
   const { validity, title } = record.verdict;
+  // A run can pass Maelstrom's check and still have a real problem, such as a value that one node
+  // never received. The badge then shows a warning.
   const hasAnomalies = validity === "valid" && firstAnomalousValue(record) !== undefined;
   return element("div", { class: "verdict-line", role: "group", "aria-label": "Verdict" }, [
     ...(name === undefined ? [] : [element("h2", { text: name })]),
@@ -32,8 +34,8 @@ function noOpFaultsBadge(): HTMLElement {
 }
 
 /**
- * Returns the first line of the error that aborted the run. If the run was not aborted, uses the
- * first failure reason instead, or else the success message.
+ * Returns the first line of the error that aborted the run. If the run was not aborted, the line
+ * comes from the first failure reason, or from the verdict's text if there are no failure reasons.
  */
 function summaryLine({ stopped, verdict }: RunRecord): string {
   const [reason] = verdict.reasons;
@@ -42,8 +44,9 @@ function summaryLine({ stopped, verdict }: RunRecord): string {
 }
 
 /**
- * Evidence to show next to the diagram. This is a breakdown of the messages if the run sent too
- * many, or the final log lines of a node that failed.
+ * Evidence to show next to the diagram. If the run exceeded its challenge's message limit, the
+ * evidence is a breakdown of the messages. Otherwise, if a node failed, the evidence is that node's
+ * final log lines.
  */
 export function evidence(run: Run): readonly HTMLElement[] {
   if (exceedsMessageLimit(run)) return [usageTable(run)];
@@ -97,8 +100,8 @@ const MESSAGE_COUNT_TOOLTIP =
   "Messages among nodes and services, including replies, in total and per operation.";
 
 /**
- * The server message counts. They are omitted if they are unknown, or if the run has a single node
- * and no services.
+ * The number of messages among nodes and services, in total and per operation. The counts are
+ * omitted if they are unknown, or if the run has a single node and no services.
  */
 function messageCounts(run: Run): readonly HTMLElement[] {
   const hasFullJournal = run.hasJournal && run.missingEvents === 0;
@@ -117,7 +120,7 @@ function messageCounts(run: Run): readonly HTMLElement[] {
   );
 }
 
-/** The full results: failure reasons, metrics and suspect values. */
+/** The full results: failure reasons, metrics, and suspect values such as the lost ones. */
 export function resultsSection(state: ViewerState, scrollToDiagram: () => void): HTMLElement {
   const { record } = state.run;
   const { headline, text, reasons, rows, remarks, suspects } = record.verdict;
@@ -158,11 +161,14 @@ function definitionList(rows: readonly (readonly [string, string])[]): HTMLEleme
 /** The number of suspect values that a list shows at first. */
 const INITIAL_SUSPECT_LINKS = 16;
 
-/** The remaining values are shown in batches, because a run can lose a hundred thousand values. */
+/**
+ * The number of further values that each click adds to a list. A run can lose a hundred thousand
+ * values, which is too many to show at once.
+ */
 const SUSPECT_LINKS_PER_BATCH = 2000;
 
 /**
- * Lists one category of suspect values, such as the lost ones. Each value links to the messages
+ * Lists one category of suspect values, such as the lost ones. Clicking a value shows the messages
  * that carried it.
  */
 function suspectList(

@@ -10,6 +10,7 @@ export interface Arrow {
   readonly message: Message;
   /** True for an extra copy of a duplicated message. */
   readonly isCopy: boolean;
+  /** How the arrow ends. Undefined if the message was still in flight when the run ended. */
   readonly end: Message["end"];
   readonly x1: number;
   readonly y1: number;
@@ -45,8 +46,8 @@ interface ArrowStyle {
 }
 
 /**
- * Draws the arrows. Arrows of the same style are batched into one path for speed, because a frame
- * can contain thousands.
+ * Draws the arrows. A frame can contain thousands of arrows, so for speed all arrows of the same
+ * style are batched into one path.
  */
 export function drawArrows(scene: Scene, arrows: readonly Arrow[], style: ArrowStyle): void {
   const { pen, colours } = scene;
@@ -119,8 +120,8 @@ const CHARACTER_WIDTH_PX = 5.2;
 const LABEL_HEIGHT_PX = 11;
 
 /**
- * With up to this many arrows, a label is drawn if it is no longer than its arrow. With more
- * arrows, an arrow must be longer than its label by a margin, to reduce clutter.
+ * With up to this many arrows, an arrow gets a label if the label fits along it. With more arrows,
+ * an arrow must be longer than its label by a margin, to reduce clutter.
  */
 const MAX_SPARSE_ARROWS = 12;
 

@@ -1,6 +1,7 @@
 /**
- * Tests how the fuzzer confirms failures. A fake pool runs a correct node in this process, and
- * makes chosen runs end in a violation, so that a test controls whether a failure recurs.
+ * Tests how the fuzzer confirms failures by rerunning them. A fake pool runs a correct node in this
+ * process, and adds a protocol violation to the outcome of chosen runs. Each test can therefore
+ * control whether a failure recurs.
  */
 
 import { expect, test } from "bun:test";
@@ -20,7 +21,10 @@ const BASE_ARGS = "-w echo --node-count 3 --time-limit 1 --seed 2";
 
 const NEVER = new AbortController().signal;
 
-/** Decides how a run ends. `callNumber` counts the pool's runs from 1, including reruns. */
+/**
+ * Returns the violation that a run should end with, or undefined if the run should pass.
+ * `callNumber` counts the pool's runs from 1, including reruns.
+ */
 type Script = (
   callNumber: number,
   options: TrialOptions,
@@ -30,7 +34,7 @@ function fakePool(script: Script): Pool {
   let callCount = 0;
   let previous: Promise<unknown> = Promise.resolve();
 
-  /** Simulations in one process must not overlap. */
+  /** Queues a simulation, because simulations in one process must not overlap. */
   function simulate(command: TestCommand) {
     const outcome = previous.then(() =>
       runVirtual(command, (host) => makeNode(host, NODE_DEFAULTS)),
@@ -82,9 +86,9 @@ test.each([
   expect(fuzzExitCode({ ...result, ...unused })).toBe(exitCode);
 });
 
-test("a failure that awaits its rerun when the time budget ends is still confirmed", async () => {
-  // Runs 1 and 2 both time out. The rerun of run 1 outlasts the budget and passes. Meanwhile, run 2
-  // waits in the backlog. Its rerun comes afterwards, and fails.
+test("a failure that is still waiting for its rerun when the time budget ends is confirmed anyway", async () => {
+  // Runs 1 and 2 both time out. The rerun of run 1 outlasts the budget and passes. Meanwhile, the
+  // failure of run 2 waits in a queue. The rerun of run 2 starts afterwards, and fails.
   const budgetSpent = Promise.withResolvers<void>();
   const command = parseFuzzArgs(`${BASE_ARGS} --test-count 2`.split(" "))!;
   const pool = fakePool(async (callNumber) => {
@@ -96,7 +100,8 @@ test("a failure that awaits its rerun when the time budget ends is still confirm
     { ...command, seconds: 0.001 },
     {
       ...pool,
-      // Ignoring the signal lets both generated runs finish, however slow this machine is.
+      // The search aborts its runs when the budget ends. Ignoring that signal lets runs 1 and 2
+      // finish, however slow this machine is.
       run: (test, _signal, options) => pool.run(test, NEVER, options),
     },
     {
@@ -110,7 +115,7 @@ test("a failure that awaits its rerun when the time budget ends is still confirm
 });
 
 test("latency is not blamed for a crash that needs real time but occurs at any latency", async () => {
-  // The fifth run is the first that uses real time.
+  // The fuzzer uses real time for some of its runs. The first of those is run 5.
   const { command, pool, search } = await fuzz("--test-count 5", (_, { isRealTime }) =>
     isRealTime ? "early-exit" : undefined,
   );

@@ -7,9 +7,10 @@ import { expectShrunk, shrinkInProcess } from "./in-process.ts";
 
 const LOAD = "--seed 3 --rate 10 --time-limit 3";
 const PARTITIONS = `${LOAD} --nemesis partition --nemesis-interval 1`;
-/** A longer workload, for bugs that the short one may miss. */
+/** A longer workload, for bugs that `LOAD` is too short to expose reliably. */
 const LONGER = `${LOAD} --time-limit 8`;
 
+// Scenarios that the shrinker is expected to produce.
 const ONE_BROADCAST = "0s broadcast 0 at n0";
 const TWO_BROADCASTS = `${ONE_BROADCAST}; 0s broadcast 1 at n0`;
 const CUT = `0s cut n0 from n1; ${ONE_BROADCAST}`;
@@ -79,7 +80,7 @@ describe("shrinking a buggy broadcast node", () => {
       "n0 sent nothing after its gossip to n1. It never replied to a client's broadcast.",
     ],
   ])("finds the minimal run for the %s bug", async (bug, text, nodeCount, scenario, cause) => {
-    // A lost update needs two overlapping broadcasts, which are rare at the usual low rate.
+    // A lost update needs two overlapping broadcasts, which are rare at the low rate of `LOAD`.
     const args = bug === "lost-update" ? `${PARTITIONS} --rate 20 --time-limit 5` : PARTITIONS;
     const shrunk = await shrink(args, bug);
     expect(summarize(shrunk)).toEqual([text, nodeCount, scenario, expect.stringContaining(cause)]);
@@ -95,7 +96,7 @@ describe("shrinking a buggy broadcast node", () => {
     ]);
   });
 
-  test("for a value lost in a crash, names the original sender and not a peer whose ack quoted the value", async () => {
+  test("if a killed node lost a value, says that the value came from a client, not from a peer whose ack quoted it", async () => {
     const args = [
       ..."--node-count 2 --rate 0 --time-limit 1 --seed 1".split(" "),
       "--scenario",
@@ -156,7 +157,7 @@ describe("checking a failure in real time", () => {
   const SMALL = "--seed 3 --rate 10 --time-limit 1 --node-count 2";
   const SMALL_CUT = [...SMALL.split(" "), "--scenario", "0s cut n0 from n1"];
 
-  test("reports a wrong result even if it does not reproduce in real time, and says whether it did", async () => {
+  test("keeps a lost-update failure even if it does not reproduce in real time, and says whether it reproduced", async () => {
     const buggy = gossip("lost-update");
     const args = `${SMALL} --rate 100`;
     expect(await shrinkInProcess(args, buggy, { realTimeNode: buggy })).toMatchObject({
@@ -190,7 +191,7 @@ describe("checking a failure in real time", () => {
     expect(lines).toEqual([expect.stringMatching(/^The failure does not occur in virtual time/u)]);
   });
 
-  test("reports that it was interrupted, and does not then fall back to real time", async () => {
+  test("reports an interruption instead of falling back to real time", async () => {
     const stop = new AbortController();
     const lines: string[] = [];
     const result = await shrinkInProcess(SMALL_CUT, gossip(), {
@@ -204,7 +205,7 @@ describe("checking a failure in real time", () => {
   });
 });
 
-test("an interrupted search returns the smallest failing run so far", async () => {
+test("if the shrinker is interrupted, it returns the smallest failing run so far", async () => {
   const stop = new AbortController();
   const result = await shrinkInProcess(LOAD, gossip("no-forward"), {
     signal: stop.signal,

@@ -1,6 +1,7 @@
 /**
- * A minimal Maelstrom runtime for the nodes that ../benchmark.ts fuzzes. The runtime is independent
- * of eddy's library, so that the nodes are tested as ordinary processes.
+ * A minimal Maelstrom runtime for the nodes that ../benchmark.ts fuzzes. These nodes must be tested
+ * as ordinary processes. The runtime therefore avoids eddy's library: if a node uses that library,
+ * eddy can run the node inside the harness's own process.
  */
 
 export interface Body {
@@ -20,7 +21,7 @@ export const KEY_DOES_NOT_EXIST = 20;
 export const PRECONDITION_FAILED = 22;
 export const TXN_CONFLICT = 30;
 
-/** True if the node was started with `--bug`. Without that flag, each node behaves correctly. */
+/** True if the node was started with `--bug`, which enables the node's deliberate bug. */
 export const hasBug: boolean = process.argv.includes("--bug");
 
 /** This node's view of the cluster, set by `init`. `peers` is `nodeIds` without this node. */
@@ -34,7 +35,10 @@ const handlers = new Map<string, Handler<Body>>();
 const callbacks = new Map<number, (reply: Body) => void>();
 let nextMessageId = 1;
 
-/** Registers a handler. Requests come from the harness or a peer, so they are not validated. */
+/**
+ * Registers a handler. Requests are not validated, because they come only from the harness or a
+ * peer, and both are trusted.
+ */
 export function handle<Request>(type: string, handler: Handler<Request>): void {
   handlers.set(type, (request, src) => handler(request as Request, src));
 }

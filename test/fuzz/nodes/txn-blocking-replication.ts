@@ -1,6 +1,6 @@
 /**
- * Totally available transactions. A node keeps an outbox of writes for each peer, and resends them
- * until the peer acknowledges them.
+ * Totally available transactions. A node keeps an outbox of writes for each peer, and resends those
+ * writes until the peer acknowledges them.
  *
  * Bug: the node replies to a transaction only after every peer has acknowledged the writes, so the
  * node is unavailable during a long partition.

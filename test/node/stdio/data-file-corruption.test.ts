@@ -1,3 +1,9 @@
+/**
+ * Tests how a node's data file, which is an SQLite database, copes with corruption. The journal is
+ * SQLite's rollback journal. `data.session` opens the file, commits each list of records that it is
+ * given, and closes the file. It returns the records and warnings that opening the file produced.
+ */
+
 import { Database } from "bun:sqlite";
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -39,7 +45,7 @@ function recover(bytes: Buffer): readonly string[] | undefined {
 
 test("rejects a truncated file unless only unused space was lost", () => {
   const intact = createSmallFile();
-  // Start at 2, because SQLite treats a one-byte file as empty.
+  // Start at 2, because SQLite accepts a one-byte file as an empty database.
   for (let length = 2; length < intact.length; length += length % 512 === 511 ? 1 : 10) {
     const records = recover(intact.subarray(0, length));
     if (records === undefined) continue;
@@ -115,7 +121,7 @@ describe("a commit interrupted by a crash or a power failure", () => {
     expect(data.session().records).toEqual([...RECORDS, "6", "7"]);
   });
 
-  test("has no effect if its journal is truncated or zero-filled", () => {
+  test("has no effect if it had written only part of its journal, and the rest is missing or zero-filled", () => {
     const { before, journal } = interruptCommit();
     for (let length = 0; length < journal.length; length += 50) {
       for (const written of [journal.subarray(0, length), Buffer.from(journal).fill(0, length)]) {

@@ -39,7 +39,7 @@ function suspects(trial: Trial): string[] {
 
 /**
  * A node that replies to `generate` and `read` after `count` round trips to lin-kv. If `count` is
- * Infinity, it never replies.
+ * Infinity, the node never replies.
  */
 function nodeWithRoundTrips(count: number): MakeNode {
   return (host) => {
@@ -76,7 +76,7 @@ test("a read that times out while the node is making slow round trips is not a s
 const AVAILABLE = "-w unique-ids --node-count 2 --rate 0 --time-limit 9 --availability total";
 const GENERATE = '0s ask n0 {"type":"generate"}';
 
-test("a late reply on a healthy network is overload, not unavailability", async () => {
+test("a late reply on a healthy network counts as overload, so it is not a suspect", async () => {
   const trial = await run(nodeWithRoundTrips(15), `${AVAILABLE} --latency 200`, GENERATE);
   expect(trial.checked.verdict?.availability.validity).toBe(false);
   expect(suspects(trial)).toEqual([]);
@@ -93,7 +93,7 @@ function makeDependentNode(host: Host): Node {
   return node;
 }
 
-test("a node that waits for its peer during a partition is unavailable", async () => {
+test("a timeout is a suspect if the node was waiting for its peer during a partition", async () => {
   expect(suspects(await run(makeDependentNode, AVAILABLE, `0s isolate n0; ${GENERATE}`))).toEqual([
     "availability",
   ]);
@@ -105,7 +105,7 @@ function makeLeaderlessNode(host: Host): Node {
   return node;
 }
 
-test("a short run in which no cas succeeds is invalid, but not a suspect", async () => {
+test("a short run in which no cas succeeds gets an invalid verdict, but has no suspects", async () => {
   const cas = '0s ask n0 {"type":"cas","key":0,"from":1,"to":2}';
   const trial = await run(
     makeLeaderlessNode,

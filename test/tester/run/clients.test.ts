@@ -4,6 +4,7 @@ import { writeEdn } from "../../../src/tester/history/edn.ts";
 import { type PacketContent } from "../../../src/tester/run/network.ts";
 import { withExactNumbers } from "../../../src/tester/run/wire.ts";
 
+/** Validates `reply` as the reply to a `read` request. */
 function read(reply?: PacketContent): PacketContent | RequestError {
   return validateReply(reply, "read_ok", { payload: "messages", kind: LIST });
 }
@@ -46,7 +47,7 @@ describe("a reply", () => {
     [1000, ":unknown", false],
   ];
   for (const [code, name, isDefinite] of errors) {
-    test(`with error ${code} is ${name}, ${isDefinite ? "definite" : "indefinite"}`, () => {
+    test(`with error code ${code} is recorded as ${name}, which is ${isDefinite ? "a definite" : "an indefinite"} error`, () => {
       const error = errorFor({ type: "error", in_reply_to: 1, code, text: "no" });
       expect(writeEdn(error.historyFields.error ?? null)).toBe(`[${name} "no"]`);
       expect(error).toMatchObject({ kind: "error", isDefinite });

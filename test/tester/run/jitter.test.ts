@@ -5,9 +5,10 @@ import { simulate } from "../../../src/tester/virtual.ts";
 import { nodeNames } from "../../../src/tester/workloads/test-options.ts";
 import { strategyNode } from "../node-programs.ts";
 
-function sample(seed: number, usesOtherStream: boolean): readonly number[] {
+/** Draws three random delays for n1. If `drawsForN2` is true, first draws one for n2. */
+function sample(seed: number, drawsForN2: boolean): readonly number[] {
   const jitter = makeJitter(seed);
-  if (usesOtherStream) jitter.oversleepMs("n2");
+  if (drawsForN2) jitter.oversleepMs("n2");
   return [jitter.oversleepMs("n1"), jitter.schedulingMs("n1"), jitter.oversleepMs("n1")];
 }
 

@@ -15,6 +15,8 @@ import {
 import { readRecorded } from "../verdict/recorded.ts";
 
 describe("recorded unique-ids histories", () => {
+  // Each history is recorded with the result of Maelstrom's checker. If that checker crashed, the
+  // result holds an error instead of a verdict.
   const recorded = readRecorded("unique-ids");
   const withVerdict = recorded.filter(({ result }) => result.get("error") === undefined);
 
@@ -24,7 +26,7 @@ describe("recorded unique-ids histories", () => {
       const verdict = checkWorkload("unique-ids", history);
       const edn = workloadResults(verdict);
       expect(toMapKey(edn)).toBe(toMapKey(result));
-      // This is a sorted map, so the order of its entries must match too.
+      // `:duplicated` is a sorted map, so the order of its entries must match too.
       expect(writeEdn(edn.get("duplicated") ?? null)).toBe(
         writeEdn(result.get("duplicated") ?? null),
       );
@@ -32,7 +34,7 @@ describe("recorded unique-ids histories", () => {
     },
   );
 
-  test("a history that crashes Maelstrom's checker still gets a verdict, with a note", () => {
+  test("a history that crashes Maelstrom's checker still gets a verdict, with a note about the crash", () => {
     const crashing = recorded.filter((run) => !withVerdict.includes(run));
     const results = crashing.map(({ name, history }) => {
       const verdict = checkWorkload("unique-ids", history);
@@ -65,7 +67,7 @@ describe("the unique-ids checker", () => {
     ]);
   });
 
-  test("distinguishes 1 from 1.0, and counts nil as an ID but excludes it from the range", () => {
+  test("distinguishes 1 from 1.0, and counts nil as an ID but excludes nil from the reported range of IDs", () => {
     const history = parseShorthand(`
       0 does generate nil
       0 does generate 1
@@ -88,7 +90,7 @@ describe("the unique-ids checker", () => {
   });
 });
 
-describe("areComparable", () => {
+describe("areComparable says whether Clojure can compare two values:", () => {
   test.each([
     ["1", "2.5", true],
     ["nil", "{}", true],

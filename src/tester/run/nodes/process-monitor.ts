@@ -1,6 +1,7 @@
 /**
  * Turns a node process's stdout and exit status into `NodeObserver` calls and diagnostics. The
- * monitor has no timers, and does not depend on how the process is run or how output is read.
+ * monitor does not depend on how the process is run or how output is read. It also has no timers,
+ * so its callers must apply the two timeouts that this file exports.
  */
 
 import { appendFileSync } from "node:fs";
@@ -31,6 +32,7 @@ export class ProcessMonitor {
   readonly #options: ProcessOptions;
   readonly #observer: NodeObserver;
   readonly #stdout: LineSplitter;
+  /** The last complete lines of stdout. */
   readonly #tail: string[] = [];
   readonly #ignored: IgnoredOutput;
   #isStopped = false;
@@ -58,7 +60,10 @@ export class ProcessMonitor {
     return this.#stdout.pendingBytes > 0;
   }
 
-  /** Ignores further output and violations, including the rest of the chunk being processed. */
+  /**
+   * Makes the monitor ignore all further output and violations. That includes the rest of any chunk
+   * that the monitor is processing.
+   */
   stop(): void {
     this.#isStopped = true;
   }
@@ -131,7 +136,10 @@ export class ProcessMonitor {
     return [...this.#tail, `${this.#stdout.pendingText} (no trailing newline)`];
   }
 
-  /** Describes the output that followed a protocol violation; empty if there was none. */
+  /**
+   * Describes the output that followed a protocol violation. Returns an empty string if there was
+   * no such output.
+   */
   describeIgnoredOutput(): string {
     if (this.hasPartialLine) this.#ignored.append(this.#stdout.pendingText);
     return this.#ignored.describe();
@@ -147,8 +155,8 @@ export class ProcessMonitor {
 }
 
 /**
- * The maximum amount of output to save after a violation. A limit is needed because `--faithful`
- * keeps the node running until the test ends.
+ * The maximum amount of output to save after a violation. A limit is needed because, with
+ * `--faithful`, a violation does not stop the test, so the node can keep writing until the end.
  */
 const MAX_IGNORED_CHARACTERS = 1024 * 1024;
 

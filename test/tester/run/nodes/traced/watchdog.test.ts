@@ -1,6 +1,7 @@
 /**
- * Feeds the watchdog the samples that the tracer would take at each heartbeat. The heartbeat is a
- * periodic signal. A stop is a ptrace stop, such as a system call that the tracer intercepts.
+ * Tests the watchdog, which detects a traced node that is stuck. The tests feed the watchdog the
+ * samples that the tracer would take at each heartbeat. The heartbeat is a periodic signal. A stop
+ * is a ptrace stop, which occurs, for example, when the tracer intercepts a system call.
  */
 
 import { describe, expect, test } from "bun:test";
@@ -19,10 +20,10 @@ interface Behaviour {
 }
 
 /**
- * Returns the real time after which the watchdog reports the node as stuck, or Infinity if it does
- * not do so within a minute.
+ * Returns how much real time passes before the watchdog reports the node as stuck. Returns Infinity
+ * if the watchdog reports nothing within a minute.
  */
-async function timeToLimit({
+async function timeUntilReportMs({
   activity = "running",
   virtualMs = 0,
   between,
@@ -43,10 +44,11 @@ async function timeToLimit({
   return Infinity;
 }
 
-function stop(watchdog: Watchdog): void {
+function stopDuringStartup(watchdog: Watchdog): void {
   watchdog.onStop();
 }
 
+/** A node's start-up ends with its first output, so this simulates output and then a stop. */
 function stopAfterStartup(watchdog: Watchdog): void {
   watchdog.onOutput();
   watchdog.onStop();
@@ -63,16 +65,19 @@ describe.if(canTrace)("the watchdog", () => {
     ["a thread that prints forever", { activity: "writing" }, 2990],
     ["a busy loop with frequent ptrace stops", { between: stopAfterStartup }, 4010],
     ["a busy loop whose clock advances slowly", { between: stopAfterStartup, virtualMs: 2 }, 5010],
-    ["a node that is still starting up after 30 s", { between: stop }, 30_000],
+    ["a node that is still starting up after 30 s", { between: stopDuringStartup }, 30_000],
   ])("gives up on %s", async (_, behaviour, expectedMs) => {
-    expect(await timeToLimit(behaviour)).toBe(expectedMs);
+    expect(await timeUntilReportMs(behaviour)).toBe(expectedMs);
   });
 
   test.each<[string, Behaviour]>([
-    ["keeps up with real time", { between: stopAfterStartup, virtualMs: HEARTBEAT_MS }],
+    [
+      "is always busy, but whose clock keeps up with real time",
+      { between: stopAfterStartup, virtualMs: HEARTBEAT_MS },
+    ],
     ["is slow, but goes idle", { between: goIdle }],
-    ["prints a lot between stops", { activity: "writing", between: stop }],
+    ["prints a lot between ptrace stops", { activity: "writing", between: stopDuringStartup }],
   ])("tolerates a node that %s", async (_, behaviour) => {
-    expect(await timeToLimit(behaviour)).toBe(Infinity);
+    expect(await timeUntilReportMs(behaviour)).toBe(Infinity);
   });
 });
