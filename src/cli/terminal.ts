@@ -13,9 +13,10 @@ import { isatty } from "./tty.ts";
 export interface Stream {
   readonly isTerminal: boolean;
   /**
-   * Prints the text and a newline. The text may contain untrusted names and values, whose control
-   * sequences could clear a terminal or change its title. On a terminal, every control sequence
-   * except eddy's own colour codes is therefore escaped. Pipes and files get the text unchanged.
+   * Prints the text and a newline. The text may contain untrusted names and values, and a control
+   * sequence in one of those could clear a terminal or change its title. On a terminal, every
+   * control sequence except eddy's own colour codes is therefore escaped. Pipes and files get the
+   * text unchanged.
    */
   print(this: void, text: string): void;
   /** Colours text on a terminal, unless NO_COLOR is set (https://no-color.org). */
@@ -32,7 +33,8 @@ function openStream(fd: number, onClosed: (error?: Error) => void): Stream {
       stream.write(isTerminal ? escapeExceptColours(text) : text);
       stream.flush();
     },
-    // Turn off styleText's own check for colour support, because it looks only at stdout.
+    // Turn off styleText's own check for colour support. That check looks only at stdout, but this
+    // stream may be stderr.
     paint: (tone, text) =>
       isPlain ? text : styleText(COLOURS[tone], text, { validateStream: false }),
   };
@@ -62,6 +64,7 @@ export const printErr: Stream["print"] = stderr.print;
  * verdict. Any other write error, such as a full disk, loses the result, so the command then fails.
  */
 export const stdout: Stream = openStream(1, (error) => {
+  // `error` is undefined if the reader closed the pipe.
   if (error === undefined) return;
   printErr(`eddy: cannot write to stdout: ${error.message}`);
   process.exit(ExitCode.failed);
@@ -76,7 +79,7 @@ export function canRedraw(): boolean {
 /** Replaces the status line on stderr. An empty string clears it. */
 export function redraw(text: string): void {
   if (!canRedraw()) return;
-  // Truncate, because a wrapped line cannot be erased.
+  // Truncate the text so that it does not wrap. The next redraw erases only the cursor's row.
   const { columns = 80 } = process.stderr;
   try {
     writeSync(2, `\r\u001b[K${text.slice(0, columns - 1)}`);
@@ -87,8 +90,10 @@ export function redraw(text: string): void {
 
 /**
  * Returns the command that opens a file or URL in the browser. On Windows the command does not go
- * through `cmd`, which would execute whatever follows an & in a shared URL. A Windows path is also
- * converted to a URL. A path with spaces would reach rundll32 in quotes, but a URL has no spaces.
+ * through `cmd`, which would execute whatever follows an & in a URL that someone else supplied.
+ *
+ * On Windows, a path is also converted to a URL, so that rundll32 receives it without quotes. An
+ * argument is quoted if it contains spaces, and a URL never does.
  */
 export function openCommand(target: string | URL, platform: string): string[] {
   if (platform !== "win32") return [platform === "darwin" ? "open" : "xdg-open", `${target}`];

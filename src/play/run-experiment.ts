@@ -21,8 +21,9 @@ import { makeRun, type Run } from "../view/run/run.ts";
 import { OWN, type Experiment } from "./experiment.ts";
 
 /**
- * The default limit on network events in a run. Reaching the limit takes a few seconds of CPU time.
- * For scale, 25 `retry` nodes produce 240,000 events in 20 s at rate 100.
+ * The default limit on a run's network events (send, recv and drop). Reaching the limit takes a few
+ * seconds of CPU time. For scale, 25 nodes with the `retry` strategy produce 240,000 events in 20 s
+ * at 100 operations per second.
  */
 const MAX_EVENTS = 500_000;
 
@@ -31,7 +32,8 @@ const EVENTS_PER_PROGRESS_REPORT = 5000;
 
 interface PlayOptions {
   /**
-   * Stops the run after this many network events. A message storm would otherwise exhaust memory.
+   * Stops the run after this many network events. Without a limit, a message storm would exhaust
+   * memory.
    */
   readonly maxEvents?: number;
   /** Called periodically with the virtual time reached so far. */
@@ -41,8 +43,8 @@ interface PlayOptions {
 }
 
 /**
- * Runs the experiment's `strategy`, ignoring `versus`. Rejects if the experiment's settings are
- * invalid.
+ * Runs the experiment with its `strategy`. The second strategy of a comparison, `versus`, is
+ * ignored. The promise rejects if the experiment's settings are invalid.
  */
 export async function play(experiment: Experiment, options: PlayOptions = {}): Promise<Run> {
   const { maxEvents = MAX_EVENTS, onProgress, challenge } = options;
@@ -56,8 +58,8 @@ export async function play(experiment: Experiment, options: PlayOptions = {}): P
   const network: NetworkObserver = (event, packet, timeMs) => {
     const { id, src, dest, body, content } = packet;
     const isKept = event === "send" && keepsBody(packet);
-    // Keep the argument a plain object literal. An object spread is 100 times slower in V8, and
-    // takes 1.6 µs per event.
+    // List the fields explicitly. An object spread is 100 times slower in V8, where it takes 1.6 µs
+    // per event.
     reader.addEvent({
       timeMs: toJournalTime(timeMs),
       event,

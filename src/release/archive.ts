@@ -16,8 +16,8 @@ export interface ArchiveFile {
 }
 
 /**
- * Every entry is dated 1 January 2000. The zip timestamp has no time zone, because the zip format
- * stores local time.
+ * Every entry is dated 1 January 2000. The zip format stores local time, so `ZIP_MTIME` names no
+ * time zone. It is then parsed as local time, and is stored unchanged in every time zone.
  */
 const MTIME_SECONDS = 946_684_800;
 const ZIP_MTIME = "2000-01-01T00:00:00";

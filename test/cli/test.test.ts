@@ -63,7 +63,7 @@ describe("--durable", () => {
     }
   });
 
-  test("is suggested in place of --data-dir in virtual time", async () => {
+  test("is suggested as the replacement when --data-dir is used in virtual time", async () => {
     const nodeArgs = ["--", "--data-dir", directory, "--run-id", "1"];
     const { exitCode, errors } = await start(["--virtual", ...nodeArgs]).ended;
     expect(exitCode).toBe(64);
@@ -71,7 +71,7 @@ describe("--durable", () => {
   });
 });
 
-test("rejects a workload that the built-in node lacks, and suggests an example node", async () => {
+test("eddy test suggests an example node if the built-in node lacks the workload", async () => {
   const { exitCode, output, errors } = await start(["--challenge", "5b"]).ended;
   expect([exitCode, output]).toEqual([64, ""]);
   expect(errors).toContain("does not support the kafka workload; specify a node with --bin");
@@ -125,13 +125,13 @@ describe("a test in virtual time", () => {
     expect(results).toMatchObject({ "valid?": true });
   });
 
-  test("prints the full results before the summary with --edn", async () => {
+  test("with --edn, prints the full results before the summary", async () => {
     const { output } = await start([...VIRTUAL, "--node-count", "1", "--edn"]).ended;
     const results = readFileSync(`${directory}/store/latest/results.edn`, "utf8");
     expect(output).toStartWith(`Seed 7\n${results}\n${VALID}`);
   });
 
-  test("summarises the injected faults, and eddy check gives the same results", async () => {
+  test("summarises the injected faults, and stores results that eddy check reproduces", async () => {
     const args = ["--virtual", "--seed", "13", "--challenge", "3c", "--", "--strategy", "flood"];
     const { exitCode, output } = await start(args).ended;
     expect(exitCode).toBe(0);
@@ -158,7 +158,7 @@ describe("a test in virtual time", () => {
     }
   });
 
-  test("on failure, prints the repeat command and then the verdict as EDN", async () => {
+  test("if the verdict is invalid, prints the repeat command and then the verdict as EDN", async () => {
     const args = ["--virtual", "--time-limit", "2", "--rate=20", "--test-count", "3"];
     const { exitCode, output } = await start([...args, "--", "--strategy", "local"]).ended;
     expect(exitCode).toBe(1);
@@ -169,7 +169,7 @@ describe("a test in virtual time", () => {
     );
   });
 
-  test("runs --test-count tests with consecutive seeds", async () => {
+  test("with --test-count, runs several times with consecutive seeds", async () => {
     const { exitCode, output } = await start([...VIRTUAL, "--node-count", "1", "--test-count", "3"])
       .ended;
     expect(exitCode).toBe(0);
@@ -203,7 +203,7 @@ describe("usage errors", () => {
       "/nowhere node.py",
       "--bin: /nowhere node.py does not exist\nTo run a program with arguments, use --command '/nowhere node.py'\n",
     ],
-  ])("rejects %s %s with an explanation", async (option, value, text) => {
+  ])("%s %s is rejected with an explanation", async (option, value, text) => {
     const { exitCode, output, errors } = await start([option, value]).ended;
     expect(exitCode).toBe(64);
     expect(output).toBe("");
@@ -341,7 +341,8 @@ describe("no node outlives the harness", () => {
     run.process.kill(signal);
     const { exitCode, output } = await run.ended;
     expect(exitCode).toBe(code);
-    // After Ctrl+C, a shell aborts a loop only if the program died of the signal.
+    // After Ctrl+C, a shell aborts a loop only if the program died of SIGINT. The harness must
+    // therefore die of that signal, and not merely exit with code 130.
     expect(run.process.signalCode).toBe(signal === "SIGINT" ? signal : null);
     expect(output).toContain("\nThe test was interrupted, so there is no verdict.");
     expect(readdirSync(`${directory}/store/latest`)).toContain("report.html");
@@ -372,7 +373,8 @@ describe("no node outlives the harness", () => {
 
   test("when the harness is killed with SIGKILL before it reaches a verdict", async () => {
     const run = await startUnresponsive();
-    // Give the harness time to register the last node that it started.
+    // Give the harness time to register the last node with its watchdog. The watchdog is a separate
+    // process that kills the registered nodes when the harness dies.
     await Bun.sleep(200);
     const { summary, path } = await checkFile(`${directory}/store`);
     expect(summary.text).toBe("The test is still running, so there is no verdict yet.");

@@ -8,8 +8,8 @@ import { STARTER_NODES, testHeaderCommands } from "./starter-nodes.ts";
 
 const directory = emptyDirectory();
 
-// Running the commands in a node's header comment is slow, so this file does it for only one
-// language. heavy-broadcast.ts covers the other languages.
+// Each starter node's header comment lists example commands. Running them is slow, so this file
+// runs them for only one language. heavy-broadcast.ts covers the other languages.
 for (const node of STARTER_NODES.slice(0, 1)) testHeaderCommands(node, directory);
 
 for (const { language, file, interpreters } of STARTER_NODES) {

@@ -1,6 +1,6 @@
 /**
  * Corrupts a node's beliefs about a peer under the `tree` strategy, as a bug or a forged message
- * might. This is the only part of the explorer that depends on protocol internals.
+ * might. This is the only part of the schedule explorer that depends on protocol internals.
  */
 
 import { type Gossip } from "../../src/broadcast/gossip/gossip.ts";
@@ -8,7 +8,10 @@ import { type Gossip } from "../../src/broadcast/gossip/gossip.ts";
 export type CorruptionKind = "sent" | "unsent" | "has" | "lacks";
 
 interface Corruption {
-  /** Completes the sentence "The node now believes that the sender…". */
+  /**
+   * Completes the sentence "The node now believes that the sender…". A corruption is applied when a
+   * message arrives, and the sender of that message is the peer in question.
+   */
   readonly text: string;
   readonly corrupt: (gossip: Gossip, peer: string) => void;
 }
@@ -35,6 +38,7 @@ export const CORRUPTIONS: Readonly<Record<CorruptionKind, Corruption>> = {
   },
 };
 
+/** Sets the entry in `lengths` for each of the node's logs to `length`. */
 function fill(gossip: Gossip, lengths: Map<unknown, number>, length: number): void {
   for (const log of gossip.logs) lengths.set(log, length);
 }

@@ -1,13 +1,13 @@
 /**
- * Shrinks a failing schedule. A schedule is a list of deviations, each of which is a fault at a
- * numbered step of the run.
+ * Shrinks a failing schedule. A schedule is given as a list of deviations from the fault-free run.
+ * Each deviation injects a fault, or corrupts a node's state, at a numbered step of the run.
  */
 
 import { type Deviation, type DeviationKind } from "./deviations.ts";
 import { runSchedule } from "./schedule.ts";
 import { type Scenario } from "./scenarios.ts";
 
-/** Milder versions of each deviation. */
+/** The milder kinds that can replace each kind of deviation. deviations.ts describes the kinds. */
 const MILDER: Partial<Record<DeviationKind, readonly DeviationKind[]>> = {
   part: ["cut", "drop"],
   cut: ["drop"],
@@ -41,7 +41,10 @@ export function shrink(scenario: Scenario, deviations: readonly Deviation[]): De
   }
 }
 
-/** True if the schedule fails and each of its deviations was applied at a suitable step. */
+/**
+ * True if the schedule fails and every deviation could be applied. Shrinking can move a deviation
+ * to a step that it does not apply to, such as a `drop` to a step that fires a timer.
+ */
 function isGenuineFailure(scenario: Scenario, deviations: readonly Deviation[]): boolean {
   const { failure, isApplicable } = runSchedule(scenario, deviations);
   return failure !== undefined && isApplicable;

@@ -1,7 +1,8 @@
 /**
- * Measures the cost of `--data-dir`: CPU time for a burst of broadcasts with and without it, and
- * `broadcast_ok` latency at low and high concurrency. Run with `bun test/measure/durable.ts`. It
- * writes to the system's temporary directory, so the results depend on that disk.
+ * Compares a node with and without `--data-dir`. Measures the CPU time for a burst of broadcasts,
+ * and the `broadcast_ok` latency at low and high concurrency. Run with
+ * `bun test/measure/durable.ts`. The node writes to the system's temporary directory, so the
+ * results depend on the disk that holds that directory.
  */
 
 import { mkdtempSync } from "node:fs";
@@ -13,8 +14,8 @@ const ROUNDS = 5;
 const BURST = 1_000_000;
 
 /**
- * The first load has fewer requests in total. With only one in flight, each request waits several
- * milliseconds for its own fsync.
+ * The first load sends fewer requests in total, because it is much slower. With only one request in
+ * flight, each request waits several milliseconds for its own fsync.
  */
 const LOADS = [
   { inFlight: 1, total: 1000 },

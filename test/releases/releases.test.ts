@@ -17,7 +17,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 
 const read = (file: string): string => readFileSync(join(directory, file), "utf8");
 
-/** Every line of each release's file called `name`, paired with that release's directory. */
+/** Reads the file `name` in each release, and returns a [release directory, line] pair per line. */
 function linesIn(name: string): readonly (readonly [string, string])[] {
   return find(directory, name).flatMap((file) => {
     return readLines(join(directory, file)).map((text) => [dirname(file), text] as const);
@@ -25,8 +25,8 @@ function linesIn(name: string): readonly (readonly [string, string])[] {
 }
 
 /**
- * Recorded commands that are skipped. Each expects a usage error, but later releases deliberately
- * accept its options.
+ * Recorded commands that are skipped. Each of these commands expects a usage error, but later
+ * releases deliberately accept the options in it.
  */
 const SKIPPED_COMMANDS = new Set([
   "eddy test --virtual --time-limit 1 --command true; test $? = 64",
@@ -69,7 +69,7 @@ const dataDirectories = find(directory, "data/*/n1.{values,sqlite}").flatMap((fi
 });
 
 test.each(dataDirectories)(
-  "%s: a node started with %s recovers every value",
+  "%s: a node with the arguments %s recovers every stored value",
   async (path, args, kept) => {
     const data = mkdtempSync(join(directory, "data-"));
     cpSync(join(directory, path), data, { recursive: true });
@@ -101,6 +101,6 @@ function splitArray(list: string): readonly string[] {
   return elements;
 }
 
-test.each(linesIn("links.txt"))("%s: eddy play opens %s", (_, link) => {
-  expect(parseFragment(link).problems).toEqual([]);
+test.each(linesIn("links.txt"))("%s: eddy play opens %s", (_, url) => {
+  expect(parseFragment(url).problems).toEqual([]);
 });

@@ -1,6 +1,6 @@
 /**
- * Takes the runs that past releases stored and executes their commands again. Checks that the
- * `--json` output still has all the recorded keys.
+ * Repeats the test runs that past releases stored, by executing each run's command again. Checks
+ * that the `--json` output still has all the keys that the release printed.
  */
 
 import { expect, test } from "bun:test";
@@ -14,14 +14,15 @@ interface Output {
 }
 
 /**
- * Registers a test for the command of each selected run. Runs are named like "0.2.0/store/echo".
+ * Registers a test for the command of each selected run. `isSelected` receives the run's path, such
+ * as "0.2.0/store/echo".
  */
 export function testReruns(directory: string, isSelected: (run: string) => boolean): void {
   const read = (file: string): string => readFileSync(join(directory, file), "utf8");
   const readOutput = (run: string): Output => JSON.parse(read(join(run, "output.json")));
   const allRuns = find(directory, "store/*/output.json").map((file) => dirname(file));
-  // Group the runs by their command and their node's source code. A command that several releases
-  // share is then executed only once.
+  // Group the runs that have the same command and the same node source code. A command that several
+  // releases share is then executed only once.
   const byCommand = Map.groupBy(allRuns, (run) => {
     const { repeat } = readOutput(run).run;
     const [, program] = / --bin (\S+)/u.exec(repeat) ?? [];
@@ -31,7 +32,7 @@ export function testReruns(directory: string, isSelected: (run: string) => boole
     .filter((runs) => runs.some((run) => isSelected(run)))
     .map((runs) => [runs.join(", "), runs] as const);
 
-  test.each(cases)("%s: the command still runs, and --json keeps its keys", async (_, runs) => {
+  test.each(cases)("%s: the command still prints every recorded JSON key", async (_, runs) => {
     const [first = ""] = runs;
     const { run } = readOutput(first);
     const { exitCode, output } = await runLine(join(directory, first, "../.."), run.repeat);

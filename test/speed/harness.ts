@@ -78,7 +78,7 @@ export async function printHarnessCosts(): Promise<void> {
 
 /**
  * Generates a history of 3,000 broadcasts and 3,000 reads, where each read returns all but the ten
- * newest values. At about 20 MB, it matches the largest histories checked in practice.
+ * newest values. The history is about 20 MB, which is as large as histories get in practice.
  */
 function broadcastHistory(): string {
   const lines: string[] = [];

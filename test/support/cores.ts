@@ -47,7 +47,8 @@ async function runWorker<Job, Result>(
     child.send(job);
     done(job, await pending.promise);
   }
-  // If the worker never got a job, killing the worker rejects `pending`. That is not an error.
+  // If the worker never got a job, `pending` is still unsettled, so `onExit` will reject it. That
+  // rejection is not an error.
   pending.promise.catch(() => {});
   child.kill();
 }

@@ -22,7 +22,7 @@ export interface SeedResult {
 /** Seeds that run longer than this are reported while they are still running. */
 const SLOW_SECONDS = 60;
 
-/** Option values by name. A flag is "true", or "false" when given as `--no-NAME`. */
+/** Option values by name. A flag's value is "true" for `--NAME` and "false" for `--no-NAME`. */
 export type Settings = Readonly<Record<string, string>>;
 
 /**
@@ -58,8 +58,8 @@ export function formatArgs(settings: Settings): string {
 }
 
 /**
- * Runs the seeds and exits, with code 1 if any failed. The last line of output gives the number of
- * seeds run, followed by `unit`: "count: 1000 random clusters".
+ * Runs the seeds and then exits, with code 1 if any seed failed. The last line of output gives the
+ * number of seeds that ran, followed by `unit`, as in "count: 1000 random clusters".
  */
 export async function runSeeds(
   unit: string,

@@ -1,7 +1,7 @@
 /**
- * Emulates a node's OS process in virtual time, for programs that were written to run on stdin and
- * stdout. A ProgramProcess takes the place of the program's StdioHost. It also provides the clock,
- * timers and log behind the globals that virtual-globals.ts replaces.
+ * Emulates a node's OS process in virtual time, for programs that were written to use stdin and
+ * stdout. A ProgramProcess takes the place of the program's StdioHost. It also provides a clock,
+ * timers and a log. virtual-globals.ts redirects globals such as `Date.now` to the ProgramProcess.
  */
 
 import { formatThrown } from "../../node/errors.ts";
@@ -52,8 +52,8 @@ export class ProcessExit extends Error {
 }
 
 /**
- * A host that can also report a program's exit and warnings, through `process`. If the host lacks
- * `process`, as a MemoryHost does, the exit and warnings go unreported.
+ * A host that can also report a program's exit and warnings, through its `process` property. If the
+ * host has no such property, as is the case for a MemoryHost, the exit and warnings go unreported.
  */
 export interface ProgramHost extends Host {
   readonly process?: ProcessControl;
@@ -119,7 +119,10 @@ export class ProgramProcess implements Host, NodeProgram {
     this.#scheduleWake();
   };
 
-  /** Mirrors `StdioHost.run`, which ends by exiting the process. So the promise never resolves. */
+  /**
+   * Stands in for `StdioHost.run`. That method exits the process instead of returning, so the
+   * promise returned here never resolves either.
+   */
   run(source: NodeProgram | ((host: Host) => NodeProgram)): Promise<never> {
     this.#program = typeof source === "function" ? source(this) : source;
     return new Promise(() => {});
@@ -161,7 +164,7 @@ export class ProgramProcess implements Host, NodeProgram {
     this.#scheduleWake();
   }
 
-  /** Like StdioHost, logs the error and keeps running. */
+  /** Logs an uncaught error and lets the program keep running, as StdioHost does. */
   logUncaught(error: unknown): void {
     this.log("error", formatThrown(error));
   }
@@ -186,7 +189,10 @@ export class ProgramProcess implements Host, NodeProgram {
     if (!this.#hasExited) this.#host.process?.warn(kind, problem);
   }
 
-  /** Ends the node. Anything that it does while its stack unwinds has no effect. */
+  /**
+   * Ends the node, and throws to unwind the program's stack. Anything that the program does during
+   * the unwinding has no effect.
+   */
   exit(exitCode: number | null, signal: string | null): never {
     this.#hasExited = true;
     this.#host.process?.exit(exitCode, signal);

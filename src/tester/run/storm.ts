@@ -1,7 +1,7 @@
 /**
- * Detects a message storm, in which nodes keep sending to each other forever. Causing a storm is
- * the most common mistake that beginners make. A test with a storm is stopped early, while its
- * journal of messages is still small enough to inspect.
+ * Detects a message storm, in which nodes keep sending messages to each other forever. Causing a
+ * storm is the most common mistake that beginners make. A test with a storm is stopped early, while
+ * the test's journal of messages is still small enough to inspect.
  *
  * The nodes have a budget of messages, which is measured in rounds of flooding. In one round, every
  * node sends every value to every neighbour.
@@ -31,8 +31,8 @@ const ROUNDS_PER_REFILL = 2;
  * current number of messages in one round of flooding.
  *
  * The budget is deliberately refilled by a timer, and not in proportion to the elapsed time. A
- * storm starves the harness's timers, so the budget barely grows during a storm. Unrelated load on
- * the machine, by contrast, hardly delays the timer.
+ * storm starves the harness's timers, so the budget barely grows and is soon used up. Unrelated
+ * load on the machine hardly delays the timer, so such load does not cause a false alarm.
  */
 export function makeStormDetector(
   clock: Clock,
@@ -102,7 +102,9 @@ export class StormDiagnosis {
     }
   }
 
-  /** Explains the storm and how to fix it. `messageCount` counts the messages between servers. */
+  /**
+   * Explains the storm and how to fix it. `messageCount` is the number of messages between servers.
+   */
   describe(messageCount: number): string {
     const all = [...this.#traffic.values()].flatMap((byService) => [...byService.values()]);
     const [busiest] = all.toSorted((a, b) => b.count - a.count);

@@ -20,8 +20,11 @@ export function formatRun(run: StoredRun): string {
 
 /**
  * Parses run.json. Throws UnreadableFile if the text is corrupt or truncated, as it can be after
- * the disk fills up. Such a file does not tell whether the test finished. `readResults` returns the
- * text of the run's results.json, which is needed only for format version 1.
+ * the disk fills up. Such a file cannot simply be ignored, because run.json is what records whether
+ * the test finished.
+ *
+ * `readResults` returns the text of the run's results.json. That text is needed only for format
+ * version 1.
  */
 export function parseRun(text: string, readResults = (): string => "{}"): StoredRun {
   try {
@@ -30,6 +33,7 @@ export function parseRun(text: string, readResults = (): string => "{}"): Stored
     if (run.end !== "complete" && !Object.hasOwn(NO_VERDICT_HEADLINES, run.end)) {
       throw new Error(`unknown end ${JSON.stringify(run.end)}`);
     }
+    // Only format version 1 has the key "exit-code".
     return "exit-code" in run ? migrateVersion1(text, readResults()) : run;
   } catch (error) {
     throw new UnreadableFile(

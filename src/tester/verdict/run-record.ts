@@ -25,7 +25,7 @@ export interface RunRecord
   /** The shell command that reruns the test. */
   readonly repeat?: string | undefined;
   readonly verdict: VerdictRecord;
-  /** Why the test stopped early. If a node was the cause, its final log lines follow. */
+  /** Why the test stopped early. If a node was the cause, the text ends with its last log lines. */
   readonly stopped?: string | undefined;
   readonly values: ValuesRecord;
   readonly faults: readonly FaultRecord[];
@@ -34,7 +34,7 @@ export interface RunRecord
   readonly firstOperationMs?: number | undefined;
   /** Time of the last entry in the history. */
   readonly lastOperationMs: number;
-  /** The limits that the run's challenge sets. Undefined without a challenge that sets limits. */
+  /** The limits of the run's challenge. Undefined if there is no challenge or it has no limits. */
   readonly challenge?: (Limits & { readonly name: string }) | undefined;
 }
 
@@ -52,8 +52,9 @@ interface VerdictRecord extends Pick<Summary, "headline" | "title" | "text" | "r
 }
 
 /**
- * The number of messages between servers. The counts come from the verdict rather than the journal,
- * because one operation may appear in the journal as several client requests.
+ * The number of messages between servers. The counts come from the verdict, because the journal
+ * does not give the number of operations: one operation may appear there as several client
+ * requests.
  */
 interface ServerMessageCounts {
   readonly total: number;
@@ -112,7 +113,10 @@ export interface Suspects {
   readonly values: readonly string[];
 }
 
-/** Parallel arrays with one entry per broadcast value, ordered by first broadcast. */
+/**
+ * Parallel arrays with one entry per value that was broadcast. The values are ordered by the time
+ * at which each was first broadcast.
+ */
 interface ValuesRecord {
   /** Each value as JSON. */
   readonly texts: readonly string[];
@@ -121,7 +125,7 @@ interface ValuesRecord {
   readonly knownMs: readonly (number | null)[];
   /** Stable latency, measured from `knownMs`; null if the value never became stable. */
   readonly latencyMs: readonly (number | null)[];
-  /** The outcome for each value. "gone" means that it was held only by nodes that were killed. */
+  /** The outcome for each value. "gone" means that only killed nodes held the value. */
   readonly outcomes: readonly ("stable" | "lost" | "gone" | "unread")[];
 }
 
@@ -131,7 +135,10 @@ interface ValuesRecord {
  */
 interface ObservationsRecord {
   readonly timeMs: readonly number[];
-  /** An index into the run's nodes. If the nodes are unknown, the number of the client's worker. */
+  /**
+   * An index into the run's list of nodes. If that list is unknown, this is instead the number of
+   * the worker that made the read.
+   */
   readonly node: readonly number[];
   /** Integers are stored as numbers, other values as JSON text. */
   readonly value: readonly (number | string)[];

@@ -75,8 +75,8 @@ export function formatLimit({ name, actual, limit }: LimitVerdict): string {
 function describeOperations({ stats, operationCount, timeoutCount, pace }: Verdict): string {
   if (operationCount === 0) return "none";
   const { ok, fail, info } = stats.all;
-  // A deliberate client crash is recorded as :info. It sends no request to a node, so it is not
-  // counted as indeterminate.
+  // The kafka workload crashes clients on purpose, and the history records each crash as :info. A
+  // crash sends no request to a node, so it is not counted as indeterminate.
   const crashes = stats.byF.find(([f]) => f === CRASH)?.[1].info ?? 0;
   let text = `${ok} ok, ${fail} failed, ${info - crashes} indeterminate`;
   if (pace) text += ` (${formatRate(pace.reachedRate)}/s, target ${pace.askedRate}/s)`;
@@ -86,8 +86,8 @@ function describeOperations({ stats, operationCount, timeoutCount, pace }: Verdi
 }
 
 /**
- * Lists the errors that the summary does not report elsewhere. Timeouts are therefore left out, and
- * so are the errors of any kind of operation that never succeeded.
+ * Lists the errors that the summary does not report elsewhere. The summary already reports timeouts
+ * and each kind of operation that never succeeded, so those errors are left out.
  */
 function describeErrors({ stats, errors }: Verdict): string {
   const neverSucceeded = new Set(operationsWithoutSuccess(stats.byF));
@@ -104,7 +104,10 @@ function describeServerMessages({ serverMessagesPerOperation, net, values }: Ver
   return `${perOperation} per operation, ${formatNumber(perBroadcast)} per broadcast`;
 }
 
-/** Stable latency for set workloads, request latency for all others. */
+/**
+ * Describes the stable latency if the workload adds values to a set, and the request latency
+ * otherwise. A value becomes stable at the point from which every read returns it.
+ */
 function describeLatency({ values, requestLatenciesMs }: Verdict): string {
   const sorted = values?.stableLatenciesMs ?? requestLatenciesMs;
   if (sorted.length === 0) return values ? "no value became stable" : "";
@@ -133,8 +136,8 @@ function describeFaults({ faultTotals, faultCounts, nodes }: Verdict): string {
 }
 
 /**
- * Describes one kind of fault, as in "2 kills (3.5 s, affecting n0, n2)". The affected nodes are listed
- * unless they are the whole cluster.
+ * Describes one kind of fault, as in "2 kills (3.5 s, affecting n0, n2)". The affected nodes are
+ * listed unless they are the whole cluster.
  */
 function describeFault(total: FaultTotal, clusterSize: number | undefined): string {
   const faults = pluralize(total.count, FAULT_KINDS[total.name].noun);
@@ -145,10 +148,12 @@ function describeFault(total: FaultTotal, clusterSize: number | undefined): stri
 }
 
 /**
- * Describes how long the nodes took to converge after a fault was healed. Reads only sample a
- * node's state, so the exact time of convergence is unknown. That time is later than the last stale
- * read, and no later than the slowest node's first complete read. If there were several heals, the
- * highest value of each bound is reported.
+ * Describes how long the nodes took to converge after a fault was healed. A read is complete if it
+ * returns every value that was acknowledged or read before the heal, and stale otherwise.
+ *
+ * Reads only sample a node's state, so the exact time of convergence is unknown. The lower bound is
+ * the last stale read, and the upper bound is the slowest node's first complete read. If there were
+ * several heals, the highest value of each bound is reported.
  */
 function describeConvergence({ values }: Verdict): string {
   const heals = values?.heals ?? [];
@@ -169,8 +174,8 @@ function describeLostWithNode({ values }: Verdict): string {
 }
 
 /**
- * Describes a challenge whose limits were all met. Returns an empty string otherwise, because the
- * summary lists missed limits among its reasons for the verdict.
+ * Describes the challenge if the run met all of its limits, and returns an empty string otherwise.
+ * A limit that was exceeded needs no row, because the summary lists it as a reason for the verdict.
  */
 function describePassedChallenge({ challenge }: Verdict): string {
   if (challenge?.validity !== true) return "";

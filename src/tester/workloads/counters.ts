@@ -1,9 +1,10 @@
 /**
  * The counter workloads (Maelstrom's workload/pn_counter.clj and g_counter.clj). Each operation is
- * either a read or an add of a small delta. The two are equally likely, except that g-counter
- * discards adds with a negative delta. Each worker's final read must equal the sum of all
- * acknowledged adds plus any subset of the indeterminate ones. Maelstrom's client does not handle
- * errors, so every operation without a successful reply is indeterminate.
+ * either a read or an add of a small delta. Reads and adds are equally likely, except that
+ * g-counter discards adds with a negative delta. Each worker's final read must equal the sum of all
+ * acknowledged adds plus any subset of the indeterminate ones. Maelstrom's counter client never
+ * treats an error as a definite failure, so every operation without a successful reply is
+ * indeterminate.
  */
 
 import { INTEGER } from "../run/clients.ts";
@@ -70,8 +71,8 @@ function add(delta: number): Invocation {
 }
 
 /**
- * Returns false for a successful read that did not return a number. This distinguishes a counter's
- * history from a g-set's, which has the same operation names.
+ * Returns false only for a successful read that did not return a number. Such a read shows that the
+ * history belongs to the g-set workload, which uses the same operation names as the counters.
  */
 function isCounterOperation({ f, type, value }: Operation): boolean {
   return f !== "read" || type !== "ok" || typeof value === "number" || typeof value === "bigint";
@@ -126,9 +127,9 @@ function acknowledgedSum(adds: readonly Call[]): bigint {
 }
 
 /**
- * Returns every valid total, given that each indeterminate add may or may not have taken effect.
- * The totals are kept as ranges, which soon merge into one because the deltas are small. Keeping a
- * set of individual totals would take quadratic time.
+ * Returns every total that a final read can correctly return, given that each indeterminate add may
+ * or may not have taken effect. The totals are kept as ranges, which soon merge into one because
+ * the deltas are small. Keeping a set of individual totals would take quadratic time.
  */
 function acceptableTotals(adds: readonly Call[]): readonly Range[] {
   const sum = acknowledgedSum(adds);
@@ -187,8 +188,8 @@ function explainWrongReads(
 }
 
 /**
- * Describes how far a read is from the nearest valid total. If leaving out some nodes' adds would
- * explain the difference, the text says so.
+ * Describes how far a read is from the nearest acceptable total. If the difference would be
+ * explained by some nodes' adds being missing, the description says so.
  */
 function describeWrongRead(
   value: Edn,

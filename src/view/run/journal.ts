@@ -1,6 +1,7 @@
 /**
- * Parses journal.jsonl, which records a run's network events as one JSON object per line. Also
- * truncates journals that are too large to display.
+ * Parses journal.jsonl, which records a run's network events as one JSON object per line, and
+ * logs.jsonl, which records the nodes' logs in the same way. Also truncates journals that are too
+ * large to display.
  */
 
 import { isObject } from "../../node/json.ts";
@@ -38,8 +39,9 @@ export function truncateJournal(journal: Journal, maxBytes: number): Journal {
 }
 
 /**
- * Counts the send and recv lines, which start like `{"time":1.5,"event":"send",…`. This function
- * scans the raw bytes, because decoding a 100 MB journal would be slow.
+ * Counts the send and recv events, so a delivered message counts twice. Their lines start like
+ * `{"time":1.5,"event":"send",…`. This function scans the raw bytes, because decoding a 100 MB
+ * journal would be slow.
  */
 export function countMessages(bytes: Uint8Array): number {
   let count = 0;
@@ -107,6 +109,7 @@ function readLine(line: string, reader: MessageReader): void {
   if (typeof node === "string" && typeof logText === "string" && typeof time === "number") {
     // Strip ANSI colour codes.
     const plain = logText.replaceAll(/\p{Cc}\[[\d;]*m/gu, "");
+    // The event name "wrong" marks a protocol violation.
     reader.log({ timeMs: time, node, text: plain, isViolation: name === "wrong" });
   }
   const event = EVENT_TYPES.find((known) => known === name);

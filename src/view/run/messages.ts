@@ -15,7 +15,7 @@ export interface NetworkEvent {
   readonly id: number;
   readonly src: string;
   readonly dest: string;
-  /** The body's `type`. Messages between servers may use any JSON value here, or omit it. */
+  /** The body's `type`. A message between servers can have any JSON value here, or no type. */
   readonly type: unknown;
   /** The body, parsed and as raw text. Present only on send events whose body was recorded. */
   readonly body?: Body | undefined;
@@ -35,8 +35,8 @@ export interface Message {
   /** The body's JSON text; undefined if it was not recorded. */
   readonly body: string | undefined;
   /**
-   * The broadcast values in the body. After the whole run has been read, `addInferredValues` adds
-   * any that it finds under unfamiliar keys.
+   * The broadcast values in the body. At first, these come only from well-known keys. After the
+   * whole run has been read, `addInferredValues` adds the values that it finds under other keys.
    */
   values: readonly Value[];
   /** Index of the message this one replies to, matched by `in_reply_to`; −1 if there is none. */
@@ -69,8 +69,8 @@ export function isDelivery({ end, endIndex, copies }: Message, eventIndex: numbe
 export const SETUP_KIND_IDS: readonly string[] = ["client init", "client topology"];
 
 /**
- * A category of messages: one request type together with its replies. Messages of the same type
- * belong to different kinds depending on whether a client is involved.
+ * A category of messages: one request type together with its replies. Messages to or from a client
+ * never share a kind with messages between servers, even if the type is the same.
  */
 export interface Kind {
   /** Identifier that is stable across runs, such as "client read" or "node push". */
@@ -85,7 +85,8 @@ export interface Kind {
 }
 
 /**
- * A change of a node's parent in the broadcast tree. `parent` is undefined if it no longer has one.
+ * A change of a node's parent in the broadcast tree. `parent` is undefined if the node no longer
+ * has a parent.
  */
 interface ParentChange {
   readonly timeMs: number;
@@ -106,7 +107,7 @@ export interface Network {
   /** All messages, in send order. There can be hundreds of thousands. */
   readonly messages: readonly Message[];
   readonly kinds: readonly Kind[];
-  /** Parallel arrays that give each event's message and each event's time. */
+  /** Parallel arrays with one entry per network event: the event's message, and its time. */
   readonly events: readonly Message[];
   readonly eventMs: Float64Array;
   /** Number of events lost to journal truncation. */
@@ -117,7 +118,7 @@ export interface Network {
   readonly parentChanges: readonly ParentChange[];
   /** In chronological order. */
   readonly logs: readonly LogLine[];
-  /** When the journal stopped recording the nodes' stderr; undefined if it recorded all of it. */
+  /** When the recording of the nodes' stderr was cut off; undefined if nothing was cut. */
   readonly logsTruncatedMs: number | undefined;
 }
 
@@ -132,9 +133,9 @@ export interface MessageReader {
   /** Adds to the count of events missing from the journal. */
   addMissingEvents(count: number): void;
   /**
-   * Returns the finished `Network`. All times are shifted to match the history, whose time zero is
-   * at `originMs` in the journal. If `originMs` is unknown, the shift is chosen so that the first
-   * client request is sent at `firstOperationMs`.
+   * Returns the finished `Network`. All times are shifted to match the history's clock. `originMs`
+   * is the journal time that corresponds to time zero in the history. If `originMs` is unknown, the
+   * shift is chosen so that the first client request is sent at `firstOperationMs`.
    */
   finish(clock?: Pick<RunRecord, "originMs" | "firstOperationMs">): Network;
 }
@@ -160,7 +161,7 @@ class NetworkBuilder implements MessageReader {
   readonly #parentChanges: Mutable<ParentChange>[] = [];
   /** Each node's most recently seen parent. */
   readonly #parents = new Map<string, string | undefined>();
-  /** True once any gossip message has been sent without requesting an ack. See `#inferParent`. */
+  /** True once a node has sent a gossip message that does not request an ack. See `finish`. */
   #isTree = false;
   #maxFlightMs = 0;
   #missingEvents = 0;
@@ -218,8 +219,9 @@ class NetworkBuilder implements MessageReader {
       eventMs: new Float64Array(this.#eventMs).map((timeMs) => timeMs + shiftMs),
       missingEvents: this.#missingEvents,
       maxFlightMs: this.#maxFlightMs,
-      // The recipient of an ack request is the sender's parent only in a tree. If every gossip
-      // message requests an ack, as in the `direct` strategy, there is no tree.
+      // `#inferParent` takes a node that is asked for an ack to be the sender's parent. That holds
+      // only in a tree. If every gossip message requests an ack, as in the `direct` strategy, there
+      // is no tree.
       parentChanges: this.#isTree ? this.#parentChanges : [],
       logs: this.#logs,
       logsTruncatedMs:
@@ -258,7 +260,7 @@ class NetworkBuilder implements MessageReader {
     }
     if (isRequest(message)) this.#firstRequestMs ??= timeMs;
     // An init means that the node started or restarted. Forget its parent, so that a change is
-    // recorded even if it picks the same parent again.
+    // recorded even if the node picks the same parent again.
     if (type === "init") this.#parents.delete(dest);
     if (body !== undefined) this.#inferParent(message, body);
   }
@@ -280,15 +282,16 @@ class NetworkBuilder implements MessageReader {
   }
 
   /**
-   * Infers the sender's parent from a message of eddy's `tree` strategy, in which a node requests
-   * acks only from its parent. Journals recorded by older releases give the parent in a `path`
-   * key. The path lists the nodes from the sender to the root, so its second entry is the parent.
+   * Infers the sender's parent from a gossip message of eddy's `tree` strategy. In that strategy, a
+   * node requests acks only from its parent. In journals from older releases, the body has a `path`
+   * key instead, which lists the nodes from the sender to the root. The second entry is the parent.
    */
   #inferParent({ src, dest, sendMs }: Message, { path, ack, runs }: Body): void {
+    // Only gossip messages have `path` or `runs`. The latter holds the values that are being sent.
     if (path === undefined && runs === undefined) return;
     this.#isTree ||= ack !== true;
     const previous = this.#parents.get(src);
-    // A node that pushes to its former parent without requesting an ack has become the root.
+    // A node that gossips to its former parent without requesting an ack has become the root.
     let parent = previous === dest ? undefined : previous;
     if (ack === true) parent = dest;
     else if (Array.isArray(path)) parent = path[0] === src ? path[1] : previous;

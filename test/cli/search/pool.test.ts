@@ -3,24 +3,24 @@ import { openPool } from "../../../src/cli/search/pool.ts";
 import { parseTestArgs } from "../../../src/cli/test/command.ts";
 import { executable } from "../../support/executable.ts";
 
-const NEVER = new AbortController().signal;
+const NEVER_ABORTED = new AbortController().signal;
 
 function echoTest(seconds: number) {
   const args = ["--challenge", "1", "--rate", "0", "--time-limit", `${seconds}`];
   return parseTestArgs([...args, "--bin", executable()])!;
 }
 
-test("an exclusive run stops the others, which restart after it", async () => {
+test("an exclusive run stops the other runs, and they restart when it ends", async () => {
   const pool = await openPool(echoTest(0), { isRealTime: true });
   const events: string[] = [];
   const restarted = Promise.withResolvers<void>();
-  const long = pool.run(echoTest(600), NEVER, {
+  const long = pool.run(echoTest(600), NEVER_ABORTED, {
     onStart() {
       if (events.push("long") > 1) restarted.resolve();
     },
   });
   const options = { isExclusive: true, onStart: () => events.push("exclusive") };
-  const exclusive = await pool.run(echoTest(0), NEVER, options);
+  const exclusive = await pool.run(echoTest(0), NEVER_ABORTED, options);
   await restarted.promise;
   await pool.close();
   expect(exclusive?.outcome.end).toBe("complete");

@@ -1,6 +1,10 @@
 import { expect, test } from "bun:test";
 import { SpeedMeter } from "../../../src/cli/search/speed.ts";
 
+/**
+ * Records `runCount` virtual runs, each `speedup` times as fast as the wall clock. Returns true if
+ * the meter then judges that real time would be faster.
+ */
 function isSlower(speedup: number, runsPerCore: number, runCount = 20): boolean {
   const meter = new SpeedMeter();
   for (let run = 0; run < runCount; run++) meter.record(1000 * speedup, 1000, runsPerCore);
@@ -14,6 +18,6 @@ test("virtual time with a modest speedup beats real time for one run, but not fo
   expect(isSlower(0.5, 0.5)).toBe(true);
 });
 
-test("a few slow runs are not enough to give up on virtual time", () => {
+test("virtual time is not judged to be slower after only a few slow runs", () => {
   expect(isSlower(0.5, 10, 2)).toBe(false);
 });

@@ -1,3 +1,5 @@
+/** Tests how the shrinker finds a failure's cause in the nodes' requests to a key-value service. */
+
 import { describe, expect, test } from "bun:test";
 import { type PacketContent } from "../../../src/tester/run/network.ts";
 import { type Exchange } from "../../../src/tester/shrink/exchanges.ts";
@@ -32,6 +34,10 @@ function makePlan(workload: Plan["options"]["workload"], deltas: readonly number
 
 const FAILURE: Failure = { kind: "safety", title: "", text: "", invokedMs: [] };
 
+/**
+ * Returns the cause that is found when clients add `deltas` to a counter, the nodes make `accesses`
+ * to lin-kv, and the final read wrongly returns `total`.
+ */
 function explainTotal(deltas: number[], total: number, accesses: Exchange[]): Cause | undefined {
   const value = deltas.reduce((sum, delta) => sum + delta);
   const type = total > value ? "overcount" : "wrong-total";
@@ -54,13 +60,13 @@ describe("the cause of a wrong counter total", () => {
     expect(explainTotal([1], 0, race)).toBeUndefined();
   });
 
-  test("is a repeated add only if the repetition accounts for the total", () => {
+  test("is a repeated add only if the extra additions account for the whole error", () => {
     const twice = [write("n0", 1), write("n0", 2)];
     expect(explainTotal([1], 2, twice)?.text).toEndWith("so it was not safe to retry.");
     expect(explainTotal([1], 5, twice)).toBeUndefined();
   });
 
-  test("is not blamed on a retry if two different nodes applied the add", () => {
+  test("is not described as a retry if two different nodes applied the add", () => {
     expect(explainTotal([1], 2, [write("n0", 1), write("n1", 2)])?.text).toBe(
       'One add was applied to "k" in lin-kv twice.',
     );
@@ -68,20 +74,29 @@ describe("the cause of a wrong counter total", () => {
 });
 
 test.each([
-  ["an offset is taken twice", true, [read("n0"), read("n1"), write("n0", 1), write("n1", 1)]],
-  ["an entry is dropped", true, [read("n0"), read("n1"), write("n0", [1]), write("n1", [2])]],
-  ["every entry is kept", false, [read("n0"), read("n1"), write("n0", [1]), write("n1", [1, 2])]],
+  [
+    "two nodes claim the same offset",
+    true,
+    [read("n0"), read("n1"), write("n0", 1), write("n1", 1)],
+  ],
+  ["a write drops a log entry", true, [read("n0"), read("n1"), write("n0", [1]), write("n1", [2])]],
+  [
+    "a write keeps every log entry",
+    false,
+    [read("n0"), read("n1"), write("n0", [1]), write("n1", [1, 2])],
+  ],
   ["a key is initialised twice", false, [read("n0"), read("n1"), write("n0", []), write("n1", [])]],
-  ["a node caches its own key", false, [read("n0"), read("n0"), write("n0", 1), write("n0", 2)]],
+  [
+    "a node overwrites only its own write",
+    false,
+    [read("n0"), read("n0"), write("n0", 1), write("n0", 2)],
+  ],
   [
     "the overwritten value is neither an offset nor a log",
     false,
     [read("n0"), write("n1", "a"), write("n0", "b")],
   ],
-])(
-  "decides whether a kafka failure is a lost update when %s (expected: %p)",
-  (_, isLost, accesses) => {
-    const cause = serviceCause(makePlan("kafka"), accesses, FAILURE);
-    expect(cause?.title).toBe(isLost ? "lost update" : undefined);
-  },
-);
+])("when %s, a kafka failure is reported as a lost update: %p", (_, isLostUpdate, accesses) => {
+  const cause = serviceCause(makePlan("kafka"), accesses, FAILURE);
+  expect(cause?.title).toBe(isLostUpdate ? "lost update" : undefined);
+});

@@ -1,10 +1,10 @@
 /**
  * Checks workloads in which clients add values to a set and read the whole set (broadcast, g-set).
- * Combines Jepsen's set-full checker with eddy's extra checks. Each value ends up as one of:
+ * Combines Jepsen's set-full checker with eddy's extra checks. Each value has one of four outcomes:
  *
  *     stable          from some point on, every read returned it
  *     lost            acknowledged or read, but absent from the final reads
- *     lost with node  lost, but only killed nodes held it; an error only if nodes must be durable
+ *     lost with node  lost, but held only by killed nodes; an error only if nodes must be durable
  *     never read      none of the above, for example because its broadcast failed
  *
  * A stable value can also be missing (absent from one node's final read) or vanished (a node
@@ -48,6 +48,8 @@ export function checkSet(input: WorkloadInput): WorkloadVerdict {
   const mergedNodes = groupByIncarnation(reads);
   const timelines = buildTimelines(adds, mergedNodes, store);
   const surviving = survivingValues(adds, incarnations, findKills, store);
+  // `isDurable` is undefined for a run that Maelstrom recorded. Such a run follows Maelstrom's
+  // rules, which treat a value that died with a node like any other lost value.
   const diedWithNode = ({ id }: Timeline): boolean => isDurable !== undefined && !surviving.has(id);
   const setFull = checkSetFull(
     timelines.flatMap((timeline) => timeline ?? []),
@@ -60,7 +62,8 @@ export function checkSet(input: WorkloadInput): WorkloadVerdict {
     ...setFull,
     phantoms: findPhantoms(mergedNodes, timelines, store),
     duplicates: findDuplicates(reads, store),
-    // A durable node must still return its values after a restart.
+    // A durable node must still return its values after a restart, so its reads are compared across
+    // restarts. Any other node's reads are compared only within one incarnation.
     vanished: findVanished(isDurable ? mergedNodes : incarnations, store),
     lostWithNode: getElements(lostWithNode),
     heals: measureConvergence(history, incarnations, [...expected], nodes?.length ?? concurrency),
@@ -69,8 +72,8 @@ export function checkSet(input: WorkloadInput): WorkloadVerdict {
       net && adds.length > 0 ? net.servers.messages / adds.length : undefined,
   };
   // set-full can classify a value as never-read even though a read returned it. That happens if a
-  // concurrent read omitted the value and no read followed. Count only the values that no read
-  // returned.
+  // second, concurrent read omitted the value and no later read followed. Count only the values
+  // that no read returned.
   const unread = neverRead.filter(({ lastPresent }) => lastPresent === undefined);
   const verb = adds[0]?.invocation.f === "add" ? "added" : "broadcast";
   const counts = [`${outcomes.length} ${verb}`];

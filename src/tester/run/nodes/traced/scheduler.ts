@@ -20,16 +20,16 @@ const MAX_TURN_NS = 1e6;
 
 /**
  * If every thread is parked and the next deadline is at most this far away, the clock skips ahead
- * to it and the turn continues. This saves many turns for Go, whose monitor thread takes several
- * short sleeps for every message.
+ * to that deadline and the turn continues. This saves many turns for Go, whose monitor thread takes
+ * several short sleeps for every message.
  */
 const MAX_SLEEP_WITHIN_TURN_NS = 200_000;
 
 /**
- * Timer coalescing: a timeout may fire up to this much late, so that it shares a turn with another
- * thread's timeout. This saves turns for Go, which rounds each timer down to whole milliseconds.
- * Without coalescing, a Go node would wake up once just before a timer is due, and once more to run
- * the timer.
+ * Timer coalescing: a timeout can be delayed by up to this much, so that it shares a turn with
+ * another thread's timeout. This saves turns for Go, which rounds the wait for each timer down to
+ * whole milliseconds. Without coalescing, a Go node would wake up once just before a timer is due,
+ * and once more to run the timer.
  */
 const MAX_COALESCING_NS = 1_100_000;
 
@@ -44,8 +44,8 @@ const PREEMPTION_PROBABILITY = 1 / 8;
 
 /**
  * Stops take virtual time only when a node makes many of them without going idle: the clock
- * advances after each batch of STOPS_PER_BATCH stops. Otherwise, threads that keep waking each
- * other would prevent the clock from ever advancing.
+ * advances after each batch of STOPS_PER_BATCH stops. If stops never took any time, threads that
+ * keep waking each other would prevent the clock from ever advancing.
  *
  * The time per stop starts at MIN_STOP_NS and doubles with every batch, up to MAX_STOP_NS. The
  * maximum is about the real duration of a traced call, so the clock of a node that stays busy
@@ -104,8 +104,8 @@ export class Scheduler {
   }
 
   /**
-   * True if the last turn ended because every thread was parked, and false if it ended because it
-   * reached MAX_TURN_NS. Valid only between turns.
+   * True if the last turn ended because every thread was parked, and false if the turn ended
+   * because it reached MAX_TURN_NS. The value is meaningful only between turns.
    */
   get isIdle(): boolean {
     return this.#clock.nowNs < this.#turnEndNs;
@@ -146,8 +146,8 @@ export class Scheduler {
   #choose(): Choice | undefined {
     if (this.#timers.fireDue(this.#clock.nowNs)) this.#readyFiles = undefined;
     // Polling files takes a system call, so it is normally done only when no thread can run. At the
-    // start of a turn it is done first, so that a busy thread cannot starve the thread that reads
-    // the input.
+    // start of a turn, however, the files are polled first, so that a busy thread cannot starve the
+    // thread that reads the input.
     const pollsFirst = this.#isTurnStart;
     this.#isTurnStart = false;
     return (

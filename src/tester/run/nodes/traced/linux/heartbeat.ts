@@ -9,8 +9,8 @@ import { SIGEV_THREAD_ID, SIGEVENT, TIME_BYTES, WORD_BYTES } from "./constants.t
 import { allocate, check, libc, syscall, writeInt64 } from "./libc.ts";
 
 /**
- * The period of the signal. It also bounds how long a node waits for the tracer to drain a full
- * output pipe.
+ * The period of the signal. The tracer drains a node's full output pipe at each heartbeat, so the
+ * period also bounds how long a node stays blocked on that pipe.
  */
 export const HEARTBEAT_MS = 10;
 
@@ -22,6 +22,7 @@ const SIGACTION_BYTES = 152;
 
 export class Heartbeat {
   readonly #timerId: number;
+  /** A `struct itimerspec`: the timer's period, followed by the delay until it first fires. */
   readonly #schedule = allocate(2 * TIME_BYTES);
 
   constructor() {
