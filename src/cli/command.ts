@@ -48,14 +48,15 @@ export function reportFailure(command: CommandName, error: unknown): number {
 }
 
 /**
- * The last failure that was printed, kept so that it is not printed again. On a full disk, for
- * example, every remaining write of a test fails with the same error.
+ * The last failure message that was printed, kept so that the same message is not printed twice in
+ * a row. On a full disk, for example, all of a test's remaining writes fail with the same error.
  */
 let lastMessage: string | undefined;
 
 /**
- * Returns the text to print for an error. An expected error, such as bad input or a failed system
- * call, is described by its message. Any other error is a bug in eddy, so its stack trace is shown.
+ * Returns the text to print for an error. For an expected error, such as bad input or a failed
+ * system call, the text is a short message. Any other error is a bug in eddy, so the text is the
+ * error's stack trace.
  */
 export function describeFailure(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
@@ -75,6 +76,7 @@ export function describeFailure(error: unknown): string {
 function findMissingPath(error: unknown): string | undefined {
   const isMissing = error instanceof Error && getErrorCode(error) === "ENOENT";
   if (!isMissing || !("path" in error) || typeof error.path !== "string") return undefined;
-  // Check the directory first. When a write fails with ENOENT, the missing directory is the cause.
+  // Check the directory first. A write creates a missing file, so it fails with ENOENT only if the
+  // directory is missing.
   return [dirname(error.path), error.path].find((path) => !existsSync(path));
 }

@@ -21,15 +21,15 @@ import { isService } from "./services.ts";
 import { type Timer, Timers } from "./timers.ts";
 
 /**
- * Handles one message. If it throws an RpcError, the sender receives that error's code and text.
- * Any other exception becomes error 13 (crash).
+ * Handles one message. If the handler throws an RpcError, the sender receives that error's code and
+ * text. Any other exception becomes error 13 (crash).
  */
 export type Handler = (message: Message) => void | Promise<void>;
 
 export interface RpcOptions {
   /** Reject with error 0 (timeout) after this long. Defaults to 5 s. Infinity means no timeout. */
   readonly timeoutMs?: number;
-  /** Resend the request at this interval until it settles. By default it is sent once. */
+  /** Resend the request at this interval until the RPC settles. The default is to send once. */
   readonly resendMs?: number;
 }
 
@@ -38,7 +38,7 @@ const DEFAULT_RPC_TIMEOUT_MS = 5000;
 
 /**
  * The error text for requests that arrive after `init` has failed. A failed `init` cannot be
- * retried, because the `onInit` listeners that succeeded would run twice.
+ * retried, because the `onInit` listeners that succeeded the first time would run again.
  */
 const INIT_FAILED = "this node failed to initialize; restart its process";
 
@@ -51,9 +51,10 @@ export class Node {
 
   #id: string | undefined;
   #names: Names = NO_NAMES;
-  /** Set once every `onInit` listener has returned. If a listener throws, it is never set. */
+  /** Set once every `onInit` listener has returned. Stays false for good if a listener throws. */
   #isInitialized = false;
   #isUp = false;
+  /** True if the cluster was up before this node restarted. See `wasUp`. */
   #wasUp = false;
 
   /** Reply callbacks of outstanding RPCs, by `msg_id`. */
@@ -61,7 +62,7 @@ export class Node {
   #lastMsgId = 0;
   /**
    * Envelopes by destination. An envelope is the start of a message's line, with `src` and `dest`.
-   * A destination that has an entry has already been validated.
+   * A destination gets an entry only after passing the checks in `#sendEnvelope`.
    */
   readonly #sendEnvelopes = new Map<string, string>();
   /** Created by `init`. */
@@ -111,7 +112,7 @@ export class Node {
 
   /**
    * Declares that the cluster was already up before this node restarted, so the node may send as
-   * soon as it has replied to `init`. Call it from an `onInit` listener.
+   * soon as it has replied to `init`. Call this method from an `onInit` listener.
    */
   wasUp(): void {
     this.#wasUp = true;
@@ -129,7 +130,7 @@ export class Node {
 
   /**
    * Registers the handler for a message type. Throws if the type already has a handler. `init` has
-   * a built-in handler, so use `onInit` for it.
+   * a built-in handler, so use `onInit` to run code when `init` arrives.
    */
   on(type: string, handler: Handler): void {
     if (this.#handlers.has(type)) throw new Error(`A handler for ${type} is already registered`);
@@ -162,9 +163,9 @@ export class Node {
   }
 
   /**
-   * Sends a body, given as an object or as JSON, to one or more destinations. Throws if a
-   * destination is neither a node nor a service, or if the cluster is not up yet. Sending in either
-   * case would make Maelstrom stop reading from this node.
+   * Sends a body, given as an object or as JSON text, to one or more destinations. Throws if a
+   * destination is neither a node nor a service, or if the cluster is not up yet. In either case,
+   * sending the message would make Maelstrom stop reading from this node.
    */
   send(dest: string | Iterable<string>, body: Body | string): void {
     const json = serialize(body);
@@ -183,9 +184,9 @@ export class Node {
   }
 
   /**
-   * Replies to a request with a body, given as an object or as JSON. Sends nothing if the request
-   * has no `msg_id`, or if its client may have timed out (see `Message.isExpired`). Throws on a
-   * second reply to the same request.
+   * Replies to a request with a body, given as an object or as JSON text. Sends nothing if the
+   * request has no `msg_id`, or if the client that sent the request may have timed out (see
+   * `Message.isExpired`). Throws on a second reply to the same request.
    */
   reply(request: Message, body: Body | string): void {
     const json = serialize(body);
@@ -340,8 +341,9 @@ export class Node {
   }
 
   /**
-   * Reports the failure of an async handler. If this closure were inside `#dispatch`, the engine
-   * would allocate a scope for it on every message, even for synchronous handlers.
+   * Reports the failure of an async handler. This is a separate method because it creates a
+   * closure. If `#dispatch` contained that closure, the JavaScript engine would allocate a scope on
+   * every message, even for synchronous handlers.
    */
   #failOnRejection(message: Message, result: Promise<void>): void {
     result.catch((error: unknown) => this.#fail(message, error));
@@ -371,7 +373,7 @@ export class Node {
     this.log("warn", `Cannot parse line: ${error.message}: ${excerpt(line)}`);
     const { src, dest = this.#id, msgId } = error;
     if (src === undefined || dest === undefined || msgId === undefined) return;
-    // Before init, only clients get a reply. The same rule applies to well-formed messages.
+    // Before init, only clients get a reply, just as for well-formed messages.
     if (this.#id === undefined && !isClient(src)) return;
     const request: Message = {
       src,
@@ -435,8 +437,8 @@ export class Node {
 }
 
 /**
- * True for a request whose sender gives up after 5 s. That applies to every client request except
- * `init`, for which Maelstrom waits longer.
+ * True for a request whose sender gives up after 5 s. Maelstrom's clients do so for every request
+ * except `init`, which has a longer timeout.
  */
 function canExpire({ src, body }: Message): boolean {
   return isClient(src) && body.type !== "init";

@@ -22,22 +22,24 @@ export interface AppState extends Environment {
    * same lesson, so that views know when to reset.
    */
   readonly visit: Visit;
-  /** True while a lesson waits for a guess. Only the nodes are shown until then. */
+  /** True while a lesson waits for the user's guess. Meanwhile, the page shows only the nodes. */
   readonly isAwaitingGuess: boolean;
-  /** The experiment to show. Replacing it starts a new run and cancels the previous one. */
+  /** The experiment to show. Replacing the request cancels the current run and starts a new one. */
   readonly request: Request;
   readonly result: Result;
   readonly clock: Clock;
   /** The outcome of the last run that ended. */
   readonly outcome: Outcome;
-  /** The playback position, or undefined during playback. */
+  /** The position at which playback is paused, or undefined while the run is playing. */
   readonly positionMs: number | undefined;
+  /** True if playback has reached the end of the run. */
   readonly isAtEnd: boolean;
   /** The undo history. In both stacks, the top is the last element. */
   readonly undoStack: readonly Snapshot[];
   readonly redoStack: readonly Snapshot[];
   /** True once the user has asked to shrink the current run. */
   readonly isShrinkRequested: boolean;
+  /** True while the page has lost its connection to the server that runs the user's node. */
   readonly isDisconnected: boolean;
   readonly areLessonsShown: boolean;
   /** Error messages, shown above the run. */
@@ -47,7 +49,7 @@ export interface AppState extends Environment {
 }
 
 export interface Environment {
-  /** Set if the page runs the user's own node. */
+  /** Set if the page runs a node that the user wrote, rather than a built-in strategy. */
   readonly own: OwnNode | undefined;
   readonly prefersReducedMotion: boolean;
 }
@@ -59,7 +61,7 @@ interface Visit {
 /** The clock that the user's node runs on. */
 interface Clock {
   readonly kind: ClockKind;
-  /** Set if the server fell back to real time. It is absent if the user chose real time. */
+  /** Set if the server fell back from virtual to real time. Absent if the user chose real time. */
   readonly fallback?: Fallback;
 }
 
@@ -68,14 +70,14 @@ interface Snapshot {
   readonly experiment: Experiment;
   /**
    * Runs to show instead of computing new ones. The undo history keeps runs only for a user's node.
-   * Those runs cannot be recomputed, because the node's code may have changed since then.
+   * Those runs cannot be recomputed, because the node's code may have changed since they ran.
    */
   readonly runs?: readonly ShownRun[] | undefined;
   /** The clock to run on. Defaults to the current clock. */
   readonly clock?: Clock;
   /** Replaces the default heading once the run is shown. */
   readonly heading?: string | undefined;
-  /** Why a shrunk run fails. */
+  /** For a run produced by shrinking, an explanation of its failure. */
   readonly cause?: string | undefined;
 }
 
@@ -95,11 +97,12 @@ export type Result =
       readonly heading: string | undefined;
       /** One run for each strategy being compared. */
       readonly runs: readonly ShownRun[];
+      /** True if the outcome differs from that of the previous run. */
       readonly hasOutcomeChanged: boolean;
     };
 
 /**
- * The outcome of a run. Besides the three verdicts, it can be:
+ * The outcome of a run. Besides the verdicts "valid", "invalid" and "unknown", it can be:
  *
  * - "incomplete": the run is valid, but some node lacks a value.
  * - "stopped": the run ended without a verdict.
@@ -108,14 +111,14 @@ export type Result =
 type Outcome = "valid" | "incomplete" | "invalid" | "unknown" | "stopped" | "broken";
 
 /**
- * Playback starts this long before the first step. At the default speed, the lead-in takes three
- * seconds to play.
+ * Playback starts this long before the experiment's first step, measured on the run's clock. At the
+ * default playback speed, this lead-in takes three seconds to play.
  */
 const LEAD_IN_MS = 300;
 
 /**
- * The maximum length of the undo history for a user's node. Each entry holds a run, so this bounds
- * memory use.
+ * The maximum length of the undo history for a user's node. Each entry holds a run, so the limit
+ * bounds memory use.
  */
 export const MAX_CACHED_RUNS = 10;
 
@@ -158,8 +161,8 @@ export function reveal(state: AppState): AppState {
 }
 
 /**
- * Runs an edited experiment. For an edit made on the map, `editedAtMs` is the time at which it
- * takes effect, and the playback position moves there.
+ * Runs an edited experiment. If the user made the edit on the map of the nodes, `editedAtMs` is the
+ * time at which the edit takes effect, and the playback position moves to that time.
  */
 export function edit(state: AppState, experiment: Experiment, editedAtMs?: number): AppState {
   if (isSame(experiment, state.request.experiment)) return state;
@@ -194,7 +197,7 @@ export function redo(state: AppState): AppState {
 export function rerunAfterSave(state: AppState, change: string): AppState {
   const { fallback } = state.clock;
   // The change may have fixed whatever forced the fallback to real time. Try virtual time again,
-  // unless the last attempt was slow to fail.
+  // unless the last attempt in virtual time took a long time to fail.
   const clock: Clock = fallback?.isCostly === false ? { kind: "virtual" } : state.clock;
   return rerun(state, clock, change);
 }
@@ -253,7 +256,7 @@ export function shownNotes(state: AppState): readonly string[] {
   return notes.filter((note) => note !== undefined);
 }
 
-/** True if shrinking could help with the run that is shown. */
+/** True if the run that is shown has a failure, and shrinking has not been requested or done. */
 export function canShrink(state: AppState): boolean {
   const details = shownRuns(state)?.[0]?.details;
   if (details === undefined || state.isShrinkRequested) return false;
@@ -288,8 +291,10 @@ function start(state: AppState, request: Request): AppState {
 
 /**
  * Starts another experiment, and decides where its playback begins. The playback position is
- * normally kept. If playback had reached the end, keeping it would show only the new run's final
- * state, so the new run is replayed instead.
+ * normally kept. If playback had reached the end, keeping the position would show only the new
+ * run's final state, so the new run plays from its lead-in instead. A run of the user's node also
+ * plays from its lead-in, unless the edit was made on the map. Neither exception applies if the
+ * user prefers reduced motion.
  */
 function switchTo(state: AppState, target: Snapshot, editedAtMs?: number): AppState {
   const { own, isAtEnd, prefersReducedMotion, request, result } = state;
@@ -319,7 +324,7 @@ function classifyOutcome(run: Run | undefined): Outcome {
   return validity === "valid" && countMissing(run) > 0 ? "incomplete" : validity;
 }
 
-/** Says how the change that caused a rerun affected the outcome. */
+/** If a change such as a save caused this run, describes that change's effect on the outcome. */
 function describeChange(
   { request, outcome: before }: AppState,
   outcome: Outcome,

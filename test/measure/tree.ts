@@ -1,5 +1,6 @@
 /**
- * Benchmarks `tree` and `direct` in virtual time, on all cores, and prints a Markdown table:
+ * Benchmarks the `tree` and `direct` strategies in virtual time, on all cores, and prints a
+ * Markdown table:
  *
  *     bun test/measure/tree.ts                            all rows (takes a few minutes)
  *     bun test/measure/tree.ts --rows "^tree$|partition"  only rows whose names match
@@ -10,12 +11,14 @@
  *
  * Times are in ms, and latencies are listed as p50, p95, p99 and max. The columns are:
  *
- * - msgs/op: server messages per operation. This is half the number per broadcast, because the load
- *   has as many reads as broadcasts. For a row without reads, the number is not halved.
- * - spread: the time from the first node receiving a value until the last one does.
- * - stable latency: as reported in the verdict.
- * - convergence: the time from the end of all faults until every node has every value that any node
- *   had at that point. The median and max are taken over all seeds together.
+ * - msgs/op: server messages per operation. The load has as many reads as broadcasts, so this is
+ *   half the number of messages per broadcast. In a row without reads, the two numbers are equal.
+ * - spread: the time from when the first node receives a value until the last node receives it.
+ * - stable latency: the time until a value appears in every read, as reported in the verdict.
+ * - convergence: the time from a heal until every node has all the values that any node had at the
+ *   heal. A heal is a point at which all faults have ended. The median and max are taken over the
+ *   heals of all seeds together.
+ * - lost: the number of lost values, summed over all seeds.
  */
 
 import { join, resolve } from "node:path";
@@ -35,7 +38,7 @@ interface Job {
   readonly seed: number;
 }
 
-/** A line of the table, and the runs it summarises. */
+/** A printed line of the table: one row measured with one strategy. It has one run per seed. */
 interface Line {
   readonly name: string;
   readonly row: Row;
@@ -46,7 +49,7 @@ interface Line {
 interface Run extends Result {
   /** The time that each value took to reach every node, in ascending order. */
   readonly spreadsMs: readonly number[];
-  /** The time to converge after each heal, which is a point at which all faults have ended. */
+  /** The time that the cluster took to converge after each heal. */
   readonly healsMs: readonly number[];
 }
 

@@ -3,7 +3,7 @@ import fc from "../support/properties.ts";
 import { truncateNesting } from "../../src/node/nesting.ts";
 import { ANY_CHARACTER } from "../support/any-character.ts";
 
-test("replaces values that are nested too deeply with null", () => {
+test("substitutes null for values that are nested too deeply", () => {
   const cases: readonly (readonly [string, string])[] = [
     ['{"a":[[1],[2,[3]]],"b":{"c":{}}}', '{"a":[null],"b":{"c":null}}'],
     ['{"a":[1,2],"b":{"c":3}}', '{"a":[1,2],"b":{"c":3}}'],

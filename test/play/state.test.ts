@@ -50,7 +50,7 @@ function withSeed(state: AppState, seed: number): AppState {
 }
 
 describe("the undo history", () => {
-  test("steps back and forth through edits, and a new edit discards the redo stack", () => {
+  test("steps back and forth through edits, and discards the redo stack after a new edit", () => {
     const undone = undo(withSeed(withSeed(shown(""), 2), 3));
     expect(currentExperiment(undone).seed).toBe(2);
     expect(currentExperiment(redo(undone)).seed).toBe(3);
@@ -63,7 +63,7 @@ describe("the undo history", () => {
     expect(withSeed(state, 2)).toBe(state);
   });
 
-  test("caches runs only for a user's node, and only a bounded number of them", () => {
+  test("caches a bounded number of runs, and only for a user's node", () => {
     expect(undo(withSeed(shown(""), 2)).request.runs).toBeUndefined();
     let state = shown("", OWN_NODE);
     for (let count = 0; count < 2 * MAX_CACHED_RUNS; count++) {
@@ -102,7 +102,7 @@ test("saving the node's source reruns the test and reports how the outcome chang
   });
 });
 
-test("saving the source retries virtual time, unless the last attempt was slow or the user chose real time", () => {
+test("saving the source retries virtual time, unless virtual time was slow to fail or the user chose real time", () => {
   const state = shown("", OWN_NODE);
   const afterFallback = (isCostly: boolean): AppState => fallBack(state, { text: "", isCostly });
   expect(withSeed(afterFallback(false), 2).clock.kind).toBe("real");
@@ -128,7 +128,7 @@ function offersShrinking(failures: RunDetails["failures"], isShrunk = false): bo
   return canShrink(finishRun(shown("", OWN_NODE), invalid));
 }
 
-test("offers shrinking for a failure, but not for a run that only exceeds a performance limit", () => {
+test("shrinking is offered for a run with a failure, but not for one that only exceeds a performance limit", () => {
   expect([
     offersShrinking(["crash"]),
     offersShrinking([]),

@@ -7,7 +7,7 @@ import { INIT_OK, init } from "../support/messages.ts";
 
 const directory = emptyDirectory();
 
-test("an example from a release archive runs under Bun without contacting a registry", async () => {
+test("an example from a release archive runs under Bun without contacting a package registry", async () => {
   const requests: string[] = [];
   const registry = Bun.serve({
     port: 0,

@@ -1,4 +1,7 @@
-/** Reruns every stored run of every release, for `make soak`. `make test` reruns only a few. */
+/**
+ * Reruns every stored run of every release. `make soak` uses this file, whereas `make test` reruns
+ * only a few of the stored runs.
+ */
 
 import { afterAll } from "bun:test";
 import { rmSync } from "node:fs";

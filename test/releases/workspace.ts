@@ -18,9 +18,12 @@ import { executable } from "../support/executable.ts";
 
 const ROOT = join(import.meta.dir, "../..");
 
-/** A data directory's `kept.json`: the values it holds, and how to start a node on it. */
+/**
+ * The contents of a data directory's `kept.json`: the values that are stored in the directory, and
+ * how to start a node that uses the directory.
+ */
 export interface StoredValues {
-  /** Alternative argument strings. A node started with any of them must recover every value. */
+  /** Alternative argument strings. With each string, the node must recover every value. */
   readonly args: readonly string[];
   /** The `--run-id` with which the values were stored. */
   readonly run: string;
@@ -29,7 +32,7 @@ export interface StoredValues {
   readonly values: readonly string[];
 }
 
-/** A line of `runs.jsonl`: a stored run's name, and its JSON files by file name. */
+/** A line of `runs.jsonl`: a stored run's name, and the run's JSON files, keyed by file name. */
 interface Run {
   readonly name: string;
   readonly [file: string]: unknown;
@@ -41,7 +44,7 @@ interface CommandResult {
   readonly errors: string;
 }
 
-/** Creates the directory and returns its path. */
+/** Creates the temporary directory and returns its path. */
 export function unpackReleases(): string {
   const directory = mkdtempSync(join(realpathSync(tmpdir()), "eddy-releases-"));
   cpSync(import.meta.dir, directory, { recursive: true });
@@ -49,12 +52,13 @@ export function unpackReleases(): string {
   mkdirSync(join(directory, "node_modules"));
   symlinkSync(ROOT, join(directory, "node_modules/eddy"));
   mkdirSync(join(directory, "bin"));
-  // The recorded command lines call `bun`, but the running binary may be named bun.exe.
+  // The recorded command lines call `bun`, but the running binary may be named bun.exe. This link
+  // makes the binary available under the expected name.
   symlinkSync(process.execPath, join(directory, "bin/bun"));
   return directory;
 }
 
-/** Adds the shared files from common/ to a release, and writes out its runs' JSON files. */
+/** Copies the shared files from common/ into a release, and writes the JSON files of each run. */
 function unpack(directory: string, release: string): void {
   const copyCommon = (path: string): void => {
     const options = { recursive: true, force: false };
@@ -72,7 +76,10 @@ function unpack(directory: string, release: string): void {
   }
 }
 
-/** Matches a glob in every release. The returned paths start with the release's directory. */
+/**
+ * Finds the files that match a glob in any release. The returned paths are relative to `directory`,
+ * so each path starts with the name of a release.
+ */
 export function find(directory: string, pattern: string): readonly string[] {
   const files = [...new Bun.Glob(`*/${pattern}`).scanSync(directory)];
   return files.filter((file) => !file.startsWith("common/")).toSorted();

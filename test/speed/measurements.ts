@@ -10,13 +10,19 @@ const STARTUPS = 15;
 const READS = 500;
 const BROADCASTS_PER_READ = 10;
 
-/** The `msg_id` of a request that marks the end of some input. No other request uses it. */
+/**
+ * The `msg_id` of the last request in a batch of input. The reply to that request shows that the
+ * node has handled the whole batch. No other request uses this ID.
+ */
 const MARKER_ID = 999_999_999;
 
 /** Measures one program once. Lower is better. */
 export type Measurement = (runner: Runner) => Promise<number>;
 
-/** CPU microseconds per broadcast in a burst of `count` distinct values, including startup. */
+/**
+ * CPU microseconds per broadcast in a burst of `count` distinct values. The CPU time includes the
+ * node's startup.
+ */
 export function burstMicros(count: number): Measurement {
   const input = writeInput("burst", count, { line: uniqueBroadcast });
   return async (runner) => ((await measureUsage(runner, input)).seconds * 1e6) / count;
@@ -105,13 +111,13 @@ class Session {
   async request(lines: string, msgId: number): Promise<void> {
     this.#child.stdin.write(lines);
     this.#child.stdin.flush();
-    const marker = `"in_reply_to":${msgId}}`;
+    const replyText = `"in_reply_to":${msgId}}`;
     let text = "";
-    while (!text.includes(marker)) {
+    while (!text.includes(replyText)) {
       const { value: chunk } = await this.#output.next();
       if (chunk === undefined) throw new Error(`The node exited before replying to ${msgId}`);
-      // The marker may span two chunks.
-      text = text.slice(-marker.length) + Buffer.from(chunk).toString("latin1");
+      // Keep the end of the earlier output, because `replyText` may span two chunks.
+      text = text.slice(-replyText.length) + Buffer.from(chunk).toString("latin1");
     }
   }
 

@@ -3,8 +3,9 @@ import { type Value } from "../values.ts";
 import { RETRY_MS } from "./retry.ts";
 
 /**
- * Like `retry`, but uses the message format of the Clojure node in Maelstrom's tutorial. A
- * broadcast carries a `g_id` instead of a `msg_id`, and is acknowledged with `gossip_ok`.
+ * Resends a value until each neighbour acknowledges it, as the `retry` strategy does, but uses the
+ * message format of the Clojure node in Maelstrom's tutorial. A `broadcast` between nodes carries a
+ * `g_id` instead of a `msg_id`, and is acknowledged with `gossip_ok`.
  */
 export const resend: Strategy = ({ node, onValue, sleep }) => {
   /** The recipient of each unacknowledged message, by `g_id`. */

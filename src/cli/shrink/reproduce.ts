@@ -1,6 +1,6 @@
 /**
  * Builds the `eddy test` command that reproduces the failure of a shrunk run. The command should
- * fail while the bug is present, and pass once it is fixed.
+ * fail while the bug is present, and pass once the bug is fixed.
  */
 
 import { type FailedAttempt, withControlOperations, type Minimal } from "../../tester/tester.ts";
@@ -17,7 +17,7 @@ const MAX_TEST_COUNT = 30;
 export interface Reproduction {
   readonly command: TestCommand;
   /**
-   * The command's arguments, starting with "test". If the failure is flaky, they include
+   * The command's arguments, starting with "test". If the failure is flaky, the arguments include
    * `--test-count`.
    */
   readonly args: readonly string[];
@@ -35,9 +35,12 @@ export function makeReproduction(
 ): Reproduction {
   const { plan, run, failure, isRejected } = shown;
   // Under Maelstrom's rules, a request without a reply is indeterminate and does not fail the test.
-  // To make the command fail on a node that hangs, require every request to succeed.
+  // So `eddy test` may exit with 0 (`isRejected` is false) even though a node hangs. To make the
+  // command fail in that case, require every request to succeed.
   const needsAvailability = !isRejected && failure.kind === "hang";
   const base = needsAvailability ? { ...run.command, availability: "total" as const } : run.command;
+  // Maelstrom's checkers reject some very small runs even if the node is correct. The control
+  // operations are extra requests that let such a run pass once the bug is fixed.
   const command = planCommand(base, withControlOperations(plan));
   const count = testCountFor(
     needsAvailability ? { ...minimal, rejectedCount: minimal.failedCount } : minimal,
@@ -51,8 +54,9 @@ export function makeReproduction(
  * plan was rerun `rerunCount` times, and the failure occurred in `failedCount` of those reruns.
  * `eddy test` would have exited with a non-zero code for `rejectedCount` of the failed reruns.
  *
- * A flaky failure needs several tests even in virtual time, where runs are deterministic. Any
- * change to the node can alter the schedule that a seed produces, so one seed could pass by luck.
+ * A flaky failure needs several tests even in virtual time, where runs are deterministic. That is
+ * because any change to the node can alter the schedule that a seed produces. A seed that used to
+ * fail could then pass by luck, with the bug still present.
  */
 export function testCountFor({
   rerunCount,

@@ -1,5 +1,7 @@
 /**
- * The interface between a run and a workload: the operations to invoke and the requests they send.
+ * The interface between a run and a workload. The workload decides which operations to invoke, and
+ * which requests each operation sends. The run hands the operations to workers. Each worker acts as
+ * a client of one node, and performs one operation at a time.
  */
 
 import { type Edn, type EdnEntry } from "../history/edn.ts";
@@ -20,8 +22,9 @@ export interface Invocation {
   /** Additional fields for the operation's history entries. */
   readonly extraEntries?: readonly EdnEntry[];
   /**
-   * The errors that complete the operation as `:fail`. Any other error leaves it indeterminate
-   * (`:info`). A read has no side effects, so it can be recorded as failed even after a timeout.
+   * The errors that complete the operation as `:fail`. Any other error leaves the operation
+   * indeterminate (`:info`). A read has no side effects, so it can be recorded as failed even after
+   * a timeout.
    */
   readonly failsOn: "errors and timeouts" | "definite errors" | "nothing";
   /** Resolves to the value of the completed operation, or rejects with the error from `send`. */
@@ -39,7 +42,7 @@ export interface Caller {
 
 /**
  * Options for the `kafka` and transaction workloads. These workloads use `keyCount` keys at a time,
- * and replace a key after `maxWritesPerKey` writes to it.
+ * and replace a key with a new one once it has been written `maxWritesPerKey` times.
  */
 export interface KeyOptions {
   readonly keyCount: number;
@@ -61,9 +64,9 @@ export interface Generator {
   /** Called when one of this worker's operations completes as indeterminate. */
   onIndeterminate?(caller: Caller): void;
   /**
-   * Generates the final operations, after the recovery period. Returns the worker's next operation,
-   * or a time at which to call this method again, or undefined when the worker is done. If a
-   * generator does not have this method, the test ends when the load ends.
+   * Generates the final operations, which run after the main load and the recovery period. Returns
+   * the worker's next operation, or a time at which to call this method again, or undefined when
+   * the worker is done. If a generator does not have this method, the test ends with the main load.
    */
   final?(caller: Caller, nowMs: number): Invocation | number | undefined;
 }
@@ -72,29 +75,33 @@ export interface Generator {
 export interface ScriptableGenerator extends Generator {
   /**
    * Returns the operation that sends this request, like `RunnableWorkload.invocationFor`. Implement
-   * this method for operations that depend on the caller's earlier operations, or that the final
-   * phase must know about. If this method returns undefined, the workload's method is used.
+   * this method if an operation depends on the caller's earlier operations, or if `final` must know
+   * about the operation. If this method returns undefined, `RunnableWorkload.invocationFor` is used
+   * instead.
    */
   invocationFor?(body: PacketContent, caller: Caller): Invocation | undefined;
 }
 
 export interface RunnableWorkload {
   /**
-   * For set workloads: the request type (and `:f`) that adds a value, and the key of the request
-   * body that holds the value.
+   * For workloads that add values to a set, such as broadcast. `f` is the type of the request that
+   * adds a value, and also that operation's `:f`. `key` names the body field that holds the value.
    */
   readonly adds?: { readonly f: string; readonly key: string };
-  /** Returns the operation that sends this request, or undefined if the workload has none. */
+  /** Returns the operation that sends this request, or undefined if there is no such operation. */
   invocationFor?(body: PacketContent): Invocation | undefined;
-  /** For set workloads: the key of a read reply that holds the values. */
+  /** For workloads that add values to a set: the field that holds the values in a read's reply. */
   readonly readKey?: string;
-  /** Send every node a `topology` message before the load. */
+  /** If true, every node is sent a `topology` message before the first operation. */
   readonly hasTopology?: boolean;
-  /** Assign each operation to a random free worker instead of round-robin. */
+  /** If true, operations are assigned to random free workers instead of round-robin. */
   readonly picksRandomWorker?: boolean;
-  /** Keep a client after an indeterminate operation instead of opening a new one. */
+  /**
+   * If true, a worker keeps its client after an indeterminate operation. Otherwise the worker opens
+   * a new client.
+   */
   readonly reusesClients?: boolean;
-  /** Overrides the default request timeout of 5 s. */
+  /** Returns the request timeout for the given network latency. The default timeout is 5 s. */
   timeoutMs?(latencyMs: number): number;
   makeGenerator(random: Random, options: OperationOptions): ScriptableGenerator;
 }

@@ -2,9 +2,9 @@
  * The plans (timed operations and faults) from which shrinking may start, smallest first.
  *
  * When tests run in real time, the default budget of one minute allows only about ten rounds of
- * reduction, so it is important to start from a small plan. The shrinker first tries guesses, which
- * are tiny generic runs that expose most bugs. It then tries excerpts of the failed run, and only
- * then the whole run.
+ * reduction, so it is important to start from a small plan. The shrinker first tries guesses. These
+ * are tiny generic plans, and are enough to expose most bugs. The shrinker then tries excerpts of
+ * the failed run, and finally the whole run. The plan of the failed run is called `recorded`.
  */
 
 import { type FaultAction } from "../run/faults/scenario.ts";
@@ -26,7 +26,10 @@ import { requestKeys, microOperations, sampleRead, sampleWrite } from "./request
 /** The longest time limit of a guess. Some bugs appear only if a fault lasts several seconds. */
 const MAX_GUESS_SECONDS = 10;
 
-/** A trickle is a series of writes that arrive while earlier ones are batched or in flight. */
+/**
+ * A trickle is a series of writes, each of which arrives while earlier writes are still waiting in
+ * a batch or are in flight.
+ */
 const TRICKLE_LENGTH = 6;
 const TRICKLE_INTERVAL_MS = 70;
 
@@ -39,8 +42,8 @@ const IN_FLIGHT_LATENCIES_MS = [100, 400];
 type Load = readonly PlannedOperation[];
 
 /**
- * Returns tiny runs that may reproduce the failure of `recorded`. They use only the kinds of fault
- * that occur in `recorded`, and never have more operations than it does.
+ * Returns tiny plans that may reproduce the failure of `recorded`. They use only the kinds of fault
+ * that occur in `recorded`, and never have more operations than `recorded` has.
  */
 export function guesses(recorded: Plan): readonly Plan[] {
   const { nodes, timeLimitSeconds, latencyMs } = recorded.options;
@@ -58,7 +61,7 @@ export function guesses(recorded: Plan): readonly Plan[] {
   const pair = emptyPlan(recorded, Math.min(2, nodes.length));
   const longSeconds = Math.min(timeLimitSeconds, MAX_GUESS_SECONDS);
   return [
-    // Most gossip bugs need no latency, and are easier to follow without it.
+    // Most gossip bugs appear even without latency, and the run is then easier to follow.
     ...(isSet ? plain : races),
     ...IN_FLIGHT_LATENCIES_MS.flatMap((ms) =>
       readsDuringReplication(pair, Math.max(latencyMs, ms)),
@@ -90,7 +93,7 @@ function minimalLoads(plan: Plan, recorded: Plan): readonly Load[] {
   const [first = "", second = first] = nodes;
   const writesAt = (targets: readonly string[]): Load =>
     targets.map((node, index) => ({ atMs: 0, node, body: sampleWrite(workload, index) }));
-  // Two concurrent writes per node expose both a wrong forwarding rule and a race within a node.
+  // Two concurrent writes per node can expose a wrong forwarding rule or a race within a node.
   const burst = writesAt([...nodes, ...nodes]);
   if (isSetPlan(plan)) return [writesAt([first]), burst];
   const pair = writesAt([first, second]);
@@ -100,8 +103,9 @@ function minimalLoads(plan: Plan, recorded: Plan): readonly Load[] {
   ][nodes.length - 1] ?? [burst];
   const body = sampleRead(workload);
   if (body === undefined) {
-    // A run ends right after its final reads. If a read triggers a bug, such as a crash on a late
-    // reply, the run must therefore include an earlier read to give the bug time to appear.
+    // This workload has no reads, or ends with final reads. The run stops right after the final
+    // reads, so it would miss a bug that a read triggers after a delay, such as a crash on a late
+    // reply. An earlier read gives such a bug time to appear.
     const read = recorded.operations.find((operation) => operation.body["type"] === "read");
     const isUseful = read !== undefined && nodes.length === 2;
     return isUseful ? [[{ atMs: 0, node: first, body: read.body }], ...loads] : loads;
@@ -121,8 +125,8 @@ function trickle({ options: { workload, nodes } }: Plan): Load {
 
 /**
  * Returns plans with two writes at one node, and a read at the other node while the writes are
- * being replicated. The read is timed to be delivered between the two replication messages: it
- * waits in the node's inbox behind the first message, and then overtakes the second.
+ * being replicated. The read is timed to be delivered between the two replication messages. In the
+ * reading node's inbox, the read waits behind the first message and then overtakes the second.
  */
 function readsDuringReplication(pair: Plan, latencyMs: number): readonly Plan[] {
   const { workload, nodes } = pair.options;
@@ -141,8 +145,8 @@ function readsDuringReplication(pair: Plan, latencyMs: number): readonly Plan[] 
 }
 
 /**
- * Returns the lists of faults to try. The first list is empty, and the others are the simplest
- * forms of each kind of fault in `recorded`.
+ * Returns the lists of faults to try. The first list is empty. Each of the other lists is a minimal
+ * form of one kind of fault that occurs in `recorded`.
  */
 function minimalFaults(recorded: Plan, nodeCount: number): readonly (readonly PlannedFault[])[] {
   const actions = new Set(recorded.faults.map(({ action }) => action));
@@ -180,8 +184,8 @@ const GROWTH = 4;
 /**
  * Yields parts of the recorded run. The first excerpts contain only a failure's witnesses, which
  * are the operations that demonstrate the failure. Later excerpts are longer and longer sequences
- * of operations that end at the earliest failure. If the failure appears only in the final reads,
- * these sequences begin at the start of the run instead.
+ * of operations, and each sequence ends at the earliest failure. If the failure appears only in the
+ * final reads, each sequence begins at the start of the run instead.
  */
 export function* excerpts(recorded: Plan, failures: readonly Failure[]): Generator<Plan> {
   const { operations } = recorded;

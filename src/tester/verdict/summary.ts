@@ -1,6 +1,6 @@
 /**
  * The human-readable summary of a run, shared by the terminal and the web UI: a headline, the
- * reasons for an invalid verdict, caveats, and a table of metrics. Each workload's checker supplies
+ * reasons why a run is invalid, caveats, and a table of metrics. Each workload's checker supplies
  * the text of its own findings. This file adds the findings that apply to every workload.
  */
 
@@ -39,7 +39,7 @@ export interface Summary {
   readonly caveats: readonly string[];
   /** The table of metrics, for display. */
   readonly rows: readonly SummaryRow[];
-  /** The text of each row by metric ID, for code that needs a particular metric. */
+  /** The text of each row, keyed by metric ID, for code that needs a particular metric. */
   readonly metrics: Readonly<Partial<Record<MetricId, string>>>;
 }
 
@@ -49,7 +49,8 @@ interface Headline {
 }
 
 /**
- * The headline for each state in which a run cannot be checked. The keys are stored in run.json.
+ * The headline for each state in which a run cannot be checked. The keys of this object are stored
+ * in run.json, so they must not be renamed.
  */
 export const NO_VERDICT_HEADLINES = {
   violation: "The test was stopped, so there is no verdict.",
@@ -73,8 +74,8 @@ const MAX_MISSING_GROUPS = 5;
 
 /**
  * Summarises a verdict. `recorded` is the validity stored in the run's results.edn, if that file
- * exists. `logDirectory` is the directory of the nodes' logs, written as messages should show it.
- * The default `logDirectory` is relative to the run's directory.
+ * exists. `logDirectory` is the path that the summary shows for the directory of the nodes' logs.
+ * The default path is relative to the run's directory.
  */
 export function summarizeVerdict(
   verdict: Verdict,
@@ -90,7 +91,7 @@ export function summarizeVerdict(
     text: printable(metric.text),
   }));
   // In an invalid run, an exception that a node logged is the likeliest root cause, so exceptions
-  // come first among the reasons. In any other run, they are listed as caveats.
+  // come first among the reasons. In any other run, the exceptions are listed as caveats.
   const exceptions = verdict.loggedExceptions.map((logged) =>
     describeException(logged, logDirectory),
   );
@@ -168,8 +169,9 @@ function validHeadline(verdict: Verdict): Headline {
 }
 
 /**
- * Builds the headline of a valid run in which some node's final read lacks a value. A missing value
- * does not always count as lost, but the usual "no values lost" would be misleading.
+ * Builds the headline of a valid run in which some node's final read lacks a value. The run can be
+ * valid because a missing value does not always count as lost. Even so, the usual headline, "no
+ * values lost", would be misleading.
  */
 function missingHeadline({ maelstromValidity, faults }: Verdict, values: ValuesVerdict): Headline {
   const nodes = values.missing.map(({ node }) => node);
@@ -179,7 +181,7 @@ function missingHeadline({ maelstromValidity, faults }: Verdict, values: ValuesV
   const missing = [...byKey.values()].toSorted(compare);
   const isSameEverywhere = values.missing.every(({ values }) => values.length === missing.length);
   const noun = missing.length === 1 ? "value" : isSameEverywhere ? "values" : "some of the values";
-  // Do not say "never received" of a killed node, which may have lost the value in the crash.
+  // A killed node may have received the value and then lost it, so "never received" could be false.
   const wasKilled = faults.some(
     (fault) =>
       fault.kind === "kill" &&
@@ -200,7 +202,7 @@ function invalidHeadline(verdict: Verdict): Headline {
   return { title, text: explainStricterVerdict(verdict) };
 }
 
-/** Explains an invalid verdict that Maelstrom would not have reached. Empty if Maelstrom agrees. */
+/** Explains why eddy finds the run invalid when Maelstrom would not. Empty if Maelstrom agrees. */
 function explainStricterVerdict({
   maelstromValidity,
   workloadVerdict,
@@ -244,8 +246,8 @@ function describeRecordedMismatch(verdict: Verdict, recorded: Validity): string 
 }
 
 /**
- * Lists the reasons why a run is invalid. Likely root causes come first, then the workload's
- * findings, then a missed availability goal or challenge limit.
+ * Lists the reasons why a run is invalid. Likely root causes come first, followed by the workload's
+ * findings. Any missed availability goal or exceeded challenge limit comes last.
  */
 function listReasons(verdict: Verdict): Reason[] {
   const { workloadVerdict, stats, errors, availability, challenge, overwrites = [] } = verdict;
@@ -296,13 +298,13 @@ function listCaveats(verdict: Verdict): string[] {
   for (const limit of challenge?.limits ?? []) {
     if (limit.validity === "unknown") caveats.push(formatLimit(limit));
   }
-  // A requested fault may have no effect. For example, the `minority-third` target selects no nodes
-  // in a three-node cluster.
+  // It is possible for a requested fault to have no effect. For example, a fault that targets
+  // `minority-third` affects no nodes in a three-node cluster.
   if (faultTotals?.length === 0) {
     caveats.push("no fault took effect, so this run did not test fault tolerance");
   }
-  // Skip this caveat for set workloads such as broadcast. Their final reads already show whether a
-  // node recovered.
+  // Only set workloads, such as broadcast, define `values`. They do not need this caveat, because
+  // their final reads already show whether a node recovered.
   if (values === undefined && unrecoveredNodes.length > 0) {
     caveats.push(
       `no operation succeeded on ${formatNodes(unrecoveredNodes)} after a kill, so this run did not test recovery there`,

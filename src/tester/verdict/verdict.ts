@@ -44,20 +44,21 @@ export interface CheckOptions extends RunContext {
   readonly availability?: AvailabilityGoal | undefined;
   /** Name of the Gossip Glomers challenge whose limits apply. */
   readonly challenge?: string | undefined;
-  /** The numbers of messages that faults dropped and duplicated. */
+  /** How many messages were dropped by faults, and how many were duplicated. */
   readonly faultCounts?: FaultCounts | undefined;
   /** The operation rate achieved, compared with the target. */
   readonly pace?: Pace | undefined;
+  /** The number of cas requests to each service, and how many failed their precondition. */
   readonly casCounts?: readonly CasCount[] | undefined;
   /** The first lost update that was detected at each key-value service. */
   readonly overwrites?: readonly Overwrite[] | undefined;
   /** Exceptions that nodes logged without exiting, likeliest cause first. */
   readonly exceptions?: readonly LoggedException[] | undefined;
   /**
-   * Whether the test ran with --faithful, which follows Maelstrom's rules. If this field is false,
-   * a final read that times out on a running node turns a valid verdict into an unknown one. The
-   * field is undefined for runs recorded by Maelstrom or by an eddy release without that timeout
-   * rule, so that those runs keep their original verdict.
+   * Whether the test ran with --faithful, which makes eddy follow Maelstrom's rules. If this field
+   * is false, eddy adds a rule of its own: a run that would otherwise be valid is unknown if a
+   * final read timed out on a running node. The field is undefined for runs recorded by Maelstrom,
+   * or by an eddy release that predates the rule, so that those runs keep their original verdict.
    */
   readonly isFaithful?: boolean | undefined;
 }
@@ -67,8 +68,8 @@ export interface Verdict extends Omit<CheckOptions, "availability" | "challenge"
   /** The overall result, including any challenge limits. */
   readonly validity: Validity;
   /**
-   * The first request in the scenario that the workload does not define, as `[node body]`. Null if
-   * there is none. Such a request makes the verdict unknown.
+   * The first scripted request that is not part of the workload, as `[node body]`. Null if there is
+   * none. Such a request makes the verdict unknown.
    */
   readonly unsupportedRequest: Edn;
   /** The result that Maelstrom would report. It ignores the extra checks that eddy makes. */
@@ -86,7 +87,7 @@ export interface Verdict extends Omit<CheckOptions, "availability" | "challenge"
   readonly loggedExceptions: readonly LoggedException[];
   /** Undefined if messages were not counted or no operations ran. */
   readonly serverMessagesPerOperation: number | undefined;
-  /** Undefined unless the run was checked against a challenge that has limits. */
+  /** Undefined unless the run was checked against a Gossip Glomers challenge that has limits. */
   readonly challenge: ChallengeVerdict | undefined;
   /** The result of the workload's own checker. */
   readonly workloadVerdict: WorkloadVerdict;
@@ -94,7 +95,7 @@ export interface Verdict extends Omit<CheckOptions, "availability" | "challenge"
   readonly values: ValuesVerdict | undefined;
   /** Latencies of the successful operations, in ascending order. */
   readonly requestLatenciesMs: readonly number[];
-  /** The operations' errors, grouped by text, most frequent first. */
+  /** The operations' errors, grouped by their text. The largest group comes first. */
   readonly errors: readonly ErrorCount[];
   /** Faults injected by the nemesis or the scenario, ordered by start time. */
   readonly faults: readonly FaultRecord[];
@@ -130,6 +131,7 @@ export function checkHistory(history: readonly Operation[], options: CheckOption
   );
   const errors = groupErrors(calls);
   const faults = extractFaults(history);
+  // The history records an unsupported request as a nemesis operation whose `:f` is ASK.
   const unsupportedRequest =
     history.find(({ f, process }) => f === ASK && process === "nemesis")?.value ?? null;
   const unresponsiveNodes = findUnresponsiveNodes(calls, faults);

@@ -1,6 +1,6 @@
 /**
- * Helpers for generating SVG. Coordinates are rounded to one decimal so that output is identical
- * across platforms. All text is escaped, because it can come from the nodes under test.
+ * Helpers for generating SVG. Coordinates are rounded to one decimal place, so that the output is
+ * identical across platforms. All text is escaped, because it can come from the nodes under test.
  */
 
 import { mapPalette, PALETTE } from "../palette.ts";
@@ -58,8 +58,9 @@ function escapeXml(content: string): string {
 }
 
 /**
- * A pen that appends SVG elements to `parts`, swapping x and y so that time runs downwards. Its
- * colours are palette names, which become CSS classes so that they follow the theme.
+ * Implements the part of the canvas API that the space-time diagram uses, by appending SVG elements
+ * to `parts`. The diagram draws time along the x axis. This pen swaps x and y so that time runs
+ * downwards. Colours are given as palette names, and become CSS classes that follow the theme.
  */
 export class SvgPen implements Pen {
   strokeStyle: unknown = "";
@@ -73,8 +74,8 @@ export class SvgPen implements Pen {
   #path = "";
   #dashes = "";
   /**
-   * The position and rotation for the next `fillText`. On a canvas they would also apply to shapes,
-   * but here they apply only to text.
+   * The position and rotation for the next `fillText`. On a canvas, `translate` and `rotate` also
+   * affect shapes, but here they affect only text.
    */
   #textX = 0;
   #textY = 0;
@@ -168,8 +169,8 @@ text{font:12px ui-sans-serif,system-ui,sans-serif}
 .on{font-size:10px;text-anchor:middle}`;
 
 /**
- * Returns the colour rules of the light (0) or dark (1) theme. Each colour gets its own classes,
- * because some SVG renderers do not support CSS custom properties.
+ * Returns the CSS rules for the colours of the light (0) or dark (1) theme. The rules define
+ * classes for each colour instead of custom properties, which some SVG renderers do not support.
  */
 function themeCss(theme: 0 | 1): string {
   const rules = mapPalette(

@@ -4,12 +4,13 @@ import { type Body } from "./carried-values.ts";
 import { type Message } from "./messages.ts";
 
 /**
- * `writeId` identifies a write request to a key-value service. That write overwrote a value that
- * the writing node had not read. Returns these three requests and their replies, in send order:
+ * `writeId` is the ID of a write request that a node sent to a key-value service. The write
+ * replaced a value that the node had not read. Returns the following three requests and their
+ * replies, in the order in which they were sent:
  *
- * - the writing node's last read of the key;
- * - the write or cas whose value was overwritten;
- * - the write itself.
+ * - the node's last read of the key before the write;
+ * - the write or cas that stored the replaced value;
+ * - the write that `writeId` identifies.
  */
 export function lostUpdateMessages(
   messages: readonly Message[],
@@ -19,8 +20,8 @@ export function lostUpdateMessages(
   if (write === undefined) return [];
   const key = requestKey(write);
   /**
-   * Finds the last reply that the service sent before it received the write. Only exchanges that
-   * concern the same key and satisfy `predicate` count.
+   * Finds the last reply that the service sent before it received the write. A reply counts only if
+   * its request has the same key as the write, and the request and reply satisfy `predicate`.
    */
   const lastReply = (
     predicate: (request: Message, reply: Message) => boolean,
@@ -36,7 +37,7 @@ export function lostUpdateMessages(
   return messages.filter(({ index, request }) => requests.has(index) || requests.has(request));
 }
 
-/** The key of a request to a service, as JSON text; undefined if the body was not recorded. */
+/** The `key` field of a request, as JSON text. Undefined if the request's body was not recorded. */
 function requestKey({ body }: Message): string | undefined {
   if (body === undefined) return undefined;
   const { key = null }: Body = JSON.parse(body);

@@ -1,4 +1,4 @@
-/** A data file in a temporary directory, which tests can reopen, inspect and tamper with. */
+/** A node's data file that tests can reopen, inspect and tamper with, in a temporary directory. */
 
 import { Database } from "bun:sqlite";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -9,8 +9,8 @@ import { type FileHeader } from "../../../src/node/stdio/file-header.ts";
 export const HEADER: FileHeader = { node: "n1", nodes: ["n1", "n2"], run: "7" };
 
 /**
- * The parent of the temporary directories. It is a RAM disk if there is one, because the tests call
- * fsync hundreds of times.
+ * The parent of the temporary directories. A RAM disk is used if there is one, because the tests
+ * call fsync hundreds of times, which is slow on a real disk.
  */
 const TEMP_ROOT = existsSync("/dev/shm") ? "/dev/shm" : tmpdir();
 

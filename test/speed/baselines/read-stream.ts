@@ -1,4 +1,4 @@
-/** Counts the lines on stdin, reading them as eddy's event loop does. */
+/** Counts the lines on stdin. The input is read in the same way as in eddy's event loop. */
 
 import { writeSync } from "node:fs";
 import { LineSplitter } from "../../../src/node/stdio/lines.ts";

@@ -103,7 +103,7 @@ describe("describeLag", () => {
     expect(text).toContain("behind schedule 40% of the time");
   });
 
-  test("warns if the rate is below 90% of the target, unless the shortfall is random", () => {
+  test("warns if the rate is below 90% of the target, unless the shortfall is mostly due to chance", () => {
     const near = { askedRate: 50, reachedRate: 45, busyFraction: 0.1, lateFraction: 0 };
     expect(describeLag(near)).toBeUndefined();
     expect(describeLag({ ...near, reachedRate: 44.9 })).toBeDefined();
@@ -117,7 +117,7 @@ test("formats a pace as EDN", () => {
   expect(writeEdn(paceToEdn(pace))).toBe(edn);
 });
 
-/** Estimates the pace of these operations, for two workers and a target of 10 per second. */
+/** Estimates the pace of these operations, given two workers and a target rate of 10 per second. */
 function estimateFor(
   ...times: readonly (readonly [process: number, startMs: number, endMs: number])[]
 ) {
@@ -132,8 +132,8 @@ function estimateFor(
   return estimatePace(operations, target);
 }
 
-describe("estimating the pace from a history", () => {
-  test("finds no delay when no gap exceeds the longest scheduled interval", () => {
+describe("estimatePace", () => {
+  test("finds no delay if no gap between invocations is longer than the schedule allows", () => {
     const operations = Array.from(
       { length: 10 },
       (_, count) => [0, count * 100, count * 100 + 50] as const,

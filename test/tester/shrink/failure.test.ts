@@ -23,7 +23,7 @@ async function check(
   return checkRun(history, { end: "complete", judgedWith: { ...options, isDurable } });
 }
 
-test("losing a value by killing its only holder is a failure only with durable nodes", async () => {
+test("a value that is lost when its only holder is killed counts as a failure only if nodes are durable", async () => {
   const steps = "0s broadcast 7 at n0; 1s kill n0";
   expect(failuresIn(await check("broadcast", steps, strategyNode("relay")))).toEqual([]);
   expect(failuresIn(await check("broadcast", steps, strategyNode("relay"), true))).toMatchObject([
@@ -35,7 +35,7 @@ test.each([
   ["lin-kv", '{"type":"cas","key":0,"from":1,"to":2}', makeProxy],
   ["txn-rw-register", '{"type":"txn","txn":[["r",0,null]]}', makeRegisters],
 ] as const)(
-  "a %s run has no failure if it is too short for a valid verdict but otherwise correct",
+  "a correct %s run has no failure, even if it is too short to pass the checkers",
   async (workload, body, makeNode) => {
     const checked = await check(workload, `0s ask n0 ${body}`, makeNode);
     expect(checked.summary.validity).not.toBe(true);
@@ -43,7 +43,7 @@ test.each([
   },
 );
 
-test("each Kafka failure has the text of its own anomaly", () => {
+test("in a Kafka run with several types of anomaly, each failure describes its own anomaly", () => {
   const history = parseShorthand(`
     0 invoke send [[:send "a" 1]]
     0 ok send [[:send "a" [0 1]]]

@@ -17,7 +17,7 @@ function received(src: string, type: string, message?: number): NetworkEvent {
   return { type: "recv", id: 0, src, dest: "n1", body: "", content, timeMs: 0 };
 }
 
-test("ignores a value that arrived after the final read", () => {
+test("names no cause if the missing value reached the node only after its final read", () => {
   const events = [
     received("n0", "hello"),
     received("c1", "read"),
@@ -51,19 +51,19 @@ test.each([
   ],
   ["at no point, as in g-set", ["init", "init"], "n0 received value 7001 from a"],
 ])(
-  "explains the failure of a restarted node to forward a value, when the node received a topology %s",
-  (_, types, start) => {
+  "explains why a restarted node did not forward a value, if the node received a topology %s",
+  (_, types, expectedStart) => {
     const atOrigin = [...types.map((type) => received("c0", type)), received("c1", "add", 7001)];
     const events = [
       ...atOrigin.map((event) => ({ ...event, dest: "n0" })),
       received("c2", "read"),
       { ...received("n1", "read_ok"), type: "send", src: "n1", dest: "c2" } as const,
     ];
-    expect(setCause(events, MISSING)).toStartWith(start);
+    expect(setCause(events, MISSING)).toStartWith(expectedStart);
   },
 );
 
-test("names no cause if a peer may have resent a lost value in an encoded form", () => {
+test("names no cause if a peer's message may have contained the lost value in an encoded form", () => {
   const restarted = [
     received("c0", "init"),
     received("c1", "broadcast", 7001),

@@ -16,7 +16,7 @@ const TEXT = "one é\ntwo\n";
 const utf8 = Buffer.from(TEXT);
 const utf16 = Buffer.from(`\uFEFF${TEXT}`, "utf16le");
 
-describe("reading a text file", () => {
+describe("a text file can be read", () => {
   test.each<readonly [string, Uint8Array]>([
     ["in plain UTF-8", utf8],
     ["with CRLF line endings", Buffer.from(TEXT.replaceAll("\n", "\r\n"))],
@@ -24,8 +24,8 @@ describe("reading a text file", () => {
     ["in UTF-16", utf16],
     ["in UTF-16 without a byte order mark", utf16.subarray(2)],
     ["in big-endian UTF-16", Buffer.from(utf16).swap16()],
-    ["compressed with gzip", Bun.gzipSync(utf8)],
-    ["compressed with zstd", Bun.zstdCompressSync(utf8)],
+    ["when compressed with gzip", Bun.gzipSync(utf8)],
+    ["when compressed with zstd", Bun.zstdCompressSync(utf8)],
     ["in compressed UTF-16", Bun.gzipSync(utf16)],
   ])("%s", async (_, bytes) => {
     const path = join(directory, "file");
@@ -42,7 +42,7 @@ describe("reading a text file", () => {
   });
 });
 
-test("progress is reported in compressed bytes", async () => {
+test("streamLines reports its progress through a compressed file in compressed bytes", async () => {
   const bytes = Bun.gzipSync(Buffer.from(TEXT.repeat(1000)));
   writeFileSync(join(directory, "progress.gz"), bytes);
   const reports: number[][] = [];
@@ -61,7 +61,7 @@ describe("the error for an unreadable file", () => {
     ["unzip", "zip", Buffer.from("PK\u0003\u0004")],
     ["tar -xf", "tar", tar],
     ["tar -xf", "tar", Bun.gzipSync(tar)],
-  ])("suggests extracting it with %s", async (program, extension, bytes) => {
+  ])("suggests extracting the file with %s", async (program, extension, bytes) => {
     const path = join(directory, `run.${extension}`);
     writeFileSync(path, bytes);
     const message = `run.${extension} is in ${extension} format; extract it first with ${program}`;

@@ -7,7 +7,10 @@ import { type Call, formatProcess, formatSeconds } from "../../history/calls.ts"
 /** An integer. Offsets beyond 2^53, such as nanosecond timestamps, are bigints. */
 export type Offset = number | bigint;
 
-/** A message in a log. Messages are interned by key and value, so `===` compares them. */
+/**
+ * A message in a log. Messages are interned by key and value, so two messages can be compared with
+ * `===`.
+ */
 export interface Message {
   readonly key: string;
   readonly value: Edn;
@@ -26,7 +29,10 @@ export interface Message {
 /** A position in a key's log. */
 interface Slot {
   readonly offset: Offset;
-  /** The slot's position among the observed offsets. Offsets may have gaps, but indexes do not. */
+  /**
+   * The rank of this slot's offset among all the offsets observed for the key. Offsets may have
+   * gaps, but indexes do not.
+   */
   readonly index: number;
   /** The first message observed at this offset. */
   readonly message: Message;
@@ -37,7 +43,10 @@ interface Slot {
   readonly observers: ReadonlyMap<Message, KafkaOperation>;
 }
 
-/** A message and the offset that a node reported for it. Without a reply, there is no offset. */
+/**
+ * A message and the offset that a node reported for it. The offset is undefined for a send whose
+ * offset the client never learned.
+ */
 interface Observation {
   readonly offset: Offset | undefined;
   readonly message: Message;
@@ -71,15 +80,17 @@ export function getMessages(operation: KafkaOperation): Message[] {
 }
 
 /**
- * Formats who invoked an operation, and when: `process 3 on n1 at 0.004 s`. The report turns the
- * time into a hyperlink.
+ * Formats who invoked an operation, and when: `process 3 on n1 at 0.004 s`. The HTML report shows
+ * the time as a hyperlink.
  */
 export function formatCaller({ process, node, invocation }: KafkaOperation): string {
   const where = typeof node === "string" ? ` on ${node}` : "";
   return `${formatProcess(process)}${where} at ${formatSeconds(invocation.timeNs)} s`;
 }
 
-/** Returns the operations in completion order. Throws HistoryError if one is malformed. */
+/**
+ * Returns the operations in completion order. Throws HistoryError if an operation is malformed.
+ */
 export function parseKafkaOperations(calls: readonly Call[]): KafkaOperation[] {
   const messages = new Map<string, Message>();
   const internMessage = (key: string, value: Edn): Message =>
@@ -138,7 +149,10 @@ function parseKafkaOperation(
   return { ...call, kind: f, entries, keys: [] };
 }
 
-/** Reuses identical observations, which would otherwise dominate the memory of a long run. */
+/**
+ * Reuses the message's last observation if the offset is the same. Otherwise, duplicate
+ * observations would take up most of the memory needed to check a long history.
+ */
 function internObservation(message: Message, offset: Offset | undefined): Observation {
   if (message.lastObservation === undefined || message.lastObservation.offset !== offset) {
     message.lastObservation = { offset, message };
@@ -155,8 +169,9 @@ export type Log = readonly Slot[];
 
 /**
  * Builds the log of each key, like `version-orders` in jepsen.tests.kafka. An indeterminate send
- * counts only if a successful poll returned its message. Every poll counts, because even a failed
- * poll must not return messages that are not in the log. Negative offsets are ignored.
+ * counts only if a successful poll returned its message. A poll counts whatever its outcome,
+ * because even a failed poll must not return messages that are not in the log. Negative offsets are
+ * ignored.
  */
 export function buildLogs(operations: readonly KafkaOperation[]): Map<string, Log> {
   const logs = new Map<string, Map<Offset, Map<Message, KafkaOperation>>>();

@@ -53,14 +53,15 @@ function fromNumber(value: number | bigint): Edn {
   return Number.isInteger(value) && Math.abs(value) < 2 ** 63 ? BigInt(value) : new Float(value);
 }
 
-/** Returns a keyword, or the string itself if it is not a valid keyword name. */
+/** Converts a key to a keyword. A key that is not a valid keyword name stays a string. */
 function fromKey(key: string): Edn {
   return /^[^\s,"();[\]{}\\\p{Cc}]+$/u.test(key) ? Keyword.of(key) : key;
 }
 
 /**
- * Converts a value for results.json. Keywords become strings without the colon. An integer becomes
- * a string if a double cannot hold it exactly. Other values that JSON lacks also become strings.
+ * Converts a value to the form that it has in results.json. Keywords become strings without the
+ * colon. An integer becomes a string if a double cannot hold it exactly. Symbols, NaN and the
+ * infinities also become strings, because JSON cannot represent them.
  */
 export function toJson(value: Edn): Json {
   if (value === null || typeof value === "boolean" || typeof value === "string") return value;
@@ -78,7 +79,10 @@ export function toJsonString(value: Edn): string {
   return JSON.stringify(toJson(value));
 }
 
-/** Converts a map to an object. Keys such as :a and "a" become the same key; the last one wins. */
+/**
+ * Converts a map to an object. Distinct keys, such as :a and "a", can become the same property. The
+ * last such entry wins.
+ */
 export function toJsonObject({ entries }: EdnMap): { readonly [key: string]: Json } {
   return Object.fromEntries(entries.map(([key, item]) => [toKey(key), toJson(item)]));
 }

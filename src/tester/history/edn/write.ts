@@ -1,4 +1,4 @@
-/** Prints EDN on one line, like Clojure's `pr`, or pretty-printed, like results.edn. */
+/** Prints EDN, either on one line as Clojure's `pr` does, or indented as in results.edn. */
 
 import { SharedVector } from "./long-lists.ts";
 import { EdnList, EdnMap, EdnSet, Float, Keyword, Tagged, isVector, type Edn } from "./types.ts";
@@ -13,44 +13,47 @@ export function displayEdn(value: Edn): string {
   return write(value, false);
 }
 
-function write(value: Edn, isReadable: boolean): string {
+function write(value: Edn, quotesStrings: boolean): string {
   if (value === null) return "nil";
   if (typeof value === "number" || typeof value === "boolean") return `${value}`;
-  if (typeof value === "string") return isReadable ? JSON.stringify(value) : value;
+  if (typeof value === "string") return quotesStrings ? JSON.stringify(value) : value;
   if (typeof value === "bigint") return `${value}${BigInt.asIntN(64, value) === value ? "" : "N"}`;
-  if (isVector(value)) return `[${writeItems(value, isReadable)}]`;
+  if (isVector(value)) return `[${writeItems(value, quotesStrings)}]`;
   if (value instanceof SharedVector) return `[${value.text}]`;
   if (value instanceof Keyword) return `:${value.name}`;
   if (value instanceof EdnMap) {
     const entries = value.entries.map(
-      ([key, item]) => `${write(key, isReadable)} ${write(item, isReadable)}`,
+      ([key, item]) => `${write(key, quotesStrings)} ${write(item, quotesStrings)}`,
     );
     return `{${entries.join(", ")}}`;
   }
-  if (value instanceof EdnList) return `(${writeItems(value.items, isReadable)})`;
-  if (value instanceof EdnSet) return `#{${writeItems(value.items, isReadable)}}`;
-  if (value instanceof Tagged) return `${tagPrefix(value)}${write(value.value, isReadable)}`;
+  if (value instanceof EdnList) return `(${writeItems(value.items, quotesStrings)})`;
+  if (value instanceof EdnSet) return `#{${writeItems(value.items, quotesStrings)}}`;
+  if (value instanceof Tagged) return `${tagPrefix(value)}${write(value.value, quotesStrings)}`;
   if (value instanceof Float) return writeFloat(value.value);
   return value.name;
 }
 
-function writeItems(items: readonly Edn[], isReadable: boolean): string {
+function writeItems(items: readonly Edn[], quotesStrings: boolean): string {
   // The values of read operations are long lists of integers. `join` formats such a list four times
   // as fast as a loop does.
   if (items.every((item) => typeof item === "number")) return items.join(" ");
-  return items.map((item) => write(item, isReadable)).join(" ");
+  return items.map((item) => write(item, quotesStrings)).join(" ");
 }
 
 /**
- * Returns `#tag`, followed by a space unless the value starts with a bracket. A set needs the space
- * too, because its leading `#` would be read as part of the tag.
+ * Returns `#tag`, followed by a space unless the value is a vector, a map or a list. A set is also
+ * bracketed, but without the space its leading `#` would be read as part of the tag.
  */
 function tagPrefix({ tag, value }: Tagged): string {
   const hasBracket = isVector(value) || value instanceof EdnMap || value instanceof EdnList;
   return hasBracket ? `#${tag}` : `#${tag} `;
 }
 
-/** Formats like Java: always with a decimal point, and with an exponent outside [0.001, 10^7). */
+/**
+ * Formats a float as Java does. The result always has a decimal point. It also has an exponent if
+ * the value's magnitude is non-zero and outside [0.001, 10^7).
+ */
 function writeFloat(value: number): string {
   if (Number.isNaN(value)) return "##NaN";
   if (!Number.isFinite(value)) return value > 0 ? "##Inf" : "##-Inf";
@@ -64,8 +67,8 @@ function writeFloat(value: number): string {
 }
 
 /**
- * The default line width of fipp, the pretty-printer that Jepsen uses. Commas and closing brackets
- * after a collection do not count towards it.
+ * The default line width of fipp, the pretty-printer that Jepsen uses. Any commas and closing
+ * brackets that follow a collection do not count towards the width.
  */
 const WIDTH_COLUMNS = 70;
 

@@ -1,7 +1,7 @@
 /**
  * Loads the recorded transaction histories, with Maelstrom's verdict on each history under many
- * consistency models. Some histories come from Maelstrom's own runs (without timestamps). The rest
- * are small, and were either written as test cases or generated at random.
+ * consistency models. Some histories come from Maelstrom's own runs, and are stored without their
+ * timestamps. The rest are small, and were either written as test cases or generated at random.
  */
 
 import {
@@ -47,7 +47,8 @@ export async function recordedRuns(workload: TransactionWorkload): Promise<Recor
 
 /**
  * Loads the small histories. The "handmade" ones were written as test cases. The "drawn" ones were
- * generated at random, with faults, and their verdicts come from Elle alone.
+ * generated at random, with deliberate errors. The verdicts on the "drawn" histories come only from
+ * Elle, Maelstrom's transaction checker, and not from Maelstrom's other checkers.
  */
 export async function smallHistories(
   workload: TransactionWorkload,

@@ -1,4 +1,4 @@
-/** The kernel timers of a node (alarms, POSIX timers and timerfds), kept on its virtual clock. */
+/** A node's kernel timers (alarms, POSIX timers and timerfds), emulated in virtual time. */
 
 import { type Process } from "./tracee.ts";
 
@@ -14,6 +14,7 @@ export interface KernelTimer {
   fire(expirationCount: number): void;
   /** Discards expirations that the node has not read yet. */
   reset?(): void;
+  /** Releases the timer's resources. Called when the timer is deleted. */
   close?(): void;
 }
 
@@ -40,7 +41,7 @@ export class TimerTable {
     this.deleteAll(process, (each) => each === key);
   }
 
-  /** Deletes the timers of a process, or only those whose key matches. */
+  /** Deletes a process's timers. If `isMatch` is given, deletes only those with a matching key. */
   deleteAll(process: Process, isMatch: (key: string) => boolean = () => true): void {
     this.#timers = this.#timers.filter((timer) => {
       const matches = timer.process === process && isMatch(timer.key);

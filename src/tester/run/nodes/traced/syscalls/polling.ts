@@ -22,14 +22,14 @@ const SELECT_EVENTS = [POLLIN, POLLOUT, POLLPRI];
 interface Timeout {
   readonly durationNs: number;
   /**
-   * Writes the remaining time to the caller's timeout struct. Only ppoll, select and pselect6 do
-   * this.
+   * Writes the remaining time to the caller's timeout struct. Defined only for ppoll, select and
+   * pselect6, because the other calls do not report the remaining time.
    */
   readonly update?: (remainingNs: number) => void;
 }
 
 interface PollRequest {
-  /** The files to wait for, identified by the node's own descriptor numbers. */
+  /** The files to wait for. The descriptor numbers are those of the node, not of the tracer. */
   readonly files: readonly WatchedFile[];
   readonly timeout: Timeout;
   readonly signalMaskAddress: number;
@@ -44,7 +44,7 @@ export const POLLING_HANDLERS: Handlers = {
 
   select: (thread, { clock }) => select(thread, clock, updatedTimeout(thread, 4, TIMEVAL), 0),
   pselect6(thread, { clock }) {
-    // The last argument points to a struct that starts with the pointer to the mask.
+    // The last argument points to a struct whose first field points to the signal mask.
     const indirect = thread.registers.argument(5);
     const maskAddress = indirect === 0 ? 0 : thread.process.memory.readWord(indirect);
     return select(thread, clock, updatedTimeout(thread, 4, TIMESPEC), maskAddress);
@@ -65,7 +65,7 @@ function millisecondTimeout({ registers }: Thread, index: number): Timeout {
   return { durationNs: timeoutMs < 0 ? Infinity : timeoutMs * 1e6 };
 }
 
-/** Reads a timeout argument that the call overwrites with the remaining time when it returns. */
+/** Reads the timeout of a call that, on return, overwrites its timeout with the remaining time. */
 function updatedTimeout(thread: Thread, index: number, format: TimeFormat): Timeout {
   const { memory } = thread.process;
   const address = thread.registers.argument(index);
@@ -156,7 +156,8 @@ function waitForFiles(thread: Thread, clock: NodeClock, request: PollRequest): C
     thread.idlePolls = 0;
     const { update } = timeout;
     if (update === undefined) return PASS_THROUGH;
-    // The kernel computes the remaining time from the real clock. Replace it with the virtual one.
+    // The kernel computes the remaining time from the real clock. Overwrite the kernel's result
+    // with the remaining virtual time.
     return { onReturn: () => update(clock.remainingTimeout(deadlineNs)) };
   }
 
@@ -166,6 +167,7 @@ function waitForFiles(thread: Thread, clock: NodeClock, request: PollRequest): C
     return 0;
   }
 
+  // Copy the node's descriptors into the tracer, so that the tracer can poll the files itself.
   const files: WatchedFile[] = [];
   try {
     for (const { fd, events } of request.files) {
@@ -176,8 +178,8 @@ function waitForFiles(thread: Thread, clock: NodeClock, request: PollRequest): C
     for (const { fd } of files) close(fd);
     throw error;
   }
-  // A descriptor that could not be copied is not open in the node. That counts as ready, because
-  // the kernel reports such a descriptor without blocking.
+  // If a descriptor could not be copied, it is not open in the node. Such a descriptor counts as
+  // ready, because the kernel reports it without blocking.
   const isReady = files.length < request.files.length || isAnyReady(files);
   const isNonBlocking = timeout.durationNs === 0;
   const delayNs = isNonBlocking && !isReady ? busyWaitDelayNs(thread) : 0;
