@@ -1,8 +1,11 @@
 /**
- * Delay-bounded schedule explorer. A schedule is one order of events in a small cluster. It is
- * described by its deviations from the fault-free order, such as a dropped or late message. This
- * script runs every schedule with up to a given number of deviations, and checks each strategy's
- * guarantees. With `--seconds`, it then runs random schedules that may have one more deviation.
+ * Delay-bounded schedule explorer. A scenario is a small cluster that runs one broadcast strategy.
+ * A schedule is one order of events in a scenario. Each schedule is described by its deviations
+ * from the fault-free order, such as a dropped or late message.
+ *
+ * This script runs every schedule with up to a given number of deviations, and checks the
+ * strategy's guarantees. With `--seconds`, the script then runs random schedules, for which the
+ * limit on deviations is one higher.
  *
  *     bun test/explore.ts                          run every schedule with up to two deviations
  *     bun test/explore.ts --seconds 60             then run random schedules for 60 s
@@ -37,6 +40,7 @@ const { values: options } = parseArgs({
 /** Total number of schedules run. */
 let scheduleCount = 0;
 
+/** Prints and runs one schedule, such as "tree 3: 12 drop, 17 late". Returns true if it passes. */
 function repeat(text: string): boolean {
   const [name = "", deviations = ""] = text.split(":");
   const scenario = findScenario(name.trim());
@@ -86,8 +90,8 @@ function walkAll(scenarios: readonly Scenario[], deviations: number, seconds: nu
 }
 
 /**
- * Prints the first failing schedule, trying fewer deviations and smaller clusters first. Returns
- * true if none fails.
+ * Searches until a schedule fails, and prints that schedule. The search starts with the fewest
+ * deviations and the smallest clusters. Returns true if no schedule fails.
  */
 function findFirst(scenarios: readonly Scenario[], maxDeviations: number): boolean {
   for (let deviations = 1; deviations <= maxDeviations; deviations++) {

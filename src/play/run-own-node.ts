@@ -1,6 +1,6 @@
 /**
- * Runs the user's node through the server of `eddy play --bin`, and builds the model that the
- * viewer displays.
+ * Asks the server that `eddy play --bin` started to run the user's node, and builds the model that
+ * the viewer displays.
  */
 
 import { formatList, WORKLOADS } from "../tester/tester.ts";
@@ -45,7 +45,7 @@ export function runOwnNode(
 
 /**
  * Runs the experiment and any rechecks that it needs, and returns the run to show. The `run`
- * callback computes one variant of the experiment, and shows the `progress` message meanwhile.
+ * callback runs one variant of the experiment, and shows the `progress` message meanwhile.
  */
 export async function runWithRechecks(
   own: OwnNode,
@@ -84,16 +84,16 @@ async function fetchRun(
 }
 
 /**
- * Returns a note if values are missing and a restarted node sent nothing but replies. Such a node
- * has probably lost its list of neighbours.
+ * Returns a note for the user if values are missing and a node sent only replies after it was
+ * restarted. Such a node has probably lost its list of neighbours.
  */
 function describeLostTopology({ workload }: OwnNode, run: OwnRun): string | undefined {
   const isMissingValues = run.details.failures.includes("missing");
   if (!WORKLOADS[workload].hasTopology || !isMissingValues) return undefined;
-  const restarts = run.faults
+  const kills = run.faults
     .filter(({ kind }) => kind === "kill")
     .flatMap(({ nodes, startMs }) => nodes.map((node) => [node, startMs] as const));
-  const silent = [...new Map(restarts)]
+  const silent = [...new Map(kills)]
     .filter(([node, killedMs]) => !hasInitiatedAfter(run, node, killedMs))
     .map(([node]) => node);
   if (silent.length === 0) return undefined;
@@ -103,7 +103,10 @@ function describeLostTopology({ workload }: OwnNode, run: OwnRun): string | unde
   );
 }
 
-/** True if, after `timeMs`, the node sent another node a message that was not a reply. */
+/**
+ * True if, after `timeMs`, the node sent another node a message that was not a reply. A message's
+ * `request` is the index of the message that it replies to, or −1 if there is none.
+ */
 function hasInitiatedAfter({ messages, nodes }: Run, node: string, timeMs: number): boolean {
   return messages.some(({ src, dest, sendMs, request }) => {
     return src === node && sendMs > timeMs && request < 0 && nodes.includes(dest);

@@ -1,5 +1,6 @@
 /**
- * Crash recovery of whole clusters, in virtual time. A crash discards writes that were not synced.
+ * Crash recovery of whole clusters, in virtual time. When a node crashes, its simulated disk loses
+ * any writes that have not been fsynced.
  */
 
 import { expect, test } from "bun:test";
@@ -19,7 +20,10 @@ const BASE_OPTIONS: Partial<TestOptions> = {
   seed: 1,
 };
 
-/** Counts lost values, including those that existed only on a node that was killed. */
+/**
+ * Simulates a run and counts the lost values. The count includes values that existed only on killed
+ * nodes, which the metrics report separately.
+ */
 async function countLost(
   strategy: "tree" | "direct" | "retry" | "resend",
   options: Partial<TestOptions>,

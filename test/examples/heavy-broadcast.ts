@@ -1,5 +1,6 @@
 /**
- * The cases of broadcast.test.ts that take too long for `make test`. `make soak` runs them.
+ * Tests the commands in the header comment of each starter node except the first, which
+ * broadcast.test.ts covers. These tests take too long for `make test`, so `make soak` runs them.
  *
  *     bun test ./test/examples/heavy-broadcast.ts
  */

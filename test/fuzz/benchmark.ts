@@ -1,18 +1,21 @@
 /**
- * Measures `eddy fuzz` on the buggy nodes in nodes/: how many bugs it finds, how small the shrunk
- * runs are, and how reliably the printed command reproduces each bug. With --correct, it instead
- * checks that the fuzzer reports nothing for correct nodes. The correct nodes are the examples, the
- * built-in node, and each buggy node's "twin", which is the same node with its bug turned off.
+ * Measures `eddy fuzz` on the buggy nodes in nodes/: how many bugs it finds, and how small the
+ * shrunk runs are. For each bug, the fuzzer prints a command to reproduce it, so this script also
+ * measures how reliably that command works.
+ *
+ * With --correct, the script instead checks that the fuzzer reports nothing for correct nodes. The
+ * correct nodes are the examples, the built-in node, and each buggy node's "twin", which is the
+ * same node with its bug turned off.
  *
  *     bun test/fuzz/benchmark.ts              # the buggy nodes, in real time (about 20 minutes)
  *     bun test/fuzz/benchmark.ts --correct    # the correct nodes
  *     bun test/fuzz/benchmark.ts --only counter --time 20 --virtual
  *
  *     --only REGEX    selects nodes by name
- *     --time SECONDS  limits the search for each node
+ *     --time SECONDS  sets how long to fuzz each node
  *     --parallel N    fuzzes N nodes at once, to test the fuzzer on a busy machine
  *     --repeats N     runs each printed command N times
- *     --virtual       lets eddy choose between virtual and real time
+ *     --virtual       lets eddy use virtual time instead of forcing real time
  *     --seed N        sets the fuzzer's seed
  *     --verbose       prints the explanation of each finding
  *
@@ -43,6 +46,7 @@ const { values: options } = parseArgs({
 /** A finding counts as well shrunk if it has at most this many operations. */
 const MAX_OPERATIONS = 6;
 
+/** A node to fuzz, and its arguments for `eddy fuzz`. */
 interface Subject {
   readonly name: string;
   readonly args: readonly string[];
@@ -60,8 +64,11 @@ interface FuzzJson {
 }
 
 interface Measurement {
+  /** True if the fuzzer reported a bug. */
   readonly isFound: boolean;
+  /** True if the failing run was shrunk to at most MAX_OPERATIONS operations. */
   readonly isSmall: boolean;
+  /** True if the printed command reproduced the bug at least 9 times in 10. */
   readonly isReliable: boolean;
 }
 
@@ -149,8 +156,8 @@ function seconds(ms: number): string {
 }
 
 /**
- * Runs a command `count` times in a shell, as a user would, and returns how many of the tests
- * failed. The runs overlap, but their starts are staggered.
+ * Runs an `eddy test` command `count` times in a shell, as a user would, and returns how many runs
+ * did not pass. The runs overlap, but their starts are staggered.
  */
 async function countFailures(commandLine: string, count: number): Promise<number> {
   const exitCodes = await Promise.all(
@@ -160,8 +167,8 @@ async function countFailures(commandLine: string, count: number): Promise<number
         .exited;
     }),
   );
-  // `eddy test` exits with 1 if the run is invalid, 2 if the verdict is unknown, and 3 if the test
-  // or a node failed.
+  // `eddy test` exits with 1 if the run fails its checks, 2 if the verdict is unknown, and 3 after
+  // an error such as a crashed node.
   return exitCodes.filter((code) => code >= 1 && code <= 3).length;
 }
 

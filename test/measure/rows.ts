@@ -1,4 +1,7 @@
-/** The configurations measured by tree.ts. Each row specifies a cluster, a load and any faults. */
+/**
+ * The configurations that test/measure/tree.ts measures. Each configuration specifies a cluster, a
+ * load and any faults, and becomes one row of the results.
+ */
 
 import { type StrategyName } from "../../src/broadcast/strategies/index.ts";
 import { parseScenario, type Scenario } from "../../src/tester/run/faults/scenario.ts";
@@ -29,7 +32,7 @@ function cluster(nodeCount: number, options: Partial<TestOptions> = {}): Partial
 
 /**
  * A 25-node cluster for runs with random faults. The nemesis kills only one node at a time, so that
- * no value loses all its copies, and it never pauses a majority.
+ * no value loses all its copies. The nemesis also never pauses a majority of the nodes.
  */
 function faulty(options: Partial<TestOptions>): Partial<TestOptions> {
   const groups = {
@@ -44,7 +47,7 @@ function scripted(rate: number, steps: string, nodeCount = 25): Partial<TestOpti
   return cluster(nodeCount, { rate, scenario: parseScenario(steps, nodeNames(nodeCount)) });
 }
 
-/** Broadcasts ten values per second, rotating through the nodes. `length` is in characters. */
+/** Broadcasts values of `length` characters, ten per second, rotating through the nodes. */
 function longValues(length: number): Scenario {
   return Array.from({ length: 200 }, (_, index) => {
     const value = `${index} `.padEnd(length, "x");
@@ -73,8 +76,8 @@ export const ROWS: readonly Row[] = [
       };
     }),
   ),
-  // Every node parses the whole topology message, so use the line topology, whose message is the
-  // shortest.
+  // Every node parses the whole topology message, which is slow with this many nodes. The line
+  // topology has the shortest message.
   { name: "1000 nodes, rate 20", options: cluster(1000, { rate: 20, topology: "line" }) },
   { name: "1 % lost, rate 10", options: scripted(10, "0s lose 1%") },
   { name: "10 % lost, rate 10", options: scripted(10, "0s lose 10%") },

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { type Browser, type Page } from "playwright-core";
 import { Process } from "../support/process.ts";
 
+/** The source of the example Python node, which floods each new value to its neighbours. */
 export const FLOOD: string = readFileSync(
   join(import.meta.dir, "../../src/examples/broadcast.py"),
   "utf8",
@@ -23,7 +24,7 @@ export async function killServers(): Promise<void> {
   servers = [];
 }
 
-/** Writes `source` to an executable file in `directory`, and starts `eddy play` with it. */
+/** Writes `source` to an executable file in `directory`, and starts `eddy play` with that file. */
 export async function serve(
   directory: string,
   source: string = FLOOD,
@@ -36,8 +37,8 @@ export async function serve(
 }
 
 /**
- * Starts `eddy play` in real time. Virtual time is tested in run-own-node.test.ts instead, with
- * nodes that support virtual time without being traced.
+ * Starts `eddy play` in real time, because virtual time would have to trace the Python node with
+ * ptrace. run-own-node.test.ts tests virtual time, using nodes that need no tracing.
  */
 export async function start(...args: readonly string[]): Promise<Started> {
   const line = Promise.withResolvers<string>();
@@ -46,7 +47,10 @@ export async function start(...args: readonly string[]): Promise<Started> {
   return { url: await line.promise, server };
 }
 
-/** Opens the page. `runs` collects the URL of each POST request, such as one that starts a run. */
+/**
+ * Opens the playground and waits for its first run to finish. `runs` collects the URL of each POST
+ * request that the page sends, such as a request to start a run.
+ */
 export async function open(
   browser: Browser,
   url: string,

@@ -1,8 +1,8 @@
 /**
  * Faults that the nemesis cannot inject: slow links, overlapping partitions, clock jumps, arbitrary
- * JSON values and bad input. These faults are injected by a proxy between each node and its host.
- * The harness is therefore unaware of them, and its clients still broadcast and read plain
- * integers.
+ * JSON values and bad input. A proxy between each node and its host injects these faults, so the
+ * harness is unaware of them. For example, the harness's clients broadcast and read plain integers,
+ * even when the nodes see other JSON values.
  */
 
 import {
@@ -26,6 +26,7 @@ export interface Cut {
 }
 
 export interface ClockJump {
+  /** The node whose clock jumps. */
   readonly name: string;
   readonly atMs: number;
   readonly byMs: number;
@@ -37,15 +38,16 @@ export interface Environment {
   readonly cuts: readonly Cut[];
   readonly jumps: readonly ClockJump[];
   /**
-   * If true, each integer that a client broadcasts is replaced with a "payload": a JSON value of
-   * some other shape.
+   * If true, each integer that a client broadcasts is replaced with a "payload": a JSON value that
+   * is derived from the integer, such as a string or an object.
    */
   readonly hasPayloads: boolean;
   /**
    * True for a run without faults. In such a run, each value is prefixed with VALUE_MARKER, so that
-   * the messages that carry values can be recognised.
+   * the simulator can tell which messages carry values.
    */
   readonly isCalm: boolean;
+  /** The kind of bad input to give each node, in addition to its real messages. */
   readonly badLines: BadLineKind;
 }
 
@@ -102,8 +104,8 @@ class EnvironmentProxy implements NodeProgram, Host {
     this.#name = name;
     if (isClient(source)) this.#program.receive(this.#replaceValue(line));
     else if (!this.#isCut(source)) this.#receiveFromNode(line, source);
-    // Bad input starts only after `init`, because it can make the node send messages. A node must
-    // not send to other nodes before the cluster is up.
+    // Inject no bad input straight after `init`. Bad input can make the node send messages, and a
+    // node must not send to other nodes before the cluster is up.
     if (line.includes('"type":"init"')) return;
     for (const bad of this.#badLines.after(line)) this.#program.receive(bad);
   }
@@ -134,12 +136,17 @@ class EnvironmentProxy implements NodeProgram, Host {
     return this.#host.random();
   }
 
+  /** Discards replies to BAD_CLIENT, the made-up sender of bad input. */
   write(lines: string): void {
     if (!lines.includes(TO_BAD_CLIENT)) return this.#host.write(lines);
     const others = lines.split("\n").filter((line) => !line.includes(TO_BAD_CLIENT));
     if (others.length > 0) this.#host.write(others.join("\n"));
   }
 
+  /**
+   * The node uses this method to reply to reads, with the list of values in `bytes`. The proxy
+   * turns those values back into the integers that the clients broadcast.
+   */
   writeAround(head: string, bytes: Uint8Array, tail: string): void {
     if (head.includes(TO_BAD_CLIENT)) return;
     const { isCalm, hasPayloads } = this.#environment;
@@ -214,7 +221,8 @@ function stripMarkers(list: string): string {
 
 /**
  * Functions that turn an integer into the JSON text of a payload. The text must survive
- * `JSON.parse` and `JSON.stringify` unchanged, so that it can be mapped back to the integer.
+ * `JSON.parse` and `JSON.stringify` unchanged, because `toIntegers` applies both before it looks up
+ * the integer.
  */
 const PAYLOADS: readonly ((value: number) => string)[] = [
   (value) => String(value),

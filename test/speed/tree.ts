@@ -1,8 +1,9 @@
 /**
  * Measures the CPU time per value of the `tree` strategy, at the hub (the root of the tree) and at
- * a leaf, and compares it with `relay`. The full benchmark includes this measurement. When run
- * directly, this script can also measure other eddy executables, such as earlier releases. The
- * executables take turns, and all receive the same values:
+ * a leaf, and compares both times with that of the `relay` strategy. `test/speed/run.ts --full`
+ * includes this measurement. When run directly, this script can also measure other eddy
+ * executables, such as earlier releases. The executables take turns, and all receive the same
+ * values.
  *
  *     bun test/speed/tree.ts [EDDY …]
  */
@@ -31,7 +32,11 @@ interface Push {
    */
   readonly from: number;
   readonly to: number;
-  /** Log segments. `["n3",1003,40,[7]]` means that 7 is at index 40 in incarnation 1003 of n3. */
+  /**
+   * The log segments, as JSON text. Each incarnation of a node has a log of the values that clients
+   * sent to it. `["n3",1003,40,[7]]` means that 7 is at index 40 in the log of n3's incarnation
+   * 1003.
+   */
   readonly runs: string;
 }
 
@@ -39,8 +44,8 @@ interface Push {
 type WireFormat = (push: Push) => string;
 
 /**
- * The wire formats that eddy releases use, newest first: version 2, the format without a version
- * number, and the format with per-link sequence numbers.
+ * The wire formats that eddy releases use, newest first. They are version 2, an unversioned format,
+ * and an older unversioned format that has per-link sequence numbers.
  */
 const WIRE_FORMATS: readonly WireFormat[] = [
   ({ src, from, to, runs }) =>
@@ -58,7 +63,10 @@ interface Row {
   readonly usages: Usage[];
 }
 
-/** Prints a hub row and a leaf row for this build, and for each executable path in `others`. */
+/**
+ * Prints a table with one row for `relay`. A hub row and a leaf row follow for this build, and for
+ * each executable path in `others`.
+ */
 export async function printTreeCosts(others: readonly string[] = []): Promise<void> {
   const relayRow = makeRow("relay, four neighbours", [executable(), "--strategy", "relay"], {
     line: (index) => broadcastLine(index, index),
@@ -104,8 +112,8 @@ function bestMicros({ usages }: Row): number {
 }
 
 /**
- * Finds the executable's wire format, by pushing a value in each format and checking whether a read
- * returns it.
+ * Finds the executable's wire format. For each format in turn, pushes a value and checks whether a
+ * read returns that value.
  */
 function detectWireFormat(command: readonly string[]): WireFormat {
   const read = `{"src":"c1","dest":"${HUB}","body":{"type":"read","msg_id":1}}\n`;

@@ -1,4 +1,4 @@
-/** Runs a test in virtual time and builds the viewer's model of it in memory, without any files. */
+/** Runs a test in virtual time, and builds the viewer's model of the run without any files. */
 
 import { SERVED_WORKLOADS } from "../../src/broadcast/server.ts";
 import { checkHistory } from "../../src/tester/verdict/verdict.ts";
@@ -17,6 +17,7 @@ import { strategyNode } from "../tester/node-programs.ts";
 export interface Recorded {
   readonly record: RunRecord;
   readonly events: readonly NetworkEvent[];
+  /** The viewer's model, built from `record` and `events`. */
   readonly run: Run;
 }
 

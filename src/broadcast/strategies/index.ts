@@ -1,4 +1,7 @@
-/** The strategies by name. The first six follow the broadcast chapter of Maelstrom's tutorial. */
+/**
+ * The broadcast strategies, by name. The first six in STRATEGIES are based on the broadcast chapter
+ * of Maelstrom's tutorial.
+ */
 
 import { type StrategyContext } from "../strategy.ts";
 import { direct } from "./direct.ts";

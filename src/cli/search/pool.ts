@@ -3,7 +3,8 @@
  * Each run is called a trial: it is recorded in memory and checked, but not stored.
  *
  * The pool prefers virtual time, and falls back to real time if virtual time fails or is slower.
- * There is one lane per clock. A lane executes runs, and decides how many fit on the machine.
+ * Each of the two clocks has a lane, which executes runs on that clock and decides how many runs
+ * the machine can sustain at once.
  */
 
 import { mkdtempDisposableSync } from "node:fs";
@@ -35,29 +36,29 @@ export interface TrialOptions {
   /** Run in real time even if the pool uses virtual time. Ignored if `hasRealTime` is false. */
   readonly isRealTime?: boolean;
   /**
-   * Stop all non-exclusive runs before this run starts. The stopped runs restart from the beginning
-   * when the last exclusive run ends.
+   * Make this an exclusive run, which only other exclusive runs can overlap. The pool first stops
+   * all non-exclusive runs, and restarts them from the beginning when the last exclusive run ends.
    */
   readonly isExclusive?: boolean;
-  /** Keep as many events and log lines as a stored run's journal does. The default is fewer. */
+  /** Raise the limits on recorded events and log lines to those of a stored run's journal. */
   readonly isDetailed?: boolean;
   /**
    * Make the pool fall back to real time if this run's virtual clock lags this far behind the wall
    * clock.
    */
   readonly maxLagMs?: number;
-  /** Called when the run leaves the queue, and again if it is restarted. */
+  /** Called when the run starts, and again each time it is restarted. */
   readonly onStart?: () => void;
 }
 
 export interface Pool {
-  /** The clock of the next run. It can change from virtual to real, but never back. */
+  /** The clock that the next run will use. It can change from virtual to real, but never back. */
   readonly clock: ClockKind;
   /** Roughly how many runs can execute at once. Any further runs wait in a queue. */
   readonly concurrency: number;
   /**
-   * Whether the pool can use real time. False with `isVirtualOnly`, and for a node that is written
-   * with eddy's library but is not an executable file.
+   * Whether the pool can use real time. False with `isVirtualOnly`. Also false if the node uses
+   * eddy's library but its file is not executable, because real time starts nodes as processes.
    */
   readonly hasRealTime: boolean;
   /**
@@ -89,7 +90,7 @@ export async function openPool(command: TestCommand, options: PoolOptions = {}):
   }
 }
 
-/** Returns undefined if the node is to run only in virtual time. */
+/** Returns undefined if the node must not or cannot run in real time. */
 async function makeRealTimeRunner(
   command: TestCommand,
   { isRealTime, isVirtualOnly }: PoolOptions,
@@ -103,6 +104,7 @@ async function makeRealTimeRunner(
   }
 }
 
+/** A run that has been submitted to the pool and has not finished. */
 interface Job extends TrialOptions {
   /** Jobs start in order of ID. A preempted job keeps its ID, and thus its place in the queue. */
   readonly id: number;
@@ -111,11 +113,14 @@ interface Job extends TrialOptions {
   readonly result: PromiseWithResolvers<Trial | undefined>;
 }
 
-/** One execution of a job. A job needs another attempt each time it is preempted. */
+/**
+ * One execution of a job. A job needs another attempt each time it is preempted, either by an
+ * exclusive run or by the fallback to real time.
+ */
 interface Attempt {
   readonly job: Job;
   readonly clock: ClockKind;
-  /** Stops the run. The job returns to the queue, unless its own signal has been aborted too. */
+  /** Stops the run. The job returns to the queue, unless `job.signal` has been aborted too. */
   readonly preemption: AbortController;
 }
 
@@ -206,8 +211,8 @@ class TrialPool implements Pool {
 
     const attempts = [...this.#running.keys()];
     const jobs = [...this.#queue, ...attempts.map(({ job }) => job)];
-    const isExclusive = jobs.some((job) => job.isExclusive);
-    if (isExclusive) {
+    const hasExclusiveJob = jobs.some((job) => job.isExclusive);
+    if (hasExclusiveJob) {
       const others = attempts.filter(({ job }) => !job.isExclusive);
       for (const { preemption } of others) preemption.abort();
       if (others.length > 0) return;
@@ -216,7 +221,7 @@ class TrialPool implements Pool {
     const fullClocks = new Set<ClockKind>();
     for (const job of this.#queue) {
       if (this.#running.size >= (this.#options.jobs ?? Infinity)) return;
-      if (isExclusive && !job.isExclusive) continue;
+      if (hasExclusiveJob && !job.isExclusive) continue;
       const clock = job.isRealTime && this.hasRealTime ? "real" : this.#clock;
       if (!this.#laneFor(clock).hasRoomFor(job.command)) fullClocks.add(clock);
       if (!fullClocks.has(clock)) this.#start(job, clock);
@@ -237,7 +242,7 @@ class TrialPool implements Pool {
         this.#dispatch();
       });
     this.#running.set(attempt, done);
-    // Deferred, because the callback may submit another run.
+    // Defer the callback. It might submit another run, which would re-enter `#dispatch`.
     if (job.onStart !== undefined) queueMicrotask(job.onStart);
   }
 

@@ -1,10 +1,10 @@
 /**
- * Seeded random number generation. Each consumer has its own named stream, so it gets the same
- * numbers however many the other consumers draw. A seed therefore gives the same operations, faults
- * and latencies regardless of what the nodes do.
+ * Seeded random number generation. Each consumer has its own named stream, so one consumer's draws
+ * never change the numbers that another consumer gets. A seed therefore gives the same operations,
+ * faults and latencies regardless of what the nodes do.
  */
 
-/** The number of outputs to discard after seeding. PractRand's sfc32 discards the same number. */
+/** The number of outputs to discard after seeding. PractRand's sfc32 discards equally many. */
 const WARM_UP_ROUNDS = 12;
 
 const TWO_POW_32 = 0x1_0000_0000;
@@ -77,7 +77,7 @@ export class Random {
   }
 }
 
-/** Returns a function that looks up a stream by name, creating it on first use. */
+/** Returns a function that looks up a stream by name. Each stream is created on first use. */
 export function makeRandoms(seed: number): (stream: string) => Random {
   const streams = new Map<string, Random>();
   return (stream) => streams.getOrInsertComputed(stream, () => new Random(seed, stream));

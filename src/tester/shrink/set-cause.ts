@@ -15,12 +15,16 @@ import { type Failure } from "./failure.ts";
 
 type Events = readonly NetworkEvent[];
 
-/** Maps a value from its form in the messages to the form that the explanation shows. */
+/**
+ * Maps a value in the messages to the value that the explanation shows. The two differ if the
+ * messages come from a rerun in which small values were replaced with large ones.
+ */
 type Display = (value: unknown) => unknown;
 
 /**
- * Describes the cause of a failure, or returns an empty string if the messages do not prove one.
- * The values in the set must be large enough not to be confused with other numbers in the messages.
+ * Describes the cause of a failure, or returns an empty string if the messages do not prove a
+ * cause. The value is found by searching every field of the messages. A numeric value must
+ * therefore be large, so that it is not confused with an ID or a counter.
  */
 export function setCause(
   events: Events,
@@ -28,6 +32,7 @@ export function setCause(
   display: Display = (value) => value,
 ): string {
   const { kind, value } = failure;
+  // In a set workload, a safety failure means that a read returned a phantom or duplicated value.
   if (kind === "safety") return explainBadRead(events, failure, display);
   const add = events.find(
     ({ type, src, content }) => type === "recv" && isClient(src) && carries(content, value),
@@ -40,8 +45,8 @@ export function setCause(
 }
 
 /**
- * If a node never replied to a read, describes the last message that it sent. Otherwise returns an
- * empty string.
+ * If a node left a read unanswered, describes the last message that the node sent. Otherwise
+ * returns an empty string.
  */
 function explainSilence(events: Events, node: string): string {
   const incarnation = sinceLastStart(events, node);
@@ -60,7 +65,10 @@ function explainSilence(events: Events, node: string): string {
   );
 }
 
-/** Finds the source of a value that a read returned twice, or that was never added. */
+/**
+ * Explains where a node got a value that it wrongly returned. The value either occurs twice in one
+ * read ("repeated"), or was never added ("phantom").
+ */
 function explainBadRead(events: Events, { type, value }: Failure, display: Display): string {
   const occurrences = type === "repeated" ? 2 : 1;
   const index = events.findIndex(
@@ -73,8 +81,8 @@ function explainBadRead(events: Events, { type, value }: Failure, display: Displ
     ({ src, content }) =>
       (!isClient(src) || ADD_OPERATIONS.has(`${content["type"]}`)) && carries(content, value),
   );
-  // A restarted node may have recovered the value from its disk, so the absence of a message that
-  // contains the value proves nothing.
+  // A restarted node may have recovered the value from its disk. The messages since the restart
+  // therefore prove nothing unless they account for every copy of the value in the read.
   if (hasRestarted(earlier, node) && (occurrences === 2 ? second : first) === undefined) return "";
   const shown = excerpt(JSON.stringify(display(value)));
   const returned = `${node} returned value ${shown}`;
@@ -94,7 +102,7 @@ interface Loss {
   /** The node whose final read lacks the value. */
   readonly node: string;
   readonly value: Json;
-  /** The delivery of the client's request to add the value. Any node may have been the receiver. */
+  /** The delivery of the client's request to add the value. The receiver need not be `node`. */
   readonly add: NetworkEvent;
 }
 
@@ -118,8 +126,8 @@ function explainLoss(events: Events, { node, value, add }: Loss, display: Displa
   const [forgotten] = delivered;
   if (forgotten !== undefined) {
     const lost = `${node} received value ${shown} from ${describeEndpoint(forgotten.src)}, was then killed and lost the value`;
-    // If no message between nodes visibly contains the value, the protocol may encode its values. A
-    // peer may then have sent the value back in a form that cannot be recognised here.
+    // If no message between nodes visibly contains the value, the protocol might be encoding its
+    // values. A peer could then have resent the value in a form that `carries` does not recognise.
     const mayBeEncoded =
       !carriers.some(({ src }) => !isClient(src)) &&
       receivedBy(node, incarnation).some(({ src }) => !isClient(src));
@@ -140,8 +148,8 @@ function explainLoss(events: Events, { node, value, add }: Loss, display: Displa
   const sent = toNode.filter(({ type }) => type === "send");
   if (sent.length === 0) {
     const receivers = carriers.flatMap(({ src, dest }) => (isServer(src) ? dest : []));
-    // No message between nodes visibly contains the value. The protocol may encode its values, for
-    // example as ranges, so this does not prove that the value was never sent.
+    // No message between nodes visibly contains the value. That does not prove that the value was
+    // never sent, because the protocol might be encoding its values, for example as ranges.
     if (receivers.length === 0) return "";
     return `Value ${shown} was sent to ${formatList([...new Set(receivers)])}, but never to ${node}.`;
   }

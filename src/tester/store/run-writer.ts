@@ -31,7 +31,7 @@ export class Store {
   /** Non-fatal problems with setting up the directory, to be shown to the user. */
   readonly warnings: readonly string[];
 
-  /** Creates the run's directory and points the `latest` links at it. Creates `root` if needed. */
+  /** Creates `root` if needed, then the run's directory and the `latest` symlinks to the run. */
   constructor(root: string, workload: string, startedAt: Date, format: HistoryFormat = "full") {
     const workloadDirectory = join(root, workload);
     mkdirSync(workloadDirectory, { recursive: true });
@@ -76,10 +76,10 @@ function createRunDirectory(parent: string, startedAt: Date): string {
 }
 
 /**
- * Replaces a symbolic link atomically, so that readers never find it missing. If that fails, it
- * returns a warning instead of throwing, because some file systems have no links, and a store
- * extracted from an archive may have a directory in the link's place. Does nothing on Windows,
- * where most users are not allowed to create links.
+ * Replaces a symlink atomically, so that readers never find it missing. A failure is returned as a
+ * warning instead of being thrown, because the run does not need the symlink. For example, some
+ * file systems have no symlinks, and extracting a store from an archive can turn the symlink into a
+ * directory. Does nothing on Windows, where most users are not allowed to create symlinks.
  */
 function replaceLink(target: string, path: string): string[] {
   if (process.platform === "win32") return [];
@@ -102,8 +102,8 @@ function replaceLink(target: string, path: string): string[] {
 /** Streams operations to history.edn and history.txt. */
 interface HistoryFiles {
   /**
-   * Writes one operation. `operation` has the full value. `inMemory` is the same operation as the
-   * harness keeps it, with a read of a set reduced to a delta from an earlier read.
+   * Writes one operation. `operation` has the full value. `inMemory` is the harness's own copy of
+   * the operation, in which a read of a set is reduced to a delta from an earlier read.
    */
   append(operation: Operation, inMemory: Operation): void;
   close(): void;
@@ -131,8 +131,8 @@ export function openHistory(directory: string, format: HistoryFormat): HistoryFi
 }
 
 /**
- * Writes a history.edn in the full format. If a read was kept in memory only as a delta, each of
- * its values is written once, even if the node returned duplicates.
+ * Writes a history.edn in the full format. A read that was kept in memory only as a delta is
+ * rebuilt from its distinct values, so the file omits any duplicates in that read.
  */
 export function writeHistory(path: string, operations: readonly Operation[]): void {
   replaceFile(path, (temporary) => {
@@ -148,8 +148,9 @@ const SIZE_WARNING_BYTES = 1e9;
 export function historySizeWarnings(format: HistoryFormat, test: TestOptions): string[] {
   const { workload, rate, timeLimitSeconds } = test;
   if (format !== "full" || WORKLOADS[workload].adds === undefined) return [];
-  // Half of the operations add a value and half are reads. The average read returns half of the
-  // values and is written to two files.
+  // Half of the operations add a value and half are reads, so there are as many reads as values.
+  // The average read returns half of the values, but is written to two files. Each read therefore
+  // writes `valueCount` values on average.
   const valueCount = (rate * timeLimitSeconds) / 2;
   const bytesPerValue = 1 + Math.ceil(Math.log10(valueCount + 1));
   const bytes = valueCount * valueCount * bytesPerValue;

@@ -93,7 +93,7 @@ export function prepareCanvas(
   const ratio = window.devicePixelRatio || 1;
   const pixelWidth = Math.round(width * ratio);
   const pixelHeight = Math.round(height * ratio);
-  // Assign only a size that has changed, because every assignment reallocates the bitmap.
+  // Assign the width or height only if it has changed. Every assignment reallocates the bitmap.
   if (canvas.width !== pixelWidth) canvas.width = pixelWidth;
   if (canvas.height !== pixelHeight) canvas.height = pixelHeight;
   canvas.style.height = `${height}px`;
@@ -105,8 +105,8 @@ export function prepareCanvas(
 }
 
 /**
- * Copies an element's text and reports the outcome. If the clipboard is unavailable, selects the
- * text instead.
+ * Copies an element's text to the clipboard, and calls `report` with a message for the user. If the
+ * clipboard is unavailable, selects the text instead.
  */
 export async function copyText(
   source: HTMLElement,

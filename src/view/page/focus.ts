@@ -1,6 +1,7 @@
 /**
  * Chooses what the viewer shows when it opens: the failure, if there was one. The viewer can focus
- * either on a traced value (the messages that carried it) or on a fixed list of pinned messages.
+ * in two ways. It can trace a value, which shows the messages that carried the value. Or it can pin
+ * a fixed list of messages.
  */
 
 import { type RunRecord, type Suspects } from "../../tester/tester.ts";
@@ -15,8 +16,8 @@ import { button, element } from "./dom.ts";
 import { type ViewerState } from "./state.ts";
 
 /**
- * The categories of suspect values that indicate a real problem, even if Maelstrom would call the
- * run valid.
+ * The verdict groups suspect values by what happened to them. These groups indicate a real problem,
+ * even if the run would pass Maelstrom's checks.
  */
 const ANOMALIES: ReadonlySet<Suspects["id"]> = new Set([
   "lost",
@@ -37,18 +38,20 @@ interface FailureMessages {
 }
 
 /**
- * The number of final messages to show for an aborted run. It is small enough for all their labels
- * to fit in the diagram.
+ * How many of an aborted run's last messages to show. The number is small enough for every
+ * message's label to fit in the diagram.
  */
 const MAX_FINAL_MESSAGES = 20;
 
 /**
- * Returns the messages that explain a failure, with a caption. If a node caused the run to abort,
- * the result holds the last messages to and from that node. If the run did not abort, the result
- * holds the messages of the first reason in the verdict that has any.
+ * Returns the messages that explain a failure, with a caption.
  *
- * If that reason is the verdict's very first, the caption omits the reason's opening line, because
- * the page already shows that line next to the verdict.
+ * For an aborted run, these are the last messages. If a node caused the abort, only the messages to
+ * and from that node are included.
+ *
+ * For any other run, the verdict lists the reasons for the failure. The result comes from the first
+ * reason that has related messages, and the caption is that reason's text. The page already shows
+ * the opening line of `reasons[0]` next to the verdict, so the caption omits that line.
  */
 export function failureMessages(run: Run): FailureMessages | undefined {
   const { stopped, verdict } = run.record;
@@ -68,15 +71,15 @@ export function failureMessages(run: Run): FailureMessages | undefined {
 }
 
 /**
- * A caption that describes the traced value or the pinned messages. While the viewer shows all
- * messages, the caption becomes a button that focuses the viewer on the failure.
+ * A caption that describes the traced value or the pinned messages. While nothing is traced or
+ * pinned, the caption becomes a button that focuses the viewer on the failure.
  */
 export function focusCaption(state: ViewerState): HTMLElement {
   const { run } = state;
   const anomalous = findValue(run, firstAnomalousValue(run.record) ?? "");
   const failure = failureMessages(run);
   const paragraph = element("p", { class: "caption", "aria-live": "polite" });
-  const link = { class: "link" };
+  const asLink = { class: "link" };
   state.listen(({ view }, before) => {
     const isUnchanged =
       before !== undefined &&
@@ -89,7 +92,9 @@ export function focusCaption(state: ViewerState): HTMLElement {
     const show = (): void =>
       value === undefined ? state.pinMessages(failure?.messages ?? []) : state.trace(value);
     const canShow = !isFocused && (value !== undefined || failure !== undefined);
-    paragraph.replaceChildren(canShow ? button(text || "Show these operations", link, show) : text);
+    paragraph.replaceChildren(
+      canShow ? button(text || "Show these operations", asLink, show) : text,
+    );
   });
   return paragraph;
 }
@@ -99,7 +104,8 @@ export function focusCaption(state: ViewerState): HTMLElement {
  * the first of these that exists:
  *
  * 1. An anomalous value.
- * 2. The slowest value, if latency may be the reason why the run is invalid.
+ * 2. Any other suspect value, which is usually the one with the highest latency. This applies only
+ *    if the run failed without exceeding its message limit, so that latency could be the cause.
  * 3. A value from the middle of the run.
  *
  * If the run has no values, the view shows the failing operations.
@@ -107,10 +113,10 @@ export function focusCaption(state: ViewerState): HTMLElement {
 export function showInitialFocus(state: ViewerState): void {
   const { run } = state;
   const { stopped, verdict, values } = run.record;
-  const [slowest] =
+  const [suspects] =
     verdict.validity === "invalid" && !exceedsMessageLimit(run) ? verdict.suspects : [];
   const { texts } = values;
-  const value = firstAnomalousValue(run.record) ?? slowest?.values[0] ?? texts[texts.length >> 1];
+  const value = firstAnomalousValue(run.record) ?? suspects?.values[0] ?? texts[texts.length >> 1];
   const failure = failureMessages(run);
   if (stopped === undefined && value !== undefined) state.trace(findValue(run, value));
   else if (failure !== undefined) state.pinMessages(failure.messages);

@@ -1,4 +1,4 @@
-/** Draws one frame of the cluster map: nodes, links, partitions and messages in flight. */
+/** Draws one frame of the cluster map: nodes, network links, partitions and messages in flight. */
 
 import { addCross } from "../pictures/space-time.ts";
 import {
@@ -20,8 +20,11 @@ interface MapScene {
   readonly context: CanvasRenderingContext2D;
   /** Centre of each node, in pixels. */
   readonly points: readonly Point[];
+  /** Radius of every node, in pixels. */
   readonly radius: number;
+  /** Each node's parent in the broadcast tree. */
   readonly parents: Parents;
+  /** How many values have been broadcast, and how many of those each node holds. */
   readonly counts: ValueCounts;
   /** How long the trail of a delivered or dropped message takes to fade, on the run's clock. */
   readonly fadeMs: number;
@@ -45,8 +48,8 @@ const MAX_OPAQUE_LINKS = 60;
 const MAX_LINKS = 400;
 
 /**
- * Client requests fade this many times more slowly than other messages, to leave time to read their
- * labels.
+ * A client's request stays visible this many times longer than other messages, so that the user has
+ * time to read the client's label.
  */
 const CLIENT_FADE_FACTOR = 8;
 
@@ -77,7 +80,7 @@ export class MapPainter {
     const { run, view, colours } = this.#state;
     const { context } = this.#scene;
     this.#drawLinks();
-    // Highlight the link of the hovered or selected message, even if it is not in flight.
+    // Highlight the hovered or selected message's link, even if that message is not in flight.
     const highlighted = view.hovered ?? view.selected;
     context.strokeStyle = colours.text;
     context.lineWidth = 2;
@@ -133,8 +136,9 @@ export class MapPainter {
    * Draws a fading trail for each message that was just delivered or dropped. Returns the positions
    * of the messages that are still in flight.
    *
-   * While a value is being traced, two kinds of trail stay visible: those of messages that first
-   * brought the value to a node, and those of dropped messages to a node that still lacks it.
+   * While a value is being traced, two kinds of message keep their trail. One is a message that
+   * first brought the value to a node. The other is a dropped message whose destination still lacks
+   * the value.
    */
   #drawTrails(): readonly Dot[] {
     const { run, view, colours } = this.#state;
@@ -154,7 +158,8 @@ export class MapPainter {
       if (from === undefined || to === undefined) continue;
       const ageMs = cursorMs - endMs;
       if (ageMs < 0) {
-        // A message that never arrives is drawn at a fixed point along its link.
+        // A message that is never delivered or dropped has no end time, so it stays at a fixed
+        // point along its link.
         const progress = endMs === Infinity ? 0.3 : (cursorMs - sendMs) / (endMs - sendMs);
         inFlight.push({ ...this.#pointAlongLink(from, to, progress), message });
         continue;
@@ -176,7 +181,7 @@ export class MapPainter {
     return inFlight;
   }
 
-  /** Interpolates between the edges of two nodes, so that a dot never covers a node's label. */
+  /** Interpolates between the rims of two nodes, so that a dot never covers a node's label. */
   #pointAlongLink(from: Point, to: Point, progress: number): Point {
     const distance = Math.hypot(to.x - from.x, to.y - from.y);
     const inset = Math.min(0.4, (this.#scene.radius + 2) / distance);
@@ -220,7 +225,10 @@ export class MapPainter {
     }
   }
 
-  /** Draws a client next to a node. The label shows the value that the client broadcast, if any. */
+  /**
+   * Draws a client next to a node. The label shows the value that the client broadcast, if any.
+   * `fade` goes from 0 (opaque) to 1 (invisible).
+   */
   #drawClient({ kind, values }: Message, node: Point, fade: number): void {
     const { colours } = this.#state;
     const { context, points, radius } = this.#scene;

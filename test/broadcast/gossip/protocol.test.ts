@@ -2,8 +2,9 @@
  * Tests the message exchanges of the `tree` and `direct` strategies, as described in
  * src/broadcast/gossip/README.md.
  *
- * In a trace, `n3 0:[7]` is the value 7 at index 0 of n3's log, and `n3 1` reports that n3's log
- * has length 1. A trailing `ack` means that the sender asks for an acknowledgement.
+ * Each node's values form a log, of which every other node keeps a copy. In a trace, `n3 0:[7]` is
+ * the value 7 at index 0 of n3's log. `n3 1` reports that the sender's copy of n3's log has length
+ * 1. A trailing `ack` means that the sender asks for an acknowledgement.
  */
 
 import { expect, test } from "bun:test";
@@ -25,7 +26,7 @@ test("sends a value up to the root at once, then down to the other nodes", () =>
   expect(cluster.readAll()).toEqual([[7], [7], [7], [7]]);
 });
 
-test("batches the values of one window into one delta per child, with acknowledgements", () => {
+test("sends each child one delta per batching window, with both values and acknowledgements", () => {
   const cluster = new Cluster(FOUR_NODES);
   cluster.broadcast("n0", 0);
   cluster.advance(210);
@@ -77,7 +78,7 @@ test("buffers an out-of-order value, and syncs to fill the gap", () => {
   ]);
 });
 
-test("detects a lost batch from the total in the next batch, even if their values have different origins", () => {
+test("detects a lost batch from the value count in the next batch, even if the batches extend different logs", () => {
   const cluster = new Cluster(FOUR_NODES);
   cluster.shouldDrop = (_, dest) => dest === "n1";
   cluster.broadcast("n3", 7);
@@ -88,7 +89,7 @@ test("detects a lost batch from the total in the next batch, even if their value
   expect(cluster.read("n1")).toEqual([8, 7]);
 });
 
-test("recovers a lost final batch by probing the children", () => {
+test("recovers from the loss of the last batch, because the parent probes its children", () => {
   const cluster = new Cluster(FOUR_NODES);
   cluster.shouldDrop = (_, dest) => dest === "n1";
   cluster.broadcast("n0", 7);

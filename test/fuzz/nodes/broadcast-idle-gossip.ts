@@ -2,7 +2,7 @@
  * Broadcast by periodic full-state gossip.
  *
  * Bug: to save messages, the node stops gossiping soon after its state stops changing. If a
- * partition heals long after the last broadcast, the values that it blocked are never delivered.
+ * partition heals long after the last broadcast, values never reach the other side.
  */
 
 import { cluster, handle, hasBug, send, serve } from "./runtime.ts";

@@ -23,6 +23,7 @@ function distinct<Value>(runs: readonly FuzzRun[], of: (run: FuzzRun) => Value |
   return [...new Set(runs.flatMap(of))].toSorted() as Value[];
 }
 
+/** The run's random and scripted faults. "ask" and "broadcast" are requests, not faults. */
 function listFaults({ scenario, faults }: FuzzRun): string[] {
   const actions = scenario.map(({ action }) => action);
   return [...faults, ...actions.filter((action) => action !== "ask" && action !== "broadcast")];
@@ -66,11 +67,11 @@ test.each([
   ["--challenge 3e --no-faults", []],
   ["--nemesis kill", ["kill", "restart"]],
   ["--nemesis partition --partition-kinds one", ["partition"]],
-])("%s injects only %j", (line, faults) => {
+])("with %s, the runs inject exactly the faults %j", (line, faults) => {
   expect(distinct(generate(line, 50), listFaults)).toEqual(faults);
 });
 
-describe("explicit options stay fixed", () => {
+describe("an option that the user gives has the same value in every run", () => {
   test.each([
     ["--node-count 3", "nodes", ["n0", "n1", "n2"]],
     ["--nodes a,b", "nodes", ["a", "b"]],
@@ -113,11 +114,11 @@ test.each([
 describe("unusualConditions", () => {
   const { space } = parse("--challenge 3d");
 
-  test("finds no conditions in the challenge's own settings", () => {
+  test("finds nothing unusual in a run with the challenge's own settings", () => {
     expect(unusualConditions(space.base, space)).toEqual([]);
   });
 
-  test("returns, for each condition, options to exclude it and a control run without it", () => {
+  test("gives each unusual condition the arguments that exclude it, and a control run without it", () => {
     const scenario = [
       { atMs: 0, action: "isolate", nodes: ["n0"] },
       { atMs: 0, action: "broadcast", value: 1, node: "n0" },

@@ -4,7 +4,10 @@ import { valueIds, ReadStore, readToEdn } from "../../../src/tester/history/read
 
 import fc from "../../support/properties.ts";
 
-/** Records each value as the result of a read on n1, and formats the stored deltas. */
+/**
+ * Records each of `values` as the result of a read on n1, and formats the stored deltas as
+ * `+[added] -[removed]`. The suffix `0×3` means that the value with ID 0 occurred three times.
+ */
 function formatDeltas(values: readonly Edn[], store: ReadStore = new ReadStore()): string[] {
   return values.map((value) => {
     const read = store.recordRead("n1", value);
@@ -20,7 +23,7 @@ function formatDeltas(values: readonly Edn[], store: ReadStore = new ReadStore()
   });
 }
 
-test("stores a read as the values added and removed", () => {
+test("stores a read as the values added and removed since the previous read", () => {
   expect(formatDeltas([[5, 6], [5, 6, 7], [5, 7], null, [7]])).toEqual([
     "+[5 6] -[]",
     "+[7] -[]",
@@ -30,7 +33,7 @@ test("stores a read as the values added and removed", () => {
   ]);
 });
 
-test("flags reordering and duplicates without storing the list again", () => {
+test("records that a read is reordered or has duplicates, without storing the whole list", () => {
   expect(formatDeltas([["a", "b"], ["b", "a", "c"], ["a", "a", "b", "c", "a"], 7])).toEqual([
     '+["a" "b"] -[]',
     '+["c"] -[] reordered',
@@ -52,7 +55,8 @@ test("keeps a reordered read verbatim if it is the first evidence that a value w
   );
 });
 
-test("reconstructs any read, and stores the same delta for a SharedVector as for an array", () => {
+test("recovers the values of any read, and stores the same delta for a SharedVector as for an array", () => {
+  // If `grows` is true, the read returns the node's previous list followed by `values`.
   const nodeRead = fc.record({ node: fc.nat(2), values: fc.array(fc.nat(9)), grows: fc.boolean() });
   fc.assert(
     fc.property(fc.array(nodeRead), (reads) => {

@@ -30,7 +30,7 @@ function run(
   return runVirtual(completeOptions({ ...SHORT, ...options }), makeProgram, { observer });
 }
 
-/** Every message sent, in order, formatted as `c0>n3 init 1`, where 1 is the msg_id. */
+/** Runs a test and returns every message sent, in order, as `c0>n3 init 1`. The 1 is the msg_id. */
 async function sent(
   options: Partial<TestOptions>,
   makeProgram?: NodeFactory,
@@ -118,7 +118,7 @@ describe("a run", () => {
     expect((firstFinal?.timeNs ?? 0) - (last?.timeNs ?? 0)).toBe(10e9);
   });
 
-  test("with a rate of 0 lasts until the time limit, and performs only final reads", async () => {
+  test("lasts until the time limit and performs only final reads if the rate is 0", async () => {
     const { history } = await run({ rate: 0, timeLimitSeconds: 3 });
     expect(history.every(({ isFinal }) => isFinal)).toBeTrue();
     expect(history.length).toBe(10);
@@ -168,6 +168,7 @@ async function firstProcesses(options: Partial<TestOptions>): Promise<readonly u
 
 describe("workers", () => {
   test("are chosen round-robin, and a fault also advances the round-robin position", async () => {
+    // The rotation has an extra position for the nemesis. Worker 0 also takes that position's turn.
     expect(await firstProcesses({})).toEqual([0, 1, 0, 0, 1, 0]);
     // The fault fires once, after the first operation.
     const faults = { faults: ["partition"], nemesisIntervalSeconds: 1e6 } as const;
@@ -209,7 +210,7 @@ test("the load phase does not end while a node is restarting", async () => {
 });
 
 describe("clients", () => {
-  test("get the same names in the echo workload as in broadcast, although echo sends no topology", async () => {
+  test("get the same IDs in the echo workload as in broadcast, although echo skips the clients that send the topology", async () => {
     const outcome = await run({ workload: "echo" }, echoNode);
     expect(outcome.history.some(({ isFinal }) => isFinal)).toBeFalse();
     expect(outcome.history.at(-1)?.type).toBe("ok");
@@ -218,7 +219,7 @@ describe("clients", () => {
     expect(lines.find((line) => line.includes("echo"))).toMatch(/^c10>n\d echo 1$/);
   });
 
-  test("mark an unanswered read as failed after 5 s, and keep the same process", async () => {
+  test("mark an unanswered read as failed after 5 s, and keep the same process number", async () => {
     const silent = interceptRequests("read", () => {});
     const operations = clientOperations(await run({ nodes: ["n1"], concurrency: 1 }, silent));
     const [invoked, failed] = operations.filter(({ f }) => f === "read");
@@ -231,7 +232,7 @@ describe("clients", () => {
     expect(new Set(operations.map(({ process }) => process))).toEqual(new Set([0]));
   });
 
-  test("mark an unanswered broadcast as indeterminate after 5 s, and continue with a new process and client", async () => {
+  test("mark an unanswered broadcast as indeterminate after 5 s, and continue with a new process number and client ID", async () => {
     const silent = interceptRequests("broadcast", () => {});
     const options = {
       nodes: ["n1", "n2"],
@@ -303,7 +304,7 @@ describe("clients", () => {
     expect((await run({}, repliesTwice)).warnings).toEqual([]);
   });
 
-  test("record a malformed reply as an exception, even for a read", async () => {
+  test("mark an operation as indeterminate if its reply is malformed, even for a read", async () => {
     const malformed = interceptRequests("read", (call) =>
       reply(call, { type: "read_ok", messages: [], value: 1 }),
     );
@@ -321,7 +322,7 @@ describe("clients", () => {
 });
 
 describe("a request that times out", () => {
-  test("does not stop the test if another node replies, or if faults could be the cause", async () => {
+  test("does not stop the test if some other node is replying to clients, or if the test has faults", async () => {
     const silent = interceptRequests("read", () => {});
     const faulty = { faults: ["partition"], timeLimitSeconds: 20 } as const;
     expect((await run(faulty, silent)).end).toBe("complete");
@@ -340,6 +341,7 @@ const ONE_VALUE: Partial<TestOptions> = {
   scenario: [{ atMs: 0, action: "broadcast", value: 0, node: "n1" }],
 };
 
+/** Runs the `storm` strategy, with `stormMessages` as the threshold for storm detection. */
 function runStorm(stormMessages: number): Promise<Outcome> {
   const options = completeOptions({ ...SHORT, ...ONE_VALUE, timeLimitSeconds: 1 });
   return runVirtual(options, strategyNode("storm"), { stormMessages, lineMs: 1 });

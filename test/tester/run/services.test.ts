@@ -23,7 +23,9 @@ import {
 
 /** A recorded request to one of Maelstrom's services, and its reply. */
 interface Exchange {
+  /** The name of the recorded Maelstrom run, such as "svc-lin". */
   readonly run: string;
+  /** What the request tests, such as "unknown key". It can be empty. */
   readonly note: string;
   readonly service: ServiceName;
   readonly node: string;
@@ -65,15 +67,16 @@ function normalize(text: string | null): string | null {
   return text && JSON.stringify(parseBody(text.replaceAll("e-07", "e-7")));
 }
 
-describe("replays exchanges recorded from Maelstrom's services:", () => {
+describe("eddy's services give the replies that were recorded from Maelstrom", () => {
   test.each([
     ["svc-lin", "lin-kv"],
     ["svc-seq", "seq-kv"],
     ["svc-tso", "lin-tso"],
-  ] as const)("%s", (run, name) => {
+  ] as const)("in the run %s", (run, name) => {
     const exchanges = RECORDED.filter((exchange) => exchange.run === run);
-    // The replies are deterministic. Of these services, only seq-kv makes random choices, and its
-    // run has a single node, which always sees its own writes.
+    // The replies are deterministic. Of these services, only seq-kv makes a random choice, namely
+    // how old a state to serve. The svc-seq run has only one node, and a node always sees its own
+    // writes, so seq-kv must serve the newest state.
     const service = makeService(name);
     const replies = exchanges.map((exchange) => [
       exchange.note,
@@ -82,7 +85,7 @@ describe("replays exchanges recorded from Maelstrom's services:", () => {
     expect(replies).toEqual(exchanges.map(({ note, answer }) => [note, normalize(answer)]));
   });
 
-  test("svc-stale-seq, for some sequence of random choices", () => {
+  test("in the run svc-stale-seq, given suitable random choices", () => {
     const exchanges = RECORDED.filter(({ run }) => run === "svc-stale-seq");
     const model = new SequentialModel();
     let choice = 0;
@@ -92,8 +95,8 @@ describe("replays exchanges recorded from Maelstrom's services:", () => {
       const request = parseBody(exchange.request);
       const reply = parseBody(exchange.answer ?? "{}");
       const choices = [...Array(model.choices(source)).keys()];
-      // A node never goes back to an older state, so choosing the oldest state that matches leaves
-      // the most choices for later requests.
+      // seq-kv never serves a node an older state than the node has already seen. Choosing the
+      // oldest state that explains the reply therefore leaves the most choices for later requests.
       choice = choices.find((index) => model.explains(source, request, index, reply)) ?? -1;
       expect(choice).toBeGreaterThanOrEqual(0);
       model.handle(source, request, choice);
@@ -101,7 +104,7 @@ describe("replays exchanges recorded from Maelstrom's services:", () => {
     }
   });
 
-  test.each(["svc-lww", "svc-stale-lww"])("%s, for some sequence of random choices", (run) => {
+  test.each(["svc-lww", "svc-stale-lww"])("in the run %s, given suitable random choices", (run) => {
     const exchanges = RECORDED.filter((exchange) => exchange.run === run);
     const choices = findReplicaChoices(exchanges, [new Map(), new Map()], []);
     expect(choices?.length).toBe(exchanges.length);
@@ -114,7 +117,10 @@ describe("replays exchanges recorded from Maelstrom's services:", () => {
   });
 });
 
-/** Searches for an assignment of requests to replicas that explains every reply. */
+/**
+ * lww-kv sends each request to one of two replicas at random. Searches for a sequence of such
+ * choices that explains every recorded reply.
+ */
 function findReplicaChoices(
   exchanges: readonly Exchange[],
   replicas: readonly [State, State],
@@ -202,7 +208,7 @@ describe("services called directly", () => {
     expect(service("n1", read)).toEqual({ body: { type: "read_ok", value: 2 }, writesBehind: 0 });
   });
 
-  test("seq-kv drops a write that runs against an older state and would not change that state", () => {
+  test("seq-kv discards a write that is applied to an older state in which the key has the same value", () => {
     let choice = 0;
     const service = makeService("seq-kv", () => choice);
     for (const value of [1, 2]) service("n1", { type: "write", key: "a", value });
@@ -215,7 +221,7 @@ describe("services called directly", () => {
     expect(read?.body).toEqual({ type: "read_ok", value: 2 });
   });
 
-  test("lin-kv omits Clojure's N suffix from an integer that is too large for Java's long", () => {
+  test("lin-kv prints a huge integer in an error message without Clojure's N suffix", () => {
     const service = makeService("lin-kv");
     service("n1", parseBody('{"type": "write", "key": 1, "value": 12345678901234567890123}'));
     const reply = service("n1", parseBody('{"type": "cas", "key": 1, "from": 9007199254740993}'));
@@ -235,7 +241,7 @@ function withServices(latencyMs = 0) {
 }
 
 describe("a service on the network", () => {
-  test("has the same latency as a node, and its messages count as server messages", () => {
+  test("has the same latency as a node, and its messages count as messages between servers", () => {
     const { network, send } = withServices(100);
     send(0, "n1", "lin-kv", '{"type":"write","key":"a","value":1.0,"msg_id":7}');
     send(50, "n2", "lin-kv", '{"type":"read","key":"a","msg_id":8}');

@@ -3,7 +3,10 @@ import { describe, expect, test } from "bun:test";
 import { resultField, checkBroadcast, reasonTexts } from "../../verdict/histories.ts";
 import { summarizeVerdict } from "../../../../src/tester/verdict/summary.ts";
 
-/** A history in which both nodes return the value 1, then omit it after `victims` are killed. */
+/**
+ * A history in which both nodes return the value 1, and then `victims` are killed. Each node's next
+ * read omits the value.
+ */
 function afterKill(victims: string): string {
   return `
     0 does broadcast 1
@@ -16,7 +19,10 @@ function afterKill(victims: string): string {
     1 does read []`;
 }
 
-/** Checks a history that kills `names` and loses the values 1 (sent to n1) and 2 (sent to n2). */
+/**
+ * Checks a history in which the nodes in `names` are killed. The last read lacks the value 1, which
+ * was broadcast to n1, and the value 2, which was broadcast to n2.
+ */
 function checkWithKills(names: string, isDurable = false): Verdict {
   return checkBroadcast(
     `
@@ -31,7 +37,7 @@ function checkWithKills(names: string, isDurable = false): Verdict {
 }
 
 describe("checks that Maelstrom lacks", () => {
-  test("a value read before it was broadcast is a phantom", () => {
+  test("a value is a phantom if a read returns it before it has been broadcast", () => {
     const verdict = checkBroadcast(`
       0 does read [1 7]
       0 does broadcast 1
@@ -71,7 +77,7 @@ describe("checks that Maelstrom lacks", () => {
     2 does read []
     1 does read [1]`;
 
-  test("a value has vanished if a later read of the same node omits it, even by another client", () => {
+  test("a value has vanished if a node returns it and later omits it, even in a reply to another client", () => {
     const verdict = checkBroadcast(vanishing, { nodes, concurrency: 4 });
     expect(resultField(verdict, "eddy", "vanished")).toBe(
       '({:element 1, :node "n0", :shown-at 3, :missing-at 5})',
@@ -88,7 +94,7 @@ describe("checks that Maelstrom lacks", () => {
     );
   });
 
-  test("a read may omit a value that a concurrent read returned", () => {
+  test("a value has not vanished if the read that omits it overlaps the read that returns it", () => {
     const lines = `
       0 does broadcast 1
       2 invoke read nil
@@ -104,7 +110,7 @@ describe("checks that Maelstrom lacks", () => {
     ['["n1"]', '({:element 1, :node "n0", :shown-at 3, :missing-at 9})'],
     ['#{"n0" "n1"}', "()"],
     [":one", "()"],
-  ])("a value that a killed node omits does not count as vanished: %s", (victims, vanished) => {
+  ])("a value does not count as vanished on a node that was killed: %s", (victims, vanished) => {
     expect(resultField(checkBroadcast(afterKill(victims), { nodes }), "eddy", "vanished")).toBe(
       vanished,
     );
@@ -118,7 +124,7 @@ describe("checks that Maelstrom lacks", () => {
     expect(verdict.validity).toBe(false);
   });
 
-  test("a restarted node must keep the values it returns after the restart", () => {
+  test("a value has vanished if a restarted node returns it and later omits it", () => {
     const lines = `${afterKill('["n0" "n1"]')}
     0 does read []`;
     expect(resultField(checkBroadcast(lines, { nodes }), "eddy", "vanished")).toBe(
@@ -183,7 +189,7 @@ function caveatsFor(
 
 const NO_MESSAGES = { sent: 0, received: 0, messages: 0 };
 
-test("a number returned as a string is reported once, not as a lost value and a phantom", () => {
+test("a number that is returned as a string gets one report, instead of being both lost and a phantom", () => {
   const verdict = checkBroadcast(`
     0 does broadcast 7
     0 does broadcast 8
@@ -207,7 +213,7 @@ describe("a value missing from a final read", () => {
     ]);
   });
 
-  test("is still reported with its node if Maelstrom counts it as lost", () => {
+  test("is reported with the node that lacks it, even if Maelstrom already counts it as lost", () => {
     const verdict = checkBroadcast(endingWith("[7]", "[]"), NODES);
     expect(verdict.validity).toBe(false);
     expect(summarizeVerdict(verdict).caveats).toEqual(["missing from the final reads: 7 on n2"]);
@@ -222,7 +228,7 @@ describe("a value missing from a final read", () => {
     ]);
   });
 
-  test("is blamed on the lack of server messages if the nodes sent none", () => {
+  test("is blamed on a lack of communication if the nodes sent each other no messages", () => {
     const net = { all: NO_MESSAGES, clients: NO_MESSAGES, servers: NO_MESSAGES };
     expect(caveatsFor(["[]", "[7 8]"], { net })).toEqual([
       "the nodes sent each other no messages, so each knows only what its own clients sent it",

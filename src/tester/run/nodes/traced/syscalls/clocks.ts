@@ -18,9 +18,9 @@ export const CLOCK_HANDLERS: Handlers = {
   clock_gettime(thread, { clock }) {
     const { registers, process } = thread;
     const origin = clockOrigin(registers.intArgument(0));
-    // A clock cell is a word of a process's own memory that holds the time (see vdso.ts). A process
-    // that has one normally reads the time from there. The process makes this system call only
-    // after many reads in a row, which suggests a busy-wait.
+    // A clock cell is a word in the process's own memory, where the tracer stores the time (see
+    // vdso.ts). If the process has a clock cell, most clock reads use the cell. The process then
+    // makes this system call only after many reads in a row, which suggests a busy-wait.
     if (process.hasClockCell) clock.advanceBy(busyWaitDelayNs(thread));
     writeTime(process.memory, registers.argument(1), TIMESPEC, readTrappedClock(clock), origin);
     return 0;
@@ -63,9 +63,9 @@ export const CLOCK_HANDLERS: Handlers = {
 
 /**
  * Serves a clock read that has trapped into the tracer: advances the clock by the smallest step,
- * and returns the new time. This function applies no busy-wait backoff, because frequent reads need
- * not be a wait. For example, backoff would add a whole second to a loop that calls `Date.now()`
- * for each of a thousand items.
+ * and returns the new time. This function adds no busy-wait delay, because a program that reads the
+ * clock often is not necessarily waiting. For example, that delay would add a whole second to a
+ * loop that calls `Date.now()` for each of a thousand items.
  */
 export function readTrappedClock(clock: NodeClock): number {
   clock.advanceBy(MIN_STEP_NS);
@@ -91,7 +91,7 @@ function sleepFor(
 
 /**
  * Returns the time at which a sleep with this deadline ends. If the deadline has already passed,
- * the sleep is really a yield. It then counts as busy-waiting, and lasts at least MIN_STEP_NS.
+ * the sleep is really a yield. Such a sleep counts as busy-waiting, and lasts at least MIN_STEP_NS.
  */
 function atLeastOneStep(thread: Thread, clock: NodeClock, deadlineNs: number): number {
   if (deadlineNs <= clock.nowNs)

@@ -1,7 +1,8 @@
 /**
- * Handlers for the system calls that send or wait for signals. The kernel still queues and delivers
- * every signal. The tracer only has to notice when a signal should interrupt a parked thread, which
- * is a thread that the tracer keeps stopped because its system call would block.
+ * Handlers for the system calls that send or wait for signals. The tracer does not emulate signals:
+ * the kernel queues and delivers them all. The tracer only has to notice when a signal should
+ * interrupt a parked thread. A thread is parked if the tracer keeps it stopped because its system
+ * call would block.
  */
 
 import { TracerLimit } from "../limit.ts";
@@ -17,6 +18,7 @@ const IGNORED_BY_DEFAULT = [SIGCHLD, SIGCONT, SIGURG, SIGWINCH]
   .reduce((set, bit) => set | bit);
 
 export const SIGNAL_HANDLERS: Handlers = {
+  // Signal 0 only checks that the target exists, and sends nothing.
   kill: (thread, node) =>
     thread.registers.intArgument(1) === 0 ? PASS_THROUGH : send(thread, node),
   tkill: send,
@@ -59,14 +61,14 @@ function send(_sender: Thread, { threads }: NodeContext): Observe {
   };
 }
 
-/** Returns undefined for a null pointer. */
+/** Reads a `sigset_t` as a bit mask. Returns undefined if `address` is a null pointer. */
 export function readSignalSet(memory: ProcessMemory, address: number): bigint | undefined {
   return address === 0 ? undefined : memory.read(address, WORD_BYTES).readBigUInt64LE(0);
 }
 
 /**
- * Returns a parked thread of this process that a pending signal should wake, if there is one.
- * Clears the process's `mayHaveSignals` once no signal is pending.
+ * Returns one of this process's parked threads that should wake because of a pending signal, if
+ * there is such a thread. Clears the process's `mayHaveSignals` once no signal is pending.
  */
 export function findSignalledThread(
   process: Process,
