@@ -18,7 +18,7 @@ export function grid(names: readonly string[]): Topology {
   ]);
 }
 
-/** Each node is linked to the next. The topology of a single node is empty, as in Maelstrom. */
+/** Each node is linked to the next. A one-node cluster gets an empty map, as in Maelstrom. */
 export function line(names: readonly string[]): Topology {
   if (names.length === 1) return new Map();
   return fromIndices(names, (index) => [index - 1, index + 1]);

@@ -1,7 +1,7 @@
 /**
  * `make dist`: builds an archive for each platform, a file of checksums, and the npm packages. The
- * build is reproducible, so the same sources at the same commit give identical files. CI then
- * smoke-tests the archives on the platforms that they were built for.
+ * build is reproducible, so the same sources at the same commit give identical files. After the
+ * build, CI smoke-tests each archive on the platform that it was built for.
  *
  *     bun src/release/dist.ts DIR
  */

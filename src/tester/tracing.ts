@@ -1,6 +1,6 @@
 /**
- * Loads the tracer on demand. The tracer runs executables in virtual time. Commands that do not
- * trace start faster without it, and systems other than Linux cannot load it.
+ * Loads the tracer, which runs executables in virtual time. It is loaded on demand for two reasons:
+ * commands that do not need it start faster, and only Linux can load it.
  */
 
 import { type runTraced as RunTraced } from "./traced.ts";
@@ -15,8 +15,8 @@ const SYSTEM_NAMES: Partial<Record<NodeJS.Platform, string>> = {
 };
 
 /**
- * Returns undefined if tracing works on this system. Otherwise returns the reason as a clause, such
- * as "tracing needs Linux, and this is macOS".
+ * Returns undefined if tracing works on this system. Otherwise returns a clause that says why it
+ * does not, such as "tracing needs Linux, and this is macOS".
  */
 export async function checkTracing(
   platform: NodeJS.Platform = process.platform,

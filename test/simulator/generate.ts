@@ -21,20 +21,20 @@ import { type Trial } from "./trial.ts";
 export interface Knob {
   readonly name: string;
   readonly value: string;
-  /** The possible values, from mildest to harshest. Repeating a choice makes it more likely. */
+  /** The possible values, from mildest to harshest. A value that is listed twice is more likely. */
   readonly choices: readonly string[];
 }
 
 export interface GeneratedTrial {
   readonly trial: Trial;
   readonly knobs: readonly Knob[];
-  /** The knobs that are not at their mildest choice. */
+  /** The name and value of each knob that is not at its mildest choice. */
   readonly settings: Settings;
 }
 
 /**
- * Limits the operations in a trial. The run time is quadratic in their number, because each read
- * returns every value.
+ * Limits the number of operations in a trial. The time to run a trial is quadratic in that number,
+ * because each read returns every value.
  */
 const MAX_OPERATIONS = 5000;
 /** Limits the operations further in large clusters, where every value has to reach every node. */
@@ -51,11 +51,12 @@ export function generateTrial(seed: number, settings: Settings = {}): GeneratedT
   const hasDisks = knobs.flag("disks", [false, false, false, true]);
   const nemesisIntervalSeconds = knobs.number("interval", [1, 3, 10]);
 
-  // The remaining knobs control faults. A calm run has no faults, unless they are set explicitly.
+  // The remaining knobs control faults. A calm trial has only the faults that `settings` specifies.
   knobs.prefersMildest = isCalm;
   const outage = generateOutage(knobs, strategy, completeOptions({ ...load, seed }));
-  // Turn the nemesis off if there is an outage. It would otherwise keep injecting faults for the
-  // whole outage, and its first heal would end the outage early.
+  // Turn the nemesis off if there is an outage, in which some nodes stay paused or killed until
+  // long after the load ends. The nemesis would otherwise keep injecting faults throughout the
+  // outage, and its first heal would end the outage early.
   knobs.prefersMildest = isCalm || outage !== undefined;
   const nemesis = generateNemesis(knobs, strategy);
   knobs.prefersMildest = isCalm;
@@ -70,7 +71,7 @@ export function generateTrial(seed: number, settings: Settings = {}): GeneratedT
   };
 }
 
-/** Shrinks a failing trial by giving each knob the mildest choice with which the trial fails. */
+/** Shrinks a failing trial. Each knob gets the mildest choice that still causes a failure. */
 export async function narrow(
   seed: number,
   settings: Settings,
@@ -97,7 +98,7 @@ export async function narrow(
  */
 class Knobs {
   readonly used: Knob[] = [];
-  /** While set, a knob that is absent from the settings gets its mildest choice. */
+  /** While this is true, a knob that is absent from the settings gets its mildest choice. */
   prefersMildest = false;
   readonly #seed: number;
   readonly #settings: Settings;
@@ -107,7 +108,7 @@ class Knobs {
     this.#settings = settings;
   }
 
-  /** Chooses a number. The settings may give any non-negative number, not just one of `choices`. */
+  /** Chooses a number. The settings can specify any non-negative number, even outside `choices`. */
   number(name: string, choices: readonly number[]): number {
     const value = Number(this.#choose(name, choices.map(String)));
     if (!(value >= 0)) throw new Error(`--${name} must be a number, such as ${choices.join(", ")}`);
@@ -139,8 +140,8 @@ const SOMETIMES = [false, false, true];
 
 function generateLoad(knobs: Knobs, isCalm: boolean): Partial<TestOptions> {
   const nodeCount = knobs.number("nodes", [1, 2, 3, 3, 5, 5, 7, 7, 12, 12, 25, 25, 25, 120, 200]);
-  // Large clusters avoid two topologies. In a line, a value takes minutes to reach the far end. A
-  // full mesh overloads the `retry` strategy.
+  // Large clusters never use a line or a full mesh. In a line, a value takes minutes to reach the
+  // far end. A full mesh overloads the `retry` strategy.
   const topology = knobs.oneOf(
     "topology",
     nodeCount > 12 ? ["tree4", "grid", "tree2"] : TOPOLOGIES,
@@ -196,8 +197,8 @@ function generateOutage(
   strategy: StrategyName,
   { nodes, timeLimitSeconds, seed }: TestOptions,
 ): Outage | undefined {
-  // Outages are only for strategies with anti-entropy. `retry` and `resend` have no backoff, and
-  // never resend old values to a restarted node.
+  // Only strategies with anti-entropy get outages. The others, `retry` and `resend`, have no
+  // backoff, and never resend old values to a restarted node.
   const kinds = hasAntiEntropy(strategy) ? (["pause", "kill"] as const) : [];
   const kind = knobs.oneOf("outage", [...Array<"none">(8).fill("none"), ...kinds]);
   const seconds = knobs.number(
@@ -222,8 +223,8 @@ function generateEnvironment(
 ): Omit<Environment, "isCalm"> {
   const extraDelayMs = knobs.number("slow", [0, 0, 0, 0, 0, 0, 0, 0, 50, 400]);
   const jumpMs = knobs.number("jump", [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 700, 10_000, 3_600_000]);
-  // Clusters of over 25 nodes get no "lies" (forged messages). One forged message can cause a
-  // message to be sent to every node, which would take too long to simulate.
+  // "Lies" are well-formed but forged messages. They are not injected into clusters of over 25
+  // nodes. One lie can trigger a message to every node, which would take too long to simulate.
   const worstLines = nodes.length > 25 ? "none" : "lies";
   const badLines = knobs.oneOf<BadLineKind>("bad-lines", [
     "none",
@@ -238,7 +239,8 @@ function generateEnvironment(
   // because a forged value could equal a payload, and would then be mistaken for a value that a
   // client had broadcast.
   const hasPayloads = knobs.flag("payloads", badLines === "lies" ? [false] : SOMETIMES);
-  // `retry` and `resend` have no backoff, so a long cut takes too long to simulate.
+  // A cut is a partition that is independent of the nemesis. `retry` and `resend` get no long cuts,
+  // because these strategies have no backoff and their retries would take too long to simulate.
   const worstCuts = hasAntiEntropy(strategy) ? "long" : "two";
   const cutPattern = knobs.oneOf("cuts", [
     "none",
@@ -285,8 +287,8 @@ function generateEnvironment(
 }
 
 /**
- * The possible durations of a long fault, in seconds. Large clusters get shorter ones, because
- * `direct` keeps retrying every unreachable peer, which is slow to simulate.
+ * The possible durations of a long fault, in seconds. Large clusters get shorter faults, because
+ * the `direct` strategy keeps retrying every unreachable peer, which is slow to simulate.
  */
 function longFaultChoices(nodeCount: number): number[] {
   if (nodeCount > 25) return [60];

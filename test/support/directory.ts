@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 /**
- * Returns the path of a directory that is created before each test and removed after it. This
- * applies to the tests of the enclosing file or `describe` block.
+ * Returns the path of a directory that is created before each test of the enclosing file or
+ * `describe` block, and removed after that test.
  */
 export function emptyDirectory(): string {
   return temporaryDirectory(beforeEach, afterEach);

@@ -1,4 +1,4 @@
-/** In-process nodes whose values a test can inspect without sending a read. */
+/** In-process broadcast nodes. A test can inspect their values without sending a read request. */
 
 import { BroadcastServer } from "../../src/broadcast/server.ts";
 import { type NodeOptions } from "../../src/broadcast/make-node.ts";
@@ -9,8 +9,8 @@ import { Node } from "../../src/node/node.ts";
 export interface InspectableNodes {
   readonly makeProgram: (host: Host) => Node;
   /**
-   * Each node's server, by node name. A node is added once it has received `init`, and a restart
-   * replaces its entry.
+   * Each node's server, by node name. A node's entry is added when the node receives `init`, and is
+   * replaced when the node restarts.
    */
   readonly servers: ReadonlyMap<string, BroadcastServer>;
 }

@@ -54,7 +54,7 @@ export function interceptRequests(
   });
 }
 
-/** A broadcast node that, if it is n1, writes these raw lines before it handles each broadcast. */
+/** A broadcast node. On n1 only, it writes these raw lines before it handles each broadcast. */
 export function nodeThatWrites(...lines: readonly string[]): NodeFactory {
   return interceptAll(({ message, host, pass }) => {
     if (message.dest === "n1" && message.body.type === "broadcast") {
@@ -64,7 +64,7 @@ export function nodeThatWrites(...lines: readonly string[]): NodeFactory {
   });
 }
 
-/** Replies with exactly this body, bypassing the node's own handlers. */
+/** Replies with this body plus `in_reply_to`, bypassing the node's own handlers. */
 export function reply({ message, host }: Intercepted, body: Record<string, unknown>): void {
   const { src, dest } = message;
   host.write(

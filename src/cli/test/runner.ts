@@ -19,9 +19,10 @@ import { type TestCommand } from "./settings.ts";
 export { TracingUnavailable } from "./process-runner.ts";
 export { type Runner } from "./runner-types.ts";
 
-/** Rejects with a UsageError if the node cannot run as the command asks. */
+/** Rejects with a UsageError if the node cannot be run in the way that `command` specifies. */
 export async function makeRunner(command: TestCommand): Promise<Runner> {
   const { workload, isVirtual, bin } = command;
+  // A workload has an `example` only if the built-in node does not support that workload.
   const { example } = WORKLOADS[workload];
   if (example !== undefined && usesBuiltInNode(command)) {
     throw new UsageError(
@@ -37,13 +38,17 @@ export async function makeRunner(command: TestCommand): Promise<Runner> {
 /** True if the node cannot run inside this process, so `--virtual` has to trace it as a process. */
 export function needsTracing({ bin, shellCommand, isDurable }: TestCommand): boolean {
   if (bin === undefined) return shellCommand !== undefined;
-  // `--durable` needs tracing, because a user's program gets no simulated disk inside this process.
+  // `--durable` needs tracing, because the in-process runner has no simulated disk for a user's
+  // program.
   return isDurable || !isLibraryProgram(resolve(bin));
 }
 
-/** Where each kind of installation keeps the examples, relative to the executable or to main.ts. */
+/**
+ * Where each kind of installation keeps the examples. The paths are relative to the directory of
+ * the executable, or to the directory of main.ts if eddy runs from source.
+ */
 const EXAMPLE_DIRECTORIES = [
-  // A release archive, or eddy run from source.
+  // A release archive, or eddy running from source.
   "examples",
   // A git clone, or a package installed from git.
   "../src/examples",
@@ -57,7 +62,7 @@ function suggestExample(workload: string, file: string): string {
     return `The example node src/examples/${file} in eddy's source passes this workload.`;
   }
   const args = ["test", "-w", workload, "--virtual", "--bin", path];
-  return `This bundled example passes:\n    ${formatCommandLine(args)}`;
+  return `A bundled example node passes this workload:\n    ${formatCommandLine(args)}`;
 }
 
 /**

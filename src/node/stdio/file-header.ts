@@ -6,6 +6,7 @@ export interface FileHeader {
   readonly node: string;
   /** All nodes in the cluster. */
   readonly nodes: readonly string[];
+  /** The value of `--run-id`. It distinguishes this run from others with the same node names. */
   readonly run: string;
 }
 
@@ -18,7 +19,7 @@ export function formatHeader({ node, nodes, run }: FileHeader): string {
   return JSON.stringify({ eddy: FORMAT_VERSION, node, nodes: nodes.toSorted(), run });
 }
 
-/** Throws unless `text`, the header stored in the file at `path`, matches `expected`. */
+/** Throws unless `text` matches `expected`. `text` is the header stored in the file at `path`. */
 export function checkHeader(path: string, text: string, expected: FileHeader): void {
   const header: unknown = JSON.parse(text);
   if (!isObject(header) || !isSupportedVersion(header["eddy"])) {

@@ -20,8 +20,8 @@ export interface Condition {
 }
 
 /**
- * A run has the "idle" condition if a fault ends at least this long after the last operation. That
- * never happens under steady load.
+ * A run has the "idle" condition if a fault ends at least this long after the last operation. Such
+ * a gap never occurs in the user's own test, whose load is steady.
  */
 const MIN_IDLE_MS = 2000;
 
@@ -82,14 +82,15 @@ export function unusualConditions(run: FuzzRun, { base }: SearchSpace): readonly
 }
 
 /**
- * The maximum time limit of `ordinaryRun`. That run executes while the failure is being shrunk, so
- * it must be short. It must also be long enough to trigger a frequent race.
+ * The maximum time limit of the run that `ordinaryRun` returns. The run must be short, because it
+ * has to finish within the time allowed for shrinking the failure. It must also be long enough to
+ * trigger a race that occurs frequently.
  */
 const MAX_ORDINARY_RUN_SECONDS = 5;
 
 /**
- * Returns a short version of the user's own test. If that fails too, the failure does not depend on
- * any unusual condition.
+ * Returns a short version of the user's own test. If this version also shows the failure, then the
+ * failure does not depend on any unusual condition.
  */
 export function ordinaryRun({ base }: SearchSpace): FuzzRun {
   if (base.scenario.length > 0) return base;
@@ -100,7 +101,7 @@ function isRequest({ action }: Scenario[number]): boolean {
   return action === "ask" || action === "broadcast";
 }
 
-/** Reassigns each node's requests to at most `count` clients. */
+/** Merges clients, so that each node receives requests from at most `count` clients. */
 function mergeClients(scenario: Scenario, count: number): Scenario {
   const clientsByNode = new Map<string, Map<string | undefined, string>>();
   return scenario.map((step) => {

@@ -22,16 +22,19 @@ export type Dimension =
   | "keyCount"
   | "maxTxnLength"
   /**
-   * The timing and targets of faults. If the user has set them, the fuzzer scripts no faults of its
-   * own and leaves fault injection to the nemesis.
+   * The timing and targets of faults. If the user has set either, the fuzzer adds no faults to its
+   * generated scenarios, and leaves fault injection to the nemesis.
    */
   | "faultSchedule"
   | "scenario";
 
 export interface SearchSpace {
-  /** The test that `eddy test` would run. Its seed determines the sequence of generated runs. */
+  /**
+   * The test that `eddy test` would run with the user's options. Its seed determines the sequence
+   * of generated runs.
+   */
   readonly base: FuzzRun;
-  /** The dimensions that the user has set explicitly, which are not varied. */
+  /** The dimensions that the user has set explicitly. The fuzzer does not vary them. */
   readonly fixed: ReadonlySet<Dimension>;
   /** The kinds of fault that may be injected. */
   readonly faults: readonly FaultName[];
@@ -42,8 +45,8 @@ export function makeSearchSpace(
   fixed: ReadonlySet<Dimension>,
   challenge: string | undefined,
 ): SearchSpace {
-  // The challenges with performance limits (3d and 3e) are measured without faults. Their nodes
-  // must still tolerate partitions, so the fuzzer adds partitions.
+  // The challenges with performance limits (3d and 3e) are measured without faults. A solution to
+  // either challenge must still tolerate partitions, so the fuzzer adds partitions.
   const addsPartitions = findLimits(challenge) !== undefined && base.faults.length === 0;
   return { base, fixed, faults: addsPartitions ? ["partition"] : base.faults };
 }
@@ -56,7 +59,7 @@ export function clientsPerNode({ concurrency, nodes }: TestOptions): number {
   return concurrency / nodes.length;
 }
 
-/** Returns the same run with different nodes, keeping the number of clients per node. */
+/** Returns the same run with different nodes, but with the same number of clients per node. */
 export function withNodes(run: FuzzRun, nodes: readonly string[]): FuzzRun {
   return { ...run, nodes, concurrency: Math.ceil(clientsPerNode(run) * nodes.length) };
 }

@@ -18,6 +18,7 @@ import { type FuzzRun } from "./space.ts";
 
 /** A finished run. */
 export interface Observation {
+  /** The options that the run used. */
   readonly command: TestOptions;
   readonly outcome: Outcome;
   readonly checked: CheckedRun;
@@ -27,7 +28,7 @@ export interface Observation {
   })[];
 }
 
-/** The kinds of failure, starting with the strongest evidence of a bug. */
+/** The kinds of failure, ordered from the strongest evidence of a bug to the weakest. */
 const KIND_ORDER: readonly FailureKind[] = ["crash", "safety", "missing", "availability", "hang"];
 
 /**
@@ -40,6 +41,7 @@ export function suspectsIn(observation: Observation, base: TestOptions): readonl
   if (failures.length === 0) return [];
   const calls = pairCalls(outcome.history, command.nodes, command.concurrency);
   const isDueToSlowness = (failure: Failure): boolean => {
+    // "unseen" is the Kafka anomaly in which no poll returned a message that had been sent.
     if (failure.type === "unseen") return wasStillPolling(calls);
     if (!isTimeout(failure) || failure.type === "endless-loop") return false;
     if (failure.kind === "availability" && timedOutDuringFault(checked, calls)) return false;
@@ -58,14 +60,15 @@ export function dependsOnSpeed(failure: Failure): boolean {
   return isTimeout(failure) || failure.type === "no-start" || failure.type === "overload";
 }
 
-/** True if a single occurrence proves a bug, even if a rerun does not show it again. */
+/** True if a single occurrence of the failure proves a bug, even if no rerun reproduces it. */
 export function isSelfEvident({ kind, type }: Failure): boolean {
   return kind === "safety" || type === "early-exit";
 }
 
 /**
- * True if the failure may have come from the final reads. A longer recovery period might prevent
- * such a failure.
+ * True if a longer recovery period before the final reads might prevent the failure. That is so if
+ * the final reads lacked a write ("missing"), or if an unanswered request may have been a final
+ * read.
  */
 export function mayRecover({ kind, type }: Failure, { workload }: TestOptions): boolean {
   return kind === "missing" || (type === "no-reply" && hasFinalPhase(workload));
@@ -73,13 +76,14 @@ export function mayRecover({ kind, type }: Failure, { workload }: TestOptions): 
 
 const MIN_LONG_RECOVERY_SECONDS = 20;
 
-/** The minimum is higher in virtual time, where waiting takes almost no wall-clock time. */
+/** The minimum is higher in virtual time, because waiting then takes almost no wall-clock time. */
 const MIN_VIRTUAL_LONG_RECOVERY_SECONDS = 90;
 
 /**
  * Returns the same run with a recovery period that should be long enough even for a slow node. If
- * the run has faults, the period exceeds the time limit. That is because a fault can last until the
- * time limit, and exponential backoff can then delay a retry for as long as the fault lasted.
+ * the run has faults, the recovery period is longer than the time limit. That is because a fault
+ * can last for the whole time limit, and exponential backoff can then delay a retry for as long as
+ * the fault lasted.
  */
 export function withLongRecovery(run: FuzzRun, isVirtual: boolean): FuzzRun {
   // Only the request steps of a scenario have a `node` field. Every other step is a fault.
@@ -124,12 +128,15 @@ function mayBeElecting(run: TestOptions, base: TestOptions): boolean {
 const LATE_REPLY_MS = 5000;
 
 /**
- * The nodes count as still working on a request if any node received an RPC reply shortly before
- * the request timed out. "Shortly" means within this time plus three round trips.
+ * The cluster counts as still working on a request if any node received an RPC reply shortly before
+ * the request timed out. "Shortly" means within this many milliseconds plus three round trips.
  */
 const RECENT_REPLY_MS = 1000;
 
-/** True if the nodes replied too late, or were still working through RPCs on a slow network. */
+/**
+ * True if a node replied to a client too late. Also true if the fuzzer raised the latency and the
+ * nodes were still exchanging RPCs when the last timeout occurred.
+ */
 function isOverloaded(
   { command, outcome, events }: Observation,
   calls: readonly Call[],
@@ -159,8 +166,9 @@ function hasLateReply(events: Observation["events"]): boolean {
 }
 
 /**
- * True if Kafka's final polls timed out, or were still returning messages when they ended. The
- * final phase has a time limit, so a node that serves polls slowly can leave messages unseen.
+ * True if any of Kafka's final polls timed out, or if the polls were still returning messages near
+ * the end of the final phase. That phase has a time limit, so it can end before a slow node has
+ * returned every message.
  */
 function wasStillPolling(calls: readonly Call[]): boolean {
   const polls = calls.filter(({ invocation }) => invocation.isFinal && invocation.f === "poll");
@@ -172,7 +180,10 @@ function wasStillPolling(calls: readonly Call[]): boolean {
   });
 }
 
-/** True if a poll returned any messages. Its value is `[[:poll {key [[offset message] …]}]]`. */
+/**
+ * True if a poll returned any messages. The value of a completed poll has the form
+ * `[[:poll {key [[offset message] …]}]]`.
+ */
 function hasMessages({ completion }: Call): boolean {
   const [step = null] = getItems(completion.value) ?? [];
   const [, messages] = getItems(step) ?? [];

@@ -10,8 +10,8 @@ import { type Clock } from "./time.ts";
 /** An exception that one or more nodes logged. Member names are part of the stored format. */
 export interface LoggedException {
   /**
-   * The exception's message as the first of `nodes` logged it, truncated and escaped. The messages
-   * of the other nodes differ at most in the numbers that they contain.
+   * The exception's message from the log of `nodes[0]`, truncated and escaped. The other nodes
+   * logged the same message, except that any numbers in it may differ.
    */
   readonly reason: string;
   readonly nodes: readonly string[];
@@ -28,8 +28,8 @@ interface Occurrence {
 const MAX_EXCEPTIONS = 3;
 
 /**
- * Scans the nodes' logs and keeps one exception per node. This is the node's first uncaught
- * exception or, if none is known to be uncaught, its first exception.
+ * Scans the nodes' logs and keeps one exception per node: the first one that the node's runtime
+ * reported as uncaught. If the runtime reported none as uncaught, the first exception is kept.
  */
 export class ExceptionCollector {
   readonly #clock: Pick<Clock, "now">;
@@ -51,8 +51,8 @@ export class ExceptionCollector {
 
   /**
    * Returns the distinct exceptions, each with the nodes that logged it. Uncaught exceptions come
-   * before the others, and each of the two groups is ordered by time. An exception that one of
-   * `crashedNodes` logged is omitted, because the crash report already quotes that node's log.
+   * before the others, and each of the two groups is ordered by time. An exception is omitted if
+   * any node in `crashedNodes` logged it, because the crash report already quotes that node's log.
    */
   list(crashedNodes: readonly (string | undefined)[] = []): LoggedException[] {
     const occurrences = [...this.#occurrences]
@@ -78,6 +78,7 @@ export class ExceptionCollector {
 
   #record(node: string, trace: StackTrace): void {
     const kept = this.#occurrences.get(node)?.trace;
+    // The scanner reports a trace again, with the same `start`, if it finds a better `reason`.
     const isBetter =
       kept === undefined || kept.start === trace.start || (trace.isUncaught && !kept.isUncaught);
     if (isBetter) this.#occurrences.set(node, { trace, timeMs: this.#clock.now() });
@@ -90,8 +91,8 @@ const NUMERIC: Intl.CollatorOptions = { numeric: true };
 
 /**
  * Describes an exception in one sentence, such as "n0 and n1 logged an exception and kept running
- * (node-logs/n0.log): KeyError: 'x'". `logDir` is the directory of the nodes' logs. Its default is
- * relative to the run directory.
+ * (node-logs/n0.log): KeyError: 'x'". `logDir` is the directory of the nodes' logs. The default
+ * `logDir` is a path relative to the run directory.
  */
 export function describeException(
   { reason, nodes }: LoggedException,

@@ -1,8 +1,8 @@
 /**
- * Parses and formats the wire protocol. A node writes `{"src", "dest", "body"}` and optionally an
- * `id`, which Maelstrom replaces (`parse-msg` and `check-message` in process.clj and net.clj).
- * Everything that Maelstrom accepts is accepted here too, with a warning if it looks like a
- * mistake.
+ * Parses and formats the wire protocol. A node writes `{"src", "dest", "body"}`. It may add an
+ * `id`, but Maelstrom replaces that `id` with its own (see `parse-msg` and `check-message` in
+ * process.clj and net.clj). Every line that Maelstrom accepts is accepted here too, with a warning
+ * if the line looks like a mistake.
  */
 
 import { getErrorMessage } from "../../node/errors.ts";
@@ -60,8 +60,8 @@ export function parseMessageLine(line: string): WireMessage {
 }
 
 /**
- * True if Maelstrom treats this value as an empty body. It does so for nil, "" and [], because each
- * is an empty sequence in Clojure.
+ * True if Maelstrom treats this value as an empty body. It does so for a missing body, null, "" and
+ * [], because each is an empty sequence in Clojure.
  */
 function isEmpty(body: unknown): boolean {
   return (body ?? "") === "" || (Array.isArray(body) && body.length === 0);
@@ -98,7 +98,8 @@ function butIs(value: unknown): string {
 
 /**
  * A fast path for extracting the body's text. Most lines have the keys src, dest and body in that
- * order, with no whitespace, so the body can be sliced out. Returns undefined for any other line.
+ * order, with no whitespace, so the body can be sliced out. Returns undefined for a line of any
+ * other form.
  */
 function sliceBody(line: string, src: string, dest: string): string | undefined {
   const head = `{"src":"${src}","dest":"${dest}","body":`;
@@ -109,7 +110,7 @@ function sliceBody(line: string, src: string, dest: string): string | undefined 
 
 /**
  * Matches text that ends with a key and an opening bracket, such as `"messages":[`, where the
- * bracket is not inside a string. Text that contains backslash escapes does not match.
+ * bracket is not inside a string. The pattern never matches text that contains a backslash.
  */
 const LIST_START = /^(?:[^"\\]*"[^"\\]*")*\s*:\s*\[$/u;
 
@@ -118,7 +119,7 @@ export type MessageParser = (name: string, line: string) => WireMessage;
 
 /**
  * Returns a parser that is optimised for workloads in which clients read a set. Each reply to a
- * read holds a list under `key`, and that list usually starts with the list from the node's
+ * read holds a list under `key`, and that list usually begins with all the items of the node's
  * previous reply. For a long list of integers, only the new items are parsed. The list is returned
  * as a `SharedVector`, which shares its storage with the previous list.
  */
@@ -128,8 +129,9 @@ export function makeMessageParser(key: string | undefined): MessageParser {
   );
 
   /**
-   * The fast path. Returns undefined unless the line is a reply to a client with a long list under
-   * `key`, and has nothing unusual, such as a float or a duplicate key.
+   * The fast path. It handles a line that is addressed to a client and has a long list under `key`.
+   * Returns undefined for any other line, and for a line with anything unusual in it, such as a
+   * float or a duplicate key.
    */
   function parseIncrementally(name: string, line: string): WireMessage | undefined {
     const isUnderKey = (head: string): boolean =>
@@ -183,8 +185,8 @@ export class InvalidLineError extends Error {
 const ESCAPES_AND_CONTROLS = /\\[^]|[^ -\u{10ffff}]/gu;
 
 /**
- * A line longer than this has its nesting depth checked before it is parsed, because parsing a long
- * run of opening brackets takes gigabytes of memory.
+ * If a line is longer than this, its nesting depth is checked before it is parsed. Parsing a long
+ * sequence of opening brackets would take gigabytes of memory.
  */
 const LONG_LINE_LENGTH = 1024 * 1024;
 
@@ -252,8 +254,8 @@ function escapeControl(found: string): string {
 const FLOAT = /\d[.eE]/u;
 
 /**
- * Matches a float, or an integer that may be too large for a double. It can also match inside a
- * string.
+ * Matches a float, or an integer that may be too large for a double to hold exactly. The pattern
+ * can also match inside a string. That is harmless, because a match only disables a fast path.
  */
 const INEXACT = /\d[.eE]|\d{16}/;
 
@@ -263,9 +265,9 @@ function isExact(text: string): boolean {
 }
 
 /**
- * Preserves the numbers that `JSON.parse` would change. `parsed` is the result of parsing `text`.
- * In the returned copy, floats and integers beyond 2^53 are `JSON.rawJSON` objects that hold their
- * original text. Floats need this because Maelstrom distinguishes 1.0 from 1.
+ * Returns `parsed`, the result of parsing `text`, with its numbers exactly as they were written.
+ * Floats and integers beyond 2^53 become `JSON.rawJSON` objects that hold their original text.
+ * Floats need this because Maelstrom distinguishes 1.0 from 1, and `JSON.parse` does not.
  */
 export function withExactNumbers(parsed: PacketContent, text: string): PacketContent {
   // A body with a SharedVector needs no change, because `makeMessageParser` creates one only after

@@ -2,9 +2,10 @@
  * Adds control operations to a shrunk run. These are a few extra requests that have nothing to do
  * with the failure and that any correct node handles successfully.
  *
- * Maelstrom's checkers reject a run in which no cas or no read succeeded, or in which no
+ * Maelstrom's checkers do not pass a run in which every cas or every read failed, or in which no
  * transaction depends on another, even if the node is correct. A shrunk run is often so small that
- * this happens. Without control operations, such a run would still fail after the bug was fixed.
+ * it meets one of these conditions. Without control operations, such a run would still fail after
+ * the node's bug was fixed.
  */
 
 import { type PacketContent } from "../run/network.ts";
@@ -12,8 +13,8 @@ import { type Plan } from "./plan.ts";
 import { requestKeys, microOperations } from "./requests.ts";
 
 /**
- * Appends the control operations that the plan needs, if any. They are scheduled at the time limit,
- * where they cannot affect the failure.
+ * Appends the control operations that the plan needs, if any. They are scheduled for the moment
+ * when the time limit is reached, which is too late for them to affect the failure.
  */
 export function withControlOperations(plan: Plan): Plan {
   const { timeLimitSeconds, nodes } = plan.options;
@@ -44,7 +45,10 @@ function controlRequests({ options: { workload }, operations }: Plan): readonly 
   ];
 }
 
-/** True if one transaction reads a key that another writes, which always creates a dependency. */
+/**
+ * True if one transaction reads a key that another transaction writes. Such a pair always creates a
+ * dependency.
+ */
 function hasReadOfAnotherWrite(bodies: readonly PacketContent[]): boolean {
   const steps = bodies.flatMap((body, txn) =>
     microOperations(body).map(([f, key]) => ({ txn, f, key })),

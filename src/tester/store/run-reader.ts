@@ -14,18 +14,18 @@ import { type RunMetadata } from "../verdict/checked-run.ts";
 import { parseRun } from "./run-json.ts";
 import { findFile, readText, UnreadableFile } from "./text-file.ts";
 
-/** Every run has at least one of these files, even if it crashed. They may be compressed. */
+/** Every run has at least one of these files, possibly compressed, even if the test crashed. */
 const RUN_FILES = "{history.edn,run.json,jepsen.log,journal.jsonl}*";
 
 /**
- * The names of the symbolic links to the newest run. In a copied store, the links may be missing,
- * or may have become stale copies of an old run.
+ * The names of the symbolic links to the newest run. If the store directory has been copied, the
+ * links may be missing, or may have been replaced by copies of a run that is no longer the newest.
  */
 const LINK_NAMES: readonly string[] = ["latest", "current"];
 
 /**
  * An availability goal that no run can meet. results.edn records that a run missed its goal, but
- * not what the goal was. Rechecking the run with this goal reproduces the failure.
+ * not what the goal was. Rechecking such a run with an unreachable goal reproduces the failure.
  */
 const UNREACHABLE_GOAL: AvailabilityGoal = Number.POSITIVE_INFINITY;
 
@@ -66,7 +66,7 @@ function startTimeMs(directory: string): number {
   return timestamp === name ? statSync(directory).mtimeMs : Date.parse(timestamp);
 }
 
-/** Returns the path of the run's history. Throws a HistoryError if it has none. */
+/** Returns the path of the run's history file. Throws a HistoryError if there is no such file. */
 export function findHistory(directory: string, { settings, reason }: RunMetadata): string {
   const path = findFile(directory, "history.edn");
   if (path !== undefined) return path;
@@ -84,8 +84,9 @@ export function findHistory(directory: string, { settings, reason }: RunMetadata
 }
 
 /**
- * Reads all metadata in a run directory. Throws UnreadableFile instead of skipping a file that it
- * cannot read, because that file might show that the test did not finish.
+ * Reads all metadata in a run directory. If a file cannot be read, this function throws
+ * UnreadableFile rather than skip the file, because the file might show that the test did not
+ * finish.
  */
 export function readRunMetadata(directory: string): RunMetadata {
   const settings = readRunSettings(directory);
@@ -108,7 +109,7 @@ export function readRunMetadata(directory: string): RunMetadata {
 
 /**
  * Reads a run's settings from run.json, or from jepsen.log if there is no run.json. This function
- * ignores results.edn, so it is suitable when the user asks to check only history.edn.
+ * ignores results.edn, so it suits the case in which the user asks to check history.edn alone.
  */
 export function readRunSettings(directory: string): RunMetadata {
   const runPath = findFile(directory, "run.json");
@@ -128,10 +129,12 @@ function readLog(directory: string): string {
 }
 
 /**
- * Infers how a run ended if it has neither run.json nor results.edn. For a Maelstrom run,
- * jepsen.log shows a crash or an abort. A run stored by eddy's first release has no run.json
- * either. That release created the journal at the start of a test and the results at the end, so a
- * journal without results means that the test did not finish.
+ * Infers how a run ended. This is needed for a run that has neither run.json nor results.edn.
+ *
+ * If Maelstrom stored the run, jepsen.log shows a crash or an abort. The other possibility is a run
+ * stored by eddy's first release, which wrote no run.json. That release created journal.jsonl at
+ * the start of a test and the results at the end, so a journal without results means that the test
+ * did not finish.
  */
 function inferEnd(directory: string): Pick<RunMetadata, "end" | "reason"> | undefined {
   const hasJournal = findFile(directory, "journal.jsonl") !== undefined;
@@ -169,14 +172,15 @@ function readResults(directory: string): EdnMap | UnreadableFile | undefined {
   } catch (error) {
     if (!(error instanceof EdnError)) throw error;
     return new UnreadableFile(
-      `results.edn is corrupt (${error.message}). To check the history without it, pass history.edn itself`,
+      `results.edn is corrupt (${error.message}). To ignore it and check only the history, pass the path of history.edn`,
     );
   }
 }
 
 /**
- * Infers the nodes from their log files. This works only for the default names, numbered from n0 or
- * n1, because the order of custom names is recorded only in run.json.
+ * Infers the list of nodes from the names of their log files. This works only for the default node
+ * names, which are numbered from n0 or n1. The file names do not show the order of nodes with
+ * custom names. Only run.json records that order.
  */
 function inferNodes(directory: string): readonly string[] | undefined {
   const logDirectory = join(directory, "node-logs");

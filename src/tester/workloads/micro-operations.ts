@@ -1,8 +1,8 @@
 /**
- * Generates the micro-operations of the kafka and transaction workloads (`wr-txns` in elle.txn).
- * Reads and writes are equally likely. Keys are chosen from a small pool of active keys, with an
- * exponential distribution. Writes to a key have the values 1, 2, 3, …, and a key that reaches its
- * write limit is replaced by a new one.
+ * Generates the micro-operations (single reads and writes) of the kafka and transaction workloads,
+ * as `wr-txns` in elle.txn does. Reads and writes are equally likely. Keys are chosen from a small
+ * pool of active keys, with an exponential distribution. Writes to a key have the values 1, 2, 3,
+ * …, and a key that reaches its write limit is replaced by a new key.
  */
 
 import { type Random } from "../run/random.ts";

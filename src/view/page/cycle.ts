@@ -1,8 +1,8 @@
 /**
- * Draws a dependency cycle between transactions. Each client has a horizontal lane, in which its
- * transactions are boxes. An arrow leads from each transaction to the one that must follow it. The
- * x axis shows event order rather than time, so that even a short transaction is wide enough for
- * its label.
+ * Draws a dependency cycle between transactions. Each client has a horizontal lane, and the
+ * client's transactions are boxes in that lane. An arrow leads from each transaction to the one
+ * that must follow it. The x axis shows event order rather than time, so that even a brief
+ * transaction gets a box that is wide enough for its label.
  */
 
 import { type Cycle, formatProcess } from "../../tester/tester.ts";
@@ -12,7 +12,7 @@ const WIDTH = 360;
 const LANE_LABEL_WIDTH = 62;
 const LANE_HEIGHT = 84;
 const BOX_HEIGHT = 24;
-/** Arrows curve by this much so that opposite ones do not overlap. */
+/** Arrows curve by this much, so that arrows in opposite directions do not overlap. */
 const BEND_PX = 30;
 /** Approximate width of one label character. */
 const CHARACTER_WIDTH_PX = 6.4;
@@ -55,9 +55,9 @@ export function cycleDiagram(cycle: Cycle): SVGSVGElement {
 }
 
 /**
- * Returns an arrow between two boxes, and its label. Downward arrows curve to the left and upward
- * arrows to the right, so that they do not overlap. An arrow between two boxes in the same lane
- * arcs above the boxes.
+ * Returns an arrow between two boxes, and the arrow's label. Downward arrows curve to the left and
+ * upward arrows to the right, so that they do not overlap. An arrow between two boxes in the same
+ * lane arcs above the boxes.
  */
 function arrow(source: Box, target: Box, reason: string): Element[] {
   const side = Math.sign(target.y - source.y);

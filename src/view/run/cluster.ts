@@ -1,6 +1,7 @@
 /**
- * The cluster's state at a point in time (value counts, faults and each node's parent in the
- * broadcast tree), and the links between its nodes.
+ * The cluster's state at a point in time: value counts, faults, and each node's parent in the
+ * broadcast tree. This module also finds the pairs of nodes that exchanged messages, and chooses
+ * layouts for drawing the cluster.
  */
 
 import { grid } from "../../node/topology.ts";
@@ -15,8 +16,9 @@ export interface ValueCounts {
 }
 
 /**
- * Returns a function that gives the value counts at any time. A long run has a million gains and
- * losses of values, so their timestamps are sorted once and each call uses binary search.
+ * Returns a function that gives the value counts at any time. Nodes gain or lose a value up to a
+ * million times during a lengthy run, so the timestamps of these changes are sorted once, and each
+ * call uses binary search.
  */
 export function makeValueCounter({ nodes, values }: Run): (atMs: number) => ValueCounts {
   const broadcasts: number[] = [];
@@ -47,7 +49,7 @@ export function makeValueCounter({ nodes, values }: Run): (atMs: number) => Valu
 
 export function faultsAt({ faults, endMs: runEndMs }: Run, timeMs: number): readonly Fault[] {
   return faults.filter(
-    // A fault that is never healed is still active at the final instant.
+    // A fault that is never healed ends when the run does, but is still active at that instant.
     ({ startMs, endMs }) => startMs <= timeMs && (timeMs < endMs || endMs === runEndMs),
   );
 }
@@ -59,7 +61,7 @@ export interface ClusterStatus {
   readonly cuts: Cuts;
   readonly killed: ReadonlySet<string>;
   readonly paused: ReadonlySet<string>;
-  /** The sets of nodes that are connected to each other. Without a partition there is only one. */
+  /** The groups of nodes that can reach each other. Without a partition there is only one group. */
   readonly groups: readonly (readonly string[])[];
 }
 
@@ -86,7 +88,7 @@ export function mergeCuts(faults: readonly Fault[]): Cuts {
   return cuts;
 }
 
-/** True if `b` is in the set that `sets` has for `a`, or the other way round. */
+/** True if `sets.get(a)` contains `b`, or `sets.get(b)` contains `a`. */
 export function isRelated(
   sets: ReadonlyMap<string, ReadonlySet<string>>,
   a: string,
@@ -136,8 +138,9 @@ export function findLinks({ messages, nodes, services }: Run): readonly Link[] {
 export type Parents = ReadonlyMap<string, string | undefined>;
 
 /**
- * Returns each node's parent at the given time, as inferred from the protocol's messages. If a
- * node's parent is not yet known at that time, its first known parent is returned instead.
+ * Returns each node's parent at the given time, as inferred from the protocol's messages. If no
+ * message has revealed a node's parent by that time, the earliest parent known for that node is
+ * returned instead.
  *
  * If the messages reveal no parents at all, the first node of each link is taken as the parent of
  * the second.
@@ -160,7 +163,7 @@ export type Layout = "tree" | "grid" | "line" | "circle";
 
 /**
  * Returns the layouts that suit a run, best first. A run with services always uses the circle,
- * because services are drawn in its centre.
+ * because services are drawn in the centre of the circle.
  */
 export function suitableLayouts(
   { nodes, parentChanges, services }: Run,

@@ -10,13 +10,14 @@ export interface RunMetrics {
   readonly values: number;
   /** Number of values lost; undefined if the run has no verdict. */
   readonly lost: number | undefined;
+  /** Number of messages that were neither sent by a client nor addressed to one. */
   readonly serverMessages: number;
   /** Server messages per operation; undefined if there were no operations. */
   readonly perOperation: number | undefined;
   /**
-   * The median and maximum stable latency. A value's stable latency is the time until every read
-   * includes that value. Lost values are excluded. Both fields are undefined if no value became
-   * stable.
+   * The median and maximum stable latency. A value's stable latency is the time from when the value
+   * was first acknowledged or read until every read includes it. Lost values are excluded. Both
+   * fields are undefined if no value became stable.
    */
   readonly medianLatencyMs: number | undefined;
   readonly maxLatencyMs: number | undefined;
@@ -42,8 +43,8 @@ export function computeMetrics(run: Run): RunMetrics {
 }
 
 /**
- * Counts the server messages in the recorded traffic, for runs whose verdict has no count. Each
- * client request counts as one operation.
+ * Counts the server messages in the recorded traffic. This is the fallback for a run whose verdict
+ * does not include that count. Each client request counts as one operation.
  */
 function countServerMessages({
   kinds,
@@ -73,13 +74,13 @@ export function clientRequests({ messages }: Run): readonly ClientRequest[] {
 interface ValueLatency {
   /** The value as JSON. */
   readonly text: string;
-  /** When the value was first acknowledged or read, falling back to when it was broadcast. */
+  /** When the value was first acknowledged or read. If it was neither, when it was broadcast. */
   readonly atMs: number;
   /** Undefined if the value was lost. */
   readonly latencyMs: number | undefined;
 }
 
-/** Lists the stable values with their latencies, and the lost values without one. */
+/** Lists the stable and the lost values. Only the stable values have a latency. */
 export function stableLatencies({ values }: RunRecord): readonly ValueLatency[] {
   return values.texts.flatMap((text, index) => {
     const latencyMs = values.latencyMs[index] ?? undefined;
@@ -90,7 +91,8 @@ export function stableLatencies({ values }: RunRecord): readonly ValueLatency[] 
 }
 
 /**
- * The server messages of one type, counted by how useful they were. This helps to tune a protocol.
+ * The server messages of one type, counted by how useful they were. The counts help to tune a
+ * protocol.
  */
 interface MessageUsage {
   readonly type: string;
@@ -99,7 +101,7 @@ interface MessageUsage {
   readonly count: number;
   /** Messages that delivered a value that was new to the receiver. */
   readonly useful: number;
-  /** Messages that were dropped, or that carried only values that the receiver already had. */
+  /** Messages that carried values, but were dropped or held nothing new for the receiver. */
   readonly redundant: number;
   /** Messages that carried no values, such as acknowledgements and sync requests. */
   readonly empty: number;

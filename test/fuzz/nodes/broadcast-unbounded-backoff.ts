@@ -1,5 +1,6 @@
 /**
- * Broadcast by flooding, with exponential backoff until each peer acknowledges.
+ * A broadcast node that floods each value, and retries with exponential backoff until each peer
+ * acknowledges the value.
  *
  * Bug: the backoff has no cap, so after a long partition the next retry comes far too late.
  */

@@ -30,7 +30,7 @@ describe("latency", () => {
     expect(network.run()).toEqual(["100.75 recv n1>n2 a", "199.75 recv n1>n2 b"]);
   });
 
-  test("reorders messages when it differs from one message to the next", () => {
+  test("reorders messages that have different latencies", () => {
     const network = testNetwork({ latencyDistribution: "exponential" });
     const order: number[] = [];
     network.add("n4", ({ id }) => order.push(id));
@@ -47,6 +47,8 @@ describe("latency", () => {
   });
 });
 
+// Each endpoint has one inbox. As in Maelstrom, the inbox dequeues the message that is due first,
+// waits until that message is due, and delivers it. Only then does it dequeue the next message.
 describe("an inbox", () => {
   test("holds back a client's message while waiting for a server's message to become due", () => {
     const network = testNetwork();
@@ -75,14 +77,14 @@ describe("an inbox", () => {
     expect(network.run()).toEqual(["10 drop n1>n2 dropped"]);
   });
 
-  test("delivers a dequeued message even if a partition starts before it is due", () => {
+  test("delivers a dequeued message even if a partition starts before the message is due", () => {
     const network = testNetwork();
     network.sendAt(0, "n1", "n2", "delivered");
     network.at(50, () => network.injectFault("partition", cuts("n2", "n1")));
     expect(network.run()).toEqual(["100 recv n1>n2 delivered"]);
   });
 
-  test("delivers a message sent during a partition if it is dequeued after the heal", () => {
+  test("delivers a message sent during a partition if the message is dequeued after the heal", () => {
     const network = testNetwork();
     network.sendAt(0, "n3", "n2", "head");
     network.at(0, () => network.injectFault("partition", cuts("n2", "n1")));
@@ -110,7 +112,7 @@ describe("faults", () => {
     expect(network.run()).toEqual(["0 drop n2>n1 a", "100 recv n3>n1 a"]);
   });
 
-  test("lose and duplicate only messages between servers", () => {
+  test("of the loss and duplicate kinds affect only messages between servers", () => {
     const network = testNetwork();
     network.at(0, () => network.injectFault("loss", { lossProbability: 1 }));
     network.sendAt(1, "n1", "n2", "lost");
@@ -128,7 +130,7 @@ describe("faults", () => {
     ]);
   });
 
-  test("lose messages at about the given probability", () => {
+  test("drop messages at about the given loss probability", () => {
     const network = testNetwork();
     network.injectFault("loss", { lossProbability: 0.2 });
     for (let message = 0; message < 2000; message++) network.sendAt(0, "n1", "n2", "a");
@@ -136,7 +138,7 @@ describe("faults", () => {
     expect(Math.abs(lost - 400)).toBeLessThan(60);
   });
 
-  test("drop messages to a dead node, including those from clients", () => {
+  test("drop messages to a dead node, including messages from clients", () => {
     const network = testNetwork();
     network.at(50, () => network.kill("n2"));
     network.sendAt(60, "c1", "n2", "a");
@@ -146,7 +148,7 @@ describe("faults", () => {
     expect(network.run()).toEqual(["60 drop c1>n2 a", "60 drop n1>n2 b", "160 recv c1>n2 c"]);
   });
 
-  test("drop messages in flight to a killed node, even if it restarts before they are due", () => {
+  test("drop messages in flight to a killed node, even if the node restarts before they are due", () => {
     const network = testNetwork();
     network.sendAt(0, "n1", "n2", "dequeued");
     network.sendAt(10, "n1", "n2", "queued");
@@ -178,7 +180,7 @@ test("loss and latency are uncorrelated", () => {
 });
 
 describe("removing an endpoint", () => {
-  test("drops the messages in flight to it, and rejects new ones", () => {
+  test("drops the messages in flight to the endpoint, and makes further sends to it throw", () => {
     const network = testNetwork();
     network.sendAt(0, "n1", "n2", "a");
     network.at(50, () => network.remove("n2"));
@@ -188,7 +190,7 @@ describe("removing an endpoint", () => {
   });
 });
 
-test("counts the server messages that faults drop or duplicate", () => {
+test("the network counts the server messages that faults drop or duplicate", () => {
   const network = testNetwork();
   network.at(0, () => network.injectFault("partition", cuts("n2", "n1")));
   network.sendAt(1, "n1", "n2", "cut off");
@@ -206,7 +208,7 @@ test("counts the server messages that faults drop or duplicate", () => {
   expect(network.faultCounts).toEqual({ dropped: 4, doubled: 2 });
 });
 
-test("counts client and server messages separately, and counts each send once despite faults", () => {
+test("the network counts client and server messages separately, and counts a dropped or duplicated message as one send", () => {
   const network = testNetwork();
   network.at(0, () => network.injectFault("partition", cuts("n2", "n1")));
   network.sendAt(1, "n1", "n2", "dropped");
@@ -223,8 +225,8 @@ test("counts client and server messages separately, and counts each send once de
 });
 
 /**
- * Returns the events on the faulty link n1>n2. `others` is the number of messages that are also
- * sent on the reverse link.
+ * Returns the deliveries and drops on a faulty link from n1 to n2. `others` is the number of
+ * messages that are also sent from n2 to n1.
  */
 function deliveries(others: number): readonly string[] {
   const network = testNetwork({ latencyDistribution: "exponential" });
@@ -261,7 +263,7 @@ describe("sampleLatencyMs", () => {
     expect(new Set(samples("constant", 100))).toEqual(new Set([100]));
   });
 
-  test("covers 0 to 2·mean − 1 for the uniform distribution", () => {
+  test("returns every integer from 0 to 2·mean − 1 for the uniform distribution", () => {
     expect(new Set(samples("uniform", 10))).toEqual(new Set(Array.from({ length: 20 }).keys()));
   });
 

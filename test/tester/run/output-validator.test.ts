@@ -6,12 +6,12 @@ import { runVirtual } from "../../../src/tester/virtual.ts";
 import { interceptRequests, nodeThatWrites } from "../node-programs.ts";
 
 function run(makeProgram: NodeFactory, options: Partial<TestOptions> = {}): Promise<Outcome> {
-  const short = { timeLimitSeconds: 2, rate: 20, seed: 3, nodes: ["n1", "n2", "n3"] };
-  return runVirtual(completeOptions({ ...short, ...options }), makeProgram);
+  const defaults = { timeLimitSeconds: 2, rate: 20, seed: 3, nodes: ["n1", "n2", "n3"] };
+  return runVirtual(completeOptions({ ...defaults, ...options }), makeProgram);
 }
 
-// Faithful mode handles a violation as Maelstrom does: it mutes the node, which means that it
-// ignores the node's further output.
+// Faithful mode handles a protocol violation as Maelstrom does, by muting the node. All further
+// output from a muted node is ignored.
 describe("in faithful mode", () => {
   test("a node that violates the protocol is muted, and the test continues", async () => {
     const { end, violations, history } = await run(nodeThatWrites("not JSON"), {
@@ -24,6 +24,7 @@ describe("in faithful mode", () => {
     expect([final.length, failed.length]).toEqual([3, 1]);
   });
 
+  // A client disconnects when its request times out, which happens after 5 s.
   test("a node that replies to a disconnected client is muted", async () => {
     const late = interceptRequests("broadcast", ({ message, node, pass }) => {
       if (message.dest === "n1") node.after(6000, pass);
@@ -34,7 +35,7 @@ describe("in faithful mode", () => {
   });
 });
 
-test("accepts CRLF line endings", async () => {
+test("a node's CRLF line endings are accepted without a warning", async () => {
   const { end, warnings } = await run(
     nodeThatWrites('{"src":"n1","dest":"n3","body":{"type":"x"}}\r'),
   );

@@ -44,9 +44,9 @@ export function step(state: State, request: PacketContent, canCreate: boolean): 
 }
 
 /**
- * A model of seq-kv. A request runs against any of the last 32 states, but never against a state
- * older than one that its sender has already seen. If the request would change the chosen state, it
- * runs against the newest state instead.
+ * A model of seq-kv. A request can run against any of the last 32 states, except those that are
+ * older than a state that the sender has already seen. If the request would change the chosen
+ * state, the request runs against the newest state instead.
  */
 export class SequentialModel {
   readonly #states: State[] = [new Map()];
@@ -54,8 +54,8 @@ export class SequentialModel {
   readonly #clients = new Map<string, number>();
 
   /**
-   * The number of states that may serve this node's next request. The `choice` argument of the
-   * other methods selects one of these states, where 0 is the oldest.
+   * The number of states that the next request from node `source` can run against. The `choice`
+   * argument of the other methods is an index into these states, oldest first.
    */
   choices(source: string): number {
     return this.#states.length - this.#first(source);
@@ -85,8 +85,8 @@ export class SequentialModel {
 }
 
 /**
- * True if `state` could have produced this reply. If the reply is an error that quotes an integer
- * as the key's current value, the key must also have that value in `state`.
+ * True if `state` could have produced this reply. The text of a cas error can quote the key's
+ * current value. If the quoted value is an integer, the key must have that value in `state`.
  */
 export function explains(
   state: State,

@@ -6,7 +6,8 @@ import { type StoredRun } from "../../../src/tester/verdict/checked-run.ts";
 import { sharedDirectory } from "../../support/directory.ts";
 
 /**
- * Returns a function that creates a temporary directory with the given files and returns its path.
+ * Returns a function that writes the given files to a new temporary directory. That function
+ * returns the directory's path.
  */
 export function directoryFactory(): (
   files: Readonly<Record<string, string | Uint8Array>>,

@@ -14,6 +14,7 @@ import { checkBroadcast, resultField } from "./histories.ts";
 const TWO_NODES = { nodes: ["n0", "n1"], concurrency: 2, isFaithful: false };
 const TIMEOUT = "|:final? true :error :net-timeout";
 
+/** The history before the final reads. */
 const BEFORE = `
   @0 0 invoke broadcast 0
   @1000 0 ok broadcast 0
@@ -36,7 +37,7 @@ function summarize(lines: string, options: Partial<CheckOptions> = {}): Summary 
 }
 
 describe("a final read that times out", () => {
-  test("turns a valid verdict into unknown, and reports the node and when it last replied", () => {
+  test("turns a valid verdict into unknown, and the verdict names the node and the time of its last reply", () => {
     const verdict = checkBroadcast(BEFORE + N1_TIMES_OUT, TWO_NODES);
     expect(verdict).toMatchObject({ validity: "unknown", maelstromValidity: true });
     expect(summarizeVerdict(verdict)).toMatchObject({
@@ -48,7 +49,7 @@ describe("a final read that times out", () => {
     );
   });
 
-  test("is reported if no node replies", () => {
+  test("is reported for each node if the final reads on all nodes time out", () => {
     const reads = N1_TIMES_OUT.replace("0 ok read [0] |:final? true", `0 fail read nil ${TIMEOUT}`);
     expect(summarize(BEFORE + reads).headline).toStartWith(
       "Unknown: 2 nodes stopped replying (n0 after 1.2 s, n1 after 2.0 s), so",
@@ -60,7 +61,9 @@ describe("a final read that times out", () => {
     expect(summarize(onlyN0 + N1_TIMES_OUT).headline).toStartWith("Unknown: n1 never replied, so");
   });
 
-  test.each([true, undefined])("is only a caveat if isFaithful is %p", (isFaithful) => {
+  // `isFaithful` is true with --faithful, and undefined for a run stored by Maelstrom or by an
+  // older release of eddy.
+  test.each([true, undefined])("is a mere caveat if isFaithful is %p", (isFaithful) => {
     expect(summarize(BEFORE + N1_TIMES_OUT, { isFaithful })).toMatchObject({
       validity: true,
       caveats: [N1_STOPPED],
@@ -77,7 +80,7 @@ describe("a final read that times out", () => {
     ["kill", "killed", "start", "started"],
     ["pause", "paused", "resume", "resumed"],
   ])(
-    "leaves the run valid only if a %s is still in effect on the node that timed out",
+    "leaves the run valid only if a %s is still in effect on the node whose read timed out",
     (start, started, stop, stopped) => {
       const fault = `\n@3000 n info ${start} ["n1"]\n@3000 n info ${start} {"n1" :${started}}`;
       const end = `\n@4000 n info ${stop} ["n1"]\n@4000 n info ${stop} {"n1" :${stopped}}`;
@@ -107,6 +110,7 @@ describe("a final read that times out", () => {
     expect(unresponsiveNodes).toMatchObject([{ node: "n0", lastReplyMs: 1 }]);
   });
 
+  // A Kafka client completes its final assign without sending a request to the node.
   test("can be a Kafka poll, in which case the preceding final assign does not count as a reply", () => {
     const lines = `
       0 invoke send [[:send "k" 1]]
@@ -149,6 +153,7 @@ describe("a node that hangs after five reads", () => {
     const stored = await checkFile(makeDirectory(files));
     expect(stored.summary.headline).toBe(summary.headline);
 
+    // Older releases of eddy did not store `isFaithful`. Their runs keep their original verdict.
     const older = formatRun({ ...run, judgedWith: { ...run.judgedWith, isFaithful: undefined } });
     const storedByOlder = await checkFile(makeDirectory({ ...files, "run.json": older }));
     expect(storedByOlder.summary.validity).toBe(true);
@@ -171,9 +176,12 @@ describe("the headline of a valid run with values missing from a final read", ()
     ["1", "0 1", "n1 never received value 0"],
     ["", "", "n1, n2 never received values 0–1"],
     ["0", "1", "n1, n2 never received some of the values 0–1"],
-  ])("names the nodes and values: n1 [%s], n2 [%s]", (n1, n2, text) => {
-    expect(headline(n1, n2)).toBe(`Valid by Maelstrom's rules: ${text}.`);
-  });
+  ])(
+    "names the nodes and the missing values when n1 reads [%s] and n2 reads [%s]",
+    (n1, n2, text) => {
+      expect(headline(n1, n2)).toBe(`Valid by Maelstrom's rules: ${text}.`);
+    },
+  );
 
   test("does not claim that a killed node never received the value", () => {
     expect(headline("1", "0 1", 'n info kill ["n1"]\nn info kill {"n1" :killed}')).toEndWith(

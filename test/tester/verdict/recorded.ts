@@ -1,7 +1,8 @@
 /**
  * Loads histories together with the results that Maelstrom's own checkers gave for them. Some
- * histories come from real Maelstrom runs, and others are minimal constructed cases. Each workload
- * has one file. Each line of a file is a map with the keys `:name`, `:history` and `:result`.
+ * histories come from real Maelstrom runs, and others were constructed as minimal cases. Each
+ * workload has one file. Each line of a file is a map with the keys `:name`, `:history` and
+ * `:result`.
  */
 
 import { readFileSync } from "node:fs";

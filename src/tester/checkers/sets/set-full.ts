@@ -1,7 +1,8 @@
 /**
- * Determines whether each value became stable, and how long that took. This follows
- * jepsen.checker/set-full in its non-linearizable mode, with broadcast in place of add. A Timeline
- * corresponds to Jepsen's SetFullElement.
+ * Determines whether each value became stable, and how long that took. A value is stable from the
+ * point at which every later read returns it. This module follows jepsen.checker/set-full in its
+ * non-linearizable mode, and treats a broadcast as an add. A Timeline corresponds to Jepsen's
+ * SetFullElement.
  */
 
 import {
@@ -23,14 +24,14 @@ import { type Incarnation } from "./incarnations.ts";
 /** The result of the check. Every list of outcomes is sorted by value. */
 export interface SetFullVerdict {
   readonly validity: Validity;
-  /** One outcome per attempted value. */
+  /** One outcome for each value that a client tried to add. */
   readonly outcomes: readonly ElementOutcome[];
   readonly stable: readonly ElementOutcome[];
-  /** Stable values that were absent from some read after they were known. */
+  /** Stable values that a read omitted after they had become known (see `Timeline.known`). */
   readonly stale: readonly ElementOutcome[];
   /**
-   * The lost values, excluding tolerated losses. A loss can be tolerated if every node that held
-   * the value was killed.
+   * The lost values, except those whose loss `isLossTolerated` accepts. A loss may be acceptable if
+   * every node that held the value was killed.
    */
   readonly lost: readonly ElementOutcome[];
   readonly neverRead: readonly ElementOutcome[];
@@ -41,7 +42,7 @@ export interface SetFullVerdict {
 /** The outcome of one value. */
 interface ElementOutcome extends Timeline {
   readonly kind: "stable" | "lost" | "never-read";
-  /** The whole milliseconds from when the value became known until it became stable or lost. */
+  /** Time from when the value became known until it became stable or was lost, rounded down. */
   readonly latencyMs: number;
 }
 
@@ -77,9 +78,10 @@ export function checkSetFull(
 
 /**
  * A value is stable if the last read that returned it was invoked after the last read that omitted
- * it. It is lost if the last read that omitted it was invoked after it was known, and no later read
- * returned it. Otherwise it is never-read. That includes a value that was omitted only by reads
- * concurrent with its add, since such reads may legally omit it.
+ * it. A value is lost if the last read that omitted it was invoked after the value became known,
+ * and no later read returned it. Any other value is never-read. For example, a value that no read
+ * returned is never-read if all the reads were concurrent with its add, since such reads may
+ * legally omit it.
  */
 function classify(timeline: Timeline): ElementOutcome {
   const { known, lastPresent, lastAbsent } = timeline;
@@ -98,7 +100,10 @@ function classify(timeline: Timeline): ElementOutcome {
   };
 }
 
-/** `:workload` in results.edn. Keys are in the order of Clojure's hash map, as in Maelstrom. */
+/**
+ * Builds the `:workload` map of results.edn. The keys are in the same order as in Maelstrom's
+ * output, which is the iteration order of Clojure's hash map.
+ */
 export function setFullToEdn(verdict: SetFullVerdict): EdnMap {
   const { outcomes, stable, stale, lost, neverRead, validity } = verdict;
   // Highest latency first; ties go to the larger element.
@@ -117,7 +122,8 @@ export function setFullToEdn(verdict: SetFullVerdict): EdnMap {
     "attempt-count": outcomes.length,
     "lost-latencies": quantilesToEdn(sortedLatencies(lost)),
     "never-read": new EdnList(getElements(neverRead)),
-    // Jepsen's duplicate check never fires (a known bug). extras.ts has a working one.
+    // Always empty, as in Jepsen, whose duplicate check never fires (a known bug). extras.ts has a
+    // duplicate check that works.
     duplicated: new EdnMap([]),
   });
 }
@@ -146,7 +152,10 @@ function sortedLatencies(outcomes: readonly ElementOutcome[]): number[] {
   return outcomes.map(({ latencyMs }) => latencyMs).toSorted((left, right) => left - right);
 }
 
-/** The element at index ⌊n·q⌋ of a sorted list, clamped to the last one; 0 for an empty list. */
+/**
+ * Returns the element at index ⌊n·fraction⌋ of a sorted list of n numbers, or the last element if
+ * that index is out of range. Returns 0 for an empty list.
+ */
 export function quantile(sorted: readonly number[], fraction: number): number {
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * fraction))] ?? 0;
 }
@@ -169,8 +178,8 @@ export interface Timeline {
   /** The last such invocation. As in Jepsen, adding a value again restarts its timeline. */
   readonly lastAttempt: Operation;
   /**
-   * The completion at which the value became known: the acknowledgement of its add or a read that
-   * returned it, whichever came first.
+   * The completion at which the value became known to be in the set. This is the acknowledgement of
+   * its add or the completion of a read that returned it, whichever came first.
    */
   known?: Operation;
   /** The invocation of the last read that returned the value. */
@@ -183,8 +192,9 @@ export interface Timeline {
 export type Timelines = readonly (Timeline | undefined)[];
 
 /**
- * Builds the timeline of every value. `nodes` must hold a single incarnation per node, as if there
- * had been no kills. Otherwise, reads that are concurrent with a kill would be left out.
+ * Builds the timeline of every value. `nodes` must hold each node's reads as a single incarnation,
+ * as if no node had been killed. That is because splitting the reads at each kill discards the
+ * reads that are concurrent with the kill, and the timelines need every read.
  */
 export function buildTimelines(
   adds: readonly Call[],
@@ -204,8 +214,8 @@ export function buildTimelines(
   for (const { deltas } of nodes) {
     const invokedAt = Int32Array.from(deltas, ({ invocation }) => invocation.index);
     const completedAt = Int32Array.from(deltas, ({ completion }) => completion.index);
-    // For each value ID, split the node's reads into runs: consecutive reads that all contain the
-    // value, or all omit it. These arrays describe each value's current run.
+    // For each value ID, split the node's reads into runs. A run is a sequence of consecutive reads
+    // that all contain the value, or all omit it. These arrays describe each value's current run.
     const isPresent = new Uint8Array(timelines.length);
     const runStart = new Int32Array(timelines.length);
     /** Updates a value's timeline from its current run, which ends before the read at `until`. */
@@ -214,11 +224,11 @@ export function buildTimelines(
       if (timeline === undefined) return;
       const start = timeline.lastAttempt.index;
       const from = runStart[id] ?? 0;
-      // Search backwards for the read in the run that was invoked last.
+      // Search the run backwards for the read with the latest invocation.
       let latest = -1;
       for (let index = until - 1; index >= from; index--) {
-        // Stop at a read that completed before the invocation of either the add or the read at
-        // `latest`. Reads are in completion order, so the same is true of every earlier read.
+        // Stop at a read that completed before the add was invoked, or before the read at `latest`
+        // was invoked. Reads are in completion order, so every earlier read also completed by then.
         if ((completedAt[index] ?? 0) <= Math.max(invokedAt[latest] ?? -1, start)) break;
         if (latest < 0 || (invokedAt[index] ?? 0) > (invokedAt[latest] ?? 0)) latest = index;
       }

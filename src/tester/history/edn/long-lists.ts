@@ -15,7 +15,7 @@ export class GrowingList {
     this.items = items;
   }
 
-  /** Returns the first `length` items, separated by spaces, reusing the cached prefix. */
+  /** Returns the first `length` items, separated by spaces. Reuses the cached text if possible. */
   formatPrefix(length: number): string {
     if (length < this.#cachedLength) return this.items.slice(0, length).join(" ");
     if (length > this.#cachedLength) {
@@ -46,6 +46,7 @@ export class SharedVector {
     return this.items;
   }
 
+  /** The items, separated by spaces and without brackets. */
   get text(): string {
     return this.list.formatPrefix(this.length);
   }
@@ -58,31 +59,37 @@ interface CachedList {
   readonly list: GrowingList;
 }
 
-/** Shorter lines skip the fast path, because it would not save any time. */
+/** Lines shorter than this skip the fast path, because it would not save any time on them. */
 const MIN_LINE_LENGTH = 2000;
 
-/** The fast path is skipped for a list that starts later in the line than this. */
+/** The fast path applies only if the text up to and including the `[` is at most this long. */
 const MAX_HEAD_LENGTH = 500;
 
 /** A quick, loose check of the text between the brackets. The real parser validates that text. */
 const INTEGERS = /^[-\d,\s]*$/u;
 
 /**
- * Parses the first list in a line. `sourceOf` receives the line's text up to the `[`, and returns
- * the source that the list came from, or undefined to skip the fast path.
+ * Parses the first list in a line. `sourceOf` receives the line's text up to and including the `[`,
+ * truncated to `MAX_HEAD_LENGTH`. It returns the source that the list came from, or undefined to
+ * skip the fast path. It must return undefined if the text does not end with `[`.
  */
 type ReadList<Source> = (
   line: string,
   sourceOf: (head: string) => Source | undefined,
-) => { readonly list: SharedVector; readonly short: string } | undefined;
+) =>
+  | {
+      readonly list: SharedVector;
+      /** The line with the list's items removed, which leaves `[]`. */
+      readonly short: string;
+    }
+  | undefined;
 
 /**
- * Creates a fast path for long lines that contain a list of integers. If a list starts with the
- * previous list from the same source, only the remainder is parsed. The shared prefix is compared
- * as text, which is about 100 times faster than parsing it.
+ * Creates a fast path for long lines that contain a list of integers. If the previous list from the
+ * same source is a prefix of the new list, only the remaining items are parsed. The shared prefix
+ * is compared as text, which is about 100 times faster than parsing it.
  *
- * The returned function gives the list and `short`, which is the line with that list emptied. It
- * returns undefined if the fast path does not apply.
+ * The returned function gives undefined if the fast path does not apply to a line.
  *
  * `separator` matches the text between two items; `parse` parses the text between the brackets.
  */

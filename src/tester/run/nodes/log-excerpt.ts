@@ -10,8 +10,8 @@ export const TAIL_LINES = 32;
 const TRACE_LINES = 20;
 
 /**
- * The number of lines shown before and after the exception's message. This matters if the message
- * is far below the start of the trace, as in a long Python traceback.
+ * The number of lines shown before and after the exception's message. The message needs a range of
+ * its own because it may lie beyond the first `TRACE_LINES` lines, as in a long Python traceback.
  */
 const CONTEXT_LINES = 3;
 
@@ -23,8 +23,9 @@ const CONTEXT_LINES = 3;
 const CASCADE_LINES = 32;
 
 /**
- * Formats an excerpt of a log. The excerpt starts at the last stack trace, or shows the end of the
- * log if there is no trace. Returns "" for an empty log. `path` is shown in the heading.
+ * Formats an excerpt of a log. The excerpt starts at the last stack trace, or at a trace shortly
+ * before it (see `CASCADE_LINES`). If there is no trace, the excerpt is the end of the log. Returns
+ * "" for an empty log. `path` is shown in the heading.
  */
 export function excerptLog(log: readonly string[], path: string): string {
   const lines = log.filter((line) => line !== "");
@@ -40,7 +41,7 @@ export function excerptLog(log: readonly string[], path: string): string {
     ranges.push([reasonIndex - CONTEXT_LINES, reasonIndex + CONTEXT_LINES + 1]);
   }
   // Show the end of the log too, because the node may have survived the exception and exited later
-  // for another reason. Skip this after a Go panic, because the log then ends with nothing but a
+  // for another reason. Omit the end after a Go panic, because the rest of the log is then only a
   // dump of goroutines.
   if (!last.isGoPanic) ranges.push([lines.length - (TAIL_LINES - TRACE_LINES), lines.length]);
   return formatSection(`Error in stderr (${path}):`, selectLines(lines, first.start, ranges));
@@ -48,7 +49,7 @@ export function excerptLog(log: readonly string[], path: string): string {
 
 type LineRange = readonly [start: number, end: number];
 
-/** Returns the lines in `ranges`, starting at index `from`, and marks the gaps. */
+/** Returns the lines in `ranges`, except those before index `from`, and marks the gaps. */
 function selectLines(
   lines: readonly string[],
   from: number,

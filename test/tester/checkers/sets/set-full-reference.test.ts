@@ -5,7 +5,10 @@ import { resultField, readHistory } from "../../verdict/histories.ts";
 
 import fc from "../../../support/properties.ts";
 
-/** A naive reference implementation of set-full for one value. It rescans the whole history. */
+/**
+ * A naive reference implementation of set-full, which rescans the whole history for each value.
+ * Returns "never-read", or else "stable" or "lost" followed by the latency in milliseconds.
+ */
 function referenceOutcome(value: number, history: readonly Operation[]): string {
   const attempt = history.findLastIndex(
     ({ type, f, value: sent }) => type === "invoke" && f === "broadcast" && sent === value,
@@ -49,9 +52,12 @@ const WORKER_COUNT = 4;
 interface Step {
   readonly worker: number;
   readonly isRead: boolean;
+  /** The value to broadcast, if this step invokes a broadcast. */
   readonly value: number;
   readonly completion: "ok" | "fail" | "info";
+  /** The values that the read returns, if this step completes a read. */
   readonly values: readonly number[];
+  /** The time since the previous step. */
   readonly afterNs: number;
 }
 
@@ -64,7 +70,10 @@ const step: fc.Arbitrary<Step> = fc.record({
   afterNs: fc.oneof(fc.constantFrom(0, 999_999, 1_000_000), fc.nat(3_000_000)),
 });
 
-/** Builds a history. A step completes its worker's pending operation, or else invokes a new one. */
+/**
+ * Builds a history. If a step's worker has a pending operation, the step completes that operation.
+ * Otherwise the step invokes a new one.
+ */
 function buildHistory(steps: readonly Step[]): readonly Operation[] {
   const processes = Array.from({ length: WORKER_COUNT }, (_, worker) => worker);
   const busy = new Map<number, { f: string; value: string }>();
@@ -108,7 +117,7 @@ function formatQuantiles(outcomes: readonly string[]): string {
   return `{${points.join(", ")}}`;
 }
 
-/** The expected entries of `:workload`, as EDN text. */
+/** Returns the expected entries of the `:workload` map in results.edn, as EDN text. */
 function referenceWorkload(history: readonly Operation[]): Record<string, string> {
   const outcomes = new Map(
     attemptedValues(history).map((value) => [value, referenceOutcome(value, history)] as const),

@@ -28,7 +28,8 @@ describe("parseModels", () => {
 });
 
 describe("the weakest models that forbid an anomaly", () => {
-  // Taken from Maelstrom's verdicts on histories with one anomaly each.
+  // Each row gives an anomaly and the weakest models that forbid it. The rows are taken from
+  // Maelstrom's verdicts on histories that each contain one anomaly.
   const WEAKEST = [
     ["G0", "read-uncommitted"],
     ["duplicate-elements", "read-uncommitted"],
@@ -55,7 +56,7 @@ describe("the weakest models that forbid an anomaly", () => {
     ["G2-item-realtime", "strong-serializable"],
   ] as const;
 
-  test.each(WEAKEST)("%s: %s", (type, models) => {
+  test.each(WEAKEST)("for %s: %s", (type, models) => {
     expect(modelBoundary([type]).not.join(" ")).toBe(models);
     for (const model of models.split(" ")) expect(forbiddenBy([model])).toContain(type);
   });
@@ -68,7 +69,7 @@ describe("the weakest models that forbid an anomaly", () => {
     expect(modelBoundary([])).toEqual({ not: [], alsoNot: [] });
   });
 
-  test("snapshot isolation allows write skew and forbids read skew", () => {
+  test("snapshot isolation allows write skew (G2-item) and forbids read skew (G-single-item)", () => {
     const forbidden = forbiddenBy(["snapshot-isolation"]);
     expect([forbidden.has("G2-item"), forbidden.has("G-single-item")]).toEqual([false, true]);
   });

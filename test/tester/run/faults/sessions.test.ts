@@ -1,6 +1,6 @@
 /**
- * Tests sessions in scenarios. A session consists of the `ask` steps with the same node and client
- * name, such as `ask n0 as alice`.
+ * Tests sessions in scenarios. A session consists of the `ask` steps that name both the same node
+ * and the same client. For example, all `ask n0 as alice` steps form one session.
  */
 
 import { expect, test } from "bun:test";
@@ -16,8 +16,7 @@ const NODES = ["n0", "n1"];
 const WRITE = '{"type":"write","key":0,"value":1}';
 
 /**
- * Runs a scenario with no other load, and returns its operations in the order in which they were
- * invoked.
+ * Runs a scenario with no other load, and returns the resulting operations in invocation order.
  */
 async function play(
   workload: "kafka" | "lin-kv",
@@ -56,7 +55,7 @@ test("steps of one session wait for each other, but not for other sessions", asy
   expect([otherName?.invocation.timeNs, otherNode?.node]).toEqual([0, "n1"]);
 });
 
-test("a session gets a new process after an indeterminate operation", async () => {
+test("a session gets a new process number after an indeterminate operation", async () => {
   const step = `0s ask n1 as a ${WRITE}`;
   const [first, second] = await play("lin-kv", ["0s pause n1", step, step, "1500ms resume n1"]);
   expect([first?.type, second?.type, second?.node]).toEqual(["info", "ok", "n1"]);

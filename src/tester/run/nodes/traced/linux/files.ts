@@ -14,9 +14,7 @@ const F_SETFL = 4;
 const F_SETPIPE_SZ = 1031;
 const F_GETPIPE_SZ = 1032;
 
-/**
- * The largest pipe capacity that an unprivileged user may set, under the kernel's default limit.
- */
+/** The largest pipe capacity that the kernel, by default, lets an unprivileged user set. */
 export const MAX_PIPE_BYTES: number = 1024 * 1024;
 
 export interface Pipe {
@@ -55,7 +53,7 @@ export function isNonBlocking(fd: number): boolean {
   return (syscall(SYS.fcntl, fd, F_GETFL) & constants.O_NONBLOCK) !== 0;
 }
 
-/** One of the tracer's descriptors, and the poll(2) events of interest. */
+/** A file descriptor of the tracer's own process, and the poll(2) events to watch for. */
 export interface WatchedFile {
   readonly fd: number;
   readonly events: number;
@@ -84,7 +82,8 @@ export function isAnyReady(files: readonly WatchedFile[]): boolean {
 }
 
 /**
- * Calls poll(2), and returns the number of ready files. Each file's `revents` stays in `pollFds`.
+ * Calls poll(2), and returns the number of ready files. Leaves each file's `revents` in `pollFds`
+ * for the caller to read.
  */
 function countReadyFiles(files: readonly WatchedFile[]): number {
   if (files.length === 0) return 0;

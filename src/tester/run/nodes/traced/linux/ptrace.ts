@@ -1,6 +1,7 @@
 /**
- * Wrappers for ptrace(2) and wait4(2). A stop is a ptrace stop: the kernel suspends a traced thread
- * and reports a wait status, and the thread stays suspended until the tracer resumes it.
+ * Wrappers for ptrace(2) and wait4(2). In this file, "stop" means a ptrace stop: the kernel
+ * suspends a traced thread and reports a wait status, and the thread stays suspended until the
+ * tracer resumes it.
  */
 
 import { ptr } from "bun:ffi";
@@ -33,14 +34,18 @@ export const EVENT_EXEC = 4;
 export const EVENT_SECCOMP = 7;
 export const EVENT_STOP = 128;
 
-/** The stop signal at a system call's entry or exit, with PTRACE_O_TRACESYSGOOD. */
+/** The stop signal at a system call's entry or exit, when PTRACE_O_TRACESYSGOOD is set. */
 export const SYSCALL_TRAP: number = SIGTRAP | 0x80;
 
 const WAIT_ALL_THREADS = 0x40000000;
 
+/** Receives the one-word result that ptrace(2) or wait4(2) writes to memory. */
 const output = allocate(WORD_BYTES);
 
-/** Attaches to a child and all its future descendants. The kernel kills them if the tracer dies. */
+/**
+ * Attaches to a child and all its future descendants. The kernel kills the child and the
+ * descendants if the tracer dies.
+ */
 export function seize(pid: number): void {
   const options =
     PTRACE_O_TRACESYSGOOD |
@@ -53,8 +58,8 @@ export function seize(pid: number): void {
   check("ptrace", syscall(SYS.ptrace, PTRACE_SEIZE, pid, 0, options));
 }
 
-// A request on a stopped thread fails only if the thread has been killed. The functions below do
-// not throw in that case, because the next wait reports the thread's death.
+// A ptrace request on a stopped thread fails only if the thread has been killed. The functions
+// below do not throw in that case, because the next wait reports the thread's death.
 
 export function resume(tid: number, signal = 0): void {
   syscall(SYS.ptrace, PTRACE_CONT, tid, 0, signal);
@@ -66,8 +71,8 @@ export function resumeToSyscall(tid: number): void {
 }
 
 /**
- * Returns the ID of the new thread or process while thread `tid` is stopped at a fork, vfork or
- * clone event. Returns undefined if thread `tid` has been killed.
+ * Returns the ID of the thread or process that thread `tid` has just created. Thread `tid` must be
+ * stopped at a fork, vfork or clone event. Returns undefined if thread `tid` has been killed.
  */
 export function createdThreadId(tid: number): number | undefined {
   const result = syscall(SYS.ptrace, PTRACE_GETEVENTMSG, tid, 0, output.address);
@@ -93,8 +98,8 @@ export class RegisterFile {
   }
 
   /**
-   * True unless `load` has found a 32-bit program. Such a program has a shorter register set, and
-   * the kernel writes that length to the iovec.
+   * True unless `load` has found a 32-bit program. Such a program has a shorter register set, which
+   * shows in the iovec because the kernel writes the set's actual length there.
    */
   get isNative(): boolean {
     return readInt64(this.#iovec.bytes, WORD_BYTES) === this.values.bytes.length;
@@ -112,11 +117,12 @@ export class RegisterFile {
   }
 }
 
-/** A struct iovec, followed by the 32-bit number that it points to. */
-const syscallNumberSet = allocate(3 * WORD_BYTES);
+/** The buffer of `storeSyscallNumber`: a struct iovec, then the 32-bit number that it points to. */
+const syscallNumberBuffer = allocate(3 * WORD_BYTES);
 
+/** Changes the thread's current system call. On arm64, its number is in a separate register set. */
 function storeSyscallNumber(tid: number, number: number): void {
-  const { bytes, address } = syscallNumberSet;
+  const { bytes, address } = syscallNumberBuffer;
   writeInt64(bytes, 0, address + 2 * WORD_BYTES);
   writeInt64(bytes, WORD_BYTES, Int32Array.BYTES_PER_ELEMENT);
   bytes.writeInt32LE(number, 2 * WORD_BYTES);
@@ -143,8 +149,8 @@ export function pollThread(tid: number): number {
 }
 
 /**
- * Like `waitForThread`, but waits again if a signal interrupts it. Use it only for a stop or exit
- * that is known to be imminent.
+ * Like `waitForThread`, but waits again if a signal interrupts the wait. Use this function only for
+ * a stop or exit that is known to be imminent.
  */
 export function waitUninterrupted(tid: number): number {
   for (;;) {
