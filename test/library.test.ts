@@ -16,6 +16,7 @@ const directory = sharedDirectory();
 beforeAll(() => {
   mkdirSync(join(directory, "node_modules"));
   symlinkSync(ROOT, join(directory, "node_modules/eddy"));
+  // The example tests import this node.
   cpSync(join(ROOT, "src/examples/g-set.ts"), join(directory, "g-set.ts"));
 });
 

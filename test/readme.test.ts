@@ -99,7 +99,7 @@ test("the library manual's echo node runs as a process and on a MemoryHost", asy
 describe("the tutorial", () => {
   const page = "src/tester/docs/tutorial.md";
 
-  test("quotes the starter node accurately, and the fixed node survives a partition", async () => {
+  test("quotes the starter node accurately, and gives a fix that lets the node survive a partition", async () => {
     const [excerpt = "", fix = ""] = codeBlocks(page, "js");
     const source = read("src/examples/broadcast.mjs");
     expect(source).toContain(excerpt);
@@ -113,9 +113,10 @@ describe("the tutorial", () => {
     );
   });
 
-  // The built-in strategies stand in for the tutorial's node here, because they can run in virtual
-  // time on any system. `relay` has the same bug as the starter node, and `retry` has the fix.
-  test("quotes eddy's output, apart from the numbers", async () => {
+  // Built-in strategies stand in for the tutorial's node here, because they can run in virtual time
+  // on any system. `relay` has the same bug as the node that the tutorial starts with: it never
+  // resends a lost message. `retry` has the fix.
+  test("quotes eddy's output accurately, apart from the numbers", async () => {
     const [invalid = "", shrunk = "", valid = ""] = codeBlocks(page).map(maskNumbers);
     const challenge = ["test", "--virtual", "--challenge", "3c", "--seed", "1", "--", "--strategy"];
     expect(maskNumbers(await eddyOutput(...challenge, "relay"))).toContain(invalid);
@@ -124,7 +125,7 @@ describe("the tutorial", () => {
   });
 });
 
-test("the README quotes the output of eddy fuzz, apart from the numbers", async () => {
+test("the README quotes the output of `eddy fuzz` accurately, apart from the numbers", async () => {
   const [quoted = ""] = codeBlocks("README.md").map(maskNumbers);
   const options = ["--virtual", "--challenge", "3c", "--seed", "1", "--jobs", "1"];
   const output = await eddyOutput("fuzz", ...options, "--", "--strategy", "relay");
@@ -190,7 +191,8 @@ function findInPages(pattern: RegExp): { page: string; text: string }[] {
 }
 
 /**
- * Returns a page's fenced code blocks in one language. Blocks of program output have no language.
+ * Returns a page's fenced code blocks that are tagged with `language`. The default selects untagged
+ * blocks, which hold program output.
  */
 function codeBlocks(page: string, language = ""): string[] {
   const blocks = Array.from(read(page).matchAll(/^```(\w*)\n([^]*?)^```$/gm))

@@ -1,7 +1,7 @@
 /**
- * When the playground tests a user's node, the run is short and has few operations, so its verdict
- * can mislead. This file recognises doubtful verdicts, and describes a second run that confirms or
- * corrects each one.
+ * When the playground tests a user's node, the run is short and has few operations, so the verdict
+ * can mislead. This file recognises a doubtful verdict, and describes a second run that confirms or
+ * corrects that verdict.
  */
 
 import { FULL_RECOVERY_SECONDS } from "../tester/tester.ts";
@@ -15,9 +15,7 @@ export interface Recheck {
   readonly experiment: Experiment;
   /** The status message to show while the second run is in progress. */
   readonly progress: string;
-  /**
-   * True if the second run contradicts the first, in which case it is shown instead of the first.
-   */
+  /** True if the second run contradicts the first. The second run is then the one that is shown. */
   overrules(second: OwnRun): boolean;
   /** Explains why the second run is shown. */
   readonly note: string;
@@ -28,8 +26,8 @@ export interface Recheck {
 }
 
 /**
- * How long nodes get to elect a leader. It is enough for a few rounds of election with the timeouts
- * of Maelstrom's Raft tutorial.
+ * How long nodes get to elect a leader. With the timeouts of Maelstrom's Raft tutorial, this is
+ * enough for a few rounds of election.
  */
 const WARM_UP_SECONDS = 10;
 
@@ -46,10 +44,12 @@ export function chooseRecheck(
     const isAutomatic = !own.hasFixedRecovery && hasAutomaticRecovery(experiment);
     return isAutomatic ? withFullRecovery(experiment) : undefined;
   }
+  // The remaining checks apply only to a run that has no generated load and shows no bug.
   if (experiment.rate > 0 || run.details.failures.length > 0) return undefined;
   if (run.record.verdict.validity === "valid") {
     return isNeverQuiet(run, experiment) ? withOtherLatency(experiment, run) : undefined;
   }
+  // The run did not pass. Its requests may have failed because no leader had been elected yet.
   const mayLackLeader = own.workload === "lin-kv" && experiment.steps.every(isRequestStep);
   return mayLackLeader ? afterWarmUp(experiment) : undefined;
 }
@@ -67,24 +67,25 @@ export function describeShortRecovery(experiment: Experiment, run: OwnRun): stri
 }
 
 function mayNeedLongerRecovery({ recoverySeconds }: Experiment, { details }: OwnRun): boolean {
+  // The failure "missing" means that the final reads lack an acknowledged write.
   const isOnlyMissing = details.failures.length === 1 && details.failures[0] === "missing";
   return isOnlyMissing && recoverySeconds < FULL_RECOVERY_SECONDS;
 }
 
 function withFullRecovery(experiment: Experiment): Recheck {
-  const short = formatSeconds(experiment.recoverySeconds);
+  const shortRecovery = formatSeconds(experiment.recoverySeconds);
   return {
     experiment: { ...experiment, recoverySeconds: FULL_RECOVERY_SECONDS },
-    progress: `The nodes had not converged after ${short}. Retrying with ${FULL_RECOVERY_SECONDS} s…`,
+    progress: `The nodes had not converged after ${shortRecovery}. Retrying with ${FULL_RECOVERY_SECONDS} s…`,
     overrules: ({ details }) => !details.failures.includes("missing"),
-    note: `The nodes had not converged after ${short} of recovery, so this run allows ${FULL_RECOVERY_SECONDS} s, as eddy test does.`,
+    note: `The nodes had not converged after ${shortRecovery} of recovery, so this run allows ${FULL_RECOVERY_SECONDS} s, as eddy test does.`,
   };
 }
 
 /**
  * A message storm is suspected if removing the latency multiplies the message count by more than
  * this factor. In a storm, each message triggers the next, so lower latency means more messages.
- * Gossip on a timer sends about the same number at any latency.
+ * Timer-driven gossip sends about the same number of messages at any latency.
  */
 const SURGE_FACTOR = 4;
 
@@ -98,9 +99,9 @@ const STORM_PROGRESS =
 
 /**
  * Checks for a message storm by repeating the run with a different latency. The harness detects a
- * storm when the message count passes a threshold, and a short run may not get that far, especially
- * if latency slows the storm down. Comparing runs with and without latency distinguishes such a
- * storm from gossip on a timer.
+ * storm when the message count passes a threshold. A short run may end too soon for that,
+ * especially if latency slows the storm down. To tell such a storm from timer-driven gossip, this
+ * check compares a run that has latency with a run that has little or none.
  */
 function withOtherLatency(experiment: Experiment, first: Run): Recheck {
   const isThrottled = experiment.latencyMs > MAX_NEGLIGIBLE_LATENCY_MS;
@@ -108,6 +109,7 @@ function withOtherLatency(experiment: Experiment, first: Run): Recheck {
   return {
     experiment: other,
     progress: STORM_PROGRESS,
+    // If the harness detects a storm, it reports a failure of the kind "crash".
     overrules: ({ details }) => isThrottled && details.failures.includes("crash"),
     note: `The nodes never stopped sending at ${experiment.latencyMs} ms of latency, so this run has no latency, as in eddy test.`,
     next(second) {
@@ -115,7 +117,7 @@ function withOtherLatency(experiment: Experiment, first: Run): Recheck {
       const unthrottled = isThrottled ? second : first;
       const isSurge = unthrottled.messages.length > SURGE_FACTOR * throttled.messages.length;
       // On an overloaded machine, removing the latency does not speed a storm up, so there is no
-      // surge. A storm is therefore also suspected if traffic was growing in the run with latency.
+      // surge. A storm is therefore also suspected if traffic was growing in the throttled run.
       const isStorm = isSurge || isGrowing(throttled, isThrottled ? experiment : other);
       return isStorm ? withTimeToReachThreshold(experiment) : undefined;
     },
@@ -124,7 +126,7 @@ function withOtherLatency(experiment: Experiment, first: Run): Recheck {
 
 /**
  * Repeats the run with no latency and a full recovery period. A storm that passes a single message
- * back and forth needs several seconds to reach the harness's threshold.
+ * back and forth needs several seconds to reach the message count at which the harness detects it.
  */
 function withTimeToReachThreshold(experiment: Experiment): Recheck {
   const recoverySeconds = Math.max(experiment.recoverySeconds, FULL_RECOVERY_SECONDS);
@@ -142,8 +144,8 @@ const SUSPECTED_STORM =
   "Forward a value only the first time you see it, and do not reply to replies.";
 
 /**
- * Changes the verdict of a real-time run from valid to unknown. A storm is already suspected at
- * this point, and on a slow machine the storm may never reach the harness's threshold.
+ * Changes the verdict of a real-time run from "valid" to "unknown". A storm is already suspected at
+ * this point, and on a slow machine the storm may send too few messages to be detected.
  */
 function withdrawValidVerdict(run: OwnRun): OwnRun {
   const { record, details } = run;
@@ -176,8 +178,8 @@ function afterWarmUp(experiment: Experiment): Recheck {
 const WINDOW_COUNT = 8;
 
 /**
- * Growing traffic counts as a storm only above this many messages per node. Below that, the growth
- * may just mean that a value has reached more nodes, which now gossip it too.
+ * Growing traffic counts as a storm only above this many messages per node. Lighter traffic can
+ * grow simply because a value has reached more nodes, and those nodes now gossip the value too.
  */
 const MIN_GROWTH_MESSAGES = 50;
 
@@ -191,8 +193,8 @@ function isNeverQuiet(run: Run, experiment: Experiment): boolean {
 }
 
 /**
- * True if the traffic between the nodes more than doubled at the end of the run, and no scenario
- * step happened then that could explain the increase.
+ * True if the traffic between the nodes more than doubled at the end of the run. False if a
+ * scenario step happened in that period, because the step could explain the increase.
  */
 function isGrowing(run: Run, experiment: Experiment): boolean {
   const startMs = run.endMs - WINDOW_COUNT * windowMs(experiment);

@@ -17,7 +17,7 @@ export async function makeNotices(): Promise<string> {
   return [
     "In addition to eddy itself (see LICENSE), the eddy executable contains:\n",
     `- Bun ${bunVersion}, with JavaScriptCore and other libraries\n`,
-    "- the packages listed at the end of this file, bundled into the HTML pages it generates\n",
+    "- the packages listed at the end of this file, bundled into the HTML pages that eddy generates\n",
     "You can rebuild eddy with a different Bun, and therefore a different JavaScriptCore: `make build`\n" +
       "uses the version in package.json, and `bun build --compile-executable-path` accepts any other.\n",
     section(`Bun ${bunVersion}`),

@@ -1,6 +1,7 @@
 /**
- * Tests that each acknowledged value survives a restart, at the same position in the log of the
- * node that accepted it. An incarnation is one run of a node's process, from start to exit.
+ * Tests that each acknowledged value survives a restart, and keeps its position in the log of the
+ * node that accepted the value. An incarnation is one run of a node's process, from start to exit.
+ * On disk, a `life` record marks the start of each incarnation.
  */
 
 import { describe, expect, test } from "bun:test";
@@ -94,7 +95,7 @@ describe.each(STRATEGY_NAMES)("%s", (strategy) => {
   });
 });
 
-test("restores its neighbours instead of falling back to the default grid topology", () => {
+test("a restarted node restores its neighbours instead of falling back to the default grid topology", () => {
   const disk: string[] = [];
   boot(disk, "retry").node.receive(topology(["n3"]));
   const { host, node } = boot(disk, "retry");
@@ -103,7 +104,7 @@ test("restores its neighbours instead of falling back to the default grid topolo
   expect(host.lines).toEqual([expect.stringContaining('"dest":"n3"')]);
 });
 
-test("forwards restored values again after a restart", () => {
+test("a restarted node forwards its restored values again", () => {
   const disk: string[] = [];
   const first = boot(disk, "flood");
   first.node.receive(topology(["n3"]));
@@ -111,13 +112,13 @@ test("forwards restored values again after a restart", () => {
   expect(boot(disk, "flood").host.lines).toContainEqual(expect.stringContaining('"message":7'));
 });
 
-test("restarts with no values if it has no disk", () => {
+test("a node without a disk restarts with no values", () => {
   const { node } = boot(undefined);
   for (const input of LINES) node.receive(input);
   expect(readValues(boot(undefined))).toEqual([]);
 });
 
-test("writes records for the incarnation, neighbours, local values and received segments", () => {
+test("a node persists its incarnation, its neighbours, its own values and segments of its peers' logs", () => {
   const disk: string[] = [];
   const { node } = boot(disk);
   for (const input of LINES) node.receive(input);
@@ -133,7 +134,7 @@ test("writes records for the incarnation, neighbours, local values and received 
 });
 
 test.each(["null", "1.5", '"{"', '["n9",1,0,[1]]', '{"life":"x"}', "[]"])(
-  "fails init on the corrupt record %s",
+  "a node replies to init with an error if its disk holds the corrupt record %s",
   (record) => {
     const { host } = boot([record]);
     expect(host.lines).toEqual([expect.stringContaining('"type":"error"')]);
@@ -141,7 +142,7 @@ test.each(["null", "1.5", '"{"', '["n9",1,0,[1]]', '{"life":"x"}', "[]"])(
 );
 
 test.each(["tree", "direct", "retry"] as const)(
-  "%s retains every acknowledged value after a crash at any point in its log",
+  "%s retains every acknowledged value, no matter which record was the last to be written before a crash",
   (strategy) => {
     const values = new Map<number, unknown>([
       [10, 1],
@@ -169,7 +170,7 @@ test.each(["tree", "direct", "retry"] as const)(
   },
 );
 
-test("converges after a restart from a stale backup", () => {
+test("the cluster converges after a node restarts from a stale backup", () => {
   const disk: string[] = [];
   const peer = boot([], "tree", "n2");
   const first = boot(disk);
@@ -192,7 +193,7 @@ test("converges after a restart from a stale backup", () => {
   expect(readValues(boot(backup)).toSorted()).toEqual(all);
 });
 
-test("after a restart, receives only the values that it lacks", () => {
+test("a restarted node receives only the values that it lacks", () => {
   const disk: string[] = [];
   const first = boot(disk);
   const peer = boot([], "tree", "n2");
@@ -207,8 +208,9 @@ test("after a restart, receives only the values that it lacks", () => {
   expect(fromPeer.filter((text) => text.includes("[0,1,"))).toEqual([]);
 });
 
-test("republishes values that an older release stored beyond a gap in a peer's log", () => {
-  // In n3's log, 7 is at index 0 and 9 is at index 5. The entries between them are missing.
+test("a node republishes restored values that lie beyond a gap in a peer's log", () => {
+  // Older releases wrote disks like this one. In n3's log, 7 is at index 0 and 9 is at index 5. The
+  // entries between them are missing, so the node republishes 9 by appending it to its own log.
   const disk = ['{"life":1}', '["n3",4712,0,[7]]', '["n3",4712,5,[9]]'];
   const first = boot(disk);
   expect(readValues(first)).toEqual([7, 9]);
@@ -219,7 +221,7 @@ test("republishes values that an older release stored beyond a gap in a peer's l
   expect(readValues(boot(disk)).toSorted()).toEqual([7, 9]);
 });
 
-test("keeps its log consistent across a restart after republishing values from beyond a gap", () => {
+test("a node that has republished values from beyond a gap keeps its own log consistent across a restart", () => {
   const disk = ['{"life":1}', '["n3",4712,0,[7]]', '["n3",4712,5,[9]]'];
   const first = boot(disk);
   const peer = boot([], "tree", "n2");
@@ -230,7 +232,7 @@ test("keeps its log consistent across a restart after republishing values from b
   expect(readValues(peer).toSorted()).toEqual([1, 7, 9]);
 });
 
-test("appends a value to the disk before it writes the acknowledgement", () => {
+test("a node appends a value to the disk before it sends the acknowledgement", () => {
   const disk: string[] = [];
   const running = boot(disk);
   running.node.receive(topology([]));

@@ -60,12 +60,12 @@ test.each([
   if (options.workload.endsWith("counter")) expect(availability.okFraction).toBe(1);
 });
 
-test("registers.ts does not satisfy strong serializability, the default model", async () => {
+test("registers.ts does not satisfy the default consistency model, strong serializability", async () => {
   const { validity } = await runAndCheck(makeRegisters, REGISTERS);
   expect(validity).toBe(false);
 });
 
-test("explains the failure of a counter that returns stale seq-kv reads", async () => {
+test("the verdict explains that a counter failed because it read a stale value from seq-kv", async () => {
   const verdict = await runAndCheck(makeStaleCounter, { workload: "g-counter", seed: 1 });
   expect(reasonTexts(verdict.workloadVerdict)).toEqual([
     "expected a final value of 361",
@@ -74,7 +74,10 @@ test("explains the failure of a counter that returns stale seq-kv reads", async 
   ]);
 });
 
-/** A counter that adds correctly, but reads from seq-kv without first forcing a fresh view. */
+/**
+ * A counter whose adds are correct. Its reads can be stale, because seq-kv is allowed to return an
+ * old value, and the counter does nothing to prevent that.
+ */
 function makeStaleCounter(host: Host): Node {
   const node = new Node(host);
   const store = new KV(node, "seq-kv");

@@ -8,7 +8,7 @@ import { TARGETS } from "../../src/release/build.ts";
 
 const RUNTIMES = join(import.meta.dir, "../../src/release/runtimes");
 
-test("every target has a runtime pinned by hash to the Bun version in package.json", () => {
+test("each release target's runtime matches the Bun version in package.json, and is pinned by hash", () => {
   const version = packageJson.packageManager.replace("bun@", "");
   const names = TARGETS.map(({ runtime }) => `@oven/${runtime}`).toSorted();
   const { dependencies }: { dependencies: Record<string, string> } = JSON.parse(

@@ -18,7 +18,7 @@ function make(...args: readonly string[]): void {
 test.each([
   ["PREFIX/bin", ["PREFIX=/a b", `DESTDIR=${directory}`], "a b/bin/eddy"],
   ["the home directory if PREFIX has an unexpanded tilde", ["PREFIX=~/.local"], ".local/bin/eddy"],
-])("make uninstall removes the executable that make install copies to %s", (_, variables, path) => {
+])("`make install` and `make uninstall` both use %s", (_, variables, path) => {
   const bytes = statSync(executable()).size;
   make("install", ...variables);
   const installed = join(directory, path);

@@ -14,7 +14,7 @@ import {
 
 setDefaultTimeout(120_000);
 
-test("direct: stays within its limits", () =>
+test("the direct strategy stays within its message and latency limits", () =>
   expectLatencyWithin({ strategy: "direct" }, CHALLENGE_3D, {
     messages: 12.9,
     p50: 88,
@@ -29,4 +29,4 @@ test.each<[string, SpreadLimits]>([
   ["30 % lost, rate 100", { messages: 3, p50: 1800, p99: 3500 }],
   ["65 nodes, n1 dies, rate 40", { messages: 9.5, p50: 520, p99: 2100 }],
   ["during ring partitions, rate 50", { messages: 4, p50: 1050, p99: 2900 }],
-])("%s: stays within its limits", expectSpreadWithin);
+])("the benchmark '%s' stays within its message and latency limits", expectSpreadWithin);

@@ -13,18 +13,18 @@ export interface Outage {
 }
 
 /**
- * Limits the number of scripted broadcasts, because each is a scenario step that needs a client of
- * its own.
+ * Limits the number of scripted broadcasts, because each broadcast is a scenario step that needs a
+ * client of its own.
  */
 const MAX_BROADCASTS = 200;
 
-/** Two extra values are broadcast, this long before and this long after the end of the outage. */
+/** One extra value is broadcast this long before the outage ends, and another this long after. */
 export const LATE_BROADCAST_MS = 1000;
 
 /**
- * Returns test options that script the outage as a scenario. A scenario cannot outlast the time
- * limit, so the limit is extended. The generated load would then continue for the whole outage, so
- * that load is turned off and replaced with scripted broadcasts.
+ * Returns test options that script the outage as a scenario. A scenario cannot outlast the test's
+ * time limit, so the time limit is extended. The generated load would then continue for the whole
+ * outage, so that load is turned off and replaced with scripted broadcasts.
  */
 export function withOutage(options: TestOptions, outage: Outage): TestOptions {
   const { nodes, rate, timeLimitSeconds, seed } = options;

@@ -1,6 +1,6 @@
 /**
- * A helper for the tracer's tests and benchmarks. It runs `eddy test`, and returns the command's
- * output and result files.
+ * A helper for the tests and benchmarks of the tracer, which runs executables in virtual time. The
+ * helper runs `eddy test`, and returns the command's output and result files.
  */
 
 import { mkdtempDisposableSync, readFileSync } from "node:fs";
@@ -14,6 +14,7 @@ export interface TestRun {
   readonly output: string;
   /** The contents of journal.jsonl, which lists every message with its time. */
   readonly journal: string;
+  /** The contents of results.json. */
   readonly results: string;
   readonly wallSeconds: number;
 }

@@ -1,27 +1,29 @@
 import { type Log } from "./logs.ts";
 
 /**
- * This node's view of a peer: the peer's replication progress and liveness. The two nodes exchange
- * `push` messages, and timeouts are counted in ticks of the gossip timer (see gossip.ts).
+ * This node's view of a peer: the peer's replication progress and liveness. The replicated state is
+ * a set of append-only logs of values. The two nodes exchange `push` messages, and repair losses
+ * with a sync, in which each sends what the other lacks. Timeouts are counted in ticks of the
+ * gossip timer (see gossip.ts).
  */
 export class Peer {
   readonly name: string;
 
   /**
-   * The length of each log when it was last sent to the peer. The push may have been lost, so the
-   * peer does not necessarily have these values.
+   * For each log, the length up to which values count as sent to the peer. A push may have been
+   * lost, so the peer does not necessarily have all of those values.
    */
   readonly sent: Map<Log, number> = new Map();
-  /** The peer's version vector: the length of each log that it has reported having. */
+  /** The peer's version vector: for each log, the number of values that the peer has reported. */
   readonly has: Map<Log, number> = new Map();
   /**
-   * The number of values in all of the peer's logs, as reported in its last push. A peer that does
-   * not relay other nodes' values always reports 0.
+   * The number of values in all of the peer's logs, as reported in the peer's last push. A peer
+   * that does not relay other nodes' values always reports 0.
    */
   total = 0;
   /**
-   * The tree root that the peer advertised in its last push. Undefined if the peer must not be
-   * adopted as a parent.
+   * The root of the peer's spanning tree, as advertised in the peer's last push. Undefined if this
+   * node must not adopt the peer as its parent.
    */
   root: string | undefined;
 
@@ -38,7 +40,7 @@ export class Peer {
   lastSentMs: number;
   /** The timestamp of the peer's last push, minus the local time at which that push arrived. */
   clockOffsetMs: number | undefined;
-  /** True once the peer has sent a push of another protocol version. */
+  /** True once the peer has sent a push whose protocol version differs from this node's. */
   isIncompatible = false;
 
   /** Logs with values that were sent to the peer and not yet acknowledged. */
@@ -79,7 +81,10 @@ export class Peer {
     return false;
   }
 
-  /** Records that a push carried values from `log`, or only the log's length. */
+  /**
+   * Records that a push covered `log`. `hadValues` is false if the log had no values left to send,
+   * so that the push only reported the log's length.
+   */
   recordSent(log: Log, hadValues: boolean): void {
     this.sent.set(log, log.length);
     if (!hadValues || !this.mustAck) return;
@@ -87,14 +92,15 @@ export class Peer {
     this.ackWaitTicks ||= 1;
   }
 
-  /** Records that the peer has the first `length` values of `log`, which also acknowledges them. */
+  /** Records that the peer has the first `length` values of `log`. They count as acknowledged. */
   recordHas(log: Log, length: number): void {
     if (length <= (this.has.get(log) ?? 0)) return;
     this.has.set(log, length);
     if (length > log.length) this.#longerLogs.add(log);
     if (!this.#unackedLogs.has(log)) return;
     if (length >= (this.sent.get(log) ?? 0)) this.#unackedLogs.delete(log);
-    // Progress shows that the link works in both directions, so both timeouts start over.
+    // An acknowledgement shows that messages get through in both directions. So restart the wait
+    // for any remaining acknowledgements, and stop waiting for a sync response.
     this.ackWaitTicks = this.#unackedLogs.size > 0 ? 1 : 0;
     this.syncWaitTicks = 0;
   }

@@ -1,7 +1,7 @@
 /**
  * Direct mail: each node sends its clients' values straight to every other node, and nothing is
- * relayed. One hop gives the lowest possible latency. If a node crashes after reaching only some of
- * its peers, periodic anti-entropy spreads that node's values to the other peers.
+ * relayed. One hop gives the lowest possible latency. If a node crashes after sending a value to
+ * only some of its peers, periodic anti-entropy spreads the value to the remaining peers.
  */
 
 import { type Node } from "../../node/node.ts";
@@ -32,6 +32,7 @@ class DirectMail implements GossipPolicy {
   }
 
   onNewValues(source?: Peer): void {
+    // A `source` means that the values came from a peer. Only values from clients are forwarded.
     if (source !== undefined) return;
     for (const peer of this.#peers) this.#sendValues(peer);
   }

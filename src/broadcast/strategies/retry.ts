@@ -1,14 +1,14 @@
 import { type Strategy } from "../strategy.ts";
 
 /**
- * The retry interval used in Maelstrom's tutorial. It is much longer than a round trip (200 ms) and
- * much shorter than a partition (10 s).
+ * The retry interval used in Maelstrom's tutorial. In a typical test, this interval is much longer
+ * than a round trip (200 ms) and much shorter than a partition (10 s).
  */
 export const RETRY_MS = 1000;
 
 /**
- * Like `relay`, but resends a value until each neighbour acknowledges it, so values survive
- * partitions.
+ * Like the `relay` strategy, forwards a new value to every neighbour except the sender. It also
+ * resends the value until each of those neighbours acknowledges it, so values survive partitions.
  */
 export const retry: Strategy = ({ onValue, rpc, sleep }) => {
   onValue(async (value, isNew, neighbours, source) => {

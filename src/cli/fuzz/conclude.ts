@@ -1,7 +1,8 @@
 /**
  * The last stage of `eddy fuzz`. This stage shrinks the finding, which is the failure that will be
- * reported. It also works out whether the failure depends on unusual conditions, such as extra
- * latency. A condition is unusual if the fuzzer introduced it and the user's own test never has it.
+ * reported. The stage also works out whether the failure depends on unusual conditions, such as
+ * extra latency. A condition is unusual if the fuzzer introduced it and the user's own test never
+ * has it. The user's own test is the one that the command line specifies.
  */
 
 import {
@@ -25,8 +26,8 @@ export interface Conclusion {
   /** The conditions that the failure depends on, and that the user's own test never has. */
   readonly conditions: readonly Condition[];
   /**
-   * Whether a failure that was found in virtual time recurred in real time. Undefined if it was not
-   * replayed.
+   * Whether a failure that was found in virtual time recurred in real time. Undefined if no
+   * real-time rerun was completed.
    */
   readonly realTime: Shrunk["realTime"];
 }
@@ -34,7 +35,7 @@ export interface Conclusion {
 /** Shrinking is skipped if less time than this is left, because no smaller run could finish. */
 const MIN_SHRINK_SECONDS = 2;
 
-/** The conclusion that reports a finding just as the search found it. */
+/** Returns a conclusion that reports a finding unchanged, as the fuzzer found it. */
 export function withoutShrinking(finding: Finding): Conclusion {
   return { finding, shrunk: undefined, trial: finding.trial, conditions: [], realTime: undefined };
 }
@@ -59,8 +60,9 @@ export async function conclude(
     neededConditions(finding, timed),
     shrinkRun({ ...trial, failures }, { pool, seconds, signal, progress }),
   ]);
-  // If the finding is slow convergence, discard a shrunk run that has a shorter recovery period
-  // than the original run. Failing to converge in less time does not show that the nodes are slow.
+  // The status "slow" means that the nodes converge only with a longer recovery period. For such a
+  // finding, discard a shrunk run whose recovery period is shorter than the original run's. Even
+  // nodes that are fast enough could fail to converge in that shorter period.
   const isUsable =
     "plan" in result &&
     (finding.status !== "slow" ||
@@ -75,29 +77,34 @@ export async function conclude(
 }
 
 /**
- * A control is the failing run with one condition removed. In virtual time, each control runs with
- * up to this many seeds, because a race may not recur with the first seed.
+ * A control is the failing run with one condition removed. In virtual time, each control is tried
+ * with up to this many seeds, because a race may not recur with the first seed.
  */
 const CONTROL_SEEDS = 3;
 
-/** A large cluster gets fewer seeds, so that a control's runs have about this many nodes in all. */
+/**
+ * A control with a large cluster is tried with fewer seeds, so that the number of seeds times the
+ * number of nodes stays near this limit.
+ */
 const MAX_NODES_IN_CONTROLS = 10;
 
 /**
  * Returns the conditions that the failure depends on and that the user's own test never has. Each
- * condition is tested with a control, and is needed if that control passes. If a short version of
- * the user's own test fails too, the failure needs none of the conditions, so the result is empty.
+ * condition is tested with a control. The condition is needed if the failure disappears in that
+ * control. If a short version of the user's own test shows the failure too, none of the conditions
+ * is needed, so the result is empty.
  */
 export async function neededConditions(
   finding: Finding,
   context: RerunContext,
 ): Promise<readonly Condition[]> {
   const { run, failure, status, isReliable } = finding;
-  // A passing control would prove nothing, because the failure did not recur in an exact rerun.
+  // This failure did not recur even in an exact rerun, so a passing control would prove nothing.
   if (status === "seen-once") return [];
   const { space } = context.command;
-  // For a flaky failure, test only latency and partitions. The other controls change the cluster or
-  // the load, which shifts the timing and so can hide the failure by chance.
+  // For a flaky failure, test only the latency and partition conditions. The controls for the other
+  // conditions change the cluster or the load. Such a change shifts the timing, and so can hide the
+  // failure by chance.
   const conditions = unusualConditions(run, space).filter(
     ({ name }) => isReliable !== false || name === "latency" || name === "partition",
   );

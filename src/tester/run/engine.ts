@@ -5,14 +5,16 @@
 export interface Engine {
   /**
    * Drains the microtask queue, either synchronously or by returning a promise. `clockReads`
-   * returns the number of times that the clock has been read. An engine that cannot access the
-   * queue lets microtasks run until this number stops growing, and then assumes an empty queue.
+   * returns the number of times that the virtual clock has been read. An engine that cannot access
+   * the queue lets microtasks run until this number stops growing, and then assumes that the queue
+   * is empty. That works because clients and nodes read the clock soon after each `await`.
    */
   settle(clockReads: () => number): void | Promise<void>;
   /**
-   * Runs `work`, aborting it after `timeoutMs` (10 s by default). Returns false if it was aborted.
+   * Runs `work`, and aborts it after `timeoutMs` (10 s by default). Returns false if `work` was
+   * aborted. A browser cannot interrupt running code, so the browser's engine ignores the timeout.
    */
   runInTime(work: () => void, timeoutMs?: number): boolean;
-  /** Yields to the event loop, so that signals and output are handled during a long run. */
+  /** Yields to the event loop, so that a lengthy test does not hold up signals and output. */
   eventLoopTurn(): Promise<void>;
 }

@@ -1,7 +1,7 @@
 /**
- * Text file IO for the store. Stored runs get copied, re-encoded and compressed, so every read goes
- * through this module. The module detects a file's compression and encoding, and throws a clear
- * error if it cannot read the file.
+ * Text file IO for the store, the directory that holds test results. Users copy, re-encode and
+ * compress those results, so every read goes through this module. The module detects a file's
+ * compression and encoding, and throws a clear error if it cannot read the file.
  */
 
 import { existsSync, lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -14,9 +14,9 @@ export class UnreadableFile extends Error {
 }
 
 /**
- * Compression and archive formats, with their magic bytes in hex and the offset of those bytes. A
- * file whose entry has a `format` is decompressed automatically. For any other entry, the error
- * message suggests extracting the file with `program`.
+ * Compression and archive formats, with their magic bytes in hex and the offset of those bytes. If
+ * a file matches an entry that has a `format`, the file is decompressed automatically. If it
+ * matches any other entry, the error message suggests extracting the file with `program`.
  */
 const ARCHIVE_TYPES = [
   { extension: "gz", offset: 0, magic: "1f8b", format: "gzip" },
@@ -32,8 +32,8 @@ const UTF8_BOM_FIRST_BYTE = 0xef;
 const CARRIAGE_RETURN = 13;
 
 /**
- * Returns the path of `name` in `directory`, or of a compressed copy, or undefined if neither
- * exists.
+ * Returns the path of the file `name` in `directory`, or else the path of a compressed copy of that
+ * file. Returns undefined if neither exists.
  */
 export function findFile(directory: string, name: string): string | undefined {
   return ["", ...ARCHIVE_TYPES.map(({ extension }) => `.${extension}`)]
@@ -59,8 +59,8 @@ export function readUtf8(path: string): Uint8Array {
 
 /**
  * Detects a file's encoding from its first two bytes. PowerShell and Notepad write UTF-16, usually
- * with a byte order mark. If there is no such mark, a zero byte identifies UTF-16, because UTF-8
- * text contains no zero bytes.
+ * with a byte order mark. If there is no such mark, a zero byte shows that the file is UTF-16,
+ * because UTF-8 text contains no zero bytes.
  */
 function detectEncoding(bytes: Uint8Array, path: string): "utf-8" | "utf-16le" | "utf-16be" {
   // Throws if the decompressed data is in an unsupported archive format, as in a .tar.gz.
@@ -151,8 +151,8 @@ async function openStream(
 }
 
 /**
- * The number of characters that a TextFile buffers before it writes. It is small because a test may
- * have a thousand nodes, each with its own log file.
+ * The number of characters that a TextFile buffers before it writes. The buffer is kept small
+ * because a test can have a thousand nodes, and each node's log file has its own buffer.
  */
 const MAX_BUFFER_LENGTH = 64 * 1024;
 
@@ -193,7 +193,8 @@ export function replaceText(path: string, text: string): void {
  */
 export function replaceFile(path: string, write: (path: string) => void): void {
   const isRegularFile = lstatSync(path, { throwIfNoEntry: false })?.isFile() ?? true;
-  // A rename would replace a symlink or a device such as /dev/stdout, so write to those in place.
+  // Renaming over a symlink, or over a device such as /dev/stdout, would destroy the symlink or
+  // device. Such a path is therefore written in place.
   if (!isRegularFile) return write(path);
   const temporary = `${path}.next`;
   try {

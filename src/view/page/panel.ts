@@ -8,7 +8,7 @@ import { button, element } from "./dom.ts";
 import { type Point } from "./map-layout.ts";
 import { type ViewerState } from "./state.ts";
 
-/** Returns the action buttons for the pinned node or message at the current time. */
+/** Returns the action buttons for the pinned node or message at the current playback time. */
 export type PanelActions = (state: ViewerState) => readonly HTMLElement[];
 
 const POINTER_OFFSET_PX = 14;
@@ -49,23 +49,23 @@ export function addPanel(
     const node = openNode ?? (message === undefined ? hoveredNode : undefined);
     root.hidden = message === undefined && node === undefined;
     root.classList.toggle("is-pinned", isPinned);
-    // During playback the text changes too often for a screen reader.
+    // During playback, the text changes too often for a screen reader to announce each change.
     text.setAttribute("aria-live", isPlaying ? "off" : "polite");
     if (root.hidden) return;
     const [first = "", ...lines] =
       message === undefined ? describeNode(run, node ?? "", cursorMs) : describeMessage(message);
     title.textContent = first;
     text.textContent = lines.slice(0, isPinned ? undefined : MAX_UNPINNED_LINES).join("\n");
-    const isSame = before?.openNode === openNode && before?.selected === selected;
-    if (isPinned && !isPlaying && !(isSame && before?.cursorMs === cursorMs)) {
+    const isSameSelection = before?.openNode === openNode && before?.selected === selected;
+    if (isPinned && !isPlaying && !(isSameSelection && before?.cursorMs === cursorMs)) {
       actions.replaceChildren(...getActions(state));
     }
-    if (!isSame || !isPinned) position();
+    if (!isSameSelection || !isPinned) position();
     if (openNode !== undefined && before?.openNode !== openNode)
       root.focus({ preventScroll: true });
   });
 
-  /** Positions the panel next to the pointer, or next to the focused element. */
+  /** Positions the panel next to the pointer or, after keyboard input, the focused element. */
   function position(): void {
     const focus = document.activeElement?.getBoundingClientRect();
     const { x, y } = pointer ?? { x: focus?.right ?? 0, y: focus?.bottom ?? 0 };

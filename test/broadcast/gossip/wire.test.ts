@@ -11,7 +11,10 @@ interface PushResult {
   readonly values: unknown[];
 }
 
-/** Sends a `push` message with the given fields to a fresh node. */
+/**
+ * Sends a `push` message with the given fields to a fresh node. `runs` is a list of log segments,
+ * each of the form `[node, incarnation, first index, values]`.
+ */
 function sendPush({ runs, ...fields }: { readonly runs?: unknown }): PushResult {
   const { host, node } = startNode("tree");
   node.receive(push(runs, { msg_id: 1, ...fields }));
@@ -46,9 +49,10 @@ test("rejects a push from a client", () => {
 
 test("rejects a timestamp that overflows to infinity", () => {
   const { host, node } = startNode("tree");
+  // `ask` requests a sync response. The push has no `msg_id`, so it is rejected without a reply.
   node.receive(push([], { ask: true }).replace('"at":0', '"at":1e999'));
   expect(host.take()).toEqual([]);
-  // The same push with a finite timestamp gets a reply.
+  // The same push with a finite timestamp does get a sync response.
   node.receive(push([], { ask: true }));
   expect(host.take()).toHaveLength(1);
 });
@@ -64,12 +68,12 @@ test("ignores pushes of another protocol version, and warns once", () => {
   expect(host.take()).toEqual([message("c1", { type: "read_ok", messages: [], in_reply_to: 2 })]);
 });
 
-test("ignores unknown keys", () => {
+test("ignores unknown keys in a push", () => {
   const body = { runs: [["n2", 1, 0, [7, '"text"', "1.0"]]], path: ["n9"] };
   expect(sendPush(body)).toEqual({ errorCode: undefined, values: [7, "text", 1] });
 });
 
-test("buffers a value at a huge index without allocating space for the indices before it", () => {
+test("buffers a value that has a huge log index, and allocates no space for the earlier indices", () => {
   const runs = [["n2", 1, Number.MAX_SAFE_INTEGER, [7]]];
   expect(sendPush({ runs })).toEqual({ errorCode: undefined, values: [] });
 });

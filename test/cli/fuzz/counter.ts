@@ -1,6 +1,7 @@
 /**
  * A counter node for the tests of `eddy fuzz`. It is built on eddy's library, so that it can run
- * inside eddy's process. Its command-line argument selects a bug to inject.
+ * inside eddy's process. The node's command-line argument selects a bug to inject: "slow" gossips
+ * only once a minute, and "lost-update" lets concurrent adds overwrite each other.
  */
 
 import { type Host, KV, Node } from "eddy";

@@ -1,9 +1,9 @@
 /**
- * A Kafka-style log service that keeps its logs in the memory of a fixed leader. Followers forward
- * each request to the leader, and retry until the leader replies.
+ * A Kafka-style log service. One node is always the leader, and keeps the logs in memory. Followers
+ * forward each request to the leader, and retry until the leader replies.
  *
- * Bug: the leader does not deduplicate requests. If its reply is slow, the follower retries, and
- * the leader appends the message twice.
+ * Bug: the leader does not deduplicate requests. If the leader's reply to a `send` is slow, the
+ * follower retries, and the leader appends the same record twice.
  */
 
 import { type Body, cluster, handle, hasBug, rpcWithRetry, serve } from "./runtime.ts";

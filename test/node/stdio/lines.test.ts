@@ -56,7 +56,7 @@ test("accepts a byte order mark, blank lines, CRLF and a missing final line feed
   expect(lines).toEqual(['{"a":1}', '{"b":"\u00e9"}']);
 });
 
-test("accepts a line at the limit, and skips a longer one without losing the next", () => {
+test("accepts a line of the maximum length, and skips a longer line without losing the line after it", () => {
   const longest = Buffer.alloc(MAX_LINE_BYTES, "x");
   const lineFeed = Buffer.from("\n");
   const after = Buffer.from('{"next":true}\n');
@@ -88,10 +88,10 @@ test("reports an endless line once, and does not hold it in memory", () => {
   for (let sent = 0; sent < 12 * MAX_LINE_BYTES; sent += chunkBytes) {
     splitter.push(Buffer.alloc(chunkBytes, "x"));
   }
-  // The buffer for a partial line can grow to twice MAX_LINE_BYTES. The bound is higher than that
-  // to allow for memory that the garbage collector has not freed yet.
+  // The buffer for a partial line can grow to twice MAX_LINE_BYTES. This assertion allows more than
+  // that, because the garbage collector may not have freed all discarded buffers yet.
   expect(liveBytes() - before).toBeLessThan(6 * MAX_LINE_BYTES);
-  // Using the splitter after the measurement also keeps it from being garbage-collected too early.
+  // This later use of the splitter also keeps it from being collected before the measurement.
   splitter.end();
   expect(overlongCount).toBe(1);
 });

@@ -9,7 +9,10 @@ import {
 } from "../../../src/tester/history/calls.ts";
 import { parseShorthand, readHistory } from "../verdict/histories.ts";
 
-/** Pairs a history's operations and formats each call as `invocation-completion type node`. */
+/**
+ * Pairs a history's operations into calls. Formats each call as in "0-4 ok n0": the indices of the
+ * invocation and the completion, then the call's type and node.
+ */
 function describeCalls(...lines: readonly string[]): readonly string[] {
   const calls = pairCalls(readHistory(lines.join("\n")), ["n0", "n1"], 3);
   return calls.map(({ node, type, invocation, completion }) => {
@@ -17,7 +20,7 @@ function describeCalls(...lines: readonly string[]): readonly string[] {
   });
 }
 
-test("a scenario client is shown without its process number", () => {
+test("a client that a scenario started is shown without its process number", () => {
   expect([3, scenarioProcess(1, 2, 5)].map(formatProcess)).toEqual(["process 3", "a client"]);
 });
 
@@ -81,7 +84,7 @@ describe("inferConcurrency", () => {
     ).toBe(2);
   });
 
-  test("does not count final polls as final reads", () => {
+  test("does not count the kafka workload's final polls as final reads", () => {
     const polls = [0, 1, 0, 1].flatMap((process) => [
       `${process} invoke poll [[:poll]] | :final? true`,
       `${process} ok poll [[:poll {}]]`,

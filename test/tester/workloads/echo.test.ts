@@ -4,14 +4,14 @@ import { checkHistory } from "../../../src/tester/verdict/verdict.ts";
 import { writeEdn } from "../../../src/tester/history/edn.ts";
 import { parseShorthand } from "../verdict/histories.ts";
 
-/** Returns the workload's EDN result, followed by the overall validity. */
+/** Checks a history. Returns the echo checker's result as EDN, followed by the overall validity. */
 function checkLines(lines: string): string {
   const verdict = checkHistory(parseShorthand(lines), { workload: "echo" });
   return `${writeEdn(verdictToEdn(verdict).get("workload") ?? null)} ${verdict.validity}`;
 }
 
-describe("echo", () => {
-  test("is valid if every reply echoes its request", () => {
+describe("an echo test", () => {
+  test("passes if every reply echoes its request", () => {
     const lines = `
       0 invoke echo "Please echo 3"
       1 invoke echo {:a 1, :b [2]}
@@ -20,7 +20,7 @@ describe("echo", () => {
     expect(checkLines(lines)).toBe("{:valid? true, :errors ()} true");
   });
 
-  test("counts mismatched replies and failures as errors, but ignores timeouts", () => {
+  test("counts failed requests and mismatched replies as errors, but ignores timeouts", () => {
     const lines = `
       0 invoke echo "a"
       1 invoke echo "b"
@@ -35,7 +35,7 @@ describe("echo", () => {
     );
   });
 
-  test("is invalid overall if no echo succeeded", () => {
+  test("fails if no request succeeded, although the echo checker finds no errors", () => {
     expect(checkLines('0 invoke echo "a"\n 0 info echo "a"')).toBe(
       "{:valid? true, :errors ()} false",
     );

@@ -8,10 +8,10 @@ import {
 } from "../verdict/histories.ts";
 import { readRecorded } from "../verdict/recorded.ts";
 
-describe("recorded lin-kv histories", () => {
+describe("lin-kv histories that Maelstrom has checked", () => {
   test.each(
     readRecorded("lin-kv").map(({ name, history, result }) => [name, history, result] as const),
-  )("%s matches the recorded verdict", (_name, history, result) => {
+  )("%s gets the same verdict from eddy as from Maelstrom", (_name, history, result) => {
     const edn = workloadResults(checkWorkload("lin-kv", history));
     expect([edn.get("valid?"), edn.get("failures")]).toEqual([
       result.get("valid?"),
@@ -19,7 +19,7 @@ describe("recorded lin-kv histories", () => {
     ]);
   });
 
-  test("the verdict on an invalid history gives the impossible reply and the preceding write", () => {
+  test("the verdict on a non-linearizable history cites the impossible reply and the preceding write", () => {
     const reasons = readRecorded("lin-kv")
       .filter(({ name }) => ["bad-cas", "goes-back", "lin-liar2", "lin-local"].includes(name))
       .map(({ history }) => reasonTexts(checkWorkload("lin-kv", history)));
@@ -98,7 +98,7 @@ describe("the lin-kv checker", () => {
     ]);
   });
 
-  test("cites a failed write if nothing else explains a read", () => {
+  test("cites a failed write if no other operation explains the value that was read", () => {
     const history = parseShorthand(`
       1 invoke write [2 3]
       1 fail write [2 3] | :error [:temporarily-unavailable "not a leader"]

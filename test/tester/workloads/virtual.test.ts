@@ -40,6 +40,7 @@ async function runAndCheck(
   return checkHistory(outcome.history, { ...test, ...outcome });
 }
 
+/** Returns the verdict's validity, and either its summary of a pass or its first failure reason. */
 function getHeadline({ validity, workloadVerdict }: Verdict): unknown {
   return [
     validity,
@@ -47,7 +48,7 @@ function getHeadline({ validity, workloadVerdict }: Verdict): unknown {
   ];
 }
 
-/** Generates IDs from a local counter, optionally prefixed with the node's name. */
+/** Generates IDs from a local counter. With `hasName`, each ID starts with the node's name. */
 function idGenerator(hasName: boolean): () => Record<string, Handler> {
   return () => {
     let count = 0;
@@ -109,8 +110,8 @@ describe.each(["g-counter", "pn-counter"] as const)("%s", (workload) => {
 });
 
 /**
- * A local key-value store. With `isBuggy`, it reports every seventh update as aborted, although it
- * has applied the update.
+ * A local key-value store. With `isBuggy`, the store applies every update, but reports every
+ * seventh update as aborted.
  */
 function store(isBuggy: boolean): Record<string, Handler> {
   const values = new Map<unknown, unknown>();
@@ -134,7 +135,7 @@ function store(isBuggy: boolean): Record<string, Handler> {
   };
 }
 
-/** A store that delays its reply to every seventh update until the client has timed out. */
+/** A store that replies to every seventh update only after the client has timed out. */
 function lateStore(host: Host): NodeProgram {
   const node = new Node(host);
   let count = 0;
@@ -190,7 +191,7 @@ describe("lin-kv", () => {
   });
 });
 
-/** A local database that runs list and register transactions serially. */
+/** A local database that executes transactions serially. Its keys hold lists or registers. */
 function database(): Record<string, Handler> {
   const values = new Map<unknown, unknown>();
   const step = ([f, key, value]: readonly unknown[]): unknown => {

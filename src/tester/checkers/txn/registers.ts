@@ -1,9 +1,10 @@
 /**
- * Dependency analysis for txn-rw-register, following elle.rw-register. Each value is written only
- * once, but a read does not reveal earlier values, so the version order is only partly known. Two
- * rules give the known part: nil precedes every other version, and the version that a transaction
- * read precedes the version that it wrote. The second rule is Elle's "writes follow reads"
- * assumption, which Maelstrom enables.
+ * Dependency analysis for txn-rw-register, following elle.rw-register. Each value is written to a
+ * key only once, so a value identifies a version of that key. Unlike a read of a list, a read of a
+ * register does not reveal earlier versions, so the version order is only partly known. Two rules
+ * give the known part. First, nil precedes every other version. Second, if a transaction reads a
+ * key and then writes it, the version that it read precedes the version that it wrote. The second
+ * rule is Elle's "writes follow reads" assumption, which Maelstrom enables.
  */
 
 import { EdnSet, Keyword, ednMap } from "../../history/edn.ts";
@@ -49,8 +50,8 @@ export function analyzeRegisters(
 function inferVersions(use: KeyUse, writesFollowReads: boolean): Versions {
   const versions = new Versions(use);
   for (const accesses of versions.committed) {
-    // Only a transaction's external accesses matter. These are its first access, if that is a read,
-    // and its last write.
+    // Only a transaction's external accesses to the key matter. The first access is external if it
+    // is a read. The last write is always external.
     const [first] = accesses;
     const before = first?.isRead ? versions.of(first.value) : undefined;
     const write = accesses.findLast(({ isRead }) => !isRead);

@@ -18,14 +18,14 @@ import { type Clock, type ScheduledCall } from "../time.ts";
 import { type Delays } from "../jitter.ts";
 
 /**
- * An interface for code that emulates a node's OS process inside the harness. That code uses it to
- * report warnings and the exit of the process.
+ * An interface for code that emulates a node's OS process inside the harness. Through this
+ * interface, the emulator reports warnings, and reports that the process has exited.
  */
 export interface ProcessControl {
   readonly name: string;
   /**
-   * Ends the node and reports the exit with an excerpt of its log. Pass either an exit code or a
-   * signal.
+   * Ends the node, and reports the exit with an excerpt of the node's log. Exactly one of
+   * `exitCode` and `signal` should be null.
    */
   exit(exitCode: number | null, signal: string | null): void;
   /** Reports a warning. `problem` completes a sentence that starts with "Node n1". */
@@ -85,7 +85,7 @@ export function makeInProcessCluster(
 ): Cluster {
   const { seed, delays, hasDisks } = options;
   const nodes = new Map<string, InProcessNode>();
-  /** The number of times each node has started, in order of first start. */
+  /** The number of times each node has started. Nodes are listed in the order of first start. */
   const incarnations = new Map<string, number>();
   const disks = new Map<string, VirtualDisk | undefined>();
   const cores: Core[] = [];
@@ -142,6 +142,7 @@ class InProcessNode implements Task {
   readonly #context: NodeContext;
   readonly #host: SimulatedHost;
   readonly #program: NodeProgram;
+  /** Decides whether input counts as stale because it may have queued up during a long pause. */
   readonly #backlog = new Backlog();
   /** Lines that have arrived but have not been processed. */
   #input: string[] = [];
@@ -150,7 +151,9 @@ class InProcessNode implements Task {
   #wakeAtMs = Infinity;
   #pausedAtMs: number | undefined;
   #isAlive = true;
+  /** True while the node is waiting for its core. */
   #isScheduled = false;
+  /** True once the node has written to its simulated stdout. */
   #hasWritten = false;
 
   constructor(name: string, makeProgram: NodeFactory, context: NodeContext) {
@@ -169,8 +172,8 @@ class InProcessNode implements Task {
   }
 
   /**
-   * Runs one time slice. Input is handled before timers, as in the event loop of a real node
-   * process.
+   * Runs one time slice, and returns the number of input lines handled. Input is handled before
+   * timers, as in the event loop of a real node process.
    */
   run(): number {
     const { clock, running } = this.#context;
@@ -295,8 +298,8 @@ let scratch = new Uint8Array(0);
 
 /**
  * Concatenates the three parts as UTF-8 bytes, and decodes the result. This is faster than joining
- * strings. Replies to `read` are large, and joining them as strings took a sixth of a long test's
- * running time.
+ * strings. Speed matters here because replies to `read` are large: building those replies by
+ * joining strings took a sixth of a long test's running time.
  */
 function concatUtf8(head: string, bytes: Uint8Array, tail: string): string {
   const needed = MAX_UTF8_BYTES_PER_CODE_UNIT * (head.length + tail.length) + bytes.length;

@@ -1,7 +1,7 @@
 /**
- * Kills the nodes if the harness dies without cleaning up, even if the harness receives SIGKILL.
- * Most nodes would exit on EOF anyway, but a node that is paused or is not reading stdin would be
- * orphaned.
+ * Kills the nodes if the harness dies without cleaning up, even if it dies of SIGKILL. Most nodes
+ * would exit anyway, on reading EOF from stdin. But without the watchdog, a node that is paused or
+ * is not reading stdin would be orphaned.
  *
  * The watchdog is a detached shell that reads lists of process groups from a pipe. The OS closes
  * the pipe when the harness ends for any reason, and the shell then kills the groups in the last
@@ -14,7 +14,7 @@ while read -r line; do groups=$line; done
 for group in $groups; do kill -KILL "-$group"; done`;
 
 export interface Watchdog {
-  /** Replaces the list of process groups to kill when this process dies. */
+  /** Replaces the list of process groups. The watchdog kills these groups if the harness dies. */
   watch(groups: readonly number[]): void;
   /** Stops the watchdog without killing any group. */
   close(): void;

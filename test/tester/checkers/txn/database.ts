@@ -1,7 +1,7 @@
 /**
  * A toy database that runs random transactions at a given isolation level and records the history.
- * A write locks its key until the transaction ends, and a conflicting writer aborts. The levels
- * differ in what a read sees:
+ * A write locks its key until the transaction ends. Any other transaction that tries to write a
+ * locked key aborts. The levels differ in what a read sees:
  *
  * - read uncommitted: all writes, including those that are rolled back later;
  * - read committed: the latest committed writes;
@@ -26,6 +26,7 @@ export type Level = (typeof LEVELS)[number];
 
 export interface DatabaseOptions {
   readonly level: Level;
+  /** The kind of write: "append" adds to a list, and "w" overwrites a register. */
   readonly write: "append" | "w";
   readonly transactionCount: number;
   readonly processCount: number;
@@ -38,7 +39,9 @@ type MicroOp = readonly [f: string, key: number, value: number | undefined];
 
 interface ActiveTransaction {
   readonly process: number;
+  /** The transaction's micro-operations, which are its individual reads and writes. */
   readonly mops: readonly MicroOp[];
+  /** One result for each micro-operation that has been executed so far. */
   readonly results: Edn[];
   readonly snapshot: ReadonlyMap<number, readonly number[]>;
   readonly ownWrites: Map<number, number[]>;
@@ -81,6 +84,7 @@ class Database {
         this.#step(running);
         if (running.status === "running") continue;
         this.#running.splice(this.#running.indexOf(running), 1);
+        // As in Jepsen, a process whose reply was lost is replaced by a new process.
         free.push(this.#reply(running) ? running.process : nextProcess++);
       }
     }
@@ -165,10 +169,10 @@ class Database {
   }
 
   /**
-   * Records the completion, and returns false if the reply was lost. The reply of a failed
-   * transaction is never lost if other transactions might have read its writes. Losing that reply
-   * would make the writes indeterminate. The checker treats an indeterminate write as committed
-   * once the write has been read, and so would report false anomalies.
+   * Records the completion, and returns false if the reply was lost. A failed transaction's reply
+   * is never lost if other transactions might have read the failed writes. Losing that reply would
+   * make those writes indeterminate. The checker treats an indeterminate write as committed once
+   * the write has been read, and so would report false anomalies.
    */
   #reply({ process, mops, results, status }: ActiveTransaction): boolean {
     const { level, losesReplies } = this.#options;

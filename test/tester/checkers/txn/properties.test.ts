@@ -7,7 +7,7 @@ import {
 
 // `make soak` checks many more seeds.
 test.each([
-  ["accept every history that an isolation level allows", checkIsolationLevels],
+  ["accept every history that the chosen isolation level allows", checkIsolationLevels],
   ["agree with a brute-force search of serial orders", checkAgainstBruteForce],
   ["detect every injected anomaly", checkInjectedAnomaly],
 ] as const)("the transaction checkers %s", (_, checkProperty) => {

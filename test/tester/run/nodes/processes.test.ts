@@ -55,6 +55,7 @@ afterEach(async () => {
   rmSync(directory, { recursive: true });
 });
 
+/** Writes an executable file, and returns its path. */
 function script(text: string, name = "node"): string {
   const path = `${directory}/${name}`;
   writeFileSync(path, text);
@@ -69,7 +70,7 @@ function startScript(text: string, capturesLog = false): ProcessCluster {
   return startCommand([script(`#!/bin/sh\n${text}\n`)], capturesLog);
 }
 
-function openFiles(): number {
+function openFileCount(): number {
   return readdirSync("/dev/fd").length;
 }
 
@@ -93,6 +94,8 @@ function startCommand(
     },
     {
       onLine: (name, line) => {
+        // The line "invalid" stands in for a protocol violation. Returning false tells the cluster
+        // that the harness ignores this line and all later output.
         stdoutLines.push(`${name}: ${line}`);
         isMuted ||= line === "invalid";
         return !isMuted;
@@ -106,7 +109,7 @@ function startCommand(
   return cluster;
 }
 
-test("macOS gets socket pairs, because its FIFOs do not work with kqueue", () => {
+test("macOS gets socket pairs, because FIFOs do not work with kqueue there", () => {
   expect([pipeKindFor("linux"), pipeKindFor("darwin")]).toEqual(["fifo", "socket"]);
 });
 
@@ -115,7 +118,7 @@ describe.each(PIPE_KINDS)("stdio over a %s", (kind) => {
     pipeKind = kind;
   });
 
-  test("uses that kind of pipe for stdin, stdout and stderr", async () => {
+  test("uses the same kind of pipe for stdin, stdout and stderr", async () => {
     const flag = kind === "fifo" ? "-p" : "-S";
     startScript(
       `for fd in 0 1 2; do [ ${flag} /dev/fd/$fd ] && echo $fd; done; echo end; sleep 60`,
@@ -125,7 +128,7 @@ describe.each(PIPE_KINDS)("stdio over a %s", (kind) => {
   });
 
   test.skipIf(Bun.which("python3") === null)("stays open under Python's asyncio", async () => {
-    // asyncio closes its write pipe as soon as the pipe polls as readable.
+    // asyncio closes its stdout as soon as a poll reports that descriptor as readable.
     const program = `#!/usr/bin/env python3
 import asyncio, sys
 
@@ -156,10 +159,10 @@ asyncio.run(main())
   test("leaks no file descriptors when a node cannot start", async () => {
     const nodes = startScript("cat");
     await until(() => isStarted(nodes));
-    const before = openFiles();
+    const before = openFileCount();
     rmSync(`${directory}/node`);
     for (const name of ["n2", "n3"]) expect(() => nodes.start(name)).toThrow(SpawnError);
-    await until(() => openFiles() <= before);
+    await until(() => openFileCount() <= before);
   });
 
   test("round-trips lines of any length", async () => {
@@ -177,12 +180,12 @@ asyncio.run(main())
   test("leaks no file descriptors across restarts", async () => {
     const nodes = startScript("cat");
     await until(() => isStarted(nodes));
-    const before = openFiles();
+    const before = openFileCount();
     for (let start = 0; start < 5; start++) {
       nodes.start("n1");
       await until(() => isStarted(nodes));
     }
-    await until(() => openFiles() <= before);
+    await until(() => openFileCount() <= before);
   });
 
   test("keeps reading stdout while the node is not reading stdin", async () => {
@@ -208,7 +211,7 @@ asyncio.run(main())
     ]);
   });
 
-  test("reports an unterminated last line on exit", async () => {
+  test("reports a node that exits without a newline after its last line", async () => {
     startScript(`echo one; printf '{"src":"n1"}'`);
     await until(() => violations.length > 0);
     expect(violations).toEqual([
@@ -217,14 +220,14 @@ asyncio.run(main())
     expect(exits).toEqual([]);
   });
 
-  test("reports an exit without waiting for the node's children, and kills them", async () => {
+  test("reports a node's exit without waiting for its children, and kills the children", async () => {
     startScript("sleep 60 & echo $!; exit 1");
     await until(() => exits.length > 0);
     const pid = Number(stdoutLines[0]?.slice(4));
     await until(() => !isAlive(pid));
   });
 
-  test("discards input sent to a killed node, and appends to its log after a restart", async () => {
+  test("discards input sent to a killed node, and appends to the node's log after a restart", async () => {
     const nodes = startScript(`echo $$ >&2; echo ready; while read -r line; do echo "$line"; done`);
     await until(() => stdoutLines.length === 1);
     nodes.kill("n1");
@@ -290,7 +293,7 @@ describe("stdio", () => {
     ]);
   });
 
-  test("reports a complete message without a trailing newline", async () => {
+  test("reports a message that is complete but has no trailing newline", async () => {
     startScript(`printf '{"src":"n1"}'; sleep 60`);
     await until(() => violations.length > 0);
     expect(violations).toEqual([
@@ -317,7 +320,7 @@ describe("stdio", () => {
 });
 
 describe("output after a protocol violation", () => {
-  test("is saved along with the invalid line, and its first lines are shown", async () => {
+  test("is saved along with the invalid line, and is quoted in part", async () => {
     const nodes = startScript(
       "echo fine; echo invalid; echo; seq 1 9; sleep 0.05; printf half; sleep 60",
     );
@@ -429,20 +432,20 @@ describe("a node's exit", () => {
     );
   });
 
-  test("shows the tail of a long log", async () => {
+  test("is reported with the tail of a long log", async () => {
     startScript("seq 9999 >&2; exit 1");
     await until(() => exits.length > 0);
     expect(exits[0]?.details).toContain("\n  9998\n  9999\n");
   });
 
-  test("shows the last 32 lines of stdout", async () => {
+  test("is reported with the last 32 lines of stdout", async () => {
     startScript("i=0; while [ $i -lt 100 ]; do echo $i; i=$((i+1)); done; exit 1");
     await until(() => exits.length > 0);
     const lines = exits[0]?.details.split("\n") ?? [];
     expect(lines.slice(2)).toEqual(Array.from({ length: 32 }, (_, index) => `  ${68 + index}`));
   });
 
-  test("stops the cluster from sending signals to the node's PID, which may have been reused", async () => {
+  test("stops the cluster from signalling the node's PID, because the PID could be reused", async () => {
     const nodes = startScript("exit 1");
     await until(() => exits.length > 0);
     const kill = spyOn(process, "kill").mockReturnValue(true);
@@ -544,7 +547,7 @@ describe("an executable is rejected with advice", () => {
     );
   });
 
-  test("when it needs a wrapper script, which the advice spells out", () => {
+  test("when it needs a wrapper script, and the advice includes that script", () => {
     const path = `${directory}/my node.ts`;
     for (const mode of [0o644, 0o755]) {
       writeFileSync(path, 'import { Node } from "eddy";\n');
@@ -573,7 +576,7 @@ describe("an executable is rejected with advice", () => {
     );
   });
 
-  test("unless nothing is wrong with it", () => {
+  test("only if something is wrong with it", () => {
     expect(checkExecutable(script("#!/bin/sh\n"))).toBeUndefined();
   });
 });
@@ -593,7 +596,7 @@ describe("a text file without #!", () => {
   });
 });
 
-test("warns about a symlink that would behave differently once Maelstrom resolves it", () => {
+test("warns if running a symlink's target, as Maelstrom does, could change the node's behaviour", () => {
   const target = realpathSync(script("#!/bin/sh\n"));
   mkdirSync(`${directory}/venv/bin`, { recursive: true });
   const same = `${directory}/venv/node`;
@@ -609,7 +612,7 @@ test("warns about a symlink that would behave differently once Maelstrom resolve
   expect(checkSymlink(python)).toContain("without the virtual environment's packages");
 });
 
-test("suggests alternatives on Windows", () => {
+test("rejects Windows as a platform for node processes, and suggests alternatives", () => {
   expect(checkPlatform("win32")).toEndWith("; use WSL or --virtual");
   for (const platform of ["linux", "darwin"] as const) {
     expect(checkPlatform(platform)).toBeUndefined();
@@ -617,8 +620,8 @@ test("suggests alternatives on Windows", () => {
 });
 
 /**
- * Builds a minimal 64-bit ELF executable: the file header, one PT_INTERP program header, and the path of
- * the loader. See elf(5) for the offsets.
+ * Builds a minimal 64-bit ELF executable: the file header, one PT_INTERP program header, and the
+ * path of the loader. See elf(5) for the offsets.
  */
 function elfFile(loader: string): Buffer {
   const headerSize = 64;

@@ -1,12 +1,14 @@
 /**
- * Thrown when the tracer cannot run a program. The cause is a limitation of virtual time, never a
- * bug in the node, so the run ends without a verdict.
+ * Thrown when the tracer, which runs a node's executable in virtual time, cannot run a program. The
+ * cause is a limitation of virtual time, never a bug in the node, so the test ends without a
+ * verdict.
  */
 export class TracerLimit extends Error {
   override readonly name = "TracerLimit";
   /**
-   * The first part of the message, without the advice. The reason starts with a verb, as in "uses
-   * signalfd", until `forNode` puts the node's name in front.
+   * The error message without its last sentence, which advises against `--virtual`. A reason
+   * initially starts with a verb, as in "uses signalfd". `forNode` returns a new error, with the
+   * node's name in front of the reason.
    */
   readonly reason: string;
 

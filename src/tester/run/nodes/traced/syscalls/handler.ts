@@ -16,9 +16,10 @@ export interface NodeContext {
 }
 
 /**
- * Handles a system call at its entry, with the arguments in `thread.registers`. It returns a
- * Completion if the call can end now, or a Wait if the call would block. It may throw BadAddress or
- * InvalidArgument to fail the call, or TracerLimit to end the run.
+ * Handles a system call before the kernel executes it. The call's arguments are in
+ * `thread.registers`. The handler returns a Completion if the call can end now, or a Wait if the
+ * call would block. To fail the call, the handler throws BadAddress or InvalidArgument. To end the
+ * test because virtual time does not support the call, the handler throws TracerLimit.
  */
 export type Handler = (thread: Thread, node: NodeContext) => Completion | Wait;
 
