@@ -2,9 +2,10 @@
  * Tracks the input that queued up while the process was stalled, for example by SIGSTOP.
  *
  * After a long stall, the clients that sent this input have timed out and left the network. The
- * node must not reply to them, because such a reply makes Maelstrom stop reading the node's output.
- * Messages carry no timestamps, so all input is treated as stale for a short time after the stall.
- * That short time is called the window.
+ * node must not reply to those clients, because a reply to a client that has left makes Maelstrom
+ * stop reading the node's output. Messages carry no timestamps, so the node cannot tell old input
+ * from new. It therefore treats all input as stale for a short time after the stall. That short
+ * time is called the window.
  */
 
 /**
@@ -14,9 +15,9 @@
 export const MIN_STALL_MS = 4500;
 
 /**
- * How long the window stays open after a stall, and after each read from stdin that fills the read
- * buffer. A pipe holds only 64 KiB, so a large backlog arrives in several chunks as the sender
- * refills the pipe.
+ * How long the window stays open after a stall. The period starts again whenever a read from stdin
+ * fills the read buffer. That is needed because a pipe holds only 64 KiB, so a large backlog
+ * arrives in several chunks as the sender refills the pipe.
  */
 const WINDOW_MS = 200;
 
@@ -26,13 +27,13 @@ const WINDOW_MS = 200;
 const MAX_WINDOW_MS = 5000;
 
 /**
- * If the process is not seen running for this long while the window is open, it has stalled again,
- * perhaps before reading any of the backlog. The value must lie between BACKLOG_TICK_MS and
- * WINDOW_MS.
+ * While the window is open, a gap of this length (see `noteGap`) means that the process has stalled
+ * again, perhaps before reading any of the backlog. The gap therefore extends the window. This
+ * constant must lie between BACKLOG_TICK_MS and WINDOW_MS.
  */
 const MIN_REPEAT_STALL_MS = 100;
 
-/** The interval at which a host must call `noteGap` while the window is open. */
+/** While the window is open, a running process must call `noteGap` at this interval. */
 export const BACKLOG_TICK_MS = 50;
 
 export class Backlog {
@@ -40,7 +41,10 @@ export class Backlog {
   /** The time beyond which the window cannot be extended. */
   #latestCloseMs = -Infinity;
 
-  /** Records an interval in which the process was not seen running. */
+  /**
+   * Records a gap: the interval between two consecutive times at which the process is known to have
+   * been running.
+   */
   noteGap(fromMs: number, toMs: number): void {
     const gapMs = toMs - fromMs;
     if (gapMs >= MIN_STALL_MS) {

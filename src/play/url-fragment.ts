@@ -1,10 +1,11 @@
 /**
- * Encodes an experiment as a URL fragment, so that a shared URL reproduces the same run:
+ * Encodes an experiment (a run's settings and scenario steps) as a URL fragment, so that a shared
+ * URL reproduces the same run:
  *
  *     #strategy=relay&versus=retry&nodes=25&…&steps=2s+cut+n1,n2+from+rest;+6s+heal
  *
  * A fragment spells out every setting, so it keeps its meaning if the defaults change. Parsing is
- * lenient: it keeps the valid parameters and reports the rest.
+ * lenient: it keeps the valid parameters and reports the invalid ones.
  */
 
 import { formatScenario, nodeNames, parseScenario, ScenarioError } from "../tester/tester.ts";
@@ -55,7 +56,7 @@ export function formatFragment(experiment: Experiment): string {
     .join("&");
 }
 
-/** Percent-encodes a value, but keeps spaces, commas and semicolons readable. */
+/** Percent-encodes a value. For readability, spaces become `+`, and `,` and `;` are not encoded. */
 function encodeValue(text: string): string {
   return encodeURIComponent(text)
     .replaceAll("%20", "+")

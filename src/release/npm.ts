@@ -1,8 +1,10 @@
 /**
  * Builds the npm packages. The `eddy` package contains the library, its type declarations and the
- * launcher script. Each platform has a further package that contains the executable. `eddy` does
- * not list the platform packages as dependencies. They are not published, so anyone could claim
- * their names in the registry and have their own code installed along with `eddy`.
+ * launcher script. Each platform has a further package that contains the executable.
+ *
+ * `eddy` does not list the platform packages as dependencies, because those packages are not
+ * published. Anyone could claim one of their names in the registry. If that name were a dependency,
+ * installing `eddy` would also install the claimant's code.
  */
 
 import { isolatedDeclarationSync } from "oxc-transform";
@@ -20,7 +22,7 @@ const { name: NAME, version: VERSION, license, description } = packageJson;
 /** Files included in every package, such as the licence. */
 type Documents = readonly ArchiveFile[];
 
-/** The contents of a package, laid out as `npm pack` would. */
+/** The contents of a package, in the layout that `npm pack` produces. */
 export interface Package {
   /** The tarball's file name. */
   readonly archive: string;
@@ -70,8 +72,9 @@ export async function mainPackage(documents: Documents): Promise<Package> {
 }
 
 /**
- * Returns the library's files under node_modules/eddy, for the release archives. Without this copy,
- * running an example would make Bun download whichever package is called `eddy` in the registry.
+ * Returns a copy of the library for the release archives, with paths under node_modules/eddy. The
+ * examples import `eddy`. Without this copy, running an example would make Bun download whichever
+ * package is called `eddy` in the registry.
  */
 export async function vendoredLibrary(): Promise<readonly ArchiveFile[]> {
   const manifest = { name: NAME, version: VERSION, type: "module", exports: EXPORTS };
@@ -82,7 +85,7 @@ export async function vendoredLibrary(): Promise<readonly ArchiveFile[]> {
   return files.map((file) => ({ ...file, path: `node_modules/${NAME}/${file.path}` }));
 }
 
-/** The example nodes, which ship in both the archives and the npm package. */
+/** The example nodes, which ship in both the release archives and the npm package. */
 export function examples(): readonly ArchiveFile[] {
   const directory = join(SOURCES, "examples");
   return readdirSync(directory)
@@ -90,16 +93,17 @@ export function examples(): readonly ArchiveFile[] {
     .map((name) => {
       const path = join(directory, name);
       const isExecutable = (statSync(path).mode & 0o111) !== 0;
-      const bytes = name === "README.md" ? unlinkSourcePages(path) : readFileSync(path);
+      const bytes = name === "README.md" ? replaceSourceLinks(path) : readFileSync(path);
       return { path: `examples/${name}`, bytes, isExecutable };
     });
 }
 
 /**
- * Reads a Markdown file and replaces each link that leaves the examples directory with the target's
- * path in eddy's source. Such links would otherwise break, because their targets are not shipped.
+ * Reads a Markdown file, and rewrites each link whose target is outside the examples directory. The
+ * link becomes plain text that gives the target's path in eddy's source. Such links would otherwise
+ * break, because their targets are not shipped.
  */
-function unlinkSourcePages(path: string): Buffer {
+function replaceSourceLinks(path: string): Buffer {
   const text = readFileSync(path, "utf8");
   const link = /\[([^\]]+)\]\(\.\.\/([^)#]+)[^)]*\)/gu;
   return Buffer.from(text.replace(link, "$1 (`src/$2` in eddy's source)"));
@@ -153,7 +157,10 @@ async function bundleLibrary(): Promise<readonly ArchiveFile[]> {
   );
 }
 
-/** Reads a build artifact. The `bytes()` method that its type declares is missing at run time. */
+/**
+ * Reads a build artifact. The artifact's type declares `bytes()`, but that method is missing at run
+ * time.
+ */
 async function readBytes(output: Blob): Promise<Uint8Array> {
   return new Uint8Array(await output.arrayBuffer());
 }

@@ -41,7 +41,7 @@ test("stores the minimal run, prints how to replay it, and leaves no temporary f
   expect(Bun.spawnSync(["sh", "-c", command.replace(/relay$/u, "retry")]).exitCode).toBe(0);
 });
 
-test("suggests a larger time budget if the search runs out of time", async () => {
+test("suggests a larger --time if the search runs out of time, and exits on SIGTERM", async () => {
   const store = `${directory}/out-of-time`;
   const program = ["--command", `'${executable()}'`, "--seed", "3", "--node-count", "2"];
   const short = ["--time-limit", "1", "--recovery", "1", "--store", store];
@@ -57,7 +57,7 @@ test("suggests a larger time budget if the search runs out of time", async () =>
   expect(await child.exited).toBe(143);
 });
 
-describe("when there is nothing to shrink", () => {
+describe("eddy shrink with nothing to shrink", () => {
   test("exits with 0 for a run that passed", async () => {
     const store = `${directory}/valid`;
     await runEddy("", ["test", "--virtual", ...LOAD, "--store", store]);

@@ -1,4 +1,6 @@
-/** Message storms take too long for `make test`, so `make soak` runs these tests. */
+/**
+ * These tests cause message storms. They are too slow for `make test`, so `make soak` runs them.
+ */
 
 import { expect, test } from "bun:test";
 import { emptyDirectory } from "../support/directory.ts";
@@ -8,7 +10,7 @@ import { startIn } from "../support/test-command.ts";
 
 const directory = emptyDirectory();
 
-test("eddy compare reports null latencies if no value became stable", async () => {
+test("eddy compare reports null latencies if no value became stable (visible to all reads)", async () => {
   const { output } = await runCommand("compare", "--json", "--strategies", "storm", "--seed", "5");
   expect(output).toContain('"p50-ms":null');
 });

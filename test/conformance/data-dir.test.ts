@@ -41,9 +41,9 @@ test("a restarted node still has the values it acknowledged", async () => {
 
 test("commits values at exit even if no output depends on them", async () => {
   const args = ["--strategy", "local", "--data-dir", dataDir, "--run-id", "7"];
-  // The broadcast has no msg_id, so it gets no reply. It also has no line feed, so it is handled at
-  // end of input, after the commit that precedes init_ok. Only the commit at exit can store the
-  // value.
+  // The broadcast has no msg_id, so it gets no reply that would trigger a commit. Its line also has
+  // no line feed, so the node handles it only at the end of the input. By then, the commit that
+  // precedes init_ok is over. Only the commit at exit can store the value.
   const first = await runEddy(`${INIT_SINGLE_NODE}\n${broadcast(1)}`, args);
   expect(parseMessages(first)).toEqual([INIT_OK]);
   expect(parseMessages(await runNode([read(2)]))).toEqual([INIT_OK, readOk([1], 2)]);
@@ -86,15 +86,15 @@ async function expectInitFailure(prepare: () => void, message: string): Promise<
   expect(readFileSync(file)).toEqual(before);
 }
 
-describe("exits with code 3 and an error, overwriting nothing, when the node is given", () => {
-  test("a corrupt file", async () => {
+describe("a node that cannot open its data file exits with code 3 and overwrites nothing", () => {
+  test("rejects a corrupt file", async () => {
     await runNode([broadcast(1, 1)]);
     await runNode([broadcast(23, 2)]);
     const corrupt = readFileSync(file, "latin1").replace("23", "24");
     await expectInitFailure(() => writeFileSync(file, corrupt, "latin1"), "FILE is corrupt");
   });
 
-  test("a directory that cannot be created", async () => {
+  test("reports a data directory that cannot be created", async () => {
     writeFileSync(dataDir, "not a directory");
     const { stdout, stderr, exitCode } = await runNode([read(2)]);
     expect([stdout, exitCode]).toEqual(["", 3]);
@@ -102,7 +102,7 @@ describe("exits with code 3 and an error, overwriting nothing, when the node is 
     expect(readFileSync(dataDir, "utf8")).toBe("not a directory");
   });
 
-  test("a file that another node is using", async () => {
+  test("rejects a file that another node is using", async () => {
     const lines: string[] = [];
     const node = new Process(["--data-dir", dataDir, "--run-id", "7"], (text) => lines.push(text));
     node.write(INIT_SINGLE_NODE);
@@ -162,8 +162,9 @@ function testDurable(args: readonly string[]): Promise<ProcessResult> {
 const SHORT_RUN = ["-n", "n1", "--rate", "50", "--time-limit", "1", "--recovery", "0"];
 
 describe("eddy test --durable", () => {
-  test("survives killing all nodes at once, and uses fresh files for each run", async () => {
-    // Use a rate of 0, because clients that generate load would wait for replies from killed nodes.
+  test("loses no values when all nodes are killed at once, and uses fresh files for each run", async () => {
+    // Use a rate of 0. Otherwise, clients would send requests to the killed nodes, and the test
+    // would have to wait for those requests to time out.
     const load = ["--node-count", "3", "--rate", "0", "--time-limit", "1", "--recovery", "1"];
     const steps =
       "0s broadcast 1 at n0; 0s broadcast 2 at n1; 1s kill n0,n1,n2; 1s restart n0,n1,n2";

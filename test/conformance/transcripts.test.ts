@@ -1,7 +1,8 @@
 /**
  * Replays the input that a node with the `relay` strategy received in real Maelstrom runs, and
- * expects the output that was recorded with it. The comparison ignores the order of messages to
- * different destinations, the order of values in a read, and the optional `msg_id` on replies.
+ * expects the output that the node wrote in those runs. The comparison ignores the order of
+ * messages to different destinations, the order of values in a read, and the optional `msg_id` on
+ * replies.
  */
 
 import { expect, test } from "bun:test";
@@ -28,7 +29,7 @@ test.each(INPUTS)("%s produces the recorded output", async (path) => {
   );
 });
 
-/** Groups message bodies by destination, preserving their order. */
+/** Groups message bodies by destination. Within each group, the bodies keep their order. */
 function byDestination(messages: readonly unknown[]): Map<string, unknown[]> {
   const sent = new Map<string, unknown[]>();
   for (const message of messages) {

@@ -1,6 +1,7 @@
 /**
  * After a long stall, `Backlog` opens a window: a short time during which input is treated as
- * stale, because it may have queued up during the stall.
+ * stale, because that input may have queued up during the stall. `noteGap` reports the interval
+ * between two consecutive times at which the process was running. A timer calls it on every tick.
  */
 
 import { expect, test } from "bun:test";
@@ -12,7 +13,7 @@ test("a stall as long as the client timeout opens the window for 200 ms", () => 
   expect([6000, 6199, 6200].map((timeMs) => backlog.isOpen(timeMs))).toEqual([true, true, false]);
 });
 
-test("neither a shorter stall nor a minute of idle ticks opens the window", () => {
+test("neither a stall of 4.4 s nor a minute of ticks 1 s apart opens the window", () => {
   const backlog = new Backlog();
   backlog.noteGap(0, 4400);
   expect(backlog.isOpen(4400)).toBeFalse();
@@ -22,7 +23,7 @@ test("neither a shorter stall nor a minute of idle ticks opens the window", () =
   expect(backlog.isOpen(65_000)).toBeFalse();
 });
 
-test("reads that fill the buffer keep the window open, for at most five seconds", () => {
+test("reads from stdin that fill the buffer keep the window open, for at most five seconds", () => {
   const backlog = new Backlog();
   backlog.noteFullRead(100);
   expect(backlog.isOpen(100)).toBeFalse();

@@ -28,14 +28,14 @@ const directory = sharedDirectory();
 const path = join(directory, "play.html");
 beforeAll(() => writeFileSync(path, playHtml()));
 
-test("the CSP of play.html allows only its own hashed script and style, and blob workers", () => {
+test("the CSP of play.html allows only blob workers and the page's own script and style", () => {
   const html = playHtml();
   const policy = /http-equiv="Content-Security-Policy" content="([^"]*)"/u.exec(html)?.[1] ?? "";
   expect(policy).toMatch(
     /^default-src 'none'; script-src 'sha256-[^ ]+'; style-src 'sha256-[^ ]+'; worker-src blob:; base-uri 'none'; form-action 'none'$/u,
   );
-  // An unescaped </script> would cut the embedded worker short, and <!-- would change how it is
-  // parsed.
+  // The worker's source is embedded in a script element. An unescaped </script> would end that
+  // element early, and <!-- would change how the browser parses the element.
   const worker = /<script type="text\/plain" id="worker">([^]*?)<\/script>/u.exec(html)?.[1] ?? "";
   expect(worker.length).toBeGreaterThan(50_000);
   expect(worker).not.toContain("<!--");
@@ -93,7 +93,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     if (n0 === undefined || n1 === undefined) throw new Error("Nodes not found");
     await page.mouse.move(n0.x, n0.y);
     await panel.filter({ hasText: /n0 at 150 ms.*has 1000\nmissing nothing$/su }).waitFor();
-    // The message to n1 is halfway along the link.
+    // The message to n1 is drawn halfway between n0 and n1.
     await page.mouse.click((n0.x + n1.x) / 2, n0.y);
     await panel.filter({ hasText: "n0 → n1: broadcast, sent at 100" }).waitFor();
     await page.getByRole("button", { name: "Drop this message" }).click();
@@ -116,7 +116,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     await page.locator(".caption", { hasText: "Value 3 reached" }).waitFor();
     await seek(page, 1500);
     await applyAction(page, "n2", "Kill");
-    // The value is still being traced in the new run.
+    // The kill reruns the experiment, and the page keeps following value 3 in the new run.
     await page.locator(".caption", { hasText: "n2 lost value 3 when killed." }).waitFor();
     expect(await steps(page)).toBe("1500ms kill n2");
     expect(readFragment(page)).toBe(`${fragment}&steps=1500ms+kill+n2`);
@@ -173,7 +173,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     expect(makeRun(record, readJournal(stored)).messages).toEqual(messages);
   });
 
-  test("drawing a line partitions the network, and a node's panel can heal it", async () => {
+  test("drawing a line partitions the network, and a node's panel can heal the partition", async () => {
     const page = await open(SMALL);
     await seek(page, 1000);
     const box = await page.locator(".map-frame").boundingBox();
@@ -198,7 +198,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     await page.mouse.move(box.x + 5, box.y + box.height - 5, { steps: 3 });
     await page.mouse.up();
     expect(await page.locator(".status").textContent()).toContain("on the same side of that line");
-    // A drag suppresses the mouse click that follows it, but not a keyboard activation.
+    // The page ignores the mouse click that ends a drag, but must still respond to the Enter key.
     await page.getByRole("button", { name: "n0", exact: true }).focus();
     await page.keyboard.press("Enter");
     await page.locator(".panel.is-pinned").waitFor();
@@ -215,7 +215,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     ]);
     const badges = page.locator(".verdict-line .badge");
     expect(await badges.allTextContents()).toEqual(["Invalid", "Valid"]);
-    // Flood sends fewer messages, but it loses values, so it is not marked as better.
+    // `flood` sends fewer messages, but it loses values, so it is not marked as better.
     const marks = page.locator(".comparison tbody tr").first().locator(".is-better");
     expect(await marks.count()).toBe(0);
     // A single slider controls both runs.
@@ -248,7 +248,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     await page.locator(".panel.is-pinned").waitFor();
   });
 
-  test("the settings form reflects the URL, and editing it reruns the experiment", async () => {
+  test("the settings form reflects the URL, and editing the form reruns the experiment", async () => {
     const page = await open(
       `${SMALL.replace("strategy=flood", "strategy=tree&fanout=2")}&rate=many`,
     );

@@ -1,7 +1,8 @@
 /**
  * `bun test/releases/add.ts` records compatibility fixtures for the current version: stored runs, a
  * node's data directory, and the example programs. The fixtures go in a directory named after the
- * version. A file is omitted if common/ already has it.
+ * version. The directory common/ holds the files that several releases share. A file that is
+ * already in common/ is not recorded again.
  */
 
 import {
@@ -24,7 +25,7 @@ import { runLine } from "./workspace.ts";
 const LOAD = "--virtual --json --seed 1 --node-count 3 --rate 20 --time-limit 1";
 const FAULTS = "--nemesis partition,kill --kill-groups one --nemesis-interval 0.3 --time-limit 2";
 
-/** The options of each run, by directory name. */
+/** The options of each stored run, keyed by the name of the run's directory. */
 const TESTS: Readonly<Record<string, string>> = {
   broadcast: FAULTS,
   "broadcast-invalid": "--scenario '0s cut n0 from rest; 1s heal' -- --strategy relay",
@@ -62,8 +63,8 @@ async function storeTest(name: string, options: string): Promise<string> {
   const { output } = await runLine(work, `eddy test ${LOAD} ${options}`);
   const latest = (file: string): string => readFileSync(join(work, "store/latest", file), "utf8");
   const files = ["history.edn", "results.edn"];
-  // One journal is enough to test `eddy report`. This run's journal is used because the messages of
-  // its strategy, `relay`, do not change between releases.
+  // One journal is enough to test `eddy report`. This run's journal is chosen because the run uses
+  // the `relay` strategy, whose messages do not change between releases.
   if (name === "broadcast-invalid") files.push("journal.jsonl");
   for (const file of files) record(`store/${name}/${file}`, latest(file));
   const run: Record<string, unknown> = { name, "run.json": JSON.parse(latest("run.json")) };
@@ -71,14 +72,17 @@ async function storeTest(name: string, options: string): Promise<string> {
   return `${JSON.stringify(run)}\n`;
 }
 
-/** Writes a file to the release's directory, unless common/ already has it. */
+/** Writes a file to the release's directory, unless common/ already has that file. */
 function record(path: string, text: string): void {
   if (isCommon(path, text)) return;
   mkdirSync(dirname(join(release, path)), { recursive: true });
   writeFileSync(join(release, path), text);
 }
 
-/** True if common/ has the same file. Numbers are ignored, because some vary between runs. */
+/**
+ * True if common/ has a file at `path` with the same text. The comparison ignores numbers, because
+ * some numbers vary between runs.
+ */
 function isCommon(path: string, text: string): boolean {
   const common = join(import.meta.dir, "common", path);
   return (
@@ -90,7 +94,7 @@ function withoutNumbers(text: string): string {
   return text.replaceAll(/[\d\s.-]+/gu, "");
 }
 
-/** Records a node's data directory, by broadcasting the values in kept.json to a node. */
+/** Sends a node a broadcast for each value in kept.json, and records the node's data directory. */
 async function recordValues(): Promise<void> {
   const requests = kept.values.map((value, index) => {
     // Each value is JSON text, and parsing it could round a number. So the text is spliced into the

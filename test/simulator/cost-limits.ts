@@ -17,7 +17,10 @@ export const CHALLENGE_3D: Partial<TestOptions> = {
   seed: 1,
 };
 
-/** Upper bounds for one run. The percentiles are stable latencies, in ms. */
+/**
+ * Upper bounds for one run. The percentiles and `max` are stable latencies, in ms. A value's stable
+ * latency is the time from its acknowledgement until every later read returns the value.
+ */
 export interface LatencyLimits {
   /** Server messages per operation, assuming that half of all operations are broadcasts. */
   readonly messages: number;
@@ -43,8 +46,8 @@ export async function expectLatencyWithin(
 }
 
 /**
- * Upper bounds for one run. The percentiles are of the spread, which is the time in ms from the
- * first node receiving a value until the last node does.
+ * Upper bounds for one run. The percentiles are spread times, in ms. A value's spread time starts
+ * when the first node receives the value, and ends when the last node receives it.
  */
 export interface SpreadLimits {
   /** Server messages per operation. */
@@ -53,7 +56,10 @@ export interface SpreadLimits {
   readonly p99: number;
 }
 
-/** Runs the benchmark called `name` in measure/rows.ts, and checks the results against `limits`. */
+/**
+ * Looks up a benchmark by name in measure/rows.ts, runs it, and checks its results against
+ * `limits`.
+ */
 export async function expectSpreadWithin(name: string, limits: SpreadLimits): Promise<void> {
   const row = ROWS.find((candidate) => candidate.name === name);
   if (row === undefined) throw new Error(`Unknown benchmark: ${name}`);
@@ -68,6 +74,8 @@ export async function expectSpreadWithin(name: string, limits: SpreadLimits): Pr
   });
   const spreadsMs = spread.spreadsMs();
   const metrics = {
+    // Half of the generated operations are broadcasts. At a rate of 0, the only operations are the
+    // scenario's broadcasts.
     messages: perBroadcast / (options.rate === 0 ? 1 : 2),
     p50: quantile(spreadsMs, 0.5),
     p99: quantile(spreadsMs, 0.99),

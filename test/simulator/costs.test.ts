@@ -1,7 +1,7 @@
 /**
- * Upper bounds on the message counts and latencies of `tree` and `direct`, with and without faults.
- * The expensive cases are in heavy-costs.ts. `bun test/measure/tree.ts` prints the full
- * measurements.
+ * Upper bounds on the message counts and latencies of the `tree` and `direct` strategies, with and
+ * without faults. The cases that are slow to run are in heavy-costs.ts. `bun test/measure/tree.ts`
+ * prints the full measurements.
  */
 
 import { test } from "bun:test";
@@ -30,7 +30,7 @@ test.each<[string, NodeOptions, Partial<TestOptions>, LatencyLimits]>([
     { messages: 1.65, p50: 160, p95: 305, p99: 316, max: 330 },
   ],
   [
-    "tree with a 900 ms window",
+    "tree with a 900 ms batching window",
     { strategy: "tree", flushMs: 900 },
     CHALLENGE_3D,
     { messages: 0.9, p50: 600, p95: 1000, p99: 1010, max: 1087 },

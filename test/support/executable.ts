@@ -26,13 +26,13 @@ function isStale(): boolean {
 
 /**
  * Builds the executable in a temporary directory and then renames it into place, because several
- * test files may build it at once.
+ * test files may be building the executable at the same time.
  */
 function build(): void {
   const directory = mkdtempSync(join(ROOT, "node_modules/.eddy-"));
   try {
-    // Run the compile script's arguments with the current Bun. `bun run compile` would look up
-    // `bun` on PATH, where it may be missing or be another version.
+    // Pass the arguments of the `compile` script to the current Bun. `bun run compile` would look
+    // up `bun` on PATH, and might find no Bun or a different version.
     const [, ...args] = packageJson.scripts.compile.split(" ");
     const command = [process.execPath, ...args, "--outfile", join(directory, "eddy")];
     const { exitCode, stderr } = Bun.spawnSync(command, { cwd: ROOT });

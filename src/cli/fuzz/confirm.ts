@@ -1,6 +1,6 @@
 /**
- * Confirms a failure that the fuzzer has seen. The failing run is repeated while all other runs are
- * stopped, to distinguish a bug from an overloaded machine.
+ * Confirms a failure that the fuzzer has seen. The failing run is repeated with the fuzzer's other
+ * runs stopped, to distinguish a bug from an overloaded machine.
  */
 
 import {
@@ -24,7 +24,10 @@ export interface Suspect {
   readonly run: FuzzRun;
   readonly trial: Trial;
   readonly failure: Failure;
-  /** True if the run was given a long recovery period from the start. */
+  /**
+   * True if the original run already had a long recovery period. The recovery period is a pause
+   * before the final reads, during which the nodes can converge.
+   */
   readonly hadLongRecovery: boolean;
 }
 
@@ -50,12 +53,15 @@ export interface RerunContext {
 }
 
 /**
- * The maximum number of copies that a real-time rerun starts at once. A single copy may not
- * reproduce a race.
+ * A real-time rerun starts several copies of the run in parallel, because a single copy may not
+ * reproduce a race. This is the maximum number of copies.
  */
 const MAX_COPIES = 3;
 
-/** A run with a large cluster gets fewer copies, to keep the total number of nodes near this. */
+/**
+ * The approximate limit on the total number of nodes in all copies. A run with a large cluster
+ * therefore gets fewer copies.
+ */
 const MAX_NODES_IN_COPIES = 10;
 
 /** The result of rerunning a suspect. */
@@ -71,7 +77,7 @@ export type Confirmation =
  * recovery period.
  *
  * With `shouldScreenFirst`, the suspect is first rerun while the fuzzer's other runs continue.
- * Those runs are stopped only if this first rerun fails too.
+ * The other runs are stopped only if this first rerun shows the failure too.
  */
 export async function confirm(
   suspect: Suspect,
@@ -92,18 +98,19 @@ export async function confirm(
     return (await Promise.all(results)).filter(Boolean).length;
   };
   const unconfirmed = classifyUnrepeated(suspect);
-  const needsLongRun = mayRecover(failure, run) && !suspect.hadLongRecovery;
+  const needsLongRecovery = mayRecover(failure, run) && !suspect.hadLongRecovery;
   const longRun = withLongRecovery(run, !isRealTime);
 
-  if (shouldScreenFirst && (await rerun(needsLongRun ? longRun : run, false)) === 0)
+  if (shouldScreenFirst && (await rerun(needsLongRecovery ? longRun : run, false)) === 0)
     return unconfirmed;
-  if (!needsLongRun) {
+  if (!needsLongRecovery) {
     const count = await rerun(run, true);
     return count > 0
       ? { ...suspect, status: "confirmed", isReliable: count === copies }
       : unconfirmed;
   }
 
+  // Rerun with the usual recovery period and with the long one, at the same time.
   const stopLongRun = new AbortController();
   const usual = rerun(run, true).then((count) => {
     if (count === 0) stopLongRun.abort();
@@ -113,15 +120,17 @@ export async function confirm(
   const [usualCount, longCount] = await Promise.all([usual, long]);
   if (longCount > 0) return { ...suspect, status: "confirmed", isReliable: usualCount === copies };
   if (failure.kind !== "missing" || usualCount === 0) return unconfirmed;
-  // The long reruns passed, but that may be luck if the failure is a rare race. Report slow
-  // convergence only if most of the reruns with the usual recovery period failed.
+  // The final reads lacked a write with the usual recovery period, but not with the long one. That
+  // may be luck if the failure is a rare race. So report slow convergence only if most of the
+  // copies with the usual period failed.
   if (usualCount <= copies / 2 || context.signal.aborted) return "inconclusive";
   return { ...suspect, status: "slow", curedAfterSeconds: longRun.recoverySeconds };
 }
 
 /**
- * True if reruns of this suspect must use real time. Virtual time would hide a data race that a
- * real-time run has found. Nor can virtual time show whether a node is fast enough.
+ * True if reruns of this suspect must use real time. That is needed in two cases. A failure found
+ * in real time may be a data race, which virtual time would hide. A failure that depends on speed
+ * also needs real time, because virtual time cannot show whether a node is fast enough.
  */
 export function needsRealTime({ trial, failure }: Suspect, pool: Pool): boolean {
   return pool.hasRealTime && (trial.clock === "real" || dependsOnSpeed(failure));
@@ -132,14 +141,16 @@ function classifyUnrepeated(suspect: Suspect): Confirmation {
   const { failure } = suspect;
   if (isSelfEvident(failure)) return { ...suspect, status: "seen-once" };
   // The kind "crash" also covers protocol violations, such as two interleaved messages. A violation
-  // usually comes from a rare race, but it does not prove a bug: a stalled process can also appear
-  // to have omitted a newline or to have stopped reading its input.
+  // that does not recur usually comes from a rare race, but it does not prove a bug. On a busy
+  // machine, a correct node can stall, and so appear to have omitted a newline or to have stopped
+  // reading its input.
   return failure.kind === "crash" && !dependsOnSpeed(failure) ? "inconclusive" : "false-alarm";
 }
 
 function copyCount({ nodes }: FuzzRun, { command }: RerunContext): number {
   const maxForSize = Math.ceil(MAX_NODES_IN_COPIES / nodes.length);
-  // Use only half of --jobs, because the usual and the long reruns may execute at the same time.
+  // Use only half of --jobs, because the copies with the usual recovery period may execute at the
+  // same time as the copies with the long one.
   return Math.min(MAX_COPIES, maxForSize, Math.ceil((command.jobs ?? Infinity) / 2));
 }
 

@@ -1,4 +1,7 @@
-/** The lane of a pool (see pool.ts) that runs tests in virtual time, with one worker per core. */
+/**
+ * The part of a pool (see pool.ts) that runs tests in virtual time. It uses one worker process per
+ * core.
+ */
 
 import { availableParallelism } from "node:os";
 import { decodeOutcome } from "../../tester/tester.ts";
@@ -10,18 +13,19 @@ import { type LaneOptions, type Recording } from "./trial.ts";
 import { type WorkerProgress, type WorkerReply, type WorkerRequest } from "./worker.ts";
 
 /**
- * A worker process is replaced once it uses more memory than this. Its memory grows because a node
- * program that runs inside the worker is loaded afresh for each node, and those copies of the
- * program's modules are never freed.
+ * A worker process is replaced once it uses more memory than this. A worker's memory grows if the
+ * node program runs inside the worker. The worker loads the program's modules afresh for each node,
+ * and those copies are never freed.
  */
 const MAX_WORKER_RSS_BYTES = 400e6;
 
-/** A worker that does not end an aborted run within this time is killed. */
+/** After a run is aborted, its worker has this long to end the run. Then the worker is killed. */
 const ABORT_GRACE_MS = 500;
 
 export class VirtualLane implements Lane {
   readonly concurrency: number;
   readonly #command: TestCommand;
+  /** Kills the workers if this process dies. */
   readonly #watchdog = startWatchdog();
   /** The workers, by core index. A worker starts when its core is first needed. */
   readonly #workers = new Map<number, WorkerProcess>();
@@ -33,7 +37,10 @@ export class VirtualLane implements Lane {
     this.#freeCores = Array.from({ length: this.concurrency }, (_, core) => core).toReversed();
   }
 
-  /** Starts the first worker. Rejects with a VirtualTimeFailure if the node cannot be loaded. */
+  /**
+   * Starts the first worker. Rejects with a VirtualTimeFailure if the node program cannot be
+   * loaded.
+   */
   async prepare(): Promise<void> {
     unwrap(await this.#workerOn(0).ready);
   }
@@ -52,8 +59,8 @@ export class VirtualLane implements Lane {
     try {
       const worker = this.#workerOn(core);
       const reply = await worker.run(command, options);
-      // Even a worker that has replied may be dead. If it was slow to end an aborted run, it may
-      // have been killed while its reply was on the way.
+      // Even a worker that has replied may be dead. A worker that is slow to end an aborted run is
+      // killed, and its reply may already be on the way by then.
       const isReusable =
         reply.type === "recorded" && reply.rssBytes <= MAX_WORKER_RSS_BYTES && !worker.wasKilled;
       if (!isReusable) await this.#retire(core);
@@ -104,11 +111,13 @@ function unwrap(reply: WorkerReply): WorkerReply {
  * traced node processes die with the worker that traces them.
  */
 class WorkerProcess {
+  /** The worker's reply to the initial request, which makes the worker load the node program. */
   readonly ready: Promise<WorkerReply>;
   wasKilled = false;
   readonly #child: Bun.Subprocess;
   #onReply: (reply: WorkerReply) => void = () => {};
   #onProgress: LaneOptions["onProgress"];
+  /** Set once the worker has exited. Every later request gets this error reply. */
   #exitReply: WorkerReply | undefined;
 
   constructor(command: TestCommand, coreIndex: number) {
@@ -171,7 +180,7 @@ class WorkerProcess {
     try {
       this.#child.send(request);
     } catch {
-      // The worker has died, and its exit settles the pending request.
+      // The worker has died. The `onExit` callback settles the pending request.
     }
   }
 }

@@ -1,4 +1,7 @@
-/** The `Engine` for Bun, which can drain any chain of microtasks in one call (20 ns when idle). */
+/**
+ * The `Engine` for Bun. Bun can drain any chain of microtasks in one call, which takes 20 ns if the
+ * queue is empty.
+ */
 
 import { drainMicrotasks } from "bun:jsc";
 import { createContext, Script } from "node:vm";
@@ -6,16 +9,16 @@ import { getErrorCode } from "../../node/errors.ts";
 import { type Engine } from "./engine.ts";
 
 /**
- * `runInTime` calls its work from a `vm` script, because only such a script can be interrupted by a
- * timeout.
+ * `runInTime` calls its `work` function from this script, because a timeout can interrupt only code
+ * that is run through `node:vm`.
  */
 const scope = createContext();
 const script = new Script("work()");
 
-/** Garbage collection is never forced below this RSS, because it would free too little memory. */
+/** No garbage collection is forced below this RSS, because a collection would free too little. */
 const MIN_GC_THRESHOLD_BYTES = 200e6;
 
-/** RSS may grow by this factor between forced collections. */
+/** The next collection is forced when RSS has grown by this factor since the previous one. */
 const GC_GROWTH_FACTOR = 2;
 
 let gcThresholdBytes = MIN_GC_THRESHOLD_BYTES;

@@ -1,6 +1,7 @@
 /**
- * Maelstrom's built-in services (service.clj and doc/services.md). They are part of every test's
- * network, never crash and are never partitioned. Each is a state machine with injected randomness.
+ * Maelstrom's built-in services (service.clj and doc/services.md). The services are part of every
+ * test's network. They never crash and are never partitioned. Each is a state machine with injected
+ * randomness.
  */
 
 import { ErrorCode } from "../../node/errors.ts";
@@ -14,11 +15,11 @@ import { withExactNumbers } from "./wire.ts";
 
 interface ServiceReply {
   readonly body: PacketContent;
-  /** For a stale read, the number of later writes to the key that it missed. */
+  /** For a stale read, the number of writes to the key that the read missed. */
   readonly writesBehind?: number;
 }
 
-/** Handles one request. Returns undefined where Maelstrom's service would not reply. */
+/** Handles one request. Returns undefined if Maelstrom's service would not reply to the request. */
 export type Service = (source: string, request: PacketContent) => ServiceReply | undefined;
 
 /** Returns a random integer in [0, limit). */
@@ -47,7 +48,7 @@ function linearizable(isLww = false): Service {
 
 /**
  * The number of past states that seq-kv retains. The buffer in Maelstrom's service.clj holds 32
- * states, but that includes the newest.
+ * states, but that count includes the newest state.
  */
 const MAX_OLD_STATES = 31;
 
@@ -55,25 +56,27 @@ const MAX_OLD_STATES = 31;
  * A sequentially consistent store. Each request runs against a state chosen at random from the last
  * 32. The chosen state is never older than a state that the requesting node has already seen.
  *
- * If the request would change the chosen state, it is applied to the newest state instead. A write
- * or cas that leaves the chosen state unchanged succeeds without being applied to the newest state.
+ * A request that would change the chosen state is applied to the newest state instead. Any other
+ * request is answered from the chosen state. So a write or cas that stores the value already held
+ * in the chosen state succeeds, but has no effect on the newest state.
  */
 function sequential(randomInt: RandomInt): Service {
-  /** The newest state. States are numbered from 0. */
+  /** The contents of the newest state. */
   const values = new Map<Key, unknown>();
+  /** The number of the newest state. States are numbered from 0. */
   let newest = 0;
   /**
    * An undo log with one entry per retained past state. Each entry undoes the request that turned
    * that state into the next. `key` is undefined if the request changed nothing.
    */
   const changes: { readonly key: Key | undefined; readonly before: unknown }[] = [];
-  /** The last state that each node has seen. */
+  /** The number of the last state that each node has seen. */
   const seen = new Map<string, number>();
   return (source, request) => {
     const key = toKey(request["key"] ?? null);
     const oldest = newest - changes.length;
     // Never go back before the last state that this node has seen. Maelstrom differs here: if that
-    // state is no longer among the last 32, it may serve an older one.
+    // state is no longer among the last 32, Maelstrom may serve an older one.
     const first = Math.max(seen.get(source) ?? 0, oldest);
     const state = first + randomInt(newest - first + 1);
     const missed = changes.slice(state - oldest).filter((change) => change.key === key);
@@ -110,28 +113,28 @@ function timestamps(): Service {
     type === "ts" ? { body: { type: "ts_ok", ts: next++ } } : undefined;
 }
 
-/** A read that a service served from an older state, as seq-kv may. */
+/** A read that a service answered from an old state. Only seq-kv reports such reads. */
 export interface StaleRead {
   readonly service: string;
   readonly node: string;
   /** The key, as JSON text. */
   readonly key: string;
-  /** The number of later writes to the key that the read missed. */
+  /** The number of writes to the key that the read missed. */
   readonly writesBehind: number;
 }
 
-/** The number of cas requests to a service, and how many failed their precondition. */
+/** The number of cas requests to a service, and how many of those failed their precondition. */
 export interface CasCount {
   readonly service: string;
   readonly count: number;
   readonly failedCount: number;
 }
 
-/** Statistics on the nodes' use of the services. They are updated as the test runs. */
+/** Statistics on how the nodes use the services. The statistics are updated as the test runs. */
 export interface ServiceUse {
   /**
-   * Stale reads after which the node did not read the same key again. Only the last three for each
-   * node are listed.
+   * The stale reads that were a node's last read of a key. At most three are listed for each node:
+   * the most recent ones.
    */
   readonly staleReads: readonly StaleRead[];
   readonly casCounts: readonly CasCount[];
@@ -145,9 +148,9 @@ export interface ServiceUse {
  */
 const MAX_STALE_READS_PER_NODE = 3;
 
-/** Connects each service to the network under its own name. */
+/** Adds each service to the network, with the service's name as its address. */
 export function addServices(network: Network, seed: number): ServiceUse {
-  /** Keyed by service, node and key, with the most recent last. */
+  /** Keyed by service, node and key. The most recent read comes last. */
   const staleReads = new Map<string, StaleRead>();
   const casCounts = new Map<string, CasCount>();
   const detector = new OverwriteDetector();

@@ -9,7 +9,8 @@ export interface Clock {
   now(): number;
 
   /**
-   * Calls `callback` at `timeMs`, or as soon as possible after it. Ties fire in scheduling order.
+   * Calls `callback` at `timeMs`, or as soon as possible after that time. Callbacks that are due at
+   * the same time run in the order in which they were scheduled.
    */
   at(timeMs: number, callback: () => void): ScheduledCall;
 
@@ -35,6 +36,9 @@ export class RealClock implements Clock {
   readonly #startMs = performance.now();
   readonly #timers = new Timers();
   #timeout: ReturnType<typeof setTimeout> | undefined;
+  /**
+   * The deadline for which `#timeout` is armed. Infinity if unarmed, and -Infinity after `stop`.
+   */
   #timeoutMs = Infinity;
 
   now(): number {
@@ -90,6 +94,10 @@ export class VirtualClock implements Clock {
   readonly #engine: Engine;
   readonly #timers = new Timers();
   #nowMs = 0;
+  /**
+   * The number of calls to `now`. An engine that cannot access the microtask queue assumes that the
+   * queue is empty once this count stops growing.
+   */
   #readCount = 0;
 
   constructor(runtime: Engine = engine) {
@@ -109,7 +117,7 @@ export class VirtualClock implements Clock {
     return this.#timers.set(Math.max(timeMs, this.#nowMs), 0, callback);
   }
 
-  /** Advances to the next timer and fires it. Returns false if none is pending. */
+  /** Advances to the next timer and fires it. Returns false if no timer is pending. */
   step(): boolean {
     const { next } = this.#timers;
     if (next === Infinity) return false;
@@ -119,8 +127,8 @@ export class VirtualClock implements Clock {
   }
 
   /**
-   * Fires timers until `promise` settles, and returns its result. Throws if the timers run out
-   * first.
+   * Fires timers until `promise` settles, and returns the promise's result. Throws if no timers are
+   * left while the promise is still pending.
    */
   async run<Result>(promise: Promise<Result>): Promise<Result> {
     const state = { isPending: true };

@@ -5,16 +5,16 @@
  *     {"time":22.5,"event":"recv","id":7,"src":"n1","dest":"n2","type":"broadcast"}
  *
  * `time` is in milliseconds since the start of the test. `event` is send, recv or drop. `type` is
- * null if the message has none. The body appears only in the send event, and only if it fits the
- * size limits below.
+ * null if the message has no type. The body appears only in the send event, and only if the body
+ * fits the size limits below.
  *
- * logs.jsonl records the nodes' stderr lines ("log") and protocol violations ("wrong"). It is a
- * separate file so that the journal contains only messages, however much the nodes log.
+ * logs.jsonl records the nodes' stderr lines (event "log") and protocol violations (event "wrong").
+ * It is a separate file so that journal.jsonl contains only messages, however much the nodes log.
  *
  *     {"time":13.1,"event":"log","node":"n1","text":"got 7"}
  *
- * If the nodes log more than LOG_BUDGET allows, a "logs-truncated" event replaces the first line
- * that is omitted.
+ * If the nodes log more than LOG_BUDGET allows, the remaining lines are omitted, and a single
+ * "logs-truncated" event marks where the omission starts.
  */
 
 import { isClient } from "../../node/message.ts";
@@ -22,8 +22,8 @@ import { type Incidents } from "../run/incidents.ts";
 import { type NetworkEventType, type Packet } from "../run/network.ts";
 
 /**
- * The maximum number of events in a journal, which makes a file of about 100 MB. Diagrams display
- * only a few thousand events, so more would not be useful.
+ * The maximum number of events in a journal. That many events make a file of about 100 MB. Diagrams
+ * display only a few thousand events, so a higher limit would not be useful.
  */
 const MAX_EVENTS = 1_000_000;
 
@@ -34,10 +34,10 @@ const MAX_EVENTS = 1_000_000;
 const MAX_SHORT_BODY_LENGTH = 1000;
 
 /**
- * The budget, in characters, for all longer bodies that servers send each other. These bodies are
- * worth keeping: after a partition heals, one message may carry thousands of values, and no other
- * file records which values it carried. The budget protects the disk from a node that always sends
- * its full state.
+ * The total budget, in characters, for bodies that are sent between servers and are longer than
+ * MAX_SHORT_BODY_LENGTH. These bodies are worth keeping: after a partition heals, one message may
+ * carry thousands of values, and no other file records which values it carried. The budget protects
+ * the disk from a node that always sends its full state.
  */
 const LONG_BODY_BUDGET = 32_000_000;
 
@@ -48,7 +48,10 @@ const LONG_BODY_BUDGET = 32_000_000;
 const LOG_BUDGET = 16_000_000;
 
 export interface EventJournal {
-  /** Records a network event. Events beyond the limit are only counted. */
+  /**
+   * Records a network event. Events beyond the journal's limit are not written, but `close` writes
+   * their number in a "truncated" event.
+   */
   recordEvent(event: NetworkEventType, packet: Packet, timeMs: number): void;
   /** Records protocol violations in logs.jsonl. */
   recordViolations(violations: Incidents["violations"]): void;
@@ -84,7 +87,7 @@ export function makeJournal(
     recordEvent(event, packet, timeMs) {
       if (++eventCount > maxEvents) return;
       const { id, src, dest, body, content } = packet;
-      // Servers may send each other any body, even one without a type.
+      // A body that one server sends to another need not have a type.
       const type = content["type"] ?? null;
       const line = JSON.stringify({ time: toJournalTime(timeMs), event, id, src, dest, type });
       const hasBody = event === "send" && keepsBody(packet);

@@ -10,7 +10,10 @@ import { makeMicroOpGenerator } from "./micro-operations.ts";
 import { type Invocation } from "../run/runnable-workload.ts";
 import { request, type Workload } from "./workload.ts";
 
-/** Describes the expected `txn` field of a reply, for each kind of write. */
+/**
+ * Describes the expected `txn` field of a reply. There is one entry per write operation: `append`
+ * for lists, and `w` for registers.
+ */
 const REPLY_FORMATS = {
   append: {
     name: 'a list of ["r", key, list] and ["append", key, element]',
@@ -31,6 +34,7 @@ const REPLY_FORMATS = {
 export const TXN_LIST_APPEND: Workload = transactions("append", "lists.ts");
 export const TXN_RW_REGISTER: Workload = transactions("w", "registers.ts");
 
+/** Builds a workload. `example` is the file in src/examples that implements a correct node. */
 function transactions(write: keyof typeof REPLY_FORMATS, example: string): Workload {
   const kind: PayloadType = {
     ...REPLY_FORMATS[write],
@@ -39,7 +43,7 @@ function transactions(write: keyof typeof REPLY_FORMATS, example: string): Workl
       txn.every((step: unknown) => {
         if (!Array.isArray(step) || step.length !== 3) return false;
         const [f, , value] = step;
-        // In a read of a list, Maelstrom's schema also accepts null as the value.
+        // Maelstrom's schema allows a read of a list to return null as well as a list.
         return f === "r" ? write === "w" || value === null || Array.isArray(value) : f === write;
       }),
   };
@@ -52,14 +56,14 @@ function transactions(write: keyof typeof REPLY_FORMATS, example: string): Workl
       failsOn: "definite errors",
       toValue: (reply) => (Array.isArray(reply["txn"]) ? reply["txn"].map(toMicroOperation) : null),
     });
-  const names: ReadonlySet<Edn | undefined> = new Set([Keyword.of("r"), Keyword.of(write)]);
+  const functionNames: ReadonlySet<Edn | undefined> = new Set([Keyword.of("r"), Keyword.of(write)]);
   return {
     example,
     hasBlindWrites: write === "w",
     initialScenario: `100ms ask n0 {"type":"txn","txn":[["${write}",1,7]]}; 600ms ask LAST {"type":"txn","txn":[["r",1,null]]}`,
     operations: ["txn"],
     accepts: ({ value }) =>
-      isVector(value) && value.every((step) => isVector(step) && names.has(step[0])),
+      isVector(value) && value.every((step) => isVector(step) && functionNames.has(step[0])),
     reusesClients: true,
     makeGenerator(random, { maxTxnLength, ...keys }) {
       const nextMicroOp = makeMicroOpGenerator(random, keys);

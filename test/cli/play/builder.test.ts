@@ -7,7 +7,10 @@ import { isAlive, until } from "../../support/waiting.ts";
 
 const directory = emptyDirectory();
 
-/** The first build starts a compiler that never finishes. Later builds fail with a message. */
+/**
+ * The first build starts `sleep`, which stands in for a compiler that never finishes. Later builds
+ * print a message and fail.
+ */
 const BUILD_SCRIPT = `
 if [ -e pid ]; then echo "second build"; exit 1; fi
 sleep 600 &

@@ -1,7 +1,8 @@
 /**
  * Unique ids made of the node's name, a timestamp and a sequence number.
  *
- * Bug: without the sequence number, two requests to a node in one millisecond get the same id.
+ * Bug: the sequence number is omitted, so two requests that a node handles in the same millisecond
+ * get the same id.
  */
 
 import { cluster, handle, hasBug, serve } from "./runtime.ts";

@@ -34,7 +34,7 @@ function setUp(): Fixture {
   return { output, append: output.openDisk("n1", ["n1"], () => {}), events };
 }
 
-test("commits a batch with a single commit, before writing any of the batch's output", () => {
+test("commits several records together, before writing the output that acknowledges them", () => {
   const { output, append, events } = setUp();
   for (const record of ["1", "2"]) {
     append(record);
@@ -45,7 +45,7 @@ test("commits a batch with a single commit, before writing any of the batch's ou
   expect(events).toEqual(["commit 1,2", "ack 1", "ack 2"]);
 });
 
-test("commits before writing a large payload that bypasses the batch", () => {
+test("commits before writing a payload that is too large to buffer", () => {
   const { output, append, events } = setUp();
   append("1");
   output.writeAround("read", new Uint8Array(MIN_ZERO_COPY_BYTES), "", true);

@@ -32,7 +32,7 @@ test("each run gets its own directory, and the `latest` symlinks point to the ne
   expect(readlinkSync(`${root}/store/broadcast/latest`)).toBe("20261121T103755.769Z");
 });
 
-test("if `latest` is a directory instead of a symlink, the store keeps it and warns", () => {
+test("if `latest` is a directory instead of a symlink, the store keeps the directory and warns", () => {
   mkdirSync(`${root}/store/latest/node-logs`, { recursive: true });
   const store = new Store(`${root}/store`, "broadcast", STARTED);
   store.journal.close();
@@ -68,11 +68,14 @@ test("results are written as EDN and as JSON", () => {
   expect(read("latest/results.json")).toBe('{\n  "ok-fraction": 1\n}\n');
 });
 
-test.skipIf(!existsSync("/dev/full"))("a full-disk error names the directory", () => {
-  const file = new TextFile("/dev/full");
-  file.add("one");
-  expect(() => file.flush()).toThrow("no space left on the disk that holds /dev");
-});
+test.skipIf(!existsSync("/dev/full"))(
+  "the error for a full disk names the file's directory",
+  () => {
+    const file = new TextFile("/dev/full");
+    file.add("one");
+    expect(() => file.flush()).toThrow("no space left on the disk that holds /dev");
+  },
+);
 
 test("TextFile writes on flush and when its buffer fills up", () => {
   const file = new TextFile(`${root}/lines`);

@@ -21,9 +21,9 @@ import { toOperation, type Operation } from "../../../src/tester/history/history
  * Parses a shorthand history with one `process type f value` entry per line.
  *
  * - The process `n` is the nemesis.
- * - An entry's time in milliseconds is its index, unless the line starts with `@milliseconds`.
+ * - A line may start with a time in milliseconds, as in `@12`. The default is the entry's index.
  * - Anything after a `|` is added to the entry's map, as in `0 ok read [] |:final? true`.
- * - `0 does broadcast 1` and `0 does read [1]` expand to an invocation and an :ok completion.
+ * - `0 does broadcast 1` and `0 does read [1]` each expand to an invocation and an :ok completion.
  */
 export function parseShorthand(lines: string): readonly Operation[] {
   const operations = lines
@@ -46,7 +46,7 @@ export function checkBroadcast(lines: string, options: Partial<CheckOptions> = {
   return checkHistory(parseShorthand(lines), { workload: "broadcast", ...options });
 }
 
-/** Runs a workload's checker on a history, by default with three nodes and six workers. */
+/** Runs a workload's checker on a history, by default with three nodes and a concurrency of six. */
 export function checkWorkload(
   workload: WorkloadName,
   history: readonly Operation[],
@@ -60,7 +60,7 @@ export function reasonTexts({ reasons }: Pick<WorkloadVerdict, "reasons">): stri
   return reasons.map(({ text }) => text);
 }
 
-/** Parses a history.edn: a sequence of operation maps, or one vector of them. */
+/** Parses a history.edn, which holds either a sequence of operation maps or one vector of maps. */
 export function readHistory(source: string | Uint8Array): readonly Operation[] {
   const forms = [...readAllEdn(Buffer.from(source).toString())].flatMap(
     (form) => getItems(form) ?? [form],

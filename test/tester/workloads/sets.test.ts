@@ -35,7 +35,7 @@ describe("the g-set workload", () => {
     expect(checkValidity(outcome)).toBe(true);
   });
 
-  test("passes under partitions, even though it sends the nodes no topology", async () => {
+  test("passes under partitions, even though the nodes receive no topology message", async () => {
     const outcome = await run({ faults: ["partition"], nemesisIntervalSeconds: 1 });
     expect(checkValidity(outcome)).toBe(true);
   });
@@ -53,7 +53,7 @@ describe("the g-set workload", () => {
     expect(new Set(completions.map(({ type }) => type))).toEqual(new Set(["ok", "info"]));
   });
 
-  test("reports a node that replies to reads in the broadcast format", async () => {
+  test("reports a node whose read replies have the broadcast workload's format", async () => {
     const options = completeOptions(OPTIONS);
     const { violations } = await runVirtual(options, strategyNode("relay"));
     expect(violations[0]?.message).toContain('found key "messages" instead of "value"');

@@ -1,8 +1,8 @@
 /**
- * Checks the kafka workload: each key is a log that must not lose acknowledged messages, and
- * clients must consume it in order. This follows jepsen.tests.kafka as Maelstrom configures it, but
- * also handles two cases that crash Jepsen: a message that was never sent is reported as a
- * `phantom`, and a key whose polls were all empty is treated as an empty log.
+ * Checks the kafka workload. Each key is a log that must not lose acknowledged messages, and
+ * clients must consume each log in order. This checker follows jepsen.tests.kafka as Maelstrom
+ * configures it, but also handles two cases that crash Jepsen. A polled message that was never sent
+ * is reported as a `phantom`, and a key whose polls were all empty is treated as an empty log.
  */
 
 import {
@@ -72,7 +72,7 @@ export function checkKafka({ calls }: WorkloadInput): WorkloadVerdict {
   };
 }
 
-/** All anomalies of one type, smallest first. */
+/** All anomalies of one type, in ascending order of `size`. */
 interface AnomalyGroup {
   readonly type: string;
   readonly all: readonly LogAnomaly[];
@@ -106,8 +106,8 @@ function describeAnomalies(
 }
 
 /**
- * Returns the sends and polls of the first three messages, so that the report can link to those
- * operations. With more than three messages, the operations would overlap in the report.
+ * Returns the sends and polls of the first three messages. The report highlights the requests and
+ * replies of these operations, and too many highlights would overlap.
  */
 function involvedOperations(messages: readonly Message[]): readonly KafkaOperation[] {
   return messages.slice(0, 3).flatMap(({ send, poll }) => [send ?? [], poll ?? []].flat());
@@ -122,8 +122,8 @@ function findOffsetShift(
   operations: readonly KafkaOperation[],
 ): { readonly text: string; readonly messages: readonly Message[] } | undefined {
   const sends = operations.filter(({ kind }) => kind === "send");
-  // Cache each poll's map of offsets. A single poll may be the first to return all the messages,
-  // and rebuilding that poll's map for each message would take quadratic time.
+  // Cache each poll's map of offsets. One poll may be the `poll` of every message, and rebuilding
+  // that poll's map for each message would take quadratic time.
   const offsetsByPoll = new Map<KafkaOperation, ReadonlyMap<Message, Offset | undefined>>();
   const shifted = sends.flatMap(getMessages).flatMap((message) => {
     const { send, poll } = message;
@@ -146,12 +146,15 @@ function findOffsetShift(
   };
 }
 
-/** The offset at which an operation first observed each of its messages. */
+/**
+ * Maps each message of an operation to the first offset at which the operation saw that message.
+ */
 function observedOffsets(operation: KafkaOperation): ReadonlyMap<Message, Offset | undefined> {
   const observations = getObservations(operation).toReversed();
   return new Map(observations.map(({ message, offset }) => [message, offset]));
 }
 
+/** Returns the reason why Maelstrom would crash on this history, or undefined if it would not. */
 function predictMaelstromCrash(operations: readonly KafkaOperation[]): string | undefined {
   const polls = operations.filter(({ kind }) => kind === "poll");
   if (polls.some((poll) => getMessages(poll).some(({ send }) => send === undefined))) {
@@ -218,9 +221,9 @@ function toEdn(
 
 /**
  * A poll's lag (`realtime-lag` in jepsen.tests.kafka). A message is known once any send or poll has
- * returned its offset or a higher one. Take the oldest known message that the polling process still
- * has not seen when the poll completes. The lag is how long that message had been known when the
- * poll was invoked. Lag is informational and never makes a run invalid.
+ * returned that message's offset or a higher one. Take the oldest known message that the polling
+ * process still has not seen when the poll completes. The lag is how long that message had been
+ * known when the poll was invoked. Lag is informational and never makes a run invalid.
  */
 interface Lag {
   /** The time of the poll's invocation. */
@@ -236,7 +239,7 @@ const NO_OFFSET: Offset = -1;
 function findWorstLag(operations: readonly KafkaOperation[]): Lag {
   /** Per key, each new highest offset and the time it became known. */
   const highWaterMarks = new Map<string, { readonly offset: Offset; readonly timeNs: number }[]>();
-  /** A process's position in a key is the highest offset that the process has polled there. */
+  /** Each process's position in each key: the highest offset that the process has polled there. */
   const positionsByProcess = new Map<number, Map<string, Offset>>();
   /** The invocation time of each process's last poll. */
   const lastPollNs = new Map<number, number>();

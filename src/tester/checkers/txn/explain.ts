@@ -73,8 +73,8 @@ export interface CycleAnomaly extends Anomaly {
 }
 
 /**
- * Converts a cycle to an anomaly. Its edges are explained only on demand, because most cycles of a
- * badly broken run are never displayed.
+ * Converts a cycle to an anomaly. The cycle's edges are explained only on demand, because a badly
+ * broken run has many cycles, most of which are never displayed.
  */
 export function cycleToAnomaly(
   { type, steps, componentSize }: Witness,
@@ -190,7 +190,7 @@ function describeEdge(
     const wrote = isList ? `appended ${value} to ${key}` : `wrote ${key} = ${value}`;
     const action = before.isRead ? `read ${key} = ${value}` : wrote;
     const later = formatValue(after.value);
-    // "Later" refers to the version order, not to real time.
+    // Here and in the text below, "later" refers to the key's version order, not to real time.
     const wroteLater = isList ? `appended ${later} after that` : `wrote the later version ${later}`;
     return `${first} ${action}, and ${second} ${after.isRead ? "read it" : wroteLater}`;
   }

@@ -18,7 +18,7 @@ export class EdnError extends Error {
   override readonly name = "EdnError";
 }
 
-/** Parses exactly one value. Throws EdnError if the text has none, or more than one. */
+/** Parses exactly one value. Throws EdnError if the text has no value, or more than one. */
 export function readEdn(text: string): Edn {
   const reader = new Reader(text);
   if (reader.isAtEnd()) throw reader.error("the input is empty");
@@ -38,7 +38,7 @@ const SEPARATORS = /(?:[\s,]+|;[^\n]*)*/uy;
 
 /**
  * Matches a vector of non-negative integers. Histories consist mostly of such vectors, and
- * `#readIntegers` parses them 10 times faster than the general parser does.
+ * `#readIntegers` parses these vectors 10 times faster than the general parser does.
  */
 const INTEGER_VECTOR = /\[[\d ]+\]/uy;
 
@@ -55,7 +55,9 @@ const TOKEN = /[^\s,;"()[\]{}]*/uy;
 const ESCAPE = /\\(u[\da-fA-F]{4}|[^])/gu;
 const ESCAPED: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", b: "\b", f: "\f" };
 
-/** Values are processed recursively, so unlimited nesting could overflow the stack. */
+/**
+ * The limit on nesting. Values are processed recursively, so deep nesting could overflow the stack.
+ */
 const MAX_DEPTH = 5000;
 
 class Reader {
@@ -192,7 +194,10 @@ class Reader {
   }
 }
 
-/** Copies a substring, because a slice would keep the whole input in memory. */
+/**
+ * Copies a substring. A substring shares its parent's storage, so it would keep the whole input in
+ * memory. Appending a character forces a copy.
+ */
 function copyString(text: string): string {
   return `${text} `.slice(0, -1);
 }
@@ -205,7 +210,10 @@ function parseAtom(text: string): Edn {
   return parseNumber(text) ?? new EdnSymbol(text);
 }
 
-/** Parses 12, 9007199254740993N, 1.5e3 or 0.1M. Undefined if the text is not a number. */
+/**
+ * Parses a number such as 12, 9007199254740993N, 1.5e3 or 0.1M. Returns undefined if the text is
+ * not a number.
+ */
 export function parseNumber(text: string): number | bigint | Float | undefined {
   if (/^[+-]?\d+N?$/u.test(text)) return parseInteger(text.replace(/^\+|N$/gu, ""));
   const [, digits] = /^([+-]?\d+(?:\.\d*)?(?:[eE][+-]?\d+)?)M?$/u.exec(text) ?? [];

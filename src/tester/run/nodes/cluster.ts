@@ -1,7 +1,7 @@
 /**
- * The harness's view of the nodes under test: lines go in and lines come out. It is implemented in
- * processes.ts for processes in real time, in traced/cluster.ts for processes in virtual time, and
- * in in-process.ts for node programs that run inside the harness.
+ * The harness's interface to the nodes under test, which receive and emit lines of text. The
+ * interface is implemented in processes.ts for processes in real time, in traced/cluster.ts for
+ * processes in virtual time, and in in-process.ts for node programs that run inside the harness.
  */
 
 import { type ProgramWarningKind } from "../incidents.ts";
@@ -23,9 +23,9 @@ export interface NodeExit {
 /** Receives the output and the exits of a cluster's nodes. */
 export interface NodeObserver {
   /**
-   * Called for each line of stdout, without its newline. Returns false if the node is muted. A node
-   * is muted when it violates the protocol, and its output is ignored from then on. The call for
-   * the offending line is the first to return false.
+   * Called for each line of stdout. `line` has no newline. Returns false if the node is muted. A
+   * node is muted when it violates the protocol, and its output is ignored from then on. The call
+   * for the offending line is the first to return false.
    */
   onLine(name: string, line: string): boolean;
 
@@ -34,10 +34,13 @@ export interface NodeObserver {
 
   onWarning?(name: string, kind: ProgramWarningKind, message: string): void;
 
-  /** Called when a node exits without being killed by the harness. */
+  /** Called when a node exits, unless the harness killed the node. */
   onExit(name: string, exit: NodeExit): void;
 
-  /** Called for a violation that is not about a line's content, such as a missing final newline. */
+  /**
+   * Called for a protocol violation that `onLine` cannot detect from a line's content. An example
+   * is a missing final newline.
+   */
   onViolation(name: string, message: string, kind?: "endless-loop"): void;
 }
 
@@ -49,8 +52,8 @@ export interface Cluster {
   start(name: string): void;
 
   /**
-   * Writes a line, given without its newline, to a node's stdin. The line is dropped if the node is
-   * dead.
+   * Writes a line to a node's stdin. `line` must not include the newline. The line is dropped if
+   * the node is dead.
    */
   write(name: string, line: string): void;
 

@@ -58,7 +58,7 @@ export function checkExecutable(path: string): string | undefined {
   return explainHiddenShebang(path);
 }
 
-/** The interpreter to suggest for a script without a #! line, by file extension. */
+/** Maps a file extension to the interpreter to suggest for a script that has no #! line. */
 const INTERPRETERS: readonly (readonly [extension: RegExp, interpreter: string])[] = [
   [/\.[cm]?tsx?$/u, "bun"],
   [/\.[cm]?jsx?$/u, "node"],
@@ -72,8 +72,8 @@ function wrapperScript(command: string): string {
 
 /**
  * Returns a warning if `path` is a symlink that would behave differently under Maelstrom. Maelstrom
- * runs a symlink's target directly. Doing so bypasses a Python virtual environment, and changes the
- * name that a multi-call binary sees in argv[0].
+ * resolves the symlink and runs the target. Running the target bypasses a Python virtual
+ * environment, and changes the name that a multi-call binary sees in argv[0].
  */
 export function checkSymlink(path: string): string | undefined {
   if (!lstatSync(path).isSymbolicLink()) return undefined;
@@ -94,6 +94,10 @@ export function withShell(command: readonly [string, ...string[]]): string[] {
   return lacksShebang(command[0]) ? ["/bin/sh", ...command] : [...command];
 }
 
+/**
+ * True for a text file that has no #! line. A #! line still counts as present if a byte order mark
+ * or whitespace precedes it.
+ */
 function lacksShebang(path: string): boolean {
   const head = readHead(path);
   return head !== "" && !head.includes("\0") && !/^[^\n]{0,3}\s*#!/u.test(head);
@@ -122,9 +126,9 @@ const LIMITS: Readonly<Record<string, string>> = {
 
 /**
  * Diagnoses a node that exited without writing any output. Returns the reason if the program never
- * really started, either because it has no #! line or because env could not find its interpreter.
- * Exit code 127 alone does not prove that the interpreter is missing, because a script can also
- * exit with that code.
+ * really started: either the program has no #! line, or its #! line runs `env` with an interpreter
+ * that is not on the PATH. `env` then exits with code 127. That code alone does not prove that the
+ * interpreter is missing, because a script can also exit with 127.
  */
 export function explainExitCode(path: string, exitCode: number | null): string | undefined {
   if (exitCode !== 0 && lacksShebang(path)) {
@@ -141,14 +145,15 @@ export function explainExitCode(path: string, exitCode: number | null): string |
 }
 
 /**
- * Captures the interpreter in a #! line of the form `env NAME` or `env -S NAME`. It does not match
- * if env has other options or sets variables, because those may change the PATH.
+ * Captures the interpreter in a #! line of the form `env NAME` or `env -S NAME`. The pattern does
+ * not match if `env` is given other options or variable assignments, because those may change the
+ * PATH.
  */
 const ENV_SHEBANG = /^#!\s*\S*\/env\s+(?:-S\s*)?([^\s=-][^\s=]*)(?:\s|$)/u;
 
 /**
- * Explains why running a file failed with ENOENT although the file exists. In that case, its
- * interpreter or its dynamic loader is missing.
+ * Explains why running a file failed with ENOENT although the file exists. In that case, the file's
+ * interpreter or dynamic loader is missing.
  */
 function explainMissingFile(path: string): string {
   const shebang = readShebang(path);
@@ -177,8 +182,9 @@ function explainHiddenShebang(path: string): string | undefined {
 }
 
 /**
- * Suggests the program of the same name on the PATH, if there is one. The user may have expected a
- * PATH lookup, but as in Maelstrom, a bare name is relative to the working directory.
+ * Suggests the program of the same name on the PATH, if there is one. The user may have expected
+ * eddy to search the PATH. Like Maelstrom, eddy instead looks for a bare name in the working
+ * directory.
  */
 function pathHint(path: string): string {
   const found = Bun.which(basename(path));
@@ -208,8 +214,9 @@ function readHead(path: string, byteCount = HEAD_BYTES): string {
 }
 
 /**
- * The number of bytes at the end of a log that are searched for a stack trace. It is large because
- * after a panic, Go prints about 300 bytes for every goroutine.
+ * The number of bytes at the end of a log that are searched for a stack trace. The number is large
+ * because the trace can be far from the end: after a panic, Go prints about 300 bytes for every
+ * goroutine.
  */
 const SEARCHED_LOG_BYTES = 64 * 1024 * 1024;
 

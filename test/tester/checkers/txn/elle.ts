@@ -1,6 +1,6 @@
 /**
- * Compares eddy's verdicts on Maelstrom's recorded runs with those of Elle 0.2.2. To check every
- * run under every model:
+ * Compares eddy's verdicts with those of Elle 0.2.2, on runs that were recorded with Maelstrom. To
+ * check every run under every consistency model:
  *
  *     bun test/tester/checkers/txn/elle.ts
  *
@@ -14,15 +14,18 @@ import { recordedRuns, type RecordedCase, type TransactionWorkload } from "./rec
 
 export const WORKLOADS = ["txn-list-append", "txn-rw-register"] as const;
 
-/** True if Elle crashed, either on an element that was never appended or on keys of mixed types. */
+/**
+ * True if Elle crashed. Elle crashes on a read of an element that was never appended, and on keys
+ * of mixed types.
+ */
 export function elleCrashed(verdict: EdnMap): boolean {
   return (verdict.get("error") ?? null) !== null;
 }
 
 /**
- * The cases to skip, as `name model`. When reads of equal length conflict, Elle takes its version
+ * The cases to skip, as `name model`. When reads of equal length conflict, Elle takes the version
  * order from whichever read comes last in a hash set. Under the weak models that allow such reads,
- * its verdict therefore depends on the hash order.
+ * Elle's verdict therefore depends on the hash order.
  */
 const HASH_ORDER_DEPENDENT: ReadonlySet<string> = new Set([
   "lamid-312 strong-read-uncommitted",
@@ -30,7 +33,7 @@ const HASH_ORDER_DEPENDENT: ReadonlySet<string> = new Set([
   "laodd-242 read-uncommitted",
 ]);
 
-/** Returns both checkers' results, as one line `name model valid?` per history and model. */
+/** Returns eddy's and Elle's results. Each has a line `name model valid?` per history and model. */
 export function compareWithElle(
   workload: TransactionWorkload,
   runs: readonly RecordedCase[],

@@ -11,7 +11,7 @@ import {
 /**
  * Extracts the faults from a history written in shorthand, and formats each as a string.
  * `kill n1 1-3` means that n1 was down from 1 to 3 ms. `partition n1<n2 1-3` means that n1 could
- * not receive from n2 during that time.
+ * not receive from n2 during that time. The end time is omitted if the fault never ended.
  */
 function faults(lines: string): readonly string[] {
   return extractFaults(parseShorthand(lines)).map(({ kind, nodes, cuts, startMs, endMs }) => {
@@ -108,8 +108,8 @@ test("a history without nemesis entries has no fault totals", () => {
   expect(faultTotals("0 invoke read nil")).toBeUndefined();
 });
 
-describe("a partition is attributed to", () => {
-  test("the isolated node, if one node is cut off", () => {
+describe("attributing a partition to nodes", () => {
+  test("names only the isolated node if one node is cut off", () => {
     expect(
       describeTotals(`
         @10 n info start-partition :one
@@ -121,7 +121,7 @@ describe("a partition is attributed to", () => {
     ).toEqual([["1 partition 40", "n1"]]);
   });
 
-  test("both sides of each majority split, however many splits and cuts there are", () => {
+  test("names both sides of each majority split, even with several splits and a cut", () => {
     expect(
       describeTotals(`
         @0 n info start-partition :majority
@@ -134,7 +134,7 @@ describe("a partition is attributed to", () => {
     ).toEqual([["2 partition 30", "a", "b", "c", "d", "e", "n1", "n2", "n10"]]);
   });
 
-  test("the sender, if only the sender's outbound links are cut", () => {
+  test("names only the sender if just the sender's outbound links are cut", () => {
     expect(
       describeTotals(`
         @0 n info start-one-way [:mute :one]
@@ -145,7 +145,7 @@ describe("a partition is attributed to", () => {
   });
 
   // The second case is how Maelstrom records a majorities-ring partition of a two-node cluster.
-  test.each(["{}", '{"n0" #{}, "n1" #{}}'])("no node, if no links are cut: %s", (cuts) => {
+  test.each(["{}", '{"n0" #{}, "n1" #{}}'])("names no node if no links are cut: %s", (cuts) => {
     const lines = `
       @0 n info start-partition :majorities-ring
       @0 n info start-partition [:isolated ${cuts}]`;
@@ -153,7 +153,7 @@ describe("a partition is attributed to", () => {
   });
 });
 
-test("the duration of kills and pauses is the time during which any node was affected", () => {
+test("the total duration of kills or pauses is the time for which at least one node was affected", () => {
   expect(
     describeTotals(`
       @0 n info kill :one
@@ -174,7 +174,7 @@ test("the duration of kills and pauses is the time during which any node was aff
   ]);
 });
 
-test("message faults are not attributed to any node", () => {
+test("message loss and duplication are not attributed to any node", () => {
   expect(
     describeTotals(`
       @0 n info start-loss 0.1

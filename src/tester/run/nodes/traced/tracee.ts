@@ -1,7 +1,7 @@
 /**
- * The processes and threads of a traced node, and the ways in which a handler can end a system
- * call. If the call would block, the thread is parked: the tracer leaves it in its ptrace stop
- * until the call can return.
+ * The processes and threads of a traced node, and the ways in which the tracer's handler for a
+ * system call can end that call. If the call would block, the thread is parked: the tracer leaves
+ * the thread in its ptrace stop until the call can return.
  */
 
 import { SYS } from "./arch/index.ts";
@@ -15,7 +15,7 @@ import { RegisterFile } from "./linux/ptrace.ts";
 /** Lets the kernel execute the system call. The handler has ensured that the call cannot block. */
 export const PASS_THROUGH = "pass-through";
 
-/** Lets the kernel execute the system call, then calls back with its result. */
+/** Lets the kernel execute the system call, then passes the result to `onReturn`. */
 export interface Observe {
   onReturn(result: number): void;
 }
@@ -26,17 +26,20 @@ export interface Observe {
  */
 export type Completion = number | typeof PASS_THROUGH | Observe;
 
-/** A system call that would block. Its thread stays parked until one of these conditions holds. */
+/**
+ * A system call that would block. Its thread stays parked until the deadline passes, a file is
+ * ready, `isReady` holds, the futex is woken or a signal arrives.
+ */
 export interface Wait {
   /** The time on the node's clock at which the wait ends. Infinity if there is no timeout. */
   readonly deadlineNs: number;
-  /** Called at the deadline. It may return a new Wait. By default, the system call returns 0. */
+  /** Called at the deadline, and may return a new Wait. If absent, the system call returns 0. */
   readonly onTimeout?: () => Completion | Wait;
 
-  /** The tracer's copies of the awaited descriptors. They are closed when the wait ends. */
+  /** The tracer's copies of the awaited descriptors. The copies are closed when the wait ends. */
   readonly files?: readonly WatchedFile[];
   readonly isReady?: () => boolean;
-  /** Called when a file is ready or `isReady` holds. Defaults to PASS_THROUGH. */
+  /** Called when a file is ready or `isReady` holds. If absent, the call ends with PASS_THROUGH. */
   readonly onReady?: () => Completion;
 
   readonly futex?: FutexWait;
@@ -46,8 +49,8 @@ export interface Wait {
   /** Signals that end the wait even though they are blocked. */
   readonly awaitedSignals?: bigint;
   /**
-   * Called when a signal is deliverable. It defaults to PASS_THROUGH, so that the kernel sees the
-   * pending signal and applies its own rules for EINTR and SA_RESTART.
+   * Called when a signal is deliverable. If absent, the call ends with PASS_THROUGH, so that the
+   * kernel sees the pending signal and applies its own rules for EINTR and SA_RESTART.
    */
   readonly onSignal?: () => Completion;
 }
@@ -74,9 +77,11 @@ export class Process {
 
   readonly #pidfd: number;
   /**
-   * The address of the clock cell, the word of memory from which the patched vDSO reads the time.
+   * The address of the clock cell, a word in the process's memory that holds the virtual time. The
+   * tracer patches the vDSO to read the time from this word.
    */
   #clockCellAddress: number | undefined;
+  /** The time last written to the clock cell, or -1 if none has been written. */
   #publishedNs = -1;
 
   constructor(pid: number, parent?: Process) {
@@ -104,7 +109,7 @@ export class Process {
     return copy === -EBADF || copy === -ESRCH ? undefined : check("pidfd_getfd", copy);
   }
 
-  /** Opens the process's new address space. Call it after an exec. */
+  /** Opens the process's new address space. Call this method after an exec. */
   reopenMemory(): void {
     const memory = new ProcessMemory(this.pid);
     this.memory.close();
@@ -161,7 +166,10 @@ export class Thread {
   signal = 0;
   /** Set once the thread has called `exit` ("thread") or `exit_group` ("process"). */
   exiting: "thread" | "process" | undefined;
-  /** The number of consecutive calls that found nothing to do. See syscalls/busy-wait.ts. */
+  /**
+   * The number of consecutive system calls that polled without finding anything. The tracer uses it
+   * to slow down busy-wait loops (see syscalls/busy-wait.ts).
+   */
   idlePolls = 0;
 
   readonly #registerFile = new RegisterFile();
@@ -176,6 +184,7 @@ export class Thread {
     return this.tid === this.process.pid;
   }
 
+  /** True unless `loadRegisters` has found that the thread runs a 32-bit program. */
   get isNative(): boolean {
     return this.#registerFile.isNative;
   }

@@ -1,4 +1,7 @@
-/** System calls that block on a single file. Writes are not intercepted: see ../README.md. */
+/**
+ * Handlers for the system calls that block on a single file. Writes are not intercepted, which
+ * saves several ptrace stops per message (see ../README.md).
+ */
 
 import { SYS } from "../arch/index.ts";
 import { EAGAIN, ENOSYS, LOCK_NB, POLLIN } from "../linux/constants.ts";
@@ -27,8 +30,8 @@ export const IO_HANDLERS: Handlers = {
   recvfrom: receive(3),
   recvmsg: receive(2),
   flock: lock,
-  // Report io_uring as unavailable, because the kernel would complete its requests in real time,
-  // outside the tracer's control. Runtimes then fall back to epoll.
+  // Report io_uring as unavailable, because the kernel would complete io_uring requests in real
+  // time, outside the tracer's control. Language runtimes then fall back to epoll.
   io_uring_setup: () => -ENOSYS,
 };
 
@@ -43,6 +46,7 @@ function read(thread: Thread, { clock, random }: NodeContext): Completion | Wait
   return writeRandomBytes(process.memory, registers.argument(1), byteCount, random);
 }
 
+/** Makes the handler for a call that takes its `MSG_*` flags in the argument at `flagsIndex`. */
 function receive(flagsIndex: number): Handler {
   return (thread, { clock }) =>
     whenReadable(thread, clock, (thread.registers.intArgument(flagsIndex) & MSG_DONTWAIT) !== 0);
@@ -54,7 +58,8 @@ function whenReadable(thread: Thread, clock: NodeClock, neverBlocks: boolean): C
 }
 
 /**
- * Holds a read back until it would not block, then lets the kernel run it. `copy` is the tracer's
+ * Delays a read until it would not block, then lets the kernel execute the read. A non-blocking
+ * read is delayed only if the thread is busy-waiting, and then only briefly. `copy` is the tracer's
  * duplicate of the node's descriptor. This function takes ownership of `copy`.
  */
 function waitForInput(
@@ -80,7 +85,8 @@ function waitForInput(
 
 /**
  * Emulates a blocking `flock` by retrying a non-blocking one. A lock belongs to the open file
- * description, so the tracer can take it for the node through a duplicate of the node's descriptor.
+ * description, so the tracer can take the lock for the node through a duplicate of the node's
+ * descriptor.
  */
 function lock(thread: Thread, node: NodeContext): Completion | Wait {
   const { registers, process } = thread;
