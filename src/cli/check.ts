@@ -72,10 +72,10 @@ const HELP = `usage: eddy check [options] FILE
 Checks a history recorded by Maelstrom or by eddy test and prints the verdict.
 FILE is a history.edn or a directory that contains one.
 
-eddy is stricter than Maelstrom. A run is also invalid if a read returns a value
-twice, if a read returns a value that was never broadcast, or if a value
-disappears. If Maelstrom would have accepted such a run, the verdict's first
-line says so.
+eddy is stricter than Maelstrom. It applies Maelstrom's rules, and also reports
+a run as invalid if one read returns the same value twice, if a read returns a
+value that was never broadcast, or if a value disappears from a node. If
+Maelstrom would have accepted such a run, the verdict's first line says so.
 
 ${formatOptions(OPTIONS, 23)}
 
@@ -97,9 +97,9 @@ async function check(settings: CheckSettings, files: readonly string[]): Promise
   let exitCode: number;
   let error: string | null = null;
   try {
-    const check = await checkFile(path, { ...overrides, progress: makeReadProgress() });
-    exitCode = printVerdict(check, out, printsEdn);
-    result = check;
+    const checked = await checkFile(path, { ...overrides, progress: makeReadProgress() });
+    exitCode = printVerdict(checked, out, printsEdn);
+    result = checked;
   } catch (thrown) {
     exitCode = reportFailure("check", thrown);
     error = describeFailure(thrown);
@@ -137,15 +137,15 @@ function makeReadProgress(): ProgressCallback | undefined {
 }
 
 /** Prints the verdict and returns the exit code. */
-function printVerdict(check: CheckedFile, out: Stream, printsEdn: boolean): number {
-  const { run, summary, verdict } = check;
+function printVerdict(checked: CheckedFile, out: Stream, printsEdn: boolean): number {
+  const { run, summary, verdict } = checked;
   if (run.end !== "complete") {
     const exceptions = verdict.loggedExceptions.map((logged) =>
-      printable(describeException(logged, check.logDirectory)),
+      printable(describeException(logged, checked.logDirectory)),
     );
     const explanation = [summary.headline, run.reason ?? [], exceptions].flat().join("\n");
     if (summary.validity === "none") {
-      throw new BrokenInput(`Cannot check ${check.path}: ${explanation}`);
+      throw new BrokenInput(`Cannot check ${checked.path}: ${explanation}`);
     }
     out.print(wrap(explanation));
     return ExitCode.invalid;

@@ -1,4 +1,4 @@
-/** Command-line entry point: dispatches to a command, or runs a node if no command is given. */
+/** Command-line entry point: dispatches to a command. Without a command, runs the built-in node. */
 
 import { description } from "../../package.json";
 import { type Command } from "./command.ts";
@@ -50,7 +50,8 @@ export async function main(args: readonly string[]): Promise<never> {
 
 /**
  * `eddy test --virtual --bin SCRIPT` can run the user's code inside this process, and that code
- * might block forever. Such a test runs in a worker, so the main thread can still handle signals.
+ * might block forever. Such a test therefore runs in a worker thread, which leaves the main thread
+ * free to handle signals.
  */
 function mayRunUserCode(testArgs: readonly string[]): boolean {
   const hasBin = testArgs.some((arg) => /^--bin\b/u.test(arg));
@@ -68,7 +69,7 @@ const MAELSTROM_COMMANDS: ReadonlyMap<string, string> = new Map([
   [
     "demo",
     "use eddy compare, which runs every strategy with the settings from Maelstrom's broadcast " +
-      "tutorial, or eddy test --challenge 3d",
+      "tutorial, or use eddy test --challenge 3d",
   ],
   [
     "doc",

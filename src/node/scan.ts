@@ -5,7 +5,7 @@ export const QUOTE = 34;
 const BACKSLASH = 92;
 const OPEN_BRACE = 123;
 const CLOSE_BRACE = 125;
-/** Setting this bit maps `[` to `{` and `]` to `}`, so one comparison matches both. */
+/** Setting this bit maps `[` to `{` and `]` to `}`, so one comparison covers both bracket types. */
 const BRACE_BIT = 32;
 
 /** Matches the position at which a number, `true`, `false` or `null` ends. */
@@ -22,8 +22,9 @@ export function isClosing(code: number): boolean {
 }
 
 /**
- * Returns the index of the first non-whitespace character at or after `from`. `text` must be valid
- * JSON, because all control characters are treated as whitespace.
+ * Returns the index of the first non-whitespace character at or after `from`. Every control
+ * character is treated as whitespace. That is safe because `text` must be valid JSON, in which the
+ * only control characters between tokens are whitespace.
  */
 export function skipWhitespace(text: string, from: number): number {
   let at = from;
@@ -31,7 +32,10 @@ export function skipWhitespace(text: string, from: number): number {
   return at;
 }
 
-/** Returns the index just past the string at `from`, or `text.length` if it is unterminated. */
+/**
+ * Returns the index just past the string that starts at `from`. If that string is unterminated,
+ * returns `text.length`.
+ */
 export function endOfString(text: string, from: number): number {
   for (let at = from + 1; at < text.length; at++) {
     const code = text.charCodeAt(at);
@@ -41,7 +45,10 @@ export function endOfString(text: string, from: number): number {
   return text.length;
 }
 
-/** Returns the index just past the value at `from`, or `text.length` if it is unterminated. */
+/**
+ * Returns the index just past the value that starts at `from`. If that value is unterminated,
+ * returns `text.length`.
+ */
 export function endOfValue(text: string, from: number): number {
   let depth = 0;
   for (let at = from; at < text.length; at++) {

@@ -1,6 +1,6 @@
 /**
  * A priority queue ordered by (time, sequence), implemented as a binary min-heap. Each item stores
- * its own heap index, so it can be removed early in O(log n).
+ * its own heap index, so any item, not only the earliest, can be removed in O(log n).
  */
 
 export interface Scheduled {

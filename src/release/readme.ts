@@ -1,6 +1,6 @@
 /**
- * Generates the README of each archive and npm package. The repository's own README is unsuitable,
- * because it describes a build from source and links to files that are not shipped.
+ * Generates the README of each archive and npm package. The repository's own README is unsuitable:
+ * it describes how to build from source, and it links to files that are not shipped.
  */
 
 import packageJson from "../../package.json";
@@ -38,8 +38,8 @@ on your PATH.\n`,
 export function npmReadme(): ArchiveFile {
   const eddy = "npx eddy";
   return readme([
-    `Install two tarballs: \`eddy-${version}.tgz\` and the one for your platform. They provide the \`eddy\` command, and the
-node library for Bun: \`import { Node } from "eddy"\`.\n`,
+    `Install two tarballs: \`eddy-${version}.tgz\` and the one for your platform. They provide the \`eddy\` command, and a
+library for writing nodes that run on Bun: \`import { Node } from "eddy"\`.\n`,
     quickStart(eddy, "node_modules/eddy/examples"),
     ownNode(eddy),
     furtherReading(eddy),
@@ -54,7 +54,7 @@ function readme(sections: readonly string[]): ArchiveFile {
 function quickStart(eddy: string, examples: string): string {
   return `## Quick start
 
-Test the built-in node under network partitions, then one of the example nodes:
+Test the built-in node under network partitions, and then test one of the example nodes:
 
     ${eddy} test --virtual --challenge 3c
     ${eddy} test --virtual --challenge 4 --bin ${examples}/counter-gossip.ts

@@ -48,8 +48,8 @@ export function packageLicenses(): string {
 }
 
 /**
- * Returns the names of the bundled packages. They are read from an unminified bundle, in which a
- * comment gives the path of each source file.
+ * Returns the names of the bundled packages. The names are read from an unminified bundle, in which
+ * a comment gives the path of each source file.
  */
 export function bundledPackages(): readonly string[] {
   const pages = ["page/report-script.ts", "../play/page/app.ts"].map((path) => bundleScript(path));

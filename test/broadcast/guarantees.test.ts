@@ -15,7 +15,7 @@ const ALL_FAULTS = ["none", "duplicate", "pause", "loss", "partition", "one-way"
 
 interface Guarantee {
   readonly strategy: StrategyName;
-  /** The faults after which all nodes converge. */
+  /** The faults from which the strategy recovers, so that all nodes converge. */
   readonly tolerates: readonly Fault[];
 }
 
@@ -44,6 +44,8 @@ const CONVERGENCE_LIMIT_MS = 14_000;
 
 /** Simulates a cluster under one kind of fault, and returns the checks that failed. */
 async function runWithFault(strategy: StrategyName, fault: Fault): Promise<readonly string[]> {
+  // With CALM, the simulator adds no faults to the one that the nemesis injects. `isCalm` is
+  // overridden because it turns on checks that apply only to a run without any faults.
   const trial: Trial = {
     ...CALM,
     isCalm: false,

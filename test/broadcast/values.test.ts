@@ -45,6 +45,7 @@ test("keeps a value as text unless it is a safe integer written in plain digits"
   }
 });
 
+// The parser has a fast path that looks only at the end of the line. This test tries to fool it.
 test("reads the real body when the line ends with text that looks like a body", () => {
   const decoy = '"x":{"body":{"type":"broadcast","message":1,"msg_id":2}}';
   const line = `{"src":"c1","dest":"n1","body":{"type":"broadcast","message":1.0,"msg_id":2},${decoy}}`;
@@ -53,7 +54,7 @@ test("reads the real body when the line ends with text that looks like a body", 
   expect(parseBroadcastValue(parseMessage(quoted))).toBe("1.0");
 });
 
-test("deduplicates values that differ only in whitespace, key order or string escapes", () => {
+test("a ValueSet deduplicates values that differ only in whitespace, key order or string escapes", () => {
   const equalPairs: readonly (readonly [string, string])[] = [
     ['"\\u0041"', '"A"'],
     ['{"a":1,"b":[2,3]}', '{ "b" : [2, 3], "a" : 1 }'],
@@ -74,7 +75,7 @@ test("deduplicates values that differ only in whitespace, key order or string es
   }
 });
 
-test("compares numbers by their source text", () => {
+test("a ValueSet treats numbers as distinct if they are written differently", () => {
   const texts = [
     "1",
     "1.0",
@@ -102,7 +103,7 @@ test("compares numbers by their source text", () => {
   expect([...values].map(String).toSorted()).toEqual(texts.toSorted());
 });
 
-test("returns any JSON value as it was first written", () => {
+test("a ValueSet returns every JSON value as it was first written", () => {
   fc.assert(
     fc.property(fc.array(fc.json({ maxDepth: 5 })), (texts) => {
       const values = new ValueSet();
@@ -112,7 +113,7 @@ test("returns any JSON value as it was first written", () => {
   );
 });
 
-test("behaves like a list without duplicates under any mix of adds and reads", () => {
+test("a ValueSet behaves like a list without duplicates under any mix of adds and reads", () => {
   const text = fc.oneof(
     fc.integer({ min: -5, max: 2000 }).map(String),
     fc.constantFrom("1.0", '"é"', '"\ud83d\ude00"', '{"a":1}'),
@@ -132,7 +133,7 @@ test("behaves like a list without duplicates under any mix of adds and reads", (
   );
 });
 
-test("preserves insertion order when the values are encoded in many batches", () => {
+test("a ValueSet preserves insertion order when it encodes its values in many batches", () => {
   const values = new ValueSet();
   for (let value = 0; value < 50_000; value++) values.add(value);
   expect(decode(values)).toBe(Array.from({ length: 50_000 }, (_, value) => value).join());

@@ -1,9 +1,10 @@
 /**
- * Compares the relay strategy's latencies under this harness, in virtual and in real time, with
- * those under Maelstrom. The reference numbers come from one run each on Maelstrom 0.2.5-SNAPSHOT.
+ * Compares the relay strategy's latencies under eddy's harness with its latencies under Maelstrom.
+ * eddy's harness is measured in both virtual and real time. The reference numbers come from one run
+ * of each setting on Maelstrom 0.2.5-SNAPSHOT.
  *
- * Maelstrom's message counts are omitted. It reports them per operation, not per broadcast, and the
- * count per broadcast depends only on the topology anyway.
+ * Maelstrom's message counts are omitted, because Maelstrom counts messages per operation and this
+ * table counts them per broadcast. The count per broadcast depends only on the topology anyway.
  */
 
 import { nodeNames, type TopologyName } from "../../src/tester/tester.ts";

@@ -1,7 +1,7 @@
 /**
- * On a slow machine, a message storm can send too few messages to reach the harness's threshold.
- * These tests check that the playground still detects such a storm, by repeating the run with a
- * different latency.
+ * The harness reports a message storm when the number of messages reaches a threshold. On a slow
+ * machine, a storm may never reach that threshold. These tests check that the playground still
+ * detects such a storm. The playground does so by repeating the run with a different latency.
  */
 
 import { expect, test } from "bun:test";
@@ -54,7 +54,7 @@ async function shownValidity(
   return (await runWithRechecks(OWN_NODE, experiment, run)).record.verdict.validity;
 }
 
-test("a growing storm is not reported as valid, even if the machine is too slow for it to run faster without latency", async () => {
+test("a growing storm is not reported as valid, even on a machine so slow that removing the latency does not speed the storm up", async () => {
   expect(await shownValidity(STORM, 100)).toBe("unknown");
 });
 
@@ -65,10 +65,10 @@ test.each([100, 0])(
   },
 );
 
-test("in virtual time the harness's verdict stands, because the machine's speed is irrelevant", async () => {
+test("in virtual time a suspected storm does not change the verdict, because the machine's speed is irrelevant", async () => {
   expect(await shownValidity(STORM, 100, "virtual")).toBe("valid");
 });
 
-test.each(["flood", "tree"] as const)("a correct %s node stays valid", async (strategy) => {
+test.each(["flood", "tree"] as const)("a %s node is not mistaken for a storm", async (strategy) => {
   expect(await shownValidity({ ...STORM, strategy }, 0)).toBe("valid");
 });

@@ -35,11 +35,12 @@ describe("running an experiment", () => {
     });
   });
 
-  test("shows the values on a killed node's disk, even if the run was stopped", async () => {
+  test("shows the values on a killed node's disk, even if the run stopped at the event limit", async () => {
     const held: number[] = [];
     for (const hasDisks of [false, true]) {
       const run = await play({ ...experimentWith("retry"), hasDisks }, { maxEvents: 1500 });
       expect(run.record.verdict.validity).toBe("none");
+      // n1 is down at 1500 ms.
       held.push(valuesHeldBy(run, "n1", 1500).length);
     }
     const [heldWithoutDisk = NaN, heldWithDisk = NaN] = held;
@@ -47,7 +48,7 @@ describe("running an experiment", () => {
     expect(heldWithDisk).toBeGreaterThan(10);
   });
 
-  test("rejects invalid options", async () => {
+  test("rejects a step that is scheduled after the time limit", async () => {
     const steps = [{ atMs: 9000, action: "heal" }] as const;
     const run = play({ ...experimentWith("tree"), steps });
     await expect(run).rejects.toThrow(outsideTimeLimit("9s heal", 4));

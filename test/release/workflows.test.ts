@@ -43,8 +43,8 @@ test("CI smoke-tests every release target except musl", () => {
 const directory = emptyDirectory();
 
 /**
- * Runs a shell script as a workflow step would for `ref`, which is "main" or the name of a tag.
- * Returns the script's stdout, or undefined if it fails.
+ * Runs a shell script as if it were a step of a workflow that was started on `ref`. `ref` is "main"
+ * or the name of a tag. Returns the script's stdout, or undefined if the script fails.
  */
 function run(script: string, ref = "main"): string | undefined {
   const env = {
@@ -73,8 +73,10 @@ test.skipIf(Bun.which("jq") === null)(
 
     const script = jobs["release"]?.steps.at(-1)?.run ?? "";
     const expected = `release create v1.2.3 ${files.join(" ")} --verify-tag --generate-notes\n`;
+    // On a tag, the step checks that the tag matches the version in package.json.
     expect([run(script, "v1.2.3"), run(script, "v1.2.4")]).toEqual([expected, undefined]);
     expect(run("git ls-remote --tags origin")).toBe("");
+    // On main, the step pushes the tag. It fails if that tag already points to another commit.
     expect([run(script), run(script)]).toEqual([expected, expected]);
     expect(run("git ls-remote --tags origin")).toEndWith("\trefs/tags/v1.2.3\n");
     run(commit);

@@ -1,6 +1,8 @@
 /**
  * Runs one trial in virtual time, and checks the outcome. A trial is a cluster with its load and
- * faults.
+ * faults. Besides the nemesis's faults, a trial can have cuts and an outage. A cut is a partition
+ * that is independent of the nemesis. In an outage, some nodes stay paused or killed for a long
+ * time. A heal is the moment at which the last active fault ends.
  */
 
 import { type NodeOptions } from "../../src/broadcast/make-node.ts";
@@ -31,7 +33,10 @@ export interface Trial extends Environment {
    */
   readonly options: TestOptions;
   readonly node: NodeOptions;
-  /** With disks, losing an acknowledged value fails the trial, even if its node was killed. */
+  /**
+   * True if the nodes have disks. Losing an acknowledged value then fails the trial, even if the
+   * node that acknowledged the value was killed.
+   */
   readonly hasDisks: boolean;
   readonly outage?: Outage | undefined;
 }
@@ -54,6 +59,7 @@ interface Monitor {
 /** Length of the period over which the idle message rate is measured. */
 const IDLE_PERIOD_MS = 20_000;
 
+/** Runs the trial. After each heal, the nodes must converge within `withinMs`. */
 export async function runTrial(
   trial: Trial,
   withinMs: number = convergenceLimitMs(trial),
@@ -76,8 +82,8 @@ export async function runTrial(
   const outcome = await runVirtual(options, withEnvironment(makeProgram, trial), {
     observer: combine(monitors.map(({ observer }) => observer)),
     hasDisks,
-    // Turn off storm detection, because forged messages can cause enough traffic to trigger it.
-    // Traffic is checked against the bounds in limits.ts instead.
+    // Turn off storm detection. Some trials feed the nodes forged messages, which can cause enough
+    // traffic to look like a storm. Traffic is checked against the bounds in limits.ts instead.
     stormMessages: Infinity,
     log: (name, _level, text) => failures.push(`${name} logged an error: ${text}`),
   });
@@ -94,8 +100,8 @@ export async function runTrial(
   if (duplicates.length > 0) failures.push(`${duplicates.length} values were duplicated in reads`);
   if (vanished.length > 0) failures.push(`${vanished.length} values vanished from a node`);
   if (badLines === "lies") {
-    // Forged messages ("lies") can add values and disrupt replication, so only check that they did
-    // not remove a stored value.
+    // Forged messages ("lies") can add values and disrupt replication, so the nodes need not
+    // converge. Check only that no acknowledged value has disappeared from every node.
     const mayLoseState = hasKills(trial) && !hasDisks;
     if (!mayLoseState) failures.push(...checkRetention(outcome.history, servers));
   } else {
@@ -116,7 +122,8 @@ function cutOverhangMs(cuts: readonly Cut[], options: TestOptions): number {
 /**
  * Wraps the heal monitor's observer so that it also receives an event at the exact time when each
  * cut ends. The monitor learns the time only from events. If the nodes were silent when a cut
- * ended, it would date the heal to their next message, and so underestimate the time to converge.
+ * ended, the monitor would place the heal at their next message, and so would underestimate the
+ * time to converge.
  */
 function tickAtCutEnds(observer: RunObserver, cuts: readonly Cut[]): RunObserver {
   const endsMs = cuts.map(({ untilMs }) => untilMs).toSorted((a, b) => a - b);
@@ -185,12 +192,13 @@ function monitorIdleRate(trial: Trial, recoverySeconds: number, withinMs: number
       if (phase === "load" && outage !== undefined) {
         const loadEndMs = timeMs + options.timeLimitSeconds * 1000;
         const toMs = timeMs + outage.untilMs - LATE_BROADCAST_MS;
-        const healsMs = cuts.map(({ untilMs }) => untilMs).filter((untilMs) => untilMs < toMs);
-        addPeriod(Math.max(loadEndMs, ...healsMs), toMs, maxPartitionedRate(trial));
+        const cutEndsMs = cuts.map(({ untilMs }) => untilMs).filter((untilMs) => untilMs < toMs);
+        addPeriod(Math.max(loadEndMs, ...cutEndsMs), toMs, maxPartitionedRate(trial));
       }
       if (phase !== "recover") return;
       addPeriod(timeMs, timeMs + recoverySeconds * 1000, MAX_IDLE_MESSAGES_PER_SECOND);
-      // Strategies without anti-entropy keep resending every value for as long as a cut lasts.
+      // Strategies without anti-entropy keep resending every value for as long as a cut lasts, so
+      // their message rate during a cut is not checked.
       if (!hasAntiEntropy(node.strategy)) return;
       for (const { untilMs } of cuts) addPeriod(timeMs, untilMs, maxPartitionedRate(trial));
     },
@@ -214,14 +222,14 @@ function monitorIdleRate(trial: Trial, recoverySeconds: number, withinMs: number
 }
 
 /**
- * Checks the message count of `tree` or `direct` in a run without faults. For `tree`, also checks
- * that values travelled over the links of a single tree, which means that no node changed its
- * parent.
+ * Checks the message count in a run without faults. Only the strategies with anti-entropy, `tree`
+ * and `direct`, are checked. For `tree`, also checks that values travelled over the links of a
+ * single tree, which means that no node changed its parent.
  */
 function monitorMessageBudget({ options, node, isCalm }: Trial): Monitor {
   if (!isCalm || !hasAntiEntropy(node.strategy)) return { observer: {}, failures: () => [] };
   const nodeCount = options.nodes.length;
-  /** The directed links that carried values. */
+  /** The directed links that carried values. A value is recognised by its prefix, VALUE_MARKER. */
   const links = new Set<string>();
   let broadcasts = 0;
   let messages = 0;

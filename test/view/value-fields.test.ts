@@ -1,3 +1,8 @@
+/**
+ * Tests how the viewer infers which fields of a message carry broadcast values. A digest is a field
+ * that only announces which values the sender has, without delivering them.
+ */
+
 import { expect, test } from "bun:test";
 import { nodeNames } from "../../src/tester/workloads/test-options.ts";
 import { type Body } from "../../src/view/run/carried-values.ts";
@@ -31,6 +36,7 @@ function runWith(
   return makeRun({ ...base, values, originMs: 0 }, readEvents(exchange(sent)));
 }
 
+/** Returns the values that the viewer finds in the `sync` message. */
 function carried({ messages }: Run): unknown {
   return messages.find(({ type }) => type === "sync")?.values;
 }
@@ -57,7 +63,7 @@ test.each([
   expect(carried(runWith(payload, read))).toEqual([]);
 });
 
-test("finds no values in a field whose items reached the sender only in a digest", () => {
+test("finds no values in a field that lists items which the sender has seen only in a digest", () => {
   const { messages } = runWith({ have: [1, 2] }, [0], [["n1", "n0", { type: "pull", want: [1] }]]);
   expect(messages.find(({ type }) => type === "pull")?.values).toEqual([]);
 });

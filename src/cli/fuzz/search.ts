@@ -1,7 +1,8 @@
 /**
- * The main loop of `eddy fuzz`. It keeps the pool busy with generated runs until a failure is
- * confirmed or time is up. A run that fails is a suspect. Suspects are rerun (see confirm.ts), and
- * a failure that turns out to be worth reporting is a finding.
+ * The main loop of `eddy fuzz`. It submits generated runs to a pool until a failure is confirmed or
+ * time is up. The pool executes the runs in parallel. A run that fails is a suspect. Confirming a
+ * suspect means rerunning it to see whether the failure recurs (see confirm.ts). A failure that
+ * turns out to be worth reporting is a finding.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -39,8 +40,9 @@ const REAL_TIME_PERIOD = 4;
 const REAL_TIME_RUNS_PER_WORKER = 4;
 
 /**
- * The number of runs to keep in the pool's queue, per virtual-time worker. The pool uses the length
- * of its queue to estimate whether real time would be faster.
+ * The number of runs to keep in the pool's queue, per virtual-time worker. The queue tells the pool
+ * how many runs it could execute at once in real time. The pool needs that number to estimate
+ * whether real time would be faster than virtual time.
  */
 const QUEUED_RUNS_PER_WORKER = 3;
 
@@ -54,10 +56,10 @@ const MAX_SKIPPED_RUNS = 200;
  */
 const MAX_GATHER_MS = 3000;
 
-/** Up to this many suspects are confirmed together, because a single failure might not recur. */
+/** Up to this many suspects are rerun together, because any one of them might not fail again. */
 const BATCH_SIZE = 3;
 
-/** When suspects are ranked by cost, each entry in the history counts as this much run time. */
+/** When suspects are ranked by cost, each history entry counts as this much extra run time. */
 const COST_PER_ENTRY_MS = 50;
 
 export interface SearchObserver {
@@ -65,6 +67,7 @@ export interface SearchObserver {
   onTrial?(runNumber: number, trial: Trial, suspect: Suspect | undefined): void;
 }
 
+/** A finding with a higher rank is more serious. */
 const STATUS_RANKS: Readonly<Record<Finding["status"], number>> = {
   slow: 1,
   "seen-once": 2,
@@ -87,6 +90,7 @@ export class Search {
   readonly #budget = new AbortController();
   /** Aborted when the search is over, whatever the reason. It stops confirmation too. */
   readonly #end = new AbortController();
+  /** Resolves when no task is left. A task executes one run and investigates any failure. */
   readonly #idle = Promise.withResolvers<void>();
   /**
    * The suspects that are being confirmed, by kind. An entry remains if the search ends before
@@ -96,9 +100,9 @@ export class Search {
   /** The suspects that are waiting to be confirmed, by kind. Only the cheapest few are kept. */
   readonly #backlog = new Map<FailureKind, readonly Suspect[]>();
   /**
-   * The kinds of failure that have already stopped the other runs without being confirmed. The next
-   * suspect of such a kind is first rerun alongside the other runs. Those runs are stopped only if
-   * that rerun fails too.
+   * The kinds of failure for which the search has already stopped the other runs, only to find that
+   * it could not confirm the failure. The next suspect of such a kind is first rerun alongside the
+   * other runs. Those runs are stopped only if that rerun fails too.
    */
   readonly #falseAlarms = new Set<FailureKind>();
   #isTimeUp = false;
@@ -106,6 +110,7 @@ export class Search {
   #nextIndex = 0;
   #queuedCount = 0;
   #sideRunCount = 0;
+  /** The number of consecutive runs that were skipped as too long for the time that was left. */
   #skippedCount = 0;
 
   constructor(command: FuzzCommand, pool: Pool, observer: SearchObserver = {}) {
@@ -190,8 +195,8 @@ export class Search {
 
   #hasRoomForSideRun(index: number): boolean {
     const { hasRealTime, concurrency } = this.#pool;
-    // Side runs are limited to half of --jobs, because each side run occupies a slot in which many
-    // virtual-time runs could have finished.
+    // Side runs are limited to half of --jobs, because they are slow. In the time that one side run
+    // occupies a job slot, many virtual-time runs could have finished in that slot.
     const limit = Math.min(
       REAL_TIME_RUNS_PER_WORKER * concurrency,
       Math.floor((this.#command.jobs ?? Infinity) / 2),
@@ -299,9 +304,9 @@ function confirmationCost({ trial }: Suspect): number {
 
 /**
  * True if the next failure of this kind is allowed to stop the other runs straight away, even
- * though this failure was not confirmed. If a wrong result or a missing value does not recur, its
- * cause is probably a rare race rather than an overloaded machine. The next occurrence is therefore
- * still worth confirming in full.
+ * though this failure was not confirmed. If a wrong result ("safety") or a missing value does not
+ * recur, its cause is probably a rare race rather than an overloaded machine. Stopping the other
+ * runs to confirm the next occurrence is therefore still worthwhile.
  */
 function canStopOthersAgain({ failure }: Suspect): boolean {
   return failure.kind === "safety" || failure.kind === "missing";

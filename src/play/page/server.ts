@@ -34,6 +34,7 @@ export function shrinkOnRequest(store: Store): void {
 }
 
 async function shrink(store: Store, signal: AbortSignal): Promise<void> {
+  // The URL fragment encodes the settings of the run to shrink.
   const fragment = shownRuns(store.state)?.[0]?.details?.fragment ?? "";
   const updates = streamUpdates(`shrink?clock=${store.state.clock.kind}`, fragment, signal);
   store.set({ status: "Shrinking…" });

@@ -20,21 +20,26 @@ export interface FaultWindow {
  */
 const LONG_FAULT_PROBABILITY = 0.5;
 
-/** Ranges for the time that a long fault lasts after the operations. One is picked at random. */
+/**
+ * Ranges for how long the last fault continues after the last operation. One range is picked at
+ * random.
+ */
 const LONG_TAILS_MS = [
   [3000, 8000],
   [8000, 16_000],
-  // After a fault this long, an exponential backoff usually exceeds the recovery period.
+  // After a fault this long, exponential backoff usually delays a retry past the recovery period.
   [24_000, 30_000],
 ] as const;
 
 /**
- * Replaces `LONG_TAILS_MS` for a workload without final reads. In such a workload, a fault matters
- * only until the last operation times out, 5 s after it is invoked.
+ * Replaces `LONG_TAILS_MS` for a workload without final reads or polls. In such a workload, a fault
+ * matters only until the last operation times out, which happens 5 s after its invocation.
  */
 const TIMEOUT_TAIL_MS = [5000, 6000] as const;
 
-/** Generates up to three consecutive faults. Returns a start step and an end step for each. */
+/**
+ * Generates up to three faults that do not overlap. Returns a start step and an end step for each.
+ */
 export function generateFaults(
   random: Random,
   options: TestOptions,
@@ -52,7 +57,8 @@ export function generateFaults(
       ? random.pick(LONG_TAILS_MS)
       : TIMEOUT_TAIL_MS;
     times[times.length - 1] = spanMs + minMs + random.float() * (limitMs - minMs);
-    // Start the fault early enough to overlap the operations, or there would be nothing to repair.
+    // Start the fault early enough to overlap the operations. Otherwise the nodes could converge
+    // before the fault starts, and would have nothing to repair afterwards.
     times[times.length - 2] = Math.max(
       times.at(-3) ?? 0,
       Math.min(times.at(-2) ?? 0, lastOperationMs / 2),

@@ -1,8 +1,8 @@
 /**
  * Detects lost updates at a key-value service: a node reads a key, another node changes the key,
  * and the first node then writes the key without having seen the change. The services allow this,
- * so a lost update never fails a run. It is only shown as a hint when the run is invalid for
- * another reason.
+ * so a lost update never makes a run invalid. If a run is invalid for some other reason, the lost
+ * update is shown as a hint.
  */
 
 import { excerpt } from "./text.ts";
@@ -11,7 +11,7 @@ import { excerpt } from "./text.ts";
 export interface Overwrite {
   readonly service: string;
   readonly key: string;
-  /** The later write. Its node had not seen the value that this write replaced. */
+  /** The later write. The node that made it had not seen the value being replaced. */
   readonly write: KeyWrite;
   /** The ID of that write's message in the journal. */
   readonly messageId: number;
@@ -28,7 +28,10 @@ interface KeyWrite {
 
 interface KeyState {
   lastWrite?: KeyWrite | undefined;
-  /** The value that each node last read or wrote, or undefined if the node found no such key. */
+  /**
+   * For each node that has read the key, the value that the node last read or wrote. The value is
+   * undefined if the node found no such key.
+   */
   readonly seen: Map<string, string | undefined>;
 }
 
@@ -43,7 +46,7 @@ export interface ServiceExchange {
   readonly reply: Body;
 }
 
-/** The most keys to track. This bounds memory in long runs. The oldest key is dropped first. */
+/** At most this many keys are tracked, to bound memory use. The oldest key is dropped first. */
 const MAX_TRACKED_KEYS = 10_000;
 
 export class OverwriteDetector {
@@ -51,14 +54,15 @@ export class OverwriteDetector {
   readonly #keys = new Map<string, KeyState>();
   readonly #firstByService = new Map<string, Overwrite>();
 
-  /** The first lost update at each service, in the order in which they happened. */
+  /** The first lost update at each service, earliest first. */
   get overwrites(): readonly Overwrite[] {
     return [...this.#firstByService.values()];
   }
 
   /** Records an exchange. Pass every exchange, in the order that the services handled them. */
   record({ service, node, messageId, request, reply }: ServiceExchange): void {
-    // lww-kv's replicas are independent, so a write does not always overwrite the previous write.
+    // Ignore lww-kv. Its replicas are independent, so a write does not always overwrite the
+    // previous write.
     if (service === "lww-kv") return;
     const key = JSON.stringify(request["key"] ?? null);
     if (request["type"] === "read") {
@@ -83,7 +87,7 @@ export class OverwriteDetector {
     const isReadModifyWrite = isWrite && seen.has(node);
     const isUnseen =
       lastWrite !== undefined && lastWrite.node !== node && lastWrite.value !== seenValue;
-    // Several nodes may find a key missing and give it the same initial value.
+    // Several nodes may find a key missing and give it the same initial value. That loses nothing.
     const isInitialization = seenValue === undefined && write.value === lastWrite?.value;
     if (isReadModifyWrite && isUnseen && !isInitialization) {
       const first = this.#firstByService.get(service) ?? {

@@ -17,8 +17,8 @@ import {
 import { addedValue, restrictToKeys } from "./requests.ts";
 
 /**
- * A network latency that makes operations overlap if they start together, however busy the machine
- * is.
+ * With this much network latency, operations that start together will overlap, even on a busy
+ * machine.
  */
 export const RACE_LATENCY_MS = 10;
 
@@ -51,7 +51,7 @@ export function retime(plan: Plan, move: (atMs: number) => number): Plan {
   });
 }
 
-/** An operation's messages can be affected by a fault that starts up to this much later. */
+/** An operation's messages may stay in flight for this long, so a later fault can affect them. */
 const IN_FLIGHT_MS = 1000;
 
 /**
@@ -118,8 +118,9 @@ export function keepNodes(plan: Plan, kept: readonly string[], others: "drop" | 
 }
 
 export function withNodes(plan: Plan, nodes: readonly string[]): Plan {
-  // The only node of a cluster might forget a value that it has already returned. Detecting that
-  // takes two final reads, and each client makes one, so a one-node plan gets two clients.
+  // Even in a one-node cluster, the node might forget a value that it has already returned.
+  // Detecting that takes two final reads. Each client makes only one final read, so a one-node plan
+  // gets two clients.
   const needsSecondReader = nodes.length === 1 && isSetPlan(plan);
   return withOptions(plan, { nodes, concurrency: needsSecondReader ? 2 : undefined });
 }
@@ -178,6 +179,7 @@ export function normalizeClients(plan: Plan): Plan {
   return { ...plan, operations: sortByTime(operations) };
 }
 
+/** Identifies a session, which consists of the operations that one client sends to one node. */
 function sessionKey({ node, client }: PlannedOperation): string {
   return JSON.stringify([node, client]);
 }
@@ -188,8 +190,8 @@ function clientName(index: number): string {
 
 /**
  * Returns the planned operations that were invoked at the given times. An operation may be invoked
- * later than planned but never earlier, so each time is matched to the last operations planned at
- * or before it.
+ * later than planned, but never earlier. An invocation time is therefore matched to the latest
+ * planned time that is not after it. All operations with that planned time are returned.
  */
 export function operationsInvokedAt(
   { operations }: Plan,

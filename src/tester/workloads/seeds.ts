@@ -7,8 +7,8 @@ import { willPartition } from "../run/faults/nemesis.ts";
 import { type TestOptions } from "./test-options.ts";
 
 /**
- * The most seeds to try. A limit is needed because with some options, such as a cluster of one
- * node, no seed partitions the network.
+ * The maximum number of seeds to try. A limit is needed because with some options, such as a
+ * cluster of one node, no seed partitions the network.
  */
 export const MAX_SEED_ATTEMPTS = 100;
 
@@ -18,13 +18,13 @@ export const MAX_SEED_ATTEMPTS = 100;
  */
 const MIN_PARTITIONED_FRACTION = 0.1;
 
-/** True if the nemesis cuts at least one link in a run with these options, including the seed. */
+/** True if the nemesis cuts at least one link in a run with these options and `options.seed`. */
 export function partitionsNetwork(options: TestOptions): boolean {
   return willPartition(options, options.timeLimitSeconds * 1000, 0);
 }
 
 /**
- * Searches upwards from `options.seed` for a seed that partitions the network for at least a tenth
+ * Searches upwards from `options.seed` for a seed that partitions the network for more than a tenth
  * of the test.
  */
 export function findPartitioningSeed(options: TestOptions): number | undefined {

@@ -1,6 +1,6 @@
 /**
  * The grow-only set workloads (Maelstrom's workload/broadcast.clj and g_set.clj). Clients add the
- * next integer or read the whole set, with equal probability. Each worker performs one final read.
+ * next integer or read the whole set, with equal probability. Each client performs one final read.
  *
  * A g-set history differs from Maelstrom's in two details: errors are named as in the other
  * workloads (Maelstrom records the exception text), and final reads are marked with `:final? true`.
@@ -45,7 +45,8 @@ function setWorkload({ adds, key, readKey, handlesErrors }: SetProtocol): Worklo
     value: null,
     expects: { payload: readKey, kind: LIST },
     failsOn: handlesErrors ? "errors and timeouts" : "nothing",
-    // Reads are large and frequent. A list of integers is already valid EDN, so do not convert it.
+    // Reads are large and frequent, so converting them to EDN is costly. A list of integers needs
+    // no conversion, because it is already valid EDN.
     toValue: ({ [readKey]: list }) => (isIntegerArray(list) ? list : fromJson(list)),
   });
   const add = (value: number | string): Invocation => {

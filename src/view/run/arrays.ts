@@ -1,4 +1,7 @@
-/** Returns `list[index]`, or throws if there is no such item. A default value could hide a bug. */
+/**
+ * Returns `list[index]`, or throws if there is no such item. Returning a default value instead
+ * could hide a bug.
+ */
 export function itemAt<Item>(list: ArrayLike<Item>, index: number): Item {
   const item = list[index];
   if (item !== undefined) return item;

@@ -1,7 +1,7 @@
 /**
- * Shrinks, in real time, a failure that is caused by a lost message. Each attempt has a ten-second
- * recovery period, so the test takes half a minute and `make test` leaves it out. Run it with
- * `make soak` or with `bun test ./test/cli/shrink/lost-message.ts`.
+ * Shrinks, in real time, a failure that is caused by a lost message. The shrinker confirms such a
+ * failure with a ten-second recovery period, so this test takes half a minute and `make test`
+ * leaves it out. Run it with `make soak` or with `bun test ./test/cli/shrink/lost-message.ts`.
  */
 
 import { expect, test } from "bun:test";

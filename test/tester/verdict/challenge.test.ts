@@ -39,6 +39,8 @@ test.each([
 ])(
   "an exceeded limit has validity $validity if the harness lagged for $lateFraction of the run",
   ({ lateFraction, validity }) => {
+    // Challenge 3d requires fewer than 30 messages per operation, a p50 latency below 400 ms and a
+    // max latency below 600 ms.
     const limits = checkChallenge("3d", 31, [700], lateFraction)?.limits ?? [];
     expect(limits.map((limit) => limit.validity)).toEqual([validity, validity, validity]);
     expect(checkChallenge("3d", 38.82, [300], lateFraction)?.validity).toBe(validity);

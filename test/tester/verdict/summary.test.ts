@@ -176,7 +176,7 @@ describe("headline", () => {
     ]);
   });
 
-  test("mentions Maelstrom's verdict only if it differs", () => {
+  test("mentions Maelstrom's verdict only if it differs from eddy's", () => {
     const unavailable = history().broadcast(0).read(0, 0).fail("broadcast");
     expect(headline(unavailable.check({ availability: 1 }))).toBe("Invalid:");
     const lostWithNode = history().broadcast(1).kill("n1").broadcast(0).read(0, 0);
@@ -200,7 +200,7 @@ describe("headline", () => {
     expect(invalid).toBe(`Invalid: Maelstrom would report unknown, but ${crash}`);
   });
 
-  test("explains that there is nothing to check", () => {
+  test("explains why a run had nothing to check", () => {
     const noOperations = "no operations ran, so there was nothing to check.";
     expect(headline(history().check())).toBe(`Unknown: ${noOperations}`);
     expect(headline(history().check({ workload: "echo" }))).toBe(`Valid: ${noOperations}`);
@@ -295,20 +295,23 @@ describe("reasons and caveats", () => {
     [10, 0.95, "90.0%"],
     [2, 1, "50.0%"],
     [1000, "total", "99.9%"],
-  ] as const)("rounds availability down for 1 failure in %d", (count, availability, percent) => {
-    const builder = history().fail("read");
-    for (let value = 1; value < count; value++) builder.broadcast(value);
-    expect(findings(builder.check({ availability }))).toContainEqual(
-      expect.stringContaining(
-        `only ${percent} of operations succeeded, below the --availability target`,
-      ),
-    );
-  });
+  ] as const)(
+    "rounds availability down if 1 of %d requests fails",
+    (count, availability, percent) => {
+      const builder = history().fail("read");
+      for (let value = 1; value < count; value++) builder.broadcast(value);
+      expect(findings(builder.check({ availability }))).toContainEqual(
+        expect.stringContaining(
+          `only ${percent} of operations succeeded, below the --availability target`,
+        ),
+      );
+    },
+  );
 
   test.each([
     [":net-timeout", "timed out"],
     ['[:crash "no quorum"]', 'failed: crash "no quorum"'],
-  ])("names the first request that missed the availability goal: %s", (error, result) => {
+  ])("names the first unsuccessful request if availability is too low: %s", (error, result) => {
     const lines = `
       0 does broadcast 0
       1 invoke broadcast 1
@@ -333,12 +336,12 @@ describe("reasons and caveats", () => {
     expect(valid).toMatchObject({ reasons: [], caveats: [text] });
   });
 
-  test("names an operation that never succeeded", () => {
+  test("names a type of operation that never succeeded", () => {
     const verdict = history().broadcast(0).fail("read").check();
     expect(findings(verdict).slice(0, 2)).toEqual(["Invalid:", "no read succeeded"]);
   });
 
-  test("if an operation never succeeded, lists its errors among the reasons and not in the errors row", () => {
+  test("if a type of operation never succeeded, lists its errors among the reasons and not in the errors row", () => {
     const builder = history();
     for (let i = 0; i < 20; i++) builder.fail("broadcast", "txn-conflict", "CAS failed");
     const verdict = builder.fail("broadcast", "crash").timeOut("broadcast").read().check();
@@ -374,14 +377,14 @@ describe("reasons and caveats", () => {
     expect(summarizeVerdict(verdict).caveats).toEqual([NO_SERVER_MESSAGES]);
   });
 
-  test("warns if no operation succeeded on a node after it was killed", () => {
+  test("warns if no operation succeeded on a node after the node was killed", () => {
     expect(caveatsAfterKill("info generate nil")).toEqual([
       "no operation succeeded on n0 after a kill, so this run did not test recovery there",
     ]);
     expect(caveatsAfterKill("ok generate 3")).toEqual([]);
   });
 
-  test("warns about nodes without a final read", () => {
+  test("warns about nodes on which no final read completed", () => {
     const lines = `
       0 does broadcast 0
       0 invoke read nil |:final? true
@@ -418,7 +421,7 @@ describe("reasons and caveats", () => {
   });
 });
 
-describe("rows", () => {
+describe("the summary's rows", () => {
   test("include the workload's own metrics, and count deliberate client crashes separately", () => {
     const verdict = checkHistory(parseShorthand(KAFKA_HISTORY), { workload: "kafka" });
     expect(headline(verdict)).toBe(
@@ -475,7 +478,7 @@ describe("rows", () => {
     );
   });
 
-  test("summarise the faults, and name the affected nodes unless a fault affected all of them", () => {
+  test("summarise the faults, and name the affected nodes unless a fault affected the whole cluster", () => {
     const nodes = ["n0", "n1", "n2", "n3", "n4", "n5"];
     const builder = history()
       .broadcast(0)
@@ -494,7 +497,7 @@ describe("rows", () => {
     );
   });
 
-  test("list values that were lost with a killed node", () => {
+  test("list values that were lost because only a killed node held them", () => {
     const builder = history().broadcast(1).kill("n1").broadcast(0).read(0);
     const verdict = builder.check({ nodes: ["n1"], isDurable: false });
     expect(headline(verdict)).toBe(
@@ -515,8 +518,8 @@ describe("rows", () => {
   });
 });
 
-describe("convergence", () => {
-  test("is bounded by the last stale read and the first complete one", () => {
+describe("the convergence time", () => {
+  test("is bounded by the last stale read and the first up-to-date read", () => {
     const fresh = history().broadcast(0).partitionAndHeal().read(0);
     expect(row(fresh.check(ONE_NODE), "convergence")).toBe(
       "no stale reads after a heal, converged within 100 ms",
@@ -527,7 +530,7 @@ describe("convergence", () => {
     );
   });
 
-  test("is not observed if some node is never read after the heal", () => {
+  test("is reported as not observed if some node is never read after the heal", () => {
     const builder = history().broadcast(0).partitionAndHeal().read(0);
     const verdict = builder.check({ nodes: ["n0", "n1"], concurrency: 2 });
     expect(row(verdict, "convergence")).toBe("not observed after the heal");
@@ -540,7 +543,10 @@ describe("convergence", () => {
   });
 });
 
-/** Builds a history of ten operations, with a stable latency of 750 ms. */
+/**
+ * Builds a history of ten operations, with a stable latency of 750 ms. The stable latency is the
+ * time from a value's acknowledgement until every later read returns the value.
+ */
 function slowHistory(): HistoryBuilder {
   const builder = history().broadcast(0);
   for (let i = 0; i < 8; i++) builder.read();
@@ -550,7 +556,7 @@ function slowHistory(): HistoryBuilder {
 describe("challenge limits", () => {
   const challenge = "3d";
 
-  test("are shown with the measured values if the run stays within them", () => {
+  test("are reported as passed, with the measured values, if the run stays below every limit", () => {
     const verdict = history().broadcast(0).read().read(0).check({ challenge });
     expect(row(verdict, "challenge")).toBe(
       "passed: 6.67 messages per operation, 50 ms p50 latency, 50 ms max latency",
@@ -587,7 +593,7 @@ describe("challenge limits", () => {
   });
 });
 
-test("value lists collapse consecutive integers and are truncated when long", () => {
+test("formatRanges collapses consecutive integers and truncates a long list", () => {
   expect(formatRanges([])).toBe("");
   expect(formatRanges([1])).toBe("1");
   expect(formatRanges([1, 2, 3, 5, 7, 8])).toBe("1–3, 5, 7–8");

@@ -19,8 +19,11 @@ function toEntries(value: unknown): [string, unknown][] {
   return Object.entries(value);
 }
 
-/** An in-memory log server. With `isLossy`, it acknowledges but discards every fifth message. */
-function logNode(isLossy: boolean): SendRequest {
+/**
+ * An in-memory log server. With `isLossy`, it discards every fifth message of each key, but still
+ * acknowledges the discarded message.
+ */
+function logServer(isLossy: boolean): SendRequest {
   const logs = new Map<string, unknown[]>();
   const committed = new Map<string, unknown>();
   return ({ type, key, msg, keys, offsets }) => {
@@ -54,7 +57,7 @@ function logNode(isLossy: boolean): SendRequest {
 
 interface Run {
   readonly operations: Operation[];
-  /** The start and end of the final phase. */
+  /** The start and end of the final phase, in which each client reads every log in full. */
   readonly finalMs: readonly [number, number];
 }
 
@@ -113,24 +116,25 @@ async function run(seed: number, sendRequest: SendRequest, operationCount = 1500
 describe("the kafka workload", () => {
   test("finds no anomalies in a correct log", async () => {
     for (let seed = 0; seed < 20; seed++) {
-      const { operations } = await run(seed, logNode(false), 400);
+      const { operations } = await run(seed, logServer(false), 400);
       expect([seed, ...anomalyTypes(checkWorkload("kafka", operations))]).toEqual([seed]);
     }
   });
 
-  test("generates sends and polls about equally, with occasional assigns and crashes", async () => {
-    const { operations } = await run(1, logNode(false), 6000);
+  test("generates about as many sends as polls, and occasionally an assign or a client crash", async () => {
+    const { operations } = await run(1, logServer(false), 6000);
     const counts = new Map<string, number>();
     for (const { f, type } of operations) {
       if (type === "invoke") counts.set(f, (counts.get(f) ?? 0) + 1);
     }
-    // The run lasts one minute. About 1 operation in 64 is an assign. There is a crash every 7.5 s
-    // on average, plus one per client in the final phase.
+    // The run lasts one minute. About 1 operation in 64 is an assign, which chooses the keys that a
+    // client polls. Some client crashes every 7.5 s on average, and each client crashes once more
+    // in the final phase.
     expect(Object.fromEntries(counts)).toEqual({ send: 2813, poll: 3077, assign: 110, crash: 12 });
   });
 
-  test("in the final phase, a client crashes, assigns all keys and polls until it has caught up", async () => {
-    const { operations, finalMs } = await run(1, logNode(false));
+  test("in the final phase, a client crashes, assigns itself every key, and then polls until it has caught up", async () => {
+    const { operations, finalMs } = await run(1, logServer(false));
     const first = operations.findIndex(({ timeNs }) => timeNs >= finalMs[0] * 1e6);
     const firstWorker = operations.slice(first).filter(({ process }) => Number(process) % 4 === 0);
     expect(firstWorker.filter(({ type }) => type === "invoke").map(({ f }) => f)).toEqual([
@@ -140,8 +144,8 @@ describe("the kafka workload", () => {
     ]);
   });
 
-  test("stops polling after 10 s if messages were lost, and reports the lost writes", async () => {
-    const { operations, finalMs } = await run(1, logNode(true));
+  test("ends the final phase after 10 s if messages were lost, and reports the lost writes", async () => {
+    const { operations, finalMs } = await run(1, logServer(true));
     expect(finalMs[1] - finalMs[0]).toBeWithin(9000, 10_100);
     expect(anomalyTypes(checkWorkload("kafka", operations))).toContain("lost-write");
   });
@@ -251,7 +255,7 @@ describe("KafkaClient", () => {
     });
   });
 
-  test("treats null as an empty list, as Maelstrom does", async () => {
+  test("treats null in a poll reply as an empty list of messages, as Maelstrom does", async () => {
     const { messages, highest } = await new KafkaClient().poll(
       scriptedNode('{"type":"poll_ok","msgs":{"a":null}}').sendRequest,
     );

@@ -1,6 +1,7 @@
 /**
- * The dependency graph: a directed multigraph with typed edges, its strongly connected components,
- * and the process and real-time orders (as in elle.core).
+ * The dependency graph between transactions: a directed multigraph with typed edges. This file also
+ * finds the graph's strongly connected components, and adds edges for the process order and the
+ * real-time order (as in elle.core).
  */
 
 import { isCompleted, type Call } from "../../history/calls.ts";
@@ -111,7 +112,7 @@ function lowerTo(values: Int32Array, at: number, value: number): void {
 
 /**
  * Adds an edge from each successful call to the next successful call of the same process. `calls`
- * must be in completion order.
+ * must be in completion order. A call's index in `calls` is its node in the graph.
  */
 export function addProcessOrder(calls: readonly Call[], graph: Graph): void {
   const latest = new Map<number, number>();
@@ -126,6 +127,7 @@ export function addProcessOrder(calls: readonly Call[], graph: Graph): void {
 /**
  * Adds an edge from each successful call to the calls invoked after it completed. Edges that follow
  * by transitivity are omitted, so a call has at most one incoming real-time edge per process.
+ * `calls` must be in completion order.
  */
 export function addRealtimeOrder(calls: readonly Call[], graph: Graph): void {
   const invokedAt = (node: number): number => calls[node]?.invocation.index ?? 0;

@@ -19,8 +19,8 @@ export interface Analysis {
   /** Anomalies found without the dependency graph. */
   readonly anomalies: readonly Anomaly[];
   /**
-   * Recomputes a key's versions, which are needed to explain a cycle. Keeping the versions of all
-   * keys would take too much memory.
+   * Recomputes a key's versions, which are needed to explain a cycle. They are recomputed because
+   * keeping the versions of all keys would take too much memory.
    */
   readonly inferVersions: (use: KeyUse) => Versions;
 }
@@ -56,9 +56,11 @@ function matches(value: Edn, expected: Edn): boolean {
 }
 
 /**
- * Finds aborted reads (G1a), intermediate reads (G1b) and reads of values that were never written.
- * For a register, `observed` holds the single version that was read. For a list, it holds one
- * version per element, and the last of them is the version that was read.
+ * Finds aborted reads (G1a) and intermediate reads (G1b). With `checkGarbage`, also finds reads of
+ * values that were never written.
+ *
+ * For a register, `observed` holds the single version that was read. For a list, `observed` holds
+ * one version per element, and the last version is the one that was read.
  */
 export function* invalidReads(
   access: Access,

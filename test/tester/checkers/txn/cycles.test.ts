@@ -11,13 +11,16 @@ import { violatedModels } from "../../../../src/tester/checkers/txn/models.ts";
 
 type Edge = readonly [source: number, target: number, edgeType: EdgeType];
 
-function buildGraph(size: number, all: readonly Edge[]): Graph {
+function buildGraph(size: number, edges: readonly Edge[]): Graph {
   const graph = new Graph(size);
-  for (const [source, target, edgeType] of all) graph.add(source, target, EDGE_TYPES[edgeType]);
+  for (const [source, target, edgeType] of edges) graph.add(source, target, EDGE_TYPES[edgeType]);
   return graph;
 }
 
-/** Formats each witness as `type: node edge node edge …`. */
+/**
+ * Finds the graph's witnesses, and formats each as `type: node edge node edge …`. A witness is a
+ * cycle that shows that a consistency model was violated.
+ */
 function formatWitnesses(size: number, edges: readonly Edge[]): string[] {
   return findWitnesses(buildGraph(size, edges)).map(({ type, steps }) => {
     return `${type}: ${steps.map(({ source, edgeType }) => `${source} ${edgeType}`).join(" ")}`;
@@ -69,7 +72,7 @@ describe("findWitnesses", () => {
     expect(formatWitnesses(5, edges)).toEqual(["G0: 1 ww 2 ww", "G2-item: 3 rw 4 rw"]);
   });
 
-  test("collapses consecutive real-time edges", () => {
+  test("collapses consecutive real-time edges into one", () => {
     const edges: readonly Edge[] = [
       [0, 1, "rw"],
       [1, 2, "realtime"],
@@ -80,10 +83,10 @@ describe("findWitnesses", () => {
   });
 });
 
-describe("random graphs", () => {
+describe("in random graphs", () => {
   const seeds = Array.from({ length: 300 }, (_, seed) => seed);
 
-  test("strongly connected components match mutual reachability", () => {
+  test("two nodes share a component exactly if each can reach the other", () => {
     for (const seed of seeds) {
       const random = new Random(seed, "components");
       const size = 2 + random.below(8);
@@ -116,10 +119,13 @@ describe("random graphs", () => {
   });
 });
 
-/** Generates at most one edge per ordered pair of nodes. Real-time edges only point forwards. */
+/**
+ * Generates at most one edge per ordered pair of nodes. A real-time edge always points to a node
+ * with a higher number.
+ */
 function randomEdges(random: Random, size: number, edgeTypes: readonly EdgeType[]): Edge[] {
   const edges = new Map<string, Edge>();
-  for (let left = random.below(2 * size + 1); left > 0; left--) {
+  for (let remaining = random.below(2 * size + 1); remaining > 0; remaining--) {
     const source = random.below(size);
     const target = random.below(size);
     const edgeType = random.pick(edgeTypes);

@@ -35,7 +35,10 @@ export function readThreadState(tid: number): ThreadState {
   };
 }
 
-/** The number of the system call in which a thread sleeps, or undefined if it is not in one. */
+/**
+ * Returns the number of the system call in which a thread is sleeping. Returns undefined if the
+ * thread is not sleeping in a system call.
+ */
 export function readBlockingSyscall(tid: number): number | undefined {
   const number = Number.parseInt(readThreadFile(tid, "syscall"), 10);
   return number >= 0 ? number : undefined;
@@ -47,6 +50,7 @@ export interface SignalState {
   readonly pending: bigint;
   readonly blocked: bigint;
   readonly ignored: bigint;
+  /** The signals that have a handler. */
   readonly caught: bigint;
 }
 

@@ -1,8 +1,9 @@
 /**
  * Housekeeping calls are system calls that the tracer intercepts but lets through at once, without
  * switching threads. The number of such calls that a program makes can depend on the real file
- * system. For example, a JVM cleans up the files that earlier JVMs left behind. If these calls took
- * virtual time or advanced the random generator, runs would not be deterministic.
+ * system. For example, a JVM cleans up the files that earlier JVMs left behind. A call that goes
+ * through the scheduler can take virtual time and advance the random generator. Housekeeping calls
+ * must do neither, or runs would not be deterministic.
  */
 
 import { SYS } from "../arch/index.ts";

@@ -124,8 +124,10 @@ function findPosixTimer(timers: TimerTable, process: Process, id: number): Kerne
 }
 
 /**
- * Finds a timerfd by the process that created it and its original descriptor number. The tracer
- * does not follow a timerfd through dup or fork, so it throws a TracerLimit for such a copy.
+ * Finds a timerfd by the process that created it and by the descriptor that timerfd_create
+ * returned. The tracer does not follow a timerfd through dup or fork, so this function throws a
+ * TracerLimit for such a copy. Timerfds are emulated with eventfds, so a copy shows up as an
+ * eventfd that has no timer.
  */
 function findFileTimer(timers: TimerTable, process: Process, fd: number): KernelTimer | undefined {
   const timer = timers.get(process, fileKey(fd));
@@ -136,9 +138,10 @@ function findFileTimer(timers: TimerTable, process: Process, fd: number): Kernel
 }
 
 /**
- * Restores a system call's first argument after a handler has changed it. Compilers assume that a
- * system call preserves its argument registers. The exception is arm64, where the first argument's
- * register also holds the result and must be left alone.
+ * Restores a system call's first argument after a handler has changed it. This is needed because
+ * compilers assume that a system call preserves its argument registers. On arm64, however, the
+ * first argument's register receives the result and must be left alone. The registers are therefore
+ * stored only if restoring the argument did not overwrite the result.
  */
 function restoreFirstArgument(thread: Thread, value: number): void {
   const { registers } = thread;
@@ -188,6 +191,10 @@ function arm(
   else timer.dueNs = readTime(memory, expiryAddress, format, clockOrigin(timer.clockId));
 }
 
+/**
+ * Writes a timer's interval and remaining time to the struct itimerspec or itimerval at `address`.
+ * Does nothing if the address is null.
+ */
 function writeSetting(
   timer: KernelTimer,
   clock: NodeClock,
@@ -257,6 +264,7 @@ function posixTimer(
 }
 
 function fileTimer(process: Process, fd: number, clockId: number): KernelTimer {
+  /** The tracer's own descriptor for the eventfd that stands in for the timerfd. */
   const copy = process.copyFile(fd)!;
   const counter = allocate(WORD_BYTES);
   return {
