@@ -10,6 +10,7 @@ import { type Validity } from "../tester/tester.ts";
  * the signal number instead.
  */
 export const ExitCode = {
+  /** The test passed, or a command that runs no test succeeded. */
   valid: 0,
   invalid: 1,
   unknown: 2,
@@ -26,16 +27,16 @@ export function exitCodeFor(validity: Validity | "none"): number {
 }
 
 /**
- * A signal that arrives this soon after the first one is treated as a duplicate and ignored. The
- * terminal sends Ctrl+C to the whole process group, and a wrapper such as npx or the npm launcher
- * then forwards it, so eddy receives it twice.
+ * A signal that arrives within this time of the first one is ignored as a duplicate. The terminal
+ * sends the SIGINT for Ctrl+C to the whole process group. A wrapper such as npx or eddy's npm
+ * launcher then forwards its own copy of the signal, so eddy receives the signal twice.
  */
 const DUPLICATE_SIGNAL_MS = 500;
 
 /**
  * Returns an AbortSignal that fires on the first SIGINT, SIGTERM or SIGHUP, so that a command can
- * shut down gracefully. Its `reason` is the exit code to use. A second signal ends the process
- * immediately.
+ * shut down gracefully. The AbortSignal's `reason` is the exit code to use. A second signal from
+ * the operating system ends the process immediately.
  */
 export function abortOnSignal(): AbortSignal {
   const controller = new AbortController();
@@ -44,6 +45,7 @@ export function abortOnSignal(): AbortSignal {
     controller.abort(data);
     postMessage("ack");
   };
+  // A worker receives signals as messages from the main thread (see `runInWorker`).
   if (!Bun.isMainThread) addEventListener("message", onForwardedSignal);
   let firstSignalMs = -Infinity;
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
@@ -61,9 +63,9 @@ export function abortOnSignal(): AbortSignal {
 
 /**
  * Runs the current command line in a worker thread and returns the command's exit code. This keeps
- * Ctrl+C working even if an in-process program under test blocks the worker forever. The main
- * thread receives each signal and forwards it to the worker. If the worker does not acknowledge the
- * signal within a second, the main thread ends the process.
+ * Ctrl+C working even if the program under test runs in this process and blocks the worker forever.
+ * The main thread receives each signal and forwards it to the worker. If the worker does not
+ * acknowledge the signal within a second, the main thread ends the process.
  */
 export async function runInWorker(): Promise<number> {
   const worker = new Worker(Bun.main, { argv: process.argv.slice(2) });
@@ -78,7 +80,10 @@ export async function runInWorker(): Promise<number> {
   return code;
 }
 
-/** True if the process inherited an ignored SIGHUP, as under nohup. Detectable only on Linux. */
+/**
+ * True if the process was started with SIGHUP ignored, as it is under nohup. This can be detected
+ * only on Linux, so the result is false elsewhere.
+ */
 function isSighupIgnored(): boolean {
   if (process.platform !== "linux") return false;
   const status = readFileSync("/proc/self/status", "utf8");
@@ -88,9 +93,9 @@ function isSighupIgnored(): boolean {
 }
 
 /**
- * Re-raises SIGINT when the process exits with code 130, because a shell aborts a loop only if its
- * child actually died of the signal. PID 1 in a container cannot be killed this way and just exits
- * with 130.
+ * Re-raises SIGINT when the process exits with code 130 (128 + SIGINT). A shell that runs eddy in a
+ * loop aborts the loop only if eddy actually died of the signal. If eddy is PID 1 in a container,
+ * the signal cannot kill it, so it just exits with 130.
  */
 export function reraiseSigintOnExit(): void {
   process.on("exit", (code) => {

@@ -25,15 +25,21 @@ export interface Message {
   readonly src: string;
   readonly dest: string;
   readonly body: Body;
-  /** The raw line, which preserves values that `JSON.parse` alters, such as 1.0. */
+  /** The raw line. It preserves text that `JSON.parse` loses, such as 1.0, which parses as 1. */
   readonly line: string;
   /** True once this node has replied. */
   answered: boolean;
-  /** True if the sender may have timed out, in which case the reply is withheld. */
+  /**
+   * True for a client request that may have timed out while this process was stalled. The node
+   * sends no reply to such a request.
+   */
   isExpired?: boolean;
 }
 
-/** Thrown for an invalid line. `src`, `dest` and `msgId` are set if they could be recovered. */
+/**
+ * Thrown for an invalid line. `src`, `dest` and `msgId` are each set if that field could be read
+ * from the line.
+ */
 export class MalformedMessage extends Error {
   override readonly name = "MalformedMessage";
   readonly src: string | undefined;
@@ -60,8 +66,8 @@ export function isClient(name: string): boolean {
  * null.
  */
 export function parseMessage(line: string): Message {
-  // Cut off excessive nesting before parsing, because JSON.parse needs about 100 bytes of memory
-  // per level.
+  // Cut off excessive nesting before parsing. JSON.parse needs about 100 bytes of memory per level,
+  // so a deeply nested line would take far more memory than its length suggests.
   const truncated = truncateNesting(MAX_NESTING_DEPTH, line);
   const envelope = parseJson(truncated);
   if (!isObject(envelope)) throw new MalformedMessage("a message must be an object");
@@ -104,7 +110,7 @@ function describeInvalidBody(body: { readonly [key: string]: unknown }): string 
 
 /**
  * True if a message ID is absent or is a safe integer. Larger integers are rejected because
- * `JSON.parse` rounds them, so a reply would refer to the wrong request.
+ * `JSON.parse` rounds them. A reply with a rounded ID would refer to the wrong request.
  */
 function isOptionalId(value: unknown): boolean {
   return value === undefined || value === null || Number.isSafeInteger(value);

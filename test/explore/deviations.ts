@@ -3,8 +3,9 @@
  * event happens as early as possible. This file defines the ways in which a schedule can deviate
  * from the fault-free one.
  *
- * A schedule is written as a scenario's name and a list of deviations, each with the number of the
- * step that it applies to: `tree 3: 12 drop, 17 late`.
+ * A schedule is written as the name of a scenario (see scenarios.ts) and a list of deviations. Each
+ * deviation has the number of the step that it applies to. For example, `tree 3: 12 drop, 17 late`
+ * runs the scenario `tree 3`, drops the message at step 12, and delays step 17.
  */
 
 import { type CorruptionKind, CORRUPTIONS } from "./corruptions.ts";
@@ -25,7 +26,10 @@ type FaultKind =
   | "pause"
   | "freeze";
 
-/** A fault, or a corruption of what a message's receiver believes about its sender. */
+/**
+ * A fault or a corruption. A corruption gives the receiver of a message a false belief about the
+ * sender.
+ */
 export type DeviationKind = FaultKind | CorruptionKind;
 
 interface Fault {
@@ -61,7 +65,7 @@ export const PAUSE_MS = 700;
 export const FREEZE_MS = 4000;
 
 export interface Deviation {
-  /** Zero-based step number, in the schedule that results from all earlier deviations. */
+  /** The step number, from 0. Steps are counted with all earlier deviations already applied. */
   readonly step: number;
   readonly kind: DeviationKind;
 }

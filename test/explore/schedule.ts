@@ -1,8 +1,8 @@
 /**
- * Runs one schedule, which is a run of a scenario with a given list of deviations (faults at
- * numbered steps). Apart from those deviations, events happen in time order. The run ends once the
- * cluster has converged and quiesced. Nodes are deterministic, so the deviations fully determine
- * the run.
+ * Runs one schedule. A schedule is a run of a scenario (see scenarios.ts) in which given faults,
+ * called deviations, are injected at numbered steps. Apart from those deviations, events happen in
+ * time order. The run ends once the cluster has converged and quiesced. Nodes are deterministic, so
+ * the deviations fully determine the run.
  */
 
 import { Checker, QUIESCENCE_CHECK_MS } from "./checker.ts";
@@ -41,7 +41,7 @@ export interface ChoicePoint {
   readonly kind: StepKind;
 }
 
-/** An executed event, for display. */
+/** A record of an event that has run, used to display the schedule. */
 export interface ExecutedEvent {
   readonly timeMs: number;
   /** Undefined for restarts, which do not count as steps. */
@@ -57,8 +57,8 @@ export interface ScheduleResult {
   /** The first violation, if any. */
   readonly failure: string | undefined;
   /**
-   * True if every deviation fell on a step of a suitable kind, and no later than the scenario's
-   * `horizonMs` allows.
+   * True if every deviation was applied to a kind of step that it suits, and within the time limit
+   * that the scenario's `horizonMs` sets.
    */
   readonly isApplicable: boolean;
   /** The steps after the last deviation at which another deviation could be applied. */
@@ -101,7 +101,7 @@ class Schedule implements Environment {
   readonly #pending: PendingEvent[] = [];
   readonly #choices: ChoicePoint[] = [];
   readonly #checker: Checker;
-  /** When each cut link heals, keyed by "source dest". */
+  /** The time at which each cut link heals, keyed by "source dest". Infinity for a severed link. */
   readonly #cuts = new Map<string, number>();
   #isSevered = false;
   #order = 0;
@@ -164,7 +164,7 @@ class Schedule implements Environment {
     return { failure, isApplicable: this.#isApplicable, choices: this.#choices, convergenceMs };
   }
 
-  /** True if the links that are not severed still connect all nodes. */
+  /** True if all nodes are still connected through links that have not been severed. */
   get #isConnected(): boolean {
     if (!this.#isSevered) return true;
     const reached = new Set<string>();
@@ -317,8 +317,9 @@ class Schedule implements Environment {
   }
 
   /**
-   * Schedules a read on every node. A restarted node may stay silent until it receives a message,
-   * and its peers may never send it one. The read guarantees that the node receives a message.
+   * Schedules a client read on every node. This is needed once a link has been severed. A restarted
+   * node may stay silent until it receives a message, and its peers may never send it one. The read
+   * guarantees that the node receives a message.
    */
   #readAll(): void {
     for (const node of this.#nodes) {
@@ -332,7 +333,7 @@ class Schedule implements Environment {
     this.#cuts.set(link, Math.max(untilMs, this.#cuts.get(link) ?? -Infinity));
   }
 
-  /** Returns the end time of a fault that starts now, and extends the faulty period to cover it. */
+  /** Returns the end time of a fault that starts now, and extends `#faultsEndMs` to cover it. */
   #extendFaults(durationMs: number): number {
     const endMs = this.nowMs + durationMs;
     this.#faultsEndMs = Math.max(this.#faultsEndMs, endMs);
@@ -354,8 +355,8 @@ class Schedule implements Environment {
       if (other.node === node) nextMs = Math.min(nextMs, deliveryMs(other));
     }
     if (nextMs === Infinity) nextMs = this.nowMs + this.#scenario.latencyMs;
-    // Add a fraction of a millisecond, because the next event may be a timer. If the two were due
-    // at exactly the same time, the message would still go first.
+    // Add a fraction of a millisecond, because the next event may be a timer. If the message and
+    // the timer were due at exactly the same time, the message would still go first.
     this.#redeliver(event, nextMs - this.nowMs + 1 / 1024);
   }
 

@@ -26,7 +26,7 @@ function cas(node: string, to: number, type = "cas_ok"): readonly Sent[] {
   return call(node, { type: "cas", to }, { type });
 }
 
-test("a lost update is shown as the writer's last read, the overwritten update and the write", () => {
+test("a lost update is shown as three calls: the overwriting node's last read, the update and the overwrite", () => {
   const calls = [
     read("n1"),
     read("n1", 5),
@@ -39,9 +39,9 @@ test("a lost update is shown as the writer's last read, the overwritten update a
     write("n0", 10),
   ];
   const { messages } = readEvents(exchange(calls.flat())).finish();
-  // Each call is two messages, so `write("n1", 8)` has ID 14.
+  // Each call is two messages, so the request of `write("n1", 8)` has ID 14.
   expect(lostUpdateMessages(messages, 14).map(({ id }) => id)).toEqual([2, 3, 6, 7, 14, 15]);
-  // A truncated journal might not include the write.
+  // If the journal of messages was truncated, the write may be missing from it.
   expect(lostUpdateMessages(messages.slice(0, 14), 14)).toEqual([]);
 });
 

@@ -2,6 +2,9 @@
  * Anti-entropy with version vectors, after Scuttlebutt (van Renesse et al., "Efficient
  * Reconciliation and Flow Control for Anti-Entropy Protocols", 2008).
  *
+ * Each node appends its clients' values to a log, and every log is replicated to all nodes. A
+ * node's version vector lists how many values of each log the node has.
+ *
  * Nodes exchange one type of message, `push`. New values travel in a kind of push called a delta.
  * A delta is never retransmitted. If a peer reports values that this node lacks, or if an
  * acknowledgement is overdue, the two nodes sync: they exchange version vectors, and each sends
@@ -49,21 +52,21 @@ export interface GossipPolicy {
   /** How long a peer may delay an acknowledgement in order to piggyback it on a delta. */
   readonly ackDelayMs: number;
   /**
-   * Returns the root of this node's tree, to be advertised in every push. Returns undefined if
-   * peers must not adopt this node as their parent.
+   * Returns the root of this node's spanning tree, to be advertised in every push. Returns
+   * undefined if peers must not adopt this node as their parent.
    */
   advertisedRoot?(): string | undefined;
   /** Called after new values were stored. `source` is undefined if they came from a client. */
   onNewValues(source?: Peer): void;
-  /** Called on a sync response, which proves that the link works in both directions. */
+  /** Called when a sync response arrives, which proves that the link works in both directions. */
   onSynced(peer: Peer): void;
   onTick(): void;
 }
 
 export class Gossip {
   /**
-   * The round-trip time estimate. All peers share it, so that even a rarely contacted peer gets a
-   * sensible timeout.
+   * The round-trip time estimate. One estimate covers all peers, so that even a rarely contacted
+   * peer gets a sensible timeout.
    */
   readonly rtt: RttEstimator = new RttEstimator(INITIAL_RTT_MS);
   readonly peers: Map<string, Peer> = new Map();
@@ -100,8 +103,9 @@ export class Gossip {
     let peer = this.peers.get(name);
     if (peer === undefined) {
       // When nodes relay values, every push reports how many values its sender has in total. A peer
-      // that missed a delta therefore notices that it is behind. Without relaying, the delta's
-      // sender has to detect the loss, so it requires acknowledgements.
+      // that missed a delta therefore notices that it is behind. Without relaying, the reported
+      // total is always 0. The delta's sender then has to detect the loss, so it requires
+      // acknowledgements.
       const mustAck = !this.#policy.relays;
       peer = new Peer(name, mustAck, this.#node.now());
       this.peers.set(name, peer);
@@ -125,7 +129,8 @@ export class Gossip {
   }
 
   /**
-   * Sends the peer its unsent values and pending acknowledgements. An empty delta is a heartbeat.
+   * Sends the peer any values and acknowledgements that are due to be sent to it. If there are
+   * none, the empty delta serves as a heartbeat.
    */
   sendDelta(peer: Peer): void {
     this.#push(peer, "delta");
@@ -143,8 +148,9 @@ export class Gossip {
   }
 
   /**
-   * True if this node should acknowledge `log` to the peer. That is the case when the peer wants
-   * acknowledgements, already has the whole log, and has not been sent the log's current length.
+   * True if this node should acknowledge `log` to the peer. An acknowledgement reports the log's
+   * current length. One is needed if the peer wants acknowledgements and already has the whole log,
+   * and this node has not yet reported that length to the peer.
    */
   #needsAck(log: Log, peer: Peer): boolean {
     if (!peer.wantsAcks || (peer.sent.get(log) ?? 0) >= log.length) return false;
@@ -258,7 +264,10 @@ export class Gossip {
     if (hasNewValues) this.#policy.onNewValues(peer);
   }
 
-  /** Merges a peer's segments and advances its version vector. Returns true if any log grew. */
+  /**
+   * Merges a peer's segments into this node's logs, and advances the version vector that is
+   * recorded for the peer. Returns true if any log grew.
+   */
   #merge(peer: Peer, segments: readonly LogSegment[]): boolean {
     let hasNewValues = false;
     for (const segment of segments) {
@@ -284,8 +293,8 @@ export class Gossip {
   // Timeouts and failure detection
 
   /**
-   * True if the peer is suspected of having failed. Either it is presumed dead, or its sync
-   * response is overdue and it has sent nothing else for a whole tick.
+   * True if the peer is suspected of having failed. Either the peer is presumed dead, or its sync
+   * response is overdue and nothing has arrived from it for a whole tick.
    */
   isSuspect(peer: Peer): boolean {
     if (this.isDead(peer)) return true;
@@ -337,8 +346,8 @@ export class Gossip {
   #isSyncDue(peer: Peer): boolean {
     const isAhead = peer.isAhead(this.total);
     if (peer.isSyncPending) {
-      // Retry only if this node still needs to reach the peer, because the peer has values that
-      // this node lacks or because either node expects acknowledgements from the other.
+      // Retry only if this node still needs to reach the peer. That is the case if the peer has
+      // values that this node lacks, or if either node expects acknowledgements from the other.
       return (isAhead || peer.mustAck || peer.wantsAcks) && this.isRetryDue(peer);
     }
     const ackTimeoutTicks = ACK_TIMEOUT_TICKS + Math.ceil(this.#policy.ackDelayMs / this.#tickMs);

@@ -57,8 +57,8 @@ async function runAndRecord(
   );
   const crash = Promise.withResolvers<never>();
   // An uncaught error in the harness aborts the test and stops the nodes, so that the test does not
-  // continue in a broken state. If node code runs in this process, the error may come from a node
-  // instead, so the runner supplies its own handler.
+  // continue in a broken state. If node code runs in this process, however, an uncaught error may
+  // come from a node. A runner for such code can therefore supply its own handler.
   const uncaught = runner.onUncaught ?? crash.reject;
   process.on("uncaughtException", uncaught);
   process.on("unhandledRejection", uncaught);
@@ -117,7 +117,8 @@ function conclude(
   store.writeResults(results);
   if (command.printsEdn) out.print(`${results.edn}\n`);
   printVerdict(instance, store.path, checked);
-  // Maelstrom produces no results if a node exits. eddy does produce results, but the test fails.
+  // If a node exits during the test, Maelstrom produces no results. eddy does produce results, but
+  // exits with an error code whatever the verdict is.
   const hasExitedEarly = violations.some(({ kind }) => kind === "early-exit");
   if (hasExitedEarly) out.print(NODE_EXITED);
   writeReport(instance, store.path, checked);
@@ -136,8 +137,8 @@ function writeReport({ command }: TestInstance, path: string, checked: CheckedRu
 }
 
 /**
- * Handles a failure of the harness itself. Prints the error, and then the run directory if it
- * exists.
+ * Handles a failure of the harness itself. Prints the error. If the run directory exists, also
+ * prints the directory's path.
  */
 function abandon({ run, out }: TestInstance, path: string | undefined, error: unknown): TestResult {
   const exitCode = reportFailure("test", error);

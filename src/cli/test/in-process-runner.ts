@@ -80,8 +80,8 @@ const PROGRAM_ENGINE: typeof engine = {
 };
 
 /**
- * Wraps the context's listeners so that they see the real timers and clocks. They would otherwise
- * see the virtual ones, because they are called synchronously when a node writes output.
+ * Wraps the context's listeners so that they see the real timers and clocks. The listeners are
+ * called synchronously when a node writes output, so they would otherwise see the virtual ones.
  */
 function withRealGlobals(context: RunContext): RunContext {
   const { onLog, observer } = context;
@@ -97,11 +97,14 @@ function withRealGlobals(context: RunContext): RunContext {
   };
 }
 
-/** Printed above an error that cannot go to a node's log, because its node is unknown. */
+/** Printed above an uncaught error that cannot be attributed to any node. */
 const UNCAUGHT_HEADING =
   "Uncaught error in a node; the node keeps running, as it would in its own process:\n";
 
-/** Only this many such errors are printed, because the same error may recur on every message. */
+/**
+ * At most this many unattributed errors are printed, because the same error may recur on every
+ * message.
+ */
 const MAX_UNCAUGHT_REPORTS = 3;
 
 interface VirtualNodeOptions {
@@ -109,8 +112,9 @@ interface VirtualNodeOptions {
   readonly hasDisks?: boolean;
   readonly engine?: typeof engine;
   /**
-   * The number of messages at which the test is stopped as a message storm. There is no limit for
-   * the built-in node, because its `storm` strategy causes a storm on purpose.
+   * How many messages the nodes may send beyond their budget before the test is stopped as a
+   * message storm. The built-in node has no limit, because its `storm` strategy causes a storm on
+   * purpose.
    */
   readonly stormMessages?: number;
 }
@@ -142,12 +146,12 @@ function virtualRunner(
         const outcome = await runVirtual(test, makeProgram, { observer, signal, ...options, log })
           // Yield one event loop turn so that Bun reports any remaining unhandled rejections.
           .finally(() => new Promise((resolve) => setImmediate(resolve)));
-        const late = new ExceptionCollector({ now: () => outcome.durationMs });
+        const collector = new ExceptionCollector({ now: () => outcome.durationMs });
         for (const [name, text] of rejections) {
           log(name, "error", `Unhandled rejection during the test: ${text}`, outcome.durationMs);
-          for (const line of text.split("\n")) late.push(name, line);
+          for (const line of text.split("\n")) collector.push(name, line);
         }
-        return { ...outcome, exceptions: [...outcome.exceptions, ...late.list()] };
+        return { ...outcome, exceptions: [...outcome.exceptions, ...collector.list()] };
       } finally {
         for (const file of logs.values()) file.flush();
       }

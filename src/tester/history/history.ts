@@ -1,6 +1,7 @@
 /**
- * A Jepsen history: the ordered invocations and completions of the clients, and the operations of
- * the nemesis. It is stored one operation per line, as history.edn and as the readable history.txt.
+ * A Jepsen history: an ordered list of the clients' invocations and completions and of the
+ * nemesis's operations. The history is stored in two files, with one operation per line:
+ * history.edn, and the more readable history.txt.
  */
 
 import { EdnMap, Keyword, Tagged, displayEdn, writeEdn, type Edn, type EdnEntry } from "./edn.ts";
@@ -34,7 +35,7 @@ export interface Operation {
   readonly exception?: Edn;
   /** `:net-timeout`, `[:crash "text"]`, … */
   readonly error?: Edn;
-  /** Unrecognised entries, preserved so that the operation round-trips. */
+  /** The EDN map entries that eddy does not recognise, kept so that the operation round-trips. */
   readonly extraEntries?: readonly EdnEntry[];
 }
 

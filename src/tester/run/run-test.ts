@@ -42,7 +42,7 @@ export interface Environment {
   /** Simulated scheduling delays, for virtual time only. */
   readonly delays?: Delays;
   /**
-   * How far the number of server messages may exceed the budget (see storm.ts) before the test is
+   * How many messages the nodes may send beyond their budget (see storm.ts) before the test is
    * stopped as a message storm. Infinity disables detection, so that a deliberate storm (the
    * `storm` strategy) can run.
    */
@@ -53,14 +53,14 @@ export interface Environment {
 
 export interface Outcome extends ServiceUse {
   /**
-   * How the test ended. "unanswered" means that the workload has a request type to which no node
-   * ever sent a valid reply.
+   * How the test ended. "unanswered" means that the test was stopped because no node sent a
+   * well-formed reply to one of the workload's request types.
    */
   readonly end: "complete" | "violation" | "unanswered" | "aborted";
   readonly history: readonly Operation[];
   /**
-   * The clock time at which the history starts. Timestamps in `history` are relative to this time.
-   * All other times in the outcome are clock times.
+   * The time on the test's clock at which the history starts. Timestamps in `history` are relative
+   * to this time. All other times in the outcome are times on the test's clock.
    */
   readonly originMs: number;
   readonly net: NetCounts;
@@ -95,8 +95,9 @@ export async function runTest(
   const network = new Network(clock, options, observer.network, delays);
   const clients = new Clients({ clock, network, incidents });
   const detectStorm = makeStormDetector(clock, stormMessages, () => {
-    // One round of flooding sends every value over every link. Count a few extra values, so that
-    // the storm detector's message budget is not zero before the first value is added.
+    // The storm detector's budget is measured in rounds of flooding. One round sends every value
+    // over every link. Count a few extra values, so that the budget is not zero before the first
+    // value is added.
     return network.linkCount * (history.addCount + 4);
   });
   const exceptions = new ExceptionCollector(clock);
@@ -188,8 +189,9 @@ export async function runTest(
 }
 
 /**
- * If a node ended the test by printing an invalid line, appends the node's later output to that
- * violation's message. The output may reveal which code printed the line.
+ * If the test ended because a node printed an invalid line, appends the node's later output to the
+ * text of that violation. The harness otherwise ignores that output, but it may reveal which code
+ * printed the invalid line.
  */
 async function withIgnoredOutput(
   violations: readonly Violation[],

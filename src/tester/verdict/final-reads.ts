@@ -1,6 +1,6 @@
 /**
  * Finds the nodes whose final state is unknown because their final reads did not succeed.
- * Maelstrom's checkers ignore such reads, so they can report a run as valid even if every node has
+ * Maelstrom's checkers ignore such reads, so a test can pass in Maelstrom even if every node has
  * deadlocked.
  */
 
@@ -16,7 +16,7 @@ import { EdnList, ednMap } from "../history/edn.ts";
 import { describeFirstFew, pluralize } from "../history/text.ts";
 import { type FaultRecord } from "../run/faults/fault-records.ts";
 
-/** A node that was neither killed nor paused during a final read, and yet that read timed out. */
+/** A node whose final read timed out, although the node was neither killed nor paused then. */
 export interface UnresponsiveNode {
   readonly node: NodeName;
   /** The first final read that timed out. */
@@ -49,7 +49,8 @@ export function findUnresponsiveNodes(
 
 function hasReply(call: Call): boolean {
   const { type, invocation, completion } = call;
-  // A Kafka client completes these two operations without sending a request.
+  // In the kafka workload, the client completes a `crash` or a final `assign` by itself, without
+  // sending a request to the node.
   const isLocal = invocation.f === "crash" || (invocation.f === "assign" && invocation.isFinal);
   return !isLocal && !hasTimedOut(call) && (type === "ok" || completion.error !== undefined);
 }
@@ -57,8 +58,8 @@ function hasReply(call: Call): boolean {
 /** True if the fault kept the call's node killed or paused at some point during the call. */
 function isDownDuring({ affects, nodes, startMs, endMs }: FaultRecord, call: Call): boolean {
   const { node, invocation, completion } = call;
-  // A node whose name is unknown is identified by a worker number. Any kill or pause may have
-  // affected such a node.
+  // If a node's name is unknown, the node is identified by the number of the client worker that
+  // uses it. Any kill or pause may have affected such a node.
   const isTarget = affects === "nodes" && (typeof node === "number" || nodes.includes(node));
   const overlaps =
     startMs <= completion.timeNs / 1e6 && (endMs ?? Infinity) > invocation.timeNs / 1e6;
@@ -96,7 +97,7 @@ export function describeUnresponsiveNodes(unresponsive: readonly UnresponsiveNod
   return parts.join("; ");
 }
 
-/** True if no client has received a reply from the node since its timed-out read was invoked. */
+/** True if no client has had a reply from the node since the read that timed out was invoked. */
 function hasStoppedReplying({ read, lastReplyMs = -Infinity }: UnresponsiveNode): boolean {
   return lastReplyMs <= read.invocation.timeNs / 1e6;
 }

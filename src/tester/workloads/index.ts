@@ -44,9 +44,9 @@ export const ADD_OPERATIONS: ReadonlySet<string> = new Set(
 
 /**
  * Infers the workload of a stored history from its operations and their values. `directory` is the
- * name of the run's parent directory in the store. If several workloads match, the one with that
- * name is preferred. A history with no client operations is treated as broadcast. Throws a
- * HistoryError if the operations match no workload, or do not match the `requested` one.
+ * name of the run's parent directory in the store. If several workloads match, the one named
+ * `directory` is preferred. A history with no client operations is treated as a broadcast history.
+ * Throws a HistoryError if the operations match no workload, or do not match the `requested` one.
  */
 export function inferWorkload(
   operations: readonly Operation[],
@@ -60,8 +60,8 @@ export function inferWorkload(
   const matches = candidates.filter((name) =>
     clientOps.every((op) => WORKLOADS[name].accepts?.(op) ?? true),
   );
-  // If no candidate accepts the values, use the first candidate anyway. Its checker will report the
-  // malformed value.
+  // If no candidate accepts the operations' values, use the first candidate anyway. Its checker
+  // will report the malformed value.
   const found = matches.find((name) => name === directory) ?? matches[0] ?? candidates[0];
   if (found !== undefined) return found;
   const expected = names.map((name) => `${name} (${formatKeywords(WORKLOADS[name].operations)})`);

@@ -1,6 +1,6 @@
 /**
- * The event log: a searchable list of messages and of the nodes' stderr. The list scrolls to follow
- * the playback cursor.
+ * The event log: a searchable list of network messages and of the lines that nodes wrote to stderr.
+ * The list scrolls to follow the playback cursor.
  */
 
 import { binarySearch } from "../run/arrays.ts";
@@ -101,8 +101,8 @@ class EntryList {
   }
 
   scrollToCursor(): void {
-    // Do not scroll away from an entry that was just clicked, even if later ones have the same
-    // time.
+    // Clicking an entry expands it and moves the cursor to its time. Keep that entry in view,
+    // instead of scrolling to a later entry that has the same time.
     if (this.#entries[this.#expanded]?.timeMs === this.#state.view.cursorMs) return;
     const top = this.#rowTop(this.#currentIndex());
     const { scrollTop, clientHeight } = this.root;
@@ -150,7 +150,7 @@ class EntryList {
       element("code", { text: isExpanded ? original : text }),
     ]);
     row.addEventListener("click", () => {
-      // Selecting text ends with a click, which must not collapse the row.
+      // Dragging to select text also fires a click event. That click must not collapse the row.
       if (isExpanded && getSelection()?.isCollapsed === false) return;
       this.#state.moveTo(timeMs);
       this.#state.change({ selected: message, isPlaying: false });
@@ -160,7 +160,8 @@ class EntryList {
   }
 
   #toggle(index: number): void {
-    // If the row that is about to collapse is above the toggled row, keep the toggled row in place.
+    // Expanding a row collapses the previously expanded row. If that row is higher up, adjust the
+    // scroll position so that the toggled row stays in place.
     const shrinkPx = index > this.#expanded ? this.#extraHeight : 0;
     this.#expand(index === this.#expanded ? -1 : index);
     this.root.scrollTop -= shrinkPx;
@@ -205,7 +206,7 @@ function resizeHandle(root: HTMLElement): HTMLElement {
   handle.addEventListener("keydown", (event) => {
     const step = KEY_STEPS_PX[event.key];
     if (step === undefined) return;
-    // Keep the key from also triggering the viewer's own arrow key shortcuts.
+    // The viewer also has shortcuts on the arrow keys. Do not trigger them.
     event.stopPropagation();
     setWidth(({ width }) => width + step);
   });

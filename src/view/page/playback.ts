@@ -12,7 +12,7 @@ import { type ViewerState } from "./state.ts";
 const SPEEDS = [0.25, 0.5, 1, 2, 5, 10, 50] as const;
 
 /**
- * The most wall-clock time that one frame may advance playback by. Background tabs get no frames,
+ * One animation frame counts as at most this much wall-clock time. Background tabs get no frames,
  * so without a limit playback would jump ahead when the user returns to the tab.
  */
 const MAX_FRAME_MS = 250;
@@ -78,7 +78,7 @@ const DRAG_THRESHOLD_PX = 3;
 export function overviewStrip(state: ViewerState): readonly HTMLElement[] {
   const { run } = state;
   const { nodes, messages, faults, startMs, endMs } = run;
-  /** The values in broadcast order. They are drawn from the bottom up. */
+  /** The values in the order in which they were broadcast. The first one is the bottom row. */
   const values = run.record.values.texts.map(parseValue);
   const hasValues = values.length > 0;
   // The strip is hidden from screen readers, because the slider and the keyboard shortcuts offer
@@ -162,7 +162,7 @@ export function overviewStrip(state: ViewerState): readonly HTMLElement[] {
     }
   }
 
-  /** Draws a histogram of send times with 2 px bars. */
+  /** Draws a histogram of the messages' send times. Each bar is 2 px wide. */
   function drawMessages(pen: CanvasRenderingContext2D): void {
     const bars = Map.groupBy(messages, ({ sendMs }) => Math.floor(x(sendMs) / 2));
     const tallest = Math.max(...[...bars.values()].map(({ length }) => length));
@@ -173,8 +173,8 @@ export function overviewStrip(state: ViewerState): readonly HTMLElement[] {
   }
 
   /**
-   * Draws one row per value. A row starts when the value is broadcast, and gets brighter as more
-   * nodes gain it. If there are more values than pixel rows, several values share a row.
+   * Draws one row per value. A row starts when its value is broadcast, and gets brighter as more
+   * nodes receive the value. If there are more values than pixel rows, several values share a row.
    */
   function drawValues(pen: CanvasRenderingContext2D, width: number): void {
     const plotHeight = HEIGHT - FAULT_HEIGHT;

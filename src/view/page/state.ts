@@ -26,21 +26,21 @@ import { type Value } from "../run/carried-values.ts";
 import { currentColours } from "./theme.ts";
 
 export interface View extends MessageFilter, MessageSelection {
-  /** The time range shown in the diagram. */
+  /** The time range shown in the space-time diagram. */
   readonly range: TimeRange;
-  /** The playback cursor: the time shown on the map. */
+  /** The playback cursor. The cluster map shows the state of the nodes at this time. */
   readonly cursorMs: number;
   readonly selected: Message | undefined;
   readonly hovered: Message | undefined;
   /** The node under the pointer, in either the map or the diagram. */
   readonly hoveredNode: string | undefined;
-  /** The node whose details panel is pinned. */
+  /** The node whose details panel stays open even when the pointer moves away. */
   readonly openNode: string | undefined;
   /** The event log's search text. */
   readonly search: string;
   /** True if the event log includes log lines that only repeat a message, such as `Sent {…}`. */
   readonly showsEchoes: boolean;
-  /** True if each client has its own line in the diagram. Otherwise they all share one. */
+  /** True if each client has its own line in the diagram. Otherwise all clients share one line. */
   readonly areClientsExpanded: boolean;
   /** True to space the diagram's events evenly even when they could be drawn to scale. */
   readonly isEvenlySpaced: boolean;
@@ -79,8 +79,8 @@ export class ViewerState {
   #isScheduled = false;
 
   /**
-   * `before` is the previous run's state. Its view settings carry over where they apply to this
-   * run.
+   * `before` is the viewer state of the previous run. Any of its view settings that also apply to
+   * this run are carried over.
    */
   constructor(run: Run, before?: ViewerState) {
     this.run = run;
@@ -122,6 +122,7 @@ export class ViewerState {
   /** The layout that the user chose for the previous run, if that layout also suits this run. */
   #inheritedLayout(before: ViewerState | undefined): Layout | undefined {
     const layout = before?.view.layout;
+    // The first layout is the default, so it does not count as the user's choice.
     const isChosen = layout !== before?.layouts[0];
     return isChosen ? this.layouts.find((name) => name === layout) : undefined;
   }
@@ -212,7 +213,7 @@ export class ViewerState {
     this.showRange(from + distanceMs, to + distanceMs);
   }
 
-  /** Moves the cursor, and pans the diagram if that takes the cursor out of view. */
+  /** Moves the cursor. If the move takes the cursor out of view, pans the diagram to follow it. */
   moveTo(cursorMs: number): void {
     const [from, to] = this.#view.range;
     const isShown = (timeMs: number): boolean => timeMs >= from && timeMs <= to;
@@ -221,7 +222,7 @@ export class ViewerState {
     if (wasShown && !isShown(cursorMs)) this.#showFromCursor([from, to]);
   }
 
-  /** Shows a range of the same width that starts just before the cursor. */
+  /** Shows a range that is as wide as the given range, and that starts just before the cursor. */
   #showFromCursor([from, to]: TimeRange): void {
     const start = this.#view.cursorMs - (to - from) * 0.1;
     this.showRange(start, start + to - from);
@@ -240,14 +241,15 @@ export class ViewerState {
     const { tracedValue, pinnedMessages, selection } = this.#view;
     if (pinnedMessages !== undefined) {
       const [firstMs, lastMs] = enclosingRange(pinnedMessages);
-      // If the run was aborted, include the error, which comes after these messages.
+      // If the run stopped early, play to its end. The error that stopped the run comes after the
+      // pinned messages, and should be shown too.
       return [firstMs, run.record.stopped === undefined ? lastMs : run.endMs];
     }
     if (tracedValue !== undefined) return traceRange(run, selection, tracedValue);
     return [Math.max(0, run.startMs), run.endMs];
   }
 
-  /** Resumes playback. If playback has finished, restarts from just before the beginning. */
+  /** Resumes playback. If playback has finished, restarts just before the playback range begins. */
   play(): void {
     const [firstMs, lastMs] = this.#playbackRange;
     if (this.#view.cursorMs >= lastMs) this.moveTo(Math.max(this.run.startMs, firstMs - 1));
@@ -282,8 +284,8 @@ export class ViewerState {
   }
 
   /**
-   * Moves the cursor to the next or previous start or end of a visible message, and selects that
-   * message.
+   * Moves the cursor forwards (1) or backwards (−1) to the nearest time at which a visible message
+   * starts or ends, and selects that message.
    */
   step(direction: 1 | -1): void {
     const { selection, cursorMs } = this.#view;
@@ -324,10 +326,10 @@ export class ViewerState {
       return;
     }
     const [firstMs, lastMs] = this.#playbackRange;
-    // The range is empty if no node received the value.
+    // The range is empty if no node received the traced value.
     if (firstMs > lastMs) return;
     // Move the cursor to the end of the range, so that the map shows which nodes received the
-    // value.
+    // traced value.
     this.change({ cursorMs: lastMs });
     const marginMs = (lastMs - firstMs) * 0.1 + 1;
     this.showRange(firstMs - marginMs, lastMs + marginMs);

@@ -14,6 +14,7 @@ export function makeGossipNode(host: Host, bug: string | undefined): Node {
   const node = new Node(host);
   let neighbours: readonly string[] = [];
   let values: readonly unknown[] = [];
+  /** For the ack-before-store bug: the latest value, which is acknowledged before it is stored. */
   let pending: unknown;
   const seenIds = new Set<unknown>();
   /** For the blocking-rpc bug: resolves when the previous message's handler has finished. */

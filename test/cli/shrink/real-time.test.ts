@@ -6,7 +6,7 @@ import { sharedDirectory } from "../../support/directory.ts";
 const directory = sharedDirectory();
 
 test.skipIf(Bun.which("python3") === null)(
-  "shrinks a crash to one broadcast, and gives the path of the node's log relative to the run directory",
+  "shrinks a crashing test to one broadcast, and prints the node's log path relative to the run directory",
   async () => {
     // Find the real interpreter. The python3 on PATH may be a version manager's slow shim.
     const python = await Bun.$`python3 -c 'import sys; print(sys.executable, end="")'`.text();

@@ -1,4 +1,4 @@
-/** A replica of last-writer-wins registers, shared by the txn-rw-register nodes. */
+/** One node's replica of a set of last-writer-wins registers. The txn-rw-register nodes use it. */
 
 import { cluster } from "./runtime.ts";
 
@@ -33,7 +33,10 @@ export class Registers {
     return { txn, writes };
   }
 
-  /** Applies a peer's writes. Within a transaction, a later write replaces an earlier one. */
+  /**
+   * Applies a peer's writes. If one transaction wrote a key twice, both writes have the same
+   * timestamp, and the later one in `writes` wins.
+   */
   merge(writes: readonly Write[]): void {
     for (const write of writes) {
       this.#clock = Math.max(this.#clock, write.time);

@@ -1,8 +1,9 @@
 /**
- * Groups the reads of a set by incarnation: the period from a node's start until it is killed. A
- * killed node loses its memory, so its earlier reads imply nothing about its later ones. Each read
- * is represented as a delta of value IDs, which lets the checkers run in time proportional to the
- * changes rather than to the size of the reads.
+ * Groups the reads of a set by incarnation. An incarnation is the period from a node's start until
+ * the node is killed. A killed node loses its memory, so its earlier reads imply nothing about its
+ * later ones. Each read is represented by the IDs of the values that changed since the previous
+ * read. The checkers' running time is therefore proportional to the number of changes rather than
+ * to the size of the reads.
  */
 
 import { EdnMap, getItems, type Edn } from "../../history/edn.ts";
@@ -27,7 +28,7 @@ export interface ReadDelta extends Read {
 
 export interface Incarnation {
   readonly node: NodeName;
-  /** The history index of the kill that ended this incarnation, or Infinity if it survived. */
+  /** The history index of the kill that ended this incarnation, or Infinity if no kill did. */
   readonly end: number;
   /** The incarnation's reads, in completion order. */
   readonly deltas: ReadDelta[];
@@ -49,7 +50,7 @@ type KillLookup = (node: NodeName) => readonly Kill[];
 
 /**
  * Returns the successful reads, and a ReadStore that holds their values. Throws HistoryError if a
- * read is not a list.
+ * read's value is not a list.
  */
 export function collectReads(calls: readonly Call[]): { store: ReadStore; reads: readonly Read[] } {
   const ok = calls.filter(({ type, completion }) => type === "ok" && completion.f === "read");
@@ -65,8 +66,9 @@ export function collectReads(calls: readonly Call[]): { store: ReadStore; reads:
 }
 
 /**
- * Groups reads by the incarnation that served them. A read that is concurrent with a kill of its
- * node is dropped. If `findKills` is omitted, each node has a single incarnation.
+ * Groups reads by the incarnation that served them. A read is dropped if it is concurrent with a
+ * kill of its node, because the incarnation that served it is then unknown. If `findKills` is
+ * omitted, each node has a single incarnation.
  */
 export function groupByIncarnation(
   reads: readonly Read[],
@@ -103,7 +105,7 @@ function diffReads(last: SetRead | undefined, read: SetRead): Pick<ReadDelta, "a
  * Returns the IDs of the values that were acknowledged or read on a node that was not killed
  * afterwards. Any other value may have been lost when a node was killed, and no in-memory protocol
  * can prevent such a loss. Messages between nodes are not used as evidence that a node held a
- * value, because a number in a message may be a counter that happens to equal the value.
+ * value. A number in such a message may be a counter that only happens to equal the value.
  */
 export function survivingValues(
   adds: readonly Call[],
@@ -127,24 +129,26 @@ export function survivingValues(
 
 /**
  * Returns a function that lists the kills that may have hit a node. If it is unclear which nodes a
- * kill hit, the kill is attributed to every node. Overlooking a real loss is better than blaming a
- * node for a loss that a kill caused.
+ * kill hit, the kill is attributed to every node. That can hide a real loss of values, which is
+ * better than blaming a node for a loss that a kill caused.
  */
 export function makeKillLookup(history: readonly Operation[]): KillLookup {
   const entries = history.filter(
     (operation) => !isClientOperation(operation) && operation.f === FAULT_KINDS.kill.startName,
   );
+  // The nemesis records each kill as two entries: the kill's start, and then its end.
   const kills = entries.flatMap((started, index): Kill[] => {
     if (index % 2 === 1) return [];
     const ended = entries[index + 1];
     // A kill can hit no nodes at all. For example, `minority-third` picks none out of three nodes.
     if (ended?.value instanceof EdnMap && ended.value.entries.length === 0) return [];
     const names = extractNodeNames([started.value, ended?.value ?? null]);
-    // If the end of the kill was not recorded, it may have taken effect at any later time.
+    // If the end of the kill was not recorded, the kill may have taken effect at any later time.
     return [{ from: started.index, to: ended?.index ?? Number.MAX_SAFE_INTEGER, names }];
   });
   // Cache the result for each node, because the lookup is called for every operation.
   const byNode = new Map<NodeName, readonly Kill[]>();
+  // A node is identified by a number if its name is unknown. Any kill may have hit such a node.
   return (node) =>
     byNode.getOrInsertComputed(node, () =>
       kills.filter(({ names }) => typeof node === "number" || names.size === 0 || names.has(node)),

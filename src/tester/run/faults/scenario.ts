@@ -30,12 +30,12 @@ export type FaultAction =
   | { readonly action: "cut"; readonly nodes: readonly string[]; readonly from: Others }
   /** Drops messages that `nodes` send to the nodes in `to`. Written as `cut n1 to n2`. */
   | { readonly action: "cut-one-way"; readonly nodes: readonly string[]; readonly to: Others }
-  /** Cuts each of these nodes off from all other nodes, including the others in this list. */
+  /** Cuts each node in `nodes` off from every other node, including the rest of `nodes`. */
   | { readonly action: "isolate"; readonly nodes: readonly string[] }
   | DropAction
   /** Drops or duplicates each message between nodes with this probability. */
   | { readonly action: "lose" | "duplicate"; readonly probability: number }
-  /** Ends all of the scenario's cuts, message loss and duplication. */
+  /** Ends all the cuts, message loss and duplication that the scenario has started. */
   | { readonly action: "heal" }
   | { readonly action: "kill" | "restart" | "pause" | "resume"; readonly nodes: readonly string[] };
 
@@ -63,7 +63,8 @@ export interface DropAction {
   readonly src: string;
   readonly dest: string;
   /**
-   * Selects the `count`th message of this type, counting from 1. The default is the next message.
+   * Selects the `count`th message of this type, counting from 1. If `picked` is omitted, the next
+   * message is dropped.
    */
   readonly picked?: { readonly type: string; readonly count: number };
 }
@@ -72,8 +73,8 @@ export interface DropAction {
 type Others = readonly string[] | "rest";
 
 /**
- * The operation name (`:f`) that the history records for an `ask` step if the workload does not
- * recognise the step's request. The effect of such a request is unknown.
+ * The operation name (`:f`) that the history records for an `ask` step whose request the workload
+ * does not recognise. The harness cannot tell what effect such a request has on the nodes.
  */
 export const ASK = "ask";
 
@@ -95,8 +96,8 @@ const MAX_LISTED_NODES = 12;
 const MAX_STRING_LENGTH = 524_288;
 
 /**
- * Matches a JSON string. It is written as an unrolled loop, because the simpler pattern, with one
- * alternation per character, makes the regex engine fail on very long strings.
+ * Matches a JSON string. The pattern is written as an unrolled loop. The simpler form, which tries
+ * an alternation at every character, makes the regex engine fail on very long strings.
  */
 const STRING = String.raw`"[^"\\\r\n]*(?:\\.[^"\\\r\n]*)*"`;
 const NAME = String.raw`(?:${STRING}|[^\s,;"]+)`;
@@ -113,11 +114,14 @@ const TIME = /^(\d+(?:\.\d+)?(?:e[+-]?\d+)?)(ms|s|m)(?!\S)\s*/u;
 
 /** One syntactic form of an action. */
 interface Rule {
-  /** A regular expression that starts with the action's verb. A space matches any whitespace. */
+  /**
+   * A regular expression that starts with the action's verb. A space in the pattern matches one or
+   * more whitespace characters.
+   */
   readonly pattern: string;
   /** An example of the syntax, which is shown in syntax errors. */
   readonly example: string;
-  /** Builds the action from the pattern's capture groups. `nodes` are all nodes of the test. */
+  /** Builds the action from the pattern's capture groups. `nodes` lists every node in the test. */
   parse(groups: readonly string[], nodes: readonly string[]): ScenarioAction;
 }
 
@@ -268,8 +272,8 @@ function parseNodes(text: string, nodes: readonly string[]): readonly string[] {
 }
 
 /**
- * Parses the nodes after `from` or `to` in a cut. None of them may also be in `group`, which is the
- * other side of the cut.
+ * Parses the nodes after `from` or `to` in a cut. `group` is the other side of the cut, and a node
+ * must not be on both sides.
  */
 function parseOthers(text: string, group: string, nodes: readonly string[]): Others {
   if (text === "rest") return text;

@@ -6,7 +6,7 @@
 export interface StackTrace {
   /** The index of the trace's first line, counting from 0. */
   readonly start: number;
-  /** The index of the line that gives the reason. A Python traceback gives it on the last line. */
+  /** The index of the line that contains `reason`. In a Python traceback, this is the last line. */
   readonly reasonIndex: number;
   /**
    * The exception's type and message, such as "TypeError: Object of type set is not JSON
@@ -18,7 +18,7 @@ export interface StackTrace {
    * and logged it.
    */
   readonly isUncaught: boolean;
-  /** True if the rest of the log is a dump of every goroutine. */
+  /** True for a Go panic or fatal error. The rest of the log is then a dump of goroutines. */
   readonly isGoPanic: boolean;
 }
 
@@ -59,18 +59,18 @@ const PYTHON_CHAIN = /^(?:During handling of the above|The above exception was t
 const FRAME = /^\s+at (?!.*\.rs:\d).*(?:\)|:\d+|:line \d+)(?: \{)?$/u;
 
 /**
- * The header of a trace: the line above the frames, which names the error. A logger's prefix may
- * precede the name. Bun prints `Error` as "error".
+ * The header of a trace. This is the line that names the error, above the frames. A logger's prefix
+ * may precede the error's name. Bun prints `Error` as "error".
  */
 const ERROR_HEADER =
   /^error: .*|(?<=^|\s)[\w.$]*(?:Error|Exception|Rejection)(?: \[\w+\])?(?:: .*|$)/u;
 
-/** The header of a nested exception, such as the cause of the previous one. */
+/** The header of a nested exception, such as the cause of the exception above it. */
 const NESTED_HEADER = /^\s*(?:Caused by:|Suppressed:|\[cause\]:|--->)/u;
 
 /**
- * The maximum distance, in lines, from a header to its first frame. The same limit applies from a
- * line such as Python's "Exception in thread" to the traceback that follows that line.
+ * The maximum distance, in lines, from a header to its first frame. This also limits how far above
+ * a Python traceback the scanner looks for a line such as "Exception in thread".
  */
 const MAX_HEADER_LINES = 8;
 
@@ -81,18 +81,19 @@ export class StackTraceScanner {
   /** The last few lines that are not part of a trace. One of them may turn out to be a header. */
   readonly #recent: string[] = [];
   #latest: StackTrace | undefined;
-  /** The Python traceback whose reason is still to come. */
+  /** The Python traceback that is being read. Its reason, on its last line, has not arrived yet. */
   #traceback: Pick<StackTrace, "start" | "isUncaught"> | undefined;
   /** True if the next line is the message of a Rust panic. */
   #awaitsRustMessage = false;
   /**
-   * True if a trace was reported as soon as its first line arrived, and no frame has followed yet.
+   * True if the latest trace was reported from its first line alone, and none of its frames has
+   * arrived yet. The first frame must not cause the trace to be reported again.
    */
   #awaitsFrames = false;
 
   /**
-   * `onTrace` is called for each trace. It is called again with the same `start` if later lines
-   * give a better reason.
+   * `onTrace` is called for each trace. If later lines give a better reason for a trace, `onTrace`
+   * is called again with the same `start`.
    */
   constructor(onTrace: (trace: StackTrace) => void) {
     this.#onTrace = onTrace;

@@ -36,7 +36,10 @@ function check(
   return checkWorkload(workload, operations, { consistencyModels: parseModels(model) });
 }
 
-/** Returns true if the verdict reports an anomaly. An empty dependency graph does not count. */
+/**
+ * Returns true if the verdict reports an anomaly. The checker also lists an empty dependency graph
+ * among the anomalies, but that only means that there was nothing to check, so it is ignored here.
+ */
 function hasAnomaly(verdict: WorkloadVerdict): boolean {
   return anomalyTypes(verdict).some((type) => type !== "empty-transaction-graph");
 }
@@ -50,7 +53,10 @@ export function checkSeed(seed: number): string[] {
   ];
 }
 
-/** Generates a history at one isolation level, and checks it at that level and every weaker one. */
+/**
+ * Generates a history at one isolation level. The checker must find no anomaly at that level or at
+ * any weaker one.
+ */
 export function checkIsolationLevels(seed: number): string[] {
   const random = new Random(seed, "levels");
   const write = random.pick(["append", "w"] as const);
@@ -71,9 +77,9 @@ export function checkIsolationLevels(seed: number): string[] {
 
 /**
  * Compares the checker with a search of all serial orders. A final read of every list reveals the
- * full version order, so the checker must accept a list history if and only if it has a serial
- * order. Reads of registers reveal less, so the checker may miss an anomaly there, but it must
- * never reject a register history that has a serial order.
+ * full version order, so the checker must accept a list history if and only if that history has a
+ * serial order. Reads of registers reveal less, so the checker may miss an anomaly in a register
+ * history. Even so, the checker must never reject a register history that has a serial order.
  */
 export function checkAgainstBruteForce(seed: number): string[] {
   const random = new Random(seed, "orders");
@@ -96,10 +102,11 @@ export function checkAgainstBruteForce(seed: number): string[] {
 function finalRead(operations: readonly Operation[]): Operation[] {
   const state = new Map<number | string, Edn>();
   const keys = [0, 1];
-  // Writers hold their locks until they finish, so completion order is commit order.
+  // In the database that generated the history, a transaction holds its write locks until it
+  // finishes. Completion order is therefore commit order.
   for (const { type, value } of operations) if (type === "ok") apply(state, value);
-  const read = (isKnown: boolean): Edn =>
-    keys.map((key) => [Keyword.of("r"), key, isKnown ? (state.get(key) ?? null) : null]);
+  const read = (hasResults: boolean): Edn =>
+    keys.map((key) => [Keyword.of("r"), key, hasResults ? (state.get(key) ?? null) : null]);
   const index = operations.length;
   const common = { timeNs: 1e6 * index, process: 99, f: "txn" };
   return [
@@ -108,7 +115,7 @@ function finalRead(operations: readonly Operation[]): Operation[] {
   ];
 }
 
-/** Applies a transaction to `state`. Returns false if one of its reads does not match. */
+/** Applies a transaction to `state`. Returns false if one of its reads disagrees with `state`. */
 function apply(state: Map<number | string, Edn>, transaction: Edn): boolean {
   if (!isVector(transaction)) return false;
   return transaction.every((mop) => {
@@ -146,7 +153,7 @@ function hasSerialOrder(operations: readonly Operation[], isStrict: boolean): bo
   return search(new Map(), committed);
 }
 
-/** Inserts a known anomaly into a valid history, and checks that the checker reports it. */
+/** Inserts a known anomaly into a history that has none, and expects the checker to report it. */
 export function checkInjectedAnomaly(seed: number): string[] {
   const random = new Random(seed, "plants");
   const fixture = random.pick(ANOMALY_FIXTURES);

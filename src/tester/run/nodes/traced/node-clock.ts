@@ -1,7 +1,7 @@
 /**
- * The time that one node sees. The node runs in turns, each of which is one event on the test's
- * clock. The node's clock catches up with the test's clock at the start of a turn, and may run
- * slightly ahead during the turn.
+ * The time that one node sees. The node runs in turns, and each turn is one event scheduled on the
+ * test's clock. The node's clock catches up with the test's clock at the start of a turn, and may
+ * run slightly ahead during the turn.
  */
 
 /** CLOCK_REALTIME at the start of every test: 2027-01-15T08:00:00Z. */
@@ -12,8 +12,9 @@ export const MONOTONIC_ORIGIN_SECONDS = 1000;
 
 /**
  * The smallest amount by which the clock advances. Each process has its own copy of the time, and
- * advances that copy slightly on every read (see vdso.ts). Between updates by the tracer, these
- * reads add up to less than one step, so an update never moves the copy backwards.
+ * advances that copy slightly on every read (see vdso.ts). The tracer regularly overwrites the copy
+ * with this clock's time. Between two such updates, the reads advance the copy by less than this
+ * amount in total, so an update never moves the copy backwards.
  */
 export const MIN_STEP_NS = 1000;
 
@@ -44,7 +45,7 @@ export class NodeClock {
     return timeoutNs === 0 ? this.#nowNs : this.#nowNs + timeoutNs + TIMER_SLACK_NS;
   }
 
-  /** The unexpired part of the timeout that was passed to `deadlineAfter`. */
+  /** Given a deadline from `deadlineAfter`, returns how much of the original timeout is left. */
   remainingTimeout(deadlineNs: number): number {
     return Math.max(0, deadlineNs - TIMER_SLACK_NS - this.#nowNs);
   }

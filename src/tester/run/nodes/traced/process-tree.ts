@@ -23,25 +23,27 @@ export class ProcessTree {
   threads: Thread[] = [];
   readonly processes: Set<Process> = new Set();
   readonly root: Process;
-  /** The wait status of the first process, once it has exited. */
+  /** The wait status of the root process, once that process has exited. */
   exitStatus: number | undefined;
 
   readonly #timers: TimerTable;
 
-  /** Takes ownership of a process, which must be in a ptrace stop and lead a process group. */
+  /** Takes ownership of a process. It must be in a ptrace stop, and be a process group leader. */
   constructor(pid: number, timers: TimerTable) {
     this.#timers = timers;
     this.root = this.#addProcess(pid, undefined);
   }
 
   /**
-   * Adds the thread or process that a fork, vfork or clone event reports, and returns its process.
-   * Returns undefined if the creator or the new thread has already been killed.
+   * Adds the new thread or process after `creator` has reported a fork, vfork or clone event.
+   * Returns the process that the new thread belongs to, or undefined if `creator` or the new thread
+   * has already been killed.
    */
   addCreatedBy(creator: Thread): Process | undefined {
     const tid = createdThreadId(creator.tid);
     if (tid === undefined || !isStopped(waitUninterrupted(tid))) return undefined;
     const { process } = creator;
+    // Signal 0 is never delivered. The call succeeds only if `tid` is a thread of `process`.
     const isSibling = syscall(SYS.tgkill, process.pid, tid, 0) === 0;
     if (!isSibling) return this.#addProcess(tid, process);
     this.threads.push(new Thread(tid, process));
@@ -70,7 +72,7 @@ export class ProcessTree {
 
   /**
    * Reaps the dead threads of `survivor`'s process, other than the leader. Until the tracer has
-   * reaped them, the kernel neither reports the leader's exit nor completes an exec.
+   * reaped those threads, the kernel neither reports the leader's exit nor completes an exec.
    */
   reapDeadSiblings(survivor: Thread): void {
     this.#removeThreads((thread) => {
@@ -97,8 +99,8 @@ export class ProcessTree {
   killAll(): void {
     for (const { pid } of this.processes) syscall(SYS.kill, pid, SIGKILL);
     for (const process of this.processes) this.reapProcess(process);
-    // If a process is killed during a fork, it never reports its child, so the child is not in
-    // `processes`. Killing the process group catches such a child.
+    // A process that is killed during a fork never reports its child to the tracer, so the child is
+    // not in `processes`. Killing the process group kills such a child too.
     reapGroup(this.root.pid);
   }
 
@@ -126,9 +128,10 @@ export class ProcessTree {
 }
 
 /**
- * Reaps every thread of a process, and returns the leader's wait status. The leader comes last,
- * because the kernel reports its exit only after the other threads have been reaped. The thread IDs
- * come from /proc, because the process may have died before reporting its newest thread.
+ * Reaps every thread of a process, and returns the leader's wait status. The leader is reaped last,
+ * because the kernel reports the leader's exit only after the other threads have been reaped. The
+ * thread IDs come from /proc rather than from the tracer's own list, because the process may have
+ * died before reporting its newest thread to the tracer.
  */
 function reapThreadGroup(pid: number): number {
   for (const tid of listThreads(pid)) if (tid !== pid) reap(tid);
