@@ -28,7 +28,7 @@ export class EnvelopeCache {
 }
 
 export function formatEnvelope(src: string, dest: string): string {
-  // `join` builds a flat string. A template literal would build a rope (a tree of substrings),
-  // which the engine would have to traverse each time output containing it is flushed.
+  // `join` builds a flat string. A template literal would build a rope (a tree of substrings). The
+  // engine would then have to traverse the rope for every message that is sent with this envelope.
   return ['{"src":', JSON.stringify(src), ',"dest":', JSON.stringify(dest), ',"body":'].join("");
 }

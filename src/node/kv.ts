@@ -26,7 +26,8 @@ export interface CompareAndSetOptions {
  *
  * - `lin-kv` is linearizable: a read sees every write that completed before it began.
  * - `seq-kv` is sequentially consistent: a read may be stale, but never older than a state this
- *   node has already seen. A write that changes the state brings the node up to date.
+ *   node has already seen. A write that changes the store is applied to the latest state, so the
+ *   writer's later reads see all earlier writes.
  * - `lww-kv` serves each request from one of two replicas, which never converge.
  */
 export class KV {

@@ -19,8 +19,8 @@ function platformPackageName(): string {
 }
 
 /**
- * Node.js has no way to detect musl, so assume musl if the process's diagnostic report lists no
- * glibc version.
+ * Node.js has no direct way to detect musl. This function assumes musl if the process's diagnostic
+ * report lists no glibc version.
  */
 function isMusl(): boolean {
   const report: unknown = process.report.getReport();
@@ -42,8 +42,8 @@ function executablePath(): string {
 
 /**
  * Runs the executable as a child process, forwards signals to it, and exits with the same status.
- * The terminal also sends Ctrl+C directly to the child, which ignores the forwarded duplicate (see
- * `abortOnSignal` in src/cli/exit.ts).
+ * On Unix, Ctrl+C reaches the child twice: once from the terminal and once from this script. The
+ * child ignores the duplicate (see `abortOnSignal` in src/cli/exit.ts).
  */
 function runAsChild(path: string, args: readonly string[]): void {
   const child = spawn(path, args, { stdio: "inherit" });
@@ -60,7 +60,8 @@ function runAsChild(path: string, args: readonly string[]): void {
   });
   child.on("exit", (code, signal) => {
     if (signal === "SIGINT") {
-      // Re-raise SIGINT. On Ctrl+C, a shell aborts a loop only if the command died of SIGINT.
+      // Re-raise SIGINT. If this command runs in a shell loop, Ctrl+C aborts the loop only if the
+      // command dies of SIGINT.
       process.removeAllListeners(signal);
       process.kill(process.pid, signal);
     }

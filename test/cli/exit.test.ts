@@ -15,7 +15,7 @@ test("the process exits immediately on a second signal", async () => {
   expect(await Bun.spawn([process.execPath, "-e", script]).exited).toBe(143);
 });
 
-test("a single signal ends a test whose program is stuck in a loop", async () => {
+test("a single signal stops `eddy test` even if a node is stuck in an infinite loop", async () => {
   const bin = `${directory}/endless.ts`;
   writeFileSync(
     bin,

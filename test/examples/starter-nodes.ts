@@ -1,6 +1,6 @@
 /**
- * Lists the starter nodes, which are the example broadcast nodes in four languages, and defines a
- * test of the commands in their header comments.
+ * Lists the starter nodes, which are the example broadcast nodes in four languages. Also defines a
+ * test that runs the commands in a starter node's header comment.
  */
 
 import { expect, test } from "bun:test";

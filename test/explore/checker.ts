@@ -13,6 +13,7 @@ export const QUIESCENCE_CHECK_MS = 10_000;
 export class Checker {
   readonly #scenario: Scenario;
   readonly #nodes: readonly ExploredNode[];
+  /** Every value that a client broadcasts in this scenario. */
   readonly #broadcast: ReadonlySet<unknown>;
   /**
    * The values that every node must end up with: all acknowledged values, except any that were lost
@@ -45,7 +46,7 @@ export class Checker {
     const body = isRecord(message) ? message["body"] : undefined;
     if (!isRecord(body)) return this.fail(`${node.name} replied without a body: ${line}`);
     const { type } = body;
-    // A broadcast's msg_id is its value plus 1.
+    // Clients set a broadcast's msg_id to its value plus 1, so in_reply_to identifies the value.
     if (type === "broadcast_ok") this.#required.add(Number(body["in_reply_to"]) - 1);
     else if (type === "read_ok") this.#lastRead = { node, values: body["messages"] };
     else if (type === "error") this.fail(`${node.name} replied with an error: ${line}`);
@@ -53,7 +54,7 @@ export class Checker {
 
   /**
    * Call before killing a node. Without disks, a value that only the victim holds may legitimately
-   * be lost, so it is no longer required.
+   * be lost, so this method removes such values from the required set.
    */
   beforeKill(victim: ExploredNode): void {
     if (this.#scenario.hasDisks === true) return;

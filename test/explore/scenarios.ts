@@ -34,8 +34,8 @@ export interface Scenario {
   /** True if nodes persist their state, in which case a kill must not lose any value. */
   readonly hasDisks?: boolean;
   /**
-   * Bounds the search: a deviation may occur at most this long after the last broadcast or the end
-   * of the previous fault, whichever is later.
+   * Bounds the search. A deviation must occur within this time after the last broadcast or after
+   * the end of the previous fault, whichever is later.
    */
   readonly horizonMs: number;
   /** The deviations that the strategy claims to tolerate. */
@@ -63,14 +63,14 @@ function standardBroadcasts(nodes: number, latencyMs: number): readonly Broadcas
 const DEFAULT_LATENCY_MS = 100;
 
 /**
- * The time allowed for a cluster to quiesce. It is long enough for replies to arrive even if the
- * request was delayed or its sender was paused.
+ * The time allowed for a cluster to quiesce. It is long enough for a reply to arrive even if the
+ * request was delayed or a node was paused.
  */
 const SETTLE_MS = 10_000;
 
 /**
- * How long each deviation delays a message. Peers measure the delay as RTT and lengthen their
- * timeouts, so the convergence deadline has to allow for it.
+ * How long each kind of deviation can delay a message. Peers count the delay as part of the RTT and
+ * lengthen their timeouts, so the convergence deadline has to allow for the delay.
  */
 const DELAYS_MS: Partial<Record<DeviationKind, number>> = {
   late: LATE_MS,
@@ -98,8 +98,8 @@ function convergenceDeadlineMs(
 }
 
 /**
- * Lists all network and process faults. `sever`, which cuts a link permanently, is omitted for a
- * two-node cluster, which could never converge without its only link.
+ * Lists all network and process faults. The list for a two-node cluster omits `sever`, which cuts a
+ * link permanently, because two nodes could never converge without their only link.
  */
 function faultKinds(nodes: number): readonly DeviationKind[] {
   return DEVIATION_KINDS.filter((kind) => !isCorruption(kind) && (kind !== "sever" || nodes > 2));
@@ -132,8 +132,8 @@ function treeScenario(
 }
 
 /**
- * A scenario in which messages are lost and the nodes' beliefs about their peers are corrupted. The
- * cluster must still converge within a minute.
+ * A scenario in which messages are lost, and in which the state that a node keeps about a peer is
+ * corrupted. The cluster must still converge within a minute.
  */
 function corruptedScenario(nodes: number): Scenario {
   const losses = new Set<DeviationKind>(["drop", "cut", "part"]);
@@ -166,9 +166,10 @@ function directScenario(nodes: number): Scenario {
 }
 
 /**
- * A scenario for one of the tutorial strategies. The convergence deadline allows a second per node,
- * because `retry` and `resend` retransmit once a second. Kills are excluded, because a killed node
- * loses values that it has already acknowledged to its peers.
+ * A scenario for one of the strategies from Maelstrom's tutorial. The convergence deadline allows a
+ * second per node, because `retry` and `resend` retransmit once a second. Kills are excluded: a
+ * killed node loses values that it has already acknowledged, and its peers do not send those values
+ * again.
  */
 function tutorialScenario(strategy: StrategyName, nodes: number): Scenario {
   return {
@@ -185,7 +186,7 @@ function tutorialScenario(strategy: StrategyName, nodes: number): Scenario {
   };
 }
 
-/** The same scenario with disks, so values acknowledged by a killed node must survive too. */
+/** The same scenario with disks. Every acknowledged value must then survive a kill. */
 function durable(scenario: Scenario): Scenario {
   return { ...scenario, name: `durable ${scenario.name}`, hasDisks: true };
 }

@@ -1,4 +1,4 @@
-/** Helpers for the benchmarks: real-time runs and medians. */
+/** Helpers for the benchmarks. They run tests in real time and take the median of the results. */
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -28,11 +28,13 @@ const OPTIONS: ReadonlyMap<string, string> = new Map([
 
 /** The metrics of one run. `p50` to `max` are percentiles of Maelstrom's stable latency, in ms. */
 export interface Result {
+  /** Messages between servers per broadcast. */
   readonly perBroadcast: number;
   readonly p50: number;
   readonly p95: number;
   readonly p99: number;
   readonly max: number;
+  /** The number of lost values. */
   readonly lost: number;
 }
 

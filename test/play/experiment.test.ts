@@ -10,7 +10,7 @@ import { LESSONS } from "../../src/play/lessons.ts";
 import { toTestOptions } from "../../src/play/run-experiment.ts";
 import { parseTestArgs } from "../../src/cli/test/command.ts";
 
-test("an experiment's command line includes the test options, the steps and the node's options", () => {
+test("an experiment's command line includes the test options, the scenario and the node's options", () => {
   const steps = [
     { atMs: 2000, action: "kill", nodes: ["n3"] },
     { atMs: 2500, action: "broadcast", value: "it's", node: "n1" },
@@ -26,13 +26,13 @@ test("an experiment's command line includes the test options, the steps and the 
   );
 });
 
-test("tree options are omitted for other strategies", () => {
+test("the tree strategy's options are omitted when another strategy is selected", () => {
   const experiment = { ...DEFAULT_EXPERIMENT, strategy: "relay", flushMs: 50 } as const;
   expect(displayName(experiment)).toBe("relay");
   expect(commandArgs(experiment).slice(-3)).toEqual(["--", "--strategy", "relay"]);
 });
 
-test("an experiment's command line parses to the same test that the page runs", () => {
+test("parsing an experiment's command line gives the same test options that the page uses", () => {
   for (const { experiment } of LESSONS) {
     for (const contender of splitContenders(experiment)) {
       expect(parseTestArgs(commandArgs(contender).slice(1))).toMatchObject(

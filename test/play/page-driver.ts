@@ -51,22 +51,24 @@ export async function seek(page: Page, timeMs: number): Promise<void> {
   await page.locator(".scrubber").first().fill(`${timeMs}`);
 }
 
-/** Selects a node on the first map and clicks one of its actions. */
+/** Selects a node on the first cluster map, and clicks one of the actions for that node. */
 export async function applyAction(page: Page, node: string, action: string): Promise<void> {
   await page.getByRole("button", { name: node, exact: true }).first().click();
   await page.locator(".panel.is-pinned").getByRole("button", { name: action }).click();
   await ready(page);
 }
 
+/** Returns the text of the scenario, which lists the scripted faults and requests. */
 export function steps(page: Page): Promise<string> {
   return page.locator(".steps textarea").inputValue();
 }
 
-/** Opens or closes a drawer. */
+/** Opens or closes the Settings panel or the Share panel. */
 export async function toggle(page: Page, name: "Settings" | "Share"): Promise<void> {
   await page.getByRole("button", { name, exact: true }).click();
 }
 
+/** Returns the page's URL fragment, without the playback position (`at`). */
 export function readFragment(page: Page): string {
   return new URL(page.url()).hash.slice(1).replace(/&at=\d+$/u, "");
 }

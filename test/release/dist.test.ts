@@ -8,7 +8,7 @@ const ROOT = join(import.meta.dir, "../..");
 
 const directory = emptyDirectory();
 
-test("make dist rejects a version that has no recordings in test/releases", () => {
+test("`make dist` rejects a version that has no compatibility fixtures in test/releases", () => {
   cpSync(join(ROOT, "src"), join(directory, "src"), { recursive: true });
   symlinkSync(join(ROOT, "node_modules"), join(directory, "node_modules"));
   writeFileSync(

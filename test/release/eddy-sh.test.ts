@@ -43,7 +43,8 @@ test("a failed build exits with 3, not with a verdict's exit code", () => {
 });
 
 test("if the package is not writable, skips the build and suggests sudo", () => {
-  // Put a file in place of the dist directory. A read-only directory would not stop the root user.
+  // Create a file named `dist`, so that the directory cannot be created. A read-only directory
+  // would not do, because the root user could still write to it.
   writeFileSync(`${directory}/package/dist`, "");
   const [exitCode, output, errors] = runScript();
   expect([exitCode, output]).toEqual([3, ""]);

@@ -18,7 +18,7 @@ test("the radial tree layout centres the current root and keeps all nodes apart"
   expect(Math.min(...distances)).toBeGreaterThan(0.3);
 });
 
-test("the serpentine layout spaces consecutive nodes evenly and ends in opposite corners", () => {
+test("the serpentine layout spaces consecutive nodes evenly, with the first and last nodes in opposite corners", () => {
   const points = serpentineLayout(25);
   const steps = points.slice(1).map(({ x, y }, index) => {
     const previous = points[index] ?? { x: NaN, y: NaN };

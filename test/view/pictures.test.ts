@@ -24,15 +24,15 @@ function countCrosses(svg: string): number {
 describe("messages.svg", () => {
   test("draws an arrow per message and a dot per node when tracing a value", async () => {
     const svg = await renderPicture("flood");
-    // There are 11 broadcasts: the client's request, and one in each direction on the links n1-n2,
-    // n2-n3, n1-n4, n2-n5 and n4-n5. Only the client's request gets a reply.
+    // There are 11 `broadcast` messages: the client's request, and one in each direction on the
+    // links n1-n2, n2-n3, n1-n4, n2-n5 and n4-n5. Only the client's request gets a reply.
     expect(countOccurrences(svg, ">broadcast 0</text></g>")).toBe(11);
     expect(countOccurrences(svg, ">broadcast_ok</text></g>")).toBe(1);
     expect(countOccurrences(svg, 'class="f-good"')).toBe(5);
     for (const name of ["n1", "n2", "n3", "n4", "n5"]) expect(svg).toContain(`>${name}</text>`);
   });
 
-  test("omits init messages and reports truncation", async () => {
+  test("omits init messages, and says when it shows only the first events", async () => {
     const { run } = await recordRun(OPTIONS, "relay");
     const svg = messagesSvg(run, { maxEvents: 50 });
     expect(svg).not.toContain(">init</text>");
@@ -140,7 +140,7 @@ test("every strategy diagram exists and is linked from the strategies README", (
 describe("eddy report --svg", () => {
   const directory = sharedDirectory();
 
-  test("writes both SVG files for a stored run, tracing the value given by --value", async () => {
+  test("writes both SVG files for a stored run, and traces the value given by --value", async () => {
     await runEddy("", [
       "test",
       "--virtual",
@@ -171,7 +171,7 @@ describe("eddy report --svg", () => {
     ]).toEqual([1, 1]);
   });
 
-  test("writes only latency.svg for a Maelstrom run, and explains why", async () => {
+  test("writes only latency.svg for a Maelstrom run, and says why it skips messages.svg", async () => {
     const maelstromRun = join(ROOT, "test/recorded/tree4-25-partition");
     const { exitCode, stdout } = await runEddy("", [
       "report",

@@ -21,7 +21,7 @@ import { readEvents, recordRun } from "../support/view-run.ts";
 const TREE = { nodes: nodeNames(9), latencyMs: 100, rate: 60, timeLimitSeconds: 5, seed: 1 };
 
 describe("tracing a value", () => {
-  test("includes a batched push in the trace of every value it carries", async () => {
+  test("includes a `push` message in the trace of every value in its batch", async () => {
     const { run, events } = await recordRun(TREE, "tree");
     const carriers = new Map<string, Set<number>>();
     for (const { event, type, id, body } of events) {
@@ -66,7 +66,7 @@ describe("tracing a value", () => {
 });
 
 test.each([20, 100, 5000])(
-  "playback takes a second for a %d ms hop and under two seconds for an idle minute",
+  "playback takes a second to show a %d ms hop, and under two seconds to show an idle minute",
   async (latencyMs) => {
     const scenario = [0, 60_000].map((atMs) => {
       return { atMs, action: "broadcast", node: "n0", value: atMs } as const;
@@ -85,7 +85,10 @@ test.each([20, 100, 5000])(
     const selected = selectMessages(run, filter);
     expect(selected.hopMs).toBeWithin(latencyMs * 0.9, latencyMs + 3);
     let cursorMs = 0;
-    /** Plays 20 ms frames until the cursor reaches `endMs`, and returns the playback time. */
+    /**
+     * Plays 20 ms frames until the cursor reaches `endMs`. Returns the wall-clock time that those
+     * frames would take.
+     */
     const playTo = (endMs: number): number => {
       let frames = 0;
       for (; cursorMs < endMs && frames < 1000; frames++) {
@@ -157,7 +160,7 @@ test("a message keeps its type when its body is oddly formatted or missing", asy
   expect(kinds.map(({ name }) => name)).toEqual(["read", "broadcast"]);
 });
 
-test("the tree strategy gives nodes a parent and relay does not, even when nodes are killed", async () => {
+test("nodes have parents with the tree strategy but not with relay, even when nodes are killed", async () => {
   const killGroups = ["one"] as const;
   const options = { ...TREE, faults: ["kill"], killGroups, nemesisIntervalSeconds: 1 } as const;
   const hasTree = async (strategy: "tree" | "relay"): Promise<boolean> =>
@@ -220,7 +223,7 @@ function pushedValues(body: unknown): readonly unknown[] {
   return runs.flatMap((run: unknown) => (Array.isArray(run) ? run[3] : []));
 }
 
-test("a service is not counted as a node and gets the last lane", async () => {
+test("a service is not counted as a node, and gets the last lane of the space-time diagram", async () => {
   const { record } = await recordRun({ ...TREE, timeLimitSeconds: 1 }, "local");
   const reader = readEvents([
     { timeMs: 0, event: "send", id: 0, src: "c1", dest: "n1", type: "read" },

@@ -1,6 +1,6 @@
 import { type Strategy } from "../strategy.ts";
 
-/** Forwards a value to all neighbours the first time it is seen. */
+/** When a node first sees a value, the node forwards the value to all its neighbours. */
 export const flood: Strategy = ({ onValue, send }) => {
   onValue((value, isNew, neighbours) => {
     if (isNew) send(neighbours.all, value);

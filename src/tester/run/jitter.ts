@@ -1,7 +1,7 @@
 /**
- * Simulates the scheduling delays of a real machine in virtual time. "Network thread" refers to the
- * thread that Maelstrom runs for each receiver, which sleeps until the next message is due and then
- * delivers it.
+ * Simulates the scheduling delays of a real machine in virtual time. For each receiver, Maelstrom
+ * runs one thread, called a "network thread" here. That thread sleeps until the next message is
+ * due, and then delivers the message.
  */
 
 import { makeRandoms } from "./random.ts";
@@ -23,7 +23,7 @@ const LINE_MS = 0.015;
 
 /**
  * The number of nodes that share a simulated core. It equals the size of the cluster on which the
- * means above were measured.
+ * two mean delays above were measured.
  */
 const NODES_PER_CORE = 25;
 
@@ -56,8 +56,8 @@ export const NO_DELAYS: Delays = {
  * The constants come from `eddy test` journals of 25 processes on two cores (latency 100 ms, rate
  * 100). In those journals:
  *
- * - Delayed messages were delivered up to 1 ms early, because sleeps are truncated to whole
- *   milliseconds. They could also be late: by 0.9 ms at p90, and by 5 ms at p99.
+ * - Messages arrived up to 1 ms before they were due, because sleeps are truncated to whole
+ *   milliseconds. Messages could also be late: by 0.9 ms at p90, and by 5 ms at p99.
  * - On an idle machine, a node replied in 0.5 ms at p50.
  * - When 24 nodes received a message in the same millisecond, they replied one after another. A
  *   reply then took 5 ms at p50 and 10 ms at p90.

@@ -6,7 +6,8 @@ import { parseModels } from "../checkers/txn/models.ts";
 import { type RunMetadata } from "../verdict/checked-run.ts";
 
 /**
- * Extracts the options that affect the verdict. Returns undefined if the log has no command line.
+ * Extracts the options that affect the verdict. Returns undefined if the log does not record
+ * Maelstrom's command line.
  */
 export function parseTestOptions(
   log: string,
@@ -52,8 +53,9 @@ const CRASHED = /\bjepsen\.core:? Test crashed![ \t]*\n/gu;
 const ABORTED = /\bjepsen\.core:? SIGTERM caught; aborting/u;
 
 /**
- * Matches everything after Maelstrom's report of a crashed node. That report quotes the node's
- * stderr, which may contain a stack trace of its own, so AFTER_MESSAGE would cut the report short.
+ * Matches everything after Maelstrom's report of a crashed node. The report is an exception message
+ * that quotes the node's stderr, and the stderr may contain a stack trace. AFTER_MESSAGE (below)
+ * would mistake that stack trace for the end of the message.
  */
 const AFTER_CRASH_REPORT = /(?<=^Full STDERR logs are available in .*)\n[^]*/mu;
 
@@ -68,8 +70,8 @@ const AFTER_MESSAGE =
 const CLASS_PREFIXES = /^(?:[a-z][\w$]*(?:\.[\w$]+)+: )+/u;
 
 /**
- * Exception messages are truncated to this length. The limit is needed because a crash report
- * quotes the node's output, which can be arbitrarily long.
+ * Exception messages are truncated to this length. The limit is needed because the report of a
+ * crashed node quotes the node's output, which can be arbitrarily long.
  */
 const MAX_MESSAGE_LENGTH = 4000;
 

@@ -57,7 +57,8 @@ function checkEcho({ calls }: WorkloadInput): WorkloadVerdict {
     reasons: wrong.slice(0, 1).map((call) => {
       const sent = call.invocation.value;
       const reply = call.completion.value;
-      // A failed operation keeps the value it was invoked with.
+      // A failed operation completes with the value that it was invoked with, so equal values mean
+      // that the request failed.
       const received = isEqual(sent, reply) ? "an error" : toJsonString(reply);
       const requests = pluralize(wrong.length, "request");
       const text = `${requests} not echoed correctly. First mismatch: sent ${toJsonString(sent)}, received ${received}`;

@@ -1,6 +1,6 @@
 /**
- * A workload defines the operations that clients invoke, the requests that they send, and how the
- * history is checked. Each workload has a file in this directory and an entry in index.ts. The
+ * A workload defines the operations that clients invoke, the requests that clients send, and how
+ * the history is checked. Each workload has a file in this directory and an entry in index.ts. The
  * larger checkers are in ../checkers.
  */
 
@@ -22,20 +22,21 @@ export interface Workload extends RunnableWorkload {
   /** Tests whether an operation's value is well formed. If omitted, every value is accepted. */
   accepts?(operation: Operation): boolean;
   /**
-   * The file in src/examples that implements a correct node for this workload. It is omitted if
-   * eddy's built-in node serves the workload.
+   * The file in src/examples that implements a correct node for this workload. This field is
+   * omitted if eddy's built-in node serves the workload.
    */
   readonly example?: string;
   /**
    * The short scenario that `eddy play` starts with when it runs a user's own node. The word LAST
-   * in it is replaced by the name of the last node.
+   * in the scenario is replaced by the name of the last node.
    */
   readonly initialScenario?: string;
   /** True if nodes can pass the test without communicating with each other. */
   readonly isLocal?: boolean;
   /**
-   * True if clients write without reading first. Nodes are then expected to overwrite values in a
-   * key-value service, so such overwrites are not reported as a possible cause of a failure.
+   * True if clients write without reading first. If a test fails, eddy normally reports values that
+   * nodes overwrote in a key-value service as a possible cause. With blind writes, such overwrites
+   * are expected, so eddy does not report them.
    */
   readonly hasBlindWrites?: boolean;
   /**
@@ -48,15 +49,17 @@ export interface Workload extends RunnableWorkload {
 }
 
 interface RequestOptions extends Pick<Invocation, "f" | "value" | "failsOn"> {
+  /** The fields of the request's body, other than `type`. */
   readonly fields?: PacketContent;
+  /** The required shape of the reply. `payload` names the field that holds the result. */
   readonly expects?: ReplySchema;
   readonly toValue?: (reply: PacketContent) => Edn;
 }
 
 /**
- * Builds an operation that sends a single request of type `f`. Its completion has the value
- * `toValue(reply)`. By default that is the reply's payload field or, if no payload is expected, the
- * value of the invocation.
+ * Builds an operation that sends a single request of type `f`. The operation completes with the
+ * value `toValue(reply)`. By default, that value comes from the reply's payload field. If no
+ * payload is expected, the default is the value of the invocation.
  */
 export function request({
   f,
@@ -71,7 +74,10 @@ export function request({
   return { f, value, failsOn, perform };
 }
 
-/** Returns a final-phase generator that gives each worker this operation exactly once. */
+/**
+ * Returns a generator of final operations, which run after the main load and the recovery period.
+ * The generator gives `invocation` to each worker exactly once.
+ */
 export function oncePerWorker(invocation: Invocation): (caller: Caller) => Invocation | undefined {
   const done = new Set<number>();
   return ({ index }) => {

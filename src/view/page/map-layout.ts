@@ -37,9 +37,9 @@ function gridCoordinate(index: number, count: number): number {
 
 /**
  * Places the root in the centre and each level of the tree on a ring around it. There can be
- * several roots, because a node has no parent if it has been killed, or if it heads a subtree that
- * has not yet joined the tree. If there are several, the root with the most children goes in the
- * centre.
+ * several roots, because any node without a parent counts as a root. Examples are a killed node,
+ * and the head of a subtree that has not yet joined the tree. The root with the most children goes
+ * in the centre.
  */
 export function radialTreeLayout(
   nodes: readonly string[],

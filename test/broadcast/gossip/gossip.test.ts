@@ -1,7 +1,7 @@
 /**
  * Tests one gossiping node, n1, by feeding it scripted `push` messages from its peers. In those
  * messages, `ask` marks a sync request, `re` marks a sync response, and `runs` holds log segments
- * as `[node, incarnation, first index, values]`.
+ * as `[node, incarnation, first index, values]`. `echo` holds a timestamp that n1 sent earlier.
  */
 
 import { describe, expect, test } from "bun:test";
@@ -72,7 +72,7 @@ describe("RTT estimate", () => {
     expect(gossip.rtt.sampleCount).toBe(0);
   });
 
-  test("caps an outlier", () => {
+  test("caps an unusually long round trip", () => {
     const { host, node, gossip } = startTree();
     host.pass(60_000, node);
     node.receive(push([], { re: true, echo: 0 }));
@@ -106,7 +106,7 @@ describe("size limits", () => {
     ]);
   });
 
-  test("a truncated segment is followed by an empty one that gives the log's full length", () => {
+  test("a truncated segment is followed by an empty segment that gives the log's full length", () => {
     const root = startTree();
     for (const letter of "abc") root.node.receive(broadcast(letter.repeat(300_000)));
     const twoValues = [expect.any(String), expect.any(String)];
@@ -117,8 +117,8 @@ describe("size limits", () => {
   });
 });
 
-describe("tree", () => {
-  test("sends no batches to a child that is presumed dead, and catches it up once it responds", () => {
+describe("the tree strategy", () => {
+  test("sends no batches to a child that is presumed dead, and sends the missed values once the child responds", () => {
     const root = startTree();
     sentDuring(root, 10_000);
     root.node.receive(broadcast(7));
@@ -130,6 +130,7 @@ describe("tree", () => {
   });
 
   test("a child that returns to its preferred parent notifies its substitute parent", () => {
+    // The preferred parent of n1 is n0. While n0 is silent, n1 adopts n2 as a substitute.
     const child = startTree(["n0", "n1", "n2"]);
     sentDuring(child, 10_000);
     child.node.receive(emptyPush("n2", { re: true, root: "n0" }));
@@ -142,8 +143,8 @@ describe("tree", () => {
   });
 });
 
-describe("direct", () => {
-  test("delays an acknowledgement by three seconds, then sends it on its own", () => {
+describe("the direct strategy", () => {
+  test("delays an acknowledgement by three seconds, then sends it in a message with no values", () => {
     const receiver = startNode("direct");
     receiver.node.receive(push([["n2", 5, 0, [7]]], { ack: true }));
     expect(sentDuring(receiver, 3000)).toEqual([]);

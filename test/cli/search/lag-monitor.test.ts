@@ -6,7 +6,7 @@ afterEach(() => jest.useRealTimers());
 
 /**
  * Simulates a run that takes a minute to start and then reports its virtual time once per second
- * for ten seconds. Returns true if the monitor reported that the run was lagging.
+ * for ten seconds. Returns true if the monitor detected that the run was lagging.
  */
 function lags(virtualMsPerSecond: number, maxLagMs: number | undefined): boolean {
   let hasLagged = false;
@@ -18,6 +18,6 @@ function lags(virtualMsPerSecond: number, maxLagMs: number | undefined): boolean
   return hasLagged;
 }
 
-test("reports a run only if it falls behind the wall clock by more than the limit", () => {
+test("a run counts as lagging only if its virtual time trails the wall clock by more than the limit", () => {
   expect([lags(500, 4000), lags(900, 4000), lags(0, undefined)]).toEqual([true, false, false]);
 });

@@ -91,7 +91,7 @@ test.each([
   expect(log).toEndWith(" giving up\n");
 });
 
-test("reports that the program exited while it was loading", async () => {
+test("reports a node that exits while its module is still loading", async () => {
   const { violations } = await run("", "process.exit(2);");
   expect(violations[0]?.message).toStartWith("Node n0 exited with code 2 before writing any");
 });
@@ -101,7 +101,7 @@ test.each([
   ["process.stderr.write('hello 1\\n')", undefined],
   ["console.log('hello', 1)", "console.log"],
   ["process.stdout.write('hello 1\\n')", "process.stdout.write"],
-])("%s goes to the node's log", async (code, call) => {
+])("the output of %s goes to the node's log", async (code, call) => {
   const { log, warnings, end } = await run(code);
   expect(log).toContain(" hello 1\n");
   expect(warnings.map(({ message }) => message.split(",")[0])).toEqual(

@@ -1,7 +1,7 @@
 import { expect, spyOn, test } from "bun:test";
 import { Log } from "../../../src/node/stdio/log.ts";
 
-test("drops lines while stderr is not being read, and reports once how many were dropped", () => {
+test("drops lines while stderr is not being read, then reports the number dropped in one notice", () => {
   const written: unknown[] = [];
   const callbacks: unknown[] = [];
   const write = spyOn(process.stderr, "write").mockImplementation((...[text, done]: unknown[]) => {

@@ -124,7 +124,7 @@ describe("parsing", () => {
     expect(() => readEdn(nested(20_000))).toThrow("line 1: a value is nested more than 5000");
   });
 
-  test("parses a sequence of values, skipping comments, commas and discards", () => {
+  test("parses a sequence of values, skipping comments, commas and values discarded with #_", () => {
     expect([...readAllEdn("{} ; one\n\n[1],nil")]).toEqual([new EdnMap([]), [1], null]);
     expect([...readAllEdn("  ; nothing")]).toEqual([]);
     expect([...readAllEdn("#_1 ; one\n 2 #_ ; three\n 3")]).toEqual([2]);
@@ -201,7 +201,7 @@ describe("printing", () => {
   });
 
   test.each(["grid-5", "tree4-25-partition", "tree2-7-faulty"])(
-    "reproduces the recorded results of %s byte for byte",
+    "reprints the recorded results.edn of %s byte for byte",
     (run) => {
       const recorded = recordedResults(run);
       expect(`${prettyEdn(readEdn(recorded))}\n`).toBe(recorded);
@@ -223,7 +223,7 @@ function equal(left: string, right: string): boolean {
 }
 
 describe("equality", () => {
-  test("matches Clojure: lists equal vectors, sets and maps are unordered, 1 is not 1.0", () => {
+  test("matches Clojure: a list can equal a vector, order is ignored in sets and maps, and 1 is not 1.0", () => {
     expect(equal("(1 2)", "[1 2]")).toBe(true);
     expect(equal("#{1 2}", "#{2 1}")).toBe(true);
     expect(equal("{:a 1 :b [2]}", "{:b (2) :a 1}")).toBe(true);
@@ -267,7 +267,7 @@ describe("JSON conversion", () => {
     expect(writeEdn(fromBody(body))).toBe('{:type "echo_ok", "a b" 1, :echo {"node" [{"id" 2}]}}');
   });
 
-  test("preserves the notation of raw numbers", () => {
+  test("treats a raw JSON number as a float if it has a decimal point or an exponent", () => {
     const value = fromJson(["1.0", "-0.0", "1e3", "1E400", "12"].map(JSON.rawJSON));
     expect(writeEdn(value)).toBe("[1.0 -0.0 1000.0 ##Inf 12]");
   });

@@ -19,7 +19,7 @@ function* reference(a: bigint, b: bigint, c: bigint): Generator<number> {
 
 /**
  * The FNV-1a hash of the empty string. `Random` seeds its state with the hash of the stream name,
- * and the reference test uses an empty name.
+ * and the test that compares `Random` with `reference` uses an empty stream name.
  */
 const EMPTY_STRING_HASH = 0x811c9dc5n;
 
@@ -43,7 +43,7 @@ describe("Random", () => {
     );
   });
 
-  test("repeats for the same seed and stream name, and differs if either one changes", () => {
+  test("gives the same sequence only for the same seed and the same stream name", () => {
     expect(firstNumbers(7, "faults")).toEqual(firstNumbers(7, "faults"));
     expect(firstNumbers(7, "faults")).not.toEqual(firstNumbers(8, "faults"));
     expect(firstNumbers(7, "faults")).not.toEqual(firstNumbers(7, "workers"));

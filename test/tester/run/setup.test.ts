@@ -45,7 +45,7 @@ function slowToInit(delayMs: number): NodeFactory {
   return interceptRequests("init", ({ node, pass }) => node.after(delayMs, pass));
 }
 
-describe("setup", () => {
+describe("cluster setup", () => {
   test("sends the same init and topology bodies as Maelstrom, byte for byte", async () => {
     const { requests } = await run({});
     for (const name of ["n1", "n2", "n3", "n4", "n5"]) {
@@ -66,7 +66,8 @@ describe("setup", () => {
     const clientsThatSent = (types: readonly string[]): readonly string[] => [
       ...new Set(clients.filter(({ type }) => types.includes(String(type))).map(({ src }) => src)),
     ];
-    // The order within a phase varies, but phases never overlap.
+    // Maelstrom uses new clients for each phase: init, topology, and then the workload. The order
+    // within a phase varies, but phases never overlap.
     expect(clientsThatSent(["init"]).toSorted()).toEqual(["c0", "c1", "c2", "c3", "c4"]);
     expect(clientsThatSent(["topology"]).toSorted()).toEqual(["c5", "c6", "c7", "c8", "c9"]);
     expect(clientsThatSent(["read", "broadcast"])).toEqual(["c10", "c11", "c12", "c13", "c14"]);
@@ -109,7 +110,7 @@ describe("setup", () => {
     expect((await run({}, slowToInit(10_001))).outcome.end).toBe("violation");
   });
 
-  test("checks only the type of init_ok", async () => {
+  test("checks only the type of the reply to init, and ignores extra fields", async () => {
     const chatty = interceptRequests("init", (call) => {
       reply(call, { type: "init_ok", version: 7 });
       call.pass();
@@ -117,7 +118,7 @@ describe("setup", () => {
     expect((await run({ rate: 0 }, chatty)).outcome.violations).toEqual([]);
   });
 
-  test("accepts a node's output again once the node has restarted, in faithful mode", async () => {
+  test("with --faithful, a node that wrote an invalid line is ignored only until it restarts", async () => {
     let isBroken = false;
     const breaking = interceptRequests("read", ({ host, pass }) => {
       if (!isBroken) host.write("not JSON");
@@ -139,7 +140,7 @@ describe("setup", () => {
     expect([outcome.end, last?.type]).toEqual(["complete", "ok"]);
   });
 
-  test("stops the test when a node never replies to init, even in faithful mode", async () => {
+  test("stops the test when a node never replies to init, even with --faithful", async () => {
     const silent = interceptRequests("init", () => {});
     expect((await run({ isFaithful: true }, silent)).outcome.end).toBe("violation");
   });

@@ -1,4 +1,4 @@
-/** A network in virtual time that records deliveries and drops. */
+/** A network that runs in virtual time and records deliveries and drops. */
 
 import {
   Network,

@@ -18,8 +18,8 @@ const directory = emptyDirectory();
 const READS: readonly string[] = ["[1 2]", "[1 2 3]", "[3 1]", "nil", "[3 1 3]"];
 
 /**
- * Writes the given values as successive reads of one node, in the compact format. Returns the lines
- * of history.edn.
+ * Writes a history in the compact format, in which successive reads from one node return the given
+ * values. Returns the lines of history.edn.
  */
 function compactLines(values: readonly string[]): readonly string[] {
   const store = new ReadStore();
@@ -35,7 +35,7 @@ function compactLines(values: readonly string[]): readonly string[] {
   return readFileSync(`${directory}/history.edn`, "utf8").trimEnd().split("\n");
 }
 
-test("the compact format stores each read as a delta from an earlier one", () => {
+test("the compact format stores each read as a delta from an earlier read", () => {
   const values = compactLines(READS).map((line) => line.replace(/.*:value /u, ""));
   expect(values).toEqual([
     "#eddy/read{:new [1 2]}}",
@@ -112,7 +112,7 @@ function line(type: string, f: string, value: string): string {
   return `{:type :${type}, :process 0, :f :${f}, :value ${value}}\n`;
 }
 
-test("reads of a set are kept as deltas, even before the first add, but reads of a register are not", async () => {
+test("reads of a set are kept as deltas, even if they precede every add, but reads of a register are not", async () => {
   const reads = line("invoke", "read", "nil") + line("ok", "read", "[1 2]");
   writeFileSync(`${directory}/set`, reads + line("invoke", "add", "1"));
   writeFileSync(`${directory}/register`, reads + line("invoke", "write", "[1 2]"));
@@ -144,13 +144,13 @@ async function readPiped(text: string): Promise<readonly Operation[]> {
 describe("a history with multi-line operations", () => {
   const PRETTY = (line("invoke", "add", "1") + line("ok", "add", "1")).replaceAll(", ", ",\n ");
 
-  pipeTest("can be read from a pipe, after some single-line operations", async () => {
+  pipeTest("can be read from a pipe, even if it starts with a single-line operation", async () => {
     const read = await readPiped(line("ok", "add", "0") + PRETTY);
     expect(read.map(({ value }) => value)).toEqual([0, 1, 1]);
   });
 
   pipeTest(
-    "fails to parse if truncated, naming the line; with allowTruncated, the partial line is dropped",
+    "fails to parse if truncated, and the error gives the line number; allowTruncated drops the partial line instead",
     async () => {
       const text = line("ok", "add", "0") + PRETTY.slice(0, -10);
       await expect(readPiped(text)).rejects.toThrow(

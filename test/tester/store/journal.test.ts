@@ -8,7 +8,8 @@ function packet(body: string, names: Partial<Packet> = {}): Packet {
 }
 
 /**
- * Runs `record` against a journal and returns the parsed event lines, followed by the log lines.
+ * Calls `record` with a new journal. Returns the parsed lines of journal.jsonl, followed by those
+ * of logs.jsonl.
  */
 function written(
   record: (journal: EventJournal) => void,
@@ -59,7 +60,7 @@ describe("the journal", () => {
     expect(lines).toMatchObject([{ event: "send", type, body: JSON.parse(body) }, { type }]);
   });
 
-  test("keeps log lines and violations out of the events, and strips log excerpts", () => {
+  test("writes log lines and violations to logs.jsonl, and omits the log excerpt from a violation", () => {
     const violation = { kind: "bad-line", node: "n1", timeMs: 1.23456 } as const;
     const message = "It is not a message:\n    hello\nThe end of its log:\n  bye";
     const lines = written((journal) => {
@@ -81,7 +82,7 @@ describe("the journal", () => {
   });
 });
 
-describe("size limits", () => {
+describe("the journal's size limits", () => {
   const bodies = [981, 982].map((length) => `{"type":"t","m":"${"x".repeat(length)}"}`);
 
   test.each([["c1", "n1"] as const, ["n1", "c1"] as const])(
@@ -96,7 +97,7 @@ describe("size limits", () => {
     },
   );
 
-  test("long bodies sent between servers are kept until the long-body budget is used up", () => {
+  test("long bodies sent between servers are kept until their total size exceeds a budget", () => {
     const [, long = ""] = bodies;
     const lines = written(
       (journal) => {
@@ -109,7 +110,7 @@ describe("size limits", () => {
     expect(lines[2]).not.toHaveProperty("body");
   });
 
-  test("the first log line beyond the budget is replaced by a marker", () => {
+  test("once log lines exceed their size budget, a single logs-truncated event replaces the rest", () => {
     const lines = written((journal) => {
       journal.log("n1", "kept", 1);
       journal.log("n1", "x".repeat(16_000_000), 2);
@@ -121,7 +122,7 @@ describe("size limits", () => {
     ]);
   });
 
-  test("events beyond the limit are only counted", () => {
+  test("events beyond the limit are counted but not written", () => {
     const lines = written((journal) => {
       for (let time = 0; time < 5; time++) journal.recordEvent("send", packet("{}"), time);
     }, 3);

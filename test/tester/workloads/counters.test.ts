@@ -13,8 +13,7 @@ describe("recorded counter histories", () => {
   test.each(
     readRecorded("counter").map(({ name, history, result }) => [name, history, result] as const),
   )("%s matches the recorded verdict", (_name, history, result) => {
-    // Ignore the EDN tag on operations. Some of the histories are small, synthetic ones whose
-    // operations have no tag.
+    // Ignore the EDN tag on operations, because the small synthetic histories have no such tags.
     const text = writeEdn(workloadResults(checkWorkload("pn-counter", history)));
     expect(toMapKey(readEdn(untagged(text)))).toBe(toMapKey(readEdn(untagged(writeEdn(result)))));
   });
@@ -31,7 +30,7 @@ describe("recorded counter histories", () => {
 });
 
 describe("the counter checker", () => {
-  test("accepts any subset of the indeterminate adds", () => {
+  test("accepts a total that includes any subset of the indeterminate adds", () => {
     const delta = fc.integer({ min: -5, max: 4 });
     const input = fc.record({
       acknowledged: fc.array(delta, { maxLength: 5 }),
@@ -83,7 +82,7 @@ describe("the counter checker", () => {
     ]);
   });
 
-  test("reports stale service reads and non-integer values", () => {
+  test("reports a node's stale read from seq-kv, and a final value that is not an integer", () => {
     const history = parseShorthand(`
       0 does add 3
       1 does add 4

@@ -19,13 +19,13 @@ import {
 
 export interface LogAnomaly extends Anomaly {
   /**
-   * The sort key for choosing examples: how far a process jumped in the log, or how many messages
-   * or offsets are in conflict.
+   * The sort key that orders anomalies of the same type in reports. It is the distance that a
+   * process jumped in the log, or the number of messages or offsets that are in conflict.
    */
   readonly size?: number;
   /**
-   * The affected messages. The summary omits this anomaly if earlier anomalies already cover all of
-   * its messages.
+   * The affected messages. The summary omits this anomaly if each of these messages also belongs to
+   * an earlier anomaly.
    */
   readonly messages: readonly Message[];
 }
@@ -50,7 +50,10 @@ export function formatOffsets({ slots }: Message): string {
   return `at offset${slots.length > 1 ? "s" : ""} ${offsets}`;
 }
 
-/** Finds offsets with several messages, messages at several offsets, and lost writes. */
+/**
+ * Finds offsets that hold several messages, messages that appear at several offsets, and lost
+ * writes.
+ */
 export function* findContentAnomalies(key: string, log: Log): Generator<LogAnomaly> {
   for (const { offset, index, observers } of log) {
     if (observers.size === 1) continue;
@@ -94,9 +97,9 @@ function formatObserver(subject: string, operation: KafkaOperation): string {
 
 /**
  * Finds acknowledged messages that no poll returned, although a later message in the log was
- * polled. Messages are compared by index (position in the log), and a duplicated message has
- * several indexes. To avoid false positives, such a message counts at its lowest index if it was
- * polled, and at its highest index if it was not.
+ * polled. Messages are compared by index (position in the log). A duplicated message has several
+ * indexes. To avoid false positives, the comparison uses the lowest of those indexes if the message
+ * was polled, and the highest if it was not.
  */
 function* findLostWrites(messages: readonly Message[], log: Log): Generator<LogAnomaly> {
   const polled = messages.filter(({ isPolled }) => isPolled);
@@ -132,7 +135,7 @@ function lastIndex({ slots }: Message): number {
 
 /**
  * Finds polls that returned a message whose send failed (G1a), or a message that was never sent
- * (a phantom). Jepsen crashes on a phantom.
+ * (a phantom). Jepsen's checker crashes on a phantom.
  */
 export function* findInvalidReads(operations: readonly KafkaOperation[]): Generator<LogAnomaly> {
   for (const poll of operations.filter(({ kind }) => kind === "poll")) {
@@ -168,8 +171,8 @@ const MAX_UNSEEN_PER_KEY = 32;
 
 /**
  * Finds acknowledged messages that no successful poll returned. `matchJepsen` reproduces a quirk of
- * Jepsen's: if a key first appears in the very last operation, that key's messages count as unseen,
- * even if the operation is a poll that returned them.
+ * Jepsen's: if a key first appears in the last successful send or poll, that key's messages count
+ * as unseen, even if that operation is a poll that returned them.
  */
 export function* findUnseen(
   operations: readonly KafkaOperation[],

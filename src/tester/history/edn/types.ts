@@ -1,7 +1,8 @@
 /**
  * EDN values (https://github.com/edn-format/edn) as Jepsen writes them. Native types are used where
- * they fit: null for nil, number for integers (bigint beyond 2^53) and arrays for vectors. The rest
- * have small wrapper classes, so that `1.0` prints as `1.0` and lists stay distinct from vectors.
+ * they fit: null for nil, number for integers (bigint beyond 2^53) and arrays for vectors. Other
+ * EDN types have small wrapper classes, so that `1.0` prints as `1.0` and lists stay distinct from
+ * vectors.
  */
 
 import { SharedVector } from "./long-lists.ts";
@@ -116,8 +117,8 @@ export function ednMap(fields: Readonly<Record<string, Edn | undefined>>): EdnMa
 }
 
 /**
- * Rounds a number to a 32-bit float, as Maelstrom does with its fractions. For example, 609 / 647
- * then prints as 0.9412674 rather than as 0.9412673879443585.
+ * Rounds a number to a 32-bit float, as Maelstrom does with the ratios in its results. For example,
+ * 609 / 647 then prints as 0.9412674 rather than as 0.9412673879443585.
  */
 export function singleFloat(value: number): Float {
   const single = Math.fround(value);

@@ -12,8 +12,8 @@ export interface Task {
 }
 
 /**
- * A simulated CPU core with a FIFO run queue. Tasks run to completion, so nodes never re-enter each
- * other: a message from one node is processed only after the sender has returned.
+ * A simulated CPU core with a FIFO run queue. Tasks run to completion, so one node never runs in
+ * the middle of another: a message is processed only after the sender's time slice has ended.
  */
 export class Core {
   readonly #clock: Clock;

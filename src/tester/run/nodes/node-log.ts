@@ -25,7 +25,7 @@ export class NodeLog {
   readonly #onViolation: (problem: string) => void;
   #byteCount = 0;
 
-  /** `onViolation` is called once if the size limit is exceeded. Later output is discarded. */
+  /** If the size limit is exceeded, `onViolation` is called once, and later output is discarded. */
   constructor(
     name: string,
     options: ProcessOptions,
@@ -41,7 +41,10 @@ export class NodeLog {
     this.#onViolation = onViolation;
   }
 
-  /** Appends a chunk of stderr. The chunk is not copied, so the caller must not reuse it. */
+  /**
+   * Appends a chunk of stderr. The caller must not reuse the chunk, because the line splitter keeps
+   * a reference to any incomplete line instead of copying it.
+   */
   write(chunk: Uint8Array): void {
     if (this.#byteCount > this.#maxBytes) return;
     this.#byteCount += chunk.length;

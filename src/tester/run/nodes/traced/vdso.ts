@@ -1,12 +1,12 @@
 /**
- * Serves `clock_gettime` from the node's own memory. Otherwise most of the calls that the tracer
- * handles would be clock reads, and each would take two context switches.
+ * Serves `clock_gettime` from the node's own memory. If clock reads were system calls, they would
+ * make up most of the calls that the tracer handles, and each would take two context switches.
  *
  * The vDSO's `clock_gettime` is replaced with a stub that reads the clock cell, a word of memory to
  * which the tracer writes the virtual time. Each read adds a few nanoseconds to the cell, so that
  * timestamps are distinct. Every 256th read makes a real system call, so that the tracer regains
- * control from a loop that only reads the clock. All other vDSO functions are hidden, which makes
- * programs use the system calls instead.
+ * control from a loop that only reads the clock. All other vDSO functions are hidden, so programs
+ * fall back on the equivalent system calls.
  */
 
 import { ARCH } from "./arch/index.ts";
@@ -18,13 +18,13 @@ const READS_PER_TRAP = 256;
 
 /**
  * The amount that each read adds to the cell. The stub makes its system call when the cell's low
- * bits are all zero, so the amount must be odd for that to happen once in every READS_PER_TRAP
- * reads. Those reads together must add less than the clock's smallest step (MIN_STEP_NS in
- * node-clock.ts), or the tracer's next update could move the time backwards.
+ * bits are all zero. The amount must be odd, so that the low bits are zero exactly once in every
+ * READS_PER_TRAP reads. The amount times READS_PER_TRAP must also be less than the clock's smallest
+ * step (MIN_STEP_NS in node-clock.ts), or the tracer's next update could move the time backwards.
  */
 const NS_PER_READ = 3;
 
-// Layout of the ELF64 structures.
+// Layout of the ELF64 structures. `bytes` is a structure's size, and the rest are field offsets.
 const HEADER = { bytes: 64, sectionsOffset: 0x28, sectionCount: 0x3c };
 const SECTION = { bytes: 64, type: 4, offset: 24, size: 32, link: 40 };
 const SYMBOL = { bytes: 24, name: 0, info: 4, section: 6, value: 8 };
@@ -41,8 +41,8 @@ interface FunctionSymbol {
 }
 
 /**
- * Returns false if the vDSO could not be patched. The caller must then hide the vDSO from the
- * program.
+ * Installs the stub in a process's vDSO. Returns false if the vDSO could not be patched. The caller
+ * must then hide the vDSO from the program.
  */
 export function patchVdso(
   memory: ProcessMemory,
@@ -61,7 +61,8 @@ export function patchVdso(
     // Leave the sigreturn function alone. On arm64, signal handlers return through it.
     const functions = listFunctions(image).filter(({ name }) => !name.endsWith("sigreturn"));
     if (functions.length === 0) return false;
-    // The stub can safely overwrite the original functions, because no symbol will refer to them.
+    // It is safe to overwrite the original functions with the stub, because the loop below points
+    // each of their symbols at the stub or makes the symbol undefined.
     const stubOffset = Math.min(...functions.map(({ codeOffset }) => codeOffset));
     stub.copy(image, stubOffset);
     for (const { name, entryOffset } of functions) {

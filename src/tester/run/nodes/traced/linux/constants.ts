@@ -27,12 +27,12 @@ export const POLLOUT = 0x4;
 export const WNOHANG = 1;
 export const LOCK_NB = 4;
 
-/** Layout of struct sigevent. */
+/** The size of struct sigevent (`bytes`) and the offsets of its fields. */
 export const SIGEVENT = { bytes: 64, value: 0, signal: 8, notify: 12, tid: 16 } as const;
 export const SIGEV_NONE = 1;
 export const SIGEV_THREAD_ID = 4;
 
-/** Layout of struct pollfd. */
+/** The size of struct pollfd (`bytes`) and the offsets of its fields. */
 export const POLLFD = { bytes: 8, fd: 0, events: 4, revents: 6 } as const;
 
 /** Size of struct timespec and of struct timeval: seconds, then the fraction, 64 bits each. */

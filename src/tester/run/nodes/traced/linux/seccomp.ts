@@ -28,9 +28,9 @@ interface Instruction {
 }
 
 /**
- * Returns a struct sock_fprog followed by the filter's instructions. The struct holds an absolute
- * pointer to the instructions, which is correct only once the caller has copied the result to
- * `address`. The filter returns `action` for the listed system calls and allows all others.
+ * Returns a struct sock_fprog followed by the filter's instructions. The filter returns `action`
+ * for the listed system calls and allows all others. The caller must copy the returned buffer to
+ * `address`, because the struct holds an absolute pointer to the instructions.
  */
 export function buildFilter(syscalls: readonly number[], action: number, address: number): Buffer {
   const instructions: readonly Instruction[] = [
