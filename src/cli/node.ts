@@ -1,4 +1,7 @@
-/** Options of the built-in node, passed directly to `eddy` or after the `--` of `eddy test`. */
+/**
+ * The options of the built-in node. They are passed either directly to `eddy`, or to `eddy test`
+ * after a `--`.
+ */
 
 import { NODE_DEFAULTS, type NodeOptions } from "../broadcast/make-node.ts";
 import { SERVED_WORKLOADS } from "../broadcast/server.ts";
@@ -16,7 +19,7 @@ import {
 import { DEFAULT_LOG_LEVEL } from "./serve.ts";
 import { integer, number, oneOf, anyString, UsageError } from "./option-values.ts";
 
-/** A batching window of more than an hour is almost certainly a typo. */
+/** The limit on `--flush-ms`. A value of more than an hour is almost certainly a typo. */
 const MAX_FLUSH_MS = 3_600_000;
 
 type Mutable<Fields> = { -readonly [Field in keyof Fields]: Fields[Field] };
@@ -89,6 +92,7 @@ export interface NodeCommand {
   readonly logLevel: LogLevel;
   /** Where to persist values. If undefined, the node keeps them in memory only. */
   readonly data: DataOptions | undefined;
+  /** True if `--version` was given. */
   readonly isVersion: boolean | undefined;
 }
 

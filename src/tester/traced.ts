@@ -26,8 +26,8 @@ export interface TracedRunOptions extends ProcessRunOptions {
  * Runs the test. Rejects with a TracerLimit if a node does something that the tracer does not
  * support.
  *
- * The calling thread is pinned to one core during the test. Run only one such test at a time in a
- * process, and start no other child processes meanwhile, because they would share that core.
+ * The calling thread is pinned to one core during the test. Run only one traced test at a time in a
+ * process. Start no other child processes meanwhile, because they would be pinned to that core too.
  */
 export async function runTraced(
   options: TestOptions,
@@ -48,8 +48,8 @@ export async function runTraced(
       ...environment,
       clock,
       delays,
-      // `runTest` normally closes the cluster, but never gets that far if a TracerLimit stops the
-      // clock. `cleanup` therefore closes the cluster too.
+      // `runTest` normally closes the cluster. But if a TracerLimit is thrown, the virtual clock
+      // stops firing timers and `runTest` never finishes. So `cleanup` closes the cluster too.
       makeCluster: (observer) =>
         cleanup.adopt(new TracedCluster(clusterOptions, observer), (cluster) => cluster.close()),
     }),

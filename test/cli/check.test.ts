@@ -45,7 +45,7 @@ describe("eddy check", () => {
     "",
   ].join("\n");
 
-  test("prints a summary, preceded by the full results with --edn", async () => {
+  test("prints a summary, and with --edn also prints the full results before it", async () => {
     const path = writeHistory("valid", "0");
     expect(await run("check", path)).toEqual({ exitCode: 0, output: SUMMARY, errors: "" });
     const { exitCode, output, errors } = await run("check", "--edn", path);
@@ -86,7 +86,7 @@ describe("eddy check", () => {
     });
   });
 
-  test("notes when the recorded results disagree with the verdict", async () => {
+  test("notes in the report if the stored results.edn disagrees with eddy's verdict", async () => {
     const path = `${directory}/disagreeing`;
     mkdirSync(path);
     copyFileSync(writeHistory("twice", "0 0"), `${path}/history.edn`);
@@ -143,7 +143,7 @@ clojure.lang.ExceptionInfo: ${message}
     expect((await run("check", unknown)).exitCode).toBe(2);
   });
 
-  describe("on a run of eddy test", () => {
+  describe("given a run stored by eddy test,", () => {
     const load = ["--node-count", "2", "--time-limit", "1", "--recovery", "0.1", "--seed", "1"];
 
     /** Runs `eddy test` on a faulty node, expects exit code 3, and returns the run directory. */
@@ -184,7 +184,7 @@ clojure.lang.ExceptionInfo: ${message}
     test("exits with 3, as eddy test did, if a node exited early", async () => {
       const reply = '{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}';
       const node = `read -r line; echo '${reply}'; sleep 0.3`;
-      // With no operations, no client waits for a reply from the dead node.
+      // Invoke no operations, so that no client has to wait for a reply from the dead node.
       const idle = ["--node-count", "1", "-w", "echo", "--rate", "0"];
       const path = await runFailingTest("exited", node, "--faithful", ...idle);
       const { exitCode, output } = await run("check", path);

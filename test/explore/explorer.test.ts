@@ -1,7 +1,8 @@
 /**
- * Tests the explorer itself, mostly against strategies with known flaws. The explorer executes
- * schedules. A schedule is a list of deviations, each of which is a fault at a numbered step of an
- * otherwise fault-free run.
+ * Tests the explorer itself, mostly against broadcast strategies with known flaws. The explorer
+ * runs a small cluster under many schedules. A schedule is a list of deviations, each of which is a
+ * fault at a numbered step of an otherwise fault-free run. A scenario name such as "relay 2" gives
+ * the cluster's strategy and its number of nodes.
  */
 
 import { describe, expect, test } from "bun:test";
@@ -67,13 +68,13 @@ describe("a schedule", () => {
     );
   });
 
-  test("is shrunk by removing deviations, weakening them and moving them earlier", () => {
+  test("is shrunk by removing deviations, making them milder and moving them earlier", () => {
     const deviations = parseDeviations("0 behind, 2 part");
     expect(runSchedule(findScenario("relay 2"), deviations).failure).toBeDefined();
     expect(formatDeviations(shrink(findScenario("relay 2"), deviations))).toBe("1 drop");
   });
 
-  test("is not applicable if a deviation targets a missing or unsuitable step", () => {
+  test("is not applicable if a deviation's step does not exist or is of the wrong kind", () => {
     expect(runSchedule(findScenario("relay 2"), [{ step: 500, kind: "drop" }]).isApplicable).toBe(
       false,
     );
@@ -93,7 +94,7 @@ describe("a schedule", () => {
     expect(failures).toHaveLength(1);
   });
 
-  test("is deterministic", () => {
+  test("gives the same run every time", () => {
     const deviations = parseDeviations("5 down, 20 late");
     const first = describeSchedule(findScenario("tree 3"), deviations);
     expect(describeSchedule(findScenario("tree 3"), deviations)).toBe(first);

@@ -1,4 +1,8 @@
-/** A quick check of the mutation tests. `make soak` runs the explorer on every mutant. */
+/**
+ * A quick check of the mutations in mutations.ts. Each mutation injects a protocol bug by replacing
+ * a piece of source text, and the explorer's fault search should catch that bug. This file runs the
+ * explorer on only two mutations. `make soak` runs it on all of them.
+ */
 
 import { expect, test } from "bun:test";
 import { join } from "node:path";

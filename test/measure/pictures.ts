@@ -1,6 +1,6 @@
 /**
- * Generates `.github/strategies/NAME.svg`, a diagram of one broadcast under each strategy, for the
- * READMEs. Run with `make pictures`. The output is deterministic.
+ * Generates `.github/strategies/NAME.svg` for the READMEs. Each file is a diagram of one broadcast
+ * under the strategy NAME. Run with `make pictures`. The output is deterministic.
  */
 
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -14,7 +14,7 @@ import { findValue } from "../../src/view/run/carried-values.ts";
  * The run to draw. Its topology is a grid with n1, n2 and n3 in the top row, and n4 and n5 below
  * them. This seed generates a single broadcast, at n2, and a few reads.
  */
-const SETTING = {
+const TEST_OPTIONS = {
   nodes: ["n1", "n2", "n3", "n4", "n5"],
   topology: "grid",
   latencyMs: 100,
@@ -33,7 +33,7 @@ export const PICTURED_STRATEGIES: readonly StrategyName[] = [
   "tree",
 ];
 
-/** The storm never ends, so its diagram is cut off here. */
+/** The `storm` strategy never stops sending messages, so its diagram is cut off at this time. */
 const STORM_END_MS = 615;
 
 /** The other diagrams end at this time, after which `direct` sends only periodic syncs. */
@@ -41,9 +41,10 @@ const END_MS = 3000;
 
 export async function renderPicture(strategy: StrategyName): Promise<string> {
   const isStorm = strategy === "storm";
-  // `storm` gets no recovery period, because its queues would keep growing until memory ran out.
+  // The recovery period is the wait before the final reads. `storm` gets none, because its message
+  // queues would keep growing until memory ran out.
   const recoverySeconds = isStorm ? 0 : 10;
-  const { run } = await recordRun({ ...SETTING, recoverySeconds }, strategy);
+  const { run } = await recordRun({ ...TEST_OPTIONS, recoverySeconds }, strategy);
   return messagesSvg(run, {
     value: findValue(run, "0"),
     toMs: isStorm ? STORM_END_MS : END_MS,

@@ -38,7 +38,7 @@ test("memberText finds any value among other members and arbitrary whitespace", 
   );
 });
 
-test("strips whitespace except inside strings", () => {
+test("stripWhitespace removes whitespace except inside strings", () => {
   const cases: readonly (readonly [string, string])[] = [
     [" 7\t", "7"],
     ["[1,\r\n2 ]", "[1,2]"],

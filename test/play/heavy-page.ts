@@ -1,5 +1,6 @@
 /**
- * The cases of page.test.ts that take too long for `make test`. `make soak` runs them.
+ * Web UI tests that would be in page.test.ts, but take too long for `make test`. `make soak` runs
+ * them.
  *
  *     bun test ./test/play/heavy-page.ts
  */
@@ -23,7 +24,7 @@ beforeAll(() => writeFileSync(path, playHtml()));
 describe.skipIf(!hasBrowser)("the web UI", () => {
   const open = sharedPlayground(path);
 
-  test("play.html states its requirements in an outdated browser", async () => {
+  test("tells the user of an outdated browser what play.html requires", async () => {
     await using browser = await launchBrowser();
     const page = await browser.newPage();
     await page.addInitScript("delete Map.prototype.getOrInsertComputed");
@@ -62,7 +63,8 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     expect(await page.locator(".map-node:visible").count()).toBe(0);
     await page.getByLabel("Your guess, messages").fill("8");
     await page.keyboard.press("Enter");
-    // The user can still add a broadcast after playback has passed the time limit.
+    // The user can still add a broadcast after playback has passed the run's time limit. The
+    // broadcast is then placed just before that limit.
     await seek(page, 1500);
     await page.getByRole("button", { name: "n4", exact: true }).click();
     await page.getByRole("button", { name: "Broadcast here" }).click();
@@ -100,7 +102,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     expect(await page.locator(".map-summary").textContent()).toContain("broadcast by 1.234 s");
     const diagram = await page.locator(".diagram-canvas").boundingBox();
     if (diagram === null) throw new Error("Diagram not found");
-    // Pressing on the time axis seeks, and dragging scrubs.
+    // Pressing on the time axis and dragging moves the playback position.
     await page.mouse.move(diagram.x + 200, diagram.y + 10);
     await page.mouse.down();
     await page.mouse.move(diagram.x + 100, diagram.y + 10, { steps: 2 });
@@ -108,7 +110,7 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     await page.locator(".now:not(:text('1.234 s'))").waitFor();
     const now = (await page.locator(".now").textContent()) ?? "";
     expect(await page.locator(".map-summary").textContent()).toContain(` ${now}.`);
-    // A change made after playback has ended replays the run from the start.
+    // If a setting changes after playback has ended, the new run must play from the start.
     await page.locator(".scrubber").press("End");
     await toggle(page, "Settings");
     // Nodes must not move on the map while the new run replaces the old one.

@@ -1,4 +1,4 @@
-/** Installs the npm packages offline into a directory. */
+/** Builds eddy's npm packages and installs them into a directory, without using the network. */
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,11 +7,12 @@ import { mainPackage, platformPackage, type Package } from "../../src/release/np
 import { TARGETS } from "../../src/release/build.ts";
 import { executable } from "../support/executable.ts";
 
-/** The targets that match this machine; on Linux, both glibc and musl. */
+/** The build targets that match this machine. On Linux, there is one for glibc and one for musl. */
 const HOST_TARGETS = TARGETS.filter(
   ({ os, cpu }) => os === process.platform && cpu === process.arch,
 );
 
+/** Arguments that keep npm off the network and give it a cache in the working directory. */
 export const OFFLINE: readonly string[] = [
   "--offline",
   "--no-audit",
@@ -22,8 +23,8 @@ export const OFFLINE: readonly string[] = [
 
 export async function installPackages(directory: string): Promise<void> {
   writeFileSync(join(directory, "package.json"), "{}");
-  // Pack a wrapper script in place of the executable. The script behaves the same, and is much
-  // faster to pack.
+  // In place of eddy's executable, pack a script that runs the executable. The script behaves the
+  // same, and is much faster to pack.
   const script = Buffer.from(`#!/bin/sh\nexec '${executable()}' "$@"\n`);
   const targets = HOST_TARGETS.filter(({ libc }) => libc !== "musl");
   const packages = [
@@ -39,7 +40,7 @@ function write(directory: string, { archive, files }: Package): string {
   return `./${archive}`;
 }
 
-/** Runs a command and returns its stdout. Throws with its output if it fails. */
+/** Runs a command and returns its stdout. If the command fails, throws an error with its output. */
 export function run(directory: string, ...command: readonly string[]): string {
   const { stdout, stderr, exitCode } = Bun.spawnSync([...command], { cwd: directory });
   if (exitCode === 0) return stdout.toString();

@@ -1,7 +1,7 @@
 /**
  * Measures the CPU time of every workload's checker on two histories, one ten times as long as the
- * other. A ratio near 10 means that the checker is linear, and a ratio near 100 means that it is
- * quadratic.
+ * other. If the ratio of the two times is near 10, the checker is linear. If it is near 100, the
+ * checker is quadratic.
  *
  *     bun test/speed/checkers.ts [WORKLOAD...]
  */
@@ -22,8 +22,8 @@ const LARGE = 10 * SMALL;
 const ROUNDS = 3;
 
 /**
- * Returns the lowest CPU time, over several rounds, to check a history and format its results.
- * Throws unless the history is valid.
+ * Measures the CPU time needed to check a history and format the results, and returns the lowest
+ * time of several rounds. Throws if the history does not pass the check.
  */
 function measureMs(workload: WorkloadName, operationCount: number): number {
   const history = generateHistory(workload, operationCount);

@@ -14,9 +14,9 @@ const COMMANDS = [
 const MACOS_APPS = ["Chromium", "Google Chrome", "Microsoft Edge", "Brave Browser"];
 
 /**
- * Returns the path of the browser named by EDDY_BROWSER. If that is not set, returns the first
- * browser found on PATH or in a macOS Applications directory. Returns undefined, which skips the
- * browser tests, if there is no browser or EDDY_BROWSER is "none".
+ * Returns the path of the browser named by EDDY_BROWSER. If that variable is not set, returns the
+ * first browser found on PATH or in a macOS Applications directory. Returns undefined if there is
+ * no browser or if EDDY_BROWSER is "none". The browser tests are then skipped.
  */
 export function findBrowser(
   env: Readonly<Record<string, string | undefined>> = process.env,

@@ -1,13 +1,17 @@
-/** Preloaded by bunfig.toml. Raises Bun's 5 s test timeout, which a busy machine can exceed. */
+/**
+ * Raises Bun's test timeout, because a test can take longer than the default 5 s on a busy machine.
+ * bunfig.toml preloads this file.
+ */
 
 import { setDefaultTimeout } from "bun:test";
 import { readFileSync } from "node:fs";
 
 const TIMEOUT_MS = 60_000;
 
-// The timeout must be set again for every test file, because Bun resets it after each one. This
-// preload runs only once, and bunfig.toml has no timeout setting. A plugin's loader is the only
-// hook that runs before each file registers its tests.
+// Bun resets the timeout after each test file, so the timeout must be set again for every file. A
+// plain call here is not enough, because this preload runs only once, and bunfig.toml has no
+// timeout setting. A plugin's loader is the only hook that runs before each file registers its
+// tests.
 Bun.plugin({
   name: "test-timeout",
   setup(build) {
@@ -18,5 +22,6 @@ Bun.plugin({
   },
 });
 
-// This call covers files that are named on the command line and do not end in .test.ts.
+// The plugin misses test files that are named on the command line and do not end in .test.ts. This
+// call sets the timeout for those files.
 setDefaultTimeout(TIMEOUT_MS);

@@ -1,4 +1,7 @@
-/** Checks the prerequisites of the tracer's tests, and prints a warning for each missing one. */
+/**
+ * Checks the prerequisites of the tracer's tests, and prints a warning for each prerequisite that
+ * is missing.
+ */
 
 import { checkTracing } from "../../src/tester/system.ts";
 
@@ -7,6 +10,7 @@ if (unavailableReason !== undefined) console.warn(`Tracer tests skipped: ${unava
 
 export const canTrace: boolean = unavailableReason === undefined;
 
+/** True if `command` is on PATH. `neededFor` names the tests that are skipped without it. */
 export function isInstalled(command: string, neededFor: string): boolean {
   if (Bun.which(command) !== null) return true;
   if (canTrace) console.warn(`Skipped ${neededFor}: ${command} is not installed.`);

@@ -1,8 +1,8 @@
 /**
  * The oracle is an idealised broadcast node that gives a lower bound on latency. It forwards each
  * new value to every peer immediately. It also resends its whole state as soon as a partition
- * starts or heals, although a real node could not know when that happens. Any latency that remains
- * under partitions is therefore caused by the partitions themselves.
+ * starts or heals, although a real node could not know when the network changes. Any latency that
+ * remains under partitions is therefore caused by the partitions themselves.
  */
 
 import { type Host } from "../../src/node/host.ts";
@@ -12,7 +12,7 @@ import { type NetworkObserver } from "../../src/tester/run/network.ts";
 import { type TestOptions } from "../../src/tester/workloads/test-options.ts";
 import { simulate, type SimulationResult } from "../../src/tester/virtual.ts";
 
-/** Runs a virtual test in which every node is an oracle. */
+/** Runs a test in virtual time, with an oracle as every node. */
 export function simulateOracle(
   options: Partial<TestOptions>,
   network?: NetworkObserver,

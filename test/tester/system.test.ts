@@ -14,7 +14,7 @@ for (const [language, interpreter, file] of [
   const title = isMissing ? `${language}: skipped, ${interpreter} is not installed` : language;
 
   test.skipIf(isMissing)(
-    `a correct cluster runs without violations or warnings: ${title}`,
+    `a cluster of correct nodes runs without protocol violations or warnings: ${title}`,
     async () => {
       const options = completeOptions({
         nodes: ["n1", "n2", "n3"],
@@ -31,7 +31,7 @@ for (const [language, interpreter, file] of [
       );
       expect(outcome.end).toBe("complete");
       expect(outcome.violations).toEqual([]);
-      // Ignore the low-rate warning, which only means that this machine is busy.
+      // Ignore the warning about a low request rate, which only means that this machine is busy.
       expect(outcome.warnings.filter(({ kind }) => kind !== "low-rate")).toEqual([]);
       const completions = outcome.history.filter(({ type }) => type !== "invoke");
       expect(completions.length).toBeGreaterThan(5);

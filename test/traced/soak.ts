@@ -1,7 +1,8 @@
 /**
- * `bun test/traced/soak.ts [RUNTIME...]` checks that traced runs are deterministic. In every
- * installed runtime, it runs challenge 3c twice with each of 20 seeds and compares the two
- * journals. Without arguments, it also checks that a thousand traced runs leak no file descriptor.
+ * `bun test/traced/soak.ts [RUNTIME...]` checks that runs under the ptrace tracer are
+ * deterministic. For every language runtime that is installed, the script runs challenge 3c twice
+ * with each of 20 seeds, and compares the two runs' journals, which list every message. Without
+ * arguments, the script also checks that a thousand traced runs leak no file descriptor.
  */
 
 import { mkdtempDisposableSync, readdirSync } from "node:fs";
@@ -43,7 +44,8 @@ function countDescriptors(): number {
 
 async function checkDescriptors(logDir: string): Promise<boolean> {
   const options = completeOptions({ nodes: ["n0", "n1"] });
-  // Each node starts a child process and never replies to init, so the harness has to kill both.
+  // Each node starts a child process and never replies to init, so the harness has to kill both the
+  // node and its child.
   const run = (): Promise<unknown> =>
     runTraced(options, { command: ["/bin/sh", "-c", "sleep 100 & cat >/dev/null"], logDir }, {});
   await run();

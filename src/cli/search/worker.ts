@@ -3,8 +3,9 @@
  * request of its parent process (see virtual-lane.ts).
  *
  * A worker is a process rather than a thread because of the tracer, which runs a node's executable
- * in virtual time by intercepting its system calls. The tracer pins the whole process to one core,
- * and the tracer's wait calls accept any child of the process.
+ * in virtual time by intercepting its system calls. Two tracers cannot share a process: a tracer
+ * pins the process to one core, and its `wait` system calls collect events from any child of the
+ * process, so it would take the other tracer's events.
  */
 
 import { encodeOutcome, type EncodedOutcome } from "../../tester/tester.ts";
@@ -23,10 +24,10 @@ interface RunRequest extends Omit<LaneOptions, "signal" | "onProgress"> {
 }
 
 export type WorkerRequest =
-  /** Loads the node program. This must be the first request. */
+  /** Loads the node's program. This must be the first request. */
   | { readonly type: "prepare"; readonly command: TestCommand; readonly coreIndex: number }
   | RunRequest
-  /** Ends the current run early. The worker replies to the run request, but not to this one. */
+  /** Ends the current run early. The worker still replies to "run", but never to "abort". */
   | { readonly type: "abort" };
 
 export type WorkerReply =
@@ -37,8 +38,8 @@ export type WorkerReply =
       readonly rssBytes: number;
     } & Omit<Recording, "outcome">)
   /**
-   * This node cannot run in virtual time. `message` is the full error message, and `reason` is the
-   * cause alone, as a clause that can be embedded in another message.
+   * The node's program cannot run in virtual time. `message` is the full error message. `reason` is
+   * the cause alone, as a clause that can be embedded in a longer sentence.
    */
   | { readonly type: "unsupported"; readonly reason: string; readonly message: string }
   | { readonly type: "failed"; readonly message: string };

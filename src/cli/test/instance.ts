@@ -23,8 +23,8 @@ import { type TestCommand } from "./settings.ts";
 
 export interface SeededCommand extends TestCommand {
   /**
-   * If true, each test gets a seed with which the nemesis partitions the network. Otherwise the
-   * tests use consecutive seeds.
+   * If true, each test's seed is chosen so that the nemesis will partition the network. Otherwise
+   * the tests use consecutive seeds.
    */
   readonly choosesSeeds?: boolean;
 }
@@ -35,13 +35,15 @@ export interface TestInstance {
   /** Position in the sequence of tests, starting at 1. */
   readonly index: number;
   /**
-   * The initial run.json, written before the test starts so that it exists however the test ends.
+   * The initial contents of run.json. The file is written before the test starts, so that it exists
+   * no matter how the test ends.
    */
   readonly run: StoredRun;
   /** The stream for human-readable output: stderr with `--json`, otherwise stdout. */
   readonly out: Stream;
 }
 
+/** Creates the instance at position `index`. `first` is the command with the first test's seed. */
 export function makeInstance(first: SeededCommand, index: number): TestInstance {
   const command = { ...first, seed: chooseSeed(first, index) };
   const { repeatArgs, nodeArgs, challenge, isJson } = command;
@@ -112,7 +114,7 @@ export interface TestResult {
   readonly results?: Results;
 }
 
-/** Checks the outcome's history. A run that did not complete gets a summary but no verdict. */
+/** Checks the outcome's history. A run that ended early gets a summary but no verdict. */
 export function checkOutcome(
   { command, run: initial }: TestInstance,
   outcome: Outcome,

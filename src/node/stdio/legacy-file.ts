@@ -1,7 +1,8 @@
 /**
  * Reads a data file, such as n1.values, in the text format of older eddy releases. The first line
- * is the header, and each further line is a commit. Every line starts with two hexadecimal numbers:
- * the length of its payload in bytes, and the payload's CRC-32.
+ * is the header, and each further line is one commit: a batch of records that were saved together.
+ * Every line starts with two hexadecimal numbers: the length of the line's payload in bytes, and
+ * the payload's CRC-32.
  *
  *     0000000d 9c1185a5 {"life":4711}
  */
@@ -15,7 +16,8 @@ const PREFIX_BYTES = 18;
 
 /**
  * Returns the payload of every line, starting with the header, or throws if the file is corrupt. An
- * unterminated last line is a torn write that was never acknowledged, and is ignored.
+ * unterminated last line is ignored. That is safe because such a line is a torn write, and the node
+ * acknowledged a write only once it was complete.
  */
 export function readLegacyFile(path: string, header: FileHeader): readonly string[] {
   const bytes = readFileSync(path);

@@ -4,8 +4,9 @@
  */
 
 /**
- * Lines are dropped while more than this many characters are waiting to be written. The limit
- * leaves room for the few hundred thousand characters that a burst of bad input adds to the log.
+ * Lines are dropped while more than this many characters are waiting to be written. A burst of bad
+ * input can log a few hundred thousand characters at once, and the limit is high enough to keep
+ * them all.
  */
 const MAX_QUEUED_LENGTH = 1024 * 1024;
 
@@ -34,7 +35,7 @@ export class Log {
     });
   }
 
-  /** Waits for queued lines to be written, for at most FLUSH_TIMEOUT_MS. */
+  /** Waits until the queued lines have been written, but no longer than FLUSH_TIMEOUT_MS. */
   async flush(): Promise<void> {
     const deadlineMs = performance.now() + FLUSH_TIMEOUT_MS;
     while (this.#queuedLength > 0 && performance.now() < deadlineMs) await Bun.sleep(1);

@@ -1,10 +1,10 @@
 /**
  * Pairs each invocation in a history with its completion, and works out which node served the call.
  *
- * A history records process numbers, but not nodes. Worker w (a client thread) starts as process w.
- * After every `:info` completion, the worker's process number increases by the concurrency, which
- * is the number of workers. Process p therefore runs on worker p mod concurrency. With n nodes,
- * worker w uses node w mod n.
+ * A history records which process made each call, but not which node served it. Worker w (a client
+ * thread) starts as process w. After every `:info` completion, the worker's process number
+ * increases by the concurrency, which is the number of workers. Process p therefore runs on worker
+ * p mod concurrency. With n nodes, worker w uses node w mod n.
  */
 
 import { compareNames } from "../../node/names.ts";
@@ -30,8 +30,8 @@ export interface Call {
  * Returns the calls in completion order. Calls that never completed come last, since they may take
  * effect at any time. `nodes` must be in the order in which the test assigned them to workers.
  *
- * Throws HistoryError where Jepsen would throw: on a completion without an invocation, on a second
- * invocation by a busy process, and on an index that does not increase.
+ * Throws HistoryError where Jepsen would throw: on a completion without an invocation, on an
+ * invocation by a process that already has one pending, and on an index that does not increase.
  */
 export function pairCalls(
   history: readonly Operation[],
@@ -107,7 +107,7 @@ export function completionToEdn({ completion }: Call): Tagged {
   return toTaggedOperation(completion);
 }
 
-/** `n1`, or `worker 3` if the nodes are unknown. */
+/** Formats a node as `n1`, or as `worker 3` if its name is unknown. */
 export function formatNode(node: NodeName): string {
   return typeof node === "string" ? node : `worker ${node}`;
 }
@@ -115,7 +115,7 @@ export function formatNode(node: NodeName): string {
 /** A list with more nodes than this is shown as a count. */
 const MAX_NAMED_NODES = 5;
 
-/** `n1, n2` or `6 nodes` */
+/** Formats a list of nodes as `n1, n2` or as `6 nodes`. */
 export function formatNodes(nodes: readonly NodeName[]): string {
   return nodes.length > MAX_NAMED_NODES
     ? `${nodes.length} nodes`
@@ -131,8 +131,8 @@ export function formatCallTimes({ process, invocation, completion, type }: Call)
 }
 
 /**
- * Formats a process as `process 3`. A client started by a scenario is shown as `a client`, because
- * its ten-digit process number would mean nothing to the reader.
+ * Formats a process as `process 3`. A scenario client (see FIRST_SCENARIO_PROCESS) is shown as
+ * `a client`, because its ten-digit process number would mean nothing to the reader.
  */
 export function formatProcess(process: number): string {
   return process < FIRST_SCENARIO_PROCESS ? `process ${process}` : "a client";
@@ -143,9 +143,9 @@ export function formatSeconds(timeNs: number): string {
 }
 
 /**
- * Process numbers from here up belong to scenario clients, which invoke one operation each. The
- * process numbers of workers stay far below this, since they grow only after indeterminate
- * operations.
+ * Process numbers from here up belong to scenario clients. A scenario is a script of steps for a
+ * test, and scenario clients send the requests in that script. A worker's process number stays far
+ * below this value, because that number increases only after an indeterminate operation.
  */
 const FIRST_SCENARIO_PROCESS = 1_000_000_000;
 
@@ -159,7 +159,8 @@ export function scenarioProcess(count: number, node: number, nodeCount: number):
 
 /**
  * Returns a function that maps a process to its node. If the concurrency is unknown, each process
- * is treated as a separate node. One node may then have two names, but two nodes never share one.
+ * is treated as a separate node. One node can then appear under several names, but two nodes never
+ * get the same name.
  */
 export function makeNodeResolver(
   nodes: readonly string[] | undefined,
@@ -175,9 +176,10 @@ export function makeNodeResolver(
 
 /**
  * Infers the number of workers. A candidate c fits the history if, for every process p ≥ c, process
- * p − c crashed with `:info`, so that p can be its replacement. The first candidate is the number
- * of final reads, because each worker makes one such read. If that candidate does not fit, the
- * smallest one that fits is used. Returns undefined for a history without clients.
+ * p − c crashed (had an `:info` completion), so that p can be its replacement. The first candidate
+ * is the number of final reads, because each worker makes one read at the end of a test. If that
+ * candidate does not fit, the smallest candidate that fits is used. Returns undefined for a history
+ * without clients.
  */
 export function inferConcurrency(history: readonly Operation[]): number | undefined {
   const processes = new Set<number>();
@@ -191,7 +193,8 @@ export function inferConcurrency(history: readonly Operation[]): number | undefi
     if (type === "info") crashed.add(process);
     if (type === "invoke" && f === "read" && isFinal) finalReads++;
   }
-  // If the highest process replaced a crashed one, the concurrency is one of these differences.
+  // If the highest-numbered process replaced a crashed process, the concurrency is the difference
+  // between their numbers.
   const candidates = [...crashed].map((process) => highest - process).toSorted((a, b) => a - b);
   return [finalReads, ...candidates, highest + 1].find(
     (concurrency) =>

@@ -34,27 +34,30 @@ import { type ViewerState } from "./state.ts";
 const AXIS_HEIGHT = 26;
 const RIGHT_MARGIN = 10;
 
-/** Lanes shrink to fit the diagram. The minimum height lets 100 nodes fit without scrolling. */
+/**
+ * Lanes get thinner as needed to fit in the diagram, within these limits. At the minimum height,
+ * 100 nodes fit without scrolling.
+ */
 const MAX_LANE_HEIGHT = 100;
 const MIN_LANE_HEIGHT = 2.5;
 
 /** With more arrows than this, the diagram would be unreadable and slow to draw. */
 const MAX_ARROWS = 3000;
 
-/** To reduce clutter, arrowheads and labels are omitted when there are more arrows than this. */
+/** To reduce clutter, arrowheads and labels are each omitted above these numbers of arrows. */
 const MAX_ARROWHEADS = 1200;
 const MAX_LABELS = 60;
 
 /**
  * If the median message latency is below this, arrows drawn to scale would be vertical. The diagram
- * then spaces the events evenly instead.
+ * then spaces the events (the sends, deliveries and drops of messages) evenly instead.
  */
 const MIN_SCALED_HOP_MS = 1;
 
 /** With more visible messages than this, events are spaced evenly only if the user asks for it. */
 const MAX_EVENLY_SPACED_MESSAGES = 100;
 
-/** The pointer counts as being on the playback cursor or on a lane within this distance. */
+/** Within this distance of the playback cursor or a lane's line, the pointer counts as over it. */
 const HIT_RADIUS_PX = 7;
 
 /** Shorter drags count as clicks. */
@@ -68,7 +71,7 @@ interface PlotEdges {
 
 interface MessageSample {
   readonly messages: readonly Message[];
-  /** The sample contains one in this many messages. */
+  /** The sample contains one in every `stride` messages. */
   readonly stride: number;
 }
 
@@ -81,14 +84,14 @@ export class Diagram {
   readonly #note = element("p", { class: "note" });
   readonly root: HTMLElement = element("div", { class: "diagram" }, [this.#frame, this.#note]);
 
-  // The layout that was last drawn. It is kept to find out what is under the pointer.
+  // The layout that was last drawn. Hit testing uses it to find what is under the pointer.
   #lanes: Lanes;
   #arrows: readonly Arrow[] = [];
   #timeScale = scaleLinear();
 
   /** True while the user is dragging the playback cursor. */
   #isScrubbing = false;
-  /** True if the last press panned or zoomed, so the click that follows must be ignored. */
+  /** True if the last press became a pan or zoom. The click event that follows is then ignored. */
   #wasDragged = false;
   /** The x coordinate of each pressed pointer, by pointer ID. */
   readonly #pressedPointers = new Map<number, number>();
@@ -161,7 +164,8 @@ export class Diagram {
   }
 
   /**
-   * Dragging with one pointer pans. With two, it pinch-zooms around the pointer that did not move.
+   * Dragging with one pointer pans the diagram. Dragging with two pointers is a pinch, which zooms
+   * around the pointer that did not move in this event.
    */
   #drag({ pointerId, offsetX }: PointerEvent): void {
     const previousX = this.#pressedPointers.get(pointerId) ?? 0;
@@ -204,8 +208,8 @@ export class Diagram {
   }
 
   /**
-   * True if the pointer is over the playback cursor or the time axis. Dragging there moves the
-   * cursor.
+   * True if the pointer is over the playback cursor or the time axis. Dragging from either place
+   * scrubs, that is, it moves the playback cursor.
    */
   #canScrubAt({ offsetX, offsetY }: MouseEvent): boolean {
     const { left, right } = this.#edges();
@@ -244,8 +248,9 @@ export class Diagram {
   #sampleMessages(): MessageSample {
     const { run, view } = this.#state;
     const messages = messagesNear(run, view.selection, view.range);
-    // Keep the messages whose index in the whole run is a multiple of a power of two. This way the
-    // same messages stay in the sample while the user pans and zooms.
+    // Keep the messages whose index in the whole run is a multiple of the stride. Panning does not
+    // change a message's index. The stride is a power of two, so zooming in only adds messages to
+    // the sample. Arrows therefore do not flicker in and out as the view moves.
     const stride = 2 ** Math.max(0, Math.ceil(Math.log2(messages.length / MAX_ARROWS)));
     return { messages: messages.filter(({ index }) => index % stride === 0), stride };
   }

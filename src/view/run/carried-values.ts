@@ -22,7 +22,8 @@ export function valueFromJson(json: unknown): Value {
 }
 
 /**
- * Looks up one of a run's values by its JSON text. Returns undefined if the run has no such value.
+ * Looks up a broadcast value in a run by the value's JSON text. Returns undefined if the run has no
+ * such value.
  */
 export function findValue(
   { values }: { readonly values: ReadonlyMap<Value, unknown> },
@@ -39,9 +40,9 @@ const VALUE_KEYS = ["message", "element"] as const;
 const LIST_KEYS = ["messages", "values", "value"] as const;
 
 /**
- * Returns the broadcast values in a message body. It reads the keys in `VALUE_KEYS` and
- * `LIST_KEYS`, and the `runs` key of eddy's own gossip protocol. Each entry of `runs` is an array
- * whose last item is a list of values. In that list, a string holds the JSON text of a value.
+ * Returns the broadcast values in a message body. Reads the keys in `VALUE_KEYS` and `LIST_KEYS`,
+ * and also the `runs` key of eddy's own gossip protocol. Each entry of `runs` is an array whose
+ * last item is a list of values. A string in that list is the JSON text of a value.
  */
 export function extractValues(body: Body): readonly Value[] {
   const found: Value[] = [];
@@ -60,7 +61,7 @@ export function extractValues(body: Body): readonly Value[] {
       }
     }
   }
-  // Return a copy, because `push` over-allocates and the wasted memory adds up over a long run.
+  // Return a copy, because `push` over-allocates and the waste adds up across many messages.
   return found.length === 0 ? NO_VALUES : found.slice();
 }
 

@@ -6,9 +6,9 @@
  * list cannot be identified by its contents alone. Instead, every list field starts as a candidate,
  * and is rejected if either of these happens in the run:
  *
- * - a node sent an item that it had not received from anyone, or
- * - a node received an item, yet a later read of that node did not return the item. This happens
- *   with a digest, which only announces values.
+ * - a node sent an item in that field although it had never received the item, or
+ * - a node received an item in that field, yet omitted the item from a later reply to a read. This
+ *   happens with a digest, which announces values without delivering them.
  */
 
 import { isObject } from "../../node/json.ts";
@@ -19,8 +19,8 @@ import { valueFromJson, type Body, type Value } from "./carried-values.ts";
 import { isDelivery, type Kind, type Message, type Network } from "./messages.ts";
 
 /**
- * A position in the bodies of one message type, such as `batch[].value`. The fields of a type form
- * a tree.
+ * A position in the bodies of one message type, such as `batch[].value`. The fields of one message
+ * type form a tree.
  */
 class Field {
   /** True once the run has shown that this field does not hold values. */
@@ -28,8 +28,8 @@ class Field {
   /** True for the items of a list, unless the list is a tuple. */
   readonly isListItem: boolean;
   /**
-   * The most recent list found in this field. If the same message has further items in this field,
-   * they are appended to that list.
+   * The items found in this field of the most recent message that had any. Further items from the
+   * same message are appended to this list.
    */
   latest: List | undefined;
   readonly #children = new Map<string | number, Field>();
@@ -53,7 +53,7 @@ class Field {
   }
 }
 
-/** The step from a list to its items. Unlike in a tuple, all positions share one field. */
+/** The step from a list to its items. A list's items all share one field, unlike a tuple's. */
 const ANY_ITEM = -1;
 
 /** The items that one message has in one field. */
@@ -71,7 +71,10 @@ const NO_LISTS: readonly List[] = [];
 /** The first delivery of a value to a node. */
 interface Delivery {
   readonly timeMs: number;
-  /** The candidate field that held the value; undefined for a key that `extractValues` knows. */
+  /**
+   * The candidate field that held the value. Undefined if `extractValues` found the value under a
+   * well-known key.
+   */
   readonly field: Field | undefined;
 }
 
@@ -92,13 +95,13 @@ const MAX_TUPLE_LENGTH = 3;
 
 /**
  * The maximum number of times that the run is replayed. Several replays can be needed, because
- * rejecting one field can reveal that another is contradicted too.
+ * rejecting one field can reveal that the run contradicts another field too.
  */
 const MAX_PASSES = 8;
 
 /**
- * Adds to each server message's `values` any values found in its list fields. `extractValues` can
- * miss these values, because it reads only well-known keys.
+ * Extends the `values` of each message between servers with the broadcast values in its list
+ * fields. `extractValues` can miss these values, because it reads only well-known keys.
  */
 export function addInferredValues(network: Pick<Network, "messages" | "events">): void {
   const { messages } = network;
@@ -112,8 +115,8 @@ export function addInferredValues(network: Pick<Network, "messages" | "events">)
   for (const message of messages) {
     const lists = itemAt(candidates, message.index).filter(({ field }) => !field.isRejected);
     if (lists.length === 0) continue;
-    // Drop what `extractValues` mistook for a single value: a list under `message`, or an object in
-    // a list.
+    // Keep only the values that a client broadcast. `extractValues` may have mistaken something
+    // else for a single value, such as a whole list under `message`, or an object inside a list.
     const values = message.values.filter((value) => broadcast.has(value));
     for (const { items } of lists) for (const item of items) values.push(item);
     message.values = values.length === 1 ? values : [...new Set(values)];
@@ -140,7 +143,7 @@ class ListFinder {
     if (kind.isClient) return NO_LISTS;
     const firstList = body.indexOf("[");
     if (firstList < 0 || isEddyPush(message)) return NO_LISTS;
-    // Parsing is slow, so skip a body whose only list has already been read by `extractValues`.
+    // Parsing is slow, so skip a body that has just one list, if `extractValues` already read it.
     const isOnlyListRead = values.length > 1 && !body.includes("[", firstList + 1);
     if (isOnlyListRead && values.every((value) => this.#broadcast.has(value))) return NO_LISTS;
     const root = this.#rootByType.get(type) ?? new Field();
@@ -200,7 +203,7 @@ function rejectUntilConsistent(
 /**
  * Replays the run on the assumption that the remaining fields hold values, and rejects each field
  * that the run contradicts. Returns true if another replay is needed. That is the case if this
- * replay rejected a field after it had already counted the field's items as delivered.
+ * replay counted a field's items as delivered, and later rejected that field.
  */
 function rejectContradicted(
   { messages, events }: Pick<Network, "messages" | "events">,
@@ -209,10 +212,11 @@ function rejectContradicted(
   const inits = messages.filter(({ type }) => type === "init");
   const initsByNode = Map.groupBy(inits, ({ dest }) => dest);
   /**
-   * Every value ever delivered to each node. A restart does not clear this, because the node may
-   * have kept its values on disk.
+   * Every value ever delivered to each node. A restart does not clear a node's entry, because the
+   * node may have kept its values on disk.
    */
   const delivered = new Map<string, Map<Value, Delivery>>();
+  /** The fields that have delivered a new value to some node in this replay. */
   const reliedOn = new Set<Field>();
   for (let eventIndex = 0; eventIndex < events.length; eventIndex++) {
     const message = itemAt(events, eventIndex);
@@ -231,6 +235,7 @@ function rejectContradicted(
       for (const { field, items } of lists) {
         field.isRejected ||= !items.every((item) => held.has(item));
       }
+      // A node that restarts can lose values, so its reads are no evidence against a field.
       const isRestarted = (initsByNode.get(node)?.length ?? 0) > 1;
       if (kind.id === "client read" && !isRestarted) checkRead(messages, message, held);
     } else {
@@ -243,7 +248,7 @@ function rejectContradicted(
   return reliedOn.values().some(({ isRejected }) => isRejected);
 }
 
-/** Records the first delivery of each value. Returns true if any was new to the node. */
+/** Records the first delivery of each value. Returns true if any value was new to the node. */
 function deliver(
   held: Map<Value, Delivery>,
   values: readonly Value[],
@@ -282,7 +287,10 @@ const ENVELOPE_KEYS: ReadonlySet<string> = new Set([
   "text",
 ]);
 
-/** Returns the kinds of server message that might carry values in a form the viewer cannot read. */
+/**
+ * Returns the kinds of message between servers that might carry values in a form that the viewer
+ * cannot read. A kind is a request type together with its replies.
+ */
 export function findOpaqueKinds(messages: readonly Message[]): readonly Kind[] {
   const byKind = Map.groupBy(
     messages.filter(({ kind }) => !kind.isClient),
@@ -305,6 +313,7 @@ function hasUnreadPayload(message: Message): boolean {
   });
 }
 
+/** True for a `push` of eddy's own gossip protocol, from which `extractValues` reads all values. */
 function isEddyPush({ type, body = "" }: Message): boolean {
   return type === "push" && body.includes('"runs":');
 }

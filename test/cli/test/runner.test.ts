@@ -1,4 +1,4 @@
-/** `eddy test --virtual --bin FILE`: a user's program in virtual time. */
+/** Tests `eddy test --virtual --bin FILE`, which runs a user's program in virtual time. */
 
 import { describe, expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -10,7 +10,7 @@ import { VALID, INVALID_MESSAGE } from "../../support/expected-text.ts";
 
 const directory = emptyDirectory();
 
-/** Writes an echo node that runs `beforeReply` before each reply. */
+/** Saves an echo node that runs the code `beforeReply` before each reply, and returns its path. */
 function writeEcho(beforeReply: string): string {
   const path = join(directory, "node.ts");
   const program = `import { type Host, Node, StdioHost, type Message } from "eddy";
@@ -30,7 +30,7 @@ if (import.meta.main) await new StdioHost().run(makeNode);
 
 const ECHO = ["--virtual", "-w", "echo", "--seed", "1", "--time-limit", "1", "--bin"];
 
-test("runs a program without Bun, npm or a network, and prints the repeat command", () => {
+test("runs a user's program without needing Bun, npm or a network, and prints the command to repeat the run", () => {
   writeEcho("if (node.random() < 2 ** 29) host.write(process.argv.slice(2).join());");
   const { stdout, exitCode } = Bun.spawnSync(
     [executable(), "test", ...ECHO, "node.ts", "--", "lost", "1"],
@@ -48,7 +48,7 @@ test("runs a program without Bun, npm or a network, and prints the repeat comman
   expect(exitCode).toBe(3);
 });
 
-test("the g-set example survives partitions and kills", async () => {
+test("the g-set example passes a test with partitions and kills", async () => {
   const path = join(import.meta.dir, "../../../src/examples/g-set.ts");
   const load = ["-w", "g-set", "--rate", "10", "--time-limit", "10", "--latency", "50"];
   const faults = ["--nemesis", "partition,kill", "--nemesis-interval", "3"];
@@ -58,7 +58,7 @@ test("the g-set example survives partitions and kills", async () => {
   expect(exitCode).toBe(0);
 });
 
-test("reports a node's unhandled rejection and continues", async () => {
+test("reports a node's unhandled rejection, and continues the test", async () => {
   const path = writeEcho('void node.rpc("n1", { type: "gone" }).then((body) => body);');
   const { exitCode, errors } = await startIn(directory, [...ECHO, path]).ended;
   expect(errors).toStartWith("Uncaught error in a node; the node keeps running");
@@ -75,7 +75,7 @@ test("writes an unhandled rejection to the log of the node that caused it", asyn
   expect([errors, exitCode]).toEqual(["", 0]);
 });
 
-test("suggests eddy fuzz only once when a user's node passes a challenge twice", async () => {
+test("suggests eddy fuzz only once, even if a user's node passes a challenge twice", async () => {
   const path = writeEcho("");
   const args = ["--virtual", "--challenge", "1", "--test-count", "2", "--bin", path];
   const { output } = await startIn(directory, args).ended;

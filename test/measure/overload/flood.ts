@@ -1,18 +1,19 @@
 /**
- * Floods one node of a five-node cluster with broadcasts. The nodes' processes are wired together
- * directly, without the harness.
+ * Floods one node of a five-node cluster with broadcasts. This script passes the messages between
+ * the node processes itself, without the test harness.
  */
 
 import { quantile } from "../../../src/tester/checkers/sets/set-full.ts";
 import { FIVE_NODES, init, line } from "../../support/messages.ts";
 import { Process, residentMib } from "../../support/process.ts";
 
+/** Broadcasts per second. */
 const RATE = Number(process.env["RATE"] ?? 50_000);
 const SECONDS = 60;
 const REPORT_SECONDS = 10;
 const STEP_MS = 10;
 
-/** Latency is sampled for one in this many broadcasts. */
+/** Latency is measured for one in every SAMPLE_INTERVAL broadcasts. */
 const SAMPLE_INTERVAL = 100;
 
 /**
@@ -20,6 +21,7 @@ const SAMPLE_INTERVAL = 100;
  * `onReply`.
  */
 class Cluster {
+  /** The number of messages routed from one node to another. */
   messages = 0;
   readonly #nodes: ReadonlyMap<string, Process>;
 
@@ -96,7 +98,8 @@ export async function measureFlood(): Promise<void> {
   console.log(`all acknowledged after ${seconds()} s`);
   for (const name of FIVE_NODES) {
     const read = line("c1", { type: "read", msg_id: 2 }, name);
-    // Count the values by counting commas. A reply has three more commas than it has values.
+    // Wait until the node has every value. A reply with n values has n + 3 commas, so the values
+    // can be counted without parsing the reply.
     while (((await request(name, read)).match(/,/gu)?.length ?? 0) - 3 < value)
       await Bun.sleep(100);
   }

@@ -33,7 +33,7 @@ describe("parseMessageLine", () => {
     }
   });
 
-  test("extracts any body, with the keys in any order", () => {
+  test("extracts any body, whatever the order of src, dest and body", () => {
     const bodies = fc.dictionary(fc.string(), fc.jsonValue());
     const names = fc.string();
     fc.assert(
@@ -58,7 +58,8 @@ describe("parseMessageLine", () => {
   });
 });
 
-describe("parseMessageLine accepts what Maelstrom accepts, but reports a quirk for", () => {
+// A quirk is a likely mistake that Maelstrom accepts silently.
+describe("parseMessageLine accepts a line as Maelstrom does, but reports a quirk, if it has", () => {
   const message = '{"src":"n1","dest":"n2","body":{"type":"x"}}';
 
   test.each([
@@ -111,7 +112,7 @@ function line(list: string, dest = "c7", more = ""): string {
   return `{"src":"n1","dest":"${dest}","body":{"type":"read_ok","messages":${list}${more},"in_reply_to":4}}`;
 }
 
-/** A JSON list of the first `count` integers, with spaces around the commas. */
+/** A JSON list of the first `count` integers, with spaces around the commas and before the `]`. */
 function spaced(count: number): string {
   return JSON.stringify(upTo(count)).replaceAll(",", " , ").replace("]", " ]");
 }
@@ -127,8 +128,9 @@ function errorFrom(parse: () => unknown): string {
 }
 
 /**
- * Checks that incremental and full parsing agree. Returns "shared LENGTH" if the list was parsed
- * incrementally into a `SharedVector`, and "plain" otherwise.
+ * Parses `text` with the incremental parser `parse`, and checks that a full parse gives the same
+ * result. Returns "shared LENGTH" if `parse` returned the list as a `SharedVector`, and "plain" if
+ * it fell back to a full parse.
  */
 function read(parse: MessageParser, text: string): string {
   const { content, ...others } = parse("n1", text);
@@ -139,7 +141,7 @@ function read(parse: MessageParser, text: string): string {
   return list instanceof SharedVector ? `shared ${list.length}` : "plain";
 }
 
-describe("a long list of integers", () => {
+describe("with incremental parsing, a long list of integers", () => {
   test("shares storage with the list in the node's previous read reply", () => {
     const parse = makeMessageParser("messages");
     const texts = [1000, 1000, 1001, 1400].map((count) => line(JSON.stringify(upTo(count))));
@@ -150,7 +152,7 @@ describe("a long list of integers", () => {
     for (const text of texts) read(parse, text);
   });
 
-  test("may contain spaces and negative integers, and be followed by other keys", () => {
+  test("can contain spaces and negative integers, and can be followed by other keys", () => {
     const parse = makeMessageParser("messages");
     expect(read(parse, line(spaced(900)))).toBe("shared 900");
     expect(read(parse, line(spaced(902)))).toBe("shared 902");
@@ -175,7 +177,7 @@ describe("incremental parsing falls back to a full parse for", () => {
     "negative zero": line(`${long},-0]`),
     "a string": line(`${long},"a"]`),
     "a nested list": line(`${long},[1]]`),
-    "a message to a node": line(`${long},5]`, "n2"),
+    "a message to a node rather than a client": line(`${long},5]`, "n2"),
     "a duplicate key": line(`${long},5]`, "c7", ',"messages":[1]'),
     "a float after the list": line(`${long},5]`, "c7", ',"time":1.0'),
   };
@@ -188,7 +190,7 @@ describe("incremental parsing falls back to a full parse for", () => {
     });
   }
 
-  test("an invalid line, and reports the same error", () => {
+  test("an invalid line, and so throws the same error as a full parse", () => {
     const parse = makeMessageParser("messages");
     parse("n1", line(`${long}]`));
     for (const text of [line(`${long},]`), line(`${long}`), line(`${long},5]`).slice(0, -1)]) {
@@ -218,6 +220,7 @@ const ACCEPTED: readonly [line: string, value: unknown][] = [
   ['{"a\t":1}', { "a\t": 1 }],
 ];
 
+/** Lines that Maelstrom's JSON parser rejects. */
 const REJECTED: readonly string[] = [
   '{"a":"\\\t"}',
   '\uFEFF{"a":1}',

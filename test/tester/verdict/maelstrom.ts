@@ -1,7 +1,8 @@
 /**
- * A differential test against Maelstrom's own checkers, including Elle and Knossos. It runs eddy's
- * checkers on small random histories of every workload, and compares the results with the verdicts
- * recorded from Maelstrom for the same histories. The histories are biased towards anomalies.
+ * A differential test against Maelstrom's own checkers, including Elle and Knossos. The test runs
+ * eddy's checkers on small random histories of every workload, and compares the results with the
+ * verdicts that Maelstrom gave for the same histories. Both the histories and Maelstrom's verdicts
+ * are read from a recording. The histories were generated so as to contain many anomalies.
  *
  *     bun test/tester/verdict/maelstrom.ts     checks all histories
  *
@@ -28,12 +29,13 @@ const MODELS = [
 ];
 
 interface Comparison {
+  /** The number of verdicts compared. */
   readonly count: number;
   /** A description of each verdict that differs, with its history. */
   readonly mismatches: readonly string[];
 }
 
-/** Checks every `stride`th history. */
+/** Compares the verdicts for one in every `stride` histories. */
 export function compareWithMaelstrom(stride = 1): Comparison {
   const histories = Bun.zstdDecompressSync(readFileSync(PATH)).toString().trim().split("\n\n");
   const mismatches: string[] = [];

@@ -81,10 +81,10 @@ const WEAKER: Relation = new Map(
   }),
 );
 
-/** The anomalies that each model forbids in addition to those of its weaker models. */
+/** Maps each model to the anomalies that it forbids beyond those that weaker models forbid. */
 const FORBIDDEN: Relation = new Map(
   Object.entries({
-    // garbage-read is eddy's addition: Elle crashes on a value that was never written.
+    // Elle has no garbage-read anomaly. It crashes if a read returns a value that nobody wrote.
     "read-uncommitted": ["G0", "duplicate-elements", "cyclic-versions", "garbage-read"],
     "read-committed": ["G1a", "G1b", "G1c"],
     "cursor-stability": ["lost-update"],
@@ -132,7 +132,10 @@ function withVariants(type: string, ...implied: string[]): Record<string, readon
   };
 }
 
-/** A test for one model: any cycle that consists of the given edge types violates the model. */
+/**
+ * Describes the dependency cycles that violate one model: those that consist only of the edge types
+ * in `mask`.
+ */
 export interface CycleTest {
   readonly model: string;
   /** A bit mask of EDGE_TYPES. */
@@ -143,7 +146,7 @@ export interface CycleTest {
 
 const { ww, wr, rw, process, realtime } = EDGE_TYPES;
 
-/** The tests, ordered so that each model comes before all stronger models. */
+/** The cycle tests, ordered so that a model always comes before any stronger model. */
 export const CYCLE_TESTS: readonly CycleTest[] = [
   cycleTest("read-uncommitted", ww),
   cycleTest("read-committed", ww | wr),
@@ -166,7 +169,7 @@ function cycleTest(model: string, mask: number, allowsNonAdjacentRw = false): Cy
 /** The models to check when a run specifies none. */
 export const DEFAULT_MODELS: readonly string[] = ["strong-serializable"];
 
-/** Maps each model to every anomaly it forbids, including those of its weaker models. */
+/** Maps each model to every anomaly that it forbids, either itself or through a weaker model. */
 const MODELS: ReadonlyMap<string, ReadonlySet<string>> = new Map(
   [...WEAKER].flat(2).map((model) => {
     const forbidden = [...closure([model], WEAKER)].flatMap(

@@ -48,10 +48,13 @@ function parseCases(source: Uint8Array): Map<string, Case> {
 const RUNS = parseCases(Bun.zstdDecompressSync(await Bun.file(`${RECORDED}/runs.edn.zst`).bytes()));
 const HANDMADE = parseCases(await Bun.file(`${RECORDED}/handmade.edn`).bytes());
 
-/** True if Jepsen's checker threw on this history. */
+/** True if Maelstrom's checker, which comes from Jepsen, threw an exception on this history. */
 const jepsenCrashed = ({ result }: Case): boolean => result.get("error") !== undefined;
 
-/** Strips the fields and tags that are absent from the results recorded in handmade.edn. */
+/**
+ * Prepares a result for comparison with one recorded in handmade.edn. Removes all EDN tags, and the
+ * two fields that are not compared directly.
+ */
 function normalize({ entries }: EdnMap): Edn {
   const omitted = new Set<Edn>([Keyword.of("worst-realtime-lag"), Keyword.of("info-txn-causes")]);
   return withoutTags(new EdnMap(entries.filter(([key]) => !omitted.has(key))));
@@ -78,18 +81,21 @@ function reasonsFor(name: string): string[] {
 describe("agreement with Maelstrom's kafka checker", () => {
   const comparable = [...RUNS.values()].filter((run) => !jepsenCrashed(run));
 
-  test.each(comparable)("$name: same validity, lag and :info causes", ({ verdict, result }) => {
-    for (const key of ["valid?", "info-txn-causes", "worst-realtime-lag"]) {
-      const ours = workloadResults(verdict).get(key);
-      const theirs = result.get(key);
-      expect([key, toMapKey(ours ?? null)]).toEqual([key, toMapKey(theirs ?? null)]);
-    }
-  });
+  test.each(comparable)(
+    "$name has the same validity, lag and :info causes",
+    ({ verdict, result }) => {
+      for (const key of ["valid?", "info-txn-causes", "worst-realtime-lag"]) {
+        const ours = workloadResults(verdict).get(key);
+        const theirs = result.get(key);
+        expect([key, toMapKey(ours ?? null)]).toEqual([key, toMapKey(theirs ?? null)]);
+      }
+    },
+  );
 
   test("covers 13 recorded runs", () => expect(comparable.length).toBe(13));
 
   const small = [...HANDMADE.values()].filter((testCase) => !jepsenCrashed(testCase));
-  test.each(small)("$name", ({ verdict, result }) => {
+  test.each(small)("$name has the same result", ({ verdict, result }) => {
     expect(isEqual(normalize(workloadResults(verdict)), normalize(result))).toBe(true);
     expect(worstLag(workloadResults(verdict), 1e9)).toEqual(worstLag(result, 1));
   });
@@ -149,7 +155,7 @@ describe("histories that crash Maelstrom's checker", () => {
   });
 });
 
-test("accepts the numeric keys of Maelstrom 0.2.3's final assign", () => {
+test("accepts numeric keys in an assign, as in the final assign of a Maelstrom 0.2.3 run", () => {
   const history = parseShorthand(`
     0 does assign ["0"]
     0 does send [[:send "0" [0 1]]]
@@ -210,7 +216,7 @@ describe("anomaly descriptions", () => {
           "at 0.003 s, and the send by process 1 on n1 at 0.004 s was invoked after that.",
       ],
     ],
-  ])("%s", (name, expected) => expect(reasonsFor(name)).toEqual(expected));
+  ])("describes the history %s", (name, expected) => expect(reasonsFor(name)).toEqual(expected));
 
   test("gives a single reason if send and poll offsets differ by a constant", () => {
     const sends = [1, 2, 3].map(
@@ -290,7 +296,7 @@ describe("anomaly descriptions", () => {
 });
 
 describe("offsets", () => {
-  test("may be nanosecond timestamps beyond 2^53", () => {
+  test("can be nanosecond timestamps beyond 2^53", () => {
     const start = 1_790_000_000_000_000_000n;
     const lines = Array.from({ length: 20 }, (_, index) => {
       const offset = start + BigInt(index);
@@ -325,7 +331,10 @@ describe("offsets", () => {
   });
 });
 
-/** Extracts the worst lag as `[time, lag, process, key]`, with both times in nanoseconds. */
+/**
+ * Extracts `:worst-realtime-lag` as `[time, lag, process, key]`, with `time` and `lag` converted to
+ * nanoseconds.
+ */
 function worstLag(result: EdnMap, nsPerUnit: number): unknown[] {
   const lag = result.mapAt("worst-realtime-lag");
   const times = ["time", "lag"].map((name) => {

@@ -13,7 +13,10 @@ import {
 
 const OUTCOMES = ["ok", "ok", "ok", "info", "fail"] as const;
 
-/** Generates randomly interleaved sends and polls. Some polls see a message before it is sent. */
+/**
+ * Generates randomly interleaved sends and polls. Some polls return a message that has not been
+ * sent yet, which creates a dependency cycle.
+ */
 function randomOperations(random: Random): KafkaOperation[] {
   const count = 2 + random.below(14);
   const values = Array.from({ length: count }, (_, value) => value);
@@ -37,8 +40,8 @@ function randomOperations(random: Random): KafkaOperation[] {
 }
 
 /**
- * The reference implementation. It computes the full transitive closure, and returns the strongly
- * connected components that have more than one operation.
+ * The reference implementation of `findCycles`. It computes the transitive closure of the
+ * dependency graph, and returns each strongly connected component with more than one operation.
  */
 function bruteForceComponents(operations: readonly KafkaOperation[]): string[] {
   const nodes = operations.filter(isSendOrPoll);

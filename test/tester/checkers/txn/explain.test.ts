@@ -8,7 +8,7 @@ function explain(workload: TransactionWorkload, lines: string): string {
 }
 
 describe("explanations of list-append anomalies", () => {
-  test("explain every edge of a cycle", () => {
+  test("give the reason for every edge of a cycle", () => {
     const lines = `
       0 invoke txn [[:append 1 1] [:append 2 1]]
       1 invoke txn [[:r 1 nil] [:r 2 nil]]
@@ -73,7 +73,7 @@ garbage-read: a transaction read 3 in key 2, which was never written
 });
 
 describe("explanations of register anomalies", () => {
-  test("describe a lost update and the versions in its cycle", () => {
+  test("describe a lost update, and name the versions in the dependency cycle that it causes", () => {
     const lines = `
       0 invoke txn [[:r 1 nil] [:w 1 1]]
       1 invoke txn [[:r 1 nil] [:w 1 2]]
@@ -125,7 +125,7 @@ G1c: dependency cycle between 2 transactions
     );
   });
 
-  test("report a repeated anomaly once", () => {
+  test("report a repeated anomaly only once", () => {
     const lines = `
       0 does txn [[:w 1 10] [:w 1 11]]
       1 invoke txn [[:r 1 nil] [:r 1 nil]]

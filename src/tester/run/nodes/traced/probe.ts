@@ -12,8 +12,9 @@ import { TimerTable } from "./timer-table.ts";
 const CONTAINER_HINT = "In a container, add --cap-add SYS_PTRACE to docker run";
 
 /**
- * Starts a traced shell, and uses each kernel feature that the tracer needs. Returns a description
- * of the problem if tracing does not work here, and undefined if it does.
+ * Starts a short-lived child process under ptrace, and tries each kernel feature that the tracer
+ * needs. Returns a description of the problem if tracing does not work here, or undefined if
+ * tracing works.
  */
 export function findTracingProblem(): string | undefined {
   using cleanup = new DisposableStack();

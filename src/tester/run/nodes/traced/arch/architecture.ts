@@ -80,7 +80,7 @@ export type SyscallTable = Readonly<
 
 /** Emulation of an instruction that reads the CPU's cycle counter. */
 export interface CycleCounter {
-  /** The `prctl` arguments that make the instruction raise SIGSEGV. */
+  /** The `prctl` arguments that make the instruction raise SIGSEGV, which the tracer intercepts. */
   readonly trapArguments: readonly number[];
   /** The length of the instruction's longest encoding. */
   readonly instructionBytes: number;
@@ -92,16 +92,22 @@ export interface CycleCounter {
 }
 
 /**
- * Parameters of the stub: the machine code that replaces the vDSO's `clock_gettime`. See vdso.ts.
+ * Parameters of the clock stub, the machine code that replaces the vDSO's `clock_gettime`. See
+ * vdso.ts.
  */
 export interface ClockStub {
   /** The address of the clock cell, the word in the node's memory that holds the virtual time. */
   readonly cellAddress: number;
-  /** The amount that the stub adds to the cell on every read. */
+  /** The amount that the stub adds to the cell on every read, so that timestamps are distinct. */
   readonly nsPerRead: number;
-  /** The stub makes a real system call whenever these bits of the cell are all zero. */
+  /**
+   * The stub makes a real system call whenever these bits of the cell are all zero. That call lets
+   * the tracer regain control from a loop that only reads the clock.
+   */
   readonly trapMask: number;
+  /** The time that CLOCK_REALTIME shows when the cell is zero. */
   readonly realtimeOriginSeconds: number;
+  /** The time that CLOCK_MONOTONIC shows when the cell is zero. */
   readonly monotonicOriginSeconds: number;
 }
 

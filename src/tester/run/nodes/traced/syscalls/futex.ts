@@ -1,4 +1,6 @@
-/** futex(2), on which every runtime builds its locks, condition variables and thread joins. */
+/**
+ * Emulates futex(2), on which every runtime builds its locks, condition variables and thread joins.
+ */
 
 import { TracerLimit } from "../limit.ts";
 import { EAGAIN, EINTR, ETIMEDOUT } from "../linux/constants.ts";
@@ -26,7 +28,7 @@ const FUTEX_PRIVATE_FLAG = 128;
 const FUTEX_CLOCK_REALTIME = 256;
 const FUTEX_BITSET_MATCH_ANY = -1;
 
-// Argument indexes.
+// The positions of the system call's arguments. VALUE_3 (`val3` in futex(2)) holds the bitset.
 const ADDRESS = 0;
 const OPERATION = 1;
 const VALUE = 2;
@@ -60,7 +62,8 @@ function futex(thread: Thread, node: NodeContext): Completion | Wait {
       // optimisation and futex users must tolerate spurious wake-ups.
       return wake(thread, node, Infinity, FUTEX_BITSET_MATCH_ANY);
     case FUTEX_UNLOCK_PI:
-      // glibc calls this to detect support for priority-inheritance futexes. The call never blocks.
+      // glibc uses this operation to detect support for priority-inheritance futexes. The operation
+      // never blocks, so the kernel can execute it.
       return PASS_THROUGH;
     default:
       throw new TracerLimit(`uses futex operation ${operation}, which is not supported`);
@@ -72,6 +75,8 @@ function wait(thread: Thread, clock: NodeClock, deadlineNs: number, bitset: numb
   const expected = thread.registers.intArgument(VALUE);
   if (thread.process.memory.readInt32(address) !== expected) return -EAGAIN;
 
+  // A wait whose deadline has already passed is really a poll. Repeated polls are delayed more and
+  // more, so that a busy-wait loop cannot keep virtual time from advancing.
   const hasExpired = deadlineNs <= clock.nowNs;
   if (!hasExpired) thread.idlePolls = 0;
   return {
@@ -80,8 +85,10 @@ function wait(thread: Thread, clock: NodeClock, deadlineNs: number, bitset: numb
       : deadlineNs,
     futex: { address, expected, bitset },
     onTimeout: timedOut,
-    // A signal makes a timed wait fail with EINTR, as in the kernel. A timed wait cannot be passed
-    // through to the kernel, which would measure the virtual deadline against the real clock.
+    // When a signal arrives, an untimed wait is passed through to the kernel, which then decides
+    // whether to restart it. A timed wait cannot be passed through, because the kernel would
+    // measure the virtual deadline against the real clock. A timed wait therefore fails with EINTR,
+    // as it would in the kernel.
     onSignal: deadlineNs === Infinity ? passThrough : interrupted,
   };
 }
@@ -98,7 +105,7 @@ function wake(waker: Thread, node: NodeContext, maxCount: number, bitset: number
       wait?.futex?.address === address &&
       (wait.futex.bitset & bitset) !== 0,
   );
-  // The kernel does not guarantee which waiters it wakes, so they are picked at random.
+  // The kernel does not guarantee which waiters it wakes, so the tracer picks them at random.
   const woken =
     waiters.length > maxCount
       ? node.random.shuffle(waiters).slice(0, Math.max(1, maxCount))
@@ -116,7 +123,7 @@ function wake(waker: Thread, node: NodeContext, maxCount: number, bitset: number
 /**
  * Wakes each thread whose futex no longer has the value that the thread expected, and returns the
  * number woken. Use this function when the tracer does not know which address to wake. For example,
- * when a thread exits, the kernel itself wakes a futex, without a system call that names it.
+ * when a thread exits, the kernel itself wakes a futex, so the tracer sees no futex call.
  */
 export function wakeChangedFutexes(threads: readonly Thread[]): number {
   const woken = threads.filter(hasFutexChanged);
