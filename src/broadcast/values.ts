@@ -20,12 +20,12 @@ export type Value = number | string;
 const MAX_VALUE_CHARS = 2 ** 19;
 
 /**
- * The maximum nesting depth of a value. It is lower than the limit for a whole message, because the
- * message adds levels of its own around the value.
+ * The maximum nesting depth of a value. This limit is lower than the one for a whole message,
+ * because the message adds levels of its own around the value.
  */
 const MAX_VALUE_DEPTH = 900;
 
-/** New values are encoded in batches of this size, which is cheaper than one at a time. */
+/** New values are encoded in batches of this size, which is cheaper than encoding each one. */
 const ENCODE_BATCH_SIZE = 1024;
 
 const INITIAL_BUFFER_BYTES = 4096;
@@ -51,12 +51,12 @@ declare const TextEncoder: new () => {
 };
 
 /**
- * A grow-only set of values. It also keeps them encoded as UTF-8, so that a read copies bytes
- * instead of serialising the whole set again.
+ * A grow-only set of values. The set also keeps a UTF-8 encoding of its contents, so that a reply
+ * to `read` can copy those bytes instead of serialising every value again.
  */
 export class ValueSet {
   readonly #integers = new Set<number>();
-  /** All other values as they were first written, keyed by their canonical text. */
+  /** All other values, keyed by canonical text. Each is stored as the text that was added first. */
   readonly #texts = new Map<string, string>();
   readonly #encoder = new TextEncoder();
   #buffer = new Uint8Array(INITIAL_BUFFER_BYTES);
@@ -71,7 +71,7 @@ export class ValueSet {
   /** Adds a value. Returns false if the set already has an equal one. */
   add(value: Value): boolean {
     if (typeof value === "number") {
-      // Comparing sizes takes one hash lookup, where `has` and `add` would take two.
+      // `add` plus a size comparison takes one hash lookup. `has` plus `add` would take two.
       const oldSize = this.#integers.size;
       if (this.#integers.add(value).size === oldSize) return false;
     } else {
@@ -129,7 +129,7 @@ export function toValue(json: string): Value {
   return INTEGER.test(compact) && isExactInteger(number) ? number : compact;
 }
 
-/** True for a safe integer other than -0. `JSON.stringify` would turn -0 into 0. */
+/** True for a safe integer other than -0, which is excluded because `JSON.stringify` gives "0". */
 export function isExactInteger(value: unknown): value is number {
   return Number.isSafeInteger(value) && !Object.is(value, -0);
 }
@@ -167,8 +167,8 @@ export function parseAddElement({ line }: Message): Value | undefined {
 }
 
 /**
- * Reads a value from a field of the body. It uses the source text, because the parsed body no
- * longer shows how numbers were written (1.0 or 1, for example).
+ * Reads a value from a field of the body. The value is taken from the source text, because the
+ * parsed body no longer shows how numbers were written (1.0 or 1, for example).
  */
 function parseField(line: string, field: string): Value | undefined {
   const json = memberText(line, ["body", field]);
@@ -184,9 +184,9 @@ function parseField(line: string, field: string): Value | undefined {
  *     …,"body":{"type":"broadcast","message":7,"msg_id":1}}
  *
  * A match proves that the value was written as an integer, rather than as 7.0 or 7e0, so the caller
- * can use the parsed number. The match cannot come from a nested "body" key, or from a duplicate
- * key that a later one overrides, because the line's last two braces close the real body and the
- * message.
+ * can use the parsed number. The line's last two braces close the message's own body and the
+ * message itself. The match therefore cannot come from a nested "body" key, or from a duplicate key
+ * that a later one overrides.
  *
  * This fast path takes 50 ns, compared with 150 ns for a regular expression and more for
  * `parseField`.

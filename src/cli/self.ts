@@ -1,4 +1,4 @@
-/** Command lines that invoke this executable, for spawning nodes and for showing to the user. */
+/** Command lines that invoke this executable. They spawn nodes or are shown to the user. */
 
 import { basename, relative, resolve } from "node:path";
 import { shellQuote } from "../tester/tester.ts";
@@ -17,7 +17,7 @@ export function formatCommandLine(args: readonly string[]): string {
     : ["bun", relative(".", Bun.main)];
   const words = [...self, ...args].map(shellQuote);
   if (process.platform !== "win32") return words.join(" ");
-  // PowerShell accepts both kinds of quote, but cmd accepts only double quotes.
+  // Replace single quotes with double quotes. PowerShell accepts both kinds, but cmd.exe does not.
   return words.map((word) => word.replace(/^'([^'"]*)'$/u, '"$1"')).join(" ");
 }
 

@@ -4,8 +4,8 @@ import { fstatSync } from "node:fs";
 
 /**
  * Like `isatty` from `node:tty`. That module takes about 15 ms to load, because it imports Node's
- * streams. This function avoids loading it for a pipe, a socket or a regular file, none of which
- * can be a terminal.
+ * streams. This function does not load the module if `fd` is a pipe, a socket or a regular file,
+ * none of which can be a terminal.
  */
 export function isatty(fd: number): boolean {
   return !isRedirected(fd) && process.getBuiltinModule("node:tty").isatty(fd);

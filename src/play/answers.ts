@@ -1,4 +1,4 @@
-/** Measures the answers to the lessons' questions, and grades guesses against them. */
+/** Computes the answers to the lessons' questions from a run, and grades the user's guesses. */
 
 import { computeMetrics } from "../view/run/metrics.ts";
 import { type Run } from "../view/run/run.ts";

@@ -39,7 +39,7 @@ describe("eddy play", () => {
   });
 
   test.each(["#strategy=relay&nodes=2", "http://127.0.0.1:9/#strategy=relay&nodes=2"])(
-    "opens the shared link %s on the local server, and exits on a signal",
+    "given the shared URL %s, prints a local URL with the same fragment, and exits on SIGINT",
     async (link) => {
       const line = Promise.withResolvers<string>();
       const other = new Process(["play", link], line.resolve);
@@ -83,7 +83,7 @@ describe("eddy play --write", () => {
     ]);
   });
 
-  test("names the parent directory if it is missing", async () => {
+  test("reports a missing parent directory by name", async () => {
     const { exitCode, stderr } = await runEddy("", [
       "play",
       "--write",

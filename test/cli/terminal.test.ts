@@ -41,9 +41,9 @@ async function runInTerminal(
   return output().slice(0, -END.length).replaceAll("\r\n", "\n");
 }
 
-const TEST = ["test", "--virtual", "--seed", "7", "--time-limit", "2", "--rate", "20"];
-const TINY = [...TEST, "--node-count", "2", "--time-limit", "1", "--recovery", "1"];
-const REAL = ["test", "--node-count", "1", "--time-limit", "1", "--recovery", "0"];
+const VIRTUAL_TEST = ["test", "--virtual", "--seed", "7", "--time-limit", "2", "--rate", "20"];
+const TINY_TEST = [...VIRTUAL_TEST, "--node-count", "2", "--time-limit", "1", "--recovery", "1"];
+const REAL_TIME_TEST = ["test", "--node-count", "1", "--time-limit", "1", "--recovery", "0"];
 const GREEN = "\u001b[32m";
 const RED = "\u001b[31m";
 const YELLOW = "\u001b[33m";
@@ -62,25 +62,25 @@ test("opens the browser without a shell, because a shell would split a URL at an
 
 describe("on a terminal", () => {
   test("prints the summary with a coloured headline and no EDN", async () => {
-    const output = await runInTerminal(TINY);
+    const output = await runInTerminal(TINY_TEST);
     expect(output).toContain(`${GREEN}${VALID}`);
     expect(output).not.toContain("{:perf");
     expect(output).toEndWith("\n");
-    expect(await runInTerminal([...TINY, "--", "--strategy", "local"])).toContain(
+    expect(await runInTerminal([...TINY_TEST, "--", "--strategy", "local"])).toContain(
       `${RED}${INVALID}`,
     );
-    expect(await runInTerminal([...TINY, "--rate", "0"])).toContain(`${YELLOW}Unknown:`);
+    expect(await runInTerminal([...TINY_TEST, "--rate", "0"])).toContain(`${YELLOW}Unknown:`);
   });
 
   test("NO_COLOR disables colours", async () => {
-    const output = await runInTerminal(TINY, { NO_COLOR: "1" });
+    const output = await runInTerminal(TINY_TEST, { NO_COLOR: "1" });
     expect(output).toContain(VALID);
     for (const colour of [GREEN, RED, YELLOW]) expect(output).not.toContain(colour);
   });
 
-  test("wraps at 80 columns, except for paths and commands", async () => {
+  test("wraps output at 80 columns, except for paths and commands", async () => {
     const faults = ["--nemesis", "kill,partition", "--nemesis-interval", "1", "--node-count", "9"];
-    const output = await runInTerminal([...TEST, ...faults, "--", "--strategy", "relay"], {
+    const output = await runInTerminal([...VIRTUAL_TEST, ...faults, "--", "--strategy", "relay"], {
       NO_COLOR: "1",
     });
     const lines = output
@@ -93,14 +93,14 @@ describe("on a terminal", () => {
   });
 
   test("truncates the progress line to the terminal's width", async () => {
-    const output = await runInTerminal(REAL, {}, 30);
+    const output = await runInTerminal(REAL_TIME_TEST, {}, 30);
     const progressLines = output.split("\r\u001b[K").filter((text) => text.includes(" s  load"));
     expect(progressLines.length).toBeGreaterThan(0);
     for (const line of progressLines) expect(line.length).toBeLessThan(30);
   });
 
-  test("prints no progress line or colours if TERM is dumb", async () => {
-    expect(await runInTerminal(REAL, { TERM: "dumb" })).not.toContain("\u001b");
+  test("prints no progress line or colours if TERM=dumb", async () => {
+    expect(await runInTerminal(REAL_TIME_TEST, { TERM: "dumb" })).not.toContain("\u001b");
   });
 
   test("escapes control sequences in EDN values", async () => {
@@ -116,7 +116,7 @@ describe("on a terminal", () => {
 
   test("does not turn the text \\u001b in a node's log into a colour code", async () => {
     const script = ["--log-stderr", "--command", "printf '%s\\n' '\\u001b[31mred' >&2; exit 1"];
-    expect(await runInTerminal([...REAL, ...script])).toContain("n0\t\\u001b[31mred");
+    expect(await runInTerminal([...REAL_TIME_TEST, ...script])).toContain("n0\t\\u001b[31mred");
   });
 
   test("escapes control sequences in directory names", async () => {
@@ -130,7 +130,7 @@ describe("on a terminal", () => {
   test("escapes control sequences in node logs", async () => {
     const line = "\\033[2Jstarted";
     const script = ["--log-stderr", "--command", `printf '${line}\\n' >&2; exit 1`];
-    const output = await runInTerminal([...REAL, ...script]);
+    const output = await runInTerminal([...REAL_TIME_TEST, ...script]);
     expect(output).toContain("n0\t\\u001b[2Jstarted");
     expect(output).not.toContain("\u001b[2J");
   });

@@ -1,6 +1,7 @@
 /**
- * One node of the cluster that the explorer runs. The same object represents the node across
- * restarts. It implements `Host`, so that the explorer controls the node's IO and clock.
+ * One node of the cluster on which the explorer tries out schedules of faults. The same object
+ * represents the node across restarts. It implements `Host`, so that the explorer controls the
+ * node's IO and clock.
  */
 
 import { drainMicrotasks } from "bun:jsc";
@@ -33,19 +34,20 @@ export class ExploredNode implements Host {
   /** Set only for the `tree` strategy. */
   #gossip: Gossip | undefined;
   /**
-   * The simulated disk, which survives restarts. A record is durable as soon as it is written. It
-   * is therefore durable before the node sends any message from the same step.
+   * The simulated disk, which survives restarts. A record is durable as soon as it is written, so
+   * this host never has to delay the node's output until a record is durable.
    */
   readonly #records: string[] = [];
   #incarnation = 0;
   #randomState = 0;
+  /** The time at which the node has asked to be woken, or Infinity if no timer is pending. */
   wakeMs: number = Infinity;
   /** The node is paused until this time. */
   pausedUntilMs: number = -Infinity;
   /** The node's timers are delayed until this time. */
   timersDelayedUntilMs: number = -Infinity;
   isDown: boolean = false;
-  /** The number of values that the node held after its last step. */
+  /** The number of values that the node held after it last handled a message or a timer. */
   lastSize: number = 0;
 
   constructor(

@@ -6,8 +6,9 @@ import { MemoryHost } from "../../src/testing/memory-host.ts";
 import { init, INIT_OK, line, message } from "../support/messages.ts";
 
 /**
- * Creates node n1 in a cluster of five. It has received `init` and one message from a peer, so it
- * knows that the cluster is up and may send.
+ * Creates node n1 in a cluster of five. A node refuses to send until it knows that the cluster is
+ * up, meaning that every node has joined. Any message other than `init` proves that, so this node
+ * is given `init` and then one message from a peer.
  */
 function startNode(): { host: MemoryHost; node: Node } {
   const host = new MemoryHost();
@@ -47,7 +48,7 @@ test("onInit listeners see the node's name and peers before init_ok is sent", ()
   expect([node.isNode("n5"), node.isNode("n6"), node.isNode("c0")]).toEqual([true, false, false]);
 });
 
-test("init fails permanently if a listener throws", () => {
+test("init fails permanently if an onInit listener throws", () => {
   const host = new MemoryHost();
   const node = new Node(host);
   let upCount = 0;
@@ -67,7 +68,7 @@ test("init fails permanently if a listener throws", () => {
   expect([node.isUp, upCount]).toEqual([false, 0]);
 });
 
-test("sends a body to one node or to several", () => {
+test("sends a message to one node or to several", () => {
   const { host, node } = startNode();
   node.send("n2", { type: "a", x: 1 });
   node.send(["n3", "n4"], '{"type":"b"}');
@@ -122,7 +123,7 @@ test("a second reply to the same request throws and is not sent", () => {
   expect(host.logged[0]).toContain("Cannot reply twice");
 });
 
-test("replies with the code of an RpcError that a handler throws, or else with error 13", async () => {
+test("if a handler throws, replies with the RpcError's code, or with 13 for any other error", async () => {
   const { host, node } = startNode();
   node.on("a", () => {
     throw new RpcError(ErrorCode.preconditionFailed, "no such thing");
@@ -180,7 +181,7 @@ test("an RPC times out with error 0 and ignores a late reply", async () => {
   expect([host.take().length, host.logged, host.wakeMs]).toEqual([1, [], Infinity]);
 });
 
-test("an RPC ignores replies from other nodes, and accepts the first from its destination", async () => {
+test("an RPC accepts the first reply from its destination, and ignores replies from other nodes", async () => {
   const { node } = startNode();
   const reply = node.rpc("n2", { type: "ping" });
   node.receive(line("n3", { type: "forged", in_reply_to: 1 }));
@@ -291,13 +292,13 @@ test("an RPC rejects with error 13 (crash) if the error reply has a non-numeric 
   expect(await reply).toEqual(new RpcError(ErrorCode.crash, ""));
 });
 
-test("all errors are definite except timeouts, crashes and unknown codes", () => {
+test("every error means that the request definitely failed, except timeouts, crashes and unknown codes", () => {
   const codes = [...new Set<number>(Object.values(ErrorCode)), 99, -1];
   const definite = codes.filter((code) => new RpcError(code, "").definite);
   expect(definite).toEqual([1, 10, 11, 12, 14, 20, 21, 22, 30]);
 });
 
-test("still dispatches the message that triggered onUp if a listener throws", () => {
+test("if an onUp listener throws, still dispatches the message that triggered the listener", () => {
   const host = new MemoryHost();
   const node = new Node(host);
   node.onUp(() => {
@@ -334,7 +335,8 @@ test("survives any value that a handler throws", () => {
   expect(host.take().length).toBe(5);
 });
 
-test("handles messages queued during a stall, but sends clients no reply except init_ok", () => {
+// A client may have timed out while the process was stalled, and must not get a late reply.
+test("handles messages that queued up during a stall, but withholds replies to clients, except init_ok", () => {
   const host = new MemoryHost();
   const node = new Node(host);
   const handled: string[] = [];
@@ -359,7 +361,7 @@ test("handles messages queued during a stall, but sends clients no reply except 
   expect(withheld.map((text) => /"msg_id":(\d+)/.exec(text)?.[1])).toEqual(["2", "3", "4"]);
 });
 
-test("a node that was up before a restart may send right after init_ok", () => {
+test("a node that calls wasUp() after a restart is allowed to send right after init_ok", () => {
   const host = new MemoryHost();
   const node = new Node(host);
   node.onInit(() => node.wasUp());

@@ -31,8 +31,8 @@ const MAX_LIES = 1000;
 const MAX_MUTATIONS_PER_LIE = 4;
 
 /**
- * A mutation that repeats an array element usually adds one copy. One time in this many, it adds a
- * thousand.
+ * A mutation that repeats an array element usually adds one copy. One such mutation in this many
+ * adds a thousand copies instead.
  */
 const FLOOD_ODDS = 200;
 
@@ -82,7 +82,7 @@ function fromBadClient(body: object): string {
   return JSON.stringify({ src: BAD_CLIENT, dest: "n1", body: { msg_id: 1, ...body } });
 }
 
-/** Copies a message, with some fields of its body changed, removed, repeated or overwritten. */
+/** Copies a message, and changes, removes, repeats or overwrites some parts of the copy's body. */
 function makeLie(random: Random, line: string): string {
   const message: unknown = JSON.parse(line);
   if (!isRecord(message)) throw new Error(`Not a message: ${line}`);

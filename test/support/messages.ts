@@ -5,12 +5,12 @@ import { PROTOCOL_VERSION } from "../../src/broadcast/gossip/wire.ts";
 /** The node IDs of the default five-node cluster. */
 export const FIVE_NODES: readonly string[] = ["n1", "n2", "n3", "n4", "n5"];
 
-/** A line of input for a node, by default n1. */
+/** A line of input for node `dest`. */
 export function line(src: string, body: object, dest = "n1"): string {
   return JSON.stringify({ src, dest, body });
 }
 
-/** A parsed message from a node, by default n1. */
+/** A message that node `src` is expected to send, in parsed form. */
 export function message(dest: string, body: object, src = "n1"): unknown {
   return { src, dest, body };
 }
@@ -23,7 +23,7 @@ export function topology(neighbours: readonly string[], id = "n1"): string {
   return line("c1", { type: "topology", topology: { [id]: neighbours }, msg_id: 1 }, id);
 }
 
-/** A gossip push from n2 to n1. */
+/** A line of input for n1: a gossip `push` message from n2. */
 export function push(runs: unknown, more: object = {}): string {
   return line("n2", { type: "push", v: PROTOCOL_VERSION, runs, total: 0, at: 0, ...more });
 }

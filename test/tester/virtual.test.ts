@@ -28,8 +28,8 @@ function expectNear(actual: number, expected: number): void {
 
 describe("the simulated relay strategy matches measurements taken on Maelstrom", () => {
   // The measurements are from test/BENCHMARKS.md. With 25 nodes, broadcasting one value takes 24
-  // messages on a tree or a line. It takes 56 on a grid, where the value crosses some links in both
-  // directions.
+  // messages on a tree or a line. It takes 56 on a grid, where some pairs of neighbours send the
+  // value to each other.
   const rows = [
     { topology: "tree4", latencyMs: 100, perBroadcast: 24, quantiles: [361, 484, 503, 523] },
     { topology: "grid", latencyMs: 100, perBroadcast: 56, quantiles: [455, 688, 778, 863] },
@@ -67,7 +67,8 @@ describe("partitions", () => {
   });
 
   // The oracle is an ideal node whose latency is a lower bound for any real node (see oracle.ts).
-  // In a majorities ring, every node can still reach every other node within two hops.
+  // A majorities ring is a partition in which each node sees a different majority of the cluster.
+  // Every node can still reach every other node within two hops.
   test("a majorities ring delays the oracle by at most two network hops", async () => {
     const { max, lost } = await simulateOracle({
       ...partitioned,
@@ -84,15 +85,16 @@ describe("partitions", () => {
       ...partitioned,
       partitionKinds: ["majority"],
     });
-    const cuts = outcome.history.filter(
+    // The nemesis writes two history entries when a partition starts, and two when it stops.
+    const entries = outcome.history.filter(
       ({ f, process }) => process === "nemesis" && f.endsWith("partition"),
     );
-    const lengths = cuts.slice(2).map(({ f, timeNs }, index) => {
-      const startNs = cuts[index]?.timeNs ?? 0;
+    const durationsMs = entries.slice(2).map(({ f, timeNs }, index) => {
+      const startNs = entries[index]?.timeNs ?? 0;
       return f === "stop-partition" ? (timeNs - startNs) / 1e6 : 0;
     });
-    expect(max).toBeGreaterThan(Math.max(...lengths) - 500);
-    expect(max).toBeLessThanOrEqual(Math.max(...lengths) + 205);
+    expect(max).toBeGreaterThan(Math.max(...durationsMs) - 500);
+    expect(max).toBeLessThanOrEqual(Math.max(...durationsMs) + 205);
     expect(lost).toBe(0);
   });
 });
@@ -113,7 +115,7 @@ describe("the Bun and browser engines produce identical runs", () => {
     ),
   });
   for (const strategy of ["retry", "tree"] as const) {
-    test(strategy, async () => {
+    test(`with the ${strategy} strategy`, async () => {
       const traces = await Promise.all(
         [bun, browser].map(async (engine) => {
           const lines: string[] = [];
@@ -161,6 +163,7 @@ test("metrics agree with the history and the network counts", async () => {
   expect(metrics.stableLatenciesMs.length).toBe(broadcasts);
 });
 
+// In faithful mode, a test usually continues after a protocol violation, as it does in Maelstrom.
 test("an infinite loop stops the test, even in faithful mode, and the error names the node", async () => {
   const engine = { ...bun, runInTime: (work: () => void) => bun.runInTime(work, 300) };
   const endless = interceptRequests("read", () => {

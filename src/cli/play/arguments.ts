@@ -1,7 +1,7 @@
 /**
  * Parses the command line of `eddy play --bin`. In the playground, the settings of a run are called
- * an experiment, and are encoded in the fragment of the page's URL. This file also converts between
- * those fragments and `eddy test` commands.
+ * an experiment. The current experiment is encoded in the fragment of the page's URL. This file
+ * also converts between those fragments and `eddy test` commands.
  */
 
 import { basename } from "node:path";
@@ -81,7 +81,7 @@ export const USER_NODE_OPTIONS: readonly Option<ServerSettings>[] = [
   ),
 ];
 
-/** Test options that the playground sets for each run. */
+/** The `eddy test` options that the playground sets for each run. */
 const EXPERIMENT_OPTION_NAMES: ReadonlySet<string> = new Set([
   ...Object.values(SETTINGS).map(({ option }) => option.slice("--".length)),
   "scenario",
@@ -109,11 +109,12 @@ export interface PlayCommand {
   readonly settings: ServerSettings;
   /** The test that the playground runs first. */
   readonly initial: TestCommand;
+  /** A description of the user's node, for the page. */
   readonly node: OwnNode;
   readonly watched: WatchTarget;
   /** Builds the test for the experiment encoded in a URL fragment. */
   commandFor(fragment: string): TestCommand;
-  /** Returns the shell commands that repeat a test, one for `eddy play` and one for `eddy test`. */
+  /** Returns two shell commands that repeat a test: one uses `eddy play`, the other `eddy test`. */
   commandLines(command: TestCommand): Pick<RunDetails, "playCommand" | "testCommand">;
 }
 
@@ -132,8 +133,8 @@ export function parsePlayArgs(args: readonly string[]): PlayCommand | undefined 
   const goalName = values.get("challenge")?.at(-1)?.toLowerCase();
   const challenge = CHALLENGES.find(({ name }) => name === goalName);
   const testTokens = tokens.filter(({ name }) => !PLAY_OPTION_NAMES.has(name));
-  // These arguments apply to every run, because the page has no controls for them. Some come from
-  // the challenge, if there is one: its workload and its checker options.
+  // These arguments apply to every run, because the page has no controls for them. If there is a
+  // challenge, they include the challenge's workload and checker options.
   const fixedArgs = [...tokenize(challenge?.args ?? [], TEST_OPTIONS), ...testTokens]
     .filter(({ name }) => !EXPERIMENT_OPTION_NAMES.has(name))
     .flatMap((token) => token.args);
@@ -152,14 +153,14 @@ export function parsePlayArgs(args: readonly string[]): PlayCommand | undefined 
   const maxNodes = fullChallenge ? fullChallenge.nodes.length : Infinity;
   const nodeCount = Math.min(DEFAULT_OWN_EXPERIMENT.nodeCount, maxNodes);
   const initial = commandWith([...testArgs({ ...DEFAULT_OWN_EXPERIMENT, nodeCount }), ...userArgs]);
-  // If the user gave neither a rate nor a scenario, script a few client requests for the first run.
+  // If the user gave neither a rate nor a scenario, the first run gets a few scripted requests.
   const hasCustomLoad = values.has("rate") || values.has("scenario");
   const steps = hasCustomLoad ? initial.scenario : firstSteps(initial.workload, initial.nodes);
   const goal = fullChallenge ? { name: goalName, fragment: toFragment(fullChallenge) } : undefined;
   const { bin, shellCommand = "", workload } = initial;
   const watched = findWatchTarget(settings, bin);
   const node: OwnNode = {
-    // Label a command such as `node src/node.js` with its script's name.
+    // If the node is a shell command, such as `node src/node.js`, name it after the script.
     name: bin
       ? basename(bin)
       : (shellCommand.match(/[^\s/"']+\.\w+(?=["']|\s|$)/gu)?.at(-1) ?? shellCommand),
@@ -179,11 +180,11 @@ export function parsePlayArgs(args: readonly string[]): PlayCommand | undefined 
     commandFor(fragment) {
       const { experiment, problems } = parseFragment(fragment);
       if (problems[0] !== undefined) throw new UsageError(problems[0]);
-      const limits = goal?.fragment === fragment ? ["--challenge", goal.name] : [];
-      // Use a grid for a single node. The line topology would have no entry for that node, and many
-      // implementations crash if their entry is missing.
+      const challengeArgs = goal?.fragment === fragment ? ["--challenge", goal.name] : [];
+      // Use the grid topology if there is only one node. With the line topology, the `topology`
+      // message would have no entry for that node, which makes many implementations crash.
       const topology = experiment.nodeCount === 1 ? "grid" : experiment.topology;
-      return commandWith([...limits, ...testArgs({ ...experiment, topology })]);
+      return commandWith([...challengeArgs, ...testArgs({ ...experiment, topology })]);
     },
   };
 }
@@ -196,7 +197,7 @@ const REOPEN_OPTION_NAMES: ReadonlySet<string> = new Set(["build", "watch", "cha
 
 /**
  * Formats the `eddy play` and `eddy test` commands that repeat a test. Each command is returned as
- * a list of parts, so that the page can wrap it without separating an option from its value.
+ * a list of parts, so that the page can break lines without separating an option from its value.
  */
 function formatCommandLines(
   { repeatArgs, seed, nodeArgs, isVirtual }: TestCommand,

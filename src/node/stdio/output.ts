@@ -1,7 +1,7 @@
 /**
  * Batched, blocking output. Writing line by line takes about twenty times as much CPU time as
- * writing in batches. Blocking provides backpressure: if the reader is slow, this process pauses
- * instead of buffering output without limit.
+ * writing in batches. The writes block in order to provide backpressure: if the reader is slow,
+ * this process pauses instead of buffering output without limit.
  */
 
 import { writeSync } from "node:fs";
@@ -14,26 +14,30 @@ const MAX_BATCH_LENGTH = 64 * 1024;
 const MAX_BYTES_PER_CODE_UNIT = 3;
 
 /**
- * A payload of at least this size is written directly, which is cheaper than copying it into the
- * batch.
+ * If the `bytes` passed to `writeAround` are at least this long, they are written directly, which
+ * is cheaper than copying them into the batch.
  */
 export const MIN_ZERO_COPY_BYTES: number = 32 * 1024;
 
 /** The pause before retrying a write to a full non-blocking pipe. */
 const RETRY_MS = 1;
 
-/** A buffered sink for lines. See `Host.write` and `Host.writeAround` for the parameters. */
+/**
+ * A buffered sink for lines. `canExpire` marks a reply to a client, which an implementation drops
+ * if it has delayed the reply for too long. See `Host.write` and `Host.writeAround` for details.
+ */
 export interface Output {
   /** Buffers `lines` and a final line feed. */
   write(lines: string, canExpire?: boolean): void;
+  /** Like `write`, for one line made of `head`, `bytes` (UTF-8) and `tail`. */
   writeAround(head: string, bytes: Uint8Array, tail: string, canExpire?: boolean): void;
   /** Blocks until everything buffered has been written. */
   flush(): void;
 }
 
 /**
- * Creates an Output for a file descriptor. `onClose` is called without an argument if the reader
- * has closed the pipe, and with the error if a write fails for any other reason.
+ * Creates an Output for a file descriptor. If the reader has closed the pipe, `onClose` is called
+ * without an argument. If a write fails for any other reason, `onClose` is called with the error.
  */
 export function makeOutput(fd: number, onClose: (error?: Error) => void): Output {
   // All batches are encoded into this one buffer. A fresh buffer for each batch would cause a page

@@ -1,6 +1,6 @@
 /**
- * Keeps the URL fragment and the page's state in sync, so that the address bar always holds a link
- * to the current view.
+ * Keeps the URL fragment and the page's state in sync, so that the address bar always holds the URL
+ * of the current view.
  */
 
 import { currentFragment, navigate } from "../state.ts";
@@ -29,7 +29,7 @@ export function syncLocation(store: Store): void {
   });
 }
 
-/** Opens a link as a new entry in the browser's history. */
+/** Navigates to a URL fragment, and adds an entry to the browser's history. */
 export function followLink(store: Store, fragment: string): void {
   location.hash = fragment;
   store.dispatch(navigate, fragment);

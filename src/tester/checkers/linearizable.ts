@@ -1,19 +1,21 @@
 /**
  * Checks a single register for linearizability: every operation must appear to take effect
- * atomically at some point between its invocation and its completion.
+ * atomically at some point between its invocation and its completion. An indeterminate operation,
+ * such as one that timed out, may take effect at any point after its invocation, or never.
  *
  * The algorithm is Wing and Gong's search with Lowe's memoization (G. Lowe, "Testing for
  * linearizability", 2017), in the just-in-time form of knossos.linear. It scans the history and
- * maintains the set of possible configurations, each a register value plus the set of pending
- * operations already linearized. Operations are linearized as late as possible, so the search
- * branches only at a completion. If a completion leaves no possible configuration, the history is
- * not linearizable.
+ * maintains the set of possible configurations. A configuration consists of the register's value
+ * and the pending operations that are already linearized. Operations are linearized as late as
+ * possible, so the search branches only at a completion. If a completion leaves no possible
+ * configuration, the history is not linearizable.
  *
- * Four reductions keep the set small:
+ * Four reductions keep the set of configurations small:
  *
  * 1. A pending read of the current value is linearized at once, since it has no effect.
  * 2. A write is never observed if it is linearized immediately before another write. So once one
- *    write is linearized, the other pending writes are "free": each can count as linearized or not.
+ *    write is linearized, the other pending writes are "free": each can be treated either as
+ *    linearized just before that write, or as not linearized yet.
  * 3. Identical indeterminate operations are linearized in invocation order.
  * 4. A configuration is dropped if another one dominates it. X dominates Y if X allows every
  *    continuation that Y allows.
@@ -40,7 +42,7 @@ export interface RegisterOperation {
   readonly call: RegisterCall;
   /** The history index of the invocation. */
   readonly invoked: number;
-  /** The index of the completion. Undefined if the operation may take effect later, or never. */
+  /** The history index of the completion. Undefined if the operation is indeterminate. */
   readonly completed: number | undefined;
 }
 
@@ -61,10 +63,10 @@ export type RegisterVerdict<Operation extends object = RegisterOperation> =
     };
 
 /**
- * The number of configuration comparisons left before the search falls back to a beam search. The
- * beam search may make up to MAX_COMPARISONS further comparisons. The two searches together take a
- * few seconds. Counting comparisons rather than time keeps the verdict deterministic. Several keys
- * can share one budget.
+ * The number of comparisons between configurations that the search can still make before it falls
+ * back to a beam search. The beam search then gets another MAX_COMPARISONS. The two searches
+ * together take a few seconds. Counting comparisons rather than time keeps the verdict
+ * deterministic. The searches for several keys can share one budget.
  */
 interface SearchBudget {
   comparisonsLeft: number;
@@ -79,7 +81,7 @@ export function newSearchBudget(): SearchBudget {
 /** How many configurations the beam search keeps, and how many it expands, at each completion. */
 const BEAM = { width: 30, maxExpansions: 600 } as const;
 
-/** Checks the operations on one register, which is initially nil. They may be in any order. */
+/** Checks the operations on one register, which is initially nil. The list need not be sorted. */
 export function checkRegister<Operation extends RegisterOperation>(
   operations: readonly Operation[],
   budget: SearchBudget = newSearchBudget(),
@@ -95,9 +97,10 @@ export function checkRegister<Operation extends RegisterOperation>(
 }
 
 /**
- * Returns a superset of the values that `failed` could have read, in order of first mention.
- * Testing a candidate takes a whole search, so two kinds of value are left out: those written only
- * after `failed` completed, and those certainly overwritten before it was invoked.
+ * Returns a superset of the values that `failed` could have read, in the order in which they first
+ * appear in `operations`. Testing a candidate takes a whole search, so two kinds of value are left
+ * out: those written only after `failed` completed, and those certainly overwritten before `failed`
+ * was invoked.
  */
 function findCandidateValues(
   operations: readonly RegisterOperation[],
@@ -105,12 +108,14 @@ function findCandidateValues(
 ): Edn[] {
   const end = failed.completed ?? Infinity;
   const writes = operations.filter(({ call, invoked }) => call.kind !== "read" && invoked < end);
-  const lastSettledWrite = writes
+  // A write is settled if it completed before `failed` was invoked. A settled write certainly
+  // overwrote every write that had completed before the settled write began.
+  const lastSettledInvocation = writes
     .filter(({ completed = Infinity }) => completed < failed.invoked)
     .reduce((latest, { invoked }) => Math.max(latest, invoked), -Infinity);
   const live = new Set(
     writes
-      .filter(({ completed = Infinity }) => completed > lastSettledWrite)
+      .filter(({ completed = Infinity }) => completed > lastSettledInvocation)
       .map(({ call }) => toMapKey(call.kind === "cas" ? call.to : call.value)),
   );
   const mentioned = operations.flatMap(({ call }) =>
@@ -120,8 +125,8 @@ function findCandidateValues(
 }
 
 /**
- * Returns true if the history up to `failed` would be linearizable had `failed` been a read of
- * `value`. Also returns true if the search is inconclusive.
+ * Replaces `failed` with a read of `value`, and returns true if the history up to that read is then
+ * linearizable. Also returns true if the search is inconclusive.
  */
 function couldRead(
   operations: readonly RegisterOperation[],
@@ -147,7 +152,7 @@ interface Pending {
   readonly operation: RegisterOperation;
   /** The bit that represents this operation in the bitsets. */
   readonly bit: bigint;
-  /** The value that the register must hold; undefined for a write. */
+  /** The value that the register must hold beforehand; undefined for a write. */
   readonly from: Key | undefined;
   /** The value that the register holds afterwards. */
   readonly to: Key;
@@ -162,7 +167,7 @@ interface Configuration {
   readonly value: Key;
   /** The pending operations that are already linearized. */
   readonly done: bigint;
-  /** The pending writes that can count as linearized or not. They are not in `done`. */
+  /** The pending writes that are free (see reduction 2 above). They are not in `done`. */
   readonly free: bigint;
   /** The number of indeterminate operations in `done`. */
   readonly usedCount: number;
@@ -176,7 +181,7 @@ class Search {
   #indeterminate = 0n;
   /** A bitset of the pending writes that are not indeterminate. */
   #writes = 0n;
-  /** A bitset of the pending reads of each value. */
+  /** For each value, a bitset of the pending reads that return it. */
   readonly #reads = new Map<Key, bigint>();
   #configurations: readonly Configuration[] = [
     { value: toMapKey(null), done: 0n, free: 0n, usedCount: 0 },
@@ -290,7 +295,7 @@ class Search {
     }
   }
 
-  /** Enqueues a configuration, after linearizing the pending reads of its value. */
+  /** Enqueues a configuration, after linearizing the pending reads that return its value. */
   #enqueue(byUsedCount: Configuration[][], configuration: Configuration): void {
     const { value, done, usedCount } = configuration;
     const reads = this.#reads.get(value) ?? 0n;
@@ -321,7 +326,10 @@ class Search {
     return true;
   }
 
-  /** Returns true if `one` allows every continuation that `other` does. They must share a group. */
+  /**
+   * Returns true if `one` allows every continuation that `other` does. Both configurations must be
+   * in the same group (see `Groups`).
+   */
   #dominates(one: Configuration, other: Configuration): boolean {
     return (
       isSubset(one.done, other.done | one.free) &&
@@ -336,7 +344,7 @@ function isSubset(subset: bigint, superset: bigint): boolean {
 }
 
 /**
- * Configurations grouped by their value and by their linearized reads and compare-and-sets.
- * Dominance is possible only within a group.
+ * Configurations grouped by their value and by which successful reads and cas operations they have
+ * linearized. A configuration can dominate only other configurations in its group.
  */
 type Groups = Map<string, Configuration[]>;

@@ -1,6 +1,6 @@
 /**
- * Generates the fuzzer's runs. They start tiny, because small runs are fast and shrink quickly, and
- * grow towards the size of the user's test.
+ * Generates the fuzzer's runs. The first runs are tiny, because a small run is fast, and if it
+ * fails it is quick to minimise. Later runs grow towards the size of the user's test.
  *
  * Most runs are scripted: a scenario gives the time of every operation and fault. The rest use the
  * ordinary random load and nemesis, which produce higher rates and other patterns of faults.
@@ -14,7 +14,7 @@ import { appliesTo, generateFaults } from "./faults.ts";
 import { generateOperations } from "./operations.ts";
 import { clientsPerNode, usesKeys, withNodes, type FuzzRun, type SearchSpace } from "./space.ts";
 
-/** The number of runs over which the upper limits on a run's size double. */
+/** The number of runs that it takes for the size limits to double. */
 const RUNS_PER_DOUBLING = 12;
 
 /** One run in this many is the user's own test, with another seed. */
@@ -23,7 +23,7 @@ const FULL_TEST_PERIOD = 100;
 const RANDOM_LOAD_PROBABILITY = 0.25;
 const FAULT_PROBABILITY = 0.6;
 
-/** The highest of these latencies give a round-trip time that exceeds common retry timeouts. */
+/** At the higher latencies in this list, a round trip takes longer than common retry timeouts. */
 const LATENCIES_MS = [0, 2, 5, 10, 20, 50, 100, 150, 200, 300] as const;
 
 /**
@@ -34,7 +34,8 @@ const MAX_PATH_LATENCY_MS = 2500;
 
 /**
  * Scripts are kept short because a client waits for each reply before its next request. If a node
- * stopped replying, the timeouts of a longer script would add up to minutes.
+ * stopped replying, every remaining request would time out in turn, and a longer script would take
+ * minutes.
  */
 const MAX_SCRIPTED_OPERATIONS = 60;
 
@@ -49,8 +50,8 @@ export function generateRun(space: SearchSpace, index: number): FuzzRun {
     return { ...base, faults: space.faults, seed };
   }
   const growth = 2 ** Math.min(index / RUNS_PER_DOUBLING, 20);
-  // Ignore an availability goal that is a fraction. A short run may be partitioned from start to
-  // end, so even a correct node could miss such a goal.
+  // Ignore a fractional availability goal, such as 0.99. In a short run, a partition can last from
+  // start to end, so even a correct node could miss such a goal.
   const availability = base.availability === "total" ? base.availability : undefined;
   const run = { ...varyOptions(random, space, growth), seed, availability };
   const needsRandomLoad = fixed.has("rate") || fixed.has("scenario");
@@ -60,7 +61,11 @@ export function generateRun(space: SearchSpace, index: number): FuzzRun {
     : withScript(random, space, run, growth);
 }
 
-/** Varies the cluster, the network and the keys. */
+/**
+ * Varies the cluster, the network and the keys, except for the options in `fixed`, which the user
+ * has set explicitly. `growth` is the factor by which the size limits have grown since the first
+ * run.
+ */
 function varyOptions(random: Random, { base, fixed }: SearchSpace, growth: number): FuzzRun {
   let run = base;
   if (!fixed.has("nodes")) {
@@ -115,7 +120,7 @@ function withRandomLoad(random: Random, space: SearchSpace, run: FuzzRun, growth
   return { ...loaded, faults: space.faults, nemesisIntervalSeconds };
 }
 
-/** Adds faults to a script, and sets the time limit to fit both. */
+/** Sometimes adds faults to a script. Sets the time limit to cover every step. */
 function withFaults(random: Random, space: SearchSpace, run: FuzzRun, script: Plan): FuzzRun {
   const { base, fixed } = space;
   const lastOperationMs = lastStepMs(script);

@@ -1,6 +1,6 @@
 /**
- * Looks for the cause of a failure in the nodes' requests to Maelstrom's key-value services, such
- * as seq-kv. It recognises a lost update, an add that was applied twice, and a stale read.
+ * Explains a failure by examining the nodes' requests to Maelstrom's key-value services, such as
+ * seq-kv. Three causes are recognised: a lost update, an add applied twice, and a stale read.
  */
 
 import { isObject } from "../../node/json.ts";
@@ -29,14 +29,15 @@ interface Access {
   readonly key: string;
   /** The value that was read or stored. Undefined if the key was not found. */
   readonly value: string | undefined;
-  /** The key's newest value before this access, and the node that stored it. */
+  /** The key's newest value before this access. */
   readonly current: string | undefined;
+  /** The node that stored `current`. */
   readonly currentWriter: string | undefined;
 }
 
 /**
- * A write that replaced a value which the writing node had not read. The node had read the same key
- * earlier, but had seen a different value.
+ * A write that replaced a value without the writing node having read that value. The node had read
+ * the same key earlier, but had seen a different value.
  */
 interface BlindWrite {
   readonly write: Access;
@@ -46,7 +47,7 @@ interface BlindWrite {
   readonly finalValue: string | undefined;
 }
 
-/** A counter's wrong final read. */
+/** A final read that returned the wrong total for a counter. */
 interface Miscount {
   readonly finalRead: Exchange;
   readonly expected: number;
@@ -135,9 +136,9 @@ function findBlindWrites(accesses: readonly Access[]): readonly BlindWrite[] {
         )?.value;
         for (const read of reads) found.push({ write: access, read, finalValue });
       }
-      // Pair each write with the read that saw the replaced value, or else with the latest read,
-      // and remove that read from the list. Concurrent read-modify-write cycles on the same node
-      // then cannot share a read.
+      // Pair each write with the read that saw the replaced value, or else with the latest read.
+      // Remove the paired read from the list, so that concurrent read-modify-write cycles on the
+      // same node cannot share a read.
       reads.splice(index, 1);
     }
   }
@@ -145,9 +146,9 @@ function findBlindWrites(accesses: readonly Access[]): readonly BlindWrite[] {
 }
 
 /**
- * True if a blind write destroyed another update. Many blind writes are harmless. The node may be
- * caching a key that no other node writes, or initialising a key. It may also be writing only to
- * make seq-kv serve the node's next read from an up-to-date state.
+ * True if a blind write destroyed another update. Many blind writes are harmless. The node might be
+ * initialising the key, or might be its only writer and know the value from a cache. The node might
+ * also be writing only to make seq-kv serve the node's next read from an up-to-date state.
  */
 function losesUpdate(
   { write, read, finalValue }: BlindWrite,
@@ -158,13 +159,14 @@ function losesUpdate(
     (text): unknown => (text === undefined ? undefined : JSON.parse(text)),
   );
   // The node wrote back the value that it had read. seq-kv may apply such a write to the old state
-  // that the node saw, in which case the write changes nothing.
+  // that the node saw. The write then changes nothing.
   if (write.service === "seq-kv" && write.value === read.value) return false;
   const base = Number(before ?? 0);
   if (miscount !== undefined && typeof replaced === "number") {
-    // For a counter, the update was lost if the overwritten increase equals the amount missing from
-    // the total. The final read may itself be stale, so also work out the missing amount from the
-    // total that is stored in the service.
+    // For a counter, the write erased the difference between the value that it replaced and the
+    // value that the node had read. That was a lost update if the same amount is missing from the
+    // total. The final read may itself be stale, so also work out the missing amount from the total
+    // that is stored in the service.
     const shortfalls = [miscount.shortfall, miscount.expected - Number(finalValue)];
     return replaced !== base && shortfalls.includes(replaced - base);
   }
@@ -172,17 +174,17 @@ function losesUpdate(
     ({ caused }) => caused.includes(read.exchange) && caused.includes(write.exchange),
   );
   if (!isOneRequest && write.currentWriter === write.node) return false;
-  // Any other number is taken to be a sequence number, such as the next offset. The update was lost
-  // if the node wrote a number that had already been handed out.
+  // A number that is not a counter's total is taken to be a sequence number, such as the next
+  // offset. The update was lost if the node wrote a number that had already been handed out.
   if (typeof replaced === "number") return base < Number(written) && Number(written) <= replaced;
   // Overwriting an opaque value, such as a pointer, matters only if the write depends on the read.
-  // Assume that it does if the node sent both while handling the same client request.
+  // Assume such a dependency if the node sent both while handling the same client request.
   if (typeof replaced !== "object" && !isOneRequest) return false;
   const known = new Set([...leaves(before), ...leaves(written)]);
   return leaves(replaced).some((leaf) => !known.has(leaf));
 }
 
-/** Lists the scalars in a JSON value, each prefixed with its path of object keys. */
+/** Lists the scalars in a JSON value. Each is prefixed with the object keys that lead to it. */
 function leaves(json: unknown, path = ""): readonly string[] {
   if (Array.isArray(json)) return json.flatMap((item) => leaves(item, path));
   if (!isObject(json)) return json === undefined ? [] : [`${path}=${JSON.stringify(json)}`];
@@ -190,8 +192,8 @@ function leaves(json: unknown, path = ""): readonly string[] {
 }
 
 /**
- * Detects that a counter's total is wrong because the run's only add was applied to a key several
- * times.
+ * Detects that a counter's total is wrong because one add was applied to a key several times. Only
+ * a run with exactly one add is examined.
  */
 function repeatedAdd(
   { operations }: Plan,
@@ -217,7 +219,7 @@ function repeatedAdd(
   return { title: "add applied twice", text: applied + advice };
 }
 
-/** Detects that a counter's final read was wrong only because it used a stale value. */
+/** Detects that stale reads from a service fully explain a counter's wrong final read. */
 function staleFinalRead(
   accesses: readonly Access[],
   { finalRead, shortfall }: Miscount,

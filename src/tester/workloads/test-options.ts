@@ -1,4 +1,4 @@
-/** Test options: their defaults and validation. */
+/** The options of a test, with their defaults and validation. */
 
 import { GROUP_KINDS, PARTITION_KINDS, TARGET_KINDS } from "../run/faults/groups.ts";
 import { formatStep, parseScenario, ScenarioError } from "../run/faults/scenario.ts";
@@ -12,7 +12,7 @@ export function nodeNames(count: number): readonly string[] {
 
 export interface TestOptions extends RunOptions {
   readonly workload: WorkloadName;
-  /** The consistency models that transactions must satisfy, using Elle's names. */
+  /** The consistency models that transactions must satisfy. The names are those that Elle uses. */
   readonly consistencyModels: readonly string[];
   /** @deprecated Ignored. Use the `pause` fault instead. */
   readonly hiccups?: unknown;
@@ -26,7 +26,7 @@ const DEFAULT_NODES = ["n1", "n2", "n3", "n4", "n5"] as const;
  */
 const PACKET_PROBABILITY = 0.2;
 
-/** These defaults match Maelstrom's core.clj, except for the workload, which is lin-kv there. */
+/** These defaults match Maelstrom's core.clj, except that Maelstrom's workload is lin-kv. */
 export const DEFAULT_OPTIONS: TestOptions = {
   workload: "broadcast",
   nodes: DEFAULT_NODES,

@@ -79,8 +79,8 @@ function checkUniqueIds({ calls }: WorkloadInput): WorkloadVerdict {
 const MAX_LISTED_DUPLICATES = 48;
 
 /**
- * Lists the most frequent duplicates, sorted by ID. As in Jepsen, the higher ID is preferred when
- * two are equally frequent.
+ * Lists the most frequently duplicated IDs, sorted by ID. If two IDs are equally frequent and only
+ * one fits in the list, the higher ID is kept, as in Jepsen.
  */
 function duplicatesToEdn(duplicates: readonly Duplicate[]): EdnMap {
   const listed = duplicates
@@ -110,7 +110,10 @@ function describeDuplicates(duplicates: readonly Duplicate[]): readonly Reason[]
   );
 }
 
-/** Explains why Maelstrom's checker would crash when it compares these two IDs, if it would. */
+/**
+ * Maelstrom's checker crashes if it cannot compare two IDs. Returns a description of that crash, or
+ * undefined if these two IDs are comparable.
+ */
 function describeMaelstromCrash(id: Edn, other: Edn): string | undefined {
   if (areComparable(other, id)) return undefined;
   return (

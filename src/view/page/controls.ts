@@ -1,6 +1,6 @@
 /**
- * Controls for choosing the time range, the visible messages and the traced value. Tracing a value
- * shows only the messages that carried it.
+ * Controls for choosing the time range, the visible messages and the traced value. While a value is
+ * traced, the page shows only the messages that carried the value, and their replies.
  */
 
 import { type Kind } from "../run/messages.ts";
@@ -43,8 +43,8 @@ export function valueControl(state: ViewerState): HTMLElement {
 }
 
 /**
- * Returns the value after or before the traced one, in broadcast order. If no value is being
- * traced, returns the first or the last value.
+ * Returns the value after the traced one in broadcast order, or the value before it if `direction`
+ * is negative. If no value is being traced, returns the first or the last value respectively.
  */
 function adjacentValue({ run, view }: ViewerState, direction: number): Value | undefined {
   const { texts } = run.record.values;
@@ -144,7 +144,7 @@ function chip(state: ViewerState, { id, name, colour, count }: Kind): HTMLElemen
   return toggle;
 }
 
-/** Legend entries for the faults and drops that occur in this run. */
+/** Legend entries for the faults in this run, and for dropped messages if there are any. */
 function faultLegend({ run }: ViewerState): HTMLElement {
   const symbols = new Map<string, readonly [kind: string, colour: string]>(
     run.faults.map(({ mark, kind, colour }) => [mark, [kind, colour]]),

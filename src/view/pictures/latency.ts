@@ -1,6 +1,7 @@
 /**
- * Renders latency.svg, which plots each value's stable latency (the time until every read returns
- * it) over the course of the run. Periods with faults are shaded.
+ * Renders latency.svg, which plots each value's stable latency over the course of the run. The
+ * stable latency is the time from a value's acknowledgement until every read returns the value.
+ * Periods with faults are shaded.
  */
 
 import { scaleLinear } from "d3-scale";
@@ -50,7 +51,8 @@ export function latencySvg({ record, faults, endMs }: Run): string {
   let crosses = "";
   for (const { atMs, latencyMs } of latencies) {
     const pointX = x(atMs / 1000);
-    // A zero-length line with round caps draws a dot in a third of the bytes of a <circle>.
+    // Draw each dot as a zero-length line with round caps, which takes a third as many bytes as a
+    // <circle>.
     if (latencyMs !== undefined)
       dots += `M${formatCoordinate(pointX)} ${formatCoordinate(y(latencyMs))}h0`;
     else crosses += `M${formatCoordinate(pointX - 4)} ${TOP + 2}l8 8m0 -8l-8 8`;

@@ -1,6 +1,6 @@
 /**
- * Strictly serializable list-append transactions: the database is one value in lin-kv, replaced
- * with cas.
+ * Strictly serializable list-append transactions. The whole database is one value in lin-kv, and
+ * each transaction commits by replacing that value with a cas.
  *
  * Bug: a transaction stores the results of its reads in the request itself, and a retry after a
  * conflict keeps those results. The transaction then commits on one snapshot, but returns reads

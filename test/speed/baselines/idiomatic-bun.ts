@@ -1,4 +1,7 @@
-/** A relay node in the style of Bun's guides: the console iterator and `console.log`. */
+/**
+ * A broadcast node that relays each new value to its neighbours. It follows the style of Bun's
+ * guides: it reads stdin by iterating over `console`, and writes with `console.log`.
+ */
 
 export interface Body {
   type: string;

@@ -1,5 +1,6 @@
 /**
- * Generates valid histories of any length for every workload, with many indeterminate operations.
+ * Generates histories that pass the checkers, for every workload and of any length. Many of the
+ * operations time out, so their outcome is indeterminate.
  */
 
 import {
@@ -32,7 +33,7 @@ const OPERATIONS_PER_PARTITION = 50;
  */
 const KILL_COUNT = 10;
 
-/** Keyed workloads move on to a new key after this many operations. */
+/** Workloads that use keys move on to new keys after this many operations. */
 const OPERATIONS_PER_KEY = 50;
 
 interface Request {

@@ -91,7 +91,7 @@ test("reads a version 1 run.json together with its results.json", async () => {
   expect(check.verdict.challenge?.name).toBe("3d");
 });
 
-test("takes the workload from run.json, wherever the directory is", async () => {
+test("takes the workload from run.json, regardless of the directory's location", async () => {
   const files = { "history.edn": READ, "run.json": runJson({ workload: "g-set" }) };
   expect((await checkFile(makeDirectory(files))).verdict.workload).toBe("g-set");
 });
@@ -110,7 +110,7 @@ const LOST = `
   {:index 4 :time 3 :type :invoke :process 0 :f :read :value nil}
   {:index 5 :time 4 :type :ok :process 0 :f :read :value [8]}`;
 
-test("gives no verdict for a truncated history, unless the file is checked directly", async () => {
+test("gives no verdict if the history is shorter than results.edn says, unless given the path of history.edn", async () => {
   const files = { "history.edn": READ, "results.edn": "{:valid? true, :stats {:count 3}}" };
   const directory = makeDirectory(files);
   expect((await checkFile(directory)).summary).toMatchObject({
@@ -136,7 +136,7 @@ describe("checking a run directory", () => {
     expect(check.path).toBe(join(directory, "history.edn"));
   });
 
-  test("still reports an availability goal that the run missed, unless the options set another goal", async () => {
+  test("reports a missed availability goal from results.edn, unless the options set another goal", async () => {
     const results = "{:availability {:valid? false, :ok-fraction 0.5}}";
     const directory = makeDirectory({ "history.edn": READ, "results.edn": results });
     expect(resultAt(await checkFile(directory), "availability")).toBe(
@@ -165,7 +165,7 @@ describe("checking a run directory", () => {
     expect(resultAt(durable, "eddy", "durable?")).toBe("true");
   });
 
-  test("restores the target and achieved rates", async () => {
+  test("reads the target and achieved rates from run.json", async () => {
     const pace = { askedRate: 50, reachedRate: 9.75, busyFraction: 0.75, lateFraction: 0 };
     const run = runJson({ pace });
     const check = await checkFile(makeDirectory({ "history.edn": READ, "run.json": run }));
@@ -283,7 +283,7 @@ describe("checking a run directory", () => {
   const CRASHED =
     "WARN\t[jepsen test runner] jepsen.core: Test crashed!\njava.lang.Error: no node\n";
 
-  test("gives no verdict if the log reports a crash, unless there are results", async () => {
+  test("treats the run as failed if jepsen.log reports a crash, unless results.edn is intact", async () => {
     const files = { "history.edn": LOST, "jepsen.log": CRASHED };
     const crashed = { end: "failed", reason: "no node" } as const;
     expect((await checkFile(makeDirectory(files))).run).toMatchObject(crashed);
@@ -340,7 +340,7 @@ describe("checking a run directory", () => {
     );
   });
 
-  test("rejects a truncated results.edn, but still checks history.edn if given its path", async () => {
+  test("rejects a truncated results.edn, but can still check history.edn on its own", async () => {
     const directory = makeDirectory({ "history.edn": READ, "results.edn": "{:net {:all" });
     expect(String(await errorFor(directory))).toContain("results.edn is corrupt");
     expect(resultAt(await checkFile(join(directory, "history.edn")), "net")).toBe("nothing");
@@ -348,7 +348,7 @@ describe("checking a run directory", () => {
 });
 
 describe("checking a history file", () => {
-  test("ignores the results.edn next to it", async () => {
+  test("ignores a results.edn in the same directory", async () => {
     const check = await checkFile(join(recordedPath("grid-5"), "history.edn"));
     expect(resultAt(check, "net")).toBe("nothing");
     expect(resultAt(check, "workload", "stable-count")).toBe("27");
@@ -376,7 +376,7 @@ describe("checking a history file", () => {
     expect((await checkFile(join(directory, "history.edn"))).summary.validity).toBe(false);
   });
 
-  test("rejects a file such as history.txt and suggests the right path", async () => {
+  test("rejects a file in another format, such as history.txt, and suggests the right path", async () => {
     const directory = makeDirectory({ "history.txt": "0\t:invoke\t:read\tnil\n" });
     const path = join(directory, "history.txt");
     expect(String(await errorFor(path))).toEndWith(
@@ -386,7 +386,7 @@ describe("checking a history file", () => {
     expect(String(await errorFor(path))).toEndWith(`: 0). Pass ${directory} instead`);
   });
 
-  test("treats a per-key lin-kv history as a single register", async () => {
+  test("treats the history of a single lin-kv key as operations on one register", async () => {
     const history = `
       {:type :invoke :process 0 :f :write :value 3} {:type :ok :process 0 :f :write :value 3}
       {:type :invoke :process 0 :f :read :value nil} {:type :ok :process 0 :f :read :value`;
@@ -448,7 +448,7 @@ describe("checking a history file", () => {
   });
 });
 
-test("takes the target rate of a Maelstrom run from its log", async () => {
+test("takes the target rate of a Maelstrom run from jepsen.log", async () => {
   const log = ' :concurrency 1\n :argv\n ("test" "--rate" "10" "--time-limit" "1")\n';
   const { summary } = await checkFile(makeDirectory({ "history.edn": LOST, "jepsen.log": log }));
   expect(summary.metrics.operations).toEndWith("target 10/s)");

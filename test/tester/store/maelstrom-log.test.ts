@@ -27,7 +27,7 @@ describe("detecting an abnormal end in jepsen.log", () => {
     expect(parseAbnormalEnd(log)).toEqual({ end: "failed", reason: "Node n1 is\nno node" });
   });
 
-  test("tolerates trailing whitespace", () => {
+  test("tolerates whitespace at the end of the line that announces the crash", () => {
     expect(parseAbnormalEnd(CRASH.replace("\n", " \t\n"))?.end).toBe("failed");
   });
 
@@ -54,7 +54,7 @@ INFO [2021-02-07 16:33:26,180] main - jepsen.store Wrote
     expect(parseAbnormalEnd(log)).toEqual({ end: "failed", reason: "timed out" });
   });
 
-  test("handles a missing message and truncates a long one", () => {
+  test("gives no reason if the exception is missing, and truncates a long reason", () => {
     expect(parseAbnormalEnd(`${PREAMBLE}${CRASH}`)).toEqual({ end: "failed", reason: undefined });
     expect(crashReason("x".repeat(10_000))).toBe(`${"x".repeat(4000)}…`);
   });
@@ -66,7 +66,7 @@ INFO [2021-02-07 16:33:26,180] main - jepsen.store Wrote
   });
 });
 
-/** Builds a log with these command-line arguments, formatted as Clojure prints them. */
+/** Builds a log that lists these command-line arguments in the format that Clojure prints. */
 function logWithArgs(...args: readonly string[]): string {
   const printed = args
     .map((arg) => `  ${JSON.stringify(arg)}`)

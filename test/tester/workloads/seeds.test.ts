@@ -44,7 +44,7 @@ test("without --seed, each run of a challenge gets a different seed that partiti
   expect(new Set(commands.map(({ seed }) => seed)).size).toBe(30);
 });
 
-test("an explicit --seed is kept, and a note is added if that seed causes no partition", () => {
+test("an explicit --seed is kept, but the user is told if that seed causes no partition", () => {
   const command = parse("--challenge", "6b", "--seed", "2");
   expect([1, 2].map((index) => makeInstance(command, index).command.seed)).toEqual([2, 3]);
   const better = findPartitioningSeed(command);
@@ -52,7 +52,7 @@ test("an explicit --seed is kept, and a note is added if that seed causes no par
   expect(parse("--challenge", "6b", "--seed", `${better}`).notes).toEqual([]);
 });
 
-test("gives up if no seed can partition the network", () => {
+test("the search for a seed gives up if the test can never partition the network", () => {
   expect(findPartitioningSeed(parse("--challenge", "6b", "--node-count", "1"))).toBeUndefined();
   expect(findPartitioningSeed(parse("--challenge", "3b"))).toBeUndefined();
 });

@@ -24,7 +24,7 @@ export interface Witness {
   readonly type: CycleType | "cycle-search-timeout";
   /** The edges of the cycle. The last edge ends where the first edge starts. */
   readonly steps: readonly Step[];
-  /** The size of the component, if the search timed out. */
+  /** If the search timed out, the size of the strongly connected component being searched. */
   readonly componentSize?: number;
 }
 
@@ -40,12 +40,12 @@ const SHORTEST_CYCLE_BUDGET = 1_000_000;
 const SINGLE_RW_BUDGET = 20_000_000;
 
 /**
- * Searches each strongly connected component for cycles. Weaker models are tested first, and a
- * model is skipped if a cycle already found in the component violates it. Each witness is therefore
- * for one of the weakest models that the component violates.
+ * Searches each strongly connected component for cycles. Weaker models are tested first. A model is
+ * skipped if an earlier cycle from the same component already violates that model. Each witness
+ * therefore refutes one of the weakest models that the component violates.
  */
 export function findWitnesses(graph: Graph): Witness[] {
-  // As in Elle, a self-loop counts only within a larger component.
+  // As in Elle, ignore a component that consists of one transaction with an edge to itself.
   const components = cyclicComponents(graph, ALL_EDGES).filter(({ length }) => length > 1);
   return components.flatMap((nodes) => {
     const component = graph.subgraph(nodes);
@@ -56,8 +56,8 @@ export function findWitnesses(graph: Graph): Witness[] {
       if (cycle === undefined) continue;
       const witness = toWitness(component, cycle, test);
       found.push(witness);
-      // Models such as consistent view allow this cycle, but forbid a cycle with a single rw edge.
-      // To check those models, search for a cycle with a single rw edge too.
+      // Models such as consistent-view allow this cycle, but forbid a cycle with a single rw edge.
+      // To check those models, also search for a cycle with a single rw edge.
       if (witness.type === "G-nonadjacent-item") found.push(...findSingleRwCycle(component, test));
     }
     return found.map(({ steps, ...witness }) => ({
@@ -71,7 +71,7 @@ export function findWitnesses(graph: Graph): Witness[] {
 
 /**
  * Finds the smallest strongly connected component that violates the model, and returns a shortest
- * cycle in it. Returns undefined if the model is not violated.
+ * cycle in that component. Returns undefined if the model is not violated.
  */
 function findViolation(
   graph: Graph,
@@ -87,8 +87,9 @@ function findViolation(
 }
 
 /**
- * Builds a graph of the given edge types plus rw edges, in which no path has two adjacent rw edges.
- * Each node is duplicated; rw edges lead into a node's copy, and the copy has no outgoing rw edges.
+ * Builds a graph from the rw edges and the edges in `mask`, such that no path has two adjacent rw
+ * edges. To achieve that, each node gets a copy. Every rw edge leads to the copy of its target, and
+ * a copy has no outgoing rw edges.
  */
 function withNonAdjacentRw(graph: Graph, mask: number): Graph {
   const result = new Graph(2 * graph.size);
@@ -132,8 +133,8 @@ function findSingleRwCycle(graph: Graph, test: CycleTest): Witness[] {
 }
 
 /**
- * Finds a shortest path by breadth-first search, and returns its nodes except the last. The result
- * is empty if there is no path.
+ * Finds a shortest path by breadth-first search. Returns the nodes on the path, without the final
+ * node `to`. The result is empty if there is no path.
  */
 function shortestPath(
   graph: Graph,
@@ -189,16 +190,17 @@ function toWitness(graph: Graph, cycle: readonly number[], test: CycleTest): Wit
 
 /**
  * Collapses consecutive process or real-time edges, since those orders are transitive. Then rotates
- * the cycle so that it ends with the edge that the explanation presents as the contradiction. That
- * is a process or real-time edge if the cycle has one, and otherwise an rw edge.
+ * the cycle, because the explanation shown to the user presents the last edge as the contradiction.
+ * A process or real-time edge comes last if the cycle has one. Otherwise an rw edge does.
  */
 function normalizeCycle(steps: readonly Step[]): Step[] {
-  const needed = steps.filter(
+  const collapsed = steps.filter(
     ({ edgeType }, index) => !isOrderEdge(edgeType) || steps.at(index - 1)?.edgeType !== edgeType,
   );
-  const order = needed.findIndex(({ edgeType }) => isOrderEdge(edgeType));
-  const last = order < 0 ? needed.findLastIndex(({ edgeType }) => edgeType === "rw") : order;
-  const rotated = [...needed.slice(last + 1), ...needed.slice(0, last + 1)];
+  const orderIndex = collapsed.findIndex(({ edgeType }) => isOrderEdge(edgeType));
+  const last =
+    orderIndex < 0 ? collapsed.findLastIndex(({ edgeType }) => edgeType === "rw") : orderIndex;
+  const rotated = [...collapsed.slice(last + 1), ...collapsed.slice(0, last + 1)];
   return rotated.map((step, index) => {
     return { ...step, target: (rotated[index + 1] ?? rotated[0] ?? step).source };
   });

@@ -33,8 +33,8 @@ interface Client {
   /** The next offset to poll, per key. */
   positions: Map<string, number>;
   /**
-   * The offset of the last send, per key. A crash clears the map, and an assign keeps only the
-   * assigned keys. The checker forgets earlier sends at the same points.
+   * The offset of the last send, per key. A crash clears the map, and an `assign` operation keeps
+   * only the assigned keys. The checker also forgets a client's earlier sends on those two events.
    */
   lastSends: Map<string, number>;
   /** The remaining steps of the client's pending operation. */
@@ -43,7 +43,7 @@ interface Client {
 
 const CLIENTS = 4;
 const KEYS = ["a", "b", "c"];
-/** The number of simulation steps. In each, a random client starts or advances an operation. */
+/** The number of iterations. In each, a random client starts or advances an operation. */
 const STEP_COUNT = 300;
 
 export interface GeneratedHistory {
@@ -122,10 +122,12 @@ class LogSimulator {
     this.#record(client, "info", "crash", null);
   }
 
-  #assign(client: Client, keys: readonly string[], isSeek: boolean): void {
+  #assign(client: Client, keys: readonly string[], seeksToStart: boolean): void {
     this.#record(client, "invoke", "assign", keys);
     const { positions, lastSends } = client;
-    client.positions = new Map(keys.map((key) => [key, isSeek ? 0 : (positions.get(key) ?? 0)]));
+    client.positions = new Map(
+      keys.map((key) => [key, seeksToStart ? 0 : (positions.get(key) ?? 0)]),
+    );
     client.lastSends = new Map([...lastSends].filter(([key]) => keys.includes(key)));
     this.#record(client, "ok", "assign", keys);
   }

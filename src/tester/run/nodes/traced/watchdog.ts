@@ -2,9 +2,10 @@
  * Detects a traced node that is stuck: it is in a busy loop, prints endlessly, or is blocked in a
  * system call that the tracer does not handle.
  *
- * A healthy node soon reaches its next ptrace stop. It also soon goes idle, which means that all
- * its threads are waiting. Until the node goes idle, the tracer samples the node's running thread
- * at every heartbeat (a periodic signal) and passes the sample to the watchdog.
+ * A thread of a healthy node soon reaches its next ptrace stop, where the tracer regains control.
+ * A healthy node also soon goes idle, which means that all its threads are waiting. Until the node
+ * goes idle, the tracer samples the node's running thread at every heartbeat (a periodic signal)
+ * and passes the sample to the watchdog.
  */
 
 import { syscallName } from "./arch/index.ts";
@@ -20,8 +21,8 @@ const MAX_SPIN_MS = 4000;
 
 /**
  * The limit on `#lagMs` until the node's first output. It is higher than `MAX_SPIN_MS`, because the
- * node may have to be compiled first. No more is needed: in real time, a node that took this long
- * would miss the `init` timeout.
+ * node may have to be compiled first. A still higher limit would be pointless: a node that took
+ * this long to start would exceed the `init` timeout in a real-time test.
  */
 const MAX_STARTUP_LAG_MS = 30_000;
 
@@ -38,14 +39,14 @@ export interface Sample {
   readonly cpuMs: number;
   /** "writing" means blocked on a full stdout or stderr pipe, which the tracer has now drained. */
   readonly activity: "running" | "writing" | "blocked";
-  /** The CPU time that eddy has just spent on the drained output. */
+  /** The CPU time that eddy has just spent draining the node's output. */
   readonly drainMs: number;
-  /** The time on the node's clock. */
+  /** The time on the node's virtual clock. */
   readonly nowMs: number;
 }
 
 export class Watchdog {
-  // These fields are reset at every stop.
+  // These fields are reset at every ptrace stop.
   #startCpuMs: number | undefined;
   #writingMs = 0;
   #blockedMs = 0;
@@ -54,9 +55,9 @@ export class Watchdog {
   readonly #cpuMsByThread = new Map<number, number>();
   #previousNowMs = 0;
   /**
-   * The CPU time that the node has used, minus the virtual time that has passed. This detects a
-   * busy loop that does reach stops, such as one that allocates memory and so keeps waking a
-   * garbage collector.
+   * The CPU time that the node has used, minus the virtual time that has passed. A growing lag
+   * reveals a busy loop even if the loop reaches ptrace stops. For example, a loop that allocates
+   * memory reaches a stop whenever it wakes the garbage collector.
    */
   #lagMs = 0;
   #maxLagMs = MAX_STARTUP_LAG_MS;
