@@ -102,15 +102,16 @@ async function fuzz(command: FuzzCommand, pool: Pool, signal: AbortSignal): Prom
 
   const finding = bestFinding(search);
   const overrunMs = Math.max(0, searchMs - command.seconds * 1000);
-  const seconds = (FOLLOW_UP_MS - WIND_DOWN_MS - overrunMs) / 1000;
-  const conclusion = finding && (await shrink(finding, { command, pool, signal }, seconds));
+  const shrinkSeconds = (FOLLOW_UP_MS - WIND_DOWN_MS - overrunMs) / 1000;
+  const conclusion = finding && (await shrink(finding, { command, pool, signal }, shrinkSeconds));
   const path = conclusion && store(conclusion.trial);
   return { command, search, searchMs, conclusion, path, signalExitCode: signal.reason };
 }
 
 /**
- * Shrinks a finding, and shows the progress. If the harness fails, prints the error and returns a
- * conclusion without shrinking, so that the finding can still be reported.
+ * Shrinks the run in which the search found a failure, and shows the progress. If the harness
+ * throws an error, prints the error and returns a conclusion for the original run, so that the
+ * failure can still be reported.
  */
 async function shrink(
   finding: Finding,
@@ -143,9 +144,10 @@ function store(trial: Trial): string | undefined {
 }
 
 /**
- * Chooses the failure to report. The search's finding comes first, unless it is only slow
- * convergence. Next comes a failure that the search had no time to confirm, provided that a single
- * occurrence proves a bug, as it does for a wrong result. Slow convergence comes last.
+ * Chooses the failure to report. The first choice is the search's `finding`, unless that finding
+ * only shows that the nodes converge slowly. The second choice is a `pending` failure, which the
+ * search had no time to confirm. Such a failure qualifies only if a single occurrence proves a bug,
+ * as it does for a wrong result. The last choice is a finding of slow convergence.
  */
 function bestFinding({ finding, pending }: Search): Finding | undefined {
   if (finding !== undefined && finding.status !== "slow") return finding;

@@ -2,7 +2,7 @@
  * Strips the code signature from a Mach-O executable (see Apple's mach-o/loader.h). When Bun 1.4.5
  * compiles for x64, it leaves the Bun runtime's signature in the executable. That signature does
  * not match the compiled file, so macOS kills the process. Removing the signature is safe, because
- * macOS requires one only on arm64. Delete this file once Bun signs x64 builds too.
+ * macOS requires a signature only on arm64. Delete this script once Bun signs x64 builds too.
  *
  *     bun src/release/mach-o.ts EXECUTABLE
  */

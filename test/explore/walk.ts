@@ -10,18 +10,19 @@ import { runSchedule } from "./schedule.ts";
 import { type Scenario } from "./scenarios.ts";
 
 export interface WalkResult {
+  /** The number of schedules that were run. */
   readonly schedules: number;
   readonly failures: readonly Failure[];
 }
 
 /**
- * Builds a schedule by appending one random deviation at a time, up to a total of `deviations`, and
- * runs the schedule after each addition. Keeps building new schedules until one fails or
+ * Builds a schedule by appending one random deviation at a time, up to `maxDeviations`, and runs
+ * the schedule after each addition. Keeps building new schedules until one fails or
  * `shouldContinue` returns false.
  */
 export function walk(
   scenario: Scenario,
-  deviations: number,
+  maxDeviations: number,
   seed: number,
   shouldContinue: () => boolean,
 ): WalkResult {
@@ -37,7 +38,7 @@ export function walk(
       if (failure !== undefined) {
         return { schedules, failures: [{ scenario, deviations: chosen, text: failure }] };
       }
-      if (chosen.length === deviations || choices.length === 0) break;
+      if (chosen.length === maxDeviations || choices.length === 0) break;
       const { step, kind } = random.pick(choices);
       chosen = [...chosen, { step, kind: random.pick(kinds[kind]) }];
     }

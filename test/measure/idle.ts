@@ -27,7 +27,10 @@ const LOAD = { rate: 100, timeLimitSeconds: 5, seed: 1 };
 const VIRTUAL_SECONDS = 600;
 const REAL_SECONDS = 60;
 
-/** Extra recovery time, so that the final reads start only after the measured minute has ended. */
+/**
+ * The cluster is idle during a test's recovery period, which lies between the last broadcast and
+ * the final reads. This margin keeps the final reads out of the measured minute.
+ */
 const SPARE_SECONDS = 5;
 
 /** Counts the server messages that each node sends while idle, in virtual time. */

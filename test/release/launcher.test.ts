@@ -53,8 +53,9 @@ describe.skipIf(Bun.which("node") === null)("the launcher", () => {
       detached: true,
     });
     await until(() => existsSync(`${directory}/started`));
-    // Suspend the launcher until the child has handled the original signal. Otherwise the OS might
-    // merge the forwarded signal with the original, and the child would see no duplicate.
+    // A signal to the process group reaches the child twice: directly, and forwarded by the
+    // launcher. The OS might merge the two, and then the child's handling of the duplicate would go
+    // untested. So suspend the launcher until the child has handled the direct signal.
     launcher.kill("SIGSTOP");
     process.kill(isGroup ? -launcher.pid : launcher.pid, signal);
     if (isGroup) await until(() => existsSync(`${directory}/stopping`));

@@ -1,3 +1,5 @@
+/** Tests `withEnvironment`, which injects faults through a proxy between a program and its host. */
+
 import { expect, test } from "bun:test";
 import { type NodeProgram, type Host } from "../../src/node/host.ts";
 import { MemoryHost } from "../../src/testing/memory-host.ts";
@@ -51,7 +53,7 @@ test("drops messages to a node for as long as it is cut off", () => {
   expect(seen).toEqual(["100: delivered"]);
 });
 
-test("fires a pending timer late if the clock jumps forward", () => {
+test("after a forward clock jump, a pending timer fires late by the program's clock", () => {
   const jumps = [{ name: "n1", atMs: 10, byMs: 1000 }];
   const { host, program, inner, seen } = startRecorder({ jumps });
   program.receive(line("c1", { type: "client" }));
@@ -64,9 +66,9 @@ test("fires a pending timer late if the clock jumps forward", () => {
 });
 
 test.each([
-  ["prefixed with a marker", CALM],
+  ["turned into prefixed strings", CALM],
   ["replaced with other JSON values", { ...CALM, isCalm: false, hasPayloads: true }],
-])("values are %s on input, and restored to integers on output", (_, environment) => {
+])("broadcast integers are %s on input, and restored on output", (_, environment) => {
   const host = new MemoryHost();
   const received: string[] = [];
   const innerHosts: Host[] = [];

@@ -50,7 +50,7 @@ class Tree implements GossipPolicy {
   readonly #node: Node;
   readonly #sortedIds: readonly string[];
 
-  /** The parent in the tree of sorted IDs. Undefined for the first node. */
+  /** The parent in the tree of sorted IDs. Undefined for the node with the lowest ID. */
   readonly #preferredParent: Peer | undefined;
   /** Undefined while this node is a root. */
   #parent: Peer | undefined;
@@ -62,8 +62,8 @@ class Tree implements GossipPolicy {
   #lastFlushMs = -Infinity;
 
   /**
-   * Estimates the interval between the parent's batches, so that this node notices when they stop.
-   * The estimator is the one for RTTs, but its samples here are intervals.
+   * Estimates the interval between the parent's batches, so that this node notices when the batches
+   * stop. It reuses RttEstimator, with those intervals as the samples instead of RTTs.
    */
   readonly #batchInterval = new RttEstimator(0);
   #lastBatchMs: number;
@@ -89,6 +89,7 @@ class Tree implements GossipPolicy {
     this.#preferredParent = parentId === undefined ? undefined : this.gossip.peer(parentId);
     this.#setParent(this.#preferredParent);
     const children = childIds.map((id) => this.gossip.peer(id));
+    // A peer counts as a child if it wants acknowledgements (see `isChild`).
     for (const child of children) child.wantsAcks = true;
 
     // An initial sync measures the RTT, and lets a restarted node catch up.
@@ -125,11 +126,12 @@ class Tree implements GossipPolicy {
   #flushDelayMs(): number {
     const adaptiveMs = WINDOW_RTT_FACTOR * this.gossip.rtt.smoothedMs + WINDOW_SLACK_MS;
     const windowMs = this.#flushMs ?? Math.min(adaptiveMs, MAX_WINDOW_MS);
-    // After an idle period, send at once. More values are unlikely to arrive within the window.
+    // After an idle period, send at once. Waiting would gain little, because more values are
+    // unlikely to arrive within the window.
     const wasIdle = this.#node.now() - this.#lastFlushMs > 2 * windowMs;
     if (wasIdle) return 0;
     // A node that has a parent normally flushes when the parent's next batch arrives. The node's
-    // own timer is only a fallback, so the timer runs for two windows.
+    // own timer is only a fallback, so it is set to two windows to let the batch arrive first.
     return this.#parent === undefined ? windowMs : 2 * windowMs;
   }
 
@@ -148,8 +150,8 @@ class Tree implements GossipPolicy {
   // Tree maintenance
 
   /**
-   * Returns the root of this node's tree. A node with a substitute parent advertises no root, so it
-   * is never adopted as a substitute itself. This keeps the tree free of cycles.
+   * Returns the root of this node's tree, or undefined if this node has a substitute parent. A node
+   * that advertises no root is never adopted as a substitute, which keeps the tree free of cycles.
    */
   advertisedRoot(): string | undefined {
     if (this.#parent === undefined) return this.#node.id;
@@ -159,7 +161,8 @@ class Tree implements GossipPolicy {
   onSynced(peer: Peer): void {
     if (this.#isBetterParent(peer)) {
       this.#setParent(peer);
-      // Send a delta even if it is empty. Its `ack` flag tells the peer that it has a new child.
+      // Send a delta even if it is empty, because the delta's `ack` flag tells the peer that this
+      // node is now its child.
       this.gossip.sendDelta(peer);
     } else if (this.gossip.hasValuesFor(peer)) {
       this.gossip.sendDelta(peer);
@@ -220,11 +223,11 @@ class Tree implements GossipPolicy {
     const previous = this.#parent;
     this.#parent = parent;
     if (parent !== undefined) parent.mustAck = true;
-    // If the previous parent is the preferred one, leave its `mustAck` set, so that syncs with it
-    // are retried until it is reachable again.
+    // If the previous parent is the preferred one, leave its `mustAck` set. Sync requests to that
+    // parent are then retried until the parent is reachable again.
     if (previous === undefined || previous === this.#preferredParent || previous === parent) return;
-    // Otherwise the previous parent was a substitute. Send it a delta without the `ack` flag, so
-    // that it stops sending batches to this node.
+    // Otherwise the previous parent was a substitute. Send it a delta without the `ack` flag. The
+    // substitute then no longer counts this node as a child, and stops sending batches to it.
     previous.mustAck = false;
     this.gossip.sendDelta(previous);
   }
@@ -245,7 +248,7 @@ class Tree implements GossipPolicy {
     }
   }
 
-  /** True if the parent's next batch or its heartbeat is overdue. */
+  /** True if the next batch or the next heartbeat from the parent is overdue. */
   #isOverdue(parent: Peer, nowMs: number): boolean {
     const deadlineMs = this.#nextBatchDeadlineMs;
     const missedBatch = nowMs > deadlineMs && parent.lastReceivedMs < deadlineMs;

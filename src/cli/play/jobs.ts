@@ -20,7 +20,7 @@ const PROGRESS_INTERVAL_MS = 100;
 const SHRINK_SECONDS = 40;
 
 const OUT_OF_TIME =
-  `No smaller run failed in the same way within ${SHRINK_SECONDS} s. To search for longer, run the test ` +
+  `No smaller run failed in the same way within ${SHRINK_SECONDS} s. For a longer search, run the test ` +
   "command from the Share panel, and then run eddy shrink with the --time option.";
 
 /**
@@ -33,7 +33,10 @@ export class Jobs {
   readonly #play: PlayCommand;
   readonly #builder: Builder;
   readonly #runner = new PlayRunner();
-  /** Recent failed runs by URL fragment, oldest first. Any of them may still be open in a tab. */
+  /**
+   * Recent failed runs by URL fragment, oldest first. Several are kept, because any of them may
+   * still be open in a tab, where the user can ask to shrink it.
+   */
   readonly #failedRuns = new Map<string, FinishedRun>();
   /**
    * The tests that shrinking has produced, by URL fragment. They are kept because they can have
@@ -47,8 +50,9 @@ export class Jobs {
   }
 
   /**
-   * Runs a test and streams it to the page as JSON lines. Journal events and progress updates come
-   * first, and the last line is the record of the finished run.
+   * Runs a test and streams the run to the page as JSON lines. The journal (the run's network
+   * events and node logs) and progress updates come first. The last line is the record of the
+   * finished run.
    */
   async run({ fragment, clock, signal }: JobRequest, send: Send): Promise<void> {
     const lines = new LineBuffer(send);
@@ -169,11 +173,15 @@ class LineBuffer {
   }
 }
 
-/** Tracks a run's progress. A run in virtual time reports nothing until it ends. */
+/**
+ * Tracks the progress of the build, and then of a real-time run. A run in virtual time has no
+ * progress to show, because its events become available only when it ends.
+ */
 class Progress {
   isBuilding = true;
   /** Nodes that have not replied to `init` yet. */
   awaitingInit = new Set<string>();
+  /** When the clients started to send the workload's requests. Infinity until then. */
   loadStartMs = Infinity;
   #phaseStartMs = performance.now();
 

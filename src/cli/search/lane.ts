@@ -1,6 +1,7 @@
 /**
- * A lane is the part of a pool (see pool.ts) that runs tests on one kind of clock, real or virtual.
- * The lane also decides how many tests the machine can run at once.
+ * A pool (see pool.ts) runs many tests in parallel. A lane is the part of a pool that runs tests on
+ * one kind of clock, real or virtual. The lane also decides how many tests the machine can run at
+ * once.
  */
 
 import { type TestCommand } from "../test/settings.ts";

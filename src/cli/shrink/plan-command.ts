@@ -24,8 +24,8 @@ const INHERITED_OPTIONS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Returns the test that runs `plan`. It takes the node program and the checker's options from
- * `base`. If `base` is a challenge, the challenge's performance limits are dropped.
+ * Returns the test that runs `plan`. The node program and the checker's options come from `base`.
+ * If `base` runs a Gossip Glomers challenge, the challenge's performance limits are dropped.
  */
 export function planCommand(base: TestCommand, plan: Plan): TestCommand {
   const { availability, consistencyModels } = base;
@@ -37,8 +37,9 @@ export function planCommand(base: TestCommand, plan: Plan): TestCommand {
   const repeatArgs = [
     // Remove the seed, because `makeInstance` appends it to the arguments of each test.
     ...planArgs.toSpliced(planArgs.indexOf("--seed"), 2),
-    // Spell out these two options instead of inheriting them. They may have come from a challenge's
-    // preset, and the new command has no `--challenge`.
+    // Spell out these two options instead of inheriting them. If a challenge's preset supplied
+    // them, they are not among the user's arguments, and the new command has no `--challenge` to
+    // supply them again.
     ...(hasCustomModels ? ["--consistency-models", consistencyModels.join()] : []),
     ...(availability === undefined ? [] : ["--availability", `${availability}`]),
     ...inherited.flatMap(({ args }) => args),

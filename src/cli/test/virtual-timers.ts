@@ -1,4 +1,7 @@
-/** Virtual-time versions of the runtime's timers and clocks. */
+/**
+ * Virtual-time versions of the runtime's timers and clocks. They are used by node programs that run
+ * inside eddy's own process. Each such program has a ProgramProcess, which emulates an OS process.
+ */
 
 import { promisify } from "node:util";
 import { type Timer } from "../../node/timers.ts";
@@ -22,8 +25,8 @@ const EPOCH_MS = Date.UTC(2025, 0, 1);
 type Callback = (...args: unknown[]) => unknown;
 
 /**
- * For each process, the timer objects that its program has converted to numeric IDs. The map is
- * needed because `clearTimeout` accepts such an ID in place of the timer object.
+ * For each ProgramProcess, the timer objects that its program has converted to numeric IDs. The map
+ * is needed because `clearTimeout` accepts such an ID in place of the timer object.
  */
 const timersById = new WeakMap<ProgramProcess, Map<number, VirtualTimeout>>();
 

@@ -26,8 +26,9 @@ const NO_REPEATS: ReadonlyMap<number, number> = new Map();
 interface NodeState {
   last: SetRead | undefined;
   /**
-   * The latest read's list, if it is a SharedVector without duplicates. The next read takes a fast
-   * path if it extends this list.
+   * The latest read's list, if that list is a SharedVector without duplicates. A SharedVector is a
+   * prefix of an append-only list. If the next read is a prefix of the same list and is no shorter,
+   * its delta is computed on a fast path.
    */
   shared: SharedVector | undefined;
   /**
@@ -44,7 +45,10 @@ export class ReadStore {
   readonly #values: Edn[] = [];
   readonly #ids = new Map<number | string, number>();
   readonly #nodes = new Map<number | string, NodeState>();
-  /** IDs of the values whose add was invoked, but not yet confirmed by an ack or a read. */
+  /**
+   * IDs of the values whose add has been invoked, but which no acknowledgement or read has
+   * confirmed yet. They determine which reads are kept in full (see `SetRead.exact`).
+   */
   readonly #unconfirmed = new Set<number>();
   /**
    * For each value ID, the number of the last scan that found it. A scan is one call of
@@ -79,8 +83,8 @@ export class ReadStore {
   }
 
   /**
-   * Records a read. `node` can be any key that identifies the node. A null `value` counts as an
-   * empty list. Returns undefined if `value` is anything else that is not a list.
+   * Records a read. `node` can be any key that identifies the node. `value` should be a list, or
+   * null, which counts as an empty list. Returns undefined for any other `value`.
    */
   recordRead(node: number | string, value: Edn): SetRead | undefined {
     const state = this.#getState(node);
@@ -161,8 +165,8 @@ export class ReadStore {
     state.shared = isShared ? value : undefined;
     const confirmed = [...this.#unconfirmed].filter((id) => state.ranks[id]);
     for (const id of confirmed) this.#unconfirmed.delete(id);
-    const isExact = confirmed.length > 0 && (isReordered || repeats.size > 0) && value !== null;
-    const exact = isExact ? value : undefined;
+    const keepsExact = confirmed.length > 0 && (isReordered || repeats.size > 0) && value !== null;
+    const exact = keepsExact ? value : undefined;
     state.last = { ...delta, store: this, previous: state.last, exact };
     return state.last;
   }
@@ -180,12 +184,15 @@ export interface SetRead extends Delta {
   /**
    * The list exactly as the node returned it. It is kept only if two conditions hold. First, the
    * list is reordered or has duplicates, so the delta cannot reproduce it. Second, the read was the
-   * first evidence that some value had been added, so results.edn might quote the read.
+   * first evidence that some value had been added. results.edn can quote such a read in full.
    */
   readonly exact: Edn | undefined;
 }
 
-/** Replays the deltas to recover the IDs of all values in a read, in order of appearance. */
+/**
+ * Replays the deltas to recover the IDs of all values in a read. The IDs are in the order in which
+ * the node first returned the values.
+ */
 export function valueIds(last: SetRead): Set<number> {
   const reads: SetRead[] = [];
   for (let read: SetRead | undefined = last; read !== undefined; read = read.previous) {
@@ -199,7 +206,7 @@ export function valueIds(last: SetRead): Set<number> {
   return ids;
 }
 
-/** Returns the original list if it was kept, or else the distinct values in order of appearance. */
+/** Returns the original list if it was kept. Otherwise returns the values that `valueIds` lists. */
 export function readToEdn(read: SetRead): Edn {
   return read.exact ?? [...valueIds(read)].map((id) => read.store.getValue(id));
 }
@@ -209,8 +216,9 @@ export function readToEdn(read: SetRead): Edn {
  *
  *     :value #eddy/read{:since 17, :new [5 6], :gone [3], :reordered true, :repeated {5 2}}
  *
- * This read returned the values of the read at index 17, plus 5 and 6, minus 3, out of order, with
- * 5 occurring twice. Empty and false fields are omitted, as is `:since` in a node's first read.
+ * This read returned the values of the read at index 17, plus 5 and 6, minus 3. The values were out
+ * of order, and 5 occurred twice. Empty and false fields are omitted. A node's first read has no
+ * `:since`.
  */
 const TAG = "eddy/read";
 

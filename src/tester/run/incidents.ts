@@ -17,7 +17,7 @@ export type ViolationKind =
   | "too-early"
   /** A reply to a client that has disconnected. */
   | "late-answer"
-  /** A message storm. */
+  /** A message storm: the nodes send far more messages than the workload can account for. */
   | "overload"
   /** A node's callback did not return in time. */
   | "endless-loop"
@@ -37,11 +37,16 @@ export type ViolationKind =
 export type ProgramWarningKind = "stdout-write" | "unsupported-call";
 
 type WarningKind =
+  /** A reply to a client that has disconnected. In faithful mode, this is a violation instead. */
   | "late-answer"
+  /** A message whose `src` is not the ID of the node that sent it. */
   | "foreign-source"
   | "malformed-answer"
+  /** A reply that does not match the `msg_id` of the client's last request. */
   | "unmatched-answer"
+  /** An error reply with an unknown error code. */
   | "unknown-error"
+  /** The clients invoked operations at well below the requested rate. */
   | "low-rate"
   | ProgramWarningKind
   | Quirk["kind"];
@@ -95,7 +100,10 @@ export class Incidents {
     return [...this.#warnings.values()];
   }
 
-  /** Records a violation and mutes the node. Outside faithful mode, it also stops the test. */
+  /**
+   * Records a violation, mutes the node and stops the test. In faithful mode, only a few kinds of
+   * violation stop the test.
+   */
   violate(kind: ViolationKind, node: string | undefined, text: string, line?: string): void {
     if (this.#isClosed) return;
     if (node !== undefined) this.#muted.add(node);
@@ -103,8 +111,8 @@ export class Incidents {
     this.#violations.push({ kind, node, timeMs: this.#clock.now(), message });
     const isMissingReply = kind === "no-answer" || kind === "unanswered";
     if (isMissingReply) {
-      // These warnings would be redundant, because the violation's message already shows what
-      // arrived instead of the reply.
+      // Drop the warnings about unusable replies. They would be redundant, because the violation's
+      // text already shows what arrived instead of the expected reply.
       this.#warnings.delete("unmatched-answer");
       this.#warnings.delete("malformed-answer");
     }

@@ -49,7 +49,7 @@ export interface Progress extends Required<Omit<RunObserver, "operation">> {
 export function makeProgress(options: ProgressOptions, { note, redraw }: Screen): Progress {
   const startMs = performance.now();
   const timer = options.isTerminal ? setInterval(draw, REDRAW_MS) : undefined;
-  /** History entries from the nemesis and the scenario. */
+  /** The history entries that are not client operations. They record the injected faults. */
   const faultEntries: Operation[] = [];
   let currentPhase: Phase = "start";
   let operationCount = 0;

@@ -5,7 +5,10 @@ import { type Operation } from "../history/history.ts";
 import { type PacketContent } from "../run/network.ts";
 import { WORKLOADS, type WorkloadName } from "../workloads/index.ts";
 
-/** Converts a recorded invocation into a request body, so that an `ask` step can repeat it. */
+/**
+ * Converts a recorded invocation into a request body, so that a scenario (a script of timed faults
+ * and requests) can send the request again in an `ask` step.
+ */
 export function toRequest(workload: WorkloadName, { f: type, value }: Operation): PacketContent {
   const json = toJson(value);
   const [first = null, second = null] = asArray(json);
@@ -37,8 +40,8 @@ export function toRequest(workload: WorkloadName, { f: type, value }: Operation)
 }
 
 /**
- * Returns a typical write for the workload. Each `index` writes a different value, always to the
- * same key if the workload has keys.
+ * Returns a typical write for the workload. The value written is different for each `index`. If the
+ * workload has keys, the key is always the same.
  */
 export function sampleWrite(workload: WorkloadName, index: number): PacketContent {
   const value = index + 1;
@@ -68,14 +71,15 @@ export function sampleWrite(workload: WorkloadName, index: number): PacketConten
 
 /**
  * Returns a read that observes the effect of `sampleWrite`. Returns undefined if the workload has
- * no reads, or if it already ends with final reads, which observe that effect anyway.
+ * no reads. Also returns undefined if the workload ends with final reads, because those reads
+ * already observe the effect.
  */
 export function sampleRead(workload: WorkloadName): PacketContent | undefined {
   if (workload === "lin-kv") return { type: "read", key: 0 };
   return workload.startsWith("txn-") ? { type: "txn", txn: [["r", 0, null]] } : undefined;
 }
 
-/** Returns the keys used by a request, as JSON text. A kafka poll lists no keys. */
+/** Returns the keys that a request uses, as JSON text. A kafka poll counts as using no keys. */
 export function requestKeys(body: PacketContent): readonly string[] {
   const keys = [
     ...("key" in body ? [body["key"]] : []),
@@ -102,7 +106,7 @@ export function restrictToKeys(
   return "keys" in body ? { ...body, keys: asArray(body["keys"]).filter(isKept) } : body;
 }
 
-/** The `[f, key, value]` steps of a transaction. Empty for any other request. */
+/** The `[f, key, value]` micro-operations of a transaction. Empty for any other request. */
 export function microOperations({ txn }: PacketContent): readonly (readonly unknown[])[] {
   return asArray(txn).map(asArray);
 }

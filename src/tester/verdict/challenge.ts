@@ -12,7 +12,10 @@ export interface Challenge {
   readonly title: string;
   /** The `eddy test` arguments that run the challenge. */
   readonly args: readonly string[];
-  /** Exclusive upper bounds on the run's metrics. If undefined, any valid run passes. */
+  /**
+   * Exclusive upper bounds on the run's metrics. If undefined, a run only has to pass the
+   * correctness checks.
+   */
   readonly limits: Limits | undefined;
 }
 
@@ -40,28 +43,28 @@ export interface LimitVerdict {
  */
 const MAX_LATE_FRACTION = 0.05;
 
-const SMALL = "--node-count 5 --time-limit 20 --rate 10";
-const LARGE = "--node-count 25 --time-limit 20 --rate 100 --latency 100";
-const LOG = "-w kafka --concurrency 2n --time-limit 20 --rate 1000";
+const SMALL_CLUSTER = "--node-count 5 --time-limit 20 --rate 10";
+const LARGE_CLUSTER = "--node-count 25 --time-limit 20 --rate 100 --latency 100";
+const KAFKA = "-w kafka --concurrency 2n --time-limit 20 --rate 1000";
 const REGISTERS = "-w txn-rw-register --concurrency 2n --time-limit 20 --rate 1000";
-const AVAILABLE = "--availability total --nemesis partition";
+const AVAILABLE_IN_PARTITIONS = "--availability total --nemesis partition";
 
 export const CHALLENGES: readonly Challenge[] = [
   challenge("1", "echo", "-w echo --node-count 1 --time-limit 10"),
   challenge(
     "2",
     "unique ids",
-    `-w unique-ids --node-count 3 --time-limit 30 --rate 1000 ${AVAILABLE}`,
+    `-w unique-ids --node-count 3 --time-limit 30 --rate 1000 ${AVAILABLE_IN_PARTITIONS}`,
   ),
   challenge("3a", "single-node broadcast", "--node-count 1 --time-limit 20 --rate 10"),
-  challenge("3b", "multi-node broadcast", SMALL),
-  challenge("3c", "fault-tolerant broadcast", `${SMALL} --nemesis partition`),
-  challenge("3d", "efficient broadcast I", LARGE, {
+  challenge("3b", "multi-node broadcast", SMALL_CLUSTER),
+  challenge("3c", "fault-tolerant broadcast", `${SMALL_CLUSTER} --nemesis partition`),
+  challenge("3d", "efficient broadcast I", LARGE_CLUSTER, {
     serverMessagesPerOperation: 30,
     medianLatencyMs: 400,
     maxLatencyMs: 600,
   }),
-  challenge("3e", "efficient broadcast II", LARGE, {
+  challenge("3e", "efficient broadcast II", LARGE_CLUSTER, {
     serverMessagesPerOperation: 20,
     medianLatencyMs: 1000,
     maxLatencyMs: 2000,
@@ -71,9 +74,9 @@ export const CHALLENGES: readonly Challenge[] = [
     "grow-only counter",
     "-w g-counter --node-count 3 --time-limit 20 --rate 100 --nemesis partition",
   ),
-  challenge("5a", "single-node log", `${LOG} --node-count 1`),
-  challenge("5b", "multi-node log", `${LOG} --node-count 2`),
-  challenge("5c", "efficient log", `${LOG} --node-count 2`),
+  challenge("5a", "single-node log", `${KAFKA} --node-count 1`),
+  challenge("5b", "multi-node log", `${KAFKA} --node-count 2`),
+  challenge("5c", "efficient log", `${KAFKA} --node-count 2`),
   challenge(
     "6a",
     "single-node transactions",
@@ -82,12 +85,12 @@ export const CHALLENGES: readonly Challenge[] = [
   challenge(
     "6b",
     "read-uncommitted transactions",
-    `${REGISTERS} --node-count 2 --consistency-models read-uncommitted ${AVAILABLE}`,
+    `${REGISTERS} --node-count 2 --consistency-models read-uncommitted ${AVAILABLE_IN_PARTITIONS}`,
   ),
   challenge(
     "6c",
     "read-committed transactions",
-    `${REGISTERS} --node-count 2 --consistency-models read-committed ${AVAILABLE}`,
+    `${REGISTERS} --node-count 2 --consistency-models read-committed ${AVAILABLE_IN_PARTITIONS}`,
   ),
 ];
 

@@ -63,8 +63,8 @@ async function readRecord(): Promise<RunRecord> {
 }
 
 /**
- * Parses the embedded logs and journal. They are streamed, because a long run's journal can be
- * hundreds of megabytes. Returns undefined if the report has no journal.
+ * Parses the embedded node logs and journal. Both are streamed, because the journal of a lengthy
+ * run can be hundreds of megabytes. Returns undefined if the report has no journal.
  */
 async function readMessages(): Promise<MessageReader | undefined> {
   const omittedLines = Number(document.getElementById("journal")?.dataset["omittedLines"] ?? 0);

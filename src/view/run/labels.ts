@@ -4,7 +4,7 @@ import { type Message } from "./messages.ts";
 import { type Body } from "./carried-values.ts";
 import { truncate } from "./format.ts";
 
-/** Body keys that usually hold a message's payload, in order of preference. */
+/** The body fields that usually hold a message's payload, in order of preference. */
 const PAYLOAD_KEYS = [
   "value",
   "message",
@@ -18,9 +18,9 @@ const PAYLOAD_KEYS = [
 ];
 
 /**
- * Returns a message's type, followed by the message's key and value if it has them: "broadcast 7",
- * "write 3 = 5" or "cas 3 = 4 → 5". A transaction is labelled with its operations instead:
- * "r 8, w 8 = 10".
+ * Returns a message's type, followed by the key and value in its body, if it has them:
+ * "broadcast 7", "write 3 = 5" or "cas 3 = 4 → 5". A transaction is labelled with its operations
+ * instead: "r 8, w 8 = 10".
  */
 export function formatLabel({ type, body }: Message): string {
   const name = truncate(type) || "(no type)";

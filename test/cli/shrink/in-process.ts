@@ -10,11 +10,14 @@ import { type NodeFactory } from "../../../src/tester/run/nodes/in-process.ts";
 import { failuresIn } from "../../../src/tester/shrink/failure.ts";
 import { runVirtual } from "../../../src/tester/virtual.ts";
 
-const NEVER = new AbortController().signal;
+const NEVER_ABORTED = new AbortController().signal;
 
 export async function runTrial(command: TestCommand, makeNode: NodeFactory): Promise<Trial> {
   const runner: Runner = { run: (test, { observer }) => runVirtual(test, makeNode, { observer }) };
-  return toTrial(command, await record(runner, command, { directory: "unused", signal: NEVER }));
+  return toTrial(
+    command,
+    await record(runner, command, { directory: "unused", signal: NEVER_ABORTED }),
+  );
 }
 
 interface ShrinkSetup {
@@ -40,7 +43,7 @@ export async function shrinkInProcess(
   {
     realTimeNode,
     originalNode = realTimeNode ?? makeNode,
-    signal = NEVER,
+    signal = NEVER_ABORTED,
     onTrial,
     onFallback = () => {},
   }: ShrinkSetup = {},
@@ -55,7 +58,7 @@ export async function shrinkInProcess(
     concurrency: 1,
     hasRealTime: realTimeNode !== undefined,
     run(test, stop, { isRealTime } = {}) {
-      // A process can run only one simulation at a time.
+      // Queue the runs, because only one simulation can run in this process at a time.
       const next = queue.then(async () => {
         if (stop.aborted) return undefined;
         const clocked = withClock(test, isRealTime ? "real" : "virtual");

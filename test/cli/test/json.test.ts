@@ -52,7 +52,7 @@ test("--json prints the results and run details on stdout, and everything else o
   expect(errors).toStartWith(`Seed 7\n${VALID}`);
 });
 
-test("with --test-count, --json reports the first test that is invalid", async () => {
+test("with --test-count, --json reports the first test that fails", async () => {
   const args = [...VIRTUAL, "--test-count", "3", "--", "--strategy", "local"];
   const { run, results } = await runJson(args);
   expect([run.end, run["exit-code"], run["test-count"], run.seed]).toEqual(["complete", 1, 1, 7]);
@@ -60,7 +60,7 @@ test("with --test-count, --json reports the first test that is invalid", async (
   expect(run.repeat).toEndWith(` --store ${directory}/store --seed 7 -- --strategy local`);
 });
 
-test("--json reports the last of several valid tests", async () => {
+test("with --test-count, --json reports the last test if every test passes", async () => {
   const { run } = await runJson([...VIRTUAL, "--test-count", "2"]);
   expect([run.seed, run["test-count"]]).toEqual([8, 2]);
 });
@@ -84,7 +84,7 @@ test("--json reports a protocol violation and the run directory", async () => {
   expect(errors).toContain(`\n${STOPPED}`);
 });
 
-test("a run in which no read gets a valid reply is invalid, and eddy check agrees", async () => {
+test("a run is invalid if no read gets a well-formed reply, and eddy check agrees", async () => {
   const bin = `${directory}/wrong-field.mjs`;
   writeFileSync(
     bin,

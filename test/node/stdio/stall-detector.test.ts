@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, jest, test } from "bun:test";
 import { StallDetector } from "../../../src/node/stdio/stall-detector.ts";
 
 const SMALL_CHUNK_BYTES = 100;
+/** The most that Bun reads from a pipe at once. A chunk this large suggests that more is queued. */
 const FULL_CHUNK_BYTES = 64 * 1024;
 
 /**
@@ -66,9 +67,9 @@ test("a minute without input is not a stall", () => {
 });
 
 test.each([
-  ["full chunks prolong", FULL_CHUNK_BYTES, true],
-  ["small chunks do not prolong", SMALL_CHUNK_BYTES, false],
-])("%s the backlog after a stall", (_name, chunkBytes, expected) => {
+  ["stays open while full chunks arrive", FULL_CHUNK_BYTES, true],
+  ["ends if only small chunks arrive", SMALL_CHUNK_BYTES, false],
+])("after a stall, the backlog %s", (_name, chunkBytes, expected) => {
   const fake = new FakeProcess();
   fake.pause(6000);
   for (let chunk = 0; chunk < 20; chunk++) {

@@ -27,7 +27,8 @@ test.each([
   expect(fireCount).toBe(1);
 });
 
-test.each([2 ** 32, Infinity])("does not fire at once for a delay of %p ms", (delayMs) => {
+// `setTimeout` treats a delay that is too long for it as 1 ms.
+test.each([2 ** 32, Infinity])("does not fire immediately when armed for %p ms", (delayMs) => {
   timer.fireBy(performance.now() + delayMs);
   jest.advanceTimersByTime(60_000);
   expect(fireCount).toBe(0);

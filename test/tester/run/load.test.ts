@@ -28,7 +28,7 @@ function invocationTimes({ history }: Outcome): readonly number[] {
 }
 
 describe("the load", () => {
-  test("runs until the time limit even if all workers are busy and the next fault is due after the limit", async () => {
+  test("continues until the time limit, even if all workers are busy and no fault is due before the limit", async () => {
     const times = invocationTimes(
       await runSlow({ faults: ["partition"], nemesisIntervalSeconds: 1000 }),
     );
@@ -57,7 +57,7 @@ describe("the achieved rate", () => {
     expect(warnings[0]?.message).toMatch(/All clients were waiting for replies/);
   });
 
-  test("causes no warning when the nodes keep up, even if the rate is low by chance", async () => {
+  test("causes no warning if it is low only by chance and the nodes keep up", async () => {
     for (let seed = 0; seed < 20; seed++) {
       const options = completeOptions({ rate: 2, timeLimitSeconds: 2, seed });
       expect((await runVirtual(options, strategyNode("local"))).warnings).toEqual([]);
@@ -74,9 +74,10 @@ function recorded(name: string): readonly Operation[] {
 }
 
 /**
- * Replays a recorded history. For each operation, returns the index of the worker that invoked it
- * and the index of the worker that `Workers` would choose. The invocation of a nemesis operation
- * advances the round-robin cursor, but the operation's completion does not.
+ * Replays a history that Maelstrom recorded. For each client operation, returns the index of the
+ * worker that invoked it and the index of the worker that `Workers` would choose. `Workers` chooses
+ * with a round-robin cursor. The invocation of a nemesis operation also advances that cursor, but
+ * the operation's completion does not.
  */
 function dispatches(
   history: readonly Operation[],
@@ -125,7 +126,7 @@ describe("eddy assigns operations to the same workers as Maelstrom does", () => 
 });
 
 describe("Workers", () => {
-  test("chooses the first worker twice per cycle", () => {
+  test("chooses the first worker twice per cycle, as Jepsen does", () => {
     const workers = new Workers(3, ["n1", "n2", "n3"]);
     const chosen = Array.from({ length: 8 }, () => {
       const index = workers.next()?.index;

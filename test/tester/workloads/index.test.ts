@@ -2,7 +2,10 @@ import { describe, expect, test } from "bun:test";
 import { readHistory } from "../verdict/histories.ts";
 import { inferWorkload } from "../../../src/tester/workloads/index.ts";
 
-/** Infers the workload from `type f value` lines. Returns its name, or the error message. */
+/**
+ * Infers the workload from `type f value` lines. Returns the workload's name, or the error message.
+ * `directory` is the name of the run's parent directory in the store, normally a workload's name.
+ */
 function infer(lines: string, directory = ""): string {
   const maps = lines
     .trim()

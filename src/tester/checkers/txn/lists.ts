@@ -31,7 +31,8 @@ type Order = ReadonlySet<Version>;
 
 /**
  * Adds the data dependencies to `graph`, and finds the anomalies that are not cycles. Throws
- * AmbiguousHistoryError if an element is appended twice or a reply omits an append.
+ * AmbiguousHistoryError if an element is appended twice, or if a transaction's reply omits one of
+ * the requested appends and that append is in the version order.
  */
 export function analyzeLists(
   transactions: readonly Transaction[],
@@ -66,8 +67,8 @@ export function analyzeLists(
 }
 
 /**
- * Infers a key's version order from its longest read. Appends that are missing from that read are
- * placed after all the appends in it.
+ * Infers a key's version order from the longest read of that key. Appends that are missing from the
+ * longest read are placed after all the appends that it contains.
  */
 function inferVersions(use: KeyUse): { readonly versions: Versions; readonly order: Order } {
   const versions = new Versions(use);
@@ -92,7 +93,7 @@ function inferVersions(use: KeyUse): { readonly versions: Versions; readonly ord
   return { versions, order: others.length === 1 && order.size === 0 ? new Set(others) : order };
 }
 
-/** Returns true if some completion, of any type, includes the append of this version. */
+/** Returns true if some completion (ok, info or fail) includes the append of this version. */
 function isAppended({ writers, failed }: Version): boolean {
   return writers.length > 0 || failed !== undefined;
 }
@@ -115,14 +116,18 @@ function* findKeyAnomalies(versions: Versions, order: Order): Generator<Anomaly>
   for (const { access, list } of reads) {
     const observed = list.map((element) => versions.of(element));
     // Report a garbage element (one that was never appended) only if it is in one of the longest
-    // reads. That is the case in which Elle crashes. In a shorter read, such an element is already
-    // reported as an incompatible order.
+    // reads. Elle crashes on such a history instead of reporting an anomaly. If the element is only
+    // in a shorter read, that read is not a prefix of the longest, so the key is already reported
+    // as having an incompatible order.
     yield* invalidReads(access, key, observed, list.length === lists.at(-1)?.length);
   }
   yield* lostUpdates(versions);
 }
 
-/** Finds the first two reads where the shorter is not a prefix of the longer. */
+/**
+ * Finds the first pair of reads in which the shorter is not a prefix of the longer. `lists` must be
+ * sorted by length.
+ */
 function* incompatibleOrder(key: Edn, lists: readonly List[]): Generator<Anomaly> {
   const at = lists.findIndex((longer, index) => !isPrefix(lists[index - 1] ?? [], longer));
   if (at < 0) return;

@@ -1,7 +1,10 @@
 /**
- * One incarnation of a traced node, with its pipes and its diagnostics. The node runs in turns. A
- * turn is one event on the test's clock. Each turn writes the pending input, runs the node's
- * threads until all are waiting, and reads the output.
+ * A traced node is a node that runs under ptrace, in virtual time. This file manages one
+ * incarnation of such a node, from its start until it exits or is killed, with its pipes and its
+ * diagnostics.
+ *
+ * The node's execution is divided into turns. A turn is one event on the test's clock. Each turn
+ * writes the pending input, runs the node's threads until all are waiting, and reads the output.
  */
 
 import { constants } from "node:os";
@@ -59,6 +62,7 @@ export class TracedNode {
   readonly #tracer: Tracer;
   /** Closes the pipes and the log, and kills the processes. */
   readonly #resources: DisposableStack;
+  /** The end of the start-up delay. The node's first turn comes no earlier than this. */
   readonly #startedAtMs: number;
   #nextTurn: ScheduledCall | undefined;
   #nextTurnMs = Infinity;
@@ -130,8 +134,8 @@ export class TracedNode {
 
   /**
    * Runs the current turn. Returns true when the turn is over. If the turn takes a long time,
-   * returns false, and the caller must call again. Throws a TracerLimit if the node cannot
-   * continue.
+   * returns false, and the caller must call again. Throws a TracerLimit if a limitation of virtual
+   * time prevents the node from continuing.
    */
   continueTurn(): boolean {
     if (this.#isDead) return true;
@@ -182,9 +186,9 @@ export class TracedNode {
   }
 
   /**
-   * Handles an error from the tracer: delivers the node's last output, kills the node and throws. A
-   * TracerLimit is dropped if the node has violated the protocol, so that the test reports the
-   * violation instead.
+   * Handles an error from the tracer: delivers the node's last output, kills the node and throws.
+   * However, a TracerLimit is not thrown if the node has violated the protocol, so that the test
+   * reports the violation instead.
    */
   #abandon(error: unknown): void {
     if (this.#isDead) return;
@@ -261,8 +265,8 @@ export class TracedNode {
   }
 
   /**
-   * Reports a node that has closed its stdin or stdout. The report waits for a grace period,
-   * because such a node is usually about to exit.
+   * Reports a node that has closed its stdin or stdout. Such a node is usually about to exit, and
+   * then the exit should be reported instead. The report is therefore delayed by a grace period.
    */
   #checkPipes(): void {
     if (this.#hasClosedPipe || !(this.#stdin.isBroken || this.#stdout.hasEnded)) return;

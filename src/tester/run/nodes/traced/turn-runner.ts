@@ -1,5 +1,6 @@
 /**
- * The Engine that the virtual clock uses for traced nodes.
+ * The Engine that the virtual clock uses for traced nodes, which are processes that run under
+ * ptrace.
  *
  * A turn is a single event on that clock. During a turn, one node's threads run until all of them
  * are waiting. A turn normally ends within the clock's callback. If a thread runs for a long time,
@@ -43,8 +44,8 @@ export class TurnRunner implements Engine {
 
   /**
    * Runs `work` with the heartbeat enabled. The heartbeat is a periodic signal that interrupts long
-   * turns. No timeout is needed, because each node's watchdog limits the length of a turn and can
-   * report why the node is stuck.
+   * turns. Unlike other engines, this one sets no timeout on `work`. Each node has a watchdog that
+   * already limits the length of a turn, and that can also report why the node is stuck.
    */
   runInTime(work: () => void): boolean {
     this.#heartbeat.during(work);

@@ -4,7 +4,8 @@
  * The filter would normally be installed between fork and exec, but Bun cannot run code at that
  * point. The tracer therefore starts a shell, called the launcher. The launcher waits until the
  * tracer has attached, and then sends itself a signal, which causes a ptrace stop. The tracer makes
- * the stopped launcher execute the set-up system calls, and then lets it exec the program.
+ * the stopped launcher execute the system calls that install the filter, and then lets the launcher
+ * exec the program.
  */
 
 import { ARCH, SYS } from "../arch/index.ts";
@@ -29,8 +30,9 @@ const SHELL = "/bin/sh";
  * The launcher's script. Its `read` waits for the newline that the tracer sends once it has
  * attached. If eddy dies before that, `read` sees the end of input and the shell exits.
  *
- * To keep runs repeatable, the script unsets the variables that record how eddy was invoked. Even
- * the length of their values can affect the timing of a runtime's garbage collections.
+ * To keep runs repeatable, the script unsets the variables that record how eddy was invoked. They
+ * matter even to a program that never uses them, because the length of their values can affect when
+ * the program's runtime collects garbage.
  */
 const LAUNCHER =
   'read -r attached && kill -s USR1 $$ && cd "$0" && unset _ OLDPWD SHLVL && exec "$@"';
@@ -57,7 +59,7 @@ export interface SpawnOptions {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** The program's stdin, stdout and stderr. */
   readonly stdio: readonly number[];
-  /** The write end of the program's stdin. Nothing may have been written to it yet. */
+  /** The write end of the program's stdin. The caller must not have written to it yet. */
   readonly input: number;
   /** The numbers of the system calls at which the seccomp filter stops the program. */
   readonly syscalls: readonly number[];
@@ -85,8 +87,8 @@ function spawnLauncher({ command, directory, environment, stdio }: SpawnOptions)
     libc.posix_spawn_file_actions_adddup2(actions, fd, target);
   }
 
-  // The node gets a session of its own, so that Ctrl+C does not reach it. Every signal is reset to
-  // its default action, because the node would otherwise ignore the signals that Bun ignores.
+  // The program gets a session of its own, so that Ctrl+C does not reach it. Every signal is reset
+  // to its default action, because the program would otherwise ignore the signals that Bun ignores.
   const attributes = Buffer.alloc(OPAQUE_STRUCT_BYTES);
   libc.posix_spawnattr_init(attributes);
   libc.posix_spawnattr_setsigdefault(attributes, Buffer.alloc(SIGSET_BYTES, 0xff));
@@ -129,8 +131,8 @@ NEWLINE.bytes.write("\n");
  */
 function releaseLauncher(pid: number, input: number): void {
   check("write", syscall(SYS.write, input, NEWLINE.address, 1));
-  // Skip any earlier stop. There is one if the shell's own exec was still in progress when the
-  // tracer attached.
+  // Skip any stop that precedes the SIGUSR1. Such a stop occurs if the tracer attached while the
+  // kernel was still completing the exec of the shell itself.
   while (stopSignal(waitForStop(pid)) !== SIGUSR1) resume(pid);
 }
 
@@ -140,7 +142,10 @@ function waitForStop(pid: number): number {
   return status;
 }
 
-/** Makes the stopped launcher execute the set-up system calls, then restores its registers. */
+/**
+ * Makes the stopped launcher execute the system calls that set up its process and install the
+ * filter. Then restores the launcher's registers.
+ */
 function configure(pid: number, syscalls: readonly number[]): void {
   const original = new RegisterFile();
   original.load(pid);
@@ -162,7 +167,7 @@ function configure(pid: number, syscalls: readonly number[]): void {
     return scratch.values.result;
   }
 
-  // The only purpose of these calls is to make runs more repeatable, so it is not an error if the
+  // The next three calls serve only to make runs more repeatable, so it is not an error if the
   // kernel or the container refuses them.
   inject(SYS.close_range, FIRST_NON_STDIO_FD, LAST_FD);
   inject(SYS.personality, ADDR_NO_RANDOMIZE);

@@ -1,4 +1,4 @@
-/** System calls that wait for a child process. */
+/** Handlers for the system calls that wait for a child process. */
 
 import { SYS } from "../arch/index.ts";
 import { WNOHANG } from "../linux/constants.ts";
@@ -28,8 +28,8 @@ export const CHILD_HANDLERS: Handlers = {
     if (idType !== P_PIDFD) {
       return waitForChild(thread, clock, idType === P_PID ? id : undefined, options);
     }
-    // The pidfd may refer to a process that is not a child. For example, a Go program detects pidfd
-    // support by waiting for its own process.
+    // Look up the pidfd's process, because that process might not be a child, and then the call
+    // must not block. For example, a Go program detects pidfd support by waiting for itself.
     const pid = readPidfdTarget(process.pid, id);
     return pid === undefined ? PASS_THROUGH : waitForChild(thread, clock, pid, options);
   },
@@ -55,7 +55,7 @@ function waitForChild(
   };
 }
 
-/** True if a matching child has exited, or there is none left to wait for. */
+/** True if a wait can return now: a matching child has exited, or no matching child is left. */
 function canReturn(parent: Process, pid: number | undefined): boolean {
   let hasRunningChild = false;
   for (const child of parent.children) {
