@@ -1,6 +1,6 @@
 /**
- * Matches JSON text that contains an object, a string escape or a surrogate. The same value might
- * then be spelt in more than one way. Text that does not match is already canonical.
+ * Matches JSON text that contains an object, a string escape or a UTF-16 surrogate. A value with
+ * any of these may have more than one spelling. All other JSON text is already canonical.
  */
 const MAY_HAVE_VARIANTS = /[{\\\ud800-\udfff]/;
 

@@ -6,25 +6,25 @@ import { type Node } from "../node/node.ts";
 import { grid } from "../node/topology.ts";
 
 /**
- * How long to wait for a `topology` message. Maelstrom sends the message right after the last
- * `init`, so a node that has waited this long will never receive one.
+ * How long to wait for a `topology` message once the cluster is up. Maelstrom sends that message
+ * right after the last `init`, so if it has not arrived by this timeout, it is not coming.
  */
 const TOPOLOGY_TIMEOUT_MS = 1000;
 
-/** Limits the length of the warning about invalid neighbours. */
+/** The warning about invalid neighbours lists at most this many IDs. */
 const MAX_LOGGED_IDS = 20;
 
 /** An immutable list of node IDs. */
 export class Neighbours {
   readonly all: readonly string[];
-  /** Results of `except`, cached because it is called for every forwarded value. */
+  /** The results of `except`. They are cached because `except` runs for every forwarded value. */
   readonly #allExcept = new Map<string, readonly string[]>();
 
   constructor(nodeIds: readonly string[]) {
     this.all = nodeIds;
   }
 
-  /** All neighbours other than `id`, which need not be a neighbour. */
+  /** Returns all neighbours other than `id`. If `id` is not a neighbour, returns the whole list. */
   except(id: string): readonly string[] {
     if (!this.all.includes(id)) return this.all;
     let others = this.#allExcept.get(id);
@@ -36,11 +36,13 @@ export class Neighbours {
   }
 }
 
+/** Receives the current neighbours, and those of them that were not neighbours before. */
 export type TopologyListener = (neighbours: Neighbours, added: Neighbours) => void;
 
 /**
  * Tracks the current neighbours. Maelstrom does not resend `topology` to a node that restarts, so
- * that node uses the neighbours restored from its disk, or else falls back to the default grid.
+ * that node uses the neighbours restored from its disk. If nothing was restored, the node falls
+ * back to Maelstrom's default topology, the grid.
  */
 export class Topology {
   readonly #node: Node;

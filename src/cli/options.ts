@@ -8,22 +8,29 @@ import { formatTable } from "./text.ts";
 import { asUsageError, UsageError, type Parser } from "./option-values.ts";
 
 export interface OptionBehaviour<Settings> {
-  /** The default value to show in the help text. It is shown only if it is a string or a number. */
+  /** The default value. The help text shows it only if it is a string or a number. */
   readonly default?: unknown;
   /**
-   * If true, the values of a repeated option are joined with commas. Otherwise the last one wins.
+   * If true, the values of a repeated option are joined with commas. Otherwise the last value wins.
    */
   readonly isList?: boolean;
   /** If true, the option is left out of the printed command that reproduces a test. */
   readonly omitFromRepeat?: boolean;
-  /** Applies the option. `input` is "" for a flag. Throws a UsageError on invalid input. */
+  /**
+   * Applies the option to `settings`. `input` is the option's value, or "" for a flag, and `option`
+   * is the option's name. Throws a UsageError on invalid input.
+   */
   readonly set?: (settings: Settings, input: string, option: string) => void;
 }
 
 export interface Option<Settings> extends OptionBehaviour<Settings> {
+  /** The long name, without its dashes. */
   readonly name: string;
+  /** The one-letter alias, without its dash. */
   readonly short: string | undefined;
+  /** True if the option takes no value. */
   readonly isFlag: boolean;
+  /** The option as `--help` lists it, such as `-w, --workload NAME`. */
   readonly heading: string;
   readonly help: string;
 }
@@ -55,10 +62,12 @@ export function fieldSetter<Settings>(defaults: Partial<Settings> = {}) {
   });
 }
 
+/** The parser for a flag that sets its field to true. */
 export const enable = (): boolean => true;
+/** The parser for a flag that sets its field to false. */
 export const disable = (): boolean => false;
 
-/** Formats the visible options for `--help`, with descriptions starting at `column`. */
+/** Formats options for `--help`, omitting those with no help text. The text starts at `column`. */
 export function formatOptions(options: readonly Option<never>[], column?: number): string {
   const visible = options.filter(({ help }) => help !== "");
   return formatTable(
@@ -72,8 +81,8 @@ function formatDefault(value: unknown): string {
 }
 
 /**
- * Applies `args` to `settings` and returns the positional arguments. For `--help`, returns
- * undefined and leaves `settings` untouched. Throws a UsageError on invalid arguments.
+ * Applies `args` to `settings` and returns the positional arguments. If `args` includes `--help`,
+ * returns undefined and leaves `settings` untouched. Throws a UsageError on invalid arguments.
  */
 export function parseOptions<Settings>(
   args: readonly string[],
@@ -115,13 +124,14 @@ export interface Token {
   readonly name: string;
   /** Empty for a flag. */
   readonly value: string;
-  /** The original arguments, exactly as typed. */
+  /** The command-line arguments that make up this token, exactly as typed. */
   readonly args: readonly string[];
 }
 
 /**
  * Splits `args` into tokens. Throws a UsageError for an unknown option. The error message ends with
- * the hint that `hintFor` returns for that option, or else with the names of similar options.
+ * the hint that `hintFor` returns for that option. If there is no hint, the message suggests
+ * options with similar names.
  */
 export function tokenize(
   args: readonly string[],
@@ -171,7 +181,7 @@ function rejectTypographicCharacters(arg: string): void {
   }
 }
 
-/** Suggests visible options that share the first three characters with `name`. */
+/** Suggests the options listed by `--help` that start with the first three characters of `name`. */
 function suggestOptions(name: string, options: readonly Option<never>[]): string {
   const similar = options.filter(
     ({ help, name: known }) => help !== "" && known.startsWith(name.slice(0, 3)),
@@ -189,7 +199,7 @@ export function groupByName(tokens: readonly Token[]): OptionValues {
   return new Map([...byName].map(([name, group]) => [name, group.map(({ value }) => value)]));
 }
 
-/** Applies options in the order of `options`, so that each one can depend on the earlier ones. */
+/** Applies options in the order of `options`, so that an option can depend on earlier options. */
 export function applyOptions<Settings>(
   options: readonly Option<Settings>[],
   values: OptionValues,

@@ -23,7 +23,7 @@ export class Timers {
     return this.#queue.size;
   }
 
-  /** Schedules `callback` for `timeMs`, then every `periodMs` unless that is 0. */
+  /** Schedules `callback` for `timeMs`. If `periodMs` is not 0, the timer then repeats. */
   set(timeMs: number, periodMs: number, callback: () => void): Timer {
     const entry: Entry = {
       timeMs,

@@ -14,21 +14,24 @@ import {
 import { type Run } from "../view/run/run.ts";
 import { DEFAULT_EXPERIMENT, OWN, type Experiment } from "./experiment.ts";
 
-/** The description of the user's node that the server embeds in the page. */
+/** A description of the user's node. The server embeds this description in the page. */
 export interface OwnNode {
   /** The node's file name, or the command that runs it. */
   readonly name: string;
   readonly workload: WorkloadName;
-  /** The URL fragment of the initial experiment. */
+  /** The initial experiment, encoded as a URL fragment. */
   readonly fragment: string;
   /**
-   * The challenge that the node should pass. Its `fragment` is the URL fragment of an experiment
-   * that runs the challenge in full.
+   * The challenge that the user wants the node to pass. `goal.fragment` encodes an experiment that
+   * runs the challenge in full.
    */
   readonly goal?: { readonly name: string; readonly fragment: string } | undefined;
   /** The clock to start with. */
   readonly clock: ClockKind;
-  /** True if the user gave `--recovery`. */
+  /**
+   * True if the user gave `--recovery`. The page then does not recheck a failure with a longer
+   * recovery period.
+   */
   readonly hasFixedRecovery: boolean;
   /** Tells the user how to trigger another run. */
   readonly rerunHint: string;
@@ -41,8 +44,8 @@ export interface Fallback {
   /** The reason, as a sentence. */
   readonly text: string;
   /**
-   * True if the failed attempt in virtual time took so long that it should not be repeated after
-   * every save.
+   * True if the failed attempt to use virtual time took so long that it should not be repeated each
+   * time the user saves a file.
    */
   readonly isCostly: boolean;
 }
@@ -57,11 +60,11 @@ export interface RunDetails {
    * performance limit does not count as a failure.
    */
   readonly failures: readonly FailureKind[];
-  /** True if the run is the result of shrinking. */
+  /** True if the run is the result of shrinking, which reduces a failing run to a minimal one. */
   readonly isShrunk: boolean;
   /**
-   * The `eddy play` and `eddy test` commands that repeat the run. Each is split into pieces at the
-   * points where a line may wrap.
+   * The `eddy play` and `eddy test` commands that repeat the run. Each command is split into
+   * pieces, and the page may wrap the command between any two pieces.
    */
   readonly playCommand: readonly string[];
   readonly testCommand: readonly string[];
@@ -73,12 +76,12 @@ export interface OwnRun extends Run {
   readonly notes: readonly string[];
 }
 
-/** A run of either the built-in node or the user's. */
+/** A run of either the built-in node or the user's node. */
 export type ShownRun = Run & Partial<OwnRun>;
 
 /**
  * The initial experiment for a user's node. The experiment is so short that its verdict can
- * mislead, so recheck.ts checks a doubtful verdict with a second run.
+ * mislead. If the verdict is doubtful, the page checks it with a second run (see recheck.ts).
  */
 export const DEFAULT_OWN_EXPERIMENT: Experiment = {
   ...DEFAULT_EXPERIMENT,
@@ -107,10 +110,11 @@ export function firstSteps(workload: WorkloadName, nodes: readonly string[]): Sc
 export interface ShrinkResult {
   /** The URL fragment of the minimal failing run. */
   readonly fragment: string;
-  /** The kind of failure, and how far the run was shrunk. */
+  /** The kind of failure, and a summary of how much smaller the run has become. */
   readonly heading: string;
+  /** An explanation of the failure, for the user. */
   readonly cause: string;
-  /** The clock on which the failure occurs. */
+  /** The clock, real or virtual, with which the minimal run fails. */
   readonly clock: ClockKind;
 }
 
@@ -140,7 +144,7 @@ export const DISCONNECTED =
 
 /**
  * Posts an experiment's URL fragment to the server and yields the server's updates. Journal lines
- * are not yielded, but passed to `onJournalLine`. If the connection is lost or `signal` aborts, the
+ * go to `onJournalLine` instead of being yielded. If the connection is lost or `signal` aborts, the
  * generator ends without throwing.
  */
 export async function* streamUpdates(

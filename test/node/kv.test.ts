@@ -5,7 +5,10 @@ import { Node } from "../../src/node/node.ts";
 import { MemoryHost } from "../../src/testing/memory-host.ts";
 import { init, line, message } from "../support/messages.ts";
 
-/** Makes a call and delivers `reply` from `service`. Returns the request and the call's outcome. */
+/**
+ * Runs `call` on a new node, and then delivers `reply` from `service`. Returns the request that the
+ * node sent, and the call's result or error.
+ */
 async function exchange(
   call: (node: Node) => Promise<unknown>,
   service: string,
@@ -54,7 +57,7 @@ test("KV sends read, write and cas requests", async () => {
   }
 });
 
-test("readInteger returns the integer or the fallback, and rejects otherwise", async () => {
+test("readInteger returns an integer, uses the fallback for a missing key, or throws", async () => {
   const outcomes: unknown[] = [];
   for (const [reply, fallback] of [
     [{ type: "read_ok", value: 7 }],
@@ -70,7 +73,7 @@ test("readInteger returns the integer or the fallback, and rejects otherwise", a
   expect(outcomes).toEqual([7, 0, MISSING_KEY_ERROR, notInteger, new RpcError(11, "busy")]);
 });
 
-test("KV ignores a reply that is not from its service, and honours its timeout", async () => {
+test("KV ignores a reply that is not from its service, and times out after timeoutMs", async () => {
   const options = { timeoutMs: 100 };
   const result = exchange((node) => new KV(node, "lin-kv", options).read("a"), "n2", {
     type: "ok",
@@ -79,7 +82,7 @@ test("KV ignores a reply that is not from its service, and honours its timeout",
   expect((await result)[1]).toEqual(timeout);
 });
 
-test("KV rejects requests until all nodes are known to have joined the network", async () => {
+test("KV refuses to send until all nodes are known to have joined the network", async () => {
   const node = new Node(new MemoryHost());
   node.receive(init());
   await expect(new KV(node, "lin-kv").read("a")).rejects.toThrow(

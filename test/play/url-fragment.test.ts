@@ -70,9 +70,9 @@ const experiment: fc.Arbitrary<Experiment> = fc
       steps,
     }),
   )
-  .map(([first, second, test]) => {
+  .map(([first, second, sharedSettings]) => {
     const { strategy: versus, flushMs: versusFlushMs, fanout: versusFanout } = second ?? {};
-    return { ...first, versus, versusFlushMs, versusFanout, ...test };
+    return { ...first, versus, versusFlushMs, versusFanout, ...sharedSettings };
   });
 
 describe("the URL fragment", () => {
@@ -166,7 +166,7 @@ describe("the URL fragment", () => {
       "steps=2s+kill+n77",
       'The steps were ignored. Step 1 (2s kill n77): unknown node "n77"; the nodes are n0, n1, n2, n3, n4, n5, n6, n7, n8.',
     ],
-  ])("reports %s as invalid and uses the default", (fragment, problem) => {
+  ])("reports %s as invalid and falls back to the default experiment", (fragment, problem) => {
     expect(parseFragment(fragment)).toEqual({
       experiment: DEFAULT_EXPERIMENT,
       problems: [problem],

@@ -1,7 +1,7 @@
 /**
- * Upper bounds on convergence time and message counts. They are deliberately not derived from
- * src/broadcast/gossip/config.ts. A change that makes the protocol slower or more costly therefore
- * has to raise these bounds explicitly.
+ * Upper bounds on convergence time and message counts. The bounds are deliberately not derived from
+ * src/broadcast/gossip/config.ts. Anyone who makes the protocol slower or more costly therefore has
+ * to raise the bounds explicitly.
  */
 
 import { type StrategyName } from "../../src/broadcast/strategies/index.ts";
@@ -20,9 +20,9 @@ export function hasKills({ options, outage }: Trial): boolean {
 }
 
 /**
- * The delays on the path to convergence. In the worst case, a value incurs all of them. A tick is
- * one period of the gossip protocol's timer. In a sync, two nodes compare what they have in order
- * to repair a loss.
+ * The delays that can hold up convergence. In the worst case, a value incurs all of them. A tick is
+ * one period of the gossip protocol's timer. A sync is an exchange in which two nodes compare their
+ * values in order to repair a loss.
  */
 interface RepairDelays {
   /** The time to notice a lost message, plus the wait for the next retry of a sync request. */
@@ -79,10 +79,11 @@ interface RepairConditions {
   readonly needsCatchUp: boolean;
   /** True if a link stays cut permanently. */
   readonly isSevered?: boolean;
+  /** Overrides the strategy's batching window, `windowMs`. */
   readonly flushMs?: number | undefined;
 }
 
-/** The time within which `tree` or `direct` must converge after the last fault ends. */
+/** The time after the last fault ends within which the given strategy must converge. */
 export function repairLimitMs(strategy: AntiEntropyStrategy, conditions: RepairConditions): number {
   const { nodeCount, hopMs, needsCatchUp, isSevered = false, flushMs } = conditions;
   const { retryMs, catchUpMs, windowMs, failoverMs } = REPAIR_DELAYS[strategy];
@@ -142,8 +143,9 @@ function retryBacklogMs({ nodes, rate, timeLimitSeconds, topology }: TestOptions
 }
 
 /**
- * The limit on messages per node per second in an idle cluster. It allows for `direct`, which syncs
- * every 6 s, and for `tree`, which sends a heartbeat every 8 s.
+ * The limit on messages per node per second in an idle cluster. The limit is high enough for both
+ * strategies that use anti-entropy: `direct` syncs every 6 s, and `tree` sends a heartbeat every
+ * 8 s.
  */
 export const MAX_IDLE_MESSAGES_PER_SECOND = 0.4;
 
@@ -156,8 +158,9 @@ export function maxPartitionedRate({ options, node }: Trial): number {
 }
 
 /**
- * The limit on messages per value per receiving node, in a run without faults. Three messages are
- * expected: the one that carries the value, a sync request and its response. The limit is higher
- * because `direct` retries the sync request if the RTT is longer than a tick.
+ * The limit on the messages that it takes to deliver one value to one node, in a run without
+ * faults. Three messages are expected: the message that carries the value, a sync request and a
+ * sync response. The limit is above three because `direct` retries the sync request if the RTT is
+ * longer than a tick.
  */
 export const MAX_MESSAGES_PER_DELIVERY = 7;

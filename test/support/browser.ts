@@ -22,9 +22,9 @@ export function launchBrowser(): Promise<Browser> {
       "--disable-background-networking",
       "--disable-component-update",
       "--disable-sync",
-      // The first two features load Chromium's own address-bar pages, which the tests do not need.
-      // This flag replaces Playwright's own list of disabled features, so the last two entries
-      // repeat the ones that matter from that list.
+      // The two WebUIOmnibox features load Chromium's address-bar pages, which the tests do not
+      // need. Passing this flag overrides Playwright's own list of disabled features. The last two
+      // features are therefore copied from that list, because the tests need them to stay disabled.
       "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,AimEnabled,PaintHolding",
     ],
   });
@@ -37,10 +37,10 @@ export interface DisplayOptions {
 
 /**
  * Shares one tab between all tests of the enclosing file or `describe` block, and returns a
- * function that loads a URL in it. A tab per test would be slow, because each one is a new process
- * that compiles every script again. `script` runs before the scripts of each page.
+ * function that loads a URL in that tab. A tab per test would be slow, because each tab is a new
+ * process that compiles every script again. `script` runs before the scripts of each page.
  *
- * A test fails if the page logs an error or a warning, or makes a network request.
+ * A test fails if the page logs an error or a warning, or requests any other resource.
  */
 export function sharedPage(script = ""): (url: string, display?: DisplayOptions) => Promise<Page> {
   let browser: Browser;
@@ -57,7 +57,7 @@ export function sharedPage(script = ""): (url: string, display?: DisplayOptions)
       if (["error", "warning"].includes(message.type())) problems.push(message.text());
     });
     page.on("pageerror", (error) => problems.push(String(error)));
-    // Pages must work offline: they may load only themselves and their own blobs.
+    // Pages must work offline, so a page is allowed to request only its own URL and `blob:` URLs.
     page.on("request", (request) => {
       const requested = request.url();
       if (requested !== url && !requested.startsWith("blob:")) problems.push(requested);

@@ -11,8 +11,8 @@ import { UsageError } from "../option-values.ts";
 const DEBOUNCE_MS = 200;
 
 /**
- * Matches the extensions of source files. Changes to other files are ignored, so that the files
- * that a running node or a build writes do not trigger another run.
+ * Matches the extensions of source files. Changes to other files are ignored. Otherwise, a file
+ * written by the node or by a build would trigger another run.
  */
 const SOURCE_FILE =
   /\.(?:py|[cm]?[jt]sx?|go|rs|rb|java|kts?|scala|clj[cs]?|groovy|cs|fs|c|h|cc|cpp|hpp|m|swift|zig|nim|cr|d|ex|exs|erl|hs|ml|lua|pl|php|sh|jl|r|dart|lisp|scm|rkt)$/iu;
@@ -24,7 +24,7 @@ const IGNORED_PATH =
 export interface WatchTarget {
   readonly path: string;
   readonly isDirectory: boolean;
-  /** True for a compiled program. It changes when the user rebuilds, not when the user saves. */
+  /** True if `path` is a compiled program, which changes on a rebuild rather than on a save. */
   readonly isBinary: boolean;
 }
 
@@ -33,7 +33,7 @@ export function findWatchTarget(
   { watchPath, build }: { readonly watchPath?: string; readonly build?: string },
   bin: string | undefined,
 ): WatchTarget {
-  // With a build step, the executable is an output, so watch the sources instead.
+  // If there is a build command, `bin` is its output. Watch the sources in the current directory.
   const path = resolve(watchPath ?? (build === undefined ? bin : undefined) ?? ".");
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined && watchPath !== undefined) {
@@ -44,13 +44,13 @@ export function findWatchTarget(
 }
 
 interface WatchListener {
-  /** Called, debounced, with the name of the file that changed last. */
+  /** Called once a burst of changes has ended, with the name of the file that changed last. */
   onSave(name: string): void;
-  /** Called at most once, with a sentence that says which changes will be missed. */
+  /** Called at most once, with a warning that some files cannot be watched. */
   onWarning(text: string): void;
 }
 
-/** Watches the file at `path`, or the source files below it. */
+/** Watches the file at `path`. If `path` is a directory, watches the source files below it. */
 export function watchSources(path: string, { onSave, onWarning }: WatchListener): FSWatcher {
   let timer: NodeJS.Timeout | undefined;
   let hasWarned = false;
@@ -66,7 +66,8 @@ export function watchSources(path: string, { onSave, onWarning }: WatchListener)
     clearTimeout(timer);
     timer = setTimeout(() => onSave(basename(name)), DEBOUNCE_MS);
   });
-  // The watcher emits an error for an unreadable subdirectory, but keeps watching all the others.
+  // The watcher emits an error for an unreadable subdirectory, but keeps watching the rest of the
+  // tree.
   watcher.on("error", (error) => {
     if (!hasWarned) onWarning(`some files cannot be watched (${error.message})`);
     hasWarned = true;

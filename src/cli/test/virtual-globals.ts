@@ -1,7 +1,10 @@
 /**
  * Replaces the runtime's globals so that a user's nodes can run inside eddy's process, in virtual
- * time. Each such node has a ProgramProcess, which emulates the node's OS process. A replaced
- * function either behaves as it would in a real process, or warns that it was called.
+ * time. Each such node has a ProgramProcess, which emulates the node's OS process. When a node
+ * calls a replaced function, the function either behaves as it would in a real process, or warns
+ * the user that the call is not supported.
+ *
+ * In this file, a parameter or local variable named `process` is the calling node's ProgramProcess.
  */
 
 import { Console } from "node:console";
@@ -41,12 +44,13 @@ const OTHER_METHODS = [
   "timeEnd",
 ] as const;
 
-/** Each process has its own console, because a console holds counters, timers and indentation. */
+/** Each node has its own console, because a console holds counters, timers and indentation. */
 const consoles = new WeakMap<ProgramProcess, Console>();
 
 function replaceConsole(): void {
-  // A program's code can also run while no ProgramProcess is current, for example after a top-level
-  // await or after real IO. That output goes to stderr, so that it does not mix with eddy's stdout.
+  // A node's code can also run while no ProgramProcess is current, for example after a top-level
+  // await or after real IO. Whatever the node prints at such a time goes to stderr, so that it does
+  // not mix with eddy's stdout.
   const fallback = new Console(process.stderr);
   for (const name of [...STDOUT_METHODS, ...OTHER_METHODS]) {
     const usesStdout = STDOUT_METHODS.some((method) => method === name);
@@ -95,7 +99,7 @@ function warnAboutStdout(process: ProgramProcess, call: string): void {
   );
 }
 
-/** The signals on which a real StdioHost exits with code 0. */
+/** The signals that make a node exit with code 0 when it runs as a real process, with StdioHost. */
 const GRACEFUL_SIGNALS: ReadonlySet<unknown> = new Set(["SIGTERM", "SIGINT"]);
 
 function replaceLifecycle(): void {
@@ -112,8 +116,9 @@ function replaceLifecycle(): void {
     else if (signal !== 0) process.exit(null, `signal ${Number(signal)}`);
     return true;
   });
-  // Discard a node's listeners on `process`, because they would fire on eddy's own events. The node
-  // misses no signals as a result, since the nemesis sends only signals that cannot be caught.
+  // Discard the listeners that a node adds to the global `process`, because eddy's own events would
+  // trigger them. Discarding a signal listener is safe, because the nemesis sends only signals that
+  // cannot be caught.
   for (const name of ["on", "once", "addListener", "prependListener"]) {
     intercept(process, name, (process, event: unknown) => {
       if (event === "uncaughtException" || event === "unhandledRejection") {

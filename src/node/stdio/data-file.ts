@@ -1,14 +1,15 @@
 /**
  * A node's durable storage: an append-only table in Bun's built-in SQLite. Row 0 is the header, and
- * each further row is one commit, typically the records from one chunk of input.
+ * each further row is one commit. A commit typically holds the records that the node appended while
+ * it handled one chunk of input.
  *
  * SQLite rolls back interrupted commits but does not detect flipped bits, so each row carries a
  * running CRC-32 of all rows up to and including it.
  *
  * The database uses a rollback journal rather than a write-ahead log, even though the journal needs
  * four syncs per commit instead of one. The reason is that a killed process can leave up to 4 MiB
- * of values in a write-ahead log. If a bit flips in that log, SQLite silently discards everything
- * after it.
+ * of committed data in a write-ahead log. If a bit flips in that log, SQLite silently discards
+ * everything after the flipped bit.
  */
 
 import { Database, SQLiteError } from "bun:sqlite";
@@ -51,7 +52,7 @@ const SEPARATOR = "\t";
 const MAX_UNCOMMITTED_LENGTH = 1024 * 1024;
 
 export interface DataOptions {
-  /** `--data-dir`. All nodes get the same arguments, so each creates its own file here. */
+  /** `--data-dir`. All nodes get the same directory, and each node creates its own file there. */
   readonly directory: string;
   /** `--run-id`. Distinguishes this run from earlier ones that used the same node names. */
   readonly runId: string;
@@ -64,14 +65,14 @@ export interface DataFileOptions {
   readonly restore: (record: string) => void;
   readonly warn: (text: string) => void;
   /**
-   * The path of the node's file in the legacy format (see legacy-file.ts), if it has one. An older
-   * version of eddy may have appended to that file since the last start, so every start imports the
-   * commits that the database does not have yet.
+   * The path of the node's file in the legacy format (see legacy-file.ts), if such a file exists.
+   * An older version of eddy may have appended to that file since this version last ran. The node
+   * therefore checks the file at every start, and imports the commits that the database lacks.
    */
   readonly legacyPath?: string | undefined;
 }
 
-/** A row as read back. A corrupt file can hold any type in any column. */
+/** A row that was read from the database. A corrupt file can hold any type in any column. */
 interface Row {
   readonly id: unknown;
   readonly crc: unknown;
@@ -100,7 +101,10 @@ export class DataFile implements Disk {
   #lastCrc = 0;
   #uncommitted = "";
 
-  /** Opens or creates the file, locks it and replays it. On failure the file is left unchanged. */
+  /**
+   * Opens or creates the file, locks it, and passes each stored record to `restore`. On failure the
+   * file is left unchanged.
+   */
   constructor(options: DataFileOptions) {
     const { path } = options;
     this.#options = options;
@@ -136,8 +140,8 @@ export class DataFile implements Disk {
   #recover(existed: boolean): void {
     const { path, header, legacyPath, warn } = this.#options;
     this.#database.run(PRAGMAS);
-    // Older versions of eddy lock the legacy `.lock` file while they run. Attaching that file makes
-    // the exclusive transaction lock both the `.lock` file and the database.
+    // Older versions of eddy hold an SQLite lock on a separate `.lock` file while they run. Attach
+    // that file, so that the exclusive transaction locks it as well as the database.
     if (legacyPath !== undefined) this.#database.run("ATTACH ? AS legacy", [`${legacyPath}.lock`]);
     this.#database.run("BEGIN EXCLUSIVE");
 
@@ -161,8 +165,8 @@ export class DataFile implements Disk {
   }
 
   /**
-   * True if the database has never been written to. Call this method inside a transaction, so that
-   * SQLite has already created the first page. The check relies on that page being there.
+   * True if the database has never been written to. The check expects an empty database to have one
+   * page. Call this method inside a transaction, so that SQLite has already created that page.
    */
   #isEmpty(): boolean {
     return this.#queryValue("PRAGMA page_count") === 1 && this.#readSchema() === null;

@@ -1,6 +1,7 @@
 /**
- * The main area: computes the requested experiment, and shows one run, or two side by side. Each
- * side shows a "contender", which is the experiment for one of the strategies being compared.
+ * The main area of the playground page. It runs the requested experiment and shows the result. If
+ * the experiment compares two strategies, their runs are shown side by side. Each side shows a
+ * "contender", which is the experiment for one of the strategies.
  */
 
 import { getErrorMessage } from "../../node/errors.ts";
@@ -54,7 +55,7 @@ export class Stage {
     for (const side of this.#sides) side.viewer?.state.recolour();
   }
 
-  /** Discards the viewers, so that their settings do not carry over when another URL is opened. */
+  /** Discards the viewers when a URL is opened, so that their settings do not carry over. */
   #clear(): void {
     for (const side of this.#sides.splice(0)) side.close();
     this.root.replaceChildren();
@@ -68,8 +69,8 @@ export class Stage {
     for (const side of this.#sides.splice(contenders.length)) side.close();
     this.root.classList.toggle("are-two", contenders.length > 1);
     this.root.classList.toggle("is-waiting", isAwaitingGuess);
-    // At rate 0, nearly all operations are final reads. Per-operation metrics are then meaningless,
-    // so the stylesheet hides them.
+    // At rate 0 there is no generated load, so nearly all operations are final reads. Per-operation
+    // metrics are then meaningless, and the stylesheet hides them.
     this.root.classList.toggle("is-without-load", request.experiment.rate === 0);
     const server = location.origin + location.pathname;
     const ownOptions = own && { own, server, clock: clock.kind };
@@ -94,7 +95,7 @@ export class Stage {
     if (result.phase !== "done") return;
     const { request, positionMs, isAwaitingGuess } = this.#store.state;
     // Only a shrunk run (a failing run reduced to a minimal one) has a `cause`. Such a run has a
-    // timeline of its own, so the previous position and zoom do not apply.
+    // timeline of its own, so the previous viewer's playback position and zoom do not apply.
     const isShrunk = request.cause !== undefined;
     if (isShrunk) for (const side of this.#sides) side.closeViewer();
     const contenders = splitContenders(request.experiment);
@@ -120,9 +121,9 @@ export class Stage {
   }
 
   /**
-   * Starts playing the new run if autoplay was requested. With a user's node, there are two cases
-   * in which the viewer stays paused and focuses on the result: a new experiment fails its checks,
-   * or a rerun changes the outcome.
+   * Starts playing the new run if autoplay was requested. With a user's node, the viewer instead
+   * stays paused and focuses on the result in two cases. The first is a new experiment whose
+   * outcome is not "valid". The second is a rerun whose outcome differs from the previous one.
    */
   #startPlayback(viewer: ViewerState, hasOutcomeChanged: boolean): void {
     const { state } = this.#store;
@@ -152,14 +153,14 @@ export class Stage {
         else store.dispatch(fallBack, fallback);
       },
       onSeek: ({ view, isAtEnd }) => {
-        // Only the first side controls playback. This check also ignores a side that has just been
-        // closed, which still reports that its playback has stopped.
+        // Only the first side controls playback. This check also ignores the last report from a
+        // side that has just been closed. That report only says that playback has stopped.
         if (side !== this.#sides[0]) return;
         store.set({ positionMs: view.isPlaying ? undefined : view.cursorMs, isAtEnd });
       },
     });
     if (this.#sides.length > 0) {
-      // Interacting with the second run pauses playback, which the first run controls.
+      // The first side controls playback, so pause that side when the user presses on the second.
       side.root.addEventListener("pointerdown", () =>
         this.#sides[0]?.viewer?.state.change({ isPlaying: false }),
       );
@@ -181,7 +182,7 @@ export class Stage {
 
 /**
  * Sets the initial view of a shrunk run. If the run stopped early, the view focuses on the failure.
- * If the run contains broadcasts, the view focuses on one of their values. Otherwise the view shows
+ * If the run contains broadcasts, the view focuses on one broadcast value. Otherwise the view shows
  * the whole run, because every operation in a minimal run matters.
  */
 function focusShrunkRun(viewer: ViewerState): void {
@@ -193,8 +194,8 @@ function focusShrunkRun(viewer: ViewerState): void {
 }
 
 /**
- * Shows the start of the run and disables the viewer, so that it cannot give away a lesson's
- * answer.
+ * Shows the start of the run and disables the viewer. While a lesson waits for the user to guess
+ * the result, the viewer must not give the answer away.
  */
 function freezeAtStart({ state, close }: Viewer): void {
   state.change({ cursorMs: state.run.startMs });

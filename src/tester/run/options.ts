@@ -18,12 +18,15 @@ export interface RunOptions extends OperationOptions, NetworkOptions, FaultOptio
    * The target number of operations per second across the cluster. A rate of 0 disables the load.
    */
   readonly rate: number;
-  /** Number of workers. Worker i sends to node i mod n, one request at a time. */
+  /**
+   * The number of workers. Worker i sends its requests, one at a time, to node i modulo the number
+   * of nodes.
+   */
   readonly concurrency: number;
   readonly topology: TopologyName;
   /**
-   * On a protocol violation, do as Maelstrom does: ignore the node's further output and continue
-   * the run, instead of stopping it.
+   * Decides what happens when a node violates the protocol. If true, the harness does as Maelstrom
+   * does: it ignores the node's further output and continues the run. If false, the run stops.
    */
   readonly isFaithful: boolean;
   /** In virtual time, simulate the scheduling delays of a real machine. */

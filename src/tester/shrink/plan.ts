@@ -1,6 +1,7 @@
 /**
- * A plan is a run as plain data: options, timed client operations and timed faults. It replaces the
- * random load and the nemesis, so that the shrinker and the fuzzer can edit a run step by step.
+ * A plan is a run as plain data: options, timed client operations and timed faults. A planned run
+ * has no random load and no nemesis. Every step is explicit, so the shrinker and the fuzzer can
+ * edit the steps one at a time.
  */
 
 import { type FaultAction, formatScenario, type Scenario } from "../run/faults/scenario.ts";
@@ -47,8 +48,8 @@ export interface PlannedOperation {
   readonly body: PacketContent;
   /**
    * The name of the client. Operations with the same node and client form a session, in which each
-   * operation waits for the previous one to complete. An operation that names no client gets a
-   * dedicated client.
+   * operation waits for the previous one to complete. If the name is undefined, the operation gets
+   * a client of its own.
    */
   readonly client?: string | undefined;
 }
@@ -65,6 +66,11 @@ export function toTestOptions(plan: Plan): PlanTestOptions {
   return { ...plan.options, concurrency, rate: 0, faults: [], scenario: toScenario(plan) };
 }
 
+/**
+ * Converts a plan's operations and faults to scenario steps. An operation that adds a number or a
+ * string to a set, and has no named client, becomes a `broadcast` step. Any other operation becomes
+ * an `ask` step.
+ */
 export function toScenario({ options, operations, faults }: Plan): Scenario {
   const { adds } = WORKLOADS[options.workload];
   const requests = operations.map(({ atMs, node, body, client }): Scenario[number] => {
@@ -77,7 +83,7 @@ export function toScenario({ options, operations, faults }: Plan): Scenario {
   return sortByTime([...faults, ...requests]);
 }
 
-/** The `eddy test` arguments that are equivalent to `toTestOptions`. Defaults are omitted. */
+/** Like `toTestOptions`, but returns arguments for `eddy test`. Some defaults are omitted. */
 export function toTestArgs(plan: Plan): readonly string[] {
   const { workload, nodes, concurrency, latencyMs, latencyDistribution, seed } = plan.options;
   const { timeLimitSeconds, recoverySeconds } = plan.options;

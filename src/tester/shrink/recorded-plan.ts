@@ -1,6 +1,6 @@
 /**
- * Converts a recorded history into a plan: a list of timed client operations and faults that
- * repeats the run, and that the shrinker can edit.
+ * Converts a recorded history into a plan, which is a list of timed client operations and faults.
+ * Running the plan repeats the recorded run, and the shrinker can edit the plan.
  */
 
 import { makeNodeResolver, scenarioProcess } from "../history/calls.ts";
@@ -15,9 +15,9 @@ import { toRequest } from "./requests.ts";
 /**
  * Builds the plan of a run. `test` holds the options of the run that produced `history`.
  *
- * Scenario steps are copied from the options rather than reconstructed from the history. If a run
- * consisted only of a scenario, with no random load or nemesis, its plan therefore repeats it
- * exactly.
+ * Scenario steps are copied from `test` rather than reconstructed from the history. A run that had
+ * only a scenario, with no random load or nemesis, is therefore repeated exactly. If the run had a
+ * nemesis, all faults are reconstructed from the history, including those of the scenario.
  */
 export function planFromHistory(history: readonly Operation[], test: TestOptions): Plan {
   const { workload, nodes, latencyMs, latencyDistribution, seed } = test;
@@ -64,8 +64,8 @@ function generatedOperations(history: readonly Operation[], test: TestOptions): 
   return history.flatMap((operation) => {
     const { process, type, f, isFinal, timeNs } = operation;
     if (typeof process !== "number" || process >= firstScenarioProcess) return [];
-    // A `crash` operation needs no step. Its effect is to start a new process, and each process
-    // already gets its own client.
+    // A `crash` operation only makes a worker continue as a new Jepsen process. The plan needs no
+    // step for that, because each process already gets its own client.
     if (type !== "invoke" || isFinal || f === "crash") return [];
     return {
       atMs: Math.min(Math.round(timeNs / 1e6), test.timeLimitSeconds * 1000),
@@ -78,14 +78,15 @@ function generatedOperations(history: readonly Operation[], test: TestOptions): 
 
 /**
  * Converts recorded faults to the scenario steps that start and end them. The only step that ends a
- * network fault is `heal`, which ends all of them at once. Any network fault that should continue
- * is therefore started again right after the `heal`.
+ * network fault is `heal`, which ends every network fault at once. Any network fault that should
+ * continue is therefore started again right after the `heal`.
  */
 function faultSteps(faults: readonly FaultRecord[]): PlannedFault[] {
-  const lasting = faults.filter(({ affects, drop }) => affects !== "nodes" && drop === undefined);
-  const healTimes = new Set(lasting.flatMap(({ endMs }) => endMs ?? []));
+  // A fault with `drop` set is a single dropped message, so it does not need to be healed.
+  const healable = faults.filter(({ affects, drop }) => affects !== "nodes" && drop === undefined);
+  const healTimes = new Set(healable.flatMap(({ endMs }) => endMs ?? []));
   const heals = [...healTimes].flatMap((atMs): PlannedFault[] => {
-    const active = lasting.filter(
+    const active = healable.filter(
       ({ startMs, endMs }) => startMs < atMs && atMs < (endMs ?? Infinity),
     );
     const actions: FaultAction[] = [{ action: "heal" }, ...active.flatMap(startActions)];
@@ -142,6 +143,7 @@ function cutActions(cuts: FaultRecord["cuts"]): FaultAction[] {
   });
 }
 
+/** Returns a string that identifies a set of nodes, whatever their order. */
 function setKey(nodes: readonly string[]): string {
   return nodes.toSorted().join();
 }

@@ -1,11 +1,11 @@
 /**
- * Searches for the smallest plan (a run's options, timed operations and timed faults) that fails in
- * the same way as a recorded run.
+ * Searches for the smallest plan that fails in the same way as a recorded run. A plan consists of a
+ * run's options, timed operations and timed faults.
  *
- * The search first finds a starting point, which is any plan that reproduces the failure. It then
- * keeps reducing that plan for as long as the reduced plan still fails. Finally it confirms the
- * result, by rerunning the plan with several seeds to measure how often it fails. Candidate plans
- * run concurrently, through the `attempt` function that the caller supplies.
+ * The search first finds a starting point, which is any plan that reproduces the failure. The
+ * search then keeps reducing that plan for as long as the reduced plan still fails. Finally, the
+ * search confirms the result: it reruns the plan with several seeds to measure how often the plan
+ * fails. Candidate plans run concurrently, through the `attempt` function that the caller supplies.
  */
 
 import { isSetPlan, mapAddedValues, normalizeClients } from "./edits.ts";
@@ -20,16 +20,22 @@ export interface Attempt<Run> {
   readonly run: Run;
   /** The failures of this run that match a failure of the recorded run. */
   readonly failures: readonly Failure[];
-  /** True if `eddy test` would exit with a non-zero code. */
+  /**
+   * True if `eddy test` would reject the run, that is, exit with a non-zero code. A run can
+   * have failures and still not be rejected, because Maelstrom's checkers tolerate some failures.
+   */
   readonly isRejected: boolean;
 }
 
 export interface FailedAttempt<Run> extends Attempt<Run> {
+  /** The first of `failures`. */
   readonly failure: Failure;
 }
 
 export interface SearchOptions<Run> {
+  /** The plan of the recorded run. */
   readonly recorded: Plan;
+  /** The failures of the recorded run. */
   readonly failures: readonly Failure[];
   /**
    * True if attempts run in virtual time, where the seed determines the run and waiting takes no
@@ -38,16 +44,17 @@ export interface SearchOptions<Run> {
   isVirtual(): boolean;
   /** The number of candidates to run at once. */
   concurrency(): number;
-  /** When this aborts, the search stops looking for a starting point. */
+  /** When this signal aborts, the search stops looking for a starting point. */
   readonly startDeadline: AbortSignal;
-  /** When this aborts, the search stops reducing, which leaves time to confirm the result. */
+  /** When this signal aborts, the search stops reducing, which leaves time for confirmation. */
   readonly reduceDeadline: AbortSignal;
-  /** When this aborts, the whole search stops and returns the smallest plan so far, unconfirmed. */
+  /** When this signal aborts, the search ends and returns the smallest plan so far, unconfirmed. */
   readonly signal: AbortSignal;
   /** Runs a plan once. Resolves with undefined if `signal` aborts the run. */
   attempt(plan: Plan, signal: AbortSignal): Promise<Attempt<Run> | undefined>;
 }
 
+/** The result of a successful search. */
 export interface Minimal<Run> {
   /** The failing run to show to the user. Where possible, it is a run that `eddy test` rejects. */
   readonly shown: FailedAttempt<Run>;
@@ -67,12 +74,15 @@ export interface Minimal<Run> {
 }
 
 /**
- * Added to a value to make it distinguishable from the counters and times in a message. The sum
- * still fits in 32 bits.
+ * Added to a broadcast or g-set value, so that the value cannot be mistaken for a counter or a time
+ * in a message. The offset is small enough that the sum still fits in 32 bits.
  */
 export const PROBE_OFFSET = 7_000_000;
 
-/** The recovery period while searching in real time. It is short so that attempts are quick. */
+/**
+ * The recovery period is the wait between the end of the faults and the final reads. A search in
+ * real time uses this short period, so that attempts are quick.
+ */
 export const SHORT_RECOVERY_SECONDS = 2;
 /**
  * The minimum recovery period when confirming a failure. A correct node may retransmit only every
@@ -80,8 +90,8 @@ export const SHORT_RECOVERY_SECONDS = 2;
  */
 export const FAIR_RECOVERY_SECONDS = 5;
 /**
- * The minimum recovery period when confirming that a write is missing. With a shorter one, a node
- * that is correct but slow could appear to have lost the write.
+ * The minimum recovery period when confirming that a write is missing. With a shorter period, a
+ * node that is correct but slow could appear to have lost the write.
  */
 export const FULL_RECOVERY_SECONDS = 10;
 
@@ -90,8 +100,8 @@ const CONFIRMATION_COUNT = 8;
 /** The number of reruns with `PROBE_OFFSET` added to the values. */
 const PROBE_COUNT = 2;
 /**
- * The number of seeds to try when a failure is flaky. It applies both to reproducing the recorded
- * run and to reducing a plan further.
+ * The number of seeds to try when a failure is flaky. This number applies both when reproducing the
+ * recorded run and when reducing a plan further.
  */
 const RETRY_COUNT = 4;
 /** A recorded run with at most this many operations is retried with more seeds than usual. */
@@ -135,6 +145,8 @@ class Search<Run> {
     const full = this.#fullRecoverySeconds;
     const { recoverySeconds } = recorded.options;
     const short = Math.min(recoverySeconds, SHORT_RECOVERY_SECONDS);
+    // A write may be missing merely because the node is slow. If such a failure appears with the
+    // short recovery period but is not confirmed, the search starts again with the full period.
     const mayBeSlow = failures.some(({ kind }) => kind === "missing");
     let hasFailedWithShortRecovery = false;
     for (const seconds of isVirtual() ? [full] : mayBeSlow ? [short, full] : [short]) {
@@ -152,6 +164,10 @@ class Search<Run> {
     return reduceDeadline.aborted ? "out-of-time" : "not-reproduced";
   }
 
+  /**
+   * Yields the plans that may reproduce the failure: tiny generic plans, then excerpts of the
+   * recorded run, then the whole run. Only the whole run uses `wholeRecoverySeconds`.
+   */
   *#startingPoints(recoverySeconds: number, wholeRecoverySeconds: number): Generator<Plan> {
     const { recorded, failures } = this.#options;
     for (const plan of guesses(recorded)) {
@@ -177,22 +193,23 @@ class Search<Run> {
     // The failing attempts found so far. Each has a simpler plan than the one before it.
     const chain = [start];
     let minimal = await this.#reduce(chain, 1);
-    // If the plan is flaky, a simpler candidate may have passed by chance. Retry with more seeds.
+    // If the failure is flaky, a simpler candidate may have passed by chance. In that case, reduce
+    // again and try each candidate with several seeds.
     const isFlaky = minimal.failedCount < minimal.rerunCount && minimal.failedCount > 0;
     if (isFlaky && minimal.shown.plan.operations.length > 2) {
       minimal = await this.#reduce(chain, RETRY_COUNT, minimal);
     }
-    // A candidate may also have failed by chance. While the result rarely or never fails again,
-    // undo the later half of the reductions and confirm the plan that remains.
+    // Conversely, a candidate may have failed by chance. As long as the confirmation reruns rarely
+    // or never fail, undo the later half of the reductions and confirm the plan that remains.
     const smallest = minimal;
     while (minimal.failedCount < (isVirtual() ? 1 : 2)) {
       chain.splice(Math.floor(chain.length / 2));
       const previous = chain.at(-1);
       if (previous === undefined || signal.aborted) {
         // No plan failed reliably, or time ran out. A safety violation or a crash is still
-        // reported, however rare it is. Other failures may be due to a short recovery period or a
-        // busy machine. Of those, only a missing write is reported, and only if the failure
-        // recurred with the full recovery period.
+        // reported, however rare it is. A missing write is reported if it recurred with the full
+        // recovery period. Any other failure may be due to a short recovery period or a busy
+        // machine, so it is reported only if there was no time to check it with reruns.
         const { kind } = smallest.shown.failure;
         const isConclusive =
           kind === "safety" || kind === "crash" || (kind === "missing" && smallest.failedCount > 0);
@@ -205,9 +222,9 @@ class Search<Run> {
 
   /**
    * Repeatedly reduces the last plan in `chain`, and appends each simpler attempt that still fails.
-   * Each candidate is tried with up to `seedCount` seeds. When no candidate fails, this confirms
-   * the last plan and returns the result. If the caller has already confirmed the plan that `chain`
-   * ends with, it passes that result as `confirmed`.
+   * Each candidate is tried with up to `seedCount` seeds. When no candidate fails, this method
+   * confirms the last plan and returns the result. If the caller has already confirmed the plan
+   * that `chain` ends with, the caller passes that result as `confirmed`.
    */
   async #reduce(
     chain: FailedAttempt<Run>[],
@@ -223,8 +240,8 @@ class Search<Run> {
       const reductionIndexes = new Map<Plan, number>();
       const candidates = this.#candidates(current, firstIndex, seedCount, reductionIndexes);
       // Confirming is slow in real time, and a tiny plan is often minimal already. Such a plan is
-      // therefore confirmed while its reductions run. Finding a simpler plan cancels the
-      // confirmation.
+      // therefore confirmed while the simpler candidates are still running. If one of those
+      // candidates fails, the confirmation is cancelled.
       const reducing = this.#firstFailing(candidates, reduceDeadline);
       const confirm = (): Promise<Minimal<Run>> =>
         this.#confirm(current, AbortSignal.any([signal, superseded.signal]));
@@ -245,11 +262,12 @@ class Search<Run> {
   }
 
   /**
-   * Yields simpler plans, and records in `reductionIndexes` which reduction produced each of them.
+   * Yields simpler plans, and records in `reductionIndexes` which reduction produced each plan.
    *
    * Reduction 0, `trimToAnomaly`, is always tried first, because its result depends on the latest
-   * failure. The order then continues from `firstIndex`, the reduction that last succeeded. The
-   * other reductions before that index have just been tried, so they come last.
+   * failure. Next come the reductions from `firstIndex` onwards, where `firstIndex` is the
+   * reduction that succeeded most recently. The reductions between 0 and `firstIndex` have just
+   * been tried, so they come last.
    */
   *#candidates(
     { plan, failure }: FailedAttempt<Run>,
@@ -274,7 +292,7 @@ class Search<Run> {
     }
   }
 
-  /** Runs plans concurrently, and returns the earliest one in the sequence that fails. */
+  /** Runs plans concurrently. Of those that fail, returns the one that comes first in `plans`. */
   async #firstFailing(
     plans: Iterable<Plan>,
     signal: AbortSignal,
@@ -306,8 +324,8 @@ class Search<Run> {
   }
 
   /**
-   * Measures how often a plan fails, by rerunning it with several seeds, starting with its own. The
-   * recovery period is extended if it is too short for a correct node to recover.
+   * Measures how often a plan fails, by rerunning the plan with its own seed and several other
+   * seeds. The recovery period is extended if it is too short for a correct node to recover.
    */
   async #confirm(found: FailedAttempt<Run>, signal: AbortSignal): Promise<Minimal<Run>> {
     const { workload, seed, recoverySeconds } = found.plan.options;

@@ -64,6 +64,7 @@ function saveTheme(theme: Theme): void {
 
 /** The palette resolved for the current theme. */
 export function currentColours(): Colours {
-  const theme = isDark() ? 1 : 0;
-  return { ...mapPalette((pair) => pair[theme]), font: getComputedStyle(document.body).fontFamily };
+  // Each colour in the palette is a [light, dark] pair.
+  const index = isDark() ? 1 : 0;
+  return { ...mapPalette((pair) => pair[index]), font: getComputedStyle(document.body).fontFamily };
 }

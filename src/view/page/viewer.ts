@@ -21,18 +21,18 @@ export interface Viewer {
   readonly map: ClusterMap | undefined;
   /** Playback controls. Side-by-side viewers share one set. */
   readonly playback: HTMLElement;
-  /** Releases listeners. Call this before replacing the viewer. */
+  /** Stops playback and removes event listeners. Call this before replacing the viewer. */
   close(): void;
 }
 
 interface ViewerOptions {
-  /** The name of the node program, for pages that can run several programs. */
+  /** The name of the node's program. Only a page that can run several programs supplies it. */
   readonly name?: string;
   /** Extra usage hint shown below the map and diagram. */
   readonly hint?: string;
   /** Action buttons for the details panel. */
   readonly actions?: PanelActions | undefined;
-  /** The previous viewer's state, whose view settings carry over. */
+  /** The state of the previous viewer. The new viewer inherits its view settings. */
   readonly before?: ViewerState | undefined;
 }
 
@@ -110,7 +110,7 @@ function mapAndDiagram(
   return container;
 }
 
-/** A titled section, omitted if it has no content. */
+/** Returns an array with one titled section, or an empty array if `content` is empty. */
 function section(title: string, content: readonly HTMLElement[]): readonly HTMLElement[] {
   if (content.length === 0) return [];
   const heading = element("h2", { text: title });

@@ -1,7 +1,8 @@
 /**
- * Drawing code for the space-time diagram, shared by the web UI and messages.svg. Each node has a
- * line, called a lane. The diagram also shows the faults, and the periods in which each node held
- * the traced value. The traced value is the one that the user chose to follow.
+ * Drawing code for the space-time diagram, shared by the web UI and messages.svg. Each node is
+ * drawn as a line, called a lane. The diagram also shows the faults, and the periods in which each
+ * node held the traced value. The traced value is the broadcast value that the user chose to
+ * follow.
  *
  * Time runs along the x axis. For messages.svg, `SvgPen` swaps the axes so that time runs
  * downwards.
@@ -15,8 +16,8 @@ import { type Fault, type ValueChange, type Run } from "../run/run.ts";
 /** The subset of the canvas 2D API that the diagram uses. `SvgPen` implements it to produce SVG. */
 export interface Pen {
   /**
-   * The diagram sets `strokeStyle` and `fillStyle` only to colours. The two are typed as unknown
-   * because a canvas also allows gradients.
+   * The diagram sets `strokeStyle` and `fillStyle` only to colours. Their type is `unknown` so that
+   * a canvas context, which also allows gradients, satisfies this interface.
    */
   strokeStyle: unknown;
   fillStyle: unknown;
@@ -55,7 +56,10 @@ export interface Scene extends Lanes {
   readonly right: number;
   readonly top: number;
   readonly bottom: number;
-  /** The x coordinate of an event, which may be based on either the event's time or its index. */
+  /**
+   * The x coordinate of an event. It depends on the event's time, or on the event's index if the
+   * diagram spaces events evenly.
+   */
   readonly eventX: (timeMs: number, eventIndex: number) => number;
   readonly timeX: (timeMs: number) => number;
   /** Attaches a tooltip to whatever `draw` draws, if the output format supports it. */
@@ -96,8 +100,8 @@ export function layOutLanes(
 
 /**
  * Shades the period of a fault. A fault that affects all messages, such as loss, shades the whole
- * plot. A partition shades the lane of each affected node, and the more peers a node is cut off
- * from, the darker its lane is.
+ * plot. A partition shades the lane of each affected node. The more peers a node is cut off from,
+ * the stronger the shading of its lane.
  */
 export function drawFault(scene: Scene, fault: Fault): void {
   const { pen, colours, run, left, right, top, bottom, laneHeight } = scene;
@@ -136,7 +140,7 @@ export function drawLane(scene: Scene, label: string): void {
     if (!nodes.includes(label)) continue;
     const isKill = kind !== "pause";
     const start = scene.timeX(startMs);
-    // A node that never recovers gets no resume marker.
+    // If the fault lasts to the end of the run, no restart or resume marker is drawn.
     const end = endMs < run.endMs ? scene.timeX(endMs) : Infinity;
     if (end < left || start > right) continue;
     drawSegment(pen, from, start, y);
@@ -197,7 +201,7 @@ export function addCross(pen: Pen, x: number, y: number, size: number): void {
   pen.lineTo(x - size, y + size);
 }
 
-/** Draws a thick line while a node holds the traced value. */
+/** Draws a thick line on each node's lane for the periods when the node holds the traced value. */
 export function drawHoldings(scene: Scene, changes: readonly ValueChange[]): void {
   const { pen, colours, right, laneHeight } = scene;
   const heldSince = new Map<string, number>();

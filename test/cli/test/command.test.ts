@@ -24,7 +24,7 @@ function write(text: string): string {
 }
 
 describe("defaults", () => {
-  test("match Maelstrom's, with the built-in node and a random seed", () => {
+  test("match Maelstrom's, except that the node is the built-in one and the seed is random", () => {
     const command = parse();
     expect(command).toEqual({
       ...DEFAULT_OPTIONS,
@@ -57,7 +57,7 @@ describe("defaults", () => {
 describe("nodes", () => {
   test("are numbered from 0 by --node-count, or named explicitly", () => {
     expect(parse("--node-count", "3").nodes).toEqual(["n0", "n1", "n2"]);
-    // As in Maelstrom, a count overrides names.
+    // As in Maelstrom, --node-count overrides --nodes.
     const both = parse("--node-count", "2", "--nodes", "a,b,c");
     expect([both.nodes, both.notes]).toEqual([
       ["n0", "n1"],
@@ -150,7 +150,7 @@ describe("options", () => {
     });
   });
 
-  test("that look like mistakes are applied with a warning", () => {
+  test("that look like mistakes produce a warning, but are still applied", () => {
     const { notes, nodes } = parse("--nodes", "3");
     expect([notes, nodes]).toEqual([
       ["testing a single node named 3; for 3 nodes, use --node-count 3"],
@@ -185,7 +185,7 @@ describe("options", () => {
     ]);
   });
 
-  test("set the availability goal", () => {
+  test('include --availability, which takes "total" or a fraction', () => {
     expect(parse("--availability", "total").availability).toBe("total");
     expect(parse("--availability", "0.9").availability).toBe(0.9);
   });
@@ -293,7 +293,7 @@ describe("positional arguments", () => {
     ["./node --rate=2 -- --d", "--rate=2 --bin ./node -- --d"],
     ["python3 node.py", "--command 'python3 node.py'"],
   ])(
-    "are rejected, with a suggestion to use --bin or --command if no node is given: %s",
+    "are rejected, and if no node was specified, the error suggests --bin or --command: %s",
     (input, corrected) => {
       expect(() => parseTestArgs(input.split(" "))).toThrow(
         `To test that program:\n    ${formatCommandLine(["test"])} ${corrected}`,
@@ -317,7 +317,7 @@ describe("workload-specific options", () => {
     );
   });
 
-  test("lin-kv defaults to two clients per node", () => {
+  test("--concurrency defaults to two clients per node for lin-kv, and one for unique-ids", () => {
     expect(parse("-w", "lin-kv", "--node-count", "3").concurrency).toBe(6);
     expect(parse("-w", "unique-ids", "--node-count", "3").concurrency).toBe(3);
   });
@@ -373,7 +373,7 @@ describe("a scenario", () => {
     );
   });
 
-  test("that fails to parse gives an error that says whether it was read from a file", () => {
+  test("gives a parse error that says whether the text was read from a file", () => {
     expect(() => parse("--scenario", "/nowhere/steps.txt")).toThrow(UsageError);
     expect(() => parse("--scenario", "/nowhere/steps.txt")).toThrow(
       `--scenario: Step 1 (/nowhere/steps.txt): ${STEP_WITHOUT_TIME} ` +
@@ -397,7 +397,7 @@ describe("a scenario", () => {
     );
   });
 
-  test("from a file is inlined in the repeat command", () => {
+  test("that was read from a file is inlined in the arguments that repeat the test", () => {
     const file = write("6s heal\n2s cut n1 from rest");
     for (const args of [["--scenario", file], [`--scenario=${file}`]]) {
       expect(parse("--rate", "2", ...args, "--virtual").repeatArgs).toEqual([
@@ -423,13 +423,13 @@ describe("a challenge", () => {
     expect(command.nodes).toHaveLength(25);
   });
 
-  test("lets explicit nodes override its node count", () => {
+  test("has a node count that --nodes, -n and --node-count override", () => {
     expect(parse("--challenge", "3b", "--nodes", "a1,b2").nodes).toEqual(["a1", "b2"]);
     expect(parse("--challenge", "3b", "-n", "a1").nodes).toEqual(["a1"]);
     expect(parse("--challenge", "3b", "--node-count", "2").nodes).toEqual(["n0", "n1"]);
   });
 
-  test("lets explicit faults replace its own", () => {
+  test("has default faults that --nemesis replaces", () => {
     expect(parse("--challenge", "3c").faults).toEqual(["partition"]);
     const input = ["--nemesis", "kill", "--nemesis", "loss"];
     expect(parse("--challenge", "3c", ...input).faults).toEqual(["kill", "loss"]);
@@ -445,7 +445,7 @@ test("--test-count is accepted if the last seed is exactly the largest safe inte
   expect([seed, testCount]).toEqual([9007199254740990, 2]);
 });
 
-test("the repeat arguments omit --seed, --test-count and the node arguments", () => {
+test("the arguments that repeat a test omit --seed, --test-count and everything after --", () => {
   const args = [
     "--seed",
     "1",

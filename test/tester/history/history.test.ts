@@ -41,7 +41,7 @@ describe("history.edn", () => {
     expect(readHistory(line).map(toEdnLine)).toEqual([line]);
   });
 
-  test("accepts a single vector, tagged operations, and missing times and indexes", () => {
+  test("accepts operations that are in a vector, are tagged, or lack :time and :index", () => {
     const source =
       "[#jepsen.history.Op{:process 0 :type :invoke :f :echo :value 1} {:process :nemesis :type :info :f :x}]";
     expect(readHistory(source)).toEqual([
@@ -50,7 +50,7 @@ describe("history.edn", () => {
     ]);
   });
 
-  test("rejects a truncated file and reports the line", () => {
+  test("rejects a truncated file and reports the line number", () => {
     const recorded = recordedHistory("grid-5");
     const cut = recorded.slice(0, recorded.length - 20);
     expect(() => readHistory(cut)).toThrow(EdnError);
@@ -70,7 +70,7 @@ describe("history.edn", () => {
 });
 
 describe("history.txt", () => {
-  test("has Jepsen's columns, with the error unquoted", () => {
+  test("has Jepsen's columns, and does not quote the strings in the error column", () => {
     const lines = [
       '{:index 0, :time 1, :type :invoke, :process 0, :f :broadcast, :value "a"}',
       '{:index 1, :time 2, :type :fail, :process 0, :f :broadcast, :value "a", :error [:crash "no"]}',

@@ -12,9 +12,12 @@ const NEWLINE = 10;
 const PREFIX_BYTES = 1024;
 
 /**
- * Reassembles lines from arbitrary chunks of bytes. This class is stricter than the line reader in
- * eddy's node (src/node/stdio/lines.ts), because the harness has to report protocol violations.
- * `onLine` is called even for a blank line, and is never called for a last line without a newline.
+ * Reassembles lines from arbitrary chunks of bytes.
+ *
+ * The line reader in eddy's node (src/node/stdio/lines.ts) skips blank lines, and accepts a last
+ * line that has no newline. This class does neither, because that would hide protocol violations
+ * that the harness has to report. Blank lines are passed to `onLine`, and an unterminated last line
+ * stays in `pendingText`.
  */
 export class LineSplitter {
   readonly #onLine: (line: string) => void;
@@ -24,7 +27,7 @@ export class LineSplitter {
 
   /**
    * `onLine` receives each line without its newline. When a partial line exceeds `MAX_LINE_BYTES`,
-   * it is discarded and `onTooLong` receives its prefix.
+   * the bytes received so far are discarded, and `onTooLong` receives the start of the line.
    */
   constructor(onLine: (line: string) => void, onTooLong?: (prefix: string) => void) {
     this.#onLine = onLine;
@@ -41,7 +44,7 @@ export class LineSplitter {
     return Buffer.concat(this.#pending).toString();
   }
 
-  /** Processes the next chunk. The bytes are not copied, so the caller must not reuse them. */
+  /** Processes the next chunk. The chunk is not copied, so the caller must not overwrite it. */
   push(bytes: Uint8Array): void {
     // Avoid `bytes.buffer` if possible. For a small array, reading that property is slow, because
     // the engine has to allocate an ArrayBuffer.

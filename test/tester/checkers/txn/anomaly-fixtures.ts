@@ -4,11 +4,13 @@
  */
 
 export interface AnomalyFixture {
+  /** The name of the anomaly, such as "G1c". */
   readonly type: string;
+  /** The micro-operation that writes: "append" for lists, or "w" for registers. */
   readonly write: "append" | "w";
-  /** A model that forbids the anomaly. */
+  /** A consistency model that forbids the anomaly. */
   readonly model: string;
-  /** One operation per line, as `process type value`. */
+  /** The history. Each line is one operation, such as `0 invoke [[:r -1 nil]]`. */
   readonly lines: readonly string[];
 }
 
@@ -125,7 +127,7 @@ function concurrently(values: readonly string[]): string[] {
   ];
 }
 
-/** A subsequent read by a second process. */
-function laterRead(request: string, read: string): string[] {
-  return [`1 invoke [${request}]`, `1 ok [${read}]`];
+/** A read by process 1, to be placed after the operations of process 0. */
+function laterRead(request: string, result: string): string[] {
+  return [`1 invoke [${request}]`, `1 ok [${result}]`];
 }

@@ -1,6 +1,7 @@
 /**
- * The pipes to a traced node. The harness's end of each pipe is non-blocking. The node is stopped
- * while the harness uses the pipes, so a read or write that blocked would never return.
+ * The pipes to a traced node. The harness's end of each pipe is non-blocking, because the node is
+ * stopped while the harness uses the pipes. If the harness blocked on a pipe, it would wait forever
+ * for the stopped node to read or write.
  */
 
 import { SYS } from "./arch/index.ts";
@@ -16,7 +17,8 @@ import {
 } from "./linux/files.ts";
 import { allocate, syscall } from "./linux/libc.ts";
 
-const transfer = allocate(MAX_PIPE_BYTES);
+/** The buffer that every `OutputPipe` reads into. */
+const readBuffer = allocate(MAX_PIPE_BYTES);
 
 /** The capacity of a pipe that has not been enlarged. */
 const DEFAULT_PIPE_BYTES = 64 * 1024;
@@ -26,11 +28,11 @@ const MIN_QUEUE_BYTES = 4096;
 /** The node's stdin, with a queue for the input that does not fit in the pipe. */
 export class InputPipe {
   readonly fd: number;
-  /** The node's end. The caller closes it once the node has started. */
+  /** The node's end of the pipe. The caller closes this descriptor once the node has started. */
   readonly childFd: number;
   /** True once a write has found that the node closed its end. */
   isBroken = false;
-  /** The queued input is the bytes of this buffer from `#start` up to `#end`. */
+  /** Holds the queued input, in the bytes from `#start` up to `#end`. */
   #queue = allocate(MIN_QUEUE_BYTES);
   #start = 0;
   #end = 0;
@@ -88,7 +90,7 @@ export class InputPipe {
 /** The node's stdout or stderr. */
 export class OutputPipe {
   readonly fd: number;
-  /** The node's end. The caller closes it once the node has started. */
+  /** The node's end of the pipe. The caller closes this descriptor once the node has started. */
   readonly childFd: number;
   /** True once the node has closed its end. */
   hasEnded = false;
@@ -111,8 +113,9 @@ export class OutputPipe {
 
   /**
    * True if so much output is buffered that the pipe may have been full before it was drained. The
-   * threshold is well below the pipe's capacity, because a pipe can fill up early: short writes can
-   * leave the end of each of its pages unused.
+   * threshold is well below the pipe's capacity, because a pipe can be full while it holds less
+   * than its capacity. The kernel stores the data in pages, and small writes can leave the end of
+   * each page unused.
    */
   get mayHaveBeenFull(): boolean {
     return this.#bufferedBytes >= this.#initialCapacity / 4;
@@ -120,19 +123,19 @@ export class OutputPipe {
 
   /** Moves the pipe's contents into a buffer. Returns false if the pipe was empty. */
   drain(): boolean {
-    const byteCount = syscall(SYS.read, this.fd, transfer.address, transfer.bytes.length);
+    const byteCount = syscall(SYS.read, this.fd, readBuffer.address, readBuffer.bytes.length);
     if (byteCount === 0) this.hasEnded = true;
     if (byteCount <= 0) return false;
     const chunk = Buffer.allocUnsafe(byteCount);
-    transfer.bytes.copy(chunk, 0, 0, byteCount);
+    readBuffer.bytes.copy(chunk, 0, 0, byteCount);
     this.#chunks.push(chunk);
     this.#bufferedBytes += byteCount;
     return true;
   }
 
   /**
-   * Increases the pipe's capacity. Call it only for a pipe that has filled up, because pipe memory
-   * counts against a per-user quota.
+   * Increases the pipe's capacity. Call this method only for a pipe that has filled up, because
+   * pipe memory counts against a per-user quota.
    */
   enlarge(): void {
     if (!this.#isEnlarged) growPipe(this.fd);

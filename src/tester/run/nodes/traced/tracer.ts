@@ -1,7 +1,7 @@
 /**
- * Runs one node's threads under ptrace. It resumes one thread at a time, and waits for that
- * thread's next ptrace stop. If a system call would block, the thread is parked instead: it stays
- * stopped until the call can return.
+ * Runs one node's threads under ptrace. The tracer resumes one thread at a time, and waits for that
+ * thread's next ptrace stop. If a thread makes a system call that would block, the thread is
+ * parked: it stays stopped until the call can return.
  *
  * The node runs in turns. A turn is one event on the test's clock, and normally ends when every
  * thread is parked.
@@ -29,7 +29,7 @@ import { type Completion, PASS_THROUGH, type Thread, type Wait } from "./tracee.
 import { Watchdog } from "./watchdog.ts";
 
 export interface TracerOptions extends Omit<SpawnOptions, "syscalls"> {
-  /** Determines the order in which threads run, and the node's random bytes. */
+  /** The source of the node's random bytes. It also decides the order in which threads run. */
   readonly random: Random;
   /** Empties the node's stdout and stderr pipes. Returns false if they were empty already. */
   readonly drainOutput: () => boolean;
@@ -43,8 +43,12 @@ export class Tracer {
   readonly #watchdog = new Watchdog();
   /** The thread that has been resumed and has not stopped yet. */
   #running: Thread | undefined;
-  /** Set once the heartbeat, a periodic signal, has interrupted a wait during this turn. */
+  /**
+   * Set once the heartbeat, a periodic signal, has interrupted the tracer's wait for a thread
+   * during this turn.
+   */
   #isLongTurn = false;
+  /** The number of consecutive system calls for which `isHousekeeping` was true. */
   #housekeepingCalls = 0;
 
   constructor(options: TracerOptions) {
@@ -68,7 +72,7 @@ export class Tracer {
     };
   }
 
-  /** The wait status of the node's first process, once it has exited. */
+  /** The wait status of the node's first process. Undefined until that process has exited. */
   get exitStatus(): number | undefined {
     return this.#tree.exitStatus;
   }
@@ -98,8 +102,8 @@ export class Tracer {
 
   /**
    * Runs the turn, and returns true when the turn is over. During a long turn this method returns
-   * false early, so that the caller can handle Ctrl+C and then call again. A Heartbeat must be
-   * running, because its signal is what interrupts the wait for a thread.
+   * false early, so that the caller can handle Ctrl+C and then call `run` again. A Heartbeat must
+   * be running, because only its periodic signal interrupts the tracer's wait for a thread.
    */
   run(): boolean {
     while (this.exitStatus === undefined) {
@@ -157,7 +161,10 @@ export class Tracer {
     else this.#running = thread;
   }
 
-  /** Calls the handler of a new system call, or the callback that ends a wait. */
+  /**
+   * Calls the handler of a new system call. For a parked thread, calls the callback of its `Wait`
+   * that corresponds to `reason`.
+   */
   #handle(thread: Thread, reason: Choice["reason"]): Completion | Wait {
     const { wait } = thread;
     try {
@@ -180,12 +187,12 @@ export class Tracer {
         this.#onStop(thread, status);
       } catch (error) {
         // If the thread was killed during its stop, its memory can no longer be accessed, so an
-        // error is expected. Ignore that error. The next wait reports the thread's death.
+        // error is expected. Ignore that error. The next `waitForThread` reports the death.
         if (ptrace.isInStop(thread.tid)) throw error;
       }
     } else if (status === ptrace.NO_SUCH_THREAD && !thread.isLeader) {
-      // The thread's ID has disappeared because the thread has exec'd, which gives it the leader's
-      // ID.
+      // The thread's ID has disappeared because the thread has exec'd. An exec gives the thread the
+      // ID of the leader, which is the process's first thread.
       this.#running = this.#tree.replaceThreads(thread.process);
     } else {
       this.#tree.threadEnded(thread, status);
@@ -197,6 +204,7 @@ export class Tracer {
       case ptrace.EVENT_SECCOMP:
         thread.loadRegisters();
         thread.hasNewSyscall = true;
+        // A housekeeping call, such as `close`, continues at once and bypasses the scheduler.
         if (!isHousekeeping(thread.registers)) this.#housekeepingCalls = 0;
         else if (++this.#housekeepingCalls <= MAX_HOUSEKEEPING_CALLS) {
           this.#resume({ thread, reason: "runnable" });
@@ -207,8 +215,8 @@ export class Tracer {
         this.#tree.addCreatedBy(thread);
         break;
       case ptrace.EVENT_VFORK: {
-        // Park the parent until the child execs or exits. The kernel would block the parent for
-        // that long, even if a signal arrived.
+        // After a vfork, the kernel would block the parent until the child execs or exits, even if
+        // a signal arrived. Park the parent for the same period instead.
         const child = this.#tree.addCreatedBy(thread);
         if (child === undefined) break;
         const isReady = (): boolean => child.hasExeced || child.hasExited;
@@ -220,8 +228,8 @@ export class Tracer {
         prepareProgram(this.#tree.replaceThreads(thread.process), this.#context.random);
         break;
       case ptrace.EVENT_STOP:
-        // The kernel reports a SIGCONT as this event with SIGTRAP, which is harmless. Any other
-        // signal means that job control has stopped the process.
+        // If this event comes with SIGTRAP, the process has merely received SIGCONT. If it comes
+        // with any other signal, job control has stopped the process.
         if (ptrace.stopSignal(status) === SIGTRAP) break;
         throw new TracerLimit("was stopped by a signal such as SIGSTOP, which is not supported");
       case ptrace.EVENT_NONE:
@@ -242,9 +250,9 @@ export class Tracer {
   }
 
   /**
-   * Emulates a read of the CPU's cycle counter. Returns false if the SIGSEGV had another cause.
-   * Runtimes seed random generators from the counter, so its real value would make a run
-   * unrepeatable. The tracer therefore makes every read of the counter raise SIGSEGV.
+   * Runtimes seed random generators from the CPU's cycle counter, so the counter's real value would
+   * make a run unrepeatable. The tracer therefore makes every read of the counter raise SIGSEGV.
+   * This method emulates such a read. It returns false if the SIGSEGV had another cause.
    */
   #emulateCycleCounter(thread: Thread): boolean {
     const { cycleCounter } = ARCH;
@@ -268,8 +276,8 @@ export class Tracer {
     this.#tree.reapDeadSiblings(thread);
     const state = readThreadState(thread.tid);
     if (state.isZombie && thread.exiting === "thread") {
-      // The leader has exited. The kernel does not report that while the process has other threads,
-      // so the tracer must detect it here.
+      // The leader (the process's first thread) has exited. The kernel does not report that exit
+      // while the process has other threads, so the tracer must detect it here.
       const status = ptrace.pollThread(thread.tid);
       this.#running = undefined;
       this.#watchdog.onStop();
@@ -277,15 +285,15 @@ export class Tracer {
       return;
     }
     const usageBefore = process.cpuUsage();
-    // Drain the pipes only if the thread is blocked in a write. Draining them while it runs would
-    // let real time decide whether a non-blocking write finds a pipe full.
+    // Drain the pipes only if the thread is blocked in a write. If they were drained while the
+    // thread runs, real time would decide whether a non-blocking write finds a pipe full.
     const isDrained = state.isSleeping && isWriting(thread) && this.#drainOutput();
     const { user, system } = process.cpuUsage(usageBefore);
-    const sleep = isDrained ? "writing" : "blocked";
+    const sleepingActivity = isDrained ? "writing" : "blocked";
     this.#watchdog.check({
       tid: thread.tid,
       cpuMs: state.cpuMs,
-      activity: state.isSleeping ? sleep : "running",
+      activity: state.isSleeping ? sleepingActivity : "running",
       drainMs: (user + system) / 1000,
       nowMs: this.#context.clock.nowNs / 1e6,
     });
