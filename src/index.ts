@@ -1,4 +1,7 @@
-/** The `eddy` entry point: the node library, and the host that runs a node on stdin and stdout. */
+/**
+ * The `eddy` entry point. It exports the library for writing nodes, and the host that connects a
+ * node to stdin and stdout.
+ */
 
 export { ErrorCode, RpcError } from "./node/errors.ts";
 export { type Host, LOG_LEVELS, type LogLevel, type NodeProgram } from "./node/host.ts";

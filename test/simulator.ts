@@ -1,7 +1,7 @@
 /**
  * Deterministic simulation testing of the broadcast strategies. Each seed generates a cluster, a
- * workload and faults. Each random choice, such as the number of nodes, is called a knob. An option
- * can pin a knob to one value. Seeds run in virtual time, on all cores.
+ * workload and faults. Each random choice, such as the number of nodes, is called a knob. A
+ * command-line option can pin a knob to one value. Seeds run in virtual time, on all cores.
  *
  *     bun test/simulator.ts --seeds 1000                 run seeds 1 to 1000
  *     bun test/simulator.ts --seed 17                    run one seed
@@ -12,9 +12,9 @@
  *     bun test/simulator.ts --calm --seeds 100           run without faults
  *     bun test/simulator.ts --knobs                      list the knobs and their values
  *
- * Once the faults have healed, the nodes must converge in time and then quiesce. No value may be
- * lost, invented or duplicated. A run without faults must also stay within a message budget. The
- * limits are in simulator/limits.ts.
+ * Once the faults have healed, the nodes must converge within a time limit and then quiesce. No
+ * value may be lost, invented or duplicated. A run without faults must also stay within a message
+ * budget. The limits are in simulator/limits.ts.
  */
 
 import { generateTrial, type Knob, narrow } from "./simulator/generate.ts";
@@ -22,8 +22,8 @@ import { runTrial, type Trial } from "./simulator/trial.ts";
 import { formatArgs, parseSeedArgs, runSeeds, type Settings } from "./support/seeds.ts";
 
 /**
- * The value of one knob can restrict the choices of others. These settings restrict nothing, so
- * generating a test case from them lists every knob with all of its choices.
+ * The value of one knob can restrict the choices of other knobs. The settings below restrict
+ * nothing, so a test case generated from them lists every knob with all of its choices.
  */
 const UNRESTRICTED = {
   calm: "false",
@@ -73,14 +73,14 @@ async function fails(trial: Trial): Promise<boolean> {
 }
 
 /**
- * Describes a failure after `--narrow`. The text lists the knobs that are not at their mildest
- * value, and gives the command that reproduces the failure.
+ * Describes a failure that `--narrow` has simplified. The text lists the knobs that are not at
+ * their mildest value, and gives the command that reproduces the failure.
  */
 function describeNarrowed(seed: number, narrowed: Settings): string {
   const remaining = formatArgs(generateTrial(seed, narrowed).settings);
-  const fixed = Object.entries(narrowed).filter(([name]) =>
+  const pinned = Object.entries(narrowed).filter(([name]) =>
     knobs.some((knob) => knob.name === name),
   );
-  const args = formatArgs({ seed: String(seed), ...Object.fromEntries(fixed) });
+  const args = formatArgs({ seed: String(seed), ...Object.fromEntries(pinned) });
   return `Narrowed to ${remaining}: bun test/simulator.ts ${args}`;
 }

@@ -1,10 +1,10 @@
 /**
  * `make soak`: runs the slow and randomised tests on all cores for HOURS hours (default 0.1).
  *
- * The suites with a fixed amount of work run first. All of them run, even if they need more than
- * HOURS hours. For the remaining time, the randomised suites take turns, each time with fresh
- * seeds. The output of each failure is saved in `store/soak/`, together with a command that
- * reproduces the failure. The exit code is 1 if anything failed.
+ * The fixed suites, which do a fixed amount of work, run first. Every fixed suite runs, even if
+ * that takes more than HOURS hours. For the remaining time, the randomised suites take turns, with
+ * fresh seeds on each turn. The output of each failure is saved in `store/soak/`, together with a
+ * command that reproduces the failure. The exit code is 1 if anything failed.
  */
 
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -56,8 +56,8 @@ const fixedSuites: Suite[] = [
 let slices = 0;
 
 /**
- * Returns the next randomised suite in the rotation. Its seeds are higher than any that the fixed
- * suites use.
+ * Returns the next randomised suite in the rotation. The suite gets seeds that are higher than any
+ * that the fixed suites use.
  */
 function nextSlice(leftSeconds: number): Suite {
   const seed = String((slices + 1) * SEEDS_PER_SLICE);
@@ -73,7 +73,10 @@ function nextSlice(leftSeconds: number): Suite {
   return suite;
 }
 
-/** The suites print lines such as "count: 120 schedules". This map totals them by unit. */
+/**
+ * The suites print lines such as "count: 120 schedules". This map holds the total for each unit,
+ * such as "schedules".
+ */
 const counts = new Map<string, number>();
 const failures: string[] = [];
 

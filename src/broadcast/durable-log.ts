@@ -7,10 +7,11 @@
  *     ["n3",4712,0,[7,8]]     values from another node: [node, incarnation, first index, values]
  *     {"neighbours":["n2"]}   the neighbours from `topology`, which Maelstrom sends only once
  *
- * A value is identified by the incarnation that accepted it and by its index in that incarnation's
- * log (see gossip/logs.ts). The records preserve both, so a restarted node has the same version
- * vector as before and its peers need not resend anything. New values go into the new incarnation's
- * log, so even a node restored from a stale backup never reuses an index for a different value.
+ * A value is identified by the incarnation that accepted it from a client, and by the value's index
+ * in that incarnation's log (see gossip/logs.ts). The records preserve both the incarnation and the
+ * index. A restarted node therefore has the same version vector (the length of each log) as before,
+ * and its peers need not resend anything. New values go into the new incarnation's log, so even a
+ * node restored from a stale backup never reuses an index for a different value.
  */
 
 import { type AppendRecord } from "../node/host.ts";
@@ -44,9 +45,10 @@ export class DurableLog {
     const replay = new Replay(node);
     const append = node.openDisk((record) => replay.apply(record));
     if (append === undefined) return undefined;
-    // A node normally sends nothing to its peers until it knows that all nodes have joined. Any
-    // message other than `init` proves that. So does restored state, so this node need not wait.
-    // If every node was restarted, waiting could take forever: `init` might be the only message.
+    // A node normally sends nothing to its peers until it knows that all nodes have joined the
+    // network. Receiving any message other than `init` proves that they have. Restored state is
+    // also proof, because an earlier incarnation must have received such a message. So this node
+    // need not wait. If all nodes were restarted and all waited, no such message might ever arrive.
     if (replay.segments.length > 0 || replay.neighbours !== undefined) node.wasUp();
     return new DurableLog(append, replay, randomIncarnation(node));
   }
@@ -80,7 +82,7 @@ export class DurableLog {
     this.#append(encodeValue(value));
   }
 
-  /** Saves values from another node, or from an earlier incarnation of this one. */
+  /** Saves values from another node, or from an earlier incarnation of this node. */
   appendSegment(segment: LogSegment): void {
     this.#append(encodeSegment(segment, segment.first, segment.values));
   }
@@ -96,13 +98,13 @@ class Replay {
   readonly segments: LogSegment[] = [];
   neighbours: readonly string[] | undefined;
   readonly #node: Node;
-  /** The incarnation that wrote the current record. */
+  /** The incarnation that wrote the record that is being replayed. */
   #incarnation = 0;
   /** The number of value records that have been replayed so far for `#incarnation`. */
   #localLength = 0;
   /**
-   * Consecutive value records are collected into one segment, and this is its array of values.
-   * Undefined if the previous record was of another kind.
+   * The values of the segment that is being built. Consecutive value records are collected into one
+   * segment. Undefined if the previous record was not a value record.
    */
   #openSegment: Value[] | undefined;
 

@@ -162,7 +162,7 @@ function loadReportData(directory: string, name: string, checked: CheckedRun): R
   return { record: toRunRecord(name, checked), journal: loadJournal(directory, checked.run) };
 }
 
-/** Loads the journal, and compares it with the run's message counts to detect damage. */
+/** Loads the journal. To detect damage, compares its event count with the run's message counts. */
 function loadJournal(
   directory: string,
   { judgedWith: { net } }: CheckedRun["run"],
@@ -173,14 +173,15 @@ function loadJournal(
     const bytes = readUtf8(path);
     const logPath = findFile(directory, "logs.jsonl");
     const logs = logPath === undefined ? undefined : readUtf8(logPath);
-    const count = countMessages(bytes);
-    const omittedLines = net === undefined ? 0 : net.all.sent + net.all.received - count;
-    // A journal that reached its size limit ends with a marker that counts the omitted events.
+    const eventCount = countMessages(bytes);
+    const omittedLines = net === undefined ? 0 : net.all.sent + net.all.received - eventCount;
+    // A journal that reached its size limit also lacks events, but is not damaged. Such a journal
+    // ends with a "truncated" line, which already gives the number of omitted events.
     const tail = new TextDecoder().decode(bytes.subarray(-100));
     if (omittedLines <= 0 || tail.includes('\n{"event":"truncated"'))
       return { bytes, logs, omittedLines: 0 };
     printErr(`${path} is corrupt or truncated, so the diagrams are missing some messages.`);
-    return count === 0 ? undefined : { bytes, logs, omittedLines };
+    return eventCount === 0 ? undefined : { bytes, logs, omittedLines };
   } catch (error) {
     printErr(`Cannot draw the message diagram: ${getErrorMessage(error)}`);
     return undefined;
@@ -197,8 +198,8 @@ const JOURNAL_PREFIX_BYTES = 4_000_000;
 const GC_THRESHOLD_BYTES = 150e6;
 
 /**
- * Forces garbage collection if memory use is high. Call it between the phases of a long run, so
- * that the garbage from one phase does not add to the peak memory use of the next.
+ * Forces garbage collection if memory use is high. Call this function between phases such as
+ * checking and reporting, so that one phase's garbage does not add to the next phase's peak memory.
  */
 export function freeMemory(): void {
   if (process.memoryUsage.rss() > GC_THRESHOLD_BYTES) Bun.gc(true);
@@ -229,8 +230,9 @@ function toRun({ record, journal }: ReportData): Run {
 }
 
 /**
- * Writes both plots, creating the directory if needed. Returns one line per plot: its path, or the
- * reason it was skipped. Throws a UsageError if `--value` does not occur in the run.
+ * Writes both plots, creating the directory if needed. Returns one line per plot, with the plot's
+ * path or the reason for skipping the plot. Throws a UsageError if the value given with `--value`
+ * does not occur in the run.
  */
 function writePlots(
   run: Run,

@@ -10,11 +10,11 @@ const licenses = packageLicenses();
 interface PageParts {
   readonly script: string;
   readonly style: string;
-  /** HTML elements that embed data for the script to read. They are placed before the body. */
+  /** HTML elements, placed before `<body>`, that embed data for the script to read. */
   readonly data?: string;
   /** Additional content security policy directive, such as "worker-src blob:". */
   readonly policy?: string;
-  /** Fallback text that the script replaces. It stays visible if the script cannot run. */
+  /** Text that the script replaces. The text stays visible if the script cannot run. */
   readonly fallbackText: string;
 }
 

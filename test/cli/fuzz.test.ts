@@ -32,14 +32,14 @@ test("finds a lost update, shrinks the run, and stores only the shrunk run", asy
   expect(Bun.spawnSync(["sh", "-c", finding.reproduce], { cwd: directory }).exitCode).toBe(1);
 });
 
-test("reports slow convergence only after the search has found nothing worse", async () => {
+test("reports slow convergence only if the whole search finds no worse failure", async () => {
   const { exitCode, finding, fuzz } = await fuzzCounter("slow", 4);
   expect(exitCode).toBe(2);
   expect(finding.status).toBe("slow");
   expect(fuzz["run-count"]).toBe(4);
 });
 
-test("if it finds no failure, lists the settings that it varied and stores nothing", async () => {
+test("if no run fails, lists the settings that the search varied and stores nothing", async () => {
   const { exitCode, text, finding, fuzz } = await fuzzCounter("none", 8);
   expect(exitCode).toBe(0);
   expect(finding).toBeNull();

@@ -70,7 +70,10 @@ function formatEvent(
   return `${source} → ${node}  ${formatBody(body)}`;
 }
 
-/** Formats any message body compactly: `broadcast 1`, `push runs [[n3,4711,0,[7]]], ask 300`. */
+/**
+ * Formats any message body compactly, such as `broadcast 1` or
+ * `push runs [[n3,4711,0,[7]]], ask 300`.
+ */
 function formatBody(body: Readonly<Record<string, unknown>>): string {
   const { type, message, msg_id: _, ...others } = body;
   const fields = Object.entries(others).map(

@@ -1,6 +1,6 @@
 /**
- * Runs every schedule of a scenario, up to a given number of deviations. A schedule is one run of
- * the cluster, and a deviation is a fault at one of its steps, such as a dropped message.
+ * For one scenario, runs every schedule with at most a given number of deviations. A schedule is
+ * one run of the cluster. A deviation is a fault, such as a dropped message, at one step of a run.
  */
 
 import { type Deviation, type DeviationKind, canApply, type StepKind } from "./deviations.ts";
@@ -14,6 +14,7 @@ export interface Failure {
 }
 
 export interface Exploration {
+  /** The number of distinct schedules that were run. */
   readonly schedules: number;
   /** The longest convergence time of any schedule. */
   readonly maxConvergenceMs: number;
@@ -24,6 +25,7 @@ export interface Exploration {
 }
 
 export interface Bounds {
+  /** The maximum number of deviations in one schedule. */
   readonly deviations: number;
   /** Stop after this many failing schedules. Defaults to 1. */
   readonly maxFailures?: number;
@@ -66,7 +68,7 @@ class Explorer {
     };
   }
 
-  /** Runs every schedule that extends `deviations` by exactly `remaining` more. */
+  /** Runs every schedule that adds exactly `remaining` more deviations to `deviations`. */
   #visit(deviations: readonly Deviation[], remaining: number): void {
     const { shouldContinue, maxFailures = 1 } = this.#bounds;
     if (this.#failures.length >= maxFailures || shouldContinue?.() === false) {

@@ -24,6 +24,7 @@ test("behaves like a sorted list under a random sequence of calls to add, take a
           const item = model[step.remove % Math.max(1, model.length)];
           if (item === undefined) continue;
           queue.remove(item);
+          // Removing the same item again must have no effect.
           queue.remove(item);
           model = model.filter((other) => other !== item);
         }

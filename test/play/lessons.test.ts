@@ -9,6 +9,10 @@ import { computeMetrics } from "../../src/view/run/metrics.ts";
 import { type Run } from "../../src/view/run/run.ts";
 import { findValue } from "../../src/view/run/carried-values.ts";
 
+/**
+ * Runs the experiment once for each of the two strategies that it compares. If the experiment has
+ * only one strategy, returns the same run twice.
+ */
 async function playContenders(experiment: Experiment): Promise<readonly [Run, Run]> {
   const runs = splitContenders(experiment).map((contender) => play(contender));
   const [first, second = first] = await Promise.all(runs);
@@ -29,7 +33,7 @@ async function measured(name: string, change: Partial<Experiment> = {}): Promise
 }
 
 describe("lessons", () => {
-  test("keep the names that shared links refer to", () => {
+  test("keep their names, because shared URLs contain those names", () => {
     expect(LESSONS.map(({ name }) => name)).toEqual([
       "alone",
       "storm",
@@ -57,7 +61,7 @@ describe("lessons", () => {
     });
   });
 
-  test("storm: sends over 1,000 messages, and doubling the latency cuts the count by more than 80%", async () => {
+  test("storm: the nodes send over 1,000 messages, and doubling the latency cuts that count by more than 80%", async () => {
     const { experiment } = lesson("storm");
     const [run] = await playContenders(experiment);
     const [slower] = await playContenders({ ...experiment, latencyMs: 200 });
@@ -66,7 +70,7 @@ describe("lessons", () => {
     expect(fewer).toBeLessThan(all / 5);
   });
 
-  test("flood and relay: flood uses every link in both directions, and relay skips the sender", async () => {
+  test("flood and relay: flood forwards a value to every neighbour, and relay to every neighbour except the sender", async () => {
     const reach = "Value 1000 reached all 5 nodes in 200 ms.";
     expect(await measured("flood")).toEqual({ value: 10, text: `10 messages. ${reach}` });
     expect(await measured("relay")).toEqual({ value: 6, text: `6 messages. ${reach}` });
@@ -92,7 +96,7 @@ describe("lessons", () => {
     const ratio = computeMetrics(retry).serverMessages / computeMetrics(relay).serverMessages;
     expect(ratio).toBeWithin(2, 4);
     expect([computeMetrics(retry).lost, computeMetrics(relay).lost]).toEqual([0, 2]);
-    // The lost values are exactly those missing from the last read.
+    // The lost values are exactly those that n8 does not hold at the end of the run.
     const { texts, outcomes } = relay.record.values;
     const lastRead = valuesHeldBy(relay, "n8", Infinity);
     expect(texts.filter((_, index) => outcomes[index] === "lost")).toEqual(
@@ -108,6 +112,7 @@ describe("lessons", () => {
     expect(computeMetrics(longer).serverMessages).toBeGreaterThan(
       computeMetrics(retry).serverMessages,
     );
+    // Add a second partition, which cuts off the first column of the grid.
     const column = { atMs: 3000, action: "cut", nodes: ["n0", "n3", "n6"], from: "rest" } as const;
     const { experiment: oneCut } = lesson("partition");
     const [twoCuts] = await playContenders({
@@ -117,7 +122,7 @@ describe("lessons", () => {
     expect(computeMetrics(twoCuts).lost ?? 0).toBeGreaterThan(computeMetrics(relay).lost ?? 0);
   });
 
-  test("latency: a line takes 24 hops, and only tree4 passes challenge 3d", async () => {
+  test("latency: a value takes 24 hops in the line topology, and only tree4 passes challenge 3d", async () => {
     const { experiment, measure } = lesson("latency");
     const { value } = measure(...(await playContenders(experiment)));
     expect(gradeGuess(2400, value, " ms")).toMatch(/Correct|close enough/u);
@@ -138,7 +143,7 @@ describe("lessons", () => {
     const { experiment } = lesson("batching");
     const runs = await playContenders(experiment);
     const [batched, unbatched] = runs.map(computeMetrics);
-    // Each value waits for the 500 ms window at most once.
+    // Each value waits at most once for the 500 ms batch window to end.
     const delaysMs = runs[0].record.values.texts.map((text) =>
       propagationMs(runs[0], findValue(runs[0], text) ?? -1),
     );
@@ -157,31 +162,31 @@ describe("lessons", () => {
     expect(await measured("root")).toMatchObject({ value: "They arrive, but late" });
     // The lesson's exercise asks the user to kill one of the root's children as well.
     const { experiment } = lesson("root");
-    const second = { atMs: 6500, action: "kill", nodes: ["n1"] } as const;
+    const secondKill = { atMs: 6500, action: "kill", nodes: ["n1"] } as const;
     const [run] = await playContenders({
       ...experiment,
-      steps: withSteps(experiment.steps, [second]),
+      steps: withSteps(experiment.steps, [secondKill]),
     });
     const { texts, knownMs } = run.record.values;
     const missing = texts.flatMap((text, index) =>
       countHolders(run, text) < run.nodes.length ? [knownMs[index]] : [],
     );
-    // The one missing value was never acknowledged.
+    // One value is missing. Its `knownMs` is null, which means that it was never acknowledged.
     expect(missing).toEqual([null]);
   });
 
-  test("disk: a value survives the crash of its only holder only if nodes have disks", async () => {
+  test("disk: if the only node that holds a value crashes, the value is lost unless nodes have disks", async () => {
     const { experiment } = lesson("disk");
-    const [without] = await playContenders(experiment);
-    expect([countHolders(without, `${VALUE}`), without.record.verdict.validity]).toEqual([
+    const [diskless] = await playContenders(experiment);
+    expect([countHolders(diskless, `${VALUE}`), diskless.record.verdict.validity]).toEqual([
       0,
       "valid",
     ]);
     const [durable] = await playContenders({ ...experiment, hasDisks: true });
     expect(lesson("disk").measure(durable, durable).value).toBe("Yes, on every node");
-    // While n4 is down, the value is on its disk.
+    // n4 is down at 2.5 s, so it holds the value at that time only if it has a disk.
     expect(
-      [without, durable].map((run) => valuesHeldBy(run, "n4", 2500).includes(`${VALUE}`)),
+      [diskless, durable].map((run) => valuesHeldBy(run, "n4", 2500).includes(`${VALUE}`)),
     ).toEqual([false, true]);
   });
 });

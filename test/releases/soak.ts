@@ -1,6 +1,6 @@
 /**
- * `bun test/releases/soak.ts` runs the command lines in each release's soak.txt, to check that they
- * still work. They are too slow for `make test`.
+ * `bun test/releases/soak.ts` checks that command lines recorded for past releases still work. It
+ * runs the lines in each release's soak.txt. Those lines are too slow for `make test`.
  */
 
 import { rmSync } from "node:fs";
@@ -8,11 +8,12 @@ import { dirname, join } from "node:path";
 import { find, readLines, unpackReleases, runLine } from "./workspace.ts";
 
 /**
- * The exit codes of the command lines whose verdict has been corrected since they were recorded.
+ * The expected exit codes of command lines for which the original release gave the wrong verdict.
  * Every other command line must exit with 0.
  */
 const CORRECTED_EXIT_CODES: ReadonlyMap<string, number> = new Map([
-  // The storm keeps four nodes from replying to their final reads, so the verdict is unknown.
+  // The storm strategy floods the network, which keeps four nodes from replying to their final
+  // reads. The verdict is therefore unknown.
   ["eddy test --virtual --time-limit 1 --seed 1 -- --strategy storm", 2],
 ]);
 

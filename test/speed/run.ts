@@ -1,14 +1,15 @@
 /**
- * `make bench`: compares eddy's CPU time, latency and memory with those of three relay nodes: a
- * reference in C, and idiomatic baselines for Bun and Node.js. Absolute times on a shared machine
- * mean little, so the programs run interleaved and each result is also shown as a multiple of the C
- * reference.
+ * `make bench`: compares eddy's CPU time, latency and memory with those of three other nodes that
+ * implement the `relay` strategy: a reference in C, and idiomatic baselines for Bun and Node.js.
+ * Absolute times on a shared machine mean little, so the programs take turns, and each result is
+ * also shown as a multiple of the C reference's result.
  *
  *     bun test/speed/run.ts [--full] [--against EDDY]
  *
- * The default run takes about two minutes. `--full` runs more rounds, and gives even the largest
- * inputs to the idiomatic baselines. It also measures the cost of the test harness, eddy's memory
- * after millions of messages, and the CPU time of the `tree` strategy at the root and at a leaf.
+ * The default run takes about two minutes. `--full` runs more rounds, and also runs the idiomatic
+ * baselines on the largest inputs. In addition, `--full` measures the cost of the test harness,
+ * eddy's memory after millions of messages, and the CPU time of the `tree` strategy at the root and
+ * at a leaf.
  * `--against` adds columns for another eddy executable, for paired comparisons.
  */
 
@@ -85,8 +86,9 @@ async function printComparison(): Promise<void> {
 
 /**
  * Runs the programs in turn and keeps each one's lowest result, because noise can only increase a
- * result. The lowest overhead is found separately and then subtracted. Subtracting within each
- * round and keeping the lowest difference would favour a round in which noise inflated the
+ * result. `measureOverhead` measures the cost to exclude, such as filling a node with values before
+ * timing its reads. The lowest overhead is found separately and then subtracted. Subtracting within
+ * each round and keeping the lowest difference would favour a round in which noise inflated the
  * overhead.
  */
 async function measureInterleaved(

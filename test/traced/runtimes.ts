@@ -1,6 +1,6 @@
 /**
  * The language runtimes that the tracer is tested with. Each runtime runs a broadcast node that
- * retries its messages. The directory nodes/ has one version of that node per language.
+ * resends unacknowledged messages. The directory nodes/ has one version of that node per language.
  */
 
 import { join } from "node:path";
@@ -10,7 +10,10 @@ export interface Runtime {
   readonly name: string;
   /** The command that must be installed. */
   readonly tool: string;
-  /** Builds the node in `directory` if necessary. Returns the `eddy test` arguments that run it. */
+  /**
+   * Builds the node in `directory` if necessary. Returns the `eddy test` arguments that run the
+   * node.
+   */
   prepare(directory: string): readonly string[];
 }
 

@@ -3,16 +3,18 @@
  *
  *     {"type":"push","v":2,"runs":[["n3",4711,40,[7,9]],["n8",1234,2,[]]],"total":44,"at":91407,"ask":true}
  *
- * - `runs`: log segments, as `[node, incarnation, first index, values]`. This sender has 42 values
- *   from incarnation 4711 of n3, of which the last two are 7 and 9. The second segment is empty, and
- *   only reports that the sender has two values from n8.
- * - `ask` marks a sync request and `re` a sync response. A push with neither is a delta. See
- *   `PushKind`.
+ * - `runs`: log segments, as `[node, incarnation, first index, values]`. A log holds the values
+ *   that one incarnation of a node accepted from clients. In the example, the sender has 42 values
+ *   from incarnation 4711 of n3, and the last two values are 7 and 9. The second segment is empty,
+ *   and only reports that the sender has two values from n8.
+ * - `ask` marks a sync request, and `re` marks a sync response. A push with neither key is a delta.
+ *   See `PushKind`.
  * - `total`, `at`, `echo`, `root` and `ack`: see `PushHeader`.
  *
- * Integers are sent as numbers. Any other value is sent as a string containing its JSON, so that
- * parsing the push cannot round any numbers inside the value. Unknown keys are ignored. If `runs`,
- * `total`, `at` or `echo` is invalid, the whole push is rejected.
+ * A broadcast value that is an integer is sent as a number. Any other broadcast value is sent as a
+ * string containing its JSON, so that parsing the push cannot round any numbers inside the value.
+ * Unknown keys are ignored. If `runs`, `total`, `at` or `echo` is invalid, the whole push is
+ * rejected.
  */
 
 import { malformed } from "../../node/errors.ts";
@@ -39,8 +41,8 @@ export interface LogSegment extends Origin {
 
 /**
  * A delta spreads new values and acknowledgements, and covers only the logs with something new to
- * report. A sync request and its response repair losses. They cover every non-empty log, so each
- * carries the sender's complete version vector.
+ * report. A sync request and its response make up for lost messages. Each of the two covers every
+ * non-empty log, and so carries the sender's complete version vector (the length of each log).
  */
 export type PushKind = "delta" | "syncRequest" | "syncResponse";
 
@@ -51,13 +53,13 @@ export interface PushHeader {
   /** The sender's clock, in ms. */
   readonly at: number;
   /**
-   * The `at` of the last push that the sender received from the receiver, plus the time since that
-   * push arrived. The receiver subtracts `echo` from its own clock to measure the round-trip time.
+   * The `at` of the last push in the opposite direction, plus the time since that push arrived. The
+   * receiver subtracts `echo` from its own clock to measure the round-trip time.
    */
   readonly echo: number | undefined;
-  /** Root of the tree that the receiver would join by adopting the sender as its parent. */
+  /** The root of the tree that the receiver would join if the sender became its parent. */
   readonly root: string | undefined;
-  /** True if the sender wants its values acknowledged. In a tree, children set this. */
+  /** True if the receiver must acknowledge the sender's values. In a tree, children set `ack`. */
   readonly ack: boolean;
 }
 
@@ -124,7 +126,7 @@ export function encodeValue(value: Value): string {
 }
 
 /**
- * The length of `encodeValue(value)`. For an integer, it is computed without creating the string.
+ * The length of `encodeValue(value)`. An integer's length is computed without creating the string.
  */
 export function encodedLength(value: Value): number {
   if (typeof value === "string") return encodeValue(value).length;

@@ -20,9 +20,9 @@ export interface FuzzResult {
   readonly searchMs: number;
   /** The failure to report (the finding), after shrinking. Undefined if none was found. */
   readonly conclusion: Conclusion | undefined;
-  /** The directory of the stored run. Undefined if there is no finding, or storing it failed. */
+  /** The directory of the stored run. Undefined if there is no finding, or if storing failed. */
   readonly path: string | undefined;
-  /** The exit code of the signal that interrupted the command, if one did. */
+  /** If a signal interrupted the command, the exit code that reports that signal. */
   readonly signalExitCode: number | undefined;
 }
 
@@ -140,16 +140,16 @@ function explain(conclusion: Conclusion, { test }: FuzzCommand): readonly string
     );
     paragraphs.push(
       `The failure was seen only with ${needs}, which ${subject} itself never has. To exclude ` +
-        `that from the search, add ${options}.`,
+        `such runs from the search, add ${options}.`,
     );
   }
   return paragraphs;
 }
 
 /**
- * For a real-time failure, the printed command repeats the test for about this long, even if the
- * test has failed every time so far. The repeats are needed because the machine was heavily loaded
- * during the search, and a race may be rarer without that load.
+ * If a failure was found in real time, the printed "Reproduce" command repeats the test for about
+ * this long. The repeats are needed even if the test has failed every time so far, because the
+ * search loaded the machine heavily, and a race may be rarer without that load.
  */
 const REPEAT_MS = 20_000;
 const MIN_REPEATS = 3;
@@ -160,8 +160,8 @@ function reproduceCommand(conclusion: Conclusion): string {
   const { trial } = shrunk ?? conclusion.finding;
   const args = shrunk?.reproduceArgs ?? originalArgs(conclusion.finding);
   if (trial.clock === "virtual" || args.includes("--test-count")) return formatCommandLine(args);
-  const fittingCount = Math.floor(REPEAT_MS / minDurationMs(trial.command));
-  const count = Math.max(MIN_REPEATS, Math.min(MAX_REPEATS, fittingCount));
+  const repeatsThatFit = Math.floor(REPEAT_MS / minDurationMs(trial.command));
+  const count = Math.max(MIN_REPEATS, Math.min(MAX_REPEATS, repeatsThatFit));
   return formatCommandLine(args.toSpliced(1, 0, "--test-count", `${count}`));
 }
 
@@ -169,12 +169,15 @@ function reproduceCommand(conclusion: Conclusion): string {
 function originalArgs({ trial, failure }: Suspect): readonly string[] {
   const { command } = trial;
   if (failure.kind !== "hang" || trialExitCode(trial) !== ExitCode.valid) return testArgs(command);
-  // The run hung but still passed. An unanswered request fails a test only if every request is
-  // required to succeed, so add that requirement.
+  // A request was never answered, but `eddy test` would still pass the run. An unanswered request
+  // fails a test only if every request is required to succeed, so add that requirement.
   return testArgs({ ...command, repeatArgs: [...command.repeatArgs, "--availability", "total"] });
 }
 
-/** If a shrunk run's failure rate is below this, reproducing the bug takes minutes of repeats. */
+/**
+ * If a shrunk run fails in less than this fraction of its reruns, reproducing the bug takes minutes
+ * of repeats.
+ */
 const MIN_FAILURE_RATE = 0.4;
 
 /**

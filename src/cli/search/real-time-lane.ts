@@ -1,7 +1,7 @@
 /**
- * Runs many tests at once in real time, on behalf of a pool (see pool.ts). Nodes sleep most of the
- * time, so many clusters fit on each core. The lane measures the load on the machine, and admits
- * further runs until the machine is busy.
+ * The real-time lane: the part of a pool (see pool.ts) that runs many tests at once in real time.
+ * Each core can host many clusters, because nodes sleep most of the time. The lane measures the
+ * load on the machine, and admits further runs until the machine is busy.
  */
 
 import { availableParallelism, cpus, totalmem } from "node:os";
@@ -19,10 +19,10 @@ const CORES = availableParallelism();
  */
 const MAX_NODES = Math.min(48 * CORES, 192, totalmem() / 2 / 50e6);
 
-/** This many runs are admitted however high the load is, so that a search always makes progress. */
+/** High load never limits the lane to fewer runs than this, so a search always makes progress. */
 const MIN_RUNS = 2 * CORES;
 
-/** This many runs are admitted even if the CPU is saturated, provided that timers fire on time. */
+/** The most runs that are admitted while the CPU is saturated but timers still fire on time. */
 const MAX_SATURATED_RUNS = 8 * CORES;
 
 const SAMPLE_INTERVAL_MS = 100;
@@ -41,7 +41,10 @@ export class RealTimeLane implements Lane {
   /** The number of clusters that are still starting, which is the CPU-heavy part of a run. */
   #startingCount = 0;
 
-  /** `onRoom` is called whenever `hasRoomFor` may have become true. */
+  /**
+   * `jobs`, if given, is the maximum number of concurrent runs. `onRoom` is called whenever the
+   * result of `hasRoomFor` may have become true.
+   */
   constructor(runner: Runner, jobs: number | undefined, onRoom: () => void) {
     this.#runner = runner;
     this.#onRoom = onRoom;
@@ -68,7 +71,7 @@ export class RealTimeLane implements Lane {
     this.#startingCount++;
     let isStarting = true;
     /** Called when the cluster has started and the workload begins, and again when the run ends. */
-    const onLoad = (): void => {
+    const markStarted = (): void => {
       if (isStarting) this.#startingCount--;
       isStarting = false;
       // Spawning processes blocks the event loop. Wait briefly before starting the next run, so
@@ -76,10 +79,10 @@ export class RealTimeLane implements Lane {
       setTimeout(this.#onRoom, 1);
     };
     try {
-      const recording = await record(this.#runner, command, { ...options, onLoad });
+      const recording = await record(this.#runner, command, { ...options, onLoad: markStarted });
       return recording.outcome.end === "aborted" ? undefined : recording;
     } finally {
-      onLoad();
+      markStarted();
       this.#runCount--;
       this.#nodeCount -= command.nodes.length;
     }

@@ -1,4 +1,4 @@
-/** Splits a byte stream into lines. Both lines and UTF-8 characters may span chunks. */
+/** Splits a byte stream into lines. A line, or even a UTF-8 character, may span several chunks. */
 
 /**
  * The maximum length of a line. Longer lines are skipped. The limit leaves room for the largest
@@ -9,7 +9,7 @@ export const MAX_LINE_BYTES: number = 8 * 1024 * 1024;
 
 const LINE_FEED = 10;
 
-// Node.js and Bun have this method, but their typings omit it. It is twice as fast as `toString`.
+// Node.js and Bun have `utf8Slice`, but their typings omit it. It is twice as fast as `toString`.
 declare global {
   interface Buffer {
     utf8Slice(start: number, end: number): string;
@@ -22,8 +22,8 @@ export class LineSplitter {
   /** Holds the start of a line whose line feed has not arrived yet. */
   #partial = Buffer.alloc(0);
   /**
-   * The length of the incomplete line so far. If it exceeds MAX_LINE_BYTES, the rest of the line is
-   * discarded as it arrives.
+   * The length of the incomplete line so far. Once this length exceeds MAX_LINE_BYTES, the rest of
+   * the line is discarded as it arrives.
    */
   #partialLength = 0;
 
@@ -79,8 +79,8 @@ export class LineSplitter {
 
   /**
    * Decodes one line and passes it to `onLine`. Decoding a whole chunk and then splitting it would
-   * waste memory: a substring keeps its parent string alive, so one value stored by the node would
-   * retain the whole chunk.
+   * waste memory. A substring keeps its parent string alive, so if the node stored one value from
+   * the chunk, the whole chunk would stay in memory.
    */
   #emit(bytes: Buffer, start: number, end: number): void {
     // Trimming also removes a carriage return and a byte order mark.

@@ -1,4 +1,7 @@
-/** The input and the result of a workload's checker. */
+/**
+ * The input and the result of a workload's checker. As in Jepsen, a run is called valid if it
+ * passes the checks, and invalid if it fails them.
+ */
 
 import { type Edn, type EdnMap } from "../history/edn.ts";
 import { type Operation } from "../history/history.ts";
@@ -19,18 +22,19 @@ export interface RunContext {
   /** Message counts. If omitted, the results have no `:net` section. */
   readonly net?: NetCounts | undefined;
   /**
-   * Whether values must survive the killing of a node. If false, losing a value that only killed
-   * nodes held does not make the run invalid. It is undefined for a run recorded by Maelstrom
-   * itself, and then every loss makes the run invalid.
+   * Whether values must survive when a node is killed. If false, a lost value does not make the run
+   * invalid, provided that all the nodes that held the value were killed. This field is undefined
+   * for a run recorded by Maelstrom itself, and then every loss makes the run invalid.
    */
   readonly isDurable?: boolean | undefined;
   /** The models that transactions must satisfy. Defaults to strict serializability. */
   readonly consistencyModels?: readonly string[] | undefined;
-  /** Nodes' reads that a service, such as seq-kv, answered from an out-of-date state. */
+  /** The reads that nodes sent to a service, such as seq-kv, and that returned stale state. */
   readonly staleReads?: readonly StaleRead[] | undefined;
 }
 
 export interface WorkloadInput extends RunContext {
+  /** The client operations, each as an invocation paired with its completion. */
   readonly calls: readonly Call[];
   /** The full history, including nemesis operations. */
   readonly history: readonly Operation[];
@@ -62,7 +66,10 @@ export type MetricId =
   | "lostWithNode"
   | "challenge";
 
-/** A row of the summary's table. Code refers to it by `id`, because the label may be reworded. */
+/**
+ * A row of the table in a run's summary. Code identifies a row by `id`, because `label` might be
+ * reworded.
+ */
 export interface Metric {
   readonly id: MetricId;
   readonly label: string;
@@ -71,11 +78,11 @@ export interface Metric {
 
 export interface WorkloadVerdict {
   readonly validity: Validity;
-  /** Maelstrom's verdict on the same history, if it can differ from ours. */
+  /** Maelstrom's verdict on the same history. Absent if that verdict cannot differ from eddy's. */
   readonly maelstromValidity?: Validity;
   /** The reason why Maelstrom's checker would crash on this history, if it would. */
   readonly maelstromCrash?: string | undefined;
-  /** The name of the default consistency model. It is set only if the run specified no model. */
+  /** The name of the consistency model that was assumed. Undefined if the run specified a model. */
   readonly assumedModels?: string | undefined;
   /** The headline of a valid run: "no values lost (87 broadcast)". */
   readonly validText: string;
@@ -119,6 +126,7 @@ export interface Anomaly {
   readonly calls?: readonly Call[];
 }
 
+/** Reported if the dependency graph has no edges, in which case the cycle search proves nothing. */
 export const EMPTY_GRAPH: Anomaly = {
   type: "empty-transaction-graph",
   toEdn: () => true,

@@ -1,6 +1,6 @@
 /**
- * Generates the client operations of a scripted fuzz run, in which every step has a predetermined
- * time. The timing mixes bursts, steady load and idle gaps.
+ * Generates the client operations of a scripted fuzz run. In such a run, every operation and fault
+ * has a predetermined time. The timing of the operations mixes bursts, steady load and idle gaps.
  */
 
 import { type PacketContent } from "../run/network.ts";
@@ -23,8 +23,8 @@ const MEAN_IDLE_GAP_MS = 1000;
 const LATE_START_PROBABILITY = 0.2;
 
 /**
- * Returns `count` operations, all scheduled at or before `maxMs`. Also inserts any `assign` that a
- * Kafka poll needs.
+ * Returns `count` operations, all scheduled at or before `maxMs`. In the Kafka workload, also
+ * inserts an `assign` operation before each client's first poll.
  */
 export function generateOperations(
   random: Random,
@@ -34,7 +34,7 @@ export function generateOperations(
 ): PlannedOperation[] {
   const { workload, nodes, concurrency } = options;
   const nextRequest = makeRequestGenerator(random, options);
-  // Some runs use only two of the clients, because conflicts are more frequent with fewer clients.
+  // Some runs use only two of the clients, because fewer clients make conflicts more frequent.
   const workers = random.shuffle(Array.from({ length: concurrency }, (_, index) => index));
   const active = random.chance(0.3) ? workers.slice(0, 2) : workers;
   const assigned = new Set<number>();
@@ -45,9 +45,9 @@ export function generateOperations(
   const keys = sentKeys.size > 0 ? [...sentKeys] : ["0"];
   return planned.flatMap(({ atMs, worker, body }) => {
     const step = { atMs, node: nodes[worker % nodes.length] ?? "", client: `p${worker}` };
-    // A Kafka client polls only the keys that it has been assigned.
-    const needsKeys = workload === "kafka" && body["type"] === "poll" && !assigned.has(worker);
-    if (!needsKeys) return { ...step, body };
+    // A Kafka client polls only the keys that have been assigned to it.
+    const needsAssign = workload === "kafka" && body["type"] === "poll" && !assigned.has(worker);
+    if (!needsAssign) return { ...step, body };
     assigned.add(worker);
     return [
       { ...step, body: { type: "assign", keys } },
@@ -78,9 +78,9 @@ function generateTimes(
 }
 
 /**
- * Returns a function that generates requests. It uses the workload's own generator, so that a node
- * receives only requests that Maelstrom could send. Some runs skip most reads, because a short run
- * reveals little unless most of its operations are writes.
+ * Returns a function that generates requests. The function uses the workload's own generator, so
+ * that a node receives only requests that Maelstrom could send. In some runs the function discards
+ * most reads, because a short run reveals little unless most of its operations are writes.
  */
 function makeRequestGenerator(random: Random, options: TestOptions): () => PacketContent {
   const { workload, nodes, concurrency } = options;
@@ -88,8 +88,8 @@ function makeRequestGenerator(random: Random, options: TestOptions): () => Packe
   const skipReadProbability = workload === "lin-kv" ? 0 : random.pick([0, 0.6, 0.9]);
   return () => {
     for (;;) {
-      // The lin-kv generator chooses between reading and writing by the client's index. Pass it a
-      // random index, so that any client of the script can do either.
+      // The lin-kv generator uses the client's index to choose between reading and writing. Pass
+      // the generator a random index, so that every client in the run can both read and write.
       const index = random.below(concurrency);
       const caller = { index, process: 0, node: nodes[index % nodes.length] ?? "" };
       const { f, value } = generator.next(caller, 0);

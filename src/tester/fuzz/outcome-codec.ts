@@ -24,13 +24,13 @@ export function encodeOutcome(outcome: Outcome): EncodedOutcome {
 }
 
 export function decodeOutcome(encoded: EncodedOutcome, options: TestOptions): Outcome {
-  const isSet = WORKLOADS[options.workload].adds !== undefined;
+  const isSetWorkload = WORKLOADS[options.workload].adds !== undefined;
   const resolveNode = makeNodeResolver(options.nodes, options.concurrency);
   const reads = new ReadStore();
   const history = encoded.history.map((line, index) => {
     const operation = toOperation(readEdn(line), index);
     const { process } = operation;
-    if (!isSet || typeof process !== "number") return operation;
+    if (!isSetWorkload || typeof process !== "number") return operation;
     return compactOperation(operation, resolveNode(process), reads);
   });
   return { ...encoded, history };

@@ -1,6 +1,6 @@
 /**
  * Formatting helpers for human-readable output. Untrusted text, such as a node's values and log
- * lines, is truncated and escaped for display; stored files keep it intact.
+ * lines, is truncated and escaped for display only. Stored files contain the original text.
  */
 
 import { writeEdn, type Edn } from "./edn.ts";
@@ -34,7 +34,7 @@ export function printable(text: string): string {
 /** A list shows at most this many items, followed by a count of the rest. */
 const MAX_LISTED_ITEMS = 8;
 
-/** "a, b and 3 more" */
+/** Joins items into an English list, such as "a, b and c". A long list ends with "and 3 more". */
 export function formatList(items: readonly string[], conjunction = "and"): string {
   const rest = items.length - MAX_LISTED_ITEMS;
   const all = rest > 0 ? [...items.slice(0, MAX_LISTED_ITEMS), `${rest} more`] : items;
@@ -60,8 +60,8 @@ export function formatSection(heading: string, lines: readonly string[]): string
 }
 
 /**
- * Capitalises a one-line clause and adds a full stop. Node names and identifiers such as
- * `garbage-read:` keep their case. No full stop is added to text of several lines.
+ * Capitalises a clause and adds a full stop. A leading node name keeps its case, as does a leading
+ * identifier such as `garbage-read:`. No full stop is added if the text has several lines.
  */
 export function toSentence(text: string, nodes: readonly string[]): string {
   const sentence = text.replace(/^[a-z]+(?= )/u, (word) =>
@@ -74,17 +74,20 @@ export function pluralize(amount: number, noun: string): string {
   return `${amount} ${noun}${amount === 1 ? "" : "s"}`;
 }
 
-/** "once", "twice", "3 times" */
+/** Formats a count as "never", "once", "twice", "3 times" and so on. */
 export function formatTimes(count: number): string {
   return ["never", "once", "twice"][count] ?? `${count} times`;
 }
 
-/** Formats a fraction as a percentage. It rounds down, so a missed target never looks met. */
+/**
+ * Formats a fraction as a percentage. It rounds down, so that a result just below a required
+ * percentage never seems to meet the requirement.
+ */
 export function formatPercentDown(fraction: number): string {
   return `${(Math.floor(fraction * 1000) / 10).toFixed(1)}%`;
 }
 
-/** Describes the first `limit` items one by one, and the rest together in one last entry. */
+/** Describes each of the first `limit` items. One last entry describes all the other items. */
 export function describeFirstFew<Item, Description = string>(
   items: readonly Item[],
   describe: (item: Item) => Description,

@@ -1,8 +1,10 @@
 /**
- * The ways to simplify a failing plan. A plan consists of a run's options, timed operations and
- * timed faults. Each reduction is a generator of candidate plans, and yields the simplest ones
- * first. No candidate is more complex than the original plan, and the search skips a candidate that
- * is unchanged, so repeated reduction terminates.
+ * The reductions with which the shrinker simplifies a failing plan. A plan consists of a run's
+ * options, timed operations and timed faults. The operations and faults are the plan's steps.
+ *
+ * Each reduction is a generator of candidate plans, and yields the simplest candidates first. No
+ * candidate is more complex than the original plan, and the shrinker skips any candidate that
+ * equals the original, so repeated reduction terminates.
  */
 
 import {
@@ -22,7 +24,10 @@ import { requestKeys, microOperations } from "./requests.ts";
 
 export type Reduction = (plan: Plan, failure: Failure) => Iterable<Plan>;
 
-/** All reductions, in the order they are tried. Those that make later runs faster come first. */
+/**
+ * All reductions, in the order in which they are tried. Testing a candidate means running it, so
+ * the reductions that make a plan quicker to run come first.
+ */
 export const REDUCTIONS: readonly Reduction[] = [
   trimToAnomaly,
   shortenRun,
@@ -44,8 +49,8 @@ const MAX_FINE_GRAINED_STEPS = 12;
 const MAX_FINE_GRAINED_NODES = 5;
 
 /**
- * Keeps only the operations that show the anomaly or lead up to it. The last candidate is
- * different: it keeps every operation, and removes the idle time before the first step.
+ * Keeps only the operations that show the anomaly or lead up to it. The last candidate is an
+ * exception: it keeps every operation, and removes the idle time before the first step.
  */
 function* trimToAnomaly(plan: Plan, { invokedMs }: Failure): Generator<Plan> {
   if (invokedMs.length > 0) {
@@ -57,7 +62,8 @@ function* trimToAnomaly(plan: Plan, { invokedMs }: Failure): Generator<Plan> {
     }
     yield withSteps(plan, { operations: prefix });
   }
-  // Shift by whole seconds, so that the steps stay in phase with most of the nodes' timers.
+  // Shift by whole seconds. Most timer intervals divide evenly into a second, so the steps stay in
+  // phase with most of the nodes' timers.
   const idleMs = Math.floor((toScenario(plan)[0]?.atMs ?? 0) / 1000) * 1000;
   yield retime(plan, (atMs) => atMs - idleMs);
 }
@@ -75,11 +81,11 @@ function* shortenRun(plan: Plan): Generator<Plan> {
 
 function* removeNodes(plan: Plan): Generator<Plan> {
   const { nodes } = plan.options;
-  const named = new Set([
+  const usedBySteps = new Set([
     ...plan.operations.map(({ node }) => node),
     ...plan.faults.flatMap((fault) => ("nodes" in fault ? fault.nodes : [])),
   ]);
-  const byRelevance = [...new Set([...named, ...nodes])];
+  const byRelevance = [...new Set([...usedBySteps, ...nodes])];
   for (const count of [1, 2, 3, 5, Math.ceil(nodes.length / 2)]) {
     if (count < nodes.length) yield keepNodes(plan, byRelevance.slice(0, count), "move");
   }
@@ -123,6 +129,7 @@ function* shortenTransactions(plan: Plan): Generator<Plan> {
   }
 }
 
+/** Gives each operation its own client, so that no operation waits for another to complete. */
 function* removeSessions(plan: Plan): Generator<Plan> {
   yield { ...plan, operations: plan.operations.map((step) => ({ ...step, client: undefined })) };
 }
@@ -140,8 +147,8 @@ function* shortenWaits(plan: Plan): Generator<Plan> {
   const times = [...new Set([0, ...steps.map(({ atMs }) => atMs)])];
   for (const [index, endMs] of times.slice(1).entries()) {
     const startMs = times[index] ?? 0;
-    // Try only two waits: 0 and SETTLE_MS. The shortest wait that still causes the failure would
-    // leave no margin, so searching for that wait would make the failure flaky.
+    // Try only two waits, 0 and SETTLE_MS, instead of searching for the shortest wait that still
+    // causes the failure. The shortest wait would leave no margin, so the failure would be flaky.
     const waits = [...(restartTimes.includes(startMs) ? [] : [0]), SETTLE_MS];
     for (const waitMs of waits.filter((ms) => ms < endMs - startMs)) {
       yield retime(plan, (atMs) => (atMs < endMs ? atMs : atMs - (endMs - startMs - waitMs)));
@@ -151,8 +158,8 @@ function* shortenWaits(plan: Plan): Generator<Plan> {
 }
 
 function* simplifyNetwork(plan: Plan): Generator<Plan> {
-  // Keep some latency if the failure may be a race. Without latency, a race depends on the
-  // machine's scheduling, so it would reproduce less often.
+  // Keep some latency if the failure may be a race. Without latency, the machine's scheduling
+  // decides whether operations overlap, so the race would reproduce less often.
   const mayBeRace = plan.operations.length > 1 && !isSetPlan(plan);
   const latencies = [...(mayBeRace ? [] : [0]), RACE_LATENCY_MS];
   for (const latencyMs of latencies.filter((ms) => ms < plan.options.latencyMs)) {

@@ -2,13 +2,13 @@
  * The linearizable key-value workload (Maelstrom's workload/lin_kv.clj and
  * jepsen.tests.linearizable-register).
  *
- * Workers are divided into groups of two workers per node, and each group uses one key at a time.
- * Half of a group's workers read, and the rest write and compare-and-set. In Jepsen only the first
- * group has readers, but here every group does.
+ * Workers are divided into groups, and each group uses one key at a time. A group has two workers
+ * for every node in the cluster. Half of a group's workers send reads, and the rest send writes and
+ * compare-and-sets. In Jepsen only the first group has readers, but here every group does.
  *
- * After an indeterminate operation, a worker continues as a new Jepsen process. A group moves to a
- * new key once a fixed number of processes have used the current key. This bounds the number of
- * indeterminate operations per key.
+ * After an indeterminate operation, a worker continues as a new Jepsen process, so each process has
+ * at most one such operation. A group moves to a new key once a fixed number of processes have used
+ * the current key. This bounds the number of indeterminate operations per key.
  */
 
 import {
@@ -45,7 +45,7 @@ import { request, type Workload } from "./workload.ts";
 
 /** Register values range from 0 to 4. */
 const VALUE_COUNT = 5;
-/** A group moves to a new key rather than let more than this many processes use the current one. */
+/** The most processes that may use one key. When another process arrives, the group changes key. */
 const PROCESSES_PER_KEY = 20;
 const WORKERS_PER_NODE = 2;
 // A request times out after ten times the network latency, but never in less than a second.
@@ -103,7 +103,7 @@ function makeGenerator(random: Random, { nodes, concurrency }: OperationOptions)
   };
 }
 
-/** `read`, `write` and `cas` take their keys and values as JSON, as they appear in the request. */
+/** `read`, `write` and `cas` take keys and values as parsed JSON, as found in a request's body. */
 function read(key: unknown): Invocation {
   return request({
     f: "read",
@@ -140,14 +140,17 @@ interface KeyOperation extends Call, RegisterOperation {
 
 interface KeyVerdict {
   readonly key: Edn;
-  /** The key's operations in invocation order, without failed operations or indeterminate reads. */
+  /** The key's operations in invocation order, excluding failed ones and indeterminate reads. */
   readonly operations: readonly KeyOperation[];
   /** Writes and compare-and-sets that definitely failed. */
   readonly failed: readonly KeyOperation[];
   readonly verdict: RegisterVerdict<KeyOperation>;
 }
 
-/** Checks each key separately. Throws a HistoryError if a value is not `[key value]`. */
+/**
+ * Checks each key separately. Throws a HistoryError if an operation's `:value` is not a
+ * `[key value]` pair.
+ */
 function checkLinKv({ calls }: WorkloadInput): WorkloadVerdict {
   const operations = calls
     .toSorted((a, b) => a.invocation.index - b.invocation.index)
@@ -155,7 +158,7 @@ function checkLinKv({ calls }: WorkloadInput): WorkloadVerdict {
   const budget = newSearchBudget();
   const keys = [...Map.groupBy(operations, ({ key }) => toMapKey(key)).values()]
     // All keys share one search budget. Keys with many indeterminate operations are expensive, so
-    // check them last. Otherwise they could use up the budget before the cheap keys are checked.
+    // check those keys last. Otherwise they could use up the budget before the cheap keys got any.
     .toSorted((a, b) => countIndeterminate(a) - countIndeterminate(b))
     .map((keyOps): KeyVerdict => {
       // A read that did not succeed places no constraint on the register.
@@ -175,7 +178,8 @@ function checkLinKv({ calls }: WorkloadInput): WorkloadVerdict {
     caveats: validity === true ? describeUnmatchedCas(calls) : unknowns,
     reasons: keys.flatMap(describeFailure),
     // The per-key results do not follow the format of Knossos, Jepsen's linearizability checker.
-    // Knossos has no single format: it races two algorithms, and the winner determines the output.
+    // Knossos has no single format to follow: it runs two algorithms at once, and the format
+    // depends on which algorithm finishes first.
     toEdn: () =>
       ednMap({
         "valid?": validityToEdn(validity),
@@ -186,8 +190,9 @@ function checkLinKv({ calls }: WorkloadInput): WorkloadVerdict {
 }
 
 /**
- * Returns a caveat if every cas failed for lack of the expected value. The caveat is needed because
- * Maelstrom reports a run with no successful cas as invalid, even when the nodes are not at fault.
+ * Returns a caveat if every cas failed because the key did not hold the expected value. The caveat
+ * is needed because Maelstrom reports a run with no successful cas as invalid, even when the nodes
+ * are not at fault.
  */
 function describeUnmatchedCas(calls: readonly Call[]): string[] {
   const all = calls.filter(({ invocation }) => invocation.f === "cas");

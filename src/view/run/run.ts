@@ -1,7 +1,7 @@
 /**
- * The viewer's model of a run. It combines the run's record (history and verdict) with its journal
- * of network events, if there is one, and puts both on the same clock. The inputs come either from
- * a store directory or from a run that just finished in this process.
+ * The viewer's model of a run. The model combines the run's record (history and verdict) with the
+ * run's journal of network events, if there is one, and puts both on the same clock. The inputs
+ * come either from a store directory or from a run that just finished in this process.
  */
 
 import { isClient } from "../../node/message.ts";
@@ -29,6 +29,7 @@ export interface Run extends Omit<Network, "events"> {
   /** Services that sent or received at least one message. */
   readonly services: readonly string[];
   readonly faults: readonly Fault[];
+  /** How each value propagated through the cluster. */
   readonly values: ReadonlyMap<Value, Propagation>;
   /**
    * The kinds of inter-server message whose payload the viewer cannot decode. If there are any,
@@ -77,7 +78,8 @@ export function makeRun(record: RunRecord, journal?: MessageReader): Run {
   const names = new Set<string>();
   for (const { src, dest } of messages) names.add(src).add(dest);
   const nodes = record.nodes ?? inferNodeNames(names, record);
-  // End the run just after its last log line, so that an error that stopped the run is visible.
+  // Extend the run past its last log line. That line must be visible, because it may be the error
+  // that stopped the run.
   const endMs = Math.max(
     record.lastOperationMs,
     eventMs.at(-1) ?? 0,
@@ -111,7 +113,10 @@ export function makeRun(record: RunRecord, journal?: MessageReader): Run {
   };
 }
 
-/** Creates a "stop" fault, lasting until the end of the run, for each violation by a node. */
+/**
+ * Creates a "stop" fault for each log line that reports a violation by a node. An unexpected exit
+ * also counts as a violation. Each fault lasts until the end of the run.
+ */
 function stopFaults(logs: Network["logs"]): readonly (Omit<Fault, "endMs"> & { endMs: null })[] {
   const stops = logs.filter(({ isViolation, node }) => isViolation && node !== "");
   return stops.map(({ node, timeMs, text }) => ({
@@ -128,7 +133,10 @@ function stopFaults(logs: Network["logs"]): readonly (Omit<Fault, "endMs"> & { e
   }));
 }
 
-/** Infers node names from the messages or, failing that, from the workers that performed reads. */
+/**
+ * Infers node names from the messages. If no message involves a node, assumes one node per worker
+ * (client thread), and counts the workers from the recorded reads.
+ */
 function inferNodeNames(
   names: ReadonlySet<string>,
   { observations }: RunRecord,
@@ -140,8 +148,8 @@ function inferNodeNames(
 }
 
 /**
- * Evidence from the history about which values a node holds. If `value` is set, a read of the node
- * returned that value. Otherwise the node was killed and lost all of its values.
+ * Evidence from the history about which values a node holds. If `value` is present, the node
+ * returned that value from a read. Otherwise the node was killed and lost all of its values.
  */
 interface Observation {
   readonly timeMs: number;

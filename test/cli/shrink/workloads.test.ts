@@ -34,8 +34,8 @@ async function readSum(node: Node, service: string): Promise<number> {
 }
 
 /**
- * A counter that keeps its sum in a key-value service. `store` tries to write the new sum. The add
- * is retried until `store` resolves with a truthy value.
+ * A counter that keeps its sum in a key-value service. The `store` callback tries to write the new
+ * sum. Each add is retried until `store` resolves with a truthy value.
  */
 function counter(
   service: string,
@@ -52,6 +52,7 @@ function counter(
   }));
 }
 
+/** A counter that uses compare-and-set. A cas from 0 times out after `firstTimeoutMs`, if given. */
 function casCounter(service: string, firstTimeoutMs?: number): NodeFactory {
   return counter(service, (node, from, to) => {
     const cas = { type: "cas", key: "sum", from, to, create_if_not_exists: true };
@@ -59,7 +60,7 @@ function casCounter(service: string, firstTimeoutMs?: number): NodeFactory {
   });
 }
 
-/** Shrinks a failing run, and checks that the command for reproducing the failure also fails. */
+/** Shrinks a failing run, and checks that the command to reproduce the failure exits non-zero. */
 async function shrink(args: string, makeNode: NodeFactory): Promise<Shrunk> {
   const shrunk = expectShrunk(
     await shrinkInProcess(`--seed 1 --time-limit 1 --rate 50 ${args}`, makeNode),
@@ -90,7 +91,7 @@ describe("counters", () => {
     ]);
   });
 
-  test("a run in which a retried cas applies an add twice shrinks to one add, at the same latency", async () => {
+  test("if a retried cas applies an add twice, the run shrinks to one add and keeps its latency", async () => {
     const { title, plan } = await shrink(
       "-w g-counter --latency 150 --node-count 1 --time-limit 3 --seed 4",
       casCounter("lin-kv", 250),
@@ -102,7 +103,7 @@ describe("counters", () => {
     ]);
   });
 
-  test("a stale read is flaky, so the command that reproduces it runs several tests", async () => {
+  test("a stale read occurs only in some runs, so the command to reproduce it runs several tests", async () => {
     const { title, plan, failedCount, rerunCount, reproduceArgs } = await shrink(
       "-w g-counter",
       casCounter("seq-kv"),
@@ -112,8 +113,8 @@ describe("counters", () => {
     expect(reproduceArgs).toContain("--test-count");
   });
 
-  test("no cause is reported if the messages do not prove one", async () => {
-    const local = serve(() => {
+  test("no cause of the failure is reported unless the nodes' messages prove that cause", async () => {
+    const unreplicated = serve(() => {
       let value = 0;
       return {
         add({ delta }) {
@@ -123,7 +124,7 @@ describe("counters", () => {
         read: () => ({ value }),
       };
     });
-    const { cause, plan } = await shrink("-w pn-counter", local);
+    const { cause, plan } = await shrink("-w pn-counter", unreplicated);
     expect([cause, plan.operations.length, plan.options.nodes.length]).toEqual(["", 1, 2]);
   });
 });
@@ -152,7 +153,10 @@ test("a register that is not replicated shrinks to a write and a later read", as
   expect((await shrink("-w lin-kv", node)).plan.operations.length).toBeLessThanOrEqual(2);
 });
 
-/** A single-node log. `pollFrom` maps a poll's requested offset to the first offset returned. */
+/**
+ * A Kafka-style log on a single node. `pollFrom` maps the offset that a poll requests to the first
+ * offset that the poll returns.
+ */
 function log(pollFrom: (offset: number) => number): NodeFactory {
   return serve(() => {
     const logs = new Map<unknown, [number, unknown][]>();
@@ -174,7 +178,7 @@ function log(pollFrom: (offset: number) => number): NodeFactory {
   });
 }
 
-test("a poll that ignores its offset shrinks to one client's assign and two polls", async () => {
+test("if polls ignore their offsets, the run shrinks to a send, an assign and two polls", async () => {
   const args = "-w kafka --node-count 1 --rate 300 --key-count 2 --max-writes-per-key 1000";
   const { plan } = await shrink(
     args,
@@ -225,7 +229,7 @@ describe("transactions", () => {
     expect(requestBodies(shrunk)).toEqual([{ type: "txn", txn }]);
   });
 
-  test("a missed availability goal shrinks to one partition and one request", async () => {
+  test("a run that misses its availability target shrinks to one partition and one request", async () => {
     const node = registers(async (self) => {
       const peers = self.nodeIds.filter((id) => id !== self.id);
       await Promise.all(peers.map((peer) => call(self, peer, { type: "ping" })));
@@ -257,7 +261,7 @@ test.each([
   [2, 2, 18],
   [1, 0, 30],
 ])(
-  "if %d of 8 runs show the failure and %d exit with an error, the command to reproduce the failure runs %d tests",
+  "if %d of 8 reruns show the failure, and eddy test would reject %d of them, the command to reproduce the failure runs %d tests",
   (failedCount, rejectedCount, count) => {
     expect(testCountFor({ rerunCount: 8, failedCount, rejectedCount })).toBe(count);
   },

@@ -81,7 +81,7 @@ test("logs unhandled rejections and uncaught exceptions, and keeps running", asy
   expect(stderr).toContain("uncaught exception");
 });
 
-test("logs an exception thrown by receive, and continues with the next line", async () => {
+test("logs an exception thrown by the program's receive method, and continues with the next line", async () => {
   const { node, written } = start("async-node.ts");
   node.write(line("c1", { type: "break", msg_id: 1 }), init(["n1"]));
   await until(() => written.length === 1);
@@ -108,8 +108,9 @@ function repliedIds(written: readonly unknown[]): readonly unknown[] {
 }
 
 /**
- * Repeats a request until it gets a reply. After a stall, a node withholds its replies to clients.
- * It normally does so only briefly, but can do so for seconds on a busy machine.
+ * Repeats a request until the node replies. After its process has stalled, a node withholds replies
+ * to clients, because the clients may have timed out. The node usually withholds replies only
+ * briefly, but can do so for seconds on a busy machine.
  */
 async function requestUntilReply(
   node: Process,
@@ -131,6 +132,7 @@ posixTest("withholds replies to requests that queued up during a long pause", as
   await until(() => written.length === 1);
   node.signal("SIGSTOP");
   node.write(line("c1", { type: "soon", msg_id: 2 }));
+  // Creating this file makes the node's clock jump forward, so the pause seems long.
   writeFileSync(`${directory}/jump`, "");
   node.signal("SIGCONT");
   await requestUntilReply(node, "soon", written);
@@ -161,7 +163,7 @@ test.each(["commit", "append"])(
   },
 );
 
-test("withholds client replies, but not peer messages, after a very slow commit", async () => {
+test("after a very slow disk commit, withholds replies to clients but not messages to peers", async () => {
   const { node, written } = start("slow-disk.ts", `${directory}/jump`);
   node.write(init(["n1", "n2"]));
   await until(() => written.length === 1);
@@ -171,8 +173,8 @@ test("withholds client replies, but not peer messages, after a very slow commit"
     line("n2", { type: "store", msg_id: 4 }),
   );
   await until(() => written.length >= 4);
-  // The node notices the stall when it reads this next request, and starts withholding replies to
-  // clients. This request is from a peer, so it still gets a reply.
+  // When the node reads the next request, it notices that the commit stalled the process, and
+  // starts withholding replies to clients. The request is from a peer, so it still gets a reply.
   node.write(line("n2", { type: "store", msg_id: 5 }));
   await until(() => written.length >= 6);
   const before = written.splice(0);

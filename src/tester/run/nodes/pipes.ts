@@ -8,8 +8,9 @@
  *
  * On macOS the harness uses Bun's socket pairs. They are sufficient there, because opening
  * `/dev/stdin` just duplicates the descriptor. FIFOs would not work, because of two problems with
- * kqueue. A reader is never notified of EOF (oven-sh/bun#40099, golang/go#24164), and the write end
- * polls as readable, which makes Python's asyncio close it (python/cpython#145030).
+ * kqueue. First, a reader is never notified of EOF (oven-sh/bun#40099, golang/go#24164). Second,
+ * kqueue reports the write end as readable, which makes Python's asyncio close that end
+ * (python/cpython#145030).
  */
 
 import { type FileSink } from "bun";
@@ -31,13 +32,13 @@ export interface PipedProcess {
   readonly stdin: FileSink;
   readonly stdout: AsyncIterable<Uint8Array>;
   /**
-   * The caller must read this stream until EOF, because the stream is closed only then. EOF may
+   * The caller must read this stream until EOF, because only then is its descriptor closed. EOF may
    * come after the child has exited.
    */
   readonly stderr: AsyncIterable<Uint8Array>;
   /**
-   * Closes the pipes, and discards any input that the child has not read. Call it after the child
-   * has exited.
+   * Closes the pipes, and discards any input that the child has not read. Call this method after
+   * the child has exited.
    */
   close(): void;
 }
@@ -115,8 +116,8 @@ function openFifos(): Fifos {
     const childStderr = openSync(stderrPath, O_WRONLY);
     return { childFds: [childStdin, childStdout, childStderr], stdinFd, stdoutFd, stderrFd };
   } finally {
-    // Remove the FIFOs by name. A recursive removal would need a file descriptor to list the
-    // directory, and the process may have run out of descriptors.
+    // Remove each FIFO by name instead of removing the directory recursively. A recursive removal
+    // needs a file descriptor to list the directory, and the process may have none left.
     for (const path of paths) rmSync(path, { force: true });
     rmdirSync(directory);
   }
@@ -186,8 +187,8 @@ export class StdinWriter {
       while (this.#queued !== "") {
         const text = this.#queued;
         this.#queued = "";
-        // The sink returns a promise only under backpressure. Await only then, because an await is
-        // slow.
+        // The sink returns a promise only under backpressure. Skip the await otherwise, because
+        // even awaiting a plain number is slow.
         const written = this.#sink.write(text);
         if (typeof written !== "number") await written;
         const flushed = this.#sink.flush();

@@ -62,13 +62,14 @@ describe.if(canTrace && isInstalled("cc", "the system call tests"))("traced syst
     expect((await run("long_sleep")).stdout).toBe("86400\n");
   });
 
-  test("a long sleep is extended to end with another thread's sleep that ends up to 1 ms later", async () => {
-    // The case prints the durations of three sleeps in microseconds. Only the first is extended.
-    // The second ends 2 ms before the other thread's sleep, and the third is too short to qualify.
+  test("if a long sleep would end up to 1 ms before another thread's sleep, both end together", async () => {
+    // The case prints the durations of three sleeps in microseconds. Only the first sleep is
+    // extended. The second ends a full 2 ms before the other thread's sleep, and the third is not a
+    // long sleep.
     expect((await run("nearby_sleeps")).stdout).toBe("100800\n100000\n2000\n");
   });
 
-  test("cleaning up files, as a JVM does, does not affect the rest of the run", async () => {
+  test("the system calls with which a JVM cleans up files do not affect the rest of the run", async () => {
     expect(await run("cleanup_then_entropy")).toEqual(await run("entropy"));
   });
 
@@ -94,17 +95,17 @@ describe.if(canTrace && isInstalled("cc", "the system call tests"))("traced syst
   test.each([
     ["stop_itself", "Node n0 was stopped by a signal"],
     ["duplicated_timerfd", "Node n0 uses a duplicated or inherited timerfd"],
-  ])("%s: is reported as a limit of virtual time", async (name, message) => {
+  ])("%s: is reported as unsupported in virtual time", async (name, message) => {
     await expect(run(name)).rejects.toThrow(message);
   });
 
-  test("names the node and the call when a thread blocks in the kernel", async () => {
+  test("if a thread blocks in the kernel, the error names the node and the system call", async () => {
     await expect(run("write_to_full_pipe", { name: "n3" })).rejects.toThrow(
       "Node n3 is blocked in system call write",
     );
   });
 
-  test("leaves no descriptor open", async () => {
+  test("tracing leaves no file descriptor open", async () => {
     await run("children");
     const before = readdirSync("/proc/self/fd").length;
     for (const name of ["children", "timerfds", "polls", "crash", "exec_from_thread"])

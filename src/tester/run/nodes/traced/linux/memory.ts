@@ -14,13 +14,14 @@ export class BadAddress extends Error {
 }
 
 /**
- * The transfer buffer, through which every read and write passes. All processes share it, so that
- * the hot path allocates nothing.
+ * The transfer buffer, through which every read and write passes. One buffer serves all traced
+ * processes, so that the hot path allocates nothing.
  */
 let transfer = allocate(64 * 1024);
 
 /**
- * Returns the transfer buffer, with room for at least this many bytes. Fill it, then call `write`.
+ * Returns the transfer buffer, with room for at least `byteCount` bytes. To write to a process,
+ * fill the buffer and then call `ProcessMemory.write`.
  */
 export function transferBuffer(byteCount: number): Buffer {
   if (byteCount > transfer.bytes.length) transfer = allocate(byteCount);
@@ -40,7 +41,7 @@ export class ProcessMemory {
 
   /**
    * Copies `byteCount` bytes from `address` to the start of the transfer buffer, and returns the
-   * whole buffer. The next read or write overwrites those bytes.
+   * whole buffer. The next read or write overwrites the buffer's contents.
    */
   read(address: number, byteCount: number): Buffer {
     const bytes = transferBuffer(byteCount);
