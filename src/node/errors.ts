@@ -18,7 +18,8 @@ export const ErrorCode = {
 const KNOWN_CODES: ReadonlySet<number> = new Set(Object.values(ErrorCode));
 
 /**
- * True if the code guarantees that the request had no effect. An unknown code guarantees nothing.
+ * True if the error code guarantees that the request had no effect. An unknown error code
+ * guarantees nothing.
  */
 export function isDefinite(code: number): boolean {
   return KNOWN_CODES.has(code) && code !== ErrorCode.timeout && code !== ErrorCode.crash;
@@ -42,14 +43,14 @@ export function getErrorMessage(error: unknown): string {
   return error instanceof Error ? String(error.message) : formatThrown(error);
 }
 
-/** Returns the code of a system error, such as "ENOENT", or undefined if it has none. */
+/** Returns a system error's code, such as "ENOENT", or undefined if the error has no code. */
 export function getErrorCode(error: unknown): unknown {
   return error instanceof Error && "code" in error ? error.code : undefined;
 }
 
 /**
- * An error with a Maelstrom error code. A handler throws one to send an error reply, and `rpc`
- * rejects with one when it receives an error reply or times out.
+ * An error with a Maelstrom error code. A handler throws an RpcError to send an error reply.
+ * `Node.rpc` rejects with an RpcError when a request gets an error reply or times out.
  */
 export class RpcError extends Error {
   override readonly name = "RpcError";

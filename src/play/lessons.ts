@@ -20,10 +20,10 @@ import { plural, formatTime } from "../view/run/format.ts";
 import { findValue } from "../view/run/carried-values.ts";
 
 export interface Lesson {
-  /** Identifies the lesson in shared links. */
+  /** Identifies the lesson in the playground's URLs. */
   readonly name: string;
   readonly title: string;
-  /** The introduction, one string per paragraph. */
+  /** The text that precedes the question, one string per paragraph. */
   readonly text: readonly string[];
   readonly question: string;
   /** The form of the guess: a number with a unit, or multiple choice. */
@@ -42,6 +42,7 @@ export interface Lesson {
   readonly explanation: string;
   /** A follow-up exercise. Text between asterisks is shown in bold. */
   readonly exercise: string;
+  /** A hyperlink to further reading. */
   readonly link: { readonly text: string; readonly url: string };
 }
 
@@ -57,7 +58,7 @@ const ON_TIME = "They arrive on time";
 const SURVIVES = "Yes, on every node";
 const DOES_NOT_SURVIVE = "No, it is lost";
 
-/** The value broadcast by the lessons that trace a single value. */
+/** The value that a client broadcasts in the lessons that follow a single value. */
 export const VALUE = 1000;
 
 /**
@@ -151,9 +152,9 @@ export const LESSONS: readonly Lesson[] = [
       "The rule has no stopping condition: every message triggers more messages, and many are still in " +
       "flight when the run ends. A number inside a dot shows how many messages that dot represents.",
     exercise:
-      "Open Settings and raise the network latency to 200 ms, which halves the number of rounds. The " +
-      "message count at the top falls by far more than half, because the count grows exponentially with " +
-      "the number of rounds.",
+      "Open Settings and raise the network latency to 200 ms, which leaves time for half as many rounds " +
+      "of forwarding. The message count at the top falls by far more than half, because the count grows " +
+      "exponentially with the number of rounds.",
     link: chapter("tell your neighbours", "01-broadcast.md#tell-your-friends-tell-your-neighbors"),
   },
   {
@@ -189,8 +190,8 @@ export const LESSONS: readonly Lesson[] = [
     experiment: { ...ONE_VALUE, strategy: "relay" },
     measure: measureMessages,
     explanation:
-      "Four nodes need the value, so the minimum is four messages. The extra ones reach nodes that have " +
-      "already received it by another path.",
+      "Four nodes need the value, so the minimum is four messages. The extra messages reach nodes that " +
+      "have already received the value by another path.",
     exercise:
       "The topology determines which nodes are neighbours. Open Settings and choose the *line* topology. " +
       "The message count drops to the minimum, but the value takes longer to reach the last node.",
@@ -201,7 +202,7 @@ export const LESSONS: readonly Lesson[] = [
     title: "Network partitions",
     text: [
       "Networks fail. A partition splits the nodes into groups that cannot reach each other, and any " +
-        "message sent across it is dropped. The diagram marks dropped messages with red crosses.",
+        "message between the groups is dropped. The diagram marks dropped messages with red crosses.",
       "Nine nodes use the relay strategy. The first row, n0 to n2, is cut off from the rest at 2 s. The " +
         "partition heals at 5 s.",
     ],
@@ -216,12 +217,13 @@ export const LESSONS: readonly Lesson[] = [
     },
     explanation:
       "Relay sends each value once and never checks that it arrived, so dropped messages are not resent " +
-      "after the partition heals. The checker follows Maelstrom's rule, which counts a value as lost only " +
-      "if the last read does not return it.",
+      "after the partition heals. A value can be missing from some nodes without counting as lost. That " +
+      "is because the checker follows Maelstrom's rule: a value is lost only if the last read does not " +
+      "return it.",
     exercise:
-      "Click *All messages* and drag the slider below the map to 3 s. Draw a line between the first and " +
-      "second columns of nodes to add another partition: more values are lost. Then open Settings and " +
-      "click *Remove all steps*: nothing is lost.",
+      "Click *All messages* and set the slider under the map to 3 s. On the map, draw a line between the " +
+      "first and second columns of nodes to add another partition: more values are lost. Then open " +
+      "Settings and click *Remove all steps*: nothing is lost.",
     link: chapter("dealing with failure", "02-performance.md#dealing-with-failure"),
   },
   {
@@ -230,7 +232,8 @@ export const LESSONS: readonly Lesson[] = [
     text: [
       "To be sure that a value arrives, a node needs an acknowledgement. The retry strategy resends each " +
         "value once per second until the neighbour acknowledges it. Acknowledgements count as messages too.",
-      "Here retry runs side by side with relay, on the same cluster and with the same partition.",
+      "Here the retry and relay strategies run side by side, on the same cluster and with the same " +
+        "partition.",
     ],
     question: "Retry loses nothing. How many times as many messages as relay does it send?",
     guess: { unit: "times as many" },
@@ -254,9 +257,9 @@ export const LESSONS: readonly Lesson[] = [
     name: "latency",
     title: "Latency versus messages",
     text: [
-      "Twenty-five nodes in a line use the relay strategy. Each value takes the minimum of 24 messages, " +
-        "but it travels one hop at a time. A value's latency is the time from its acknowledgement until " +
-        "the last read from which the value is missing.",
+      "Twenty-five nodes in a line use the relay strategy. Each value needs only 24 messages, which is " +
+        "the minimum, but the value travels one hop at a time. A value's latency is the time from its " +
+        "acknowledgement until the last read from which the value is missing.",
       "Gossip Glomers is a series of distributed systems challenges. Challenge 3d allows 30 messages per " +
         "operation (a client's broadcast or read), a median latency of 400 ms and a maximum latency of 600 ms.",
     ],
@@ -293,7 +296,7 @@ export const LESSONS: readonly Lesson[] = [
     title: "Batching",
     text: [
       "One message can carry many values. If a node waits briefly before forwarding, it can collect " +
-        "several values into a single batch.",
+        "several values into a single batch. The waiting time is called the batch window.",
       "The tree strategy sends values up to a root node, which sends them down to all the others. Here 25 " +
         "nodes handle the same load twice: once with a 500 ms batch window at the root, and once with no " +
         "batch window.",
@@ -333,8 +336,8 @@ export const LESSONS: readonly Lesson[] = [
     title: "Losing the root",
     text: [
       "A tree needs few messages, but it has no redundant links. In this cluster of thirteen nodes the " +
-        "root is n0, in the middle. The root is killed at 3 s and restarts at 9 s with no memory of earlier " +
-        "values.",
+        "root is n0, in the middle of the map. The root is killed at 3 s and restarts at 9 s with no " +
+        "memory of earlier values.",
     ],
     question:
       "What happens to values that are broadcast to the other nodes while the root is down?",
@@ -357,8 +360,9 @@ export const LESSONS: readonly Lesson[] = [
       return { value: classifyDelivery(run), text };
     },
     explanation:
-      "The root's children detect that it has stopped responding, choose a new parent and exchange the " +
-      "values they are missing. Nothing is lost, but values broadcast during the failover are delayed.",
+      "The root's children detect that the root has stopped responding. They choose a new parent and " +
+      "exchange the values they are missing. Nothing is lost, but values broadcast during the failover " +
+      "are delayed.",
     exercise:
       "Drag the slider to 6.5 s, click n1 on the map and kill it too. Its three children find another route " +
       "to the rest of the cluster. The only missing value is one that a client sent to n1 while it was down.",

@@ -72,12 +72,12 @@ test.each([
   ["5a", 1],
   ["6b", 2],
   ["3d", 3],
-])("the first run of challenge %s has %d nodes", (challenge, nodeCount) => {
+])("the initial experiment for challenge %s has %d nodes", (challenge, nodeCount) => {
   const { fragment } = describeNode("--bin", NODE, "--challenge", challenge);
   expect(parseFragment(fragment)).toMatchObject({ experiment: { nodeCount }, problems: [] });
 });
 
-test("the heading names the files that trigger a rerun", () => {
+test("the rerun hint tells the user which file to change to trigger another run", () => {
   const binary = join(directory, "node");
   writeFileSync(binary, "\u007FELF\0");
   expect(describeNode("--bin", binary).rerunHint).toStartWith("Rebuild node ");
@@ -85,12 +85,12 @@ test("the heading names the files that trigger a rerun", () => {
   expect(describeNode("--bin", NODE).rerunHint).toStartWith("Edit and save flawed-node.ts ");
 });
 
-test("rejects --real-time with --virtual, and a --watch path that does not exist", () => {
+test("rejects --real-time together with --virtual, and rejects a --watch path that does not exist", () => {
   expect(() => describeNode("--bin", NODE, "--real-time", "--virtual")).toThrow("use only one");
   expect(() => describeNode("--bin", NODE, "--watch", "nowhere")).toThrow("does not exist");
 });
 
-test("a node that syncs slowly gets the full recovery period, unless the user chose a shorter period", async () => {
+test("a node that gossips slowly gets the full recovery period, unless the user chose a shorter period", async () => {
   const { run, initial, own } = await serve("--bin", NODE, "--", "timer");
   const first = await run();
   expect(first.record.verdict.validity).toBe("valid");
@@ -102,7 +102,7 @@ test("a node that syncs slowly gets the full recovery period, unless the user ch
   expect(short.notes).toEqual([expect.stringContaining("had only 0.5 s")]);
 });
 
-test("reports a message storm even if latency slows it down", async () => {
+test("reports a message storm even if latency slows the storm down", async () => {
   const { run } = await serve("--bin", NODE, "--node-count", "2", "--", "storm");
   expect((await run()).record.stopped).toStartWith("Message storm");
 });
@@ -114,7 +114,7 @@ test("a lin-kv cluster gets time to elect a leader", async () => {
   expect(notes).toEqual([expect.stringContaining("to elect a leader")]);
 });
 
-test("explains that a restarted node has no topology, and keeps --build in the copied command", async () => {
+test("explains that a restarted node has no topology, and keeps --build in the `eddy play` command shown to the user", async () => {
   const { run, initial } = await serve(
     "--bin",
     NODE,
@@ -133,7 +133,7 @@ test("explains that a restarted node has no topology, and keeps --build in the c
   expect(details.testCommand).not.toContain("--build true");
 });
 
-test("shrinks a failed run, reloads the node after an edit, and reports an error once its file is deleted", async () => {
+test("shrinks a failed run, reloads the node after an edit, and reports an error once the node's file is deleted", async () => {
   const path = join(directory, "node.ts");
   copyFileSync(NODE, path);
   const { url, own, run } = await serve("--bin", path, "--recovery", "10");

@@ -11,7 +11,7 @@ import { installPackages, run } from "./npm-install.ts";
 const directory = sharedDirectory();
 beforeAll(() => installPackages(directory));
 
-test("the package includes examples that pass eddy test", () => {
+test("an example that ships in the package passes `eddy test`", () => {
   const example = "node_modules/eddy/examples/counter-seq-kv.ts";
   const options = ["--virtual", "-w", "g-counter", "--time-limit", "5", "--bin", example];
   const eddy = join(directory, "node_modules/.bin/eddy");
@@ -41,7 +41,7 @@ console.log(lost, operations > 10);
   expect(run(directory, process.execPath, "try.ts")).toBe("0 true\n");
 });
 
-test("the type declarations are complete, and need neither Bun's types nor special options", () => {
+test("the type declarations are complete, and need neither Bun's types nor special compiler options", () => {
   writeFileSync(
     join(directory, "types.ts"),
     `import { Node, RpcError, StdioHost, type Message } from "eddy";

@@ -1,10 +1,10 @@
 /**
- * `bun test/speed/virtual.ts` compares traced nodes in virtual time with the same nodes in real
- * time. It takes about five minutes, and measures:
+ * `bun test/speed/virtual.ts` runs the same nodes in real time and, under the ptrace tracer, in
+ * virtual time. The script takes about five minutes, and measures:
  *
  * - how much faster a test runs with `--virtual`
  * - how closely the metrics of the two modes agree on challenge 3d
- * - how many more runs `eddy fuzz` completes in the same time
+ * - how many more runs `eddy fuzz` completes with `--virtual`, given the same time budget
  */
 
 import { mkdtempDisposableSync } from "node:fs";

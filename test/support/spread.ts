@@ -1,4 +1,7 @@
-/** Measures propagation time: the time that a value takes from the first node to the last. */
+/**
+ * Measures the spread, or propagation time, of each broadcast value: the time from when the first
+ * node has the value until the last node has it.
+ */
 
 import { type Value } from "../../src/broadcast/values.ts";
 import { type Host } from "../../src/node/host.ts";
@@ -12,8 +15,8 @@ interface SpreadOptions {
   readonly nodes?: readonly string[];
   readonly scenario?: Scenario | undefined;
   /**
-   * Count only values broadcast during a partition. The first partition is excluded, because it
-   * begins at the same time as the workload, before the nodes have any RTT samples.
+   * If true, measure only the values that are broadcast during a partition. The first partition is
+   * excluded, because it begins together with the workload, before the nodes have any RTT samples.
    */
   readonly isPartitioned?: boolean | undefined;
 }
@@ -30,6 +33,7 @@ export function watchSpread(
   { nodes = [], scenario = [], isPartitioned = false }: SpreadOptions,
 ): SpreadWatch {
   const names = steadyNodes(nodes, scenario);
+  /** `firstMs` is -Infinity for a value that is excluded from the measurement. */
   const spreads = new Map<Value, { firstMs: number; lastMs: number; nodeCount: number }>();
   const { startName, stopName } = FAULT_KINDS.partition;
   let isCounting = !isPartitioned;
@@ -72,7 +76,7 @@ export function watchSpread(
     makeProgram: makeWatched,
     observer: {
       operation({ f, timeNs }) {
-        // Ignoring the first second excludes the first partition.
+        // Ignore operations before the 1 s mark, by which time the first partition has started.
         if (!isPartitioned || timeNs < 1e9) return;
         if (f === startName || f === stopName) isCounting = f === startName;
       },
@@ -85,7 +89,10 @@ export function watchSpread(
   };
 }
 
-/** The nodes that the scenario never kills or pauses. Only they can receive every value on time. */
+/**
+ * The nodes that the scenario never kills or pauses. The other nodes are not measured, because they
+ * cannot receive values while they are killed or paused.
+ */
 function steadyNodes(names: readonly string[], scenario: Scenario): readonly string[] {
   const disrupted = new Set(
     scenario.flatMap((step) =>

@@ -1,4 +1,7 @@
-/** `eddy test --virtual` with traced nodes: faults, diagnostics, limits and clean-up. */
+/**
+ * Tests `eddy test --virtual` with traced nodes, which are OS processes that eddy runs under
+ * ptrace. The tests cover faults, diagnostics, limits and clean-up.
+ */
 
 import { describe, expect, test } from "bun:test";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
@@ -16,8 +19,9 @@ const directory = emptyDirectory();
 const ECHO = "--virtual --seed 1 -w echo --node-count 1 --time-limit 3".split(" ");
 
 /**
- * The preamble of a node written as a shell script. `reply FIELDS` replies to the next request,
- * without a trailing newline. `init` replies to the init request.
+ * The preamble for nodes that are written as shell scripts. `reply FIELDS` reads the next request
+ * and replies to it, without a trailing newline. `init` replies to the init request, and does
+ * write the newline.
  */
 const SHELL_NODE = String.raw`#!/bin/sh
 reply() {
@@ -51,7 +55,7 @@ test("explains why tracing is unavailable on an unsupported OS or CPU", async ()
 });
 
 describe.if(canTrace)("a traced node", () => {
-  test("keeps its data through kills and pauses with --durable", async () => {
+  test("that runs with --durable keeps its data through kills and pauses", async () => {
     const faults = "--nemesis kill,pause,partition --nemesis-interval 1 --time-limit 5".split(" ");
     const node = ["--bin", executable(), "--", "--data-dir", ".", "--run-id", "test"];
     const options = "--virtual --seed 2 --durable --node-count 2 --rate 20".split(" ");
@@ -74,8 +78,12 @@ describe.if(canTrace)("a traced node", () => {
     ["omits a newline", `reply '"type":"init_ok"'; sleep 100`, /without a trailing newline/u],
     ["closes stdout", "init; exec >&-; sleep 100", /closed stdout but is still running/u],
     ["closes stdin", "init; exec <&-; sleep 100", /closed stdin but is still running/u],
-    ["prints text", "echo hello; sleep 100", /not a valid message[^]*hello/u],
-    ["prints text forever", "exec yes 'a line of text'", /not a valid message[^]*a line of text/u],
+    ["prints non-JSON text", "echo hello; sleep 100", /not a valid message[^]*hello/u],
+    [
+      "prints non-JSON text forever",
+      "exec yes 'a line of text'",
+      /not a valid message[^]*a line of text/u,
+    ],
     ["never replies", "sleep 100", /did not reply to init/u],
   ])("that %s gets the same diagnosis as in real time", async (_, script, expected) => {
     const { exitCode, output } = await runTest(...ECHO, ...shellNode(script));

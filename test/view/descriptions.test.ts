@@ -13,7 +13,7 @@ import { findValue } from "../../src/view/run/carried-values.ts";
 
 const GRID = { nodes: nodeNames(5), latencyMs: 100, rate: 5, timeLimitSeconds: 3, seed: 1 };
 
-test("describeNode lists held values, missing values and recent messages", async () => {
+test("describeNode lists the values that a node has, the values that it lacks, and its recent messages", async () => {
   const scenario = [
     { atMs: 500, action: "broadcast", node: "n0", value: 7 },
     { atMs: 1000, action: "isolate", nodes: ["n1"] },
@@ -36,7 +36,7 @@ test.each([
   [1, "They are on the node."],
   [2, "They are on both nodes."],
 ])(
-  "describeCluster reports how far values have spread with %p node(s)",
+  "describeCluster reports how far values have spread in a cluster of %p node(s)",
   async (count, expectedEnding) => {
     const scenario = [7, 8].map((value, index) => {
       return { atMs: 100 + 400 * index, action: "broadcast", value, node: "n0" } as const;
@@ -64,7 +64,7 @@ test.each([
   expect(suitableLayouts(run, findLinks(run))[0]).toBe(layout);
 });
 
-test("parents are inferred from the links of a tree topology", async () => {
+test("each node's parent is inferred from the links of a tree topology", async () => {
   const { run } = await recordRun({ ...GRID, topology: "tree2" }, "flood");
   expect([...parentsAt(run, findLinks(run), 0).values()]).toEqual(["n0", "n0", "n1", "n1"]);
 });

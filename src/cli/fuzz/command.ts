@@ -40,7 +40,10 @@ const DEFAULTS: FuzzSettings = {
   injectsFaults: true,
 };
 
-/** The maximum for `--time`, about 11 days. A timer cannot wait much longer than 24 days. */
+/**
+ * The maximum for `--time`, about 11 days. That is safely below the longest delay that a timer
+ * supports, which is about 24 days.
+ */
 const MAX_SECONDS = 1_000_000;
 
 const set = fieldSetter<FuzzSettings>(DEFAULTS);
@@ -59,7 +62,7 @@ export const FUZZ_OPTIONS: readonly Option<FuzzSettings>[] = [
   defineOption(
     "--no-faults",
     "inject no faults. By default, challenges 3d and 3e are also fuzzed with partitions, which " +
-      "they must tolerate",
+      "a solution must tolerate",
     set("injectsFaults", disable),
   ),
 ];
@@ -69,7 +72,7 @@ export const FUZZ_OPTIONS: readonly Option<FuzzSettings>[] = [
  * user passes any of the options that are listed for it here.
  */
 const FIXING_OPTIONS: readonly (readonly [Dimension, readonly string[]])[] = [
-  // --scenario and --isolated-node refer to nodes by name, so they also hold the nodes constant.
+  // --scenario and --isolated-node refer to nodes by name, so the set of nodes must not vary.
   ["nodes", ["node-count", "node", "nodes", "nodes-file", "scenario", "isolated-node"]],
   ["concurrency", ["concurrency"]],
   ["rate", ["rate"]],
@@ -92,7 +95,10 @@ const FIXING_OPTIONS: readonly (readonly [Dimension, readonly string[]])[] = [
   ["scenario", ["scenario"]],
 ];
 
-/** These options of `eddy test` are ignored, because they would mix the output of many runs. */
+/**
+ * These options of `eddy test` are ignored, because each would print output for every run, and the
+ * output of different runs would be mixed together.
+ */
 const IGNORED_OPTIONS = ["edn", "log-stderr", "log-net-send", "log-net-recv"] as const;
 
 /** Returns undefined for `--help`. Throws a UsageError on invalid arguments. */
@@ -129,8 +135,8 @@ export function parseFuzzArgs(args: readonly string[]): FuzzCommand | undefined 
 function fixedDimensions(values: OptionValues): ReadonlySet<Dimension> {
   const given = FIXING_OPTIONS.filter(([, names]) => names.some((name) => values.has(name)));
   const fixed = new Set(given.map(([dimension]) => dimension));
-  // If --concurrency is a total ("6"), it suits only one cluster size, so the nodes are held
-  // constant too. A number of clients per node ("2n") suits any size.
+  // A total number of clients (--concurrency 6) suits only one cluster size, so the set of nodes
+  // must not vary. A number of clients per node (--concurrency 2n) suits any size.
   if (/\d$/u.test(values.get("concurrency")?.at(-1) ?? "")) fixed.add("nodes");
   return fixed;
 }

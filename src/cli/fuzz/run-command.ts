@@ -6,8 +6,8 @@ import { OPTIONS as TEST_OPTIONS } from "../test/options.ts";
 import { type TestCommand } from "../test/settings.ts";
 
 /**
- * These options are not copied from the user's command line. They are either set anew for each run,
- * or affect only the output of this invocation of eddy.
+ * These options are not copied from the user's command line into the generated command. Each one is
+ * either set anew for each run, or affects only the output of this invocation of eddy.
  */
 const REPLACED_OPTIONS: ReadonlySet<string> = new Set([
   "challenge",
@@ -38,8 +38,9 @@ export function toTestCommand(base: TestCommand, run: FuzzRun): TestCommand {
 }
 
 /**
- * Maps the name of each option that may differ from the user's command line to its value in `run`.
- * A value is undefined if it equals the default, in which case the option can be omitted.
+ * Returns the value that `run` gives to each option, by option name. Only the options that may
+ * differ from the user's command line are included. A value is undefined if it equals the default,
+ * in which case the option can be omitted.
  */
 function describeOptions(run: FuzzRun): ReadonlyMap<string, string | undefined> {
   const { workload, nodes, scenario } = run;

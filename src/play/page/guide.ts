@@ -17,13 +17,13 @@ type Glossary = readonly (readonly [term: string, definition: string])[];
 const LEGEND: Glossary = [
   ["Circles", "are nodes. Each is a program running on its own machine."],
   ["Dots", "are messages in flight."],
-  ["Arrows", "in the diagram are the same messages. Time runs from left to right."],
+  ["Arrows", "in the diagram are the same messages as the dots. Time runs from left to right."],
   ["Rings", "fill up as a node receives values. Each side of a partition has its own colour."],
 ];
 
 /**
- * Further terms. The introduction lists them last, because a newcomer does not need them right
- * away.
+ * Terms that the legend does not cover. The introduction lists them last, because a newcomer does
+ * not need them right away.
  */
 const TERMS: Glossary = [
   [
@@ -122,13 +122,14 @@ class LessonView {
 
   setAwaitingGuess(isAwaiting: boolean): void {
     this.#form.hidden = !isAwaiting;
-    // After a guess, the answer stays hidden until it has been measured.
+    // After a guess, the answer stays hidden until `showResult` has measured the result.
     if (this.#guess === undefined) this.#answer.hidden = isAwaiting;
   }
 
   /**
-   * Measures the answer and shows it. `isModified` is true if the user has changed the lesson's
-   * experiment.
+   * Measures the answer and shows it. If the lesson compares two strategies, `other` is the run of
+   * the second strategy. Otherwise `other` is the same as `run`. `isModified` is true if the user
+   * has changed the lesson's experiment.
    */
   showResult(run: Run, other: Run, isModified: boolean): void {
     const measured = this.#lesson.measure(run, other);

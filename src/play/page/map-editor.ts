@@ -24,11 +24,15 @@ export interface EditorOptions {
   /** The scenario's existing steps. */
   readonly steps: Scenario;
   /**
-   * The run's time limit. Unless `canExtend` is true, a step that is added after the limit is moved
-   * to just before it.
+   * The run's time limit. Unless `canExtend` is true, a new step that would take effect after the
+   * limit is moved to just before the limit.
    */
   readonly endMs: number;
-  /** True if the time limit is extended automatically to fit new steps. */
+  /**
+   * True if the time limit is extended automatically to fit new steps. That happens only when the
+   * playground runs the user's own node. This flag also enables the form that sends a custom
+   * request to a node.
+   */
   readonly canExtend: boolean;
   /** The suggested value to broadcast, or undefined if the workload has no broadcast operation. */
   readonly value: number | undefined;
@@ -127,7 +131,8 @@ export function enableDragToPartition(
   /** The start of the current drag. */
   let dragStart: Point | undefined;
   /**
-   * True if the last press became a drag, in which case the click that follows it is suppressed.
+   * True if the last press became a drag. The click event that follows a drag is suppressed, so
+   * that it does not select anything on the map.
    */
   let wasDrag = false;
 
@@ -167,16 +172,16 @@ export function enableDragToPartition(
     }
     const ends = { x1: from.x, y1: from.y, x2: to.x, y2: to.y };
     for (const [name, value] of Object.entries(ends)) line.setAttribute(name, `${value}`);
-    mark(partitionByLine(from, to, nodes, map.points)?.nodes ?? []);
+    markCutOff(partitionByLine(from, to, nodes, map.points)?.nodes ?? []);
   }
 
   function endLine(): void {
     dragStart = undefined;
     frame.classList.remove("is-cutting");
-    mark([]);
+    markCutOff([]);
   }
 
-  function mark(names: readonly string[]): void {
+  function markCutOff(names: readonly string[]): void {
     for (const [index, name] of nodes.entries()) {
       map.buttons[index]?.classList.toggle("is-cut-off", names.includes(name));
     }

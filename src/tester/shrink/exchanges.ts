@@ -11,7 +11,7 @@ export interface NetworkEvent extends Packet {
   readonly timeMs: number;
 }
 
-/** A request, meaning any message that is not a reply, together with its delivery and reply. */
+/** A request, together with its delivery and its reply. Any message but a reply is a request. */
 export interface Exchange {
   readonly request: NetworkEvent;
   /** The index of the event that delivered the request. Undefined if it was not delivered. */
@@ -23,8 +23,8 @@ export interface Exchange {
 }
 
 /**
- * A message that a node sends more than this long after its last input is assumed to come from a
- * timer, and not to be a reaction to that input.
+ * If a node sends a message more than this long after the node last received one, the send is
+ * assumed to come from a timer, and not to be a reaction to the received message.
  */
 const REACTION_MS = 50;
 
@@ -75,7 +75,10 @@ export function findExchanges(events: readonly NetworkEvent[]): readonly Exchang
 class NodeActivity {
   /** Client requests that the node has not replied to, oldest first. */
   #pending: Exchange[] = [];
-  /** For each input of the latest batch, the client request that it belongs to. */
+  /**
+   * The client request behind each input of the latest batch. An input is omitted if no client
+   * request is known to have caused it.
+   */
   #inputs: Exchange[] = [];
   #sendsSinceInput = 0;
   #lastInputMs = -Infinity;
@@ -85,11 +88,16 @@ class NodeActivity {
    */
   #hasPeerInput = false;
 
+  /** Records that the node received a client's request. */
   requested(request: Exchange, timeMs: number): void {
     this.#pending.push(request);
     this.received(request, timeMs);
   }
 
+  /**
+   * Records that the node received an input. `origin` is the client request behind that input, if
+   * one is known.
+   */
   received(origin: Exchange | undefined, timeMs: number): void {
     const hasReacted = this.#sendsSinceInput > 0;
     if (hasReacted) this.#inputs = [];
@@ -110,7 +118,7 @@ class NodeActivity {
   }
 
   /**
-   * Records that the node sent a request, and returns the client request that caused it, if any.
+   * Records that the node sent a request. Returns the client request that caused the send, if any.
    */
   attributeSend(timeMs: number): Exchange | undefined {
     const isReaction = timeMs - this.#lastInputMs <= REACTION_MS;
@@ -119,7 +127,7 @@ class NodeActivity {
     const sendIndex = this.#sendsSinceInput++;
     if (isReaction && this.#hasPeerInput) return open[sendIndex];
     // If no client request is pending, fall back on `inputs`: the node is presumably still working
-    // on a request that it has already acknowledged.
+    // on a client request to which it has already replied.
     return open[sendIndex] ?? open.at(-1) ?? this.#pending[0] ?? inputs[sendIndex] ?? inputs.at(-1);
   }
 }

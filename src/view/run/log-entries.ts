@@ -1,7 +1,7 @@
 /**
- * Builds the entries of the event log: message bodies and the nodes' stderr, in chronological
- * order. If the user is tracing a value, the log also shows when each node gained or lost that
- * value.
+ * Builds the entries of the event log: message bodies and log lines (the nodes' stderr), in
+ * chronological order. If the user is tracing a broadcast value through the cluster, the event log
+ * also shows when each node gained or lost that value.
  */
 
 import { describeLogTruncation } from "./descriptions.ts";
@@ -17,7 +17,7 @@ export interface LogEntry {
   /** The node that the entry is about or, for a message, the sender and the receiver. */
   readonly subject: string;
   readonly text: string;
-  /** A log line as the node wrote it, including its timestamp. */
+  /** For a log line: the line as the node wrote it. `text` is that line without its timestamp. */
   readonly original?: string;
   /** The entry's type or the message's outcome, such as "log" or "drop". Used as a CSS class. */
   readonly kind: string;
@@ -51,7 +51,8 @@ export function makeEntryLister(run: Run): (filter: LogFilter) => LogEntries {
       : [{ timeMs, subject: "eddy", text: describeLogTruncation(timeMs), kind: "truncation" }];
   return ({ selection, nodeFilter, tracedValue, search, showsEchoes }) => {
     const isShownNode = (node: string): boolean => nodeFilter === "" || node === nodeFilter;
-    // `selection` holds only the messages that the diagram shows. A search covers hidden ones too.
+    // `selection` holds only the messages that the diagram shows. A search also covers the messages
+    // that the diagram hides.
     const messages =
       search === ""
         ? selection
@@ -67,8 +68,8 @@ export function makeEntryLister(run: Run): (filter: LogFilter) => LogEntries {
       ...[...logs, ...changes].filter(({ subject }) => isShownNode(subject)),
     ].filter(({ subject, text }) => `${subject} ${text}`.toLowerCase().includes(query));
     const withoutEchoes = matches.filter(({ kind }) => kind !== "echo");
-    // The truncation notice is shown for every search, because the line that the user is looking
-    // for may be in the missing part of the logs.
+    // If the nodes' logs were truncated, a notice says so. The notice is shown for every search,
+    // because the line that the user is looking for may be in the missing part of the logs.
     const entries = [...(showsEchoes ? matches : withoutEchoes), ...notices];
     return {
       entries: entries.toSorted((a, b) => a.timeMs - b.timeMs),

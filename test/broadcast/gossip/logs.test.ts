@@ -1,3 +1,8 @@
+/**
+ * Tests `Log`, the ordered list of values from one origin (one incarnation of a node). Nodes
+ * exchange a log in segments. A segment holds the values for a range of consecutive indices.
+ */
+
 import { expect, test } from "bun:test";
 import fc from "../../support/properties.ts";
 import { Log } from "../../../src/broadcast/gossip/logs.ts";

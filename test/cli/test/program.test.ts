@@ -47,7 +47,10 @@ test("resolves a program's relative imports, and resolves eddy to the built-in l
   expect(host.take()).toEqual([INIT_OK, message("c1", body)]);
 });
 
-/** A program with a module-level list. `add` appends after 500 ms, and `read` returns the list. */
+/**
+ * A program with a module-level list. An `add` request appends 7 to the list after 500 ms, and a
+ * `read` request returns the list.
+ */
 const STATEFUL = `import { type Host, Node, StdioHost } from "eddy";
 import { state } from "./state.ts";
 function makeStatefulNode(host: Host): Node {
@@ -66,9 +69,9 @@ function readOk(state: readonly number[]): unknown {
 
 test.each([
   ["exports makeNode", "export const makeNode = makeStatefulNode;"],
-  ["runs its node", "await new StdioHost().run(makeStatefulNode(new StdioHost()));"],
+  ["passes a node to StdioHost", "await new StdioHost().run(makeStatefulNode(new StdioHost()));"],
   [
-    "runs its node as the main module",
+    "starts StdioHost after checking import.meta.main",
     "if (import.meta.main) await new StdioHost().run(makeStatefulNode);",
   ],
 ])("a program that %s gets separate modules and timers for each node", async (_, end) => {
@@ -94,7 +97,7 @@ test.each([
   expect(read(second, 1000)).toEqual(readOk([]));
 });
 
-describe("loadProgram shows a template in its error message", () => {
+describe("loadProgram's error message includes an example of makeNode", () => {
   const hint =
     "\nA program built on eddy's library must export a makeNode function:\n    import { type Host";
 

@@ -1,8 +1,8 @@
 /**
  * A counter in a single key of seq-kv, updated with cas.
  *
- * Bug: a cas that times out is treated as failed. It may have succeeded, and then the retry adds
- * the delta a second time.
+ * Bug: a cas that times out is treated as failed, and is retried. If the cas in fact succeeded, the
+ * retry adds the delta a second time.
  */
 
 import { cluster, handle, hasBug, KeyValueStore, serve, withTimeout } from "./runtime.ts";
@@ -25,8 +25,9 @@ handle<{ delta: number }>("add", async ({ delta }) => {
 });
 
 handle("read", async () => {
-  // After this node writes a new value, seq-kv must answer the node's next read from a state that
-  // is at least as recent as that write.
+  // seq-kv may answer a read from a stale state. To prevent that, first write a new value to
+  // another key. seq-kv must then answer this node's next read from a state that is at least as
+  // recent as that write.
   await store.write(`barrier-${cluster.id}`, barriers++);
   return { type: "read_ok", value: await readSum() };
 });

@@ -10,10 +10,11 @@ export interface BenchmarkNode {
   /** Absolute path of the program. */
   readonly file: string;
   /**
-   * The `eddy test` options for a normal test of this node: a challenge, or a workload with its
-   * settings.
+   * The `eddy test` options for a normal test of this node, meaning a test without fuzzing. The
+   * options name either a challenge, or a workload and its settings.
    */
   readonly args: readonly string[];
+  /** Describes the bug that `--bug` enables. */
   readonly bug: string;
 }
 

@@ -6,6 +6,7 @@ import { type FileHeader } from "../../../src/node/stdio/file-header.ts";
 import { TempDataFile, HEADER } from "./temp-data-file.ts";
 import { startsWithoutValues } from "../../support/expected-text.ts";
 
+/** `data.session(…)` opens the file, commits each list of records, and closes the file. */
 let data: TempDataFile;
 
 beforeEach(() => {
@@ -21,7 +22,8 @@ test("replays committed records in order across restarts", () => {
 });
 
 test("commits with a full sync and a rollback journal", () => {
-  // A test cannot cut the power, so check the settings of the connection that does the writing.
+  // A test cannot cut the power to check that a commit is durable. Instead, check the settings of
+  // the SQLite connection that does the writing.
   const query = spyOn(Database.prototype, "query");
   const { file } = data.open();
   file.append("1");
@@ -133,7 +135,8 @@ describe("rejects, and does not modify,", () => {
       `${CORRUPT}row 2 is missing or fails its checksum. The file was not modified.`,
     ],
     [
-      "a file in which a modified row has a checksum that leaves out the earlier rows",
+      // A row's checksum must also cover all earlier rows.
+      "a file with a modified row whose checksum covers only that row",
       () =>
         data.execute(
           `UPDATE commits SET (crc, records) = (${Bun.hash.crc32("5")}, '5') WHERE id = 2`,
@@ -227,14 +230,14 @@ function setModes(fileMode: number, directoryMode: number): void {
   chmodSync(`${data.directory}/data`, directoryMode);
 }
 
-test("holds an exclusive lock until it is closed", () => {
+test("holds an exclusive lock until the file is closed", () => {
   const { file } = data.open();
   expect(() => data.execute("BEGIN EXCLUSIVE")).toThrow("database is locked");
   file.close();
   data.execute("BEGIN EXCLUSIVE");
 });
 
-posixTest("on a full disk every commit throws, and earlier commits survive", () => {
+posixTest("every commit throws once the disk is full, and earlier commits survive", () => {
   data.session(["1"]);
   setModes(0o666, 0o777);
   const withFileSizeLimit = ["sh", "-c", 'trap "" XFSZ; ulimit -f 200; exec "$@"', "sh"];

@@ -9,6 +9,7 @@ import {
   type RegisterVerdict,
 } from "../../../src/tester/checkers/linearizable.ts";
 
+/** An operation without a completion time is indeterminate. */
 type Interval = readonly [invoked: number, completed?: number];
 
 function read(value: Edn, [invoked, completed]: Interval): RegisterOperation {
@@ -57,7 +58,7 @@ describe("register semantics", () => {
     });
   });
 
-  test("the verdict on a stale read after thousands of writes lists only the last value", () => {
+  test("for a stale read after thousands of writes, the verdict lists only the last value written", () => {
     const writes = Array.from({ length: 3000 }, (_, at) => write(at, [2 * at, 2 * at + 1]));
     const stale = read(0, [6000, 6001]);
     expect(checkRegister([...writes, stale])).toEqual({
@@ -112,7 +113,7 @@ describe("linearizability search", () => {
     });
     const operations = fc.array(operation, { maxLength: 8 }).map((generated) =>
       generated.map(({ call, invoked, duration, isIndeterminate }, process): RegisterOperation => {
-        // Give every event a distinct index.
+        // Scale and offset the times, so that no two invocations or completions coincide.
         const completed = isIndeterminate ? undefined : (invoked + duration) * 16 + 8 + process;
         return { call, invoked: invoked * 16 + process, completed };
       }),
@@ -224,6 +225,7 @@ function applyCall(value: Edn, call: RegisterCall): Edn | undefined {
 function simulateRegister(count: number, clients: number): RegisterOperation[] {
   const random = new Random(1, "linearizable");
   const operations: RegisterOperation[] = [];
+  /** The operations that have not taken effect yet. Each will take effect at the time `at`. */
   const due: { at: number; end: number; client: number; start: number; call: RegisterCall }[] = [];
   let value: Edn = null;
   const invoke = (client: number, start: number): void => {

@@ -93,24 +93,25 @@ test("the status line shows the time, the phase, the counts and the active fault
   progress.close();
 });
 
-test("the status line shows a scenario's kill until every killed node restarts, and shows a cut until it heals", async () => {
+test("the status line shows a kill until every killed node restarts, and shows a partition until it heals", async () => {
   const { progress, statusLines } = makeRecordingProgress({ isTerminal: true });
-  const note = (f: string, value: Operation["value"]): void =>
+  const nemesis = (f: string, value: Operation["value"]): void =>
     progress.operation(operation("nemesis", f, value));
-  note("kill", ["n1", "n2"]);
-  note("kill", ednMap({ n1: Keyword.of("killed"), n2: Keyword.of("killed") }));
-  note("start-cut", "cut n3 to n4");
-  note("start-cut", [Keyword.of("isolated"), ednMap({ n4: ["n3"] })]);
-  note("start", ["n1"]);
+  // The operations below have the form that a scenario's steps produce.
+  nemesis("kill", ["n1", "n2"]);
+  nemesis("kill", ednMap({ n1: Keyword.of("killed"), n2: Keyword.of("killed") }));
+  nemesis("start-cut", "cut n3 to n4");
+  nemesis("start-cut", [Keyword.of("isolated"), ednMap({ n4: ["n3"] })]);
+  nemesis("start", ["n1"]);
   await until(() => statusLines.length > 0);
   expect(statusLines.at(-1)).toContain("  kill (n1, n2), partition (cut");
-  note("start", ednMap({ n1: Keyword.of("started") }));
-  note("stop-cut", null);
+  nemesis("start", ednMap({ n1: Keyword.of("started") }));
+  nemesis("stop-cut", null);
   statusLines.length = 0;
   await until(() => statusLines.length > 0);
   expect(statusLines.at(-1)).toEndWith("  kill (n1, n2)");
-  note("start", Keyword.of("all"));
-  note("start", ednMap({ n2: Keyword.of("started") }));
+  nemesis("start", Keyword.of("all"));
+  nemesis("start", ednMap({ n2: Keyword.of("started") }));
   statusLines.length = 0;
   await until(() => statusLines.length > 0);
   expect(statusLines.at(-1)).toEndWith("  no faults");

@@ -10,7 +10,7 @@ function exception(name: string): string {
 }
 
 describe("the overall verdict", () => {
-  test("is invalid if any checker is invalid, and otherwise unknown if any is unknown", () => {
+  test("is invalid if any checker reports invalid, and otherwise unknown if any reports unknown", () => {
     expect(mergeValidity([])).toBe(true);
     expect(mergeValidity([true, "unknown"])).toBe("unknown");
     expect(mergeValidity([true, "unknown", false])).toBe(false);
@@ -19,7 +19,7 @@ describe("the overall verdict", () => {
     );
   });
 
-  test("lists exceptions by class, most frequent first, with an example", () => {
+  test("lists exceptions by class, most frequent first, with an example of each class", () => {
     const verdict = checkBroadcast(`
       0 invoke read nil
       0 info read nil | ${exception("Rare")}

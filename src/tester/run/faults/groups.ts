@@ -11,15 +11,15 @@ export const PARTITION_KINDS = ["one", "majority", "minority-third", "majorities
 export type PartitionKind = (typeof PARTITION_KINDS)[number];
 
 /**
- * The sizes of group that a one-way partition can cut off. Each name stands for the same size as it
- * does in a two-way partition.
+ * The kinds of group that a one-way partition can cut off. Each kind cuts off as many nodes as the
+ * two-way partition of the same name.
  */
 export const GROUP_KINDS = ["one", "majority", "minority-third"] as const;
 export type GroupKind = (typeof GROUP_KINDS)[number];
 
 /**
- * The largest cluster for which Jepsen builds an exact majorities ring. Larger clusters get a
- * stochastic ring.
+ * The largest cluster for which Jepsen builds a majorities ring as `perfectRing` does. Larger
+ * clusters use `stochasticRing`.
  */
 const MAX_PERFECT_RING_SIZE = 5;
 
@@ -62,9 +62,9 @@ export function cutLinks(
 }
 
 /**
- * Arranges the nodes in a random ring. Each node receives only from the ⌊n/2⌋ + 1 nodes centred on
- * itself. Every node therefore sees a majority, and no two nodes see the same majority (Jepsen's
- * majorities-ring-perfect).
+ * Arranges the nodes in a random ring. Each node receives only from a window of ⌊n/2⌋ + 1 nodes
+ * that is centred on the node itself. Every node therefore receives from a majority, and no two
+ * nodes receive from the same majority (Jepsen's majorities-ring-perfect).
  */
 function perfectRing(nodes: readonly string[], random: Random): Cuts {
   const ring = random.shuffle(nodes);
@@ -79,7 +79,7 @@ function perfectRing(nodes: readonly string[], random: Random): Cuts {
 }
 
 /**
- * Builds a partition in which every node sees a majority, counting itself (Jepsen's
+ * Builds a partition in which every node can reach a majority, counting itself (Jepsen's
  * majorities-ring-stochastic). Starting with no links, the algorithm repeatedly takes the node with
  * the fewest links, and links it to the least-connected node that is not yet its neighbour. Ties
  * are broken at random.
@@ -117,7 +117,7 @@ function cutWhere(
 }
 
 /**
- * The sizes of group that can be killed or paused. `some`, which Jepsen writes as nil, means a
+ * Each kind says how many nodes to kill or pause. `some`, which Jepsen writes as nil, means a
  * random, non-zero number of nodes.
  */
 export const TARGET_KINDS = [
@@ -130,7 +130,7 @@ export const TARGET_KINDS = [
 ] as const;
 export type TargetKind = (typeof TARGET_KINDS)[number];
 
-/** Picks a random group of the given size, preserving the order of `nodes`. */
+/** Picks a random group whose size is set by `kind`. The result is in the same order as `nodes`. */
 export function pickTargets(
   kind: TargetKind,
   nodes: readonly string[],

@@ -1,7 +1,7 @@
 /**
- * A cluster of OS processes that run in real time and communicate over pipes. Output is always read
- * eagerly, with no backpressure: otherwise nodes that use blocking writes could deadlock each
- * other.
+ * A cluster of OS processes that run in real time and communicate over pipes. The harness always
+ * reads the nodes' output eagerly. If the harness applied backpressure, nodes that use blocking
+ * writes could deadlock each other.
  */
 
 import { type Cluster, type NodeObserver } from "./cluster.ts";
@@ -67,20 +67,25 @@ export function makeProcessCluster(
 }
 
 /**
- * How long to wait for remaining output after an exit or a violation. The harness cannot simply
- * wait for EOF, because a child of the node can keep the pipe open indefinitely.
+ * How long to wait for a node's remaining output after the node exits or violates the protocol. The
+ * harness cannot simply wait for EOF, because a child of the node can keep the pipe open
+ * indefinitely.
  */
 const DRAIN_TIMEOUT_MS = 250;
 
 /**
- * An extra wait before a missing newline is reported. It gives an overloaded harness time to read a
- * newline that is already in the pipe.
+ * An extra wait, after `NEWLINE_TIMEOUT_MS`, before the harness reports that a message lacks its
+ * trailing newline. The wait gives an overloaded harness time to read a newline that is already in
+ * the pipe.
  */
 const NEWLINE_RECHECK_MS = 100;
 
 /** One process of a node, from spawn to exit. */
 class NodeProcess {
-  /** Resolves when the process has exited and the exit has been reported. */
+  /**
+   * Resolves when the process has exited. Unless the harness killed the process, the exit has been
+   * reported to the observer by then.
+   */
   readonly exited: Promise<void>;
   readonly #monitor: ProcessMonitor;
   readonly #pipes: PipedProcess;
@@ -89,8 +94,8 @@ class NodeProcess {
   #newlineTimer: NodeJS.Timeout | undefined;
   #isPaused = false;
   /**
-   * True once the process has exited. Its group must not be signalled after that, because the ID
-   * may have been reused.
+   * True once the process has exited. The process group must not be signalled after that, because
+   * the OS may have reused the group's ID.
    */
   #hasExited = false;
 
@@ -112,7 +117,7 @@ class NodeProcess {
       });
   }
 
-  /** The ID of the process group, which includes the node's own children. */
+  /** The ID of the node's process group. The group also includes the node's child processes. */
   get group(): number {
     return this.#child.pid;
   }
@@ -184,12 +189,15 @@ class NodeProcess {
     });
   }
 
-  /** Reports the closed pipe unless the process exits within the grace period. */
+  /**
+   * Called when the node closes a pipe, which normally means that the node is exiting. Reports the
+   * closed pipe if the process is still running after `EXIT_GRACE_MS`.
+   */
   #expectExit(pipe: "stdin" | "stdout"): void {
     this.#after(EXIT_GRACE_MS, () => this.#monitor.reportClosedPipe(pipe));
   }
 
-  /** Sets a timer that does nothing if the node has been killed or has exited by then. */
+  /** Sets a timer. The callback is skipped if the node is killed or exits during the delay. */
   #after(delayMs: number, callback: () => void): NodeJS.Timeout {
     return setTimeout(() => {
       if (!this.#monitor.isStopped) callback();

@@ -1,7 +1,7 @@
 /**
- * Compares eddy's verdicts with those of Elle, Maelstrom's transaction checker, on recorded runs
- * and on small histories. These tests check each run under at most two consistency models.
- * `make soak` checks each run under every model.
+ * Compares eddy's verdicts with those of Elle, Maelstrom's transaction checker. The inputs are
+ * small histories, and runs that were recorded with Maelstrom. These tests check each recorded run
+ * under at most two consistency models. `make soak` checks each recorded run under every model.
  */
 
 import { describe, expect, test } from "bun:test";
@@ -11,7 +11,8 @@ import { recordedRuns, smallHistories } from "./recorded.ts";
 
 describe.each(WORKLOADS)("%s", (workload) => {
   test("agrees with Elle on recorded runs", async () => {
-    // Check each run under the strongest model and at most one other, which varies from run to run.
+    // Check each recorded run under the strongest model and at most one other model. The run's
+    // index selects the other model.
     const { ours, theirs } = compareWithElle(
       workload,
       await recordedRuns(workload),
@@ -54,7 +55,7 @@ test("reports garbage reads in the histories that crash Elle, unless an unfinish
 });
 
 describe("a reply that does not echo the requested operations", () => {
-  test("causes just a caveat when it turns a read into an append that is never observed", () => {
+  test("leaves the verdict valid, with a caveat, if it replaces a read with an append that no read observes", () => {
     const history = parseShorthand(`
       0 invoke txn [[:r 8 nil]]
       0 ok txn [[:append 8 nil]]
@@ -72,7 +73,7 @@ describe("a reply that does not echo the requested operations", () => {
     ]);
   });
 
-  test("cannot hide an intermediate write by omitting the final one", () => {
+  test("cannot hide a read of an intermediate write by omitting the final write", () => {
     const history = parseShorthand(`
       0 invoke txn [[:w 1 1] [:w 1 2]]
       0 ok txn [[:w 1 1]]
@@ -87,7 +88,7 @@ describe("a reply that does not echo the requested operations", () => {
     expect([first?.calls?.length, second?.calls?.length]).toEqual([1, 2]);
   });
 
-  test("causes just a caveat when it consistently turns numbers into strings", () => {
+  test("leaves the verdict valid, with a caveat, if it consistently turns numbers into strings", () => {
     const history = parseShorthand(`
       0 invoke txn [[:append 3 1]]
       0 ok txn [[:append 3 "1"]]
@@ -97,7 +98,7 @@ describe("a reply that does not echo the requested operations", () => {
     expect([validity, caveats?.length]).toEqual([true, 1]);
   });
 
-  test("counts as a second write if it claims another transaction's append", () => {
+  test("counts as a second write if it reports an append that another transaction made", () => {
     const history = parseShorthand(`
       0 does txn [[:append 2 1]]
       0 does txn [[:r 2 nil]]
@@ -125,7 +126,7 @@ describe("a reply that does not echo the requested operations", () => {
   });
 });
 
-describe("conflicting reads of equal length", () => {
+describe("conflicting reads that return lists of equal length", () => {
   const HISTORY = `
     0 does txn [[:append 1 1]]
     0 does txn [[:append 1 2]]
@@ -161,7 +162,7 @@ test("reading one's own later write is a cycle only if another transaction also 
   expect(types).toEqual([[], ["G1c"]]);
 });
 
-test("false is treated like nil, following Clojure truthiness", () => {
+test("a read of false is treated like a read of nil, because both are falsy in Clojure", () => {
   const history = parseShorthand(`
     0 invoke txn [[:r 1 nil] [:r 1 nil]]
     0 ok txn [[:r 1 false] [:r 1 1]]

@@ -28,8 +28,11 @@ Traceback (most recent call last):
 TypeError: Object of type set is not JSON serializable`;
 
 /**
- * Sample logs. They are shortened output of the real runtimes, except that the samples for .NET and
- * for Rust before 1.73 are based on their manuals.
+ * Sample logs, each with one stack trace. `start` is the index of the trace's first line, and
+ * `reason` is the exception's type and message.
+ *
+ * The samples for .NET and for Rust before 1.73 are based on the manuals of those runtimes. The
+ * other samples are real output, shortened.
  */
 const TRACES: [runtime: string, log: string, start: number, reason: string][] = [
   [
@@ -165,7 +168,7 @@ describe("findStackTraces", () => {
 });
 
 describe("the excerpt of a log", () => {
-  test.each(TRACES)("starts at the trace, however far from the end: %s", (_, log, start) => {
+  test.each(TRACES)("starts at a trace that is far from the log's end: %s", (_, log, start) => {
     const lines = log.split("\n");
     const shown = excerptLog([...filler(100), ...lines, ...filler(100)], "n0.log").split("\n");
     expect(shown.slice(0, 2)).toEqual(["Error in stderr (n0.log):", `  ${lines[start]}`]);
@@ -180,7 +183,7 @@ describe("the excerpt of a log", () => {
     expect(shown).toEndWith("\n  line 49");
   });
 
-  test("includes a panic shortly before the last panic, but not a much earlier one", () => {
+  test("includes a panic that came shortly before the last panic, but not a much earlier one", () => {
     const [old, first, second] = ["old", "first", "second"].map(
       (text) => `thread 'a' panicked at ${text}`,
     );
@@ -217,7 +220,7 @@ describe("logged exceptions", () => {
     ]);
   });
 
-  test("are grouped even if they contain different numbers, and uncaught ones come first", () => {
+  test("are grouped if they differ only in their numbers, and uncaught ones come first", () => {
     const logs = {
       n0: handled,
       n1: handled.replace("12", "7"),
@@ -229,7 +232,7 @@ describe("logged exceptions", () => {
     ]);
   });
 
-  test("exclude the exception that a crash report already quotes", () => {
+  test("are omitted if a crashed node logged them, because the crash report already quotes them", () => {
     expect(collect({ n0: handled, n1: handled }).list(["n1"])).toEqual([]);
   });
 });

@@ -72,7 +72,8 @@ const SYSCALLS: SyscallTable = {
   epoll_pwait2: 441,
 };
 
-// Indexes into struct user_pt_regs, in 64-bit words. The arguments are x0 to x5.
+// Register positions in struct user_pt_regs, counted in 64-bit words. A system call's arguments are
+// in x0 to x5.
 const X0 = 0;
 const X8 = 8;
 const SP = 31;
@@ -125,8 +126,8 @@ function assembleClockStub(stub: ClockStub): Buffer {
 }
 
 /**
- * There is no `cycleCounter`. The tracer can emulate a read of arm64's counter (CNTVCT_EL0) only if
- * the read traps, and most kernels cannot make it trap.
+ * This architecture omits the optional `cycleCounter`. The tracer can emulate a read of arm64's
+ * cycle counter (CNTVCT_EL0) only if the read traps, and most kernels cannot make the read trap.
  */
 export const ARM64: Architecture = {
   auditArch: AUDIT_ARCH_AARCH64,
