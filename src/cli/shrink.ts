@@ -83,10 +83,10 @@ async function shrink(
   if (!existsSync(test.folder)) {
     throw new UsageError(`the test's working directory, ${test.folder}, no longer exists`);
   }
-  // Return to the test's working directory, because its arguments may contain relative paths.
+  // Change to the test's working directory, because the test's arguments can hold relative paths.
   process.chdir(test.folder);
   const signal = abortOnSignal();
-  // The first recorded argument is the command name.
+  // Skip the first recorded argument, which is the subcommand, "test".
   const command = parseRecordedArgs(test.args.slice(1));
   const pool = await openPool(command, { isRealTime, onFallback });
   const result = await shrinkRun(
@@ -114,7 +114,10 @@ const NOTHING_TO_SHRINK =
   "Nothing to shrink: this run has no wrong result, missing value, crash, hang or missed " +
   "availability goal.";
 
-/** Prints how to reproduce and inspect the minimal run. Paths are relative to `originalCwd`. */
+/**
+ * Prints how to reproduce and inspect the minimal run. The paths of the report and the diagram are
+ * relative to `originalCwd` if the files are inside that directory, and absolute otherwise.
+ */
 function printFollowUps(shrunk: Shrunk, runDirectory: string, originalCwd: string): void {
   const { command, reproduceArgs, needsRealTime } = shrunk;
   const cwd = process.cwd();
@@ -132,8 +135,9 @@ function printFollowUps(shrunk: Shrunk, runDirectory: string, originalCwd: strin
 }
 
 /**
- * Returns the arguments that make `eddy play` replay a run of the built-in node. The only argument
- * is a URL fragment. Returns an empty list if the playground cannot replay the run.
+ * Returns the arguments that make `eddy play` replay a run of the built-in node. There is only one
+ * argument: a URL fragment that encodes the run's settings. Returns an empty list if the playground
+ * cannot replay the run.
  */
 function playLinkArgs(command: TestCommand): readonly string[] {
   const { workload, isVirtual, isDurable, bin, nodes, scenario, nodeArgs } = command;

@@ -1,4 +1,4 @@
-/** Limits the nesting depth of JSON text before it is parsed. The text need not be valid. */
+/** Limits the nesting depth of JSON text before it is parsed. Malformed JSON is tolerated. */
 
 import { endOfString, isClosing, isOpening, QUOTE } from "./scan.ts";
 
@@ -8,8 +8,9 @@ import { endOfString, isClosing, isOpening, QUOTE } from "./scan.ts";
 export const MAX_NESTING_DEPTH = 1000;
 
 /**
- * Replaces each array or object nested deeper than `maxDepth` with null, and drops the siblings
- * that follow it. Returns `text` unchanged if nothing is nested that deep.
+ * Replaces each array or object nested deeper than `maxDepth` with null, and drops any later
+ * members of the enclosing array or object. Returns `text` unchanged if nothing is nested that
+ * deep.
  */
 export function truncateNesting(maxDepth: number, text: string): string {
   // Most messages are too short to exceed the limit.

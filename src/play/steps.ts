@@ -23,8 +23,8 @@ export function formatLines(steps: Scenario): string {
 }
 
 /**
- * Rounds the playback position up to a whole millisecond, so a new step cannot alter events already
- * shown.
+ * Converts the playback position to the time of a new step, in whole milliseconds. It rounds up, so
+ * that the step cannot alter events that have already been shown.
  */
 export function toStepTime(cursorMs: number): number {
   return Math.max(0, Math.ceil(cursorMs));
@@ -75,8 +75,10 @@ export function availableActions(
 
 /**
  * Returns a step that drops the message. Timing varies between real-time runs, so the step
- * identifies the message by count: the nth message of its type on its link. Returns no step if the
- * message was already lost, involves a client, or was sent outside the time limit.
+ * identifies the message by count: the nth message of its type from its sender to its recipient.
+ * Returns no step if the message was not delivered, or if its sender or recipient is not a node.
+ * Also returns no step if the message was sent before the workload started (time 0) or after
+ * `endMs`.
  */
 export function dropSteps({ messages, nodes }: Run, message: Message, endMs: number): Scenario {
   const { index, src, dest, type, sendMs, end } = message;
@@ -93,8 +95,8 @@ export type AskStep = Extract<Scenario[number], { action: "ask" }>;
 
 /** Describes the reply to the request that an `ask` step sent. */
 export function describeReply({ messages }: Run, { atMs, node, body }: AskStep): string {
-  // Message times are rounded and then shifted to match the history, so the request can appear
-  // slightly before `atMs`. Allow up to 1 ms.
+  // Message times are rounded and then shifted to match the history, so the request's send time can
+  // be slightly earlier than `atMs`. Allow a difference of up to 1 ms.
   const sent = messages.find(({ dest, type, sendMs }) => {
     return dest === node && type === body["type"] && sendMs >= atMs - 1;
   });
@@ -106,18 +108,21 @@ export function isRequestStep({ action }: ScenarioAction): boolean {
   return action === "broadcast" || action === "ask";
 }
 
-/** The recovery period for a run without faults, before `transitSeconds` is added. */
+/**
+ * The recovery period is the wait between the time limit and the final reads. In a run without
+ * faults, it lasts this long plus `transitSeconds`.
+ */
 const SYNC_SECONDS = 1;
 
 /**
- * The recovery period for a run with faults, before `transitSeconds` is added. It leaves time to
- * resend lost messages.
+ * In a run with faults, the recovery period lasts this long plus `transitSeconds`. The nodes need
+ * the extra time to resend lost messages.
  */
 const REPAIR_SECONDS = 3;
 
 /**
  * Adds steps to an experiment that runs the user's node. The steps take effect at `atMs`. The time
- * limit is extended to include them, and the recovery period is extended to let the nodes converge.
+ * limit is extended past `atMs`, and the recovery period is extended to let the nodes converge.
  */
 export function extendWith(experiment: Experiment, added: Scenario, atMs: number): Experiment {
   const { timeLimitSeconds, recoverySeconds } = experiment;
@@ -136,8 +141,8 @@ export function extendWith(experiment: Experiment, added: Scenario, atMs: number
 }
 
 /**
- * True if the recovery period is the default or a value that `extendWith` would choose, which
- * suggests that the user has not set it.
+ * True if the recovery period is the default or a value that `extendWith` would choose. In either
+ * case, the user has probably not set the period.
  */
 export function hasAutomaticRecovery(experiment: Experiment): boolean {
   const transit = transitSeconds(experiment);
@@ -196,8 +201,8 @@ export function partitionByLine(
   const isLeft = points.map(
     ({ x, y }) => (to.x - from.x) * (y - from.y) - (to.y - from.y) * (x - from.x) < 0,
   );
-  const left = nodes.filter((_, node) => isLeft[node]);
-  const right = nodes.filter((_, node) => !isLeft[node]);
+  const left = nodes.filter((_, index) => isLeft[index]);
+  const right = nodes.filter((_, index) => !isLeft[index]);
   if (left.length === 0 || right.length === 0) return undefined;
   return { action: "cut", nodes: left.length < right.length ? left : right, from: "rest" };
 }

@@ -11,10 +11,14 @@ export class MemoryHost implements Host {
   /** The node's log lines, each prefixed with its level. */
   readonly logged: string[] = [];
   nowMs = 0;
+  /**
+   * Set this to true to simulate input that queued up during a long stall. The node then assumes
+   * that client requests may have timed out, and does not reply to them.
+   */
   isBacklog = false;
   /**
    * The records in durable storage, or undefined if there is no storage. To simulate a restart,
-   * assign the same array to a new host.
+   * assign the same array to the `disk` of a new host.
    */
   disk: string[] | undefined;
   /** The requested wake-up time, or Infinity if there is none. */
@@ -64,7 +68,10 @@ export class MemoryHost implements Host {
     this.logged.push(`${level} ${text}`);
   }
 
-  /** Advances the clock by `ms`, waking `program` at each deadline and draining microtasks. */
+  /**
+   * Advances the clock by `ms`, and wakes `program` at each time that it requested with `wakeAt`.
+   * Drains the microtask queue at the start and after each wake-up.
+   */
   pass(ms: number, program: { wake(): void }): void {
     const endMs = this.nowMs + ms;
     drainMicrotasks();

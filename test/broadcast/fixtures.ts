@@ -48,8 +48,8 @@ export function readValues({ host, node }: TestNode): unknown[] {
 }
 
 /**
- * Creates a `MemoryHost` whose random numbers depend on `seed`. Nodes on hosts with different seeds
- * therefore choose different incarnation numbers.
+ * Creates a `MemoryHost` whose random numbers depend on `seed`. A node without a disk chooses
+ * a random incarnation number each time it starts, so different seeds give different incarnations.
  */
 export function seededHost(seed: number): MemoryHost {
   const host = new MemoryHost();

@@ -29,7 +29,7 @@ test("ignores bunfig.toml, .env and tsconfig.json in the working directory", asy
 });
 
 test("is compiled with Bun's config autoloading disabled", () => {
-  // The node reads no environment variables, so the test above cannot tell if .env was loaded.
+  // The node reads no environment variables, so the test above cannot tell whether .env was loaded.
   for (const file of ["dotenv", "bunfig"]) {
     expect(packageJson.scripts.compile).toContain(`--no-compile-autoload-${file}`);
   }
@@ -73,7 +73,7 @@ test.each(["SIGTERM", "SIGINT"] as const)(
   },
 );
 
-test("exits quietly when its reader closes the pipe", async () => {
+test("exits quietly when the reader of its stdout closes the pipe", async () => {
   const script = `yes '${line("c1", { type: "read", msg_id: 1 })}' | (echo '${INIT_SINGLE_NODE}'; cat) | ('${executable()}'; echo $? >&2) | head -n 3`;
   const child = Bun.spawn(["sh", "-c", script], { stdout: "pipe", stderr: "pipe" });
   const [stdout, stderr] = await Promise.all([
@@ -83,17 +83,18 @@ test("exits quietly when its reader closes the pipe", async () => {
   expect([stdout.trim().split("\n").length, stderr]).toEqual([3, "0\n"]);
 });
 
-test("blocks on a stalled reader, with bounded memory and no lost output", async () => {
+test("blocks while its stdout is not being read, with bounded memory and no lost output", async () => {
   const reads = 10_000;
   const value = "x".repeat(20_000);
-  // The read requests come from a peer, because the node withholds replies to clients after a long
-  // stall.
+  // After a long stall, the node assumes that its clients have timed out, and does not reply to
+  // them. This test counts the replies, so the read requests come from a peer instead.
   const ids = Array.from({ length: reads }, (_, id) => id);
   const input = [
     init(["n1", "n2"]),
     broadcast(value, 0),
     ...ids.map((id) => line("n2", { type: "read", msg_id: id })),
   ];
+  // The reader starts to read once this file exists, which is after memory use has been measured.
   const measured = join(directory, "measured");
   const reader = `until [ -e ${measured} ]; do sleep 0.05; done; wc -l`;
   const script = `sh -c 'echo $$ >&2; exec "$0" --strategy local' '${executable()}' | (${reader})`;
@@ -118,7 +119,7 @@ test("fires timers while input keeps arriving", async () => {
   const flood = `${line("n2", { type: "broadcast_ok", in_reply_to: 77 })}\n`.repeat(30_000);
   const lastRequest = line("n2", { type: "read", msg_id: 2 });
   writeFileSync(inputPath, `${init()}\n${broadcast(12_345, 1)}\n${flood}${lastRequest}\n`);
-  // n1 is the root of the tree, and the root forwards values only from a timer.
+  // n1 is the root of the tree, and the root forwards values only when a timer fires.
   const child = Bun.spawn([executable(), "--strategy", "tree"], {
     stdin: Bun.file(inputPath),
     stdout: "pipe",
@@ -136,7 +137,7 @@ test("accepts a value of half a MiB", async () => {
   expect(parseMessages(result)).toEqual([INIT_OK, broadcastOk(1), readOk([long], 2)]);
 });
 
-test("logs and skips a line of more than 8 MiB, then handles the next", async () => {
+test("skips a line of more than 8 MiB, logs that it did so, and handles the next line", async () => {
   const result = await runEddy(
     `${INIT_SINGLE_NODE}\n${broadcast("x".repeat(9 * 1024 * 1024), 1)}\n${read(2)}\n`,
   );
@@ -167,7 +168,7 @@ test("garbage between valid lines never stops the node or reaches stdout", async
   ]);
 });
 
-test("a healthy node logs nothing at level warn, its startup at info, and every message at debug", async () => {
+test("a healthy node logs nothing with --log warn, logs its startup with --log info, and logs every message with --log debug", async () => {
   const input = [init(["n1", "n2"]), topology(["n2"]), broadcast(5, 1)]
     .map((text) => `${text}\n`)
     .join("");
@@ -241,9 +242,9 @@ test("runs from any directory with an empty environment", async () => {
   expect(JSON.parse(await new Response(child.stdout).text())).toEqual(INIT_OK);
 });
 
-test("keeps running when its log is not being read", async () => {
+test("keeps running when its stderr is not being read", async () => {
   // The `holder` command keeps the node's stderr pipe open, without reading from it, until the node
-  // has replied.
+  // has replied. The malformed input lines are there to make the node write to stderr.
   const replied = join(directory, "replied");
   const holder = `while [ -d ${directory} ] && [ ! -e ${replied} ]; do sleep 0.1; done`;
   const bad = "x".repeat(150);

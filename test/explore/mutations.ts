@@ -1,6 +1,6 @@
 /**
- * Mutation testing for the explorer: injects one protocol bug at a time and checks that the
- * explorer catches it.
+ * Mutation testing for the explorer (test/explore.ts): injects one protocol bug at a time and
+ * checks that the explorer catches the bug.
  *
  *     bun test/explore/mutations.ts            all mutations
  *     bun test/explore/mutations.ts parent     only those with "parent" in their name
@@ -19,7 +19,8 @@ export interface Mutation {
   readonly from: string;
   readonly to: string;
   /**
-   * A scenario that exposes the bug. It is given only if searching every scenario would be slow.
+   * The name of an explorer scenario that exposes the bug. It is given only if searching every
+   * scenario would be slow.
    */
   readonly scenario?: string;
 }
@@ -102,7 +103,7 @@ function mutate(source: string, { name, from, to }: Mutation): string {
 
 /**
  * Runs the explorer on a mutant, and returns the command that reproduces the first failure. If
- * there is no failure, returns the explorer's stderr, or "not caught" if that is empty.
+ * there is no failure, returns the explorer's stderr, or "not caught" if stderr is empty.
  */
 export function runExplorer(mutation: Mutation, deviations = 2): string {
   const preload = ["--preload", import.meta.path];

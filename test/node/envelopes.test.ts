@@ -2,8 +2,8 @@ import { expect, spyOn, test } from "bun:test";
 import { EnvelopeCache } from "../../src/node/envelopes.ts";
 
 /**
- * Looks up `dest`. Returns true if the lookup was a cache hit, that is, it made no call to
- * `JSON.stringify`.
+ * Looks up the envelope (the serialised start of a message) for `dest`. Returns true on a cache
+ * hit, which is recognised by the absence of any call to `JSON.stringify`.
  */
 function isCached(cache: EnvelopeCache, dest: string): boolean {
   const stringify = spyOn(JSON, "stringify");
@@ -14,7 +14,7 @@ function isCached(cache: EnvelopeCache, dest: string): boolean {
   return callCount === 0;
 }
 
-test("serialises an envelope only the first time", () => {
+test("serialises an envelope only on the first lookup of its destination", () => {
   const cache = new EnvelopeCache("n1");
   expect([isCached(cache, "c1"), isCached(cache, "c1")]).toEqual([false, true]);
 });
@@ -25,7 +25,7 @@ test("evicts old entries as new clients appear", () => {
   expect([isCached(cache, "c999"), isCached(cache, "c0")]).toEqual([true, false]);
 });
 
-test("does not cache a very long name", () => {
+test("does not cache the envelope for a destination with a very long name", () => {
   const cache = new EnvelopeCache("n1");
   const name = "c".repeat(1000);
   cache.get(name);

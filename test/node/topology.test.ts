@@ -20,28 +20,28 @@ function toObject(topology: Topology): Record<string, readonly string[]> {
 }
 
 describe("a topology matches the one that Maelstrom sent, including neighbour order", () => {
-  test("grid of 5", () => {
+  test("for a grid of 5 nodes", () => {
     const names = ["n1", "n2", "n3", "n4", "n5"];
     expect(toObject(grid(names))).toEqual(recorded("grid-5", "n1"));
     expect([...grid(names).keys()]).toEqual(Object.keys(recorded("grid-5", "n1")));
   });
 
-  test("tree4 of 25", () => {
+  test("for a tree of 25 nodes with fanout 4", () => {
     expect(toObject(tree(nodeNames(25), 4))).toEqual(recorded("tree4-25-partition", "n0"));
   });
 });
 
-describe("line", () => {
+describe("the line topology", () => {
   test("links each node to the next", () => {
     expect(toObject(line(nodeNames(3)))).toEqual({ n0: ["n1"], n1: ["n0", "n2"], n2: ["n1"] });
   });
 
-  test("is empty with one node", () => {
+  test("is empty if there is only one node", () => {
     expect(toObject(line(nodeNames(1)))).toEqual({});
   });
 });
 
-test("total links every pair of nodes", () => {
+test("the total topology links every pair of nodes", () => {
   expect(toObject(total(nodeNames(3)))).toEqual({
     n0: ["n1", "n2"],
     n1: ["n0", "n2"],

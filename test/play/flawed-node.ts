@@ -9,7 +9,7 @@ const [mode] = process.argv.slice(2);
 
 /**
  * The gossip interval in `timer` mode. It is deliberately longer than the playground's initial
- * recovery period, so that the node needs a longer run to converge.
+ * recovery period (the wait before the final reads), so the nodes converge only in a longer run.
  */
 const SYNC_INTERVAL_MS = 2000;
 

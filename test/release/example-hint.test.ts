@@ -11,13 +11,16 @@ import { executable } from "../support/executable.ts";
 
 const directory = emptyDirectory();
 
-/** Installs the executable and an empty example at these paths, and returns the hint. */
+/**
+ * Installs the executable at `program` and an empty example file at `example`. Then asks eddy to
+ * test a workload that the built-in node does not support, and returns the hint from stderr.
+ */
 function hintAfterInstall(program: string, example?: string, cwd = "."): string {
   for (const path of [program, example ?? program]) {
     mkdirSync(dirname(join(directory, path)), { recursive: true });
   }
   if (example !== undefined) writeFileSync(join(directory, example), "");
-  // Use a hard link. With a symlink, eddy would look for the examples beside the original file.
+  // Use a hard link. With a symlink, eddy would look for the examples beside the symlink's target.
   try {
     linkSync(executable(), join(directory, program));
   } catch {

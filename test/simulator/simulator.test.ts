@@ -14,7 +14,7 @@ import { runTrial, type Trial } from "./trial.ts";
 describe("random clusters meet their guarantees", () => {
   const seeds = Array.from({ length: 12 }, (_, index) => index + 1);
   const generated = [
-    // Large clusters are left to `make soak`, which runs the same seeds.
+    // Large clusters are skipped here. `make soak` runs the same seeds, and does not skip them.
     ...seeds
       .map((seed) => generateTrial(seed))
       .filter(({ trial }) => trial.options.nodes.length <= 25),
@@ -39,6 +39,7 @@ test("reports slow convergence after a heal, even if the final reads are complet
     node: { strategy: "retry" },
     hasDisks: false,
   };
+  // The second argument of `runTrial` is the time allowed for convergence, in milliseconds.
   expect((await runTrial(trial, 1500)).failures).toEqual([]);
   const strict = await runTrial(trial, 1);
   expect(strict.failures).toHaveLength(1);
@@ -48,6 +49,8 @@ test("reports slow convergence after a heal, even if the final reads are complet
 });
 
 test("reports that the tree changed shape in a run that is supposed to have no faults", async () => {
+  // `CALM` declares that the run has no faults. The partition is injected anyway, so that some
+  // nodes change their parent.
   const cut = { faults: ["partition"], partitionKinds: ["one"], isolatedNode: "n0" } as const;
   const options = { nodes: nodeNames(5), rate: 20, timeLimitSeconds: 8, latencyMs: 10, seed: 1 };
   const { failures } = await runTrial({

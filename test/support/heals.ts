@@ -1,6 +1,6 @@
 /**
  * Measures how long a cluster takes to converge after a heal, that is, after the last active fault
- * ends. It has converged once every node has all the values that any node had at the heal.
+ * ends. The cluster has converged once every node has all the values that any node had at the heal.
  */
 
 import { type BroadcastServer } from "../../src/broadcast/server.ts";
@@ -16,7 +16,7 @@ export type Servers = ReadonlyMap<string, BroadcastServer>;
 interface HealOptions {
   /** Convergence that takes longer than this counts as a failure. */
   readonly withinMs?: number;
-  /** Returns true while a fault is active, for faults that the nemesis does not control. */
+  /** Covers the faults that the nemesis does not control. Returns true while one is active. */
   readonly isFaulty?: (timeMs: number) => boolean;
 }
 
@@ -30,7 +30,7 @@ interface HealWatch {
   readonly failures: () => readonly string[];
 }
 
-/** Faults by the names of their start and stop operations in the history. */
+/** These map the name of a start or stop operation in the history to the fault that it controls. */
 const STARTS = new Map(FAULTS.map((fault) => [FAULT_KINDS[fault].startName, fault]));
 const STOPS = new Map(FAULTS.map((fault) => [FAULT_KINDS[fault].stopName, fault]));
 const ALL = Keyword.of("all");
@@ -90,9 +90,9 @@ export function watchHeals(servers: Servers, options: HealOptions = {}): HealWat
 }
 
 /**
- * True if a stop operation's value marks the operation as the request rather than the result. The
- * value of a request is nil or `:all` if the nemesis made the request, and a list of nodes if a
- * scripted scenario did.
+ * Given the value of a stop operation, tells whether the operation is the request rather than the
+ * result. The value of a request is nil or `:all` if the nemesis made the request, and a list of
+ * nodes if a scripted scenario did.
  */
 function isStopRequest(value: Operation["value"]): boolean {
   return value === null || value === ALL || Array.isArray(value);

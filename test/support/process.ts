@@ -19,7 +19,7 @@ export async function runEddy(
     stdin: typeof input === "string" ? Buffer.from(input) : input,
     stdout: "pipe",
     stderr: "pipe",
-    // Without this, Bun passes the environment as it was at startup, ignoring any later changes.
+    // Without `env`, Bun passes the environment as it was at startup, ignoring any later changes.
     env: process.env,
     ...options,
   });
@@ -85,20 +85,23 @@ export class Process {
   }
 
   async #read(onLine: (line: string) => void): Promise<void> {
-    let rest = "";
+    let partialLine = "";
     for await (const chunk of this.#child.stdout.pipeThrough(new TextDecoderStream())) {
-      // Split each chunk on its own, so that a long line is not rescanned.
+      // Search only the new chunk for newlines, so that the start of a long line is not rescanned.
       const [first = "", ...others] = chunk.split("\n");
-      rest += first;
+      partialLine += first;
       for (const next of others) {
-        onLine(rest);
-        rest = next;
+        onLine(partialLine);
+        partialLine = next;
       }
     }
   }
 }
 
-/** CPU time of a process, excluding its children, or undefined if it has exited. Linux only. */
+/**
+ * The CPU time of a process, excluding its children. Undefined if the process has exited. Linux
+ * only.
+ */
 export function cpuSeconds(pid: number): number | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");

@@ -36,8 +36,9 @@ export interface RunListener {
 }
 
 /**
- * The page normally retries virtual time whenever the user saves the node's source. It stops doing
- * so if an attempt in virtual time ran for at least this long before falling back to real time.
+ * After a fallback to real time, the playground's page tries virtual time again whenever the user
+ * saves the node's source. The page does not try again if the failed attempt took at least this
+ * long.
  */
 const COSTLY_FALLBACK_MS = 8000;
 
@@ -46,9 +47,10 @@ const MAX_LAG_MS = 4000;
 
 export class PlayRunner {
   /**
-   * A fallback to real time that the page has not been told about yet. A virtual-time run can
-   * finish and still be slower than real time. In that case this field stays set, and the next run
-   * falls back at once.
+   * A fallback to real time that the playground's page has not been told about yet. The worker pool
+   * can decide to fall back just as a virtual-time run finishes, if the run was slower than real
+   * time. That run's result is still used, so this field stays set until the next run, which then
+   * skips virtual time.
    */
   #pendingFallback: Fallback | undefined;
 
@@ -71,8 +73,8 @@ export class PlayRunner {
 
   /**
    * Runs the test in virtual time. Resolves with undefined if the run is aborted, or if the worker
-   * pool falls back to real time. Every run gets a new pool, because a reused worker would keep
-   * running the first version of the node that it loaded.
+   * pool falls back to real time before the run finishes. Every run gets a new pool, because a
+   * worker loads the node's source only once and would miss the user's later edits.
    */
   async #runVirtual(command: TestCommand, signal: AbortSignal): Promise<Trial | undefined> {
     const startMs = performance.now();

@@ -1,12 +1,12 @@
 /**
- * Detects when real time would be faster than virtual time. Virtual time skips the waiting, but
- * runs only one cluster per core, whereas real time can run several.
+ * Detects when real time would be faster than virtual time. A virtual-time run skips all waiting,
+ * but occupies a whole core. In real time, several runs can share one core.
  */
 
 /** Real time sustains at least this many clusters per core, because nodes mostly sleep. */
 const REAL_TIME_RUNS_PER_CORE = 4;
 
-/** The speed is judged only after the finished runs' wall-clock times add up to this much. */
+/** The speed is not judged until the wall-clock times of the finished runs add up to this much. */
 const MIN_SAMPLE_MS = 8000;
 
 /** Compares the throughput of finished virtual runs with what real time would have achieved. */
@@ -19,7 +19,7 @@ export class SpeedMeter {
   /**
    * Records a finished run. `runsPerCore` is the number of runs per core that were running or
    * queued when this run finished. Queued runs are included, because in real time they could have
-   * run concurrently.
+   * been running already.
    */
   record(virtualMs: number, wallMs: number, runsPerCore: number): void {
     this.#virtualMs += virtualMs;

@@ -1,4 +1,7 @@
-/** The arguments of eddy's own node, which is tested when no `--bin` or `--command` is given. */
+/**
+ * Builds and parses the arguments of eddy's built-in node. `eddy test` runs that node when neither
+ * `--bin` nor `--command` is given.
+ */
 
 import { parseNodeArgs, type NodeCommand } from "../node.ts";
 import { asUsageError, UsageError } from "../option-values.ts";
@@ -21,9 +24,7 @@ export function parseBuiltInNodeArgs(command: TestCommand): NodeCommand {
   );
 }
 
-/**
- * Returns the built-in node's arguments. For a g-set test, they must include `--workload g-set`.
- */
+/** Returns the built-in node's arguments. For a g-set test, adds `--workload g-set` to them. */
 export function builtInNodeArgs({ workload, nodeArgs }: TestCommand): readonly string[] {
   return workload === "g-set" ? ["--workload", workload, ...nodeArgs] : nodeArgs;
 }

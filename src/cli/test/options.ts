@@ -113,8 +113,8 @@ export const COMMON_OPTIONS: readonly Option<Draft>[] = [
 ];
 
 /**
- * The options that give the names or the number of nodes have no `set` function. command.ts reads
- * them before it applies the other options, because some of those depend on the list of nodes.
+ * The options that give the names or the number of nodes have no `set` function. Instead,
+ * command.ts reads these options first, because several other options depend on the list of nodes.
  */
 const NODES: readonly Option<Draft>[] = [
   defineOption(
@@ -182,7 +182,7 @@ const NETWORK: readonly Option<Draft>[] = [
   ),
 ];
 
-/** Wraps an option that configures `fault`, so that it warns if that fault is not enabled. */
+/** Wraps an option that configures `fault`. The wrapper warns if that fault is not enabled. */
 function requiresFault(
   fault: FaultName,
   behaviour: OptionBehaviour<Draft>,
@@ -253,7 +253,7 @@ const SCENARIO: readonly Option<Draft>[] = [
 4s broadcast 1000 at n3; 5s broadcast "text" at n1
 Times are relative to the start of the workload. "cut A to B" drops everything that A sends to B; \
 "drop" drops only the next message; "heal" ends the scenario's network faults. If the argument \
-names a file, the steps are read from it`,
+names a file, the steps are read from that file`,
     {
       set(draft, input) {
         draft.scenario = readScenario(input, draft.nodes);
@@ -277,8 +277,8 @@ const CHECKING: readonly Option<Draft>[] = [
   ),
   defineOption(
     "--durable",
-    "require that killed nodes lose no data. The built-in node is then given --data-dir and " +
-      "--run-id, or a simulated disk with --virtual",
+    "require that killed nodes lose no data. In real time, the built-in node is given --data-dir " +
+      "and --run-id; in virtual time, it is given a simulated disk",
     set("isDurable", enable),
   ),
   defineOption(
@@ -422,7 +422,7 @@ function setModels(draft: Draft, input: string, option: string): void {
   else draft.notes.push(`--${option} has no effect on the ${draft.workload} workload`);
 }
 
-/** Parses a scenario from the file named `input` if it exists, or else from `input` itself. */
+/** If `input` names an existing file, parses that file as a scenario. Otherwise parses `input`. */
 function readScenario(input: string, nodes: readonly string[]): Scenario {
   const isFile = existsSync(input);
   const source = isFile ? `--scenario ${input}` : "--scenario";

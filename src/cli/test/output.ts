@@ -61,20 +61,23 @@ export function printVerdict(
   out.print(`Shrink:  ${formatCommandLine(["shrink", ...storeArgs])}`);
 }
 
-/** Prints the "Repeat:" command if the test did not pass. Then prints the JSON or EDN result. */
+/**
+ * Prints the "Repeat:" command if the test did not pass. Then prints the result for scripts, as
+ * JSON or EDN.
+ */
 export function printFooter(
   { command, index, out }: TestInstance,
   { run: { end, exitCode, repeat, reason }, results }: TestResult,
   path: string | undefined,
   outcome: Outcome | undefined,
 ): void {
-  const isValid = exitCode === ExitCode.valid;
-  if (!isValid && end !== "aborted") {
+  const hasPassed = exitCode === ExitCode.valid;
+  if (!hasPassed && end !== "aborted") {
     out.print(`Repeat:  ${repeat}${command.isVirtual ? "" : TIMING_CAVEAT}`);
   }
-  if (isValid && index === command.testCount) suggestFuzzing(command, out);
-  if (command.isJson && (!isValid || index === command.testCount)) {
-    // The JSON output has these run details and, if there is a verdict, all of results.json.
+  if (hasPassed && index === command.testCount) suggestFuzzing(command, out);
+  if (command.isJson && (!hasPassed || index === command.testCount)) {
+    // The JSON output contains this summary and, if there is a verdict, all of results.json.
     const summary = {
       end,
       "exit-code": exitCode,
@@ -101,8 +104,8 @@ export function printFooter(
 function suggestFuzzing(command: TestCommand, out: Stream): void {
   const { challenge, bin, shellCommand, isVirtual, nodeArgs } = command;
   if (challenge === undefined || (bin ?? shellCommand) === undefined) return;
-  // Leave out the test's other options, so that `eddy fuzz` is free to vary them. It never varies a
-  // setting that is given on its command line.
+  // Leave out the test's other options, because `eddy fuzz` varies only the settings that its
+  // command line does not specify.
   const args = ["fuzz", "--challenge", challenge];
   if (isVirtual) args.push("--virtual");
   if (bin !== undefined) args.push("--bin", bin);

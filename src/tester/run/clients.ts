@@ -96,9 +96,9 @@ export class Client {
         this.#warnAbout(type, reply, result);
       resolve(result);
     };
-    // In virtual time, the node can reply and then throw before `send` returns. A promise executor
-    // would swallow that exception, because the reply has already resolved the promise. So `send`
-    // must not be called inside an executor.
+    // Do not move this call into the executor of a `new Promise`. In virtual time, the node can
+    // reply and then throw before `send` returns. The reply would already have resolved the
+    // promise, so the exception would be silently discarded.
     network.send(this.#name, this.node, JSON.stringify(content), content);
     return promise;
   }
@@ -161,7 +161,7 @@ export class Client {
 
   /**
    * Warns about a malformed reply, or about an unknown error code. An unknown code makes a write
-   * indeterminate, but is harmless in the reply to a read.
+   * indeterminate. It is harmless in the reply to a `read`, so that case causes no warning.
    */
   #warnAbout(type: string, reply: PacketContent, error: RequestError): void {
     const { node } = this;
@@ -180,7 +180,7 @@ export class Client {
 }
 
 /**
- * Advice for a node that wrote nothing before `init` timed out. The node may simply be slow to
+ * Advice to print if a node wrote nothing before `init` timed out. The node may simply be slow to
  * start: commands such as `go run` and `cargo run` compile it first, which can take minutes.
  */
 function slowStartHint(timeoutMs: number): string {
@@ -229,8 +229,8 @@ function isBigInteger(value: unknown): boolean {
 }
 
 /**
- * A request that did not get a successful reply. The kind "crash" means that the workload crashed
- * the client on purpose.
+ * A request that did not get a successful reply. The kind "crash" does not refer to a node. It
+ * means that the workload simulated a crash of the client, as the kafka workload does.
  */
 export class RequestError extends Error {
   override readonly name = "RequestError";
@@ -316,8 +316,9 @@ function findMismatch(
 }
 
 /**
- * Describes a missing or unexpected key. If the reply has both problems, the unexpected key is
- * reported as the wrong name for the payload.
+ * Describes a missing or unexpected key. `payload` is the key that must hold the result. If that
+ * key is missing and there is also an unexpected key, the message says that the node used the
+ * unexpected key instead of `payload`.
  */
 function findKeyMismatch(reply: PacketContent, payload?: string): string | undefined {
   const allowed = ["type", "in_reply_to", "msg_id", ...(payload === undefined ? [] : [payload])];

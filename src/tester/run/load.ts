@@ -52,7 +52,7 @@ interface LoadContext {
 
 type Completion = Pick<Entry, "type" | "value" | "error" | "exception">;
 
-/** A client that sends the requests of a scenario (a script of timed faults and requests). */
+/** A client that sends a scenario's requests. A scenario is a timed list of faults and requests. */
 interface Session {
   readonly node: string;
   /** True if the scenario gave the client a name, so that later steps can use it again. */
@@ -141,8 +141,8 @@ export class Load {
         nemesis.step().then(() => this.#wake?.(), onError);
       }
     }
-    // With no operations the loop can finish early, but the load phase still lasts the full time
-    // limit.
+    // At a rate of 0 there are no operations, so the loop can finish early. The load phase must
+    // still last until the time limit.
     if (rate === 0) await sleepUntil(clock, endMs);
   }
 
@@ -165,9 +165,9 @@ export class Load {
   }
 
   /**
-   * Sends a scenario's request at once, regardless of the load's schedule. However, requests to one
-   * node with the same `client` name run one after another. Without a name, the request gets a
-   * fresh client and process number.
+   * Sends a scenario's request immediately, regardless of the load's schedule. However, requests
+   * that have the same `node` and the same `client` name run one after another. If `client` is
+   * omitted, the request gets a fresh client and a fresh process number.
    */
   async sendScenarioRequest(node: string, body: PacketContent, client?: string): Promise<void> {
     if (client === undefined) return this.#sendInSession({ node, isNamed: false }, body);
@@ -176,7 +176,7 @@ export class Load {
       isNamed: true,
     });
     const send = (): Promise<void> => this.#sendInSession(session, body);
-    // An idle session sends at once, so that steps with the same time keep their order.
+    // An idle session sends synchronously, so that steps with the same time keep their order.
     const done = session.last === undefined ? send() : session.last.then(send);
     session.last = done;
     await done;
@@ -184,8 +184,8 @@ export class Load {
   }
 
   /**
-   * Sends one request of a session. If the workload does not define the request, the reply cannot
-   * be checked, so this function does not wait for a reply.
+   * Sends one request of a session. If the workload has no operation for the request, the reply
+   * cannot be checked, so this method does not wait for a reply.
    */
   async #sendInSession(session: Session, body: PacketContent): Promise<void> {
     const { clients, options, workload, record } = this.#context;
@@ -193,9 +193,10 @@ export class Load {
     const { nodes, rate } = options;
     const process = scenarioProcess(this.#scenarioProcessCount, nodes.indexOf(node), nodes.length);
     const worker = session.worker ?? makeWorker(process, node);
-    // The generator's state can change when it is given a request. An unnamed client's request must
-    // not change the operations that a seed generates, so such a request bypasses the generator.
-    // The exception is a rate of 0, at which the load generates no operations.
+    // Passing a request to the generator can change the generator's later operations. An
+    // unnamed client's request must not change the operations that a seed produces, so such a
+    // request bypasses the generator. At a rate of 0 the bypass is unnecessary, because the load
+    // generates no operations.
     const generator = isNamed || rate === 0 ? this.#generator : undefined;
     const invocation = generator?.invocationFor?.(body, worker) ?? workload.invocationFor?.(body);
     if (invocation === undefined) {
@@ -207,6 +208,7 @@ export class Load {
     if (session.worker === undefined) this.#scenarioProcessCount++;
     session.worker = worker;
     await this.#invoke(worker, invocation, false);
+    // `#invoke` changes the worker's process number if the operation was indeterminate.
     const isRetired = worker.process !== worker.index;
     if (isRetired) session.worker = undefined;
     // A named session keeps its client connected, as a worker does, so that the client can still
@@ -280,7 +282,7 @@ export class Load {
     }
   }
 
-  /** Gives up early if the first few requests of a type all time out or get malformed replies. */
+  /** Stops the test if the first few requests of a type all time out or get malformed replies. */
   #trackReply(client: Client, type: string, reply: PacketContent | RequestError): void {
     const { clock, options, giveUp } = this.#context;
     if (!(reply instanceof RequestError) || reply.kind === "error") {
@@ -290,6 +292,7 @@ export class Load {
     if (options.isFaithful || this.#handledTypes.has(type)) return;
     const isTimeout = reply.kind === "timeout";
     const hasFaults = options.faults.length > 0 || options.scenario.length > 0;
+    // A fault can cause a timeout even if the node is correct.
     if (isTimeout && hasFaults) return;
     const count = (this.#failureCounts.get(type) ?? 0) + 1;
     this.#failureCounts.set(type, count);

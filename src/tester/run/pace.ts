@@ -11,8 +11,8 @@ import { type RunOptions } from "./options.ts";
 import { type Random } from "./random.ts";
 
 /**
- * An operation that starts at most this late does not delay later ones. Such a delay is ordinary
- * timer inaccuracy.
+ * An operation that starts late by at most this much does not delay later operations. Such a small
+ * delay is ordinary timer inaccuracy.
  */
 const TIMER_SLACK_MS = 10;
 
@@ -101,8 +101,9 @@ export type LoadTarget = Pick<RunOptions, "rate" | "timeLimitSeconds" | "concurr
 
 /**
  * Estimates the pace from a history alone, such as one recorded by Maelstrom. Invocations are never
- * scheduled more than twice the mean interval apart, so if a gap is longer, the excess is a delay.
- * The delay is attributed to the nodes if all workers were busy, and to the harness otherwise.
+ * scheduled more than twice the mean interval apart. If two consecutive invocations are further
+ * apart than that, the excess is a delay. The delay is attributed to the nodes if all workers were
+ * busy, and to the harness otherwise.
  */
 export function estimatePace(history: readonly Operation[], target: LoadTarget): Pace | undefined {
   const { rate, timeLimitSeconds, concurrency } = target;
@@ -141,9 +142,9 @@ export function estimatePace(history: readonly Operation[], target: LoadTarget):
 }
 
 /**
- * Explains why the load missed its target rate, or returns undefined if it kept up. A short run can
- * fall below the target by chance, so the shortfall counts only if delays account for at least half
- * of it.
+ * Explains why the load missed its target rate, or returns undefined if the load kept up. The
+ * intervals between operations are random, so a short run can fall below the target by chance. A
+ * shortfall is therefore reported only if delays account for at least half of it.
  */
 export function describeLag(pace: Pace): string | undefined {
   const { askedRate, reachedRate, busyFraction, lateFraction } = pace;

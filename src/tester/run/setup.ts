@@ -1,7 +1,8 @@
 /**
  * Starts and controls the nodes, following Maelstrom's db.clj and broadcast.clj. Nodes join the
- * network one at a time in random order, and each must reply to `init` within 10 s by default. Once
- * all have replied, they receive the topology concurrently and must reply within 5 s.
+ * network one at a time in random order, and each must reply to `init` within 10 s by default. If
+ * the workload needs a topology, all nodes then receive the topology concurrently, and each must
+ * reply within 5 s.
  */
 
 import { grid, line, total, tree, type Topology } from "../../node/topology.ts";
@@ -16,7 +17,7 @@ import type { NodeControl } from "./faults/kinds.ts";
 import { Random } from "./random.ts";
 import { formatLine } from "./wire.ts";
 
-/** Maelstrom checks only the type of the reply to `init`. */
+/** In the reply to `init`, Maelstrom checks only the `type` field. */
 const INIT_OK: ReplySchema = { isOpen: true };
 
 const TOPOLOGY_TIMEOUT_MS = 5000;
@@ -44,7 +45,10 @@ interface Setup extends NodeControl {
    * client then sends the topology to its node.
    */
   sendTopology(hasTopology: boolean): Promise<void>;
-  /** Stops the test, reporting the reply that the client expected and what it got instead. */
+  /**
+   * Stops the test, reporting the reply that the client expected and what it got instead. `kind` is
+   * "no-answer" (the default) for `init` and `topology`, and "unanswered" for a workload's request.
+   */
   giveUp(client: Client, error: RequestError, kind?: "no-answer" | "unanswered"): void;
 }
 

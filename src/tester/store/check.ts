@@ -74,12 +74,13 @@ async function loadAndCheck(path: string, options: CheckFileOptions): Promise<Ch
   const checkOptions = { challenge, ...metadata.judgedWith, ...overrides };
   const isComplete = metadata.end === "complete";
   // Successive reads at one node return similar values, so `readHistoryFile` keeps each value as a
-  // delta from that node's previous value. If the nodes are unknown, each worker or process is
-  // treated as a separate node.
+  // delta from that node's previous value. It therefore needs to know which node each process used.
+  // If the node names are unknown, each worker or process is treated as a separate node.
   const nodeForProcess = makeNodeResolver(checkOptions.nodes, checkOptions.concurrency);
   const stored = await readHistoryFile(historyPath, nodeForProcess, !isComplete, progress);
   const history = isSingleRegister(stored) ? stored.map(addPlaceholderKey) : stored;
   const completions = stored.filter((entry) => isClientOperation(entry) && entry.type !== "invoke");
+  // `countedOperations` comes from results.edn. A history with fewer completions was cut off.
   const isTruncated = isComplete && completions.length < countedOperations;
   const run: RunMetadata & { readonly judgedWith: CheckOptions } = {
     ...metadata,
@@ -126,7 +127,7 @@ function isAlive(pid: number): boolean {
 
 /**
  * True if the history is that of a single register. For lin-kv, Jepsen stores one such history per
- * key in addition to the main history, and strips the key from the operations' values.
+ * key in addition to the main history. In a per-key history, an operation's value omits the key.
  */
 function isSingleRegister(history: readonly Operation[]): boolean {
   const writes = history.filter(({ f, type }) => f === "write" && type === "invoke");

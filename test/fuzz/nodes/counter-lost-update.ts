@@ -24,7 +24,7 @@ handle<{ delta: number }>("add", async ({ delta }) => {
 });
 
 handle("read", async () => {
-  // A write of a new value forces seq-kv to serve this node the latest state.
+  // seq-kv can serve stale reads. Writing a new value first forces it to serve the latest state.
   await store.write(`barrier-${cluster.id}`, barriers++);
   return { type: "read_ok", value: await readSum() };
 });

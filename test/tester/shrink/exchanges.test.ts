@@ -5,8 +5,8 @@ import { findExchanges, type NetworkEvent } from "../../../src/tester/shrink/exc
 type Message = readonly [timeMs: number, src: string, dest: string, content: PacketContent];
 
 /**
- * Delivers each message without delay. Returns, for each client request, the `msg_id`s of the
- * messages that are attributed to it.
+ * Delivers each message without delay. For each client request, returns the `msg_id`s of the
+ * messages that `findExchanges` attributes to that request.
  */
 function causedIds(messages: readonly Message[]): readonly (readonly unknown[])[] {
   const events = messages.flatMap(([timeMs, src, dest, content], id): NetworkEvent[] => [
@@ -23,7 +23,7 @@ const TWO_REQUESTS: readonly Message[] = [
   [0, "c2", "n0", { msg_id: 1 }],
 ];
 
-test("follows replies to tell which concurrent client request caused a message, even on a slow node", () => {
+test("matches replies with requests to tell which of two concurrent client requests caused a message, even on a slow node", () => {
   const ids = causedIds([
     ...TWO_REQUESTS,
     [200, "n0", "lin-kv", { msg_id: 10 }],
@@ -50,7 +50,7 @@ test("tells which client request caused a message when a node handles one reques
   expect(ids).toEqual([[10], [20]]);
 });
 
-test("does not attribute a message to a client if a peer's request or a timer caused it", () => {
+test("does not attribute a message to a client request if a timer or a peer's request caused the message", () => {
   const ids = causedIds([
     [0, "c1", "n0", { msg_id: 1 }],
     [0, "n0", "c1", { in_reply_to: 1 }],

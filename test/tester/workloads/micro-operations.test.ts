@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { Random } from "../../../src/tester/run/random.ts";
 import { makeMicroOpGenerator } from "../../../src/tester/workloads/micro-operations.ts";
 
-test("writes 1, 2, 3, … to each key, and replaces a key that reaches its limit", () => {
+test("writes 1, 2, 3, … to each key, and replaces a key that reaches maxWritesPerKey", () => {
   const next = makeMicroOpGenerator(new Random(1, "keys"), { keyCount: 3, maxWritesPerKey: 4 });
   const written = new Map<number, number[]>();
   for (let count = 0; count < 1000; count++) {
@@ -19,7 +19,7 @@ test("writes 1, 2, 3, … to each key, and replaces a key that reaches its limit
   );
 });
 
-test("generates writes half of the time, and picks each key twice as often as the previous one", () => {
+test("generates writes half of the time, and picks key k + 1 twice as often as key k", () => {
   const options = { keyCount: 4, maxWritesPerKey: Infinity };
   const next = makeMicroOpGenerator(new Random(1, "keys"), options);
   const counts = [0, 0, 0, 0];

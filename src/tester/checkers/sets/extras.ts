@@ -16,10 +16,13 @@ import { type Timeline, type Timelines } from "./set-full.ts";
 export interface ExtraResults {
   /** Values that a read returned before any client had broadcast them, sorted. */
   readonly phantoms: readonly Edn[];
-  /** Values that one read repeats, sorted. `count` is the most copies found in any one read. */
+  /**
+   * Values that appear more than once in a single read, sorted. `count` is the largest number of
+   * copies in any one read.
+   */
   readonly duplicates: readonly (readonly [value: Edn, count: number])[];
   readonly vanished: readonly VanishedValue[];
-  /** Lost values that were held only by nodes that were later killed. */
+  /** Values that were lost when every node that held them was killed. */
   readonly lostWithNode: readonly Edn[];
   readonly heals: readonly Heal[];
   readonly missing: readonly MissingValues[];
@@ -28,9 +31,9 @@ export interface ExtraResults {
 }
 
 /**
- * A non-monotonic read. One read of a node returned the value, and a later read of the same node
- * omitted it. The second read was invoked after the first completed. Unless the node is durable, a
- * kill between the two reads excuses the omission.
+ * A value that one read of a node returned and a later read of the same node omitted, that is, a
+ * non-monotonic read. The second read was invoked after the first completed. Unless the node is
+ * durable, a kill between the two reads excuses the omission.
  */
 interface VanishedValue {
   readonly element: Edn;
@@ -97,6 +100,10 @@ export function extrasToEdn(extras: ExtraResults, isDurable = false): EdnMap {
   });
 }
 
+/**
+ * Finds values that a read returned before any client had broadcast them. `nodes` has one entry per
+ * node, with the node's reads from before and after every restart.
+ */
 export function findPhantoms(
   nodes: readonly Incarnation[],
   timelines: Timelines,
@@ -160,13 +167,13 @@ export function findVanished(
 }
 
 /**
- * Finds values that are absent from a node's final read. The result is empty if no read is marked
- * `:final?`.
+ * Finds the `expected` values that are absent from a node's final read. The result is empty if no
+ * read is marked `:final?`.
  *
  * Maelstrom can overlook these values. It counts a value as lost only if a read that omits the
- * value was invoked after every read that returns it. The final reads are concurrent, so the read
- * that omits the value may not be the last one invoked. A value that one node never receives can
- * therefore still count as stable.
+ * value was invoked after every read that returns it. The final reads are concurrent, so another
+ * node's read can be invoked last and return the value. Maelstrom then counts the value as stable,
+ * even though one node never received it.
  */
 export function findMissingAtEnd(
   nodes: readonly Incarnation[],

@@ -18,7 +18,10 @@ export interface Transaction extends Call {
   readonly mops: readonly MicroOp[];
 }
 
-/** A micro-operation: `[:r 3 nil]`, `[:append 3 1]` or `[:w 3 1]`. An absent key reads as nil. */
+/**
+ * A micro-operation: `[:r 3 nil]`, `[:append 3 1]` or `[:w 3 1]`. A read of a key that does not
+ * exist returns nil.
+ */
 export type MicroOp = readonly [f: Keyword, key: Edn, value: Edn];
 
 const READ = Keyword.of("r");
@@ -85,9 +88,9 @@ export interface Version {
   /** A failed transaction that wrote this version. */
   failed?: Transaction;
   /**
-   * Set if this is an intermediate version, meaning that its writer wrote the key again in the same
-   * transaction. `by` is that transaction, and `in` is its invocation or completion, whichever
-   * lists both writes.
+   * Set if this is an intermediate version, meaning that the transaction that wrote it went on to
+   * write the same key again. `by` is that transaction, and `in` is the transaction's invocation or
+   * completion, whichever lists both writes.
    */
   overwritten?: { readonly by: Transaction; readonly in: Operation };
 }
@@ -116,8 +119,8 @@ export class Versions {
       });
     for (const transaction of transactions) {
       const { invocation, completion, requested, mops } = transaction;
-      // A reply may omit a write that was applied, so examine the invocation too (as in
-      // `intermediate-write-indices` in elle.txn).
+      // A reply can omit a write that the node did apply, so examine the invocation as well as the
+      // completion (as in `intermediate-write-indices` in elle.txn).
       for (const operation of new Set([invocation, completion])) {
         let previous: Version | undefined;
         const accesses = findAccesses(transaction, operation === invocation ? requested : mops);
@@ -158,7 +161,9 @@ export class Versions {
 export interface Dependency {
   readonly key: Edn;
   readonly edgeType: "ww" | "wr" | "rw";
+  /** The version that `source` read or wrote. */
   readonly from: Version;
+  /** The version that `target` read or wrote. */
   readonly to: Version;
   readonly source: Access;
   readonly target: Access;
@@ -186,8 +191,8 @@ export function* findDependencies({ key, all }: Versions): Generator<Dependency,
 /**
  * Adds the dependencies of one key to the graph. A transaction's dependencies on itself are skipped
  * unless `allowSelfLoops` is set. If it is set, a transaction that read its own later write gets a
- * wr self-loop, and a ww or rw self-dependency becomes an edge with no type. Searches never follow
- * an untyped edge. Its only effect is that the checker does not report the graph as empty.
+ * wr self-loop, and a ww or rw self-dependency becomes an edge with no type. Cycle searches never
+ * follow an untyped edge. Such an edge only stops the checker from reporting the graph as empty.
  */
 export function addDependencies(versions: Versions, graph: Graph, allowSelfLoops: boolean): void {
   for (const { edgeType, source, target } of findDependencies(versions)) {

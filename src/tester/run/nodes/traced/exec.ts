@@ -20,7 +20,7 @@ const AT_RANDOM_BYTES = 16;
 /**
  * Replaces the random bytes that the kernel gives a new program (AT_RANDOM) with bytes derived from
  * the test's seed, and patches the vDSO to return the virtual time. If the vDSO cannot be patched,
- * it is hidden from the program instead.
+ * it is hidden from the program, which then reads the clock through system calls.
  */
 export function prepareProgram(thread: Thread, random: Random): void {
   const { process } = thread;
@@ -60,8 +60,9 @@ function findAuxiliaryVector(memory: ProcessMemory, stackPointer: number): Map<n
 }
 
 /**
- * Returns the address just past the end of the stack. The stack ends with the program's path and
- * then one zero word, so the end is in either the path's page or the next one.
+ * Returns the address just past the end of the stack. The stack ends at a page boundary, with the
+ * program's path and then one zero word. A path is at most one page long, so the zero word is the
+ * last word of either the page in which the path starts or the next page.
  */
 function findStackEnd(memory: ProcessMemory, pathAddress: number): number {
   const pageEnd = (Math.floor(pathAddress / PAGE_BYTES) + 1) * PAGE_BYTES;
