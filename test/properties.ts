@@ -1,5 +1,5 @@
 /**
- * Runs the property-based tests with seeds other than their fixed default:
+ * The property-based tests normally use one fixed seed. This script runs them with other seeds:
  * `bun test/properties.ts --seed 17`.
  */
 

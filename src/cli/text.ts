@@ -8,8 +8,8 @@ const COLUMNS = 80;
 const NO_BREAK = "\u00a0";
 
 /**
- * Wraps `text` to the right of `heading`, aligning continuation lines. An overlong word gets its
- * own line.
+ * Returns `heading` followed by `text`, wrapped so that each continuation line starts in the column
+ * where `text` starts. An overlong word gets its own line.
  */
 export function hangingIndent(heading: string, text: string): string {
   const lines = text.split("\n").map((line) => {
@@ -44,9 +44,9 @@ export function formatTable(
 ): string {
   return rows
     .map(([name, text]) => {
-      const isShort = name.length + 4 <= column;
-      const heading = isShort ? `  ${name}`.padEnd(column) : " ".repeat(column);
-      return `${isShort ? "" : `  ${name}\n`}${hangingIndent(heading, text)}`;
+      const nameFits = name.length + 4 <= column;
+      const heading = nameFits ? `  ${name}`.padEnd(column) : " ".repeat(column);
+      return `${nameFits ? "" : `  ${name}\n`}${hangingIndent(heading, text)}`;
     })
     .join("\n");
 }
@@ -66,7 +66,10 @@ export function formatSummary(summary: Summary, paint: Paint = (_, text) => text
   ].join("\n");
 }
 
-/** Printed below the verdict of a `--faithful` test in which a node exited. */
+/**
+ * Printed below the verdict if a node exited during the test. Such a test gets a verdict only with
+ * `--faithful`, because the exit otherwise stops the test.
+ */
 export const NODE_EXITED =
   "A node exited prematurely, so the test failed regardless of the verdict.";
 

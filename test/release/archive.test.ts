@@ -24,7 +24,7 @@ function expectUnpacked(): void {
   }
 }
 
-test("tar extracts a tarGz archive, whose files have modes, no owner and a fixed timestamp", () => {
+test("tar extracts a tarGz archive, whose files keep their modes and have owner 0 and a fixed timestamp", () => {
   writeFileSync(`${directory}/a.tar.gz`, tarGz(FILES));
   run("tar", "-xzpf", "a.tar.gz");
   expectUnpacked();

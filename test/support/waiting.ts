@@ -27,8 +27,8 @@ export function isAlive(pid: number): boolean {
 }
 
 /**
- * Reads the process state from /proc. The state follows the program name, which is in parentheses
- * and may itself contain any character, so this searches for the last ")".
+ * Reads the process state from /proc. The state comes after the parenthesised program name. That
+ * name can itself contain a ")", so this function searches for the last one.
  */
 function isZombie(pid: number): boolean {
   const status = readFileSync(`/proc/${pid}/stat`, "utf8");

@@ -63,7 +63,7 @@ function encodeJournal(events: Recorded["events"]): Uint8Array {
   return new TextEncoder().encode(lines.join(""));
 }
 
-/** Read skew: process 1 sees process 0's append to key 1, but not its append to key 2. */
+/** Read skew: process 0 appends to keys 1 and 2, but process 1 sees only the append to key 1. */
 function recordWithCycle(): RunRecord {
   const history = parseShorthand(`
     0 invoke txn [[:append 1 5] [:append 2 6]]
@@ -84,7 +84,7 @@ test("the run record includes each reported dependency cycle", () => {
 });
 
 describe("report.html", () => {
-  test("embeds node output as data that cannot run, and allows only its own script", () => {
+  test("embeds node output as inert data, and allows only the report's own script to run", () => {
     const html = readFileSync(path, "utf8");
     expect(html).not.toContain("<img");
     const policy = /http-equiv="Content-Security-Policy" content="([^"]*)"/u.exec(html)?.[1] ?? "";
@@ -101,8 +101,8 @@ describe("report.html", () => {
 });
 
 /**
- * Drags horizontally across an element, and returns the diagram's new range in seconds. `from` and
- * `to` are fractions of the element's width.
+ * Drags horizontally across an element. `from` and `to` are fractions of the element's width.
+ * Returns the time range that the diagram shows afterwards, in seconds.
  */
 async function drag(
   page: Page,
@@ -183,12 +183,12 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     const chart = page.locator(".charts figure", { hasText: "Stable latency per value" });
     await chart.scrollIntoViewIfNeeded();
     const [from, to] = await drag(page, chart.locator(".u-over"), 0.25, 0.5);
-    // The axis starts at 0 s, so the time at half of its width is twice the time at a quarter.
+    // The axis starts at 0 s, so the time at 50% of the width is twice the time at 25%.
     expect(from).toBeGreaterThan(1);
     expect(to).toBeCloseTo(2 * from, 1);
   });
 
-  test("in the overview strip, dragging selects a range and clicking traces a value", async () => {
+  test("in the overview strip, dragging selects a time range, and clicking picks a value to trace", async () => {
     const page = await open(path);
     const strip = page.locator(".overview");
     const [from, to] = await drag(page, strip, 0.5, 0.7);
@@ -216,8 +216,8 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     // be left over from the previously traced value.
     await page.evaluate("new Promise(requestAnimationFrame)");
     await note.waitFor();
-    // These messages take no time, but the cursor still moves, because playback starts just before
-    // the first message.
+    // The messages that carry the value have no latency. The cursor still moves during playback,
+    // because playback starts just before the first message.
     const now = page.locator(".now");
     const end = (await now.textContent()) ?? "";
     const played = page.evaluate(`new Promise((resolve) => {
@@ -259,7 +259,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     expect(await page.title()).not.toBe("1");
   });
 
-  test("an invalid run opens on its first lost value, and shows that value's messages without scrolling", async () => {
+  test("the report of an invalid run initially traces the first lost value, whose messages are visible without scrolling", async () => {
     const options = { nodes: nodeNames(5), latencyMs: 50, rate: 20, timeLimitSeconds: 4, seed: 1 };
     const faults = ["partition"] as const;
     const lossy = await recordRun({ ...options, faults, nemesisIntervalSeconds: 1 }, "relay");
@@ -272,7 +272,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     expect(await caption.textContent()).toMatch(
       new RegExp(`^(n.* never|Only n.*) received value ${lost}: .*dropped`, "u"),
     );
-    // The cursor starts at the end of the trace, so the map shows which nodes have the value.
+    // The cursor starts after the value has stopped spreading, so the map shows which nodes got it.
     expect(await page.locator(".map-summary").textContent()).toMatch(
       new RegExp(`^Value ${lost} is on [1-4] of 5 nodes at `, "u"),
     );
@@ -294,7 +294,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     }
   });
 
-  test("the first screen shows the reason for a crash, and a caveat if no fault took effect", async () => {
+  test("the top of the report shows why a node crashed, and shows a caveat if no fault took effect", async () => {
     const { record } = recorded;
     const noise = Array.from({ length: 30 }, (_, index) => `  line ${index}`);
     const trace = ["  panic: the reason", "  goroutine 1 [running]:", "  main.main()"];
@@ -334,7 +334,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     expect(await page.locator(".charts h3").count()).toBe(0);
   });
 
-  test("a run without broadcast values opens on the failing operations", async () => {
+  test("the report of a run without broadcast values initially shows the failing operations", async () => {
     const options = { nodes: nodeNames(3), latencyMs: 20, rate: 20, timeLimitSeconds: 3, seed: 1 };
     const echoes = await recordRun({ ...options, workload: "echo" }, "local");
     const { record, run } = echoes;
@@ -413,7 +413,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     ]);
   });
 
-  test("a report of a Maelstrom run explains which parts need a journal", async () => {
+  test("the report of a Maelstrom run says which of its parts are missing for lack of a journal.jsonl", async () => {
     const target = join(directory, "maelstrom.html");
     const report = await runEddy("", [
       "report",

@@ -22,7 +22,7 @@ export interface EncodedSegment {
   readonly end: number;
 }
 
-/** The values from one origin, in the order in which it accepted them. */
+/** The values that one origin accepted from clients, in order of acceptance. */
 export class Log {
   readonly origin: Origin;
   /** Values that arrived before some of their predecessors, by index. */
@@ -76,7 +76,10 @@ export class Log {
     this.#drainOutOfOrder();
   }
 
-  /** Encodes the values from index `first` on, stopping early at `MAX_SEGMENT_CHARS`. */
+  /**
+   * Encodes the values from index `first` onwards as one segment. Stops before the end of the log
+   * if the segment reaches `MAX_SEGMENT_CHARS`.
+   */
   encodeFrom(first: number): EncodedSegment {
     if (this.#cachedSegment?.first === first) return this.#cachedSegment;
     let end = first;
@@ -88,7 +91,7 @@ export class Log {
     return this.#cachedSegment;
   }
 
-  /** Encodes an empty segment at the end of the log. It tells a peer only the log's length. */
+  /** Encodes an empty segment at the end of the log, in order to tell a peer the log's length. */
   encodeLength(): string {
     return encodeSegment(this.origin, this.length, []);
   }
@@ -104,8 +107,8 @@ export class Log {
 }
 
 /**
- * All of a node's logs. When a log grows by merging, the store also adds the new values to the set
- * that clients read, and writes them to disk.
+ * All of a node's logs. When a merge extends a log, the store also adds the new values to the set
+ * that clients read, and writes those values to disk.
  */
 export class LogStore {
   /** Every log, in order of creation. */
@@ -122,7 +125,7 @@ export class LogStore {
   readonly #values: ValueSet;
   readonly #durableLog: DurableLog | undefined;
 
-  /** If the node has a durable log, restores the logs of earlier incarnations from it. */
+  /** If the node has a durable log on disk, restores the logs that earlier incarnations held. */
   constructor({ node, values, durableLog }: StrategyContext) {
     this.#values = values;
     for (const segment of durableLog?.takeRestored() ?? []) {
@@ -180,9 +183,9 @@ export class LogStore {
   }
 
   /**
-   * Finds restored values that lie beyond a gap in their origin's log, and appends them to the
-   * local log. Older releases wrote such values to disk. The gap may never be filled, so the values
-   * would otherwise never be read or reach other nodes.
+   * Finds values that were restored from disk but lie beyond a gap in their origin's log, and
+   * appends them to the local log. Older releases wrote such values to disk. The gap might never be
+   * filled, and the values would then never reach clients or other nodes.
    */
   #adoptStrandedValues(): void {
     for (const log of this.logs) {

@@ -26,28 +26,33 @@ export interface Recording {
   readonly outcome: Outcome;
   readonly events: readonly NetworkEvent[];
   readonly logs: readonly LogLine[];
-  /** The number of network events that were left out of `events` because it was full. */
+  /** The number of network events that were left out because `events` had reached its limit. */
   readonly omittedEvents: number;
 }
 
 export interface Trial extends Recording {
-  /** The command as it ran: `isVirtual` and `repeatArgs` match `clock`. */
+  /** The command as it actually ran. Its `isVirtual` and `repeatArgs` agree with `clock`. */
   readonly command: TestCommand;
   readonly clock: ClockKind;
   readonly checked: CheckedRun & { readonly run: StoredRun };
 }
 
-/** The options of one run. A lane (see lane.ts) executes runs on one kind of clock. */
+/**
+ * The options that a lane takes for one run. A lane (see lane.ts) executes runs either all in real
+ * time or all in virtual time.
+ */
 export interface LaneOptions {
   /** An empty directory for the nodes' logs and data. */
   readonly directory: string;
   readonly signal: AbortSignal;
+  /** If true, more events and log lines are recorded. See `DETAILED_LIMITS`. */
   readonly isDetailed?: boolean | undefined;
   /** Called periodically with the time on the run's clock, once the workload has started. */
   readonly onProgress?: ((reachedMs: number) => void) | undefined;
 }
 
 interface RecordOptions extends LaneOptions {
+  /** Selects the CPU core to which the run is pinned, if its nodes run under ptrace. */
   readonly coreIndex?: number;
   /** Called when every node has started and the workload begins. */
   readonly onLoad?: () => void;
@@ -58,7 +63,7 @@ interface RecordOptions extends LaneOptions {
  */
 const LIMITS = { events: 200_000, logCharacters: 4_000_000 } as const;
 
-/** The limits with `isDetailed`. They match those of a stored run's journal. */
+/** The limits if `isDetailed` is set. They equal the limits on a stored run's journal. */
 const DETAILED_LIMITS = { events: 1_000_000, logCharacters: 17_000_000 } as const;
 
 const PROGRESS_INTERVAL_MS = 500;
@@ -98,8 +103,8 @@ export async function record(
       },
     },
   });
-  // These messages contain the paths of node logs. Make the paths relative to the temporary
-  // directory, so that they are still correct if the trial is later stored somewhere else.
+  // Violation messages contain the paths of node logs. Make the paths relative to `directory`,
+  // which is temporary, so that they are still correct if the trial is later stored elsewhere.
   const violations = outcome.violations.map((violation) => ({
     ...violation,
     message: violation.message.replaceAll(`${directory}/`, ""),
@@ -116,7 +121,7 @@ export function toTrial(command: TestCommand, recording: Recording): Trial {
 /** Flags that only make sense in virtual time. */
 const VIRTUAL_FLAGS: ReadonlySet<string> = new Set(["--virtual", "--no-jitter"]);
 
-/** Returns the same test on the given clock. */
+/** Returns the command, adjusted to run on the given clock. */
 export function withClock(command: TestCommand, clock: ClockKind): TestCommand {
   const isVirtual = clock === "virtual";
   if (isVirtual === command.isVirtual) return command;

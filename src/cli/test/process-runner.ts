@@ -79,12 +79,13 @@ function processRunner(command: TestCommand, run: typeof runTraced): Runner {
 function resolveNodeCommand(command: TestCommand): readonly [string, ...string[]] {
   const { bin, shellCommand, nodeArgs } = command;
   if (shellCommand !== undefined) {
-    // Nodes start in a temporary directory. Change back to the user's directory, because a command
-    // such as `go run .` expects to run there.
+    // Nodes start in a temporary directory. Change to the directory from which the user ran eddy,
+    // because a command such as `go run .` expects to run there.
     return ["/bin/sh", "-c", `cd "$0" && ${shellCommand} "$@"`, process.cwd(), ...nodeArgs];
   }
   if (bin === undefined) {
-    // Validate the arguments now, rather than have every node exit with a usage error.
+    // Validate the built-in node's arguments now. Otherwise, a bad argument would make every node
+    // exit with a usage error.
     parseBuiltInNodeArgs(command);
     return [...nodeCommand(), ...builtInNodeArgs(command)];
   }

@@ -12,9 +12,9 @@ export interface TestCommand extends TestOptions {
   /** A shell command that starts the node, as an alternative to `bin`. */
   readonly shellCommand: string | undefined;
   readonly availability: AvailabilityGoal | undefined;
-  /** If true, a killed node must not lose data. */
+  /** If true, a node must not lose any data when it is killed. */
   readonly isDurable: boolean;
-  /** The Gossip Glomers challenge whose limits apply. */
+  /** The name of the Gossip Glomers challenge whose limits the test must stay within. */
   readonly challenge: string | undefined;
   /** The parent directory of all run directories. */
   readonly storeDir: string;
@@ -28,15 +28,21 @@ export interface TestCommand extends TestOptions {
   readonly logsStderr: boolean;
   readonly logsNetSend: boolean;
   readonly logsNetRecv: boolean;
-  /** Warnings about options that are valid but probably not what the user intended. */
+  /** Warnings about options that are accepted, but are probably not what the user intended. */
   readonly notes: string[];
-  /** The arguments after `--`. */
+  /** The arguments after `--`, which are passed to the node. */
   readonly nodeArgs: readonly string[];
-  /** The arguments that repeat this test. They exclude `--seed`, `--test-count` and `nodeArgs`. */
+  /**
+   * The command-line arguments needed to repeat this test, except for `--seed`, `--test-count` and
+   * the arguments in `nodeArgs`.
+   */
   readonly repeatArgs: readonly string[];
 }
 
-/** A TestCommand under construction. `nodes` is set before the other options are applied. */
+/**
+ * A TestCommand under construction. `nodes` is set first, so the code that applies any other option
+ * can rely on `nodes`.
+ */
 export type Draft = { -readonly [Field in keyof TestCommand]: TestCommand[Field] };
 
 export const DEFAULTS: TestCommand = {

@@ -1,4 +1,7 @@
-/** Holds the current state, and notifies each view when the part that it displays changes. */
+/**
+ * Holds the page's state. Each view watches one part of the state, and is notified when that part
+ * changes.
+ */
 
 import { type AppState } from "../state.ts";
 
@@ -14,7 +17,7 @@ export class Store {
     return this.#state;
   }
 
-  /** Applies a transition from state.ts. */
+  /** Applies one of the transition functions in state.ts, then notifies the watchers. */
   dispatch<Args extends readonly unknown[]>(
     transition: (state: AppState, ...args: Args) => AppState,
     ...args: Args
@@ -24,17 +27,17 @@ export class Store {
   }
 
   /**
-   * Sets fields directly. Use this only for fields that can change without affecting the rest of
-   * the state.
+   * Sets fields directly, without a transition function. Use this only for fields that can change
+   * without affecting the rest of the state.
    */
   set(fields: Partial<AppState>): void {
     this.dispatch((state) => ({ ...state, ...fields }));
   }
 
   /**
-   * Calls `render` now, and again whenever `select` returns a different value, compared by
-   * identity. Watchers run synchronously, in the order in which they were added. A watcher may
-   * itself call `dispatch`.
+   * Adds a watcher, which calls `render` now and whenever `select` returns a different value.
+   * Values are compared by identity. Watchers run synchronously, in the order in which they were
+   * added. It is safe for `render` to call `dispatch`.
    */
   watch<Value>(select: (state: AppState) => Value, render: (value: Value) => void): void {
     let rendered = select(this.#state);

@@ -1,6 +1,6 @@
 /**
- * Tracks the range of settings that the fuzzer's runs have covered, for the summary that is printed
- * at the end. It uses constant memory.
+ * Tracks the range of settings that the fuzzer's runs have covered. The fuzzer prints a summary of
+ * this coverage when it finishes. Memory use does not grow with the number of runs.
  */
 
 import { formatList, pluralize } from "../history/text.ts";

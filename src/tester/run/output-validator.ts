@@ -26,16 +26,22 @@ interface ValidatorContext {
   readonly incidents: Incidents;
   readonly exceptions: ExceptionCollector;
   readonly options: Pick<RunOptions, "nodes" | "isFaithful">;
-  /** For set workloads: the key under which a read reply lists the values. */
+  /**
+   * For a workload that adds values to a set, such as broadcast: the field of a `read` reply that
+   * lists the values.
+   */
   readonly readKey: string | undefined;
-  /** Called once per server message. Returns true if the nodes are in a message storm. */
+  /**
+   * Called for each message that a node sends to anyone but a client. Returns true if the nodes are
+   * in a message storm.
+   */
   readonly detectStorm: () => boolean;
 }
 
 /** Matches the start of a message in the middle of a line. */
 const EMBEDDED_MESSAGE = /(?!^)\{\s*"(?:src|dest|body)"\s*:/u;
 
-/** The number of characters to quote before a message that starts in the middle of a line. */
+/** If a message starts in the middle of a line, the error quotes this many preceding characters. */
 const CONTEXT_LENGTH = 40;
 
 const LOOKS_LIKE_MESSAGE = /^\s*\{.*"body"/u;
@@ -47,7 +53,7 @@ export class OutputValidator implements NodeObserver {
   readonly #startCounts = new Map<string, number>();
   /** Nodes that have not replied to `init` yet. */
   readonly #uninitialized = new Set<string>();
-  /** For each node, the last line on which a second JSON object followed the message. */
+  /** For each node, the latest line that held a message followed by a second JSON object. */
   readonly #joinedLines = new Map<string, string>();
 
   constructor(context: ValidatorContext) {
@@ -56,8 +62,9 @@ export class OutputValidator implements NodeObserver {
   }
 
   /**
-   * Called when a node starts or restarts. A restart unmutes the node, as it does in Maelstrom,
-   * which starts a new reader thread for each process.
+   * Called when a node starts or restarts. A restart unmutes the node. Maelstrom behaves the same
+   * way: a bad line ends the thread that reads the node's output, and each new process gets a new
+   * thread.
    */
   onStart(name: string): void {
     this.#context.incidents.unmute(name);
@@ -66,11 +73,12 @@ export class OutputValidator implements NodeObserver {
     this.#joinedLines.delete(name);
   }
 
-  /** Called when a node has replied to `init`, and so knows its ID. */
+  /** Called when a node has replied to `init`. From then on, the node knows its ID. */
   onInitialized(name: string): void {
     this.#uninitialized.delete(name);
   }
 
+  /** Handles a line of the node's stdout. Returns false if the node is now muted. */
   onLine(name: string, text: string): boolean {
     // Maelstrom uses Java's readLine, for which a carriage return also ends a line.
     const lines = text.includes("\r") ? text.replace(/\r$/u, "").split("\r") : [text];

@@ -1,7 +1,7 @@
 /**
- * The Kafka-style log workload (jepsen.tests.kafka, as Maelstrom configures it). Clients send
- * messages, assign themselves keys, poll those keys and occasionally crash. In the final phase,
- * each client reads every log from the beginning.
+ * The Kafka-style log workload (jepsen.tests.kafka, as Maelstrom configures it). Each key names one
+ * log. Clients send messages, assign keys to themselves, poll those keys and occasionally crash. In
+ * the final phase, each client reads every log from the beginning.
  */
 
 import { isObject } from "../../node/json.ts";
@@ -28,7 +28,7 @@ const ASSIGN_PROBABILITY = 1 / 64;
 const UNSEEN_PROBABILITY = 1 / 3;
 /** Mean interval between a client's final polls. */
 const FINAL_POLL_MS = 200;
-/** Time limit of the final phase, which would otherwise never end if messages were lost. */
+/** Time limit of the final phase. Without it, clients would poll forever for a lost message. */
 const MAX_FINAL_PHASE_MS = 10_000;
 
 const CRASH: Invocation = {
@@ -55,8 +55,8 @@ export const KAFKA: Workload = {
 /** A worker's progress through the final phase. */
 interface FinalPhase {
   /**
-   * The offset that the worker must reach in each key: the highest one known when its final phase
-   * began. A key is removed once the worker has polled that far.
+   * For each key, the offset that the worker must reach. This is the highest offset that was known
+   * when the worker's final phase began. A key is removed once the worker has polled that far.
    */
   readonly missing: Map<string, Offset>;
   /** Operations to run before polling. */
@@ -77,7 +77,7 @@ export function makeKafkaGenerator(
   /** For each key, the highest offset that any send or poll has returned. */
   const highest = new Map<string, Offset>();
   // The highest sent offset and the highest polled offset of each key. A key is in these maps only
-  // while its polls are behind its sends.
+  // while its polled offset is behind its sent offset.
   const sent = new Map<string, Offset>();
   const polled = new Map<string, Offset>();
   const finals = new Map<number, FinalPhase>();
@@ -109,7 +109,10 @@ export function makeKafkaGenerator(
     });
   }
 
-  /** Records an offset in `sent` or `polled`, and forgets the key once polls have caught up. */
+  /**
+   * Records an offset in `highest` and in `offsets`, which is either `sent` or `polled`. Removes
+   * the key from `sent` and `polled` once the polls have caught up with the sends.
+   */
   function recordOffset(offsets: Map<string, Offset>, key: string, offset: Offset): void {
     for (const map of [highest, offsets]) map.set(key, maxOffset(map.get(key) ?? 0, offset));
     if ((polled.get(key) ?? -1) < (sent.get(key) ?? -1)) return;
@@ -134,8 +137,9 @@ export function makeKafkaGenerator(
       return send(`${key}`, value, (offset) => recordOffset(sent, `${key}`, offset));
     },
     /**
-     * Handles a request from a scenario. `assign`, `crash` and a `poll` without offsets act on the
-     * caller's client, which keeps its positions from one request to the next.
+     * Turns a scenario's request into an operation. Three requests act on the caller's client:
+     * `assign`, `crash`, and a `poll` that gives no offsets. That client remembers its position in
+     * each key from one request to the next.
      */
     invocationFor({ type, key, msg, keys, offsets }, caller) {
       if (type === "send" && INTEGER.includes(msg)) {
@@ -149,8 +153,8 @@ export function makeKafkaGenerator(
       clients.delete(index);
     },
     /**
-     * Generates a worker's final phase. The worker crashes its client, assigns itself all keys, and
-     * polls until it has seen every offset that was known at the start of the phase.
+     * Generates a worker's final phase. The worker crashes its client, assigns all keys to itself,
+     * and polls until it has seen every offset that was known at the start of the phase.
      */
     final(caller, nowMs) {
       finalEndMs ??= nowMs + MAX_FINAL_PHASE_MS;
@@ -232,8 +236,9 @@ export class KafkaClient {
   }
 
   /**
-   * Replaces the assigned keys. With `seekToBeginning`, every key starts from offset 0. Otherwise a
-   * key keeps its current position, or starts from its committed offset if it is newly assigned.
+   * Replaces the assigned keys. With `seekToBeginning`, every key starts from offset 0. Otherwise,
+   * a key that was already assigned keeps its position, and a new key starts from its committed
+   * offset.
    */
   async assign(
     sendRequest: SendRequest,
@@ -253,7 +258,7 @@ export class KafkaClient {
     this.#positions = new Map(positions);
   }
 
-  /** Polls all assigned keys and commits the offsets received. */
+  /** Polls all assigned keys, then commits the highest offset received for each key. */
   async poll(sendRequest: SendRequest): Promise<PollResult> {
     const request = { type: "poll", offsets: offsetsToJson(this.#positions) };
     const { msgs } = await sendRequest(request, { payload: "msgs", kind: MESSAGES });

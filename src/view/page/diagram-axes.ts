@@ -8,14 +8,14 @@ import { type Scene } from "../pictures/space-time.ts";
 import { formatTime } from "../run/format.ts";
 import { type ViewerState } from "./state.ts";
 
-/** Draws grid lines and time labels, skipping those that would overlap. */
+/** Draws grid lines and their time labels. Skips a tick if it is too close to the previous one. */
 export function drawAxis(
   pen: CanvasRenderingContext2D,
   { colours, left, right, top, bottom }: Scene,
   x: ScaleLinear<number, number>,
 ): void {
-  // When the diagram spaces events evenly, the ticks go at the events' times. Those times are the
-  // inner points of the scale's domain.
+  // The diagram is either drawn to scale or has its events evenly spaced. In the second case, the
+  // ticks go at the events' times, which are the points of `x`'s domain between its two ends.
   const eventTimes = x.domain().slice(1, -1);
   pen.font = `11px ${colours.font}`;
   pen.fillStyle = colours.muted;
@@ -37,7 +37,7 @@ export function drawAxis(
   pen.stroke();
 }
 
-/** Draws the playback cursor, which marks the time shown on the map. */
+/** Draws the playback cursor, which marks the moment that the cluster map is showing. */
 export function drawCursor(state: ViewerState, pen: CanvasRenderingContext2D, scene: Scene): void {
   const { colours, left, right, top, bottom } = scene;
   const { cursorMs } = state.view;
@@ -68,7 +68,7 @@ export function drawLaneLabels(
   pen.textAlign = "right";
   pen.textBaseline = "middle";
   // A label is skipped if it would overlap an earlier one, so draw the emphasised labels first.
-  // They belong to the node that the filter selects and to the node under the pointer.
+  // A node's label is emphasised if the node filter selects that node or the pointer is over it.
   const isEmphasised = (label: string): boolean => label === nodeFilter || label === hoveredNode;
   const usedYs: number[] = [];
   for (const label of [...labels.filter(isEmphasised), ...labels]) {

@@ -1,4 +1,7 @@
-/** Exhausts the lin-kv checker's real search budget, which takes seconds. `make soak` runs it. */
+/**
+ * Exhausts the lin-kv checker's full search budget. That takes seconds, so this file is not part of
+ * the ordinary test suite. `make soak` runs the file.
+ */
 
 import { expect, test } from "bun:test";
 import { Random } from "../../../src/tester/run/random.ts";

@@ -23,21 +23,26 @@ import {
 
 type Logs = ReadonlyMap<string, Log>;
 
-/** A process's position in a log: the last message it sent or polled, and the call that did so. */
+/**
+ * A process's position in a log: the last message that the process sent or polled, and the
+ * operation in which it did so.
+ */
 interface Position {
   readonly message: Message;
   readonly operation: KafkaOperation;
 }
 
 /**
- * Checks that each process advances through each key correctly:
+ * Checks that each process advances correctly through each key's log:
  *
- * - Within a poll, even a failed one, messages must be consecutive.
+ * - The messages that one poll returns must be consecutive in the log, even if the poll failed.
  * - A poll must resume where the process's previous poll of that key ended. If the previous poll
- *   returned an empty list for the key, the next one may start anywhere.
- * - Sends only need increasing offsets, because other processes may send in between.
+ *   returned an empty list for the key, the next poll is allowed to start anywhere.
+ * - A process's sends must have increasing offsets. They need not be consecutive, because other
+ *   processes can send in between.
  *
- * After an assign, a process keeps its positions in the assigned keys and forgets all the others.
+ * After an `assign` operation, a process keeps its positions in the assigned keys, and forgets its
+ * positions in all other keys.
  */
 export function findOrderAnomalies(
   operations: readonly KafkaOperation[],
@@ -74,14 +79,14 @@ export function findOrderAnomalies(
   return found;
 }
 
-/** Checks a process's step from one message to the next that it sent or polled on the same key. */
+/** Checks two messages that a process sent or polled on the same key, one after the other. */
 function checkStep(logs: Logs, before: Position | undefined, after: Position): LogAnomaly[] {
   if (before === undefined) return [];
   const { message: from, operation: first } = before;
   const { message: to, operation: second } = after;
   const start = findLogIndex(from);
   const end = findLogIndex(to);
-  // At least one of the messages has no known position.
+  // If either message has no known index in the log, the two cannot be compared.
   if (start === undefined || end === undefined) return [];
   const delta = end - start;
   if (first.kind === "send" ? delta > 0 : delta === 1) return [];
@@ -115,17 +120,19 @@ function checkStep(logs: Logs, before: Position | undefined, after: Position): L
 }
 
 /**
- * Returns a message's index in its log. A message can occupy several slots, and a slot can hold
- * conflicting messages. This uses the last slot in which this message was the first to be observed.
+ * Returns a message's index in its log. A slot is the place in the log at one observed offset. A
+ * duplicated message occupies several slots, and one slot can hold conflicting messages. Among the
+ * slots in which this message was the first to be observed, the last slot gives the index.
  */
 function findLogIndex(message: Message): number | undefined {
   return message.slots.findLast((slot) => slot.message === message)?.index;
 }
 
 /**
- * Finds cycles of write-read and real-time edges. Such a cycle arises only when a poll returns a
- * message that has not been sent yet. As in Elle, each strongly connected component yields two
- * anomalies: an example cycle, and a list of all the operations in the component.
+ * Finds cycles of write-read and real-time edges in a graph whose nodes are the sends and polls.
+ * Such a cycle arises only when a poll returns a message that has not been sent yet. As in Elle,
+ * each strongly connected component yields two anomalies: an example cycle, and a list of all the
+ * operations in the component.
  */
 export function findCycles(operations: readonly KafkaOperation[]): LogAnomaly[] {
   const nodes = operations.filter(isSendOrPoll);
@@ -154,7 +161,7 @@ export function findCycles(operations: readonly KafkaOperation[]): LogAnomaly[] 
   });
 }
 
-/** Finds messages whose send was invoked only after this poll completed. */
+/** Returns an anomaly for each message that `poll` returned before the message was sent. */
 function findEarlyPolls(poll: KafkaOperation): LogAnomaly[] {
   if (poll.kind === "send" || poll.type !== "ok") return [];
   return getMessages(poll).flatMap((message) => {

@@ -1,7 +1,7 @@
 /**
- * Checks list-append and read-write register transactions against consistency models, following
- * elle.txn. `:valid?` agrees with Elle's, but if a history has several anomalies, the two checkers
- * may report different ones.
+ * Checks list-append and read-write register transactions against consistency models. This checker
+ * is modelled on elle.txn, and gives the same `:valid?` result as Elle. However, if a history has
+ * several anomalies, the two checkers might report different anomalies.
  */
 
 import {
@@ -40,11 +40,11 @@ import {
 
 interface Findings {
   readonly validity: Validity;
-  /** The anomalies that the models forbid, and those that make the verdict unknown. */
+  /** The anomalies that the requested models forbid, plus any that make the verdict unknown. */
   readonly anomalies: readonly CycleAnomaly[];
-  /** The weakest models that the anomalies rule out, sorted. */
+  /** The weakest of the models that the history violates, requested or not. Sorted. */
   readonly not: readonly string[];
-  /** The remaining, stronger models that the anomalies rule out, sorted. */
+  /** The other models that the history violates. Sorted. */
   readonly alsoNot: readonly string[];
   /** The reason why the history could not be checked, if it could not. */
   readonly error?: string;
@@ -91,8 +91,8 @@ function analyzeHistory(
   const all = [...analysis.anomalies, ...cycles];
   const anomalies = all.filter(({ type }) => forbidden.has(type) || UNKNOWN_TYPES.has(type));
   const isInvalid = anomalies.some(({ type }) => forbidden.has(type));
-  // For registers, Maelstrom treats every reported anomaly as an error, even an empty dependency
-  // graph.
+  // An empty dependency graph normally makes the verdict unknown. For registers, it makes the
+  // verdict invalid, because Maelstrom treats every reported register anomaly as an error.
   const isEmptyRegisterGraph = write === "w" && anomalies.includes(EMPTY_GRAPH);
   const validity =
     isInvalid || isEmptyRegisterGraph ? false : anomalies.length > 0 ? "unknown" : true;
@@ -111,8 +111,8 @@ export function checkTransactions(
   const findings = analyzeHistory(transactions, write, consistencyModels);
   const { validity, anomalies, error } = findings;
   const models = (consistencyModels ?? DEFAULT_MODELS).join(" and ");
-  // Report an empty graph only if it is the sole anomaly and some transaction succeeded. If none
-  // succeeded, the summary says so, and that already explains the empty graph.
+  // Report an empty dependency graph only if it is the sole anomaly and some transaction succeeded.
+  // If no transaction succeeded, the summary says so, which already explains the empty graph.
   const reportsEmptyGraph =
     anomalies.length === 1 && transactions.some(({ type }) => type === "ok");
   const reportable = anomalies.filter((anomaly) => reportsEmptyGraph || anomaly !== EMPTY_GRAPH);
@@ -125,7 +125,8 @@ export function checkTransactions(
     }
     return [...byText];
   });
-  const isForbidden = validity === false && reportable.some(({ type }) => !UNKNOWN_TYPES.has(type));
+  const violatesModels =
+    validity === false && reportable.some(({ type }) => !UNKNOWN_TYPES.has(type));
   const hint = `these anomalies violate ${models}; use --consistency-models to check a different model`;
   const reasons = reported.map(([text, { type, calls, layout }]) => ({
     text,
@@ -134,8 +135,9 @@ export function checkTransactions(
     cycle: layout?.(),
   }));
   const mismatched = findMismatchedReply(transactions);
-  // A mismatched reply is usually the cause of the other anomalies, so it comes first.
-  const all = [...mismatched, ...reasons, ...(isForbidden ? [{ text: hint }] : [])];
+  // A reply that does not match its request is usually the cause of the anomalies, so that reply is
+  // reported first.
+  const all = [...mismatched, ...reasons, ...(violatesModels ? [{ text: hint }] : [])];
   return {
     validity,
     assumedModels: consistencyModels === undefined ? models : undefined,
@@ -152,6 +154,10 @@ export function checkTransactions(
   };
 }
 
+/**
+ * Returns the reason why Maelstrom's checker would crash on this history, if it would. The reason
+ * is embedded in a sentence about Maelstrom, so "its checker" means Maelstrom's checker.
+ */
 function predictMaelstromCrash(
   write: "append" | "w",
   transactions: readonly Transaction[],

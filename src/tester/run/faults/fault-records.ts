@@ -26,7 +26,10 @@ export interface FaultRecord extends FaultDisplay {
   readonly kind: FaultName;
   /** The variant or parameter of the fault, such as "majorities-ring", "one" or "20%". */
   readonly detail: string;
-  /** Describes the fault while it is active. See `FaultKind.effect`. */
+  /**
+   * Text that describes the fault's effect, such as "down" or "20% of server messages are dropped".
+   * See `FaultKind.effect`.
+   */
   readonly effect: string;
   readonly startMs: number;
   /** Null if the fault was still active when the history ended. */
@@ -55,8 +58,8 @@ export interface FaultTotal {
 type MutableFault = { -readonly [Key in keyof FaultRecord]: FaultRecord[Key] };
 
 /**
- * How a fault appears in the history: the `:f` of the entries that start it and of those that stop
- * it. A fault without a `stopName` is instantaneous.
+ * How a fault appears in the history. `startName` is the `:f` of the entries that start the fault,
+ * and `stopName` is the `:f` of those that stop it. A fault without a `stopName` is instantaneous.
  */
 interface EntryType
   extends Pick<FaultKind, "startName">, Partial<Pick<FaultKind, "stopName" | "effect">> {
@@ -92,7 +95,7 @@ export function extractFaults(history: readonly Operation[]): readonly FaultReco
   return tracker.faults.filter(hasEffect).toSorted((a, b) => a.startMs - b.startMs);
 }
 
-/** Pairs up start and stop entries, which must be added in history order. */
+/** Pairs each fault's start entries with its stop entries. Add the entries in history order. */
 class FaultTracker {
   readonly faults: MutableFault[] = [];
   /** Maps each active fault to the `:f` of the entry that started it. */
@@ -125,14 +128,14 @@ class FaultTracker {
     const fault = makeFault(type, request, value, timeMs);
     if (!NO_OP_RESULTS.has(formatValue(value))) this.faults.push(fault);
     if (fault.endMs === null) this.#active.set(fault, startName);
-    // Killing a paused node ends the pause, because its next incarnation starts unpaused.
+    // Killing a paused node ends the pause, because the node is not paused when it restarts.
     if (kind === "kill") this.#release(FAULT_KINDS.pause.startName, fault.nodes, timeMs);
   }
 
   /**
    * Handles an entry for a restart or a resume. The kill or pause ends at the time of the request
    * entry, but only the result entry says which nodes were affected. The time of the request is
-   * therefore saved until the result arrives.
+   * therefore saved until the result arrives. A result's value is a map, and a request's is not.
    */
   #addNodeStop(startName: string, f: string, value: Edn, timeMs: number): void {
     if (value instanceof EdnMap) {
@@ -150,9 +153,9 @@ class FaultTracker {
   }
 
   /**
-   * Ends the active kills or pauses of `nodes` at `endMs`, except for any that started after
-   * `endMs`. A fault that also covers other nodes is split into two records, and remains active for
-   * those other nodes.
+   * Ends the active kills or pauses of `nodes` at `endMs`. Faults that started after `endMs` are
+   * left alone. A fault that also covers other nodes is split into two records, and remains active
+   * for those other nodes.
    */
   #release(startName: string, nodes: readonly string[], endMs: number): void {
     for (const fault of this.#startedBy(startName).filter(({ startMs }) => startMs <= endMs)) {
@@ -200,7 +203,7 @@ function makeFault(type: EntryType, request: Edn, result: Edn, startMs: number):
   };
 }
 
-/** The history stores a drop as its scenario action, such as "drop n1 to n2". */
+/** Parses a drop's request entry, whose value is a scenario action such as "drop n1 to n2". */
 function parseDrop(request: Edn): { readonly src: string; readonly dest: string } {
   const [, src = "", , dest = ""] = formatValue(request).replaceAll('"', "").split(" ");
   return { src, dest };
@@ -233,7 +236,10 @@ function formatValue(value: Edn): string {
   return value === null ? "" : writeEdn(value);
 }
 
-/** Returns one total per kind of fault that occurred, or undefined if no faults were requested. */
+/**
+ * Returns one total per kind of fault that occurred. Returns undefined if the history has no fault
+ * entries at all, not even for a fault that had no effect.
+ */
 export function computeFaultTotals(
   history: readonly Operation[],
   faults: readonly FaultRecord[],
@@ -263,7 +269,7 @@ function totalForKind(
     durationMs += Math.max(0, endMs - Math.max(fault.startMs, coveredUntilMs));
     coveredUntilMs = Math.max(coveredUntilMs, endMs);
   }
-  const nodes = new Set(faults.flatMap(({ nodes, cuts }) => [...nodes, ...isolatedNodes(cuts)]));
+  const nodes = new Set(faults.flatMap(({ nodes, cuts }) => [...nodes, ...attributedNodes(cuts)]));
   return {
     name,
     // Count distinct start times, because one fault is split into several records if its nodes
@@ -279,7 +285,7 @@ function totalForKind(
  * worst-affected node. A partition that isolates one node is thus attributed to that node alone,
  * while a majority/minority split is attributed to both sides.
  */
-function isolatedNodes(cuts: FaultRecord["cuts"]): readonly string[] {
+function attributedNodes(cuts: FaultRecord["cuts"]): readonly string[] {
   const lostLinks = new Map<string, number>();
   for (const [receiver, sources] of cuts) {
     for (const node of sources.flatMap((source) => [receiver, source])) {

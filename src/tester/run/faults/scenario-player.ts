@@ -3,12 +3,12 @@
  * time, independently of the workload and the nemesis. The player uses no randomness and none of
  * the workload's workers, so the scenario does not affect a run until its first step.
  *
- * Kills, restarts, pauses and resumes are recorded like those of the nemesis, and act on the same
- * node state. A scenario can therefore restart a node that the nemesis killed, and vice versa. A
- * step with no effect, such as killing a node that is already down, is recorded with a result that
- * says so.
+ * A scenario's kills, restarts, pauses and resumes are recorded like those of the nemesis. The
+ * scenario and the nemesis also share each node's state (such as down or paused), so a scenario can
+ * restart a node that the nemesis killed, and vice versa. A step with no effect, such as killing a
+ * node that is already down, is recorded with a result such as `:already-down`.
  *
- * Network faults are tracked separately. A scenario's `heal` step does not end the nemesis's
+ * In contrast, network faults are not shared. A scenario's `heal` step does not end the nemesis's
  * partitions, and the nemesis does not end a scenario's cuts.
  */
 
@@ -41,7 +41,7 @@ interface NetworkFault extends Pick<FaultKind, "startName" | "stopName"> {
   readonly endValue: Keyword;
 }
 
-/** The history entries for a scenario's network faults. */
+/** Describes how each of a scenario's network faults is recorded in the history. */
 export const SCENARIO_FAULTS: Readonly<Record<NetworkAction, NetworkFault>> = {
   cut: { startName: "start-cut", stopName: "stop-cut", kind: "partition", endValue: HEALED },
   lose: {
@@ -71,7 +71,10 @@ export class ScenarioPlayer {
    */
   readonly #pendingDrops = new Map<string, DropAction>();
 
-  /** `adds` describes the request that adds a value in this workload. `broadcast` steps send it. */
+  /**
+   * `adds` describes the workload's request for adding a value. A `broadcast` step sends that
+   * request.
+   */
   constructor(context: FaultContext, adds: RunnableWorkload["adds"]) {
     this.#context = context;
     this.#adds = adds;
@@ -188,8 +191,8 @@ export class ScenarioPlayer {
   #finishDrop(id: string, { src, dest }: DropAction, result: "dropped" | "no-message"): void {
     this.#pendingDrops.delete(id);
     this.#context.network.heal(id);
-    // The history entry omits the step's message type and count. They are not needed, because the
-    // entry has the time of the drop, and at that time the dropped message is the next on the link.
+    // The history entry omits the step's message type and count. A replay does not need them: the
+    // entry has the time of the drop, so the replay can drop the link's next message at that time.
     this.#record(DROP, formatAction({ action: "drop", src, dest }), Keyword.of(result));
   }
 
@@ -224,8 +227,8 @@ function killNode(control: NodeControl, node: string): string {
 function pauseNode(control: NodeControl, node: string): string {
   const state = control.getState(node);
   if (state === "paused") return "already-paused";
-  // A node that is down has no process to pause. A node that is starting is not paused either,
-  // because its `init` request could then time out.
+  // A node that is down has no process to pause. A node that is starting is left running, because
+  // a pause could make its `init` request time out.
   if (state !== "up") return state;
   control.pause(node);
   return "paused";

@@ -32,7 +32,7 @@ const STALE_READ = `
   1 does txn [[:r 1 nil]]`;
 
 describe("txn-list-append", () => {
-  test("a valid result contains only :valid?, even if there are permitted anomalies", () => {
+  test("the result for a valid history contains only :valid?, even if there are anomalies that the model permits", () => {
     expect(resultEdn("txn-list-append", "serializable", STALE_READ)).toBe("{:valid? true}");
   });
 
@@ -63,7 +63,7 @@ describe("txn-list-append", () => {
     ["[[:append]]", "an append without a key"],
     ["[1]", "a micro-operation that is not a vector"],
     ["nil", "a missing transaction"],
-  ])("%s is rejected: %s", (value) => {
+  ])("rejects %s, which is %s", (value) => {
     const lines = `0 invoke txn []\n 0 ok txn ${value}`;
     expect(() => resultEdn("txn-list-append", "serializable", lines)).toThrow(
       new HistoryError(`Operation 1 is not a transaction: ${value}`),
@@ -83,7 +83,7 @@ test("predicts when Maelstrom's checker would crash", () => {
 });
 
 describe("txn-rw-register", () => {
-  test("a valid history has no anomalies", () => {
+  test("the result for a valid history includes empty anomaly fields", () => {
     const lines =
       "0 invoke txn [[:w 1 1]]\n 0 ok txn [[:w 1 1]]\n 1 invoke txn [[:r 1 nil]]\n 1 ok txn [[:r 1 1]]";
     expect(resultEdn("txn-rw-register", "serializable", lines)).toBe(
@@ -103,7 +103,7 @@ describe("txn-rw-register", () => {
     );
   });
 
-  test("an empty dependency graph is invalid, as in Maelstrom", () => {
+  test("a history with an empty dependency graph is invalid, as in Maelstrom", () => {
     expect(resultEdn("txn-rw-register", "serializable", "0 invoke txn [[:w 1 1]]")).toBe(
       "{:valid? false, :anomaly-types (:empty-transaction-graph), " +
         ":anomalies {:empty-transaction-graph true}, :not #{}, :also-not #{}}",

@@ -34,7 +34,7 @@ function timed(operations: readonly Operation[]): readonly string[] {
 }
 
 describe("history entries match Jepsen's format", () => {
-  test("partition", async () => {
+  test("for a partition", async () => {
     const [first, second, third, fourth] = texts(
       await entries({ faults: ["partition"], partitionKinds: ["one"], isolatedNode: "n1" }),
     );
@@ -47,14 +47,14 @@ describe("history entries match Jepsen's format", () => {
     expect(fourth).toBe("info stop-partition :network-healed");
   });
 
-  test("one-way", async () => {
+  test("for a one-way partition", async () => {
     const lines = texts(await entries({ faults: ["one-way"], oneWayGroups: ["one"] }));
     expect(lines[0]).toMatch(/^info start-one-way \[:(deaf|mute) :one\]$/);
     expect(lines[1]).toMatch(/^info start-one-way \[:isolated \{"n\d" #\{"n\d"/);
     expect(lines[3]).toBe("info stop-one-way :network-healed");
   });
 
-  test("kill, followed by a start of all nodes", async () => {
+  test("for a kill, followed by a start of all nodes", async () => {
     const [first, second, third, fourth] = texts(
       await entries({ faults: ["kill"], killGroups: ["one"] }),
     );
@@ -70,7 +70,7 @@ describe("history entries match Jepsen's format", () => {
     );
   });
 
-  test("pause, followed by a resume of all nodes", async () => {
+  test("for a pause, followed by a resume of all nodes", async () => {
     const [first, second, third, fourth] = texts(
       await entries({ faults: ["pause"], pauseGroups: ["majority"] }),
     );
@@ -82,13 +82,13 @@ describe("history entries match Jepsen's format", () => {
     );
   });
 
-  test("a kill of a random number of nodes", async () => {
+  test("for a kill of a random number of nodes", async () => {
     const [first, second] = texts(await entries({ faults: ["kill"], killGroups: ["some"] }));
     expect(first).toBe("info kill nil");
     expect(second).toMatch(/^info kill \{("n\d" :killed(, |\}$))+/);
   });
 
-  test("loss and duplicate", async () => {
+  test("for message loss and duplication", async () => {
     expect(texts(await entries({ faults: ["loss"] })).slice(0, 4)).toEqual([
       "info start-loss 0.2",
       "info start-loss :loss",
@@ -107,8 +107,8 @@ describe("history entries match Jepsen's format", () => {
 describe("the nemesis", () => {
   test("starts a fault immediately, then toggles it at random intervals that average nemesisIntervalSeconds", async () => {
     const operations = await entries({ faults: ["partition"], timeLimitSeconds: 2000 });
-    // Each step has two entries, the request and the result. Exclude the final stop, which is
-    // triggered by the end of the workload and not by the schedule.
+    // Each start or stop has two entries, the request and the result. Exclude the final stop, which
+    // is triggered by the end of the workload and not by the schedule.
     const requests = operations.filter((_, index) => index % 2 === 0).slice(0, -1);
     expect(requests[0]?.timeNs).toBe(0);
     requests.forEach(({ f }, index) => {
@@ -137,10 +137,10 @@ describe("the nemesis", () => {
     }
   });
 
-  test("schedules each fault independently of the others", async () => {
+  test("schedules partitions independently of the other faults", async () => {
     const alone = await entries({ faults: ["partition"] });
     const together = await entries({ faults: ["partition", "loss", "pause"] });
-    // Exclude the final stop, because the workload may end at different times in the two runs.
+    // Exclude the final stop, because the workload might end at different times in the two runs.
     const own = together.filter(({ f }) => f.endsWith("partition")).slice(0, -2);
     expect(timed(own)).toEqual(timed(alone.slice(0, -2)));
   });
@@ -156,7 +156,7 @@ describe("the nemesis", () => {
     );
   });
 
-  test("restarts a killed node with a fresh random stream", async () => {
+  test("gives a killed node a fresh random stream when the node restarts", async () => {
     const samples: string[] = [];
     const recorder = interceptAll(({ message, node, pass }) => {
       if (message.body.type === "init") samples.push(`${message.dest} ${node.random()}`);
@@ -170,7 +170,7 @@ describe("the nemesis", () => {
     expect(new Set(samples).size).toBe(samples.length);
   });
 
-  test("suspends a paused node's timers and requests until it resumes", async () => {
+  test("suspends a paused node's timers and request handling until the node resumes", async () => {
     const gaps: number[] = [];
     let lastMs = 0;
     const ticking = interceptAll(({ message, node, pass }) => {
@@ -211,7 +211,7 @@ describe("the nemesis", () => {
     expect(pauses).toContain('info pause {"n1" :paused}');
   });
 
-  test("waits for a node's restart to finish before taking another step", async () => {
+  test("waits for a node's restart to finish before starting or stopping another fault", async () => {
     const { end, history } = await runVirtual(
       completeOptions({
         faults: ["kill", "pause", "partition"],

@@ -29,8 +29,8 @@ interface NetworkEvent {
 
 interface ScenarioRun extends Outcome {
   /**
-   * The nemesis entries of the history, such as `1000 kill ["n3"]`, with times in whole
-   * milliseconds.
+   * The history entries of the nemesis process, which also records a scenario's faults. An example
+   * is `1000 kill ["n3"]`, where the time is in whole milliseconds.
    */
   readonly entries: readonly string[];
   readonly events: readonly NetworkEvent[];
@@ -62,8 +62,8 @@ async function play(
 }
 
 /**
- * The links, such as `n1>n2`, that delivered a server message between `fromMs` and `toMs`. The
- * result is sorted and has no duplicates.
+ * The links, such as `n1>n2`, that delivered a message from one node to another between `fromMs`
+ * and `toMs`. The result is sorted and has no duplicates.
  */
 function activeLinks({ events }: ScenarioRun, fromMs: number, toMs: number): readonly string[] {
   const links = events
@@ -140,7 +140,7 @@ describe("scenario steps", () => {
     expect(others).toEqual([]);
   });
 
-  test("a `drop` step can select the nth message of a type, and messages dropped earlier count towards n", async () => {
+  test("a `drop` step can select the nth message of a type, counting messages that other steps dropped", async () => {
     const steps =
       "0s drop n1 to n2 broadcast 2; 0s drop n1 to n2 broadcast 3; 0s drop n1 to n2 x 1";
     const run = await play(steps, {}, strategyNode("flood"));
@@ -182,7 +182,7 @@ describe("scenario steps", () => {
     },
   );
 
-  test("a `drop` step records no fault if no message is ever sent", async () => {
+  test("a `drop` step records no fault if no message is ever sent on its link", async () => {
     const run = await play("2s drop n1 to n2", {}, strategyNode("local"));
     expect(run.entries.map((entry) => entry.replace(/^\d+ /u, ""))).toEqual([
       'drop "drop n1 to n2"',
@@ -245,8 +245,9 @@ describe("scenario steps", () => {
     expect(sends.some(({ timeMs }) => timeMs >= 4000)).toBeTrue();
   });
 
-  test("a `broadcast` step can send an integer or a string, which is checked like any other value", async () => {
+  test("a `broadcast` step can send an integer or a string, and both are checked like any other value", async () => {
     const run = await play('4s broadcast 1000000 at n3; 5s broadcast "</script>" at n1');
+    // A scenario's clients have process numbers from 1e9 upwards.
     const scripted = run.history.filter(({ process }) => Number(process) >= 1e9).map(toEdnLine);
     expect(scripted.length).toBe(4);
     expect(scripted[0]).toContain(
@@ -276,7 +277,7 @@ describe("scenario steps", () => {
     ]);
   });
 
-  test("a broadcast to a dead node times out, and a value that was never forwarded is lost when its node is killed", async () => {
+  test("a broadcast to a dead node times out, and killing the only node that has a value loses the value", async () => {
     const run = await play(
       "1s kill n3; 2s broadcast 5000 at n3; 3s broadcast 6000 at n1; 4s kill n1; 5s restart n1",
       {},
@@ -373,7 +374,7 @@ test("killing a node before it replies to init is not a violation", async () => 
   ]);
 });
 
-/** Runs a test and returns its network events and history entries up to `untilMs`. */
+/** Runs a test, and returns the network events and history entries from before `untilMs`. */
 async function traceUntil(
   untilMs: number,
   strategy: StrategyName,
@@ -405,7 +406,7 @@ describe("a scenario does not affect the run until the first step is due", () =>
     ["tree", { latencyDistribution: "exponential" }],
     ["direct", nemesis],
     ["relay", { hasJitter: false }],
-  ] as const)("%s", async (strategy, overrides) => {
+  ] as const)("with the %s strategy", async (strategy, overrides) => {
     const options = { ...BASE, ...overrides };
     const scenario = parseScenario(text, NODES);
     const without = await traceUntil(4000, strategy, options);
@@ -444,7 +445,7 @@ describe("a scenario combined with the nemesis", () => {
     }
   });
 
-  test("does not make the nemesis restart a node that is already running", async () => {
+  test("can restart a node that the nemesis killed, and the nemesis then leaves that node running", async () => {
     const options = { faults: ["kill"], killGroups: ["all"], nemesisIntervalSeconds: 3 } as const;
     const { entries } = await play("0s restart n1; 1ms restart n1", options);
     expect(
@@ -470,7 +471,7 @@ describe("an invalid scenario is rejected", () => {
     await expect(play(text, overrides)).rejects.toThrow(message);
   });
 
-  test("a step with an unknown node", async () => {
+  test("if a step names an unknown node", async () => {
     const scenario = [{ atMs: 0, action: "cut", nodes: ["n1"], from: ["n7"] }] as const;
     await expect(play("", { scenario })).rejects.toThrow(
       'Step 1 (0s cut n1 from n7): unknown node "n7"',

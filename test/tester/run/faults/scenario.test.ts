@@ -30,7 +30,7 @@ function withString(length: number): string {
 }
 
 describe("parseScenario", () => {
-  test("accepts a broadcast string only if it is short enough for eddy's node", () => {
+  test("accepts a broadcast string only if it is within the length limit of eddy's built-in node", () => {
     expect(parse(withString(524_288))).toHaveLength(2);
     for (const length of [524_289, 2_000_000]) {
       expect(parseError(withString(length))).toEndWith("the limit is 524288 characters");
@@ -55,7 +55,7 @@ describe("parseScenario", () => {
     ]);
   });
 
-  test("parses two-way cuts, one-way cuts and isolate", () => {
+  test("parses two-way cuts, one-way cuts and `isolate` steps", () => {
     expect(
       parse("1s cut n1 from n2, n3; 1s cut n1 to n2; 1s cut n5 to rest; 2s isolate n4"),
     ).toEqual([
@@ -83,7 +83,7 @@ describe("parseScenario", () => {
     );
   });
 
-  test("parses lose, duplicate and drop", () => {
+  test("parses `lose`, `duplicate` and `drop` steps", () => {
     expect(parse("1s lose 20%; 2s duplicate 0.5; 3s drop n1 to n2; 4s heal")).toEqual([
       { atMs: 1000, action: "lose", probability: 0.2 },
       { atMs: 2000, action: "duplicate", probability: 0.5 },
@@ -92,7 +92,7 @@ describe("parseScenario", () => {
     ]);
   });
 
-  test("accepts minutes, capitalised actions and CR line endings", () => {
+  test("accepts times in minutes, capitalised actions and CR line endings", () => {
     expect(formatScenario(parse("# two\r1m Kill n1\r1.5m Heal"))).toBe("60s kill n1; 90s heal");
   });
 
@@ -101,14 +101,14 @@ describe("parseScenario", () => {
     expect(parse(" ;; \n# nothing")).toEqual([]);
   });
 
-  test("accepts quoted node names that are keywords or contain punctuation", () => {
+  test("accepts a node name that is a keyword or contains punctuation, if the name is quoted", () => {
     const nodes = ["rest", "a,b", "#1"];
     const text = '1s cut "rest" from rest; 2s kill "a,b","#1"';
     expect(formatScenario(parseScenario(text, nodes))).toBe(text);
   });
 });
 
-describe("an error identifies the step and what was expected", () => {
+describe("a parse error identifies the step and says what was expected", () => {
   const noTime = "a step must start with a time, such as 2s or 1500ms";
   const unknownAction =
     "unknown action; expected one of cut, isolate, drop, lose, duplicate, heal, kill, " +
@@ -155,7 +155,7 @@ describe("an error identifies the step and what was expected", () => {
     expect(parseError(text)).toBe(message);
   });
 
-  test("a long list of nodes is truncated", () => {
+  test("the error for an unknown node truncates a long list of known nodes", () => {
     const nodes = Array.from({ length: 1000 }, (_, index) => `n${index}`);
     expect(() => parseScenario("1s kill x", nodes)).toThrow("n10, n11 and 988 more");
   });

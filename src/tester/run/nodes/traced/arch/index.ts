@@ -1,6 +1,6 @@
 /**
- * Selects the CPU architecture of this machine. It is either x86-64 or arm64, because tracing.ts
- * rejects any other before this module is loaded.
+ * Selects the definitions for this machine's CPU architecture. The architecture is either x86-64 or
+ * arm64, because tracing.ts rejects all others before this module is loaded.
  */
 
 import { type Architecture, type SyscallTable } from "./architecture.ts";

@@ -7,8 +7,8 @@ import { MONOTONIC_ORIGIN_SECONDS, REALTIME_ORIGIN_SECONDS } from "../node-clock
 import { InvalidArgument } from "./handler.ts";
 
 /**
- * The two structs differ only in the unit of their fraction of a second. Each constant is that
- * unit, in nanoseconds.
+ * The two structs hold whole seconds and a fraction of a second, and differ only in the fraction's
+ * unit. Each constant is the size of that unit in nanoseconds.
  */
 export const TIMESPEC = 1;
 export const TIMEVAL = 1000;
@@ -18,7 +18,10 @@ export const CLOCK_REALTIME = 0;
 export const CLOCK_MONOTONIC = 1;
 const CLOCK_REALTIME_COARSE = 5;
 
-/** The flag of `clock_nanosleep`, `timer_settime` and `timerfd_settime` for an absolute time. */
+/**
+ * Tells `clock_nanosleep`, `timer_settime` or `timerfd_settime` that the given time is absolute
+ * rather than relative.
+ */
 export const TIMER_ABSTIME = 1;
 
 /** Returns the value of a clock at the start of the test, in seconds. */
@@ -28,7 +31,8 @@ export function clockOrigin(clockId: number): number {
 }
 
 /**
- * Returns nanoseconds since `originSeconds`. A null pointer means no timeout, and gives Infinity.
+ * Reads a time, and returns it in nanoseconds since `originSeconds`. Returns Infinity for a null
+ * pointer, which is how a program asks to wait without a timeout.
  */
 export function readTime(
   memory: ProcessMemory,
@@ -53,8 +57,8 @@ export function writeTime(
   originSeconds = 0,
 ): void {
   if (address === 0) return;
-  // Programs pass the largest time_t to wait forever. Converting that value to a double rounds it
-  // up, so without this cap it would overflow when written back.
+  // A program that wants to wait forever can pass the largest time_t. Converting that value to a
+  // double rounds it up, so without this cap the value would overflow when it is written back.
   const seconds = Math.min(originSeconds + Math.floor(timeNs / 1e9), Number.MAX_SAFE_INTEGER);
   const bytes = transferBuffer(TIME_BYTES);
   writeInt64(bytes, 0, seconds);
