@@ -17,7 +17,7 @@
  *       (host) => makeNode(host),
  *     );
  *
- * Both require Bun. See src/node/README.md for complete examples.
+ * `MemoryHost` and `simulate` both require Bun. See src/node/README.md for complete examples.
  */
 
 export {
@@ -36,8 +36,9 @@ export {
   type SimulationResult as Figures,
 } from "./tester/tester.ts";
 
-// eddy's sources use these methods, but TypeScript 5.9 has no types for them. They are declared
-// here because a project that imports this module type-checks eddy's sources along with its own.
+// eddy's sources use these methods, but TypeScript 5.9 has no types for them. A project that
+// imports this module also type-checks eddy's sources, and would get errors without these
+// declarations.
 declare global {
   interface Map<K, V> {
     getOrInsert(key: K, value: V): V;

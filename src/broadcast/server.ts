@@ -15,8 +15,8 @@ export const SERVED_WORKLOADS = ["broadcast", "g-set"] as const;
 export type ServedWorkload = (typeof SERVED_WORKLOADS)[number];
 
 /**
- * The start of the reply to a `read`, by workload. The two workloads send identical requests but
- * expect different replies, so the node has to be told which one it is serving.
+ * The start of the reply to a `read`, by workload. Both workloads send the same `read` request but
+ * expect different replies, so the node has to be told which workload it is serving.
  */
 const READ_OK_PREFIX: Readonly<Record<ServedWorkload, string>> = {
   broadcast: '{"type":"read_ok","messages":[',
@@ -38,7 +38,10 @@ export class BroadcastServer {
   #handleValue: ValueHandler = () => {};
   #usesTopology = true;
   #neighbours = new Neighbours([]);
-  /** Values waiting for the first topology. Undefined once there is no need to wait. */
+  /**
+   * The values that are held back from the strategy until the first topology arrives. Undefined
+   * after that, or if the strategy ignores the topology.
+   */
   #pending: PendingValue[] | undefined = [];
 
   constructor(node: Node, strategy: Strategy, workload: ServedWorkload = "broadcast") {
@@ -46,7 +49,7 @@ export class BroadcastServer {
     node.onInit(() => this.#start(strategy, workload));
   }
 
-  /** Runs on `init`, because both the disk and the strategy need the node IDs. */
+  /** Runs on `init`, because the durable log and the strategy both need the node IDs. */
   #start(strategy: Strategy, workload: ServedWorkload): void {
     const node = this.#node;
     this.#durableLog = DurableLog.open(node);
@@ -99,7 +102,8 @@ export class BroadcastServer {
 
   /**
    * Loads the values saved on disk, unless the strategy has already taken them with `takeRestored`.
-   * The values are propagated again, because the node may have crashed before forwarding them.
+   * The loaded values are queued for the strategy to propagate, because the node may have crashed
+   * before forwarding them.
    */
   #restoreValues(): void {
     for (const segment of this.#durableLog?.takeRestored() ?? []) {
@@ -111,8 +115,8 @@ export class BroadcastServer {
 
   #accept(request: Message, value: Value, reply: string): void {
     const isNew = this.values.add(value);
-    // Append to the disk before replying. The host then delays the reply until the value is
-    // durable.
+    // Append to the durable log before replying. The host holds back any output that follows an
+    // append until the appended record is durable.
     if (isNew) this.#durableLog?.appendLocal(value);
     this.#acknowledge(request, reply);
     if (this.#pending === undefined) {
@@ -136,7 +140,7 @@ export class BroadcastServer {
 
   /**
    * On the first topology, passes the pending values to the strategy. On a later topology, passes
-   * every stored value to the strategy, to be sent only to the newly added neighbours.
+   * every stored value to the strategy, but lists only the newly added neighbours as recipients.
    */
   #onNeighboursChanged(neighbours: Neighbours, added: Neighbours): void {
     if (!this.#usesTopology) return;

@@ -87,9 +87,9 @@ const CONFIGURATIONS: readonly (readonly [title: string, options: Partial<TestOp
 ];
 
 /**
- * The `storm` strategy never stops sending, so it needs special settings. Its runs are kept short,
- * and a node takes 10 ms of simulated CPU time to handle each message, on a core that up to 25
- * nodes share. This throttles the storm, but the nodes' input queues still grow until client
+ * The `storm` strategy never stops sending, so it needs special settings. Its runs are kept short.
+ * Each message also takes 10 ms of simulated CPU time to handle, on a core that up to 25 nodes
+ * share. That CPU cost throttles the storm, but the nodes' input queues still grow until client
  * requests time out.
  */
 const STORM: StrategyName = "storm";

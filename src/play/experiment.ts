@@ -1,6 +1,6 @@
 /**
- * An experiment is an immutable description of a run in the web UI. Its URL encoding, the settings
- * form and the equivalent `eddy test` command are all generated from the SETTINGS table.
+ * An experiment is an immutable description of a run in the web UI. The SETTINGS table is used to
+ * generate the experiment's URL encoding, the settings form and the equivalent `eddy test` command.
  *
  * An experiment can compare two strategies. A "contender" is a copy of the experiment that has just
  * one of those strategies.
@@ -31,12 +31,12 @@ export const OWN = "own";
 interface Settings {
   readonly strategy: StrategyName | typeof OWN;
   /**
-   * `flushMs` and `fanout` apply only to the `tree` strategy, which tunes them automatically if
-   * they are unset.
+   * `flushMs` and `fanout` apply only to the `tree` strategy. If either setting is unset, the
+   * strategy tunes that setting automatically.
    */
   readonly flushMs?: number | undefined;
   readonly fanout?: number | undefined;
-  /** A second strategy to run side by side, under the same load and faults. */
+  /** A second strategy to run beside the first, under the same load and faults. */
   readonly versus?: StrategyName | undefined;
   readonly versusFlushMs?: number | undefined;
   readonly versusFanout?: number | undefined;
@@ -88,9 +88,9 @@ export interface Codec<Value> {
   readonly parse: (text: string) => Value | undefined;
   /** Describes the valid strings, for error messages. */
   readonly expected: string;
-  /** Attributes for a number input. */
+  /** The attributes of an `<input type="number">`. */
   readonly limits?: { readonly min: number; readonly max: number; readonly step: 1 | "any" };
-  /** Options for a select or a group of checkboxes. */
+  /** The choices in a `<select>` or in a group of checkboxes. */
   readonly choices?: readonly (readonly [text: string, label: string])[];
 }
 
@@ -98,7 +98,7 @@ interface FieldOptions {
   /** The unit, which is shown after the field. */
   readonly unit?: string;
   readonly hint?: string;
-  /** The text to show while the field is empty. A field with a placeholder is optional. */
+  /** The text to show while the field is empty. If a field has a placeholder, it can stay empty. */
   readonly placeholder?: string;
   /** True if the setting applies, given the other settings. By default it always does. */
   readonly applies?: (others: Partial<Settings>) => boolean;
@@ -107,7 +107,7 @@ interface FieldOptions {
 export interface Setting<Value> extends Codec<Value>, FieldOptions {
   /** The name of the URL parameter. Shared URLs depend on the name, so it must never change. */
   readonly key: string;
-  /** The command-line flag of `eddy test`, or of the node under test. */
+  /** The command-line flag that sets the value, either in `eddy test` or in the node under test. */
   readonly option: string;
   /** The label of the form field. */
   readonly label: string;
@@ -267,8 +267,8 @@ export function commandArgs(contender: Experiment): readonly string[] {
 }
 
 /**
- * Returns the `eddy test` options for the cluster, load and faults, omitting the node's own
- * options.
+ * Returns the `eddy test` options for the cluster, load and faults. The options that are passed to
+ * the node under test are omitted.
  */
 export function testArgs({ steps, ...contender }: Experiment): readonly string[] {
   const scenario = steps.length === 0 ? [] : ["--scenario", formatScenario(steps)];

@@ -54,9 +54,10 @@ export async function runVirtual(
 }
 
 /**
- * The metrics of a simulated run. The percentiles and `max` describe the stable latency, which is
- * the time until a value appears in every later read (see Jepsen's set-full checker). They are in
- * whole milliseconds.
+ * The metrics of a simulated run. A value is stable once every later read returns it (see Jepsen's
+ * set-full checker). Its stable latency is the time from when it was first acknowledged or read
+ * until it became stable. The percentiles and `max` describe the stable latencies, in whole
+ * milliseconds.
  */
 export interface SimulationResult {
   readonly p50: number;
@@ -65,6 +66,7 @@ export interface SimulationResult {
   readonly max: number;
   readonly broadcasts: number;
   readonly operations: number;
+  /** The number of messages between servers, as opposed to messages to or from clients. */
   readonly serverMessages: number;
   /** Server messages per broadcast. */
   readonly perBroadcast: number;
@@ -74,7 +76,10 @@ export interface SimulationResult {
   readonly lost: number;
   /** The lost values, sorted. */
   readonly lostValues: readonly Json[];
-  /** The number of values that were held only by nodes that were killed. Not included in `lost`. */
+  /**
+   * The number of values that were lost because every node that held them was killed. These values
+   * are not counted in `lost`.
+   */
   readonly lostWithNode: number;
   /** The number of values that are neither stable nor lost. Jepsen calls them "never read". */
   readonly neverRead: number;

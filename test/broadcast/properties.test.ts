@@ -52,13 +52,16 @@ function rawLine(src: string, body: string): string {
   return `{"src":"${src}","dest":"n1","body":${body}}`;
 }
 
-/** One builder for each kind of message that can carry a value. `id` must be unique. */
+/**
+ * One builder for each kind of message that can carry a value. Each call needs a different `id`.
+ */
 const CARRIERS: readonly ((value: string, id: number) => string)[] = [
   (value, id) => rawLine("c1", `{"type":"broadcast","message":${value},"msg_id":${id}}`),
   (value) => rawLine("n2", `{"type":"broadcast","message":${value}}`),
   (value) => rawLine("n2", `{"type":"broadcast","g_id":${value},"message":${value}}`),
-  // A gossip push. A node keeps one log of values per incarnation of the sender. Using `id` as the
-  // incarnation number puts each value in a new log, so its index is always 0.
+  // A gossip push. A node keeps one log of values per incarnation of the sender, and a push gives
+  // each value's index in that log. Using `id` as the incarnation number puts each value in a new
+  // log, so the value's index is always 0.
   (value, id) => push([["n2", id, 0, [value]]]),
 ];
 
@@ -82,7 +85,8 @@ test.each(STRATEGY_NAMES)("%s never writes a raw control character", (strategy) 
         expect(isRecord(JSON.parse(output))).toBe(true);
       }
     }),
-    // Each run sends up to 35 messages. `make soak` repeats this test with other seeds.
+    // Each run sends up to 35 messages, so the number of runs is kept low. For more coverage,
+    // `make soak` repeats this test with other seeds.
     { numRuns: 30 },
   );
 });

@@ -19,9 +19,10 @@ function failureAfter(script: string, ...wrapper: readonly string[]): string {
   return stderr.toString();
 }
 
-// File descriptors can run out at any step of starting a node, so try consecutive limits.
+// Starting a node takes several steps that open file descriptors. Consecutive limits make the
+// descriptors run out at different steps.
 test.each([60, 61, 62, 63, 64, 65])(
-  "suggests a fix and cleans up when it hits a limit of %i open files",
+  "eddy test suggests a fix and cleans up when it hits a limit of %i open files",
   (count) => {
     const limit = `ulimit -n ${count}`;
     const problem = failureAfter(`cp /bin/cat "$0/node" && export TMPDIR="$0" && ${limit}`);
@@ -37,7 +38,7 @@ const canMount =
   Bun.which("unshare") !== null &&
   Bun.spawnSync([...NAMESPACE, "mount", "-t", "tmpfs", "none", tmpdir()]).success;
 
-test.skipIf(!canMount)("explains that the node is on a noexec mount", () => {
+test.skipIf(!canMount)("eddy test explains that the node's executable is on a noexec mount", () => {
   const script = 'mount -t tmpfs -o noexec none "$0" && cp /bin/cat "$0/node"';
   const problem = failureAfter(script, ...NAMESPACE);
   expect(problem).toContain("/node cannot be executed: its file system is mounted noexec");
@@ -46,7 +47,7 @@ test.skipIf(!canMount)("explains that the node is on a noexec mount", () => {
 test.each([
   ["check", () => [`${CLI}/../../test/recorded/grid-5`]],
   ["compare", () => ["--strategies", "local"]],
-] as const)("%s exits with 3 and prints the error if it crashes", async (name, args) => {
+] as const)("on a crash, eddy %s prints the error and exits with 3", async (name, args) => {
   const entry = `${directory}/broken-${name}.ts`;
   writeFileSync(
     entry,

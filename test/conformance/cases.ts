@@ -1,5 +1,5 @@
 /**
- * Protocol conformance cases. Each one runs against both the in-process node and the executable.
+ * Protocol conformance cases. Each case runs against both the in-process node and the executable.
  */
 
 import { init, INIT_OK, line, message, topology, TOPOLOGY_OK } from "../support/messages.ts";
@@ -96,7 +96,7 @@ export const CASES: readonly Case[] = [
     ],
   },
   {
-    name: "the resend strategy forwards with a g_id, to all neighbours except the sender",
+    name: "the resend strategy forwards with a g_id instead of a msg_id, to all neighbours except the sender",
     strategy: "resend",
     input: [
       ...SETUP,

@@ -10,7 +10,10 @@ const directory = emptyDirectory();
 const CODE_BYTES = 8192;
 const SIGNATURE_BYTES = 16;
 
-/** A minimal signed Mach-O file: a __LINKEDIT segment and a code signature command. */
+/**
+ * A minimal signed Mach-O file for x64. It has two load commands: one for the __LINKEDIT segment,
+ * and one for the code signature.
+ */
 function machO(): Buffer {
   const file = Buffer.alloc(CODE_BYTES + SIGNATURE_BYTES, "code");
   const header = [0xfeedfacf, 0x1000007, 0, 2, 2, 72 + 16, 0, 0];
@@ -39,7 +42,7 @@ test("rejects a file that does not end with a signature", () => {
   }
 });
 
-test("leaves executables for arm64 and for other systems unchanged", () => {
+test("does not change an arm64 executable, or an executable for another operating system", () => {
   const arm64 = machO();
   arm64.writeUInt32LE(0x100000c, 4);
   for (const bytes of [arm64, Buffer.from("\x7fELF")]) {
@@ -49,7 +52,7 @@ test("leaves executables for arm64 and for other systems unchanged", () => {
   }
 });
 
-test("the Makefile strips the signature from the executable that Bun compiles on an Intel Mac", () => {
+test("the Makefile strips the signature after Bun compiles an executable for an Intel Mac", () => {
   for (const file of ["Makefile", "tsconfig.json", "src/release/mach-o.ts"]) {
     cpSync(join(ROOT, file), join(directory, file));
   }

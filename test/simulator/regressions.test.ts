@@ -1,6 +1,6 @@
 /**
- * Regression tests for bugs that the simulator found. Each test runs one trial, which consists of a
- * cluster, its load and its faults.
+ * Regression tests for bugs that the simulator found. Each test runs one trial, which is a
+ * simulated run of a cluster under a given load and given faults.
  */
 
 import { describe, expect, test } from "bun:test";
@@ -97,7 +97,8 @@ test.each(REGRESSIONS)("%s", async (_, trial) => {
 
 describe.each(["tree", "direct"] as const)("%s", (strategy) => {
   // The link is cut from the start, so the nodes have no RTT samples on which to base their retry
-  // backoff. The backoff must still stay below the recovery period of 10 s.
+  // backoff. The delay between retries must still stay below 10 s, which is the time that the nodes
+  // are given to converge after the heal.
   test.each([
     { seconds: 362, isOneWay: false },
     { seconds: 1000, isOneWay: true },
@@ -115,7 +116,7 @@ describe.each(["tree", "direct"] as const)("%s", (strategy) => {
     expect(healsMs).toHaveLength(1);
   });
 
-  // n0 is the root of the tree.
+  // The outage hits n0, which the `tree` strategy uses as its root.
   test.each(["pause", "kill"] as const)("converges after an hour-long %s", async (kind) => {
     const trial = makeTrial(
       { nodes: nodeNames(3), timeLimitSeconds: 5, rate: 5, latencyMs: 100, seed: 1 },
@@ -124,7 +125,8 @@ describe.each(["tree", "direct"] as const)("%s", (strategy) => {
     const { failures, healsMs } = await runTrial(trial);
     expect(failures).toEqual([]);
     expect(healsMs).toHaveLength(1);
-    // A paused node finds the values in its input queue, but a restarted one has to fetch them.
+    // A resumed node finds the values that it missed in its input queue, so it can converge at
+    // once. A restarted node has to fetch those values, which takes time.
     if (kind === "kill") expect(healsMs[0]).toBeGreaterThan(0);
   });
 });

@@ -1,4 +1,7 @@
-/** Builds the programs under comparison, and measures their resource usage. */
+/**
+ * Builds the programs that the benchmark compares, and measures their resource usage. A baseline is
+ * a simple node, kept in baselines/, against which eddy is compared.
+ */
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,6 +12,7 @@ const BASELINES = join(import.meta.dir, "baselines");
 
 export const TEMP_DIR: string = mkdtempSync(join(tmpdir(), "eddy-bench-"));
 
+/** A program to measure, and the command that starts it. */
 export interface Runner {
   readonly name: string;
   readonly command: readonly string[];
@@ -43,7 +47,7 @@ export function idiomaticRunners(): Runner[] {
   return isInstalled("node") ? [bun, node] : [bun];
 }
 
-/** Compiles the C reference. Returns undefined if there is no C compiler. */
+/** Compiles the baseline that is written in C. Returns undefined if there is no C compiler. */
 export function compileReference(): Runner | undefined {
   if (!isInstalled("cc")) return undefined;
   const path = join(TEMP_DIR, "reference");
@@ -51,7 +55,7 @@ export function compileReference(): Runner | undefined {
   return { name: "C", command: [path] };
 }
 
-/** Compiles baselines/smallest.ts with the same flags as eddy. */
+/** Compiles baselines/smallest.ts with the same flags that are used to compile eddy. */
 export function compileSmallest(): Runner {
   const path = join(TEMP_DIR, "smallest");
   const replacements = new Map([

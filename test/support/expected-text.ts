@@ -5,8 +5,8 @@
 export const VALID = "Valid: no values lost (";
 
 /**
- * The headline of a valid broadcast run. `more` is extra text for the end of the parentheses, such
- * as `, 1 never read`.
+ * The headline of a broadcast run whose verdict is "valid". `more` is extra text, such as
+ * `, 1 never read`, that goes before the closing parenthesis.
  */
 export function validHeadline(count: number, more = ""): string {
   return `${VALID}${count} broadcast${more}).`;

@@ -6,7 +6,10 @@ import { RUNTIMES } from "./runtimes.ts";
 
 const directory = sharedDirectory();
 
-/** The partition outlasts several retries, so the node passes only if its retry timer works. */
+/**
+ * The scenario cuts the link between the two nodes for long enough that several retries are lost.
+ * The run therefore passes only if the node's retry timer works.
+ */
 const OPTIONS = [
   ..."--virtual --seed 1 --node-count 2 --time-limit 2 --rate 10 --recovery 1".split(" "),
   "--scenario",

@@ -1,8 +1,9 @@
 import { type Strategy } from "../strategy.ts";
 
 /**
- * Like `flood`, but skips the sender, which already has the value. That saves messages, but a lost
- * message is still never resent.
+ * Forwards each new value to every neighbour except the sender, which already has the value.
+ * Skipping the sender saves messages compared with `flood`. As in `flood`, a lost message is never
+ * resent.
  */
 export const relay: Strategy = ({ onValue, send }) => {
   onValue((value, isNew, neighbours, source) => {

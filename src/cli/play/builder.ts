@@ -31,8 +31,9 @@ export class Builder {
   }
 
   /**
-   * Waits until the latest build has ended. If another build starts in the meantime, waits for that
-   * one instead. If the build fails, rejects with an error that contains the build's output.
+   * Waits until the latest build has ended. If another build starts in the meantime, waits for the
+   * newer build instead. If the awaited build fails, rejects with an error that contains that
+   * build's output.
    */
   async finished(): Promise<void> {
     let build: Promise<void>;

@@ -1,4 +1,4 @@
-/** The table that compares the metrics of two runs and marks the better one in each column. */
+/** The table that compares two runs. Each column shows one metric and marks the better run. */
 
 import { element } from "../../view/page/dom.ts";
 import { computeMetrics, type RunMetrics } from "../../view/run/metrics.ts";

@@ -16,7 +16,8 @@ const SEED_LIMIT = 10_000;
 
 /**
  * Builds the form, which reruns the experiment after each edit. eddy's strategies support only the
- * broadcast workload, so the strategy fields are hidden for any other workload.
+ * broadcast workload, so the strategy fields are hidden if the user's own node runs any other
+ * workload.
  */
 export function settingsForm(store: Store): HTMLElement {
   const { own } = store.state;
@@ -78,7 +79,10 @@ function readForm(form: HTMLFormElement): Experiment {
   return parseFragment(`${params}`).experiment;
 }
 
-/** Builds a number input or a select. Range checks are left to the browser's form validation. */
+/**
+ * Builds an `<input type="number">` or a `<select>`. The browser's form validation checks that a
+ * number is in range.
+ */
 function field(setting: Setting<unknown>): HTMLElement {
   const { key, label, unit = "", hint, placeholder, limits, choices = [] } = setting;
   const attributes = { type: "number", name: key, placeholder, required: !placeholder, ...limits };

@@ -16,11 +16,11 @@ const OWN_NODE_NOTE =
   "The first command reopens this page. The second runs the same test without the browser.";
 
 /**
- * Builds the panel's contents. When the page runs a user's own node, the link is omitted, because
- * nobody else could open the run.
+ * Builds the panel's contents. When the page runs a node that the user wrote, the link is omitted.
+ * That node runs on the user's machine, so nobody else could open the link.
  */
 export function sharePanel(store: Store): readonly HTMLElement[] {
-  const isOwn = store.state.own !== undefined;
+  const isOwnNode = store.state.own !== undefined;
   const onStatus = (status: string): void => store.set({ status });
   const commands = element("div", { class: "commands" });
   const link = element("code", { tabindex: 0 });
@@ -48,6 +48,7 @@ export function sharePanel(store: Store): readonly HTMLElement[] {
     link.textContent = "";
     const contenders = splitContenders(currentExperiment(store.state));
     const parts = contenders.flatMap((contender, index) => {
+      // Only a run of the user's own node has `details`.
       const details = runs[index]?.details;
       if (details !== undefined) {
         return [
@@ -62,9 +63,9 @@ export function sharePanel(store: Store): readonly HTMLElement[] {
   });
 
   return [
-    ...(isOwn ? [] : [element("h3", { text: "Link to this run" }), copy, link]),
+    ...(isOwnNode ? [] : [element("h3", { text: "Link to this run" }), copy, link]),
     element("h3", { text: "Run in a terminal" }),
-    element("p", { class: "note", text: isOwn ? OWN_NODE_NOTE : VIRTUAL_RUN_NOTE }),
+    element("p", { class: "note", text: isOwnNode ? OWN_NODE_NOTE : VIRTUAL_RUN_NOTE }),
     commands,
   ];
 }

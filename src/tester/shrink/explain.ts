@@ -1,6 +1,7 @@
 /**
- * Explains a shrunk run to the user. The explanation lists the run's steps and says what went
- * wrong. It also gives the cause, if the recorded messages prove one.
+ * Explains a shrunk run, which is a failing run that has been reduced to a few steps. The
+ * explanation lists the steps and says what went wrong. It also gives the cause of the failure, if
+ * the recorded messages prove what the cause was.
  */
 
 import { toSentence } from "../history/text.ts";
@@ -22,9 +23,9 @@ interface RecordedRun {
 export interface Explanation<Run> {
   /** The run that is explained. */
   readonly shown: FailedAttempt<Run>;
-  /** A short noun phrase: "lost update". */
+  /** A short noun phrase that names the failure, such as "lost update". */
   readonly title: string;
-  /** The cause of the failure. Empty unless the messages prove one. */
+  /** The cause of the failure. Empty unless the messages prove what the cause was. */
   readonly cause: string;
   /** The steps, the failure and the cause. */
   readonly paragraphs: readonly string[];
@@ -56,10 +57,10 @@ export function explain<Run extends RecordedRun>(minimal: Minimal<Run>): Explana
 }
 
 /**
- * Chooses the run to explain. If the failure is a phantom value (one that was read but never
- * added), a probe is preferred. A probe is a rerun of the plan with PROBE_OFFSET added to every
- * value. A phantom is often a corrupted copy of a real value, and the resemblance is easier to see
- * when the real values are too large to be confused with message IDs or counters.
+ * Chooses the run to explain. If the failure is a phantom value (a value that was read but never
+ * added), a probe is preferred. A probe is a rerun of the same steps with PROBE_OFFSET added to
+ * every value. A phantom is often a corrupted copy of a real value, and the resemblance is easier
+ * to see when the real values are too large to be confused with message IDs or counters.
  */
 function pickShown<Run>({ shown, probes }: Minimal<Run>): FailedAttempt<Run> {
   if (shown.failure.type !== "phantom") return shown;
@@ -72,8 +73,9 @@ function pickShown<Run>({ shown, probes }: Minimal<Run>): FailedAttempt<Run> {
 
 /**
  * Finds the cause of a failure in a set workload by tracing the affected value through the
- * messages. A small number cannot be told apart from the IDs and counters in those messages. Such a
- * value is therefore traced in a probe (a rerun with large values) that failed in the same way.
+ * messages. If that value is a small number, it cannot be told apart from the IDs and counters in
+ * the messages. The value is then traced in a probe that failed in the same way. A probe is a rerun
+ * with large values.
  */
 function explainSet<Run extends RecordedRun>(
   { probes, failedCount, rerunCount, isDeterministic }: Minimal<Run>,
@@ -86,10 +88,13 @@ function explainSet<Run extends RecordedRun>(
     const twin = probe.failures.find((other) => matchesProbeFailure(failure, other));
     if (twin !== undefined) return setCause(probe.run.events, twin, withoutProbeOffset);
   }
+  // No probe failed in the same way. If every rerun with the original values failed and no probe
+  // failed at all, the failure depends on the values. That conclusion is unsafe if the failure
+  // could be a race, because the probes might then have passed by chance.
   const mayBeRace = !isDeterministic && plan.operations.length > 1;
-  const isCertain =
+  const isConclusive =
     !mayBeRace && failedCount > 1 && failedCount === rerunCount && probes.length > 1;
-  return isCertain && probes.every(({ failures }) => failures.length === 0)
+  return isConclusive && probes.every(({ failures }) => failures.length === 0)
     ? "The failure depends on the values: it does not occur with values around 7 million."
     : "";
 }

@@ -1,7 +1,7 @@
 /**
  * Streams a history.edn line by line, so that a file of several gigabytes needs little memory. In a
  * set workload such as broadcast, each read is kept as a delta from an earlier read. To save time,
- * only the text that differs from the node's previous read is parsed.
+ * only the part of a read's text that differs from the same node's previous read is parsed.
  */
 
 import {
@@ -23,7 +23,10 @@ import { makeCompactReader, ReadStore } from "../history/reads.ts";
 import { ADD_OPERATIONS } from "../workloads/index.ts";
 import { streamLines, type ProgressCallback } from "./text-file.ts";
 
-/** Maps a process to the node it reads from. Reads from the same node tend to be similar. */
+/**
+ * Maps a client process to the node that the process reads from. Reads from the same node tend to
+ * be similar, so the deltas between them are small.
+ */
 type NodeForProcess = (process: number) => number | string;
 
 /** Matches an operation up to the opening bracket of its value, and captures the process. */
@@ -47,9 +50,9 @@ export async function readHistoryFile(
     if (remainder.length === 0 && parser.tryParseLine(line, parsedLines + 1)) parsedLines++;
     else remainder.push(line);
   }
-  // The lines from the first unparsable one onwards are either invalid EDN or contain operations
-  // that span several lines, so parse them together. The leading newlines keep the line numbers in
-  // error messages correct.
+  // `remainder` starts with the first line that could not be parsed on its own. That line is either
+  // invalid EDN or the start of a form that spans several lines, so parse all the remaining lines
+  // together. The leading newlines keep the line numbers in error messages correct.
   if (!allowTruncated) parser.parseText("\n".repeat(parsedLines) + remainder.join("\n"));
   return parser.operations;
 }
@@ -60,8 +63,8 @@ class HistoryParser {
   readonly #reads = new ReadStore();
   readonly #decodeDelta = makeCompactReader(this.#reads);
   /**
-   * Parses a long list incrementally, reusing the prefix it shares with the same node's previous
-   * list.
+   * Parses a line that contains a long list. If the same node's previous list is a prefix of the
+   * new list, only the items after that prefix are parsed.
    */
   readonly #parseList = makeListReader<number | string>(/^[\s,]+/u, (items) =>
     readEdn(`[${items}]`),
@@ -97,6 +100,7 @@ class HistoryParser {
       const forms = [...readAllEdn(line)];
       for (const form of forms) this.#addForm(form);
     } else {
+      // `parsed.short` is the line with the list's items removed.
       const operation = toOperation(readEdn(parsed.short), this.operations.length);
       this.#add({ ...operation, value: parsed.list });
     }
@@ -136,7 +140,8 @@ class HistoryParser {
 
 /**
  * Returns whether an operation belongs to a set workload. Returns undefined for nemesis entries and
- * ordinary reads, which occur in other workloads too.
+ * ordinary reads, because both occur in other workloads too. A compact read is one that the file
+ * already stores as a delta, which happens only in a set workload.
  */
 function detectSetWorkload({ process, f, value }: Operation): boolean | undefined {
   if (typeof process !== "number") return undefined;

@@ -13,7 +13,7 @@ Shift ← →  pan the diagram
 Home End   pan to the start or end
 ?          show this help`;
 
-/** Panning by this multiple of the visible range always reaches the start or end of the run. */
+/** Panning by this many times the visible range always reaches the start or end of the run. */
 const WHOLE_RUN = 1e9;
 
 const SHORTCUTS: Readonly<Record<string, (state: ViewerState, root: HTMLElement) => void>> = {

@@ -29,8 +29,8 @@ import {
 import { tooltip, svgDocument, SvgPen, tag, text } from "./svg.ts";
 
 /**
- * The default limit on events, which is the same as Maelstrom's. Browsers render larger files
- * slowly.
+ * The default limit on the number of events drawn. Maelstrom has the same limit. Browsers are slow
+ * to render a diagram with more events.
  */
 const MAX_EVENTS = 10_000;
 
@@ -44,7 +44,7 @@ interface MessagesSvgOptions {
   /** Time range, relative to the first operation. */
   readonly fromMs?: number | undefined;
   readonly toMs?: number | undefined;
-  /** Show only the messages that carried this value, and their replies. */
+  /** Show only the messages that carried this value, and the replies to those messages. */
   readonly value?: Value | undefined;
   readonly maxEvents?: number | undefined;
 }
@@ -122,8 +122,9 @@ function eventIndices({ sendIndex, endIndex, copies }: Message): readonly number
 }
 
 /**
- * Creates a scene that draws into `parts` and places `events` one step apart. Earlier and later
- * events are placed outside the plot at the same spacing, so that arrows to them have a direction.
+ * Creates a scene that draws into `parts` and places `events` one step apart. Events before or
+ * after those in `events` are placed outside the plot, at the same spacing. An arrow that crosses
+ * the edge of the plot therefore still has a point to aim at.
  */
 function makeScene(
   run: Run,
@@ -149,7 +150,8 @@ function makeScene(
     ...lanes,
     pen: new SvgPen(parts),
     run,
-    // Pass colour names through; the stylesheet resolves them for the current theme.
+    // Map each colour name to itself. The SVG's stylesheet turns the names into the colours of the
+    // current theme.
     colours: { ...mapPalette((_, name) => name), font: "" },
     left: TOP,
     right: TOP + (events.length + 1) * step,

@@ -16,7 +16,7 @@ export interface MessageFilter {
   readonly nodeFilter: string;
   /** Show only messages that carried this value, ignoring `hiddenKinds`. */
   readonly tracedValue: Value | undefined;
-  /** Show only these messages, for example the ones behind an anomaly in the verdict. */
+  /** Show only these messages, for example those that illustrate an anomaly in the verdict. */
   readonly pinnedMessages: readonly Message[] | undefined;
 }
 
@@ -67,8 +67,8 @@ const MIN_INITIAL_MESSAGES = 30;
 const MAX_INITIAL_MESSAGES = 400;
 
 /**
- * The time range shown at first. It starts at the first operation and is `INITIAL_RANGE_HOPS` hops
- * wide, unless that would cover too few or too many messages.
+ * The time range that is shown initially. The range starts at the first operation. It is
+ * `INITIAL_RANGE_HOPS` hops wide, unless that would cover too few or too many messages.
  */
 export function initialRange(
   { startMs, endMs }: Run,
@@ -102,15 +102,15 @@ export function messagesForReason(
 }
 
 /**
- * How far a request's time in the journal may be from its operation's time in the history. The two
- * differ in runs recorded by older releases.
+ * The tolerance when a request's time in the journal is matched with an operation's time in the
+ * history. The two times differ in runs recorded by older releases.
  */
 const MAX_CLOCK_SKEW_MS = 50;
 
 /**
- * Finds the client requests and replies of the given operations, plus the messages that each node
- * exchanged with services while it handled the request. Operations and messages share no ID, so
- * they are matched by node, type and time.
+ * For each operation, finds the client's request, the node's reply, and the messages that the node
+ * exchanged with services while handling the request. Operations and messages share no ID, so they
+ * are matched by node, type and time.
  */
 export function messagesForOperations(
   { messages }: Run,
@@ -133,8 +133,8 @@ export function messagesForOperations(
 const MAX_SERVICE_REQUESTS = 20;
 
 /**
- * The first requests that a node sent to services between receiving a client's request and replying
- * to it.
+ * The requests that a node sent to services after receiving the client's `request` and before
+ * replying to the client. Only the first `MAX_SERVICE_REQUESTS` are returned.
  */
 function serviceRequestsDuring(messages: readonly Message[], request: Message): readonly Message[] {
   const found: Message[] = [];
@@ -155,8 +155,8 @@ function serviceRequestsDuring(messages: readonly Message[], request: Message): 
 const MAX_TRACE_MESSAGES = 400;
 
 /**
- * The time range over which a value propagated. `selection` must hold the messages that carried the
- * value.
+ * The time range over which a value propagated. `selection` must consist of the messages that
+ * carried the value.
  */
 export function traceRange(run: Run, selection: readonly Message[], value: Value): TimeRange {
   const { changes } = getPropagation(run, value);
@@ -225,12 +225,12 @@ export function advancePlayback(
 }
 
 /**
- * Message kinds to hide by default: setup messages and polling reads, unless that would hide
- * everything.
+ * The message kinds to hide by default: setup messages, and the reads with which clients poll for
+ * broadcast values. If the run has no other messages, nothing is hidden.
  */
 export function defaultHiddenKinds({ kinds, record }: Run): ReadonlySet<string> {
   const hidden = [...SETUP_KIND_IDS];
-  // Reads are background noise only in workloads that broadcast values.
+  // Reads are background noise only in workloads that broadcast values. `texts` lists those values.
   if (record.values.texts.length > 0) hidden.push("client read");
   return new Set(kinds.every(({ id }) => hidden.includes(id)) ? [] : hidden);
 }

@@ -32,7 +32,10 @@ export class Cluster {
   #nowMs = 0;
   #startCount = 0;
 
-  /** Starts the nodes, and runs them long enough to complete their initial syncs. */
+  /**
+   * Starts the nodes, and runs them long enough to finish the syncs that they request at startup. A
+   * sync is an exchange in which each of two nodes sends the values that the other is missing.
+   */
   constructor(ids: readonly string[], strategy: StrategyName = "tree") {
     this.#ids = ids;
     this.#strategy = strategy;
@@ -88,7 +91,7 @@ export class Cluster {
     }
   }
 
-  /** Returns the messages sent between nodes since the last call. See `formatPush`. */
+  /** Returns the messages sent between nodes since the last call, as `formatPush` formats them. */
   takeTrace(): string[] {
     return this.#trace.splice(0);
   }
@@ -118,8 +121,9 @@ export class Cluster {
  *
  *     n3 → n0  delta n3 0:[7] n8 2, ack
  *
- * This message carries the value 7 at index 0 of n3's log, reports that n8's log has length 2, and
- * sets the `ack` flag, which asks for an acknowledgement.
+ * This message carries the value 7, which is at index 0 of n3's log. The message also reports that
+ * the sender's copy of n8's log has length 2, and sets the `ack` flag to ask for an
+ * acknowledgement.
  */
 function formatPush({ src, dest, body }: Envelope): string {
   const { runs, ask, re, ack } = body;

@@ -1,6 +1,7 @@
 /**
- * Runs `eddy test` for half an hour of real time at rate 100, with five durable node processes and
- * every fault enabled, including kills of the whole cluster. Set `MINUTES=2` for a shorter run.
+ * Runs `eddy test` for half an hour of real time, at 100 operations per second. The cluster has
+ * five node processes, each with a disk. Every fault is enabled, including kills of the whole
+ * cluster. Set `MINUTES=2` for a shorter run.
  */
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
@@ -12,8 +13,8 @@ import { residentMib } from "../../support/process.ts";
 const MINUTES = Number(process.env["MINUTES"] ?? 30);
 const REPORT_MINUTES = Math.min(5, MINUTES / 2);
 
-// A client worker waits up to 5 s for a dead node to reply. Sustaining 100 operations per second
-// while all nodes are down therefore takes 500 workers.
+// A client worker whose node is down waits up to 5 s before its request times out. Sustaining 100
+// operations per second while all nodes are down therefore takes 500 workers.
 const LOAD = "--node-count 5 --rate 100 --latency 10 --concurrency 500 --recovery 60 --seed 1";
 const FAULTS = "--durable --nemesis partition,kill,pause,loss,duplicate,one-way";
 

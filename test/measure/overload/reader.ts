@@ -1,6 +1,6 @@
 /**
  * Measures how a node handles backpressure. The node keeps receiving input for 10 s while nothing
- * reads its stdout. Reading then resumes, and the node is flooded with broadcasts.
+ * reads its stdout. Then the reader of stdout resumes, and the node is flooded with broadcasts.
  */
 
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -10,8 +10,11 @@ import { init } from "../../support/messages.ts";
 import { residentMib } from "../../support/process.ts";
 import { broadcastLine, readLine } from "../../speed/input.ts";
 
+/** How long the reader of stdout is stopped. */
 const STOP_MS = 10_000;
+/** Broadcasts per second before the flood. */
 const RATE = 2000;
+/** The number of broadcasts in the flood. */
 const FLOOD = 500_000;
 const STEP_MS = 10;
 
@@ -54,7 +57,8 @@ export async function measureReader(): Promise<void> {
     await reader.exited;
     const lines = readFileSync(output, "utf8").trimEnd().split("\n");
     const acknowledged = lines.filter((line) => line.includes("broadcast_ok")).length;
-    // Count the values by counting commas. A reply has three more commas than it has values.
+    // The last line is the reply to the read. That line has three more commas than it has values,
+    // so counting the commas gives the number of values.
     const readCount = (lines.at(-1)?.match(/,/gu)?.length ?? 0) - 3;
     console.log(
       `reader stalled for 10 s at ${RATE} broadcasts/s: RSS ${before} MiB before, ` +

@@ -1,3 +1,8 @@
+/**
+ * Tests of plans. A plan lists a run's options, operations and faults, so that the shrinker can
+ * replay the run and reduce it.
+ */
+
 import { expect, test } from "bun:test";
 import { parseRecordedArgs } from "../../../src/cli/shrink/plan-command.ts";
 import { makeNode as makeCounter } from "../../../src/examples/counter-gossip.ts";
@@ -20,6 +25,7 @@ import {
 } from "../../../src/tester/workloads/test-options.ts";
 import { strategyNode } from "../node-programs.ts";
 
+/** The requests in a history, sorted. Final reads and deliberate client crashes are left out. */
 function requestsIn(history: readonly Operation[]): readonly string[] {
   return history
     .filter(({ type, isFinal, f }) => type === "invoke" && !isFinal && f !== "crash")
@@ -63,7 +69,7 @@ const FAULTY = completeOptions({
   seed: 5,
 });
 
-/** The links that are cut, the nodes that are down and the loss rates at a given time. */
+/** Lists the cut links, the killed nodes and the loss rates that are in effect at `timeMs`. */
 function faultsAt(history: readonly Operation[], timeMs: number): ReadonlySet<unknown> {
   const active = extractFaults(history).filter(
     ({ startMs, endMs }) => startMs <= timeMs && timeMs < (endMs ?? Infinity),
@@ -77,7 +83,7 @@ function faultsAt(history: readonly Operation[], timeMs: number): ReadonlySet<un
   );
 }
 
-test("a plan repeats overlapping faults, even though each heal step ends every network fault", async () => {
+test("a plan reproduces overlapping faults, even though any heal step ends all network faults", async () => {
   const { history } = await runVirtual(FAULTY, strategyNode("local"));
   const replay = completeOptions(toTestOptions(planFromHistory(history, FAULTY)));
   const replayed = await runVirtual(replay, strategyNode("local"));
@@ -87,7 +93,7 @@ test("a plan repeats overlapping faults, even though each heal step ends every n
   }
 });
 
-test("every plan that the shrinker starts from or reduces to has valid test options", async () => {
+test("all of the shrinker's starting plans and reduced plans have acceptable test options", async () => {
   const { history } = await runVirtual(FAULTY, strategyNode("local"));
   const plan = planFromHistory(history, FAULTY);
   const failure = { kind: "missing", title: "", text: "", invokedMs: [2000] } as const;

@@ -8,8 +8,8 @@ function statsEdn(lines: string): string {
   return writeEdn(verdictToEdn(checkBroadcast(lines)).get("stats") ?? null);
 }
 
-describe("stats", () => {
-  test("group completed client operations by :f, in alphabetical order", () => {
+describe("the :stats section", () => {
+  test("groups completed client operations by :f, in alphabetical order", () => {
     const lines = `
       0 invoke read nil
       n info start-partition nil
@@ -26,13 +26,13 @@ describe("stats", () => {
     );
   });
 
-  test("report :valid? true for a history without client operations", () => {
+  test("reports :valid? true for a history without client operations", () => {
     expect(statsEdn("n info start-partition nil")).toBe(
       "{:valid? true, :count 0, :ok-count 0, :fail-count 0, :info-count 0, :by-f {}}",
     );
   });
 
-  test("report :valid? true overall when a client crashes on purpose", () => {
+  test("reports :valid? true overall even though a deliberate client crash never succeeds", () => {
     expect(statsEdn("0 invoke crash nil\n0 info crash nil")).toBe(
       "{:valid? true, :count 1, :ok-count 0, :fail-count 0, :info-count 1, :by-f " +
         "{:crash {:valid? false, :count 1, :ok-count 0, :fail-count 0, :info-count 1}}}",
@@ -79,7 +79,7 @@ describe("availability", () => {
   });
 });
 
-test("errors are grouped by operation and by text apart from numbers, and the largest group comes first", () => {
+test("errors are grouped by operation and by text, ignoring numbers, and the largest group comes first", () => {
   const lines = `
     0 invoke read nil
     0 fail read nil |:error [:crash "boom"]

@@ -1,7 +1,7 @@
 /**
  * The kinds of fault that the nemesis can inject. `partition`, `kill` and `pause` come from
- * Maelstrom (jepsen.nemesis.combined). The other kinds are eddy's own, and their history entries
- * are named in Maelstrom's style.
+ * Maelstrom (jepsen.nemesis.combined). The other kinds are eddy's own, but the names of their
+ * history entries follow Maelstrom's conventions.
  *
  * To add a kind, extend FAULTS and FAULT_KINDS. The options, the history, the verdict and the web
  * UI all derive from those two tables. `eddy shrink` replays faults as scenario steps, so a new
@@ -38,7 +38,7 @@ export interface FaultDisplay {
 }
 
 export interface FaultKind extends FaultDisplay {
-  /** The word for one such fault in the summary. Its plural is formed by adding "s". */
+  /** The word for one such fault in a run's summary. Adding "s" must give the plural. */
   readonly noun: string;
   /**
    * Describes the fault while it is active. A network fault returns a clause, such as "20% of
@@ -47,7 +47,7 @@ export interface FaultKind extends FaultDisplay {
   effect(detail: string): string;
   /** The `:f` of the history entries that start the fault. */
   readonly startName: string;
-  /** The `:f` of the history entries that stop it. */
+  /** The `:f` of the history entries that stop the fault. */
   readonly stopName: string;
   make(context: FaultContext, random: Random): Fault;
 }
@@ -61,7 +61,7 @@ export interface Fault {
   start(): readonly [request: Edn, result: Edn];
   /**
    * Ends the fault if it is active, and returns the value of the result entry. The value of the
-   * request entry is not returned, because it is always `:all` or nil.
+   * request entry does not need to be returned, because that value is always `:all` or nil.
    */
   stop(): Edn | Promise<Edn>;
 }
@@ -76,8 +76,8 @@ export interface FaultContext {
   record(f: string, value: Edn): void;
   /**
    * Sends a request to a node from the named client, or from a new client if no name is given.
-   * Resolves when the operation completes. If the workload does not define the request, the promise
-   * resolves without waiting for the reply.
+   * Resolves when the operation completes. If the request's type is not part of the workload, the
+   * reply cannot be checked, so the promise resolves without waiting for the reply.
    */
   ask(node: string, body: PacketContent, client?: string): Promise<void>;
   /** Reports an internal error in the harness. */
@@ -123,7 +123,7 @@ export interface FaultOptions {
   readonly duplicateProbability: number;
 }
 
-// Result values of network faults in the history.
+// The values that network faults record in their result entries in the history.
 export const LOSS_STARTED: Keyword = Keyword.of("loss");
 export const DUPLICATION_STARTED: Keyword = Keyword.of("duplicate");
 /**
@@ -133,7 +133,7 @@ export const HEALED: Keyword = Keyword.of("network-healed");
 export const DUPLICATION_STOPPED: Keyword = Keyword.of("no-duplicates");
 
 export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
-  /** Splits the network into groups that cannot communicate. */
+  /** Splits the nodes into groups that cannot communicate with each other. */
   partition: {
     affects: "links",
     colour: "cut",
@@ -250,8 +250,8 @@ export const FAULT_KINDS: Readonly<Record<FaultName, FaultKind>> = {
 
 /**
  * Builds the `make` function of a network fault. `generate` picks the fault's effect on the
- * network, and returns it with the values of the two history entries. `endValue` is the result that
- * is recorded when the fault stops.
+ * network. It returns that effect, along with the values of the request and result entries for the
+ * start of the fault. `endValue` is the result that is recorded when the fault stops.
  */
 function networkFault(
   name: FaultName,

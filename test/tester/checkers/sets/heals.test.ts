@@ -1,3 +1,9 @@
+/**
+ * A heal is the end of a fault. Convergence time runs from a heal until every node holds every
+ * value that was acknowledged or read before the heal. In the histories below, `@12` is a time in
+ * milliseconds, and the process `n` is the nemesis.
+ */
+
 import { describe, expect, test } from "bun:test";
 import { type CheckOptions } from "../../../../src/tester/verdict/verdict.ts";
 import { resultField, checkBroadcast } from "../../verdict/histories.ts";
@@ -16,7 +22,7 @@ describe("convergence time after a heal", () => {
   const heals = (lines: string, options: Partial<CheckOptions> = { nodes }): string =>
     resultField(checkBroadcast(partition + lines, options), "eddy", "heals");
 
-  test("lies between the last read that lacks a value and the slowest node's first complete read", () => {
+  test("lies between the last read that lacks a value and the slowest node's first read that lacks none", () => {
     const lines = `
       @20 0 invoke read nil
       @21 0 ok read [1]
@@ -31,13 +37,13 @@ describe("convergence time after a heal", () => {
     );
   });
 
-  test("has no upper bound if a node never converges or is never read", () => {
+  test("has no upper bound if some node never converges or never serves a read", () => {
     const never = "({:index 5, :time 11000000, :known-count 1, :at-least-ms 9, :at-most-ms nil})";
     expect(heals("\n @20 1 invoke read nil\n @21 1 ok read [2]")).toBe(never);
     expect(heals("\n @20 0 invoke read nil\n @21 0 ok read [1]")).toBe(never.replace("9", "0"));
   });
 
-  test("ignores a node's earlier reads if the node was killed before the heal", () => {
+  test("ignores the reads that a node served before it was killed, if the kill precedes the heal", () => {
     const killed = `
       @0 1 invoke broadcast 1
       @1 1 ok broadcast 1
@@ -74,7 +80,7 @@ describe("convergence time after a heal", () => {
   test.each([
     ["eddy's", "{}"],
     ["Jepsen's", '{"n0" #{} "n1" #{} "n2" #{}}'],
-  ])("is not measured if a heal follows no partition, or an empty one in %s format", (_, cuts) => {
+  ])("is not measured if there was no partition, or if it cut no links (%s format)", (_, cuts) => {
     const unneeded = `
       @14 n info stop-partition nil
       @14 n info stop-partition :network-healed

@@ -13,8 +13,8 @@ import { resultField, checkBroadcast } from "../../verdict/histories.ts";
 
 /**
  * Appends an empty read from n2 to the history, checks the history, and returns `:lost-with-node`.
- * That field lists the lost values that are excused (do not fail the run) because only killed nodes
- * held them. Process 0 uses n1, and process 1 uses n2.
+ * That field lists the lost values that only killed nodes held. Such a loss is excused, which means
+ * that it does not fail the run. Process 0 is a client of n1, and process 1 is a client of n2.
  */
 function lostWithNode(...lines: readonly string[]): string {
   const options = { nodes: ["n1", "n2"], concurrency: 2, isDurable: false };
@@ -38,7 +38,7 @@ describe("a lost value", () => {
     expect(lostWithNode(ACKNOWLEDGED, read(1, "6 8"), killed("n1"))).toBe("(7)");
   });
 
-  test("is also excused if it is a string, which a scenario can broadcast", () => {
+  test("is excused in the same way if it is a string rather than a number", () => {
     const text = '0 invoke broadcast "a"\n 0 ok broadcast "a"';
     expect(lostWithNode(text, read(1, '"b"'), killed("n1"))).toBe('("a")');
   });
@@ -52,7 +52,7 @@ describe("a lost value", () => {
     expect(lostWithNode(ACKNOWLEDGED, read(1, "7"), killed("n1"), killed("n2"))).toBe("(7)");
   });
 
-  test("is not excused if a node returned it after restarting", () => {
+  test("is not excused if a node restarted and then returned it", () => {
     const again = [read(0, "7"), killed("n2")];
     expect(lostWithNode(ACKNOWLEDGED, read(1, "7"), killed("n1"), ...again)).toBe("()");
     expect(lostWithNode(ACKNOWLEDGED, read(0, "7"), killed("n1"), ...again)).toBe("()");
@@ -62,12 +62,12 @@ describe("a lost value", () => {
     expect(lostWithNode(killed("n1"), ACKNOWLEDGED)).toBe("()");
   });
 
-  test("is excused by a kill with unknown targets, but not by one with no targets", () => {
+  test("is excused by a kill whose targets are unknown, but not by a kill that hit no nodes", () => {
     expect(lostWithNode(ACKNOWLEDGED, "n info kill :minority-third\n n info kill {}")).toBe("()");
     expect(lostWithNode(ACKNOWLEDGED, "n info kill :minority-third")).toBe("(7)");
   });
 
-  test("is excused if its acknowledgement arrives after the kill", () => {
+  test("is excused even if its acknowledgement reaches the client after the kill", () => {
     const [invocation = "", completion = ""] = ACKNOWLEDGED.split("\n");
     expect(lostWithNode(invocation, killed("n1"), completion)).toBe("(7)");
     expect(lostWithNode(invocation, killed("n1"), completion, read(1, "7"))).toBe("()");

@@ -54,7 +54,7 @@ describe("every partition", () => {
     );
   });
 
-  test("lists a receiver only if at least one of its inbound links is cut", () => {
+  test("has an entry for a receiver only if at least one of the receiver's inbound links is cut", () => {
     fc.assert(
       fc.property(kinds, clusters, seeds, (kind, nodes, seed) => {
         for (const sources of makePartition(kind, nodes, seed).values())
@@ -203,7 +203,7 @@ function sizes(kind: TargetKind, nodeCount: number): ReadonlySet<number> {
   );
 }
 
-describe("target group sizes match Jepsen's", () => {
+describe("the number of nodes to kill or pause is the same as in Jepsen", () => {
   test.each([
     ["one", [1, 1, 1, 1, 1]],
     ["minority-third", [0, 0, 0, 1, 1]],

@@ -74,7 +74,7 @@ describe("a simulated node", () => {
     expect(sim.events.at(-1)).toBe("0 n1 wrote [é,2]");
   });
 
-  test("wakes at the most recently requested time", () => {
+  test("wakes only at the time given in its latest wakeAt call", () => {
     const sim = new TestCluster();
     const [host] = sim.hosts;
     host?.wakeAt(10);
@@ -92,7 +92,7 @@ describe("a simulated node", () => {
     expect(sim.events).toEqual(["0 n1 logged info hello"]);
   });
 
-  test("queues input while paused, and handles that input before its timers when resumed", () => {
+  test("queues input while paused, and on resuming handles that input before running timers", () => {
     const sim = new TestCluster();
     sim.hosts[0]?.wakeAt(10);
     sim.cluster.pause("n1");
@@ -135,7 +135,7 @@ describe("a simulated node", () => {
     ]);
   });
 
-  test("occupies its core for each line that it processes", () => {
+  test("keeps its core busy for lineMs per line that it processes", () => {
     const sim = new TestCluster(() => {}, { lineMs: 2 });
     for (const line of ["a", "b", "c"]) sim.cluster.write("n1", line);
     sim.clock.at(5, () => sim.cluster.write("n1", "d"));
@@ -153,18 +153,18 @@ describe("a simulated node", () => {
 
 describe("simulated nodes", () => {
   test("wait for each other only if they share a core", () => {
-    const read: string[] = [];
-    const sim = new TestCluster((_, line) => read.push(`${sim.clock.now()} ${line}`), {
+    const received: string[] = [];
+    const sim = new TestCluster((_, line) => received.push(`${sim.clock.now()} ${line}`), {
       schedulingMs: () => 5,
       nodesPerCore: 2,
     });
     for (const name of ["n2", "n3"]) sim.cluster.start(name);
     for (const name of ["n1", "n2", "n3"]) sim.cluster.write(name, name);
     sim.run();
-    expect(read).toEqual(["5 n1", "5 n3", "10 n2"]);
+    expect(received).toEqual(["5 n1", "5 n3", "10 n2"]);
   });
 
-  test("are never re-entered, even by a message that arrives instantly", () => {
+  test("finish handling one message before the next, even if the next arrives instantly", () => {
     const sim = new TestCluster((host, line) => {
       if (line !== "a") return;
       sim.cluster.write("n1", "b");

@@ -5,6 +5,7 @@
  * 64-bit words.
  */
 export interface RegisterLayout {
+  /** The number of 64-bit words in the register set. */
   readonly count: number;
   readonly stackPointer: number;
   readonly instructionPointer: number;
@@ -12,13 +13,14 @@ export interface RegisterLayout {
   readonly result: number;
   /** The register in which a program passes the system call number. */
   readonly syscallSelector: number;
-  /** The register that holds that number once the thread has entered the kernel. */
+  /** The register that holds the system call number once the thread has entered the kernel. */
   readonly currentSyscall: number;
   /**
-   * The ptrace register set through which the tracer changes the current system call. Undefined if
-   * writing to `currentSyscall` is enough.
+   * The ID of a separate ptrace register set, which the tracer must write in order to change the
+   * current system call. Undefined if writing to `currentSyscall` is enough.
    */
   readonly syscallRegisterSet?: number;
+  /** The length of the machine instruction that makes a system call. */
   readonly syscallInstructionBytes: number;
 }
 
@@ -59,12 +61,12 @@ export class Registers {
     return this.get(this.#layout.result);
   }
 
-  /** Reads a 64-bit argument. A double is precise enough for pointers and sizes. */
+  /** Reads a 64-bit argument as a number, which is precise enough for pointers and sizes. */
   argument(index: number): number {
     return this.get(this.#layout.arguments[index]!);
   }
 
-  /** Reads a C `int` argument. It ignores the register's upper 32 bits, which may hold garbage. */
+  /** Reads a C `int` argument, ignoring the register's upper 32 bits, which may hold garbage. */
   intArgument(index: number): number {
     return this.#halves[2 * this.#layout.arguments[index]!]!;
   }
@@ -88,7 +90,7 @@ export class Registers {
 
   /**
    * Moves the instruction pointer back to the system call instruction that the thread has just
-   * executed, so that the thread executes it again, this time as system call `number`.
+   * executed. The thread then executes the instruction again, and makes the system call `number`.
    */
   repeatSyscall(number: number): void {
     const { syscallSelector, instructionPointer, syscallInstructionBytes } = this.#layout;

@@ -1,9 +1,9 @@
-/** Bindings to libc, and raw system calls made by the tracer itself. */
+/** Bindings to libc, and helpers with which the tracer makes its own raw system calls. */
 
 import { dlopen, FFIType, ptr, read } from "bun:ffi";
 import { getSystemErrorName } from "node:util";
 
-/** A 64-bit integer that is passed as a number, not a BigInt, whenever it fits. */
+/** A 64-bit integer. JavaScript receives it as a number if it fits in one, or else as a BigInt. */
 const LONG = FFIType.i64_fast;
 
 const { symbols } = dlopen("libc.so.6", {
@@ -46,8 +46,8 @@ export interface Libc {
 export const libc: Libc = symbols;
 
 /**
- * The address of errno. It differs between threads, but it can be cached because all calls come
- * from the thread that loads this module.
+ * The address of errno. Each thread has its own errno, but one cached address is enough, because
+ * all libc calls come from the thread that loads this module.
  */
 const ERRNO_ADDRESS = symbols["__errno_location"]()!;
 
@@ -89,7 +89,8 @@ export interface NativeBuffer {
 }
 
 export function allocate(byteCount: number): NativeBuffer {
-  // The garbage collector may move a small typed array, but never an explicit ArrayBuffer.
+  // The garbage collector may move the contents of a small typed array, which would change the
+  // address. The contents of an explicitly created ArrayBuffer are never moved.
   const bytes = Buffer.from(new ArrayBuffer(byteCount));
   return { bytes, address: ptr(bytes) };
 }

@@ -1,4 +1,4 @@
-/** Random bytes, which come from the test's seed. */
+/** Supplies a traced node with random bytes that are derived from the test's seed. */
 
 import { fstatSync } from "node:fs";
 import { type Random } from "../../../random.ts";
@@ -11,7 +11,7 @@ import { type Handlers } from "./handler.ts";
  */
 const MAX_BYTES_PER_CALL = 1024 * 1024;
 
-// Device numbers: major 1, minors 8 and 9.
+// The device numbers of /dev/random (major 1, minor 8) and /dev/urandom (major 1, minor 9).
 const DEV_RANDOM = 0x108;
 const DEV_URANDOM = 0x109;
 
