@@ -1,7 +1,8 @@
 /**
  * Cross-compiles eddy for each release platform, using the Bun runtimes published on npm. There is
  * no separate x64 build for older CPUs, because Bun requires only SSE4.2 and detects newer
- * extensions at run time. Bun's `-baseline` package contains the same binary as its regular one.
+ * extensions at run time. Bun's `-baseline` package, which is meant for older CPUs, contains the
+ * same binary as the regular package.
  */
 
 import { cpSync, mkdirSync } from "node:fs";
@@ -47,7 +48,10 @@ export function installRuntimes(directory: string): string {
   return join(directory, "node_modules/@oven");
 }
 
-/** Compiles eddy for `target` into `directory` and returns the executable's path. */
+/**
+ * Compiles eddy for `target` into `directory` and returns the executable's path. `runtimes` is the
+ * directory that `installRuntimes` returned.
+ */
 export function compile(target: Target, runtimes: string, directory: string): string {
   const name = executableName(target);
   const path = join(directory, name);

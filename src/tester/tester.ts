@@ -1,7 +1,7 @@
 /**
  * The portable entry point of the harness: running tests in virtual time, checking histories,
- * shrinking and fuzzing. Everything here also works in a browser. For processes and files, see
- * system.ts.
+ * shrinking and fuzzing. Everything here also works in a browser. The parts of the harness that
+ * need processes or files are exported by system.ts.
  */
 
 // Histories and text formatting.

@@ -42,6 +42,7 @@ test("the retry strategy does not treat an error reply as an acknowledgement", a
   expect(host.take()).toEqual([message("n2", { type: "broadcast", message: 5, msg_id: 2 })]);
 });
 
+// The `resend` strategy identifies its requests by a `g_id` field instead of a `msg_id`.
 test("replies with gossip_ok to a broadcast that has a g_id", () => {
   const { host, node } = startNode("flood", []);
   node.receive(line("n2", { type: "broadcast", message: 1, g_id: 7 }));
@@ -91,7 +92,7 @@ function forwarded(dest: string): unknown {
   return message(dest, { type: "broadcast", message: 5 }, "n2");
 }
 
-test("falls back to a grid after waiting 1 s for the topology, but adopts a late topology", () => {
+test("uses a grid if no topology arrives within 1 s, but adopts a topology that arrives later", () => {
   const host = new MemoryHost();
   const node = new Node(host);
   new BroadcastServer(node, STRATEGIES.relay.make);
@@ -116,7 +117,7 @@ test("the storm strategy logs a warning when it starts", () => {
   ]);
 });
 
-test("logs the neighbours, and warns about invalid ones", () => {
+test("logs the neighbours, and warns about any that are not peers", () => {
   const host = new MemoryHost("info");
   const node = new Node(host);
   new BroadcastServer(node, STRATEGIES.flood.make);
@@ -134,7 +135,7 @@ test("ignores a g_id from a client", () => {
   expect([host.take(), host.logged]).toEqual([[], []]);
 });
 
-test("forwards a value once, even if it arrived twice before the topology", () => {
+test("forwards a value once, even if the value arrived twice while the topology was unknown", () => {
   const host = new MemoryHost();
   const node = new Node(host);
   new BroadcastServer(node, STRATEGIES.flood.make);

@@ -11,7 +11,7 @@ import { FLOOD, killServers, open, serve } from "./own-node-driver.ts";
 /** The flood example, modified so that it never forwards a value. */
 const SILENT = FLOOD.replace("in neighbours:", "in []:");
 
-/** A node that records its PID and never replies. */
+/** A node that appends its PID to a `.pids` file beside the script, and never replies. */
 const UNRESPONSIVE = '#!/bin/sh\necho $$ >> "$0.pids"\nexec cat > /dev/null\n';
 
 const directory = emptyDirectory();
@@ -70,8 +70,8 @@ describe("the server for a user's node", () => {
     expect(JSON.parse(await run("bin=/bin/sh"))).toEqual({
       problem: 'Unknown parameter "bin".',
     });
-    // With a single node, the server uses the grid topology, which correctly gives the node no
-    // neighbours.
+    // With a single node, the server replaces the line topology with a grid, because the line
+    // topology would have no entry for that node.
     const alone = EXPERIMENT.replace("nodes=3", "nodes=1");
     expect(await run(alone)).toContain('"1, topology grid"');
   });
@@ -114,7 +114,7 @@ describe("the server for a user's node", () => {
   });
 });
 
-describe.skipIf(!hasBrowser)("a user's node in the browser", () => {
+describe.skipIf(!hasBrowser)("the playground with a user's node, in a browser", () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await launchBrowser();

@@ -1,6 +1,6 @@
 /**
- * Runs `eddy test` as a child process. The default is to run the compiled executable, which starts
- * three times as fast as eddy does from source.
+ * Runs `eddy test` as a child process, either from source or from the compiled executable. The
+ * executable is the default, because it starts three times as fast.
  */
 
 import { writeFileSync } from "node:fs";

@@ -5,8 +5,8 @@
  *
  * Repair timeouts are counted in ticks of a periodic timer. A tick lasts one retransmission
  * timeout, which is derived from the measured round-trip time (RTT) as in TCP, so the timeouts
- * adapt to the network. Counting ticks also keeps a process that was stalled from suspecting its
- * peers, because a stall of any length counts as a single tick.
+ * adapt to the network. Counting ticks has a second benefit. A stall of any length counts as a
+ * single tick, so a process that resumes after a stall does not suspect its peers of having failed.
  */
 
 // Ticks and RTT
@@ -29,14 +29,15 @@ export const MAX_TICK_MS = 3500;
 export const INITIAL_RTT_MS = 140;
 
 /**
- * The number of RTT samples needed before the estimate is trusted for early failure detection. If
- * there are fewer samples, they could all be unusually low by chance.
+ * The number of RTT samples needed before a peer can be suspected after only `SUSPECT_TICKS`. With
+ * fewer samples, all of them could be unusually low by chance, and the ticks would be too short.
  */
 export const MIN_RTT_SAMPLES = 4;
 
 /**
- * The process is considered to have stalled if a tick is overdue by more than this. The threshold
- * is well above ordinary timer jitter, and a shorter stall barely affects the RTT estimate.
+ * The process is considered to have stalled if a tick is overdue by more than this. An RTT sample
+ * taken then is discarded, because it would measure the stall. The threshold is well above ordinary
+ * timer jitter, and a shorter stall barely affects the RTT estimate.
  */
 export const STALL_THRESHOLD_MS = 250;
 
@@ -73,21 +74,23 @@ export const EAGER_RETRY_TICKS = 3;
 /**
  * After `EAGER_RETRY_TICKS`, the retry interval starts at two ticks and grows with the outage, up
  * to the outage's length divided by this number. When the network heals after a long outage, the
- * wait for the next retry is therefore short in comparison.
+ * wait for the next retry is therefore short compared with the outage.
  */
 export const BACKOFF_DIVISOR = 16;
 
 /**
  * Longest retry interval. It leaves time to converge within Maelstrom's recovery period of 10 s,
- * however long the partition lasted. Must be at least two ticks of `MAX_TICK_MS`.
+ * however long the partition lasted. Must be at least twice `MAX_TICK_MS`, because the interval is
+ * at least two ticks.
  */
 export const MAX_BACKOFF_MS = 7000;
 
 // Message sizes, in characters of JSON
 
 /**
- * A log segment is a range of consecutive values from one log. A segment ends with the value that
- * brings it to this size. The receiver then requests the remaining values.
+ * A node keeps its values in logs, and sends them in segments. A segment is a range of consecutive
+ * values from one log. Values are added to a segment until it reaches or exceeds this size. The
+ * receiver then requests the remaining values.
  */
 export const MAX_SEGMENT_CHARS: number = 2 ** 19;
 
@@ -113,8 +116,8 @@ export const MAX_SYNC_REQUEST_CHARS: number = 2 ** 14;
 export const MAX_STAR_NODES = 64;
 
 /**
- * Children per node in larger clusters. This is few enough to limit the root's load, and enough for
- * a root with two levels below it to cover 1,057 nodes.
+ * The number of children per node in larger clusters. It is small enough to limit the root's load,
+ * and large enough for a root with two levels below it to cover 1,057 nodes.
  */
 export const LARGE_CLUSTER_FANOUT = 32;
 
@@ -163,8 +166,8 @@ export const ROOT_CANDIDATES = 4;
 // The `direct` strategy
 
 /**
- * How long an acknowledgement may wait to be piggybacked on a value. Acknowledging each value
- * immediately would double the message count.
+ * The longest time for which an acknowledgement is held back so that it can be piggybacked on a
+ * value. Acknowledging each value immediately would double the message count.
  */
 export const DIRECT_ACK_DELAY_MS = 3000;
 

@@ -1,4 +1,7 @@
-/** `eddy play --bin FILE`: runs a user's node in the playground, and reruns it on every save. */
+/**
+ * `eddy play --bin FILE`: runs a user's node in the playground, and reruns the node whenever its
+ * source is saved.
+ */
 
 import { once } from "node:events";
 import { playHtml } from "../../play/play-page.ts";

@@ -38,7 +38,8 @@ export function parseTestArgs(args: readonly string[]): SeededCommand | undefine
   rejectStrayArguments(tokens, nodeArgs);
   const draft = buildDraft(withChallenge(values));
   validate(draft);
-  // The command that repeats this test spells out the scenario, because a scenario file may change.
+  // The command that repeats this test contains the scenario's text rather than a file name,
+  // because the file may change.
   const scenario = draft.scenario.length > 0 ? ["--scenario", formatScenario(draft.scenario)] : [];
   const repeated = tokens.filter(({ name }) => !OMITTED_FROM_REPEAT.has(name));
   const repeatArgs = [...repeated.flatMap((token) => token.args), ...scenario];
@@ -48,7 +49,7 @@ export function parseTestArgs(args: readonly string[]): SeededCommand | undefine
 /**
  * Ensures that a challenge with partitions really does partition the network. Some seeds cause no
  * partition. If such a seed was chosen at random, it is replaced by one that does cause a
- * partition. If the user gave the seed, it is kept and the user is warned.
+ * partition. If the user gave such a seed, the seed is kept and the user is warned.
  */
 function ensurePartition(command: TestCommand, isSeedGiven: boolean): SeededCommand {
   if (command.challenge === undefined) return command;
@@ -96,8 +97,8 @@ function rejectStrayArguments(tokens: readonly Token[], nodeArgs: readonly strin
 const NODE_NAME_OPTIONS = ["node", "nodes", "nodes-file"] as const;
 
 /**
- * Adds the options that `--challenge` presets. Options on the command line override the preset. If
- * the command line names the nodes, the preset's node count is dropped.
+ * Adds the preset options of the challenge that `--challenge` names. Options on the command line
+ * override the preset. If the command line gives node names, the preset's node count is dropped.
  */
 function withChallenge(values: OptionValues): OptionValues {
   const challengeName = values.get("challenge")?.at(-1)?.toLowerCase();

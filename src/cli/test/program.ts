@@ -1,8 +1,8 @@
 /**
  * Loads a user's program so that it can run inside eddy's process, in virtual time. The program is
- * a TypeScript or JavaScript file that either exports `makeNode(host)` or starts a node itself. Its
- * imports of `eddy` resolve to the library inside this executable, so nothing has to be installed
- * from npm.
+ * a TypeScript or JavaScript file that either exports `makeNode(host)` or starts a node itself. The
+ * program's imports of `eddy` resolve to the library inside this executable, so nothing has to be
+ * installed from npm.
  */
 
 import { drainMicrotasks } from "bun:jsc";
@@ -50,7 +50,7 @@ export function isLibraryProgram(path: string): boolean {
 }
 
 /**
- * Loads the program at an absolute path and returns a function that starts one instance of it.
+ * Loads a program and returns a function that starts one instance of it. `path` must be absolute.
  * Rejects with a UsageError if the program creates no node.
  */
 export async function loadProgram(path: string): Promise<(host: ProgramHost) => ProgramProcess> {
@@ -85,7 +85,8 @@ function startProgram(host: ProgramHost, path: string, load: () => ProgramModule
   const process = new ProgramProcess(host);
   process.enter();
   const { makeNode } = load();
-  // Let top-level awaits on already resolved promises finish.
+  // The program may be suspended at a top-level `await`. If the promise has already resolved, let
+  // the program continue.
   drainMicrotasks();
   if (process.hasStarted || typeof makeNode !== "function") return process;
   try {
@@ -108,7 +109,10 @@ function startProgram(host: ProgramHost, path: string, load: () => ProgramModule
 const MAIN_QUERY = "main";
 
 let loadCount = 0;
-/** The paths of the modules that the program has loaded. They are evicted before each new load. */
+/**
+ * The paths of the modules that the program has loaded. These modules are evicted from
+ * `require.cache` before each new load.
+ */
 const loaded = new Set<string>();
 
 /** Maps the N in `PATH?mainN` to the name of the node that loaded that copy of the main module. */
@@ -123,8 +127,8 @@ export function findNodeByStack(stack: string): string | undefined {
 /**
  * Loads a fresh copy of the program's modules, so that nodes share no state and a killed node loses
  * its memory. Errors are ignored here because they do not always mean failure: if the main module
- * awaits `StdioHost.run`, `require` throws after the node has started. `loadShared` reports real
- * errors.
+ * awaits `StdioHost.run`, `require` throws after the node has started. If no node starts,
+ * `loadProgram` loads the program again with `loadShared`, which reports any real error.
  */
 function loadIsolated(path: string): ProgramModule {
   for (const module of loaded) delete require.cache[module];
@@ -139,7 +143,7 @@ function loadIsolated(path: string): ProgramModule {
   }
 }
 
-/** Imports a single copy of the program for all nodes to share. Rejects if it cannot be loaded. */
+/** Imports a single copy of the program for all nodes to share. Rejects if the import fails. */
 async function loadShared(path: string): Promise<ProgramModule> {
   // oxlint-disable-next-line typescript/unbound-method
   const { exit } = process;
@@ -156,7 +160,10 @@ async function loadShared(path: string): Promise<ProgramModule> {
   }
 }
 
-/** Replaces the real StdioHost: `new StdioHost()` returns the current virtual process. */
+/**
+ * Stands in for the real StdioHost. `new StdioHost()` then returns the simulated process of the
+ * node whose code is running.
+ */
 function StdioHost(): ProgramProcess {
   const process = currentProcess();
   if (process !== undefined) return process;

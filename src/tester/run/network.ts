@@ -38,8 +38,8 @@ export interface FaultEffect {
   /** Limits loss and duplication to one directed link, such as `n1>n2`. */
   readonly link?: string;
   /**
-   * Limits loss and duplication to matching packets. It is called for every packet that the fault
-   * could affect, so it can count packets.
+   * Limits loss and duplication to matching packets. The filter is called for every packet that the
+   * fault could affect, so a filter can keep a count of those packets.
    */
   readonly filter?: (packet: Packet) => boolean;
   /** Called each time this fault loses or duplicates a message. */
@@ -90,7 +90,9 @@ interface QueuedPacket extends Scheduled {
 interface Inbox {
   readonly deliver: (packet: Packet) => void;
   readonly queue: TimeQueue<QueuedPacket>;
+  /** True while the inbox is delivering messages, or is waiting for one to become due. */
   isBusy: boolean;
+  /** True once the receiver has been killed or removed. Messages to it are then dropped. */
   isClosed: boolean;
 }
 
@@ -115,7 +117,10 @@ export class Network {
   readonly #faultCounts = { dropped: 0, doubled: 0 };
   #nextId = 0;
 
-  /** Pass `delays` only in virtual time. In real time the machine causes delays of its own. */
+  /**
+   * `delays` simulates a machine's scheduling delays. Pass it only in virtual time, because in real
+   * time the machine causes such delays itself.
+   */
   constructor(
     clock: Clock,
     options: NetworkOptions,
@@ -175,7 +180,10 @@ export class Network {
     }
   }
 
-  /** Sends a message. `content` is the parsed form of `body`. Both endpoints must be connected. */
+  /**
+   * Sends a message. `content` is the parsed form of `body`. Both endpoints must have been added to
+   * the network.
+   */
   send(src: string, dest: string, body: string, content: PacketContent): void {
     const inbox = this.#inboxes.get(dest);
     if (inbox === undefined) throw new Error(`Cannot send to ${dest}: not in the network`);
@@ -248,11 +256,11 @@ export class Network {
   }
 
   /**
-   * Mimics Maelstrom's receiver thread, which dequeues the earliest message, sleeps until it is
-   * due, delivers it, and only then dequeues the next. This has two consequences:
+   * Mimics Maelstrom's receiver thread. That thread dequeues the earliest message, sleeps until the
+   * message is due, delivers it, and only then dequeues the next. This has two consequences:
    *
    * - Head-of-line blocking: a message queued during the sleep must wait, even if it is due sooner.
-   * - Partitions apply when a message is dequeued, which may be long before it is due.
+   * - A message is checked against partitions when it is dequeued, possibly long before it is due.
    */
   #drain(inbox: Inbox): void {
     inbox.isBusy = true;

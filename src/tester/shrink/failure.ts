@@ -46,7 +46,7 @@ export interface Failure {
 }
 
 /**
- * Returns a run's failures, most informative first. A missed performance limit is not a failure,
+ * Returns a run's failures, most informative first. Exceeding a performance limit is not a failure,
  * and neither is an invalid verdict that is due only to the run being short.
  *
  * `violations` lists the run's protocol violations. If a violation stopped the run but the caller
@@ -57,22 +57,24 @@ export function failuresIn(
   violations: readonly Pick<Violation, "kind" | "node" | "message">[] = [],
 ): readonly Failure[] {
   const { end, reason = "", judgedWith } = run;
-  const stops = violations.map(({ kind, node, message }) => violationFailure(kind, node, message));
+  const fromViolations = violations.map(({ kind, node, message }) =>
+    violationFailure(kind, node, message),
+  );
   if (end === "violation" || end === "unanswered") {
     const type = end === "unanswered" ? end : undefined;
     const calls = pairCalls(history, judgedWith.nodes, judgedWith.concurrency);
     const malformed = end === "unanswered" ? malformedReplies(calls) : [];
     return [
       ...malformed,
-      ...(stops.length > 0 ? stops : [violationFailure(type, undefined, reason)]),
+      ...(fromViolations.length > 0 ? fromViolations : [violationFailure(type, undefined, reason)]),
     ];
   }
   if (end !== "complete" || verdict === undefined) return [];
   const calls = pairCalls(history, judgedWith.nodes, judgedWith.concurrency);
   return [
-    // With --faithful, the run continues after a protocol violation. The only violation that then
-    // counts as a failure is a node exiting.
-    ...stops.filter(({ type }) => type === "early-exit"),
+    // A complete run can have protocol violations, because --faithful continues after one. In such
+    // a run, the only violation that counts as a failure is a node's exit.
+    ...fromViolations.filter(({ type }) => type === "early-exit"),
     ...malformedReplies(calls),
     ...hangs(verdict, calls),
     ...workloadFailures(verdict, calls),
@@ -81,9 +83,11 @@ export function failuresIn(
 }
 
 /**
- * True if two failures are of the same kind and type. Hangs need not be of the same type, because
- * the type of a hang depends on the load. However, two crashes or hangs are different failures if
- * their logs show different exceptions.
+ * True if two failures are of the same kind and type, with three special cases:
+ *
+ * - Two hangs need not be of the same type, because the type of a hang depends on the load.
+ * - A crash or hang of unknown type matches any crash or hang.
+ * - Two crashes or hangs never match if they quote different exceptions from the nodes' logs.
  */
 export function isSameFailure(a: Failure, b: Failure): boolean {
   const [one, other] = [a, b].map((failure) =>
@@ -95,8 +99,8 @@ export function isSameFailure(a: Failure, b: Failure): boolean {
 }
 
 /**
- * Returns the last exception in the log lines that a failure quotes, with every number replaced by
- * 0 so that exceptions from different runs can be compared.
+ * A failure's text can quote lines from a node's log. Returns the last exception in those lines,
+ * with every number replaced by 0 so that exceptions from different runs can be compared.
  */
 function quotedException({ text }: Failure): string | undefined {
   const lines = text.split("\n").map((line) => line.replace(/^ {2}/u, ""));
@@ -177,6 +181,7 @@ function hasTimedOut({ completion }: Call): boolean {
   return completion.error === NET_TIMEOUT;
 }
 
+/** A "crash" operation crashes a client on purpose, so it gets no reply from the node. */
 function hasReply(call: Call): boolean {
   return !hasTimedOut(call) && call.invocation.f !== "crash";
 }
@@ -327,9 +332,9 @@ function setFailures({ values, isDurable }: Verdict, calls: readonly Call[]): Fa
     ...(isDurable ? values.lostWithNode : []).map((value) =>
       missing(value, `Value ${formatValue(value)} was lost when every node that had it was killed`),
     ),
-    // A value has vanished if a node returned it and a later read of that node lacks it. The kind
-    // is "missing", because a shrunk run with only final reads shows the same bug as a missing
-    // value.
+    // A value has vanished if a node returned it and a later read of that node lacks it. Shrinking
+    // may leave only the final reads, and the same bug then shows up as a missing value. The two
+    // failures must match, so a vanished value also has the kind "missing".
     ...values.vanished.map(({ node, element }) =>
       missing(element, `${formatNode(node)} lost value ${formatValue(element)}`, node),
     ),

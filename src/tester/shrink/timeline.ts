@@ -1,6 +1,6 @@
 /**
- * Formats a small run as a table with one row per operation or fault. An operation's row also lists
- * its effects, which are the service requests and other messages that it caused:
+ * Formats a shrunk run as a table with one row per operation or fault. An operation's row also
+ * lists the operation's effects, which are the service requests and other messages that it caused:
  *
  *        0 ms  n0  add 1   read sum → 0, write sum = 1
  *        0 ms  n1  add 2   read sum → 0, write sum = 2
@@ -28,7 +28,7 @@ export interface ObservedRun {
 }
 
 interface Row {
-  /** Infinity for the end of the run. */
+  /** The row's time, or Infinity for a row that describes the end of the run. */
   readonly atMs: number;
   readonly node: string;
   readonly text: string;
@@ -40,7 +40,7 @@ const MAX_ROWS = 40;
 const MAX_EFFECTS = 6;
 const MAX_VALUE_LENGTH = 40;
 /**
- * Effects are listed beside their operations, unless the text of one of those operations is longer
+ * Effects are listed beside their operations, unless some operation with effects has a text longer
  * than this. In that case, all effects are listed below their operations.
  */
 const MAX_INLINE_TEXT_LENGTH = 24;
@@ -58,12 +58,12 @@ export function formatTimeline(run: ObservedRun, ending?: string): string {
   const requests = run.exchanges.filter(({ request }) => isClient(request.src));
   const operations = plan.operations.slice(0, MAX_ROWS).map((operation): Row => {
     const call = takeCall(plan, unmatched, operation);
-    const session = operation.client === undefined ? "" : `${operation.client}: `;
+    const clientLabel = operation.client === undefined ? "" : `${operation.client}: `;
     const caused = call === undefined ? [] : takeRequests(requests, call, run.originMs);
     return {
       atMs: operation.atMs,
       node: operation.node,
-      text: session + describeOperation(operation.body, call),
+      text: clientLabel + describeOperation(operation.body, call),
       effects: describeEffects(caused.flatMap((request) => request.caused)),
     };
   });
@@ -106,6 +106,7 @@ function takeRequests(requests: Exchange[], call: Call, originMs: number): reado
   const { f, timeNs } = call.invocation;
   // Subtract a microsecond to allow for rounding in the history's times.
   const invokedMs = originMs + timeNs / 1e6 - 1e-3;
+  // A kafka `assign` operation reaches the node as a `list_committed_offsets` request.
   const type = f === "assign" ? "list_committed_offsets" : f;
   const index = requests.findIndex(
     ({ request }) =>
@@ -143,7 +144,7 @@ function describeOperation(body: PacketContent, call: Call | undefined): string 
   return request + (result === undefined ? describeError(call) : describeResult(body, result));
 }
 
-/** `result` is the value of the completion in the history. */
+/** `result` is the `:value` of the operation's completion in the history. */
 function describeResult(body: PacketContent, result: unknown): string {
   const [first, second] = Array.isArray(result) ? result : [];
   switch (body["type"]) {

@@ -14,14 +14,15 @@ import { checkHistory, type CheckOptions, type Verdict } from "./verdict.ts";
 /** The contents of run.json. Member names are part of the stored format. */
 export interface StoredRun {
   /**
-   * How the test ended. It is "running" from the start of the test, and stays so if the harness is
-   * killed.
+   * How the test ended. "running" is written when the test starts, and is never replaced if the
+   * harness is killed.
    */
   readonly end: "complete" | keyof typeof NO_VERDICT_HEADLINES;
   /** Process id of the harness while the test is running. */
   readonly pid?: number;
   /**
-   * The harness's exit code. It is 3 if a node exited early, even if the test ran to completion.
+   * The harness's exit code. If a node exited early, this code is 3, even if the test ran to
+   * completion.
    */
   readonly exitCode: number;
   /** The first protocol violation or the harness's own error, if there was one. */
@@ -44,19 +45,22 @@ export interface StoredRun {
   readonly test?: { readonly args: readonly string[]; readonly folder: string } | undefined;
 }
 
-/** Everything known about a run besides its history, from run.json or the run's other files. */
+/**
+ * Everything known about a run except its history. The facts come from run.json or from the run's
+ * other files.
+ */
 export interface RunMetadata extends Partial<StoredRun> {
   readonly end: StoredRun["end"];
   readonly judgedWith: StoredRun["judgedWith"];
-  /** The load options of a run recorded by Maelstrom itself. */
+  /** The request rate, time limit and concurrency of a run that Maelstrom itself recorded. */
   readonly load?: LoadTarget | undefined;
-  /** The validity in the run's results.edn, if it has one. */
+  /** The validity stored in the run's results.edn, if that file exists. */
   readonly recorded?: Validity | undefined;
   /** The number of completed client operations according to results.edn. */
   readonly countedOperations?: number | undefined;
 }
 
-/** A run, fresh or loaded from the store, with its verdict and summary. */
+/** A run with its verdict and summary. The run has either just ended or been read from disk. */
 export interface CheckedRun {
   readonly run: RunMetadata;
   readonly history: readonly Operation[];

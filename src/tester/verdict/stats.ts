@@ -26,7 +26,10 @@ import {
 } from "../history/calls.ts";
 import { type MessageCounts, type NetCounts } from "../run/network.ts";
 
-/** `:stats` in results.edn: completions by operation and outcome. Follows jepsen.checker/stats. */
+/**
+ * `:stats` in results.edn: the number of completed operations, by operation name (`:f`) and
+ * outcome. Follows jepsen.checker/stats.
+ */
 export interface Stats {
   readonly validity: Validity;
   readonly all: Tally;
@@ -43,8 +46,8 @@ type Tally = Record<Call["type"], number>;
 export const CRASH = "crash";
 
 /**
- * Counts the completed operations, ignoring those still pending. The result is invalid if some kind
- * of operation never succeeded.
+ * Counts the completed operations, ignoring those still pending. The check fails if some kind of
+ * operation never succeeded.
  */
 export function checkStats(calls: readonly Call[]): Stats {
   const completed = calls.filter(isCompleted);
@@ -108,8 +111,8 @@ export interface Availability {
 }
 
 /**
- * Checks the fraction of successful operations against the goal. Without a goal, the result is
- * always valid.
+ * Checks the fraction of successful operations against the goal. Without a goal, the check always
+ * passes.
  *
  * This differs slightly from Maelstrom, which rounds the fraction to a 32-bit float before
  * comparing. In Maelstrom, 9 successes out of 10 therefore miss a goal of 0.9 by 2e-8. Here they
@@ -215,7 +218,8 @@ export function totalErrorCount(errors: readonly ErrorCount[]): number {
 export function formatError(error: Edn): string {
   if (error === NET_TIMEOUT) return "timeout";
   if (typeof error === "string") {
-    // Maelstrom prints the request and the whole schema before the cause. Keep only the cause.
+    // For a malformed reply, Maelstrom's message has the request and the whole schema before the
+    // cause. Keep only the cause.
     const [, cause = ""] = /This is malformed because:\s*([^]*?)\s*See doc\//u.exec(error) ?? [];
     if (cause !== "") return `malformed reply: ${cause}`;
     return error.replace(/^indeterminate: Malformed RPC response/u, "malformed reply");
@@ -227,8 +231,9 @@ export function formatError(error: Edn): string {
 }
 
 /**
- * `:net` in results.edn: message counts. Follows maelstrom.net.checker. `operationCount` covers
- * every operation that clients invoked, including reads and final reads.
+ * `:net` in results.edn: message counts. Follows maelstrom.net.checker. `operationCount` is the
+ * divisor for `:msgs-per-op`. It counts every operation that clients invoked, including reads and
+ * final reads.
  */
 export function netToEdn({ all, clients, servers }: NetCounts, operationCount: number): EdnMap {
   return ednMap({

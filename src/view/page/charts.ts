@@ -11,7 +11,10 @@ import { type ViewerState } from "./state.ts";
 
 const HEIGHT = 240;
 
-/** The time shown on either side of a request after the user clicks its point. */
+/**
+ * Clicking a request's point shows that request in the space-time diagram, with this much time on
+ * either side.
+ */
 const MARGIN_MS = 200;
 
 interface Chart {
@@ -20,9 +23,11 @@ interface Chart {
   /** Label of the x axis. */
   readonly label: string;
   /**
-   * True if the x axis shows the time within the run. Such charts shade the periods with faults.
+   * True if the x axis shows the time within the run. Such a chart shades the periods in which a
+   * fault was active.
    */
   readonly isTime: boolean;
+  /** Unit of the y axis. */
   readonly unit: string;
   readonly xs: readonly number[];
   readonly series: readonly Series[];
@@ -43,7 +48,7 @@ interface Charts {
   close(): void;
 }
 
-/** `scrollToDiagram` is called after a click on a point changes the view. */
+/** `scrollToDiagram` is called when the user has changed the view by clicking a point. */
 export function mountCharts(state: ViewerState, scrollToDiagram: () => void): Charts {
   const root = element("div", { class: "charts" });
   let plots: uPlot[] = [];
@@ -105,7 +110,10 @@ export function mountCharts(state: ViewerState, scrollToDiagram: () => void): Ch
   }
 }
 
-/** A series for lost or unanswered items. They have no latency, so they are plotted at the top. */
+/**
+ * A series for lost values or unanswered requests. These have no latency, so they are plotted at
+ * the top of the chart.
+ */
 function missingLatencySeries(
   { colours }: ViewerState,
   label: string,
@@ -202,7 +210,7 @@ function seriesStyle(
   return { label: name, colour: colours[colour] };
 }
 
-/** The bucket limit of the message rate chart. With more buckets, each would be too narrow. */
+/** Limits the number of buckets in the message rate chart, so that none is too narrow to see. */
 const MAX_BUCKETS = 150;
 
 const BUCKET_WIDTHS_MS = [
@@ -318,7 +326,7 @@ function showDraggedRange(plot: uPlot, state: ViewerState): void {
   plot.setSelect({ left: 0, top: 0, width: 0, height: 0 }, false);
 }
 
-/** Shades the periods with active faults in the background of a time chart. */
+/** Shades the background of a time chart wherever a fault was active. */
 function shadeFaults(plot: uPlot, { run, colours }: ViewerState): void {
   const { ctx, bbox } = plot;
   ctx.save();

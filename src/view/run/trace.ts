@@ -6,7 +6,7 @@ import { type Value } from "./carried-values.ts";
 
 const NO_PROPAGATION: Propagation = { broadcastMs: undefined, changes: [] };
 
-/** How a value propagated; empty if the value does not occur in the run. */
+/** Returns how a value propagated. `changes` is empty if the value is not in the run. */
 export function getPropagation({ values }: Run, value: Value | undefined): Propagation {
   return (value !== undefined && values.get(value)) || NO_PROPAGATION;
 }
@@ -39,7 +39,7 @@ export function propagationMs(run: Run, value: Value | undefined): number | unde
 
 /**
  * The messages that carried a value, and their replies, in send order. Replies to client reads are
- * excluded, because every such reply contains the value once it has spread.
+ * excluded, because once the value has spread, every such reply contains it.
  */
 export function messagesCarrying({ messages }: Run, value: Value): readonly Message[] {
   const carriers = new Set<number>();
@@ -50,12 +50,11 @@ export function messagesCarrying({ messages }: Run, value: Value): readonly Mess
 }
 
 /**
- * Removes late retransmissions from the messages that carried a value. The messages must be in send
- * order.
+ * Takes the messages that carried a value, in send order, and removes the late retransmissions.
  *
- * Once every node has the value, the list ends at the next gap that is longer than the value's
- * propagation time. A gap is a period with none of these messages in flight. If some node never
- * received the value, nothing is removed, because the messages may show why.
+ * A gap is a period with none of these messages in flight. The list is cut at the first gap that
+ * follows the value's arrival at the last node and is longer than the value's propagation time. If
+ * some node never received the value, nothing is removed, because the messages may show why.
  */
 export function trimTrace(
   run: Run,

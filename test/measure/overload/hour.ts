@@ -1,7 +1,7 @@
 /**
  * Runs five nodes for up to an hour of virtual time, at 100 operations per second and with every
- * fault enabled. The values are left out of each read reply, because sending every value in
- * every reply would dominate the measurement.
+ * fault enabled. Replies to reads omit the broadcast values, because sending every value in every
+ * reply would dominate the measurement.
  */
 
 import { heapStats } from "bun:jsc";
@@ -13,8 +13,12 @@ import { type NodeProgram, type Host, type AppendRecord } from "../../../src/nod
 import { isClient } from "../../../src/node/message.ts";
 import { Node } from "../../../src/node/node.ts";
 
-/** The durations to run. Comparing the runs shows that memory depends only on the value count. */
+/**
+ * The length of each run. Comparing the runs shows that memory use depends only on the number of
+ * values.
+ */
 const MINUTES = [10, 30, 60];
+/** Messages between nodes are counted in windows of this length. */
 const WINDOW_MS = 10 * 60_000;
 const NOTHING = new Uint8Array();
 
@@ -82,8 +86,8 @@ async function measure(minutes: number): Promise<void> {
 }
 
 /**
- * Wraps a host so that read replies omit their values. After `detach`, the node no longer
- * references the harness, so the node's heap usage can be measured separately.
+ * Wraps a host so that replies to reads omit their values. After `detach`, the node no longer
+ * references the harness, so the node's heap usage can be measured apart from the harness's.
  */
 function detachableHost(host: Host): { readonly wrapper: Host; readonly detach: () => void } {
   let inner: Host | undefined = host;

@@ -23,8 +23,8 @@ const legacyPath = `${dataDir}/n1.values`;
 const LEGACY_SAMPLE = join(import.meta.dir, "../../releases/388d081/data/odd/n1.values");
 
 /**
- * Opens a node's data file. The test must close it before ending, because Windows cannot remove an
- * open file.
+ * Opens a node's data file. The test must close the file before ending, because Windows cannot
+ * remove an open file.
  */
 function open(name: string, nodes = [name], runId = "7"): DataFile {
   const file = dataDirectory({ directory: dataDir, runId })(
@@ -109,7 +109,7 @@ test("holds the legacy file's lock while the SQLite file is open", () => {
 test.each([
   ["truncated", 0],
   ["zero-filled", 4096],
-])("imports all earlier commits if the last one is %s", (_, zeros) => {
+])("imports the earlier commits of a legacy file whose last commit is %s", (_, zeros) => {
   cpSync(LEGACY_SAMPLE, legacyPath);
   const { length } = readFileSync(LEGACY_SAMPLE);
   truncateSync(legacyPath, length - 3);
@@ -131,7 +131,7 @@ test("starts without values if the legacy file is empty or ends inside its heade
   }
 });
 
-test("rejects a legacy file that is corrupt or from another run, then imports a valid one", () => {
+test("rejects a legacy file that is corrupt or from another run, but still imports a good one", () => {
   writeFileSync(
     legacyPath,
     readFileSync(LEGACY_SAMPLE, "latin1").replace("1e400", "1e401"),

@@ -21,7 +21,7 @@ function detect(steps: string): readonly Overwrite[] {
 
 const RACE = "n0 read nil; n1 read nil; n1 write 3; n0 write 2; n1 write 4";
 
-test("reports the first write that overwrites an unseen value, and counts all such writes", () => {
+test("reports the first write that replaces a value its node has not seen, and counts all such writes", () => {
   expect(detect(RACE)).toEqual([
     {
       service: "seq-kv",
@@ -39,11 +39,17 @@ test("reports two nodes that increment a key to the same value", () => {
 });
 
 test.each([
-  ["a write after reading the latest value", "n0 read nil; n1 write 1; n0 read 1; n0 write 2"],
-  ["a node's own writes", "n0 read nil; n0 write 1; n0 write 2"],
-  ["writes without a read", "n0 write 1; n1 write 2; n0 write 3"],
+  [
+    "a write by a node that has read the latest value",
+    "n0 read nil; n1 write 1; n0 read 1; n0 write 2",
+  ],
+  ["a node that overwrites its own write", "n0 read nil; n0 write 1; n0 write 2"],
+  ["writes by nodes that never read the key", "n0 write 1; n1 write 2; n0 write 3"],
   ["nodes that set the same initial value", "n0 read nil; n1 read nil; n1 write 0; n0 write 0"],
-  ["a write of the value just read, which seq-kv may skip", "n0 read 1; n1 write 2; n0 write 1"],
+  [
+    "a node that writes back the value it read, because seq-kv may treat that write as a no-op",
+    "n0 read 1; n1 write 2; n0 write 1",
+  ],
   ["a cas", "n0 read nil; n1 write 1; n0 cas 2"],
 ])("ignores %s", (_, steps) => {
   expect(detect(steps)).toEqual([]);

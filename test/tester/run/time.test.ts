@@ -40,7 +40,8 @@ describe("VirtualClock", () => {
     clock.at(10, () => {
       void (async () => {
         for (let i = 0; i < 100; i++) {
-          // The browser engine keeps draining microtasks only while the clock is being read.
+          // A browser cannot inspect the microtask queue, so the browser engine assumes that the
+          // queue is empty once the clock stops being read.
           if (i % 5 === 0) clock.now();
           await Promise.resolve();
         }
@@ -77,7 +78,7 @@ describe("VirtualClock", () => {
     expect(clock.now()).toBe(20);
   });
 
-  test("throws when the timers run out before the promise settles", async () => {
+  test("throws if no timers are left and the promise has not settled", async () => {
     const clock = new VirtualClock();
     clock.at(10, () => {});
     await expect(clock.run(new Promise(() => {}))).rejects.toThrow(

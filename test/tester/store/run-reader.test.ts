@@ -18,7 +18,7 @@ describe("finding the newest run in a store", () => {
     expect(findRun(join(store, NEW))).toBe(join(store, NEW));
   });
 
-  test("ignores a `latest` that is a stale copy or a regular file", () => {
+  test("ignores an entry named `latest` that is a stale copy or a regular file", () => {
     const copied = makeDirectory({ [`${NEW}/run.json`]: "", "latest/history.edn": "" });
     expect(findRun(copied)).toBe(join(copied, NEW));
     const saved = makeDirectory({ [`${NEW}/run.json`]: "", latest: NEW });
@@ -38,7 +38,7 @@ describe("finding the newest run in a store", () => {
     expect(findRun(copied)).toBe(copy);
   });
 
-  test("follows the `latest` link if there is no other run", () => {
+  test("follows the `latest` symlink if there is no other run", () => {
     const store = makeDirectory({});
     symlinkSync(makeDirectory({ "history.edn": "" }), join(store, "latest"));
     expect(findRun(store)).toBe(join(store, "latest"));
@@ -50,13 +50,13 @@ describe("finding the newest run in a store", () => {
 const RUNNING = formatRun({ ...RUN, end: "running" });
 const CRASHED = "WARN\t[main] jepsen.core: Test crashed!\r\njava.lang.Error: no node\r\n";
 
-describe("detecting an unfinished test", () => {
-  test("from the run.json written at the start", () => {
+describe("an unfinished test", () => {
+  test("is detected from the run.json written at the start", () => {
     const files = { "history.edn": "", "run.json": RUNNING };
     expect(readRunMetadata(makeDirectory(files)).end).toBe("running");
   });
 
-  test("from a journal without results, as stored by eddy's first release", () => {
+  test("is detected from a journal without results, as stored by eddy's first release", () => {
     const files = { "history.edn": "", "journal.jsonl": "" };
     expect(readRunMetadata(makeDirectory(files)).end).toBe("running");
     const ended = { ...files, "results.edn": "{:valid? true}" };
@@ -68,14 +68,14 @@ describe("detecting an unfinished test", () => {
     ["has CRLF line endings", { "jepsen.log": CRASHED }],
     ["is in UTF-16", { "jepsen.log": Buffer.from(`\uFEFF${CRASHED}`, "utf16le") }],
     ["is compressed", { "jepsen.log.gz": Bun.gzipSync(Buffer.from(CRASHED)) }],
-  ])("from a jepsen.log that %s", (_, files) => {
+  ])("is detected from a jepsen.log that %s", (_, files) => {
     expect(readRunMetadata(makeDirectory(files))).toMatchObject({
       end: "failed",
       reason: "no node",
     });
   });
 
-  test("from a run.json with a byte order mark", () => {
+  test("is detected from a run.json with a byte order mark", () => {
     const files = { "run.json": `\uFEFF${formatRun({ ...RUN, end: "aborted" })}` };
     expect(readRunMetadata(makeDirectory(files)).end).toBe("aborted");
   });

@@ -1,6 +1,7 @@
 /**
- * Measures convergence: the time from each heal (the end of a fault) until every node holds every
- * value that was known before the heal. A value is known once it has been acknowledged or read.
+ * Measures convergence: the time from each heal until every node holds every value that was known
+ * before the heal. A heal is the end of a partition or of a period of message loss. A value is
+ * known once it has been acknowledged or read.
  *
  * Reads only sample a node's state, so the result is an interval. A read is complete if it returns
  * every value known before the heal, and stale otherwise. The lower bound is the time at which the
@@ -29,7 +30,7 @@ export interface Heal {
 
 /**
  * Returns the convergence time after each heal. `expected` lists the known values, except those
- * that were lost with a killed node.
+ * that were lost when a node was killed.
  */
 export function measureConvergence(
   history: readonly Operation[],
@@ -68,14 +69,16 @@ export function measureConvergence(
   });
 }
 
+/** The history index at which a value became known. */
 function knownAt({ known }: Timeline): number {
   return known?.index ?? Number.MAX_SAFE_INTEGER;
 }
 
 /**
- * Returns one prefix length per read. A prefix of the sorted values counts if that read or an
- * earlier one returned all of it, and the longest such prefix is used. The lengths never decrease,
- * so they can be binary-searched. `ranks` maps a value's ID to its position in the sorted list.
+ * For each read of one incarnation (a node between restarts), returns the length of the longest
+ * prefix of the sorted values that any single read so far has returned in full. The lengths never
+ * decrease, so they can be binary-searched. `ranks` maps a value's ID to the value's position in
+ * the sorted list.
  */
 function longestPrefixes({ deltas }: Incarnation, ranks: ReadonlyMap<number, number>): number[] {
   const isPresent = new Uint8Array(ranks.size);
@@ -113,8 +116,9 @@ function countLeading<Item>(items: readonly Item[], predicate: (item: Item) => b
 }
 
 /**
- * Finds the nemesis operations that ended a fault. A `stop` operation does not count if no fault
- * was in effect, as can happen at the end of the test or after a partition that cut no links.
+ * Finds the nemesis operations that were heals. A `stop` operation does not count if its fault was
+ * not in effect. That can happen at the end of the test, when the nemesis stops even inactive
+ * faults, or after a partition that cut no links.
  */
 function findHeals(history: readonly Operation[]): Operation[] {
   const started = new Set<string>();
@@ -129,7 +133,8 @@ function findHeals(history: readonly Operation[]): Operation[] {
 
 /**
  * Detects a partition that cut no links: `[:isolated {}]`, or `[:isolated {"n0" #{} …}]` in Jepsen.
- * This happens when a minority of a small cluster rounds down to zero nodes.
+ * Such a partition occurs if it should isolate a minority, but the cluster is so small that the
+ * minority rounds down to zero nodes.
  */
 function isEmptyPartition(value: Edn): boolean {
   const cuts = isVector(value) ? value[1] : undefined;

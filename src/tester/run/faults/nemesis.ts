@@ -1,8 +1,9 @@
 /**
  * The nemesis injects faults at random. Each enabled kind of fault follows a schedule: the fault
  * starts immediately, and is then alternately stopped and started. Each start or stop is a step.
- * The time between two steps is uniformly distributed between 0 and twice the nemesis interval.
- * Each schedule has its own random stream, so faults overlap in every combination.
+ * The time between two steps is uniformly distributed between 0 and twice `nemesisIntervalSeconds`.
+ * Each schedule has its own random stream, so the schedules are independent and their faults can
+ * overlap in any combination.
  *
  * As in Maelstrom (jepsen.nemesis.combined), the nemesis performs one step at a time, and `pause`
  * and `kill` share a schedule. Each step of that schedule picks one of the two faults at random,
@@ -22,7 +23,7 @@ import {
 import { partition } from "./groups.ts";
 import { Random } from "../random.ts";
 
-/** Maelstrom's faults, grouped by the schedule that they share. */
+/** The faults that Maelstrom also has. Faults in the same group share a schedule. */
 const MAELSTROM_GROUPS: readonly (readonly FaultName[])[] = [["partition"], ["pause", "kill"]];
 
 /**
@@ -43,7 +44,7 @@ export interface Nemesis {
   readonly nextMs: number;
   /** True while a step is in progress. */
   readonly isBusy: boolean;
-  /** Starts or stops the next fault. Resolves once the change has taken effect. */
+  /** Starts or stops a fault on the schedule that is due next. Resolves once that takes effect. */
   step(): Promise<void>;
   /** Stops every fault in sequence, even inactive ones, as Jepsen does. */
   end(): Promise<void>;
@@ -128,8 +129,8 @@ function nextIntervalMs(random: Random, { nemesisIntervalSeconds }: FaultOptions
 }
 
 /**
- * Predicts whether partitions will be in effect for more than `minDurationMs` in total before
- * `endMs`. It does so by replaying the partition schedule's random stream.
+ * Predicts whether the total time for which the network is partitioned before `endMs` will exceed
+ * `minDurationMs`. The prediction replays the random stream of the partition schedule.
  *
  * A partition that cuts no links does not count. For example, in a cluster of two nodes, a
  * `minority-third` partition isolates no node, and `majorities-ring` leaves both nodes connected.

@@ -10,8 +10,8 @@ function checkOutcomes(lines: string): Record<string, string> {
 }
 
 /**
- * Returns `:stale` for a value that is acknowledged at 10 ms and then omitted by a read invoked at
- * `missedMs`.
+ * Returns `:stale` for a history in which a value is acknowledged at 10 ms, omitted by a read
+ * invoked at `missedMs`, and returned by a later read.
  */
 function staleAfter(missedMs: number): string | undefined {
   return checkOutcomes(`
@@ -24,7 +24,7 @@ function staleAfter(missedMs: number): string | undefined {
 }
 
 describe("set-full", () => {
-  test("an empty history is unknown and has no latencies", () => {
+  test("an empty history has unknown validity and no latencies", () => {
     expect(writeEdn(verdictToEdn(checkBroadcast("")).get("workload") ?? null)).toBe(
       "{:worst-stale (), :duplicated-count 0, :valid? :unknown, :lost-count 0, :lost (), " +
         ":stable-count 0, :stale-count 0, :stale (), :never-read-count 0, :attempt-count 0, " +
@@ -61,7 +61,7 @@ describe("set-full", () => {
     expect(outcome).toMatchObject({ "valid?": "true", "stable-count": "1" });
   });
 
-  test("a known value is lost if the last read omits it, and :lost-latencies is then reported", () => {
+  test("an acknowledged value is lost if the last read omits it, and gets a lost latency", () => {
     const verdict = checkBroadcast(`
       @0 0 invoke broadcast 5
       @10 0 ok broadcast 5
@@ -77,7 +77,7 @@ describe("set-full", () => {
     expect(resultField(verdict, "workload", "stable-latencies")).toBe("nil");
   });
 
-  test("a read invoked before the value was known may omit it", () => {
+  test("a value is not lost if the read that omits it began before the acknowledgement", () => {
     const outcome = checkOutcomes(`
       0 invoke broadcast 5
       1 invoke read nil
@@ -86,7 +86,7 @@ describe("set-full", () => {
     expect(outcome).toMatchObject({ "valid?": ":unknown", lost: "()", "never-read": "(5)" });
   });
 
-  test("a read of nil, as recorded for `messages: null`, counts as empty", () => {
+  test("a read result of nil, which is how `messages: null` is recorded, counts as empty", () => {
     const [empty, none] = ["[]", "nil"].map((value) =>
       checkOutcomes(`
         0 does broadcast 5
@@ -114,7 +114,7 @@ describe("set-full", () => {
     expect(resultField(verdict, "availability", "ok-fraction")).toBe("1");
   });
 
-  test("values of different types are distinct and sorted", () => {
+  test("values of different types are treated as distinct, and are reported in sorted order", () => {
     const values = ['"b"', '"a"', "10", "9", "1.0", "1", "nil", '{:a [1 "x"]}', "[2]", "true"];
     const lines = values.map(
       (value, index) => `${index} invoke broadcast ${value}\n ${index} ok broadcast ${value}`,
@@ -131,7 +131,7 @@ describe("set-full", () => {
     expect(staleAfter(10.999_999)).toBe("(5)");
   });
 
-  test(":worst-stale lists the 8 slowest values, breaking ties by the larger value", () => {
+  test(":worst-stale lists the 8 highest stable latencies, with the larger value first in a tie", () => {
     const lines = [
       ...Array.from(
         { length: 12 },

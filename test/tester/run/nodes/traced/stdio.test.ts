@@ -3,10 +3,10 @@ import { closeSync, readSync } from "node:fs";
 import { canTrace } from "../../../../support/tracing.ts";
 
 test.if(canTrace)(
-  "input that overflows the pipe reaches the node intact and in order",
+  "input that exceeds the pipe's capacity reaches the node intact and in order",
   async () => {
-    // The module is imported here because it fails to load on systems other than Linux, where this
-    // test is skipped.
+    // The import is dynamic because the module loads only on Linux. On other systems, this test is
+    // skipped and the import never runs.
     const { InputPipe } = await import("../../../../../src/tester/run/nodes/traced/stdio.ts");
     using cleanup = new DisposableStack();
     const pipe = cleanup.adopt(new InputPipe(), (each) => each.close());
@@ -20,8 +20,8 @@ test.if(canTrace)(
       return byteCount;
     }
 
-    // Read more slowly than the lines arrive, so that the queue has to grow after part of it has
-    // been sent.
+    // Lines that do not fit in the pipe wait in InputPipe's queue. Read more slowly than the lines
+    // arrive, so that the queue has to grow after some of its bytes have been sent.
     const lines = Array.from({ length: 200 }, (_, index) => `${index} ${"é".repeat(20 * index)}`);
     const expected = Buffer.from(`${lines.join("\n")}\n`);
     let unreadBytes = expected.length;

@@ -1,7 +1,8 @@
 /**
- * Pins the tracer's thread to one core. The nodes that the tracer starts inherit the pin. The
- * tracer and the nodes never run at the same time, so one core is enough. Pinning saves time,
- * because a context switch within a core is several times faster than waking another core.
+ * Pins the tracer to one core. The tracer is the thread that starts the nodes and controls them
+ * with ptrace, and the nodes inherit its pin. The tracer and the nodes never run at the same time,
+ * so one core is enough. Pinning saves time, because a context switch within a core is several
+ * times faster than waking another core.
  */
 
 import { SYS } from "../arch/index.ts";
@@ -12,6 +13,7 @@ const CPU_SET_BYTES = 128;
 
 export class CorePin {
   readonly #tid = syscall(SYS.gettid);
+  /** The cores that the thread was allowed to use before it was pinned. */
   readonly #allowed = allocate(CPU_SET_BYTES);
 
   /**
@@ -32,8 +34,9 @@ export class CorePin {
   }
 
   /**
-   * Unpins every other thread of this process. Bun starts its JIT and GC threads on demand, so they
-   * inherit the pin. If they stayed pinned, they would use a fifth of the core during a short run.
+   * Unpins every other thread of this process. Bun starts its JIT and GC threads on demand, and a
+   * thread inherits the pin if the pinned thread starts it. If those threads stayed pinned, they
+   * would take a fifth of the core's time during a short run.
    */
   releaseOtherThreads(): void {
     for (const tid of listThreads(process.pid)) {
