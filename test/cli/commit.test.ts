@@ -29,6 +29,7 @@ test("currentCommit returns undefined outside a repository, before the first com
   expect(currentCommit(directory)).toBeUndefined();
   git("init", "--quiet");
   expect(currentCommit(directory)).toBeUndefined();
+  git("commit", "--quiet", "--allow-empty", "--message", "one");
   mkdirSync(`${directory}/inner`);
   expect(currentCommit(`${directory}/inner`)).toBeUndefined();
 });

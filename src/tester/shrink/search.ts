@@ -396,9 +396,9 @@ function failedAmong<Run>(attempts: readonly Attempt<Run>[]): FailedAttempt<Run>
   });
 }
 
-/** Consecutive seeds, wrapping around at 32 bits. */
+/** Consecutive seeds, wrapping around to 0 after the largest valid seed. */
 function seedsFrom(first: number, count: number): number[] {
-  return Array.from({ length: count }, (_, index) => (first + index) % 2 ** 32);
+  return Array.from({ length: count }, (_, index) => (first + index) % 2 ** 53);
 }
 
 function planKey(plan: Plan): string {
