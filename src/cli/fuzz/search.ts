@@ -5,7 +5,6 @@
  * turns out to be worth reporting is a finding.
  */
 
-import { setTimeout as sleep } from "node:timers/promises";
 import {
   Coverage,
   generateRun,
@@ -255,7 +254,7 @@ export class Search {
     this.#batches.set(kind, []);
     if (suspect.trial.clock === "real") {
       const delayMs = Math.min(MAX_GATHER_MS, minDurationMs(suspect.run) / 4);
-      await sleep(delayMs, undefined, { signal }).catch(() => {});
+      await sleepUnlessAborted(delayMs, signal);
     }
     do {
       const batch = this.#backlog.get(kind) ?? [];
@@ -292,6 +291,18 @@ export class Search {
 
 /** The last part of `FOLLOW_UP_MS`, which is reserved for stopping runs and storing the finding. */
 export const WIND_DOWN_MS = 3000;
+
+function sleepUnlessAborted(delayMs: number, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const finish = (): void => {
+      clearTimeout(timer);
+      signal.removeEventListener("abort", finish);
+      resolve();
+    };
+    const timer = setTimeout(finish, delayMs);
+    signal.addEventListener("abort", finish);
+  });
+}
 
 function statusRank(finding: Finding | undefined): number {
   return finding === undefined ? 0 : STATUS_RANKS[finding.status];

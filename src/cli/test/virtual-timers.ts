@@ -92,6 +92,11 @@ function sleep<Value>(process: ProgramProcess, delayMs: number, value?: Value): 
   return new Promise((resolve) => process.setTimer(delayMs, 0, () => resolve(value)));
 }
 
+/**
+ * `node:timers/promises` is not replaced here. That module captures the global timer functions when
+ * it loads, so it uses virtual time as long as it loads after this call. eddy's own code must
+ * therefore never import it.
+ */
 export function replaceTimers(): void {
   // `node:timers` exports the same functions as the global object.
   for (const owner of [globalThis, require("node:timers")]) replaceCallbackTimers(owner);

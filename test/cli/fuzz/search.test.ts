@@ -5,7 +5,6 @@
  */
 
 import { expect, test } from "bun:test";
-import { setTimeout as sleep } from "node:timers/promises";
 import { makeNode, NODE_DEFAULTS } from "../../../src/broadcast/make-node.ts";
 import { parseFuzzArgs } from "../../../src/cli/fuzz/command.ts";
 import { neededConditions } from "../../../src/cli/fuzz/conclude.ts";
@@ -106,7 +105,7 @@ test("a failure that is still waiting for its rerun when the time budget ends is
     },
     {
       onTrial(runNumber) {
-        if (runNumber === 2) void sleep(5).then(budgetSpent.resolve);
+        if (runNumber === 2) void Bun.sleep(5).then(budgetSpent.resolve);
       },
     },
   );
