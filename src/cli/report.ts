@@ -5,7 +5,12 @@ import { dirname, join } from "node:path";
 import { NO_OBSERVATIONS, toRunRecord, type CheckedRun } from "../tester/tester.ts";
 import { getErrorMessage } from "../node/errors.ts";
 import { checkFile, findFile, readUtf8, replaceText, writeHistory } from "../tester/system.ts";
-import { truncateJournal, countMessages, readJournal, type Journal } from "../view/run/journal.ts";
+import {
+  truncateJournal,
+  countSendAndRecvEvents,
+  readJournal,
+  type Journal,
+} from "../view/run/journal.ts";
 import { makeRun, type Run } from "../view/run/run.ts";
 import { reportHtml, type ReportData } from "../view/report-page.ts";
 import { latencySvg } from "../view/pictures/latency.ts";
@@ -173,7 +178,7 @@ function loadJournal(
     const bytes = readUtf8(path);
     const logPath = findFile(directory, "logs.jsonl");
     const logs = logPath === undefined ? undefined : readUtf8(logPath);
-    const eventCount = countMessages(bytes);
+    const eventCount = countSendAndRecvEvents(bytes);
     const omittedLines = net === undefined ? 0 : net.all.sent + net.all.received - eventCount;
     // A journal that reached its size limit also lacks events, but is not damaged. Such a journal
     // ends with a "truncated" line, which already gives the number of omitted events.

@@ -21,7 +21,7 @@ test("stores the minimal run, prints how to replay it, and leaves no temporary f
   const { exitCode, stdout } = await runEddy("", ["shrink", store], { env: { TMPDIR } });
   expect(exitCode).toBe(0);
   expect(stdout).toContain(
-    "\nn0 sent value 0 to n1 once. That message was dropped, and the value was not sent again.\n",
+    "\nn0 sent value 0 to n1 once. That message was dropped and never resent.\n",
   );
   expect(stdout).toContain("reproduced in real time");
   expect(stdout).toContain(" play --open '#strategy=relay&nodes=2&");
@@ -49,7 +49,7 @@ test("suggests a larger --time if the search runs out of time, and exits on SIGT
   const { exitCode, stdout } = await runEddy("", ["shrink", "--real-time", "--time", "1", store]);
   expect(exitCode).toBe(2);
   expect(stdout.replaceAll("\n", " ")).toMatch(
-    /^No smaller run failed in the same way \(.*\)\. Use --time 5 to search for longer\. $/u,
+    /^No smaller run failed in the same way \(.*\)\. Use --time 5 for a longer search\. $/u,
   );
   const child = Bun.spawn([executable(), "shrink", "--real-time", store], { stdout: "ignore" });
   await Bun.sleep(700);

@@ -251,7 +251,7 @@ describe.skipIf(!hasBrowser)("report.html in a browser", () => {
     writeFileSync(target, renderReport(editedRecord, { ...recorded, events }));
     const page = await open(target);
     await page.click(".suspect .link");
-    await page.locator(".caption", { hasText: "No client broadcast value" }).waitFor();
+    await page.locator(".caption", { hasText: "No client ever broadcast value" }).waitFor();
     await page.keyboard.press("ArrowLeft");
     await page.locator(".panel", { hasText: "</script><img src=x" }).waitFor();
     expect(await page.textContent(".legend")).toContain(MARKUP);

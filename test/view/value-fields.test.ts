@@ -70,7 +70,7 @@ test("finds no values in a field that lists items which the sender has seen only
 
 test("reports a node's values as uncertain if the viewer cannot decode the messages", () => {
   const run = runWith({ bitmap: "Bg==" });
-  const caveat = expect.stringContaining("cannot tell which values sync messages carry");
+  const caveat = expect.stringContaining("cannot decode the values in sync messages");
   expect(describeNode(run, "n1", 700).slice(1, 4)).toEqual([
     "known to have 0",
     "may also have 1–2",

@@ -96,7 +96,7 @@ function headline({ finding, shrunk }: Conclusion): string {
 const REAL_TIME_TEXTS = {
   reproduced: "Found in virtual time, and reproduced in real time.",
   "not-reproduced":
-    "Found in virtual time. It did not reproduce in real time, where this schedule is rare but possible.",
+    "Found in virtual time. The failure did not reproduce in real time, where this order of events is rare but possible.",
 } as const;
 
 function explain(conclusion: Conclusion, { test }: FuzzCommand): readonly string[] {

@@ -272,7 +272,7 @@ class Shrinker {
         `Runs fail only when the recovery period is under ${FULL_RECOVERY_SECONDS} s, so the nodes ` +
         "may be slow rather than incorrect.",
       interrupted: "The search was interrupted.",
-      "out-of-time": `Use --time ${Math.ceil(5 * seconds)} to search for longer.`,
+      "out-of-time": `Use --time ${Math.ceil(5 * seconds)} for a longer search.`,
       "not-reproduced":
         "The search tried very small runs, parts of the original run, and the whole original run.",
     };
@@ -314,7 +314,7 @@ const FALLBACK_TEXTS = {
 const REPLAY_TEXTS = {
   reproduced: "Found in virtual time, and reproduced in real time.",
   "not-reproduced":
-    "Found in virtual time. It did not reproduce in real time, where this schedule is rare but possible.",
+    "Found in virtual time. The failure did not reproduce in real time, where this order of events is rare but possible.",
 } as const;
 
 function describeFailureRate({ failedCount, rerunCount }: Minimal<Trial>): string {

@@ -56,7 +56,8 @@ export function findExchanges(events: readonly NetworkEvent[]): readonly Exchang
       if (exchange !== undefined) exchange.isDropped = true;
     } else {
       if (exchange !== undefined) exchange.deliveryIndex ??= index;
-      if (exchange !== undefined && isClient(src)) getActivity(dest).requested(exchange, timeMs);
+      if (exchange !== undefined && isClient(src))
+        getActivity(dest).receivedFromClient(exchange, timeMs);
       else if (exchange !== undefined) getActivity(dest).receivedFromPeer(timeMs);
       else getActivity(dest).received(answered && origins.get(answered), timeMs);
     }
@@ -89,7 +90,7 @@ class NodeActivity {
   #hasPeerInput = false;
 
   /** Records that the node received a client's request. */
-  requested(request: Exchange, timeMs: number): void {
+  receivedFromClient(request: Exchange, timeMs: number): void {
     this.#pending.push(request);
     this.received(request, timeMs);
   }

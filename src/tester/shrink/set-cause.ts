@@ -160,7 +160,7 @@ function explainLoss(events: Events, { node, value, add }: Loss, display: Displa
   const senders = formatList([...new Set(sent.map(({ src }) => src))]);
   const attempts =
     sent.length === 1 ? "once. That message was" : `in ${sent.length} messages. All of them were`;
-  return `${senders} sent value ${shown} to ${node} ${attempts} dropped, and the value was not sent again.`;
+  return `${senders} sent value ${shown} to ${node} ${attempts} dropped and never resent.`;
 }
 
 function receivedBy(node: string, events: Events): Events {

@@ -286,7 +286,7 @@ function describeFailure({ key, operations, failed, verdict }: KeyVerdict): Reas
   if (!couldHoldNeeded && rejected !== undefined && !changes.some((op) => setsValue(needed, op))) {
     const error = formatValue(rejected.completion.error ?? null);
     sentences.push(
-      `Only the ${describeOperation(rejected)} could explain it, but that failed with ${error} and must not take effect.`,
+      `Only the ${describeOperation(rejected)} could explain that reply, but that operation failed with ${error} and must not take effect.`,
     );
   }
   const concurrent = past.filter(

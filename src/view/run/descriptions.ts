@@ -192,7 +192,7 @@ function describeSpread(run: Run, value: Value): string {
   const { nodes } = run;
   const name = `value ${truncate(`${value}`)}`;
   const { broadcastMs, changes } = getPropagation(run, value);
-  if (broadcastMs === undefined) return `No client broadcast ${name}.`;
+  if (broadcastMs === undefined) return `No client ever broadcast ${name}.`;
   if (changes.length === 0) return `No node received ${name}.`;
   const holders = holdersAt(run, value);
   if (holders.size === nodes.length) {
@@ -240,7 +240,7 @@ function explainMissedValue(run: Run, value: Value, nodes: readonly string[]): s
 function opaqueProtocolCaveat({ opaqueKinds }: Run): string | undefined {
   if (opaqueKinds.length === 0) return undefined;
   const kinds = truncate(formatList(opaqueKinds.map(({ name }) => name)), 80);
-  return `eddy cannot tell which values ${kinds} messages carry, so a node may have a value before a read shows it.`;
+  return `eddy cannot decode the values in ${kinds} messages, so a node may have a value before a read shows it.`;
 }
 
 export function describeLogTruncation(timeMs: number): string {

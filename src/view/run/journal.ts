@@ -43,7 +43,7 @@ export function truncateJournal(journal: Journal, maxBytes: number): Journal {
  * `{"time":1.5,"event":"send",…`. This function scans the raw bytes, because decoding a 100 MB
  * journal would be slow.
  */
-export function countMessages(bytes: Uint8Array): number {
+export function countSendAndRecvEvents(bytes: Uint8Array): number {
   let count = 0;
   for (let offset = 0, next = 0; next >= 0; offset = next + 1) {
     next = bytes.indexOf(LINE_FEED, offset);

@@ -38,7 +38,7 @@ test("blames a dropped message rather than a kill if the killed node had already
     { ...received("n1", "read_ok"), type: "send", src: "n1", dest: "c3" },
   ];
   expect(setCause(events, MISSING)).toBe(
-    "n0 sent value 7001 to n1 once. That message was dropped, and the value was not sent again.",
+    "n0 sent value 7001 to n1 once. That message was dropped and never resent.",
   );
 });
 

@@ -107,7 +107,7 @@ describe("the lin-kv checker", () => {
     expect(reasonTexts(checkWorkload("lin-kv", history))).toEqual([
       "key 2 is not linearizable: n0 read 3 (process 0, 0.002 to 0.003 s). " +
         "At that point the value could only have been nil. " +
-        "Only the write 3 at n1 (process 1, 0.000 to 0.001 s) could explain it, but that failed with " +
+        "Only the write 3 at n1 (process 1, 0.000 to 0.001 s) could explain that reply, but that operation failed with " +
         '[:temporarily-unavailable "not a leader"] and must not take effect.',
     ]);
   });

@@ -124,7 +124,7 @@ function* findLostWrites(messages: readonly Message[], log: Log): Generator<LogA
       describe: () =>
         `${formatMessage(message)} was lost: ${formatCaller(send)} sent it and got offset ${getObservations(send)[0]?.offset}, and ` +
         `${reader === undefined ? "a client" : formatCaller(reader)} polled up to offset ${log[highest]?.offset}, ` +
-        "but no poll returned it.",
+        "but no poll returned the message.",
     };
   }
 }
@@ -224,7 +224,7 @@ export function* findUnseen(
       if (first === undefined) return `acknowledged but never polled: ${formatList(keys)}.`;
       return (
         `${pluralize(failedFinalPolls.length, "final poll")} did not succeed (the first by ${formatCaller(first)}), ` +
-        `so late messages went unseen: ${formatList(keys)}.`
+        `so the most recent messages went unseen: ${formatList(keys)}.`
       );
     },
   };
