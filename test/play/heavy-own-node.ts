@@ -13,6 +13,9 @@ import { hasBrowser, launchBrowser } from "../support/browser.ts";
 import { emptyDirectory } from "../support/directory.ts";
 import { FLOOD, killServers, open, serve, start } from "./own-node-driver.ts";
 
+/** The flood example, modified so that it never forwards a value. */
+const SILENT = FLOOD.replace("in neighbours:", "in []:");
+
 const directory = emptyDirectory();
 afterEach(killServers);
 
@@ -92,6 +95,26 @@ describe.skipIf(!hasBrowser)("a user's node in the browser", () => {
     await page.getByRole("spinbutton", { name: "Nodes" }).fill("4");
     await page.keyboard.press("Enter");
     expect(new URL(page.url()).hash).toStartWith("#strategy=own&nodes=4&");
+    await page.close();
+  });
+
+  test("debounces ten saves into one rerun, and keeps the previous run for undo", async () => {
+    const { url, path, server } = await serve(directory);
+    const { page, runs } = await open(browser, url);
+    const badge = page.locator(".badge");
+    expect(await badge.textContent()).toBe("Valid");
+    expect(await page.locator(".verdict-line h2").textContent()).toBe("node.py");
+    for (let count = 0; count < 10; count++) {
+      writeFileSync(path, SILENT);
+      await Bun.sleep(50);
+    }
+    await page.getByText("node.py saved: was valid, now invalid").waitFor();
+    expect([await badge.textContent(), runs.length]).toEqual(["Invalid", 2]);
+    await page.getByRole("button", { name: "Undo" }).click();
+    await page.locator(".badge.valid").waitFor();
+    expect(runs.length).toBe(2);
+    server.signal("SIGKILL");
+    await page.getByText("Lost the connection to eddy.").waitFor();
     await page.close();
   });
 });

@@ -16,7 +16,7 @@ import {
   visibleSeconds,
 } from "../support/browser.ts";
 import { sharedDirectory } from "../support/directory.ts";
-import { SMALL, ready, seek, toggle, sharedPlayground } from "./page-driver.ts";
+import { SMALL, applyAction, ready, seek, steps, toggle, sharedPlayground } from "./page-driver.ts";
 
 const path = join(sharedDirectory(), "play.html");
 beforeAll(() => writeFileSync(path, playHtml()));
@@ -184,5 +184,80 @@ describe.skipIf(!hasBrowser)("the web UI", () => {
     await page.emulateMedia({ colorScheme: "dark" });
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(400);
     expect(await accessibilityViolations(page)).toEqual([]);
+  });
+
+  test("drawing a line partitions the network, and a node's panel can heal the partition", async () => {
+    const page = await open(SMALL);
+    await seek(page, 1000);
+    const box = await page.locator(".map-frame").boundingBox();
+    if (box === null) throw new Error("Map not found");
+    const middle = box.x + box.width / 2;
+    await page.mouse.move(middle - 30, box.y + 5);
+    await page.mouse.down();
+    await page.mouse.move(middle - 30, box.y + 100, { steps: 3 });
+    expect(await page.locator(".map-node.is-cut-off").count()).toBe(2);
+    await page.mouse.move(middle - 30, box.y + box.height - 5, { steps: 3 });
+    await page.mouse.up();
+    await ready(page);
+    expect(await steps(page)).toBe("1s cut n0,n3 from rest");
+    expect(await page.locator(".map-summary").textContent()).toContain(
+      "n0 and n3 are partitioned from",
+    );
+    await seek(page, 2000);
+    await applyAction(page, "n0", "Heal the network");
+    expect(await steps(page)).toBe("1s cut n0,n3 from rest\n2s heal");
+    await page.mouse.move(box.x + 5, box.y + 5);
+    await page.mouse.down();
+    await page.mouse.move(box.x + 5, box.y + box.height - 5, { steps: 3 });
+    await page.mouse.up();
+    expect(await page.locator(".status").textContent()).toContain("on the same side of that line");
+    // The page ignores the mouse click that ends a drag, but must still respond to the Enter key.
+    await page.getByRole("button", { name: "n0", exact: true }).focus();
+    await page.keyboard.press("Enter");
+    await page.locator(".panel.is-pinned").waitFor();
+  });
+
+  test("runs two strategies side by side with synchronised playback", async () => {
+    const page = await open(`${SMALL}&steps=500ms+isolate+n4;+2s+heal`);
+    await toggle(page, "Settings");
+    await page.getByLabel("Compare with").selectOption("retry");
+    await ready(page);
+    expect(await page.locator(".side .verdict-line h2").allTextContents()).toEqual([
+      "flood",
+      "retry",
+    ]);
+    const badges = page.locator(".verdict-line .badge");
+    expect(await badges.allTextContents()).toEqual(["Invalid", "Valid"]);
+    // `flood` sends fewer messages, but it loses values, so it is not marked as better.
+    const marks = page.locator(".comparison tbody tr").first().locator(".is-better");
+    expect(await marks.count()).toBe(0);
+    // A single slider controls both runs.
+    expect(await page.locator(".scrubber:visible").count()).toBe(1);
+    await seek(page, 1234);
+    const summaries = page.locator(".map-summary", { hasText: "broadcast by 1.234 s" });
+    await summaries.nth(1).waitFor();
+    await page.getByRole("button", { name: "Close Settings" }).click();
+    await page.getByRole("button", { name: "Play", exact: true }).click();
+    // During playback, both runs show the same time in every frame.
+    const frames: string[][] = await page.evaluate(`new Promise((resolve) => {
+      const seen = [];
+      const sample = () => {
+        const facts = [...document.querySelectorAll(".map-summary")];
+        seen.push(facts.map(({ textContent }) => /(?:by|at) ([\\d.]+ m?s)/u.exec(textContent)?.[1]));
+        if (seen.length < 8) requestAnimationFrame(sample);
+        else resolve(seen);
+      };
+      requestAnimationFrame(sample);
+    })`);
+    expect(new Set(frames.map(([first]) => first)).size).toBeGreaterThan(3);
+    expect(frames.filter(([first, second]) => first !== second)).toEqual([]);
+    await page.getByRole("button", { name: "Pause", exact: true }).click();
+    await page.getByPlaceholder("a value").first().fill("3");
+    await page.keyboard.press("Enter");
+    await page.locator(".caption", { hasText: "value 3" }).nth(1).waitFor();
+    await page.getByRole("button", { name: "Play", exact: true }).click();
+    await page.getByRole("button", { name: "n1", exact: true }).nth(1).click();
+    await page.getByRole("button", { name: "Play", exact: true }).waitFor();
+    await page.locator(".panel.is-pinned").waitFor();
   });
 });

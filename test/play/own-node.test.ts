@@ -1,15 +1,12 @@
 /** Tests `eddy play` with a user's own node, using real processes and a real browser. */
 
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { type Browser } from "playwright-core";
 import { hasBrowser, launchBrowser } from "../support/browser.ts";
 import { emptyDirectory } from "../support/directory.ts";
 import { isAlive, until } from "../support/waiting.ts";
-import { FLOOD, killServers, open, serve } from "./own-node-driver.ts";
-
-/** The flood example, modified so that it never forwards a value. */
-const SILENT = FLOOD.replace("in neighbours:", "in []:");
+import { killServers, serve } from "./own-node-driver.ts";
 
 /** A node that appends its PID to a `.pids` file beside the script, and never replies. */
 const UNRESPONSIVE = '#!/bin/sh\necho $$ >> "$0.pids"\nexec cat > /dev/null\n';
@@ -120,26 +117,6 @@ describe.skipIf(!hasBrowser)("the playground with a user's node, in a browser", 
     browser = await launchBrowser();
   });
   afterAll(() => browser.close());
-
-  test("debounces ten saves into one rerun, and keeps the previous run for undo", async () => {
-    const { url, path, server } = await serve(directory);
-    const { page, runs } = await open(browser, url);
-    const badge = page.locator(".badge");
-    expect(await badge.textContent()).toBe("Valid");
-    expect(await page.locator(".verdict-line h2").textContent()).toBe("node.py");
-    for (let count = 0; count < 10; count++) {
-      writeFileSync(path, SILENT);
-      await Bun.sleep(50);
-    }
-    await page.getByText("node.py saved: was valid, now invalid").waitFor();
-    expect([await badge.textContent(), runs.length]).toEqual(["Invalid", 2]);
-    await page.getByRole("button", { name: "Undo" }).click();
-    await page.locator(".badge.valid").waitFor();
-    expect(runs.length).toBe(2);
-    server.signal("SIGKILL");
-    await page.getByText("Lost the connection to eddy.").waitFor();
-    await page.close();
-  });
 
   test("rejects a run request from another origin", async () => {
     const { url, path } = await serve(directory, UNRESPONSIVE);
