@@ -42,7 +42,7 @@ ${wrap(
     "setting that you specify, except that it may lengthen --recovery. It injects the kinds of " +
     "fault that --challenge or --nemesis selects, and adds partitions to challenges 3d and 3e. " +
     "--seed makes the sequence of runs repeatable, --test-count limits the " +
-    "number of runs, --virtual prevents a fallback to real time, and --verbose lists every run.",
+    "number of runs, --virtual prevents any use of real time, and --verbose lists every run.",
 )}
 
 exit codes: 0 no failure found, 1 invalid,

@@ -69,7 +69,8 @@ interface Clock {
 interface Snapshot {
   readonly experiment: Experiment;
   /**
-   * Runs to show instead of computing new ones. The undo history keeps runs only for a user's node.
+   * Cached runs, which are shown instead of new ones. The undo history caches runs only for a
+   * user's node.
    * Those runs cannot be recomputed, because the node's code may have changed since they ran.
    */
   readonly runs?: readonly ShownRun[] | undefined;
@@ -293,8 +294,8 @@ function start(state: AppState, request: Request): AppState {
  * Starts another experiment, and decides where its playback begins. The playback position is
  * normally kept. If playback had reached the end, keeping the position would show only the new
  * run's final state, so the new run plays from its lead-in instead. A run of the user's node also
- * plays from its lead-in, unless the edit was made on the map. Neither exception applies if the
- * user prefers reduced motion.
+ * plays from its lead-in. Neither exception applies if the user prefers reduced motion. After an
+ * edit on the map, playback always continues from the time of the edit.
  */
 function switchTo(state: AppState, target: Snapshot, editedAtMs?: number): AppState {
   const { own, isAtEnd, prefersReducedMotion, request, result } = state;

@@ -11,7 +11,7 @@
  *   See `PushKind`.
  * - `total`, `at`, `echo`, `root` and `ack`: see `PushHeader`.
  *
- * A broadcast value that is an integer is sent as a number. Any other broadcast value is sent as a
+ * A broadcast value that is a safe integer is sent as a number. Any other value is sent as a
  * string containing its JSON, so that parsing the push cannot round any numbers inside the value.
  * Unknown keys are ignored. If `runs`, `total`, `at` or `echo` is invalid, the whole push is
  * rejected.
@@ -59,7 +59,10 @@ export interface PushHeader {
   readonly echo: number | undefined;
   /** The root of the tree that the receiver would join if the sender became its parent. */
   readonly root: string | undefined;
-  /** True if the receiver must acknowledge the sender's values. In a tree, children set `ack`. */
+  /**
+   * A request for acknowledgements: true if the sender wants its values to be acknowledged. In a
+   * tree, a child sets this in the pushes to its parent.
+   */
   readonly ack: boolean;
 }
 

@@ -83,7 +83,7 @@ export interface WorkloadVerdict {
   /** The reason why Maelstrom's checker would crash on this history, if it would. */
   readonly maelstromCrash?: string | undefined;
   /** The name of the consistency model that was assumed. Undefined if the run specified a model. */
-  readonly assumedModels?: string | undefined;
+  readonly assumedModel?: string | undefined;
   /** The headline of a valid run: "no values lost (87 broadcast)". */
   readonly validText: string;
   /** Why the run is invalid, root cause first. */

@@ -147,8 +147,8 @@ function findBlindWrites(accesses: readonly Access[]): readonly BlindWrite[] {
 
 /**
  * True if a blind write destroyed another update. Many blind writes are harmless. The node might be
- * initialising the key, or might be its only writer and know the value from a cache. The node might
- * also be writing only to make seq-kv serve the node's next read from an up-to-date state.
+ * initialising the key, or might be its only writer and know the value from a cache. It might also
+ * be making a dummy write, which forces seq-kv to serve its next read from an up-to-date state.
  */
 function losesUpdate(
   { write, read, finalValue }: BlindWrite,

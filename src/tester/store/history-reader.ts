@@ -140,8 +140,8 @@ class HistoryParser {
 
 /**
  * Returns whether an operation belongs to a set workload. Returns undefined for nemesis entries and
- * ordinary reads, because both occur in other workloads too. A compact read is one that the file
- * already stores as a delta, which happens only in a set workload.
+ * ordinary reads, because both occur in other workloads too. Returns true for a read that the
+ * file stores as a delta, because only set workloads have such reads.
  */
 function detectSetWorkload({ process, f, value }: Operation): boolean | undefined {
   if (typeof process !== "number") return undefined;

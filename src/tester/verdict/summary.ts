@@ -195,7 +195,7 @@ function missingHeadline({ maelstromValidity, faults }: Verdict, values: ValuesV
 }
 
 function invalidHeadline(verdict: Verdict): Headline {
-  const { assumedModels: assumed } = verdict.workloadVerdict;
+  const { assumedModel: assumed } = verdict.workloadVerdict;
   const title = assumed
     ? `Invalid under ${assumed} (assumed, because the run does not record a consistency model)`
     : "Invalid";

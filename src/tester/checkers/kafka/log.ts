@@ -169,9 +169,9 @@ export type Log = readonly Slot[];
 
 /**
  * Builds the log of each key, like `version-orders` in jepsen.tests.kafka. An indeterminate send
- * counts only if a successful poll returned its message. A poll counts whatever its outcome,
- * because even a failed poll must not return messages that are not in the log. Negative offsets are
- * ignored.
+ * counts only if a successful poll returned its message. A poll counts regardless of its
+ * outcome, because even a failed poll must not return messages that are not in the log. Negative
+ * offsets are ignored.
  */
 export function buildLogs(operations: readonly KafkaOperation[]): Map<string, Log> {
   const logs = new Map<string, Map<Offset, Map<Message, KafkaOperation>>>();

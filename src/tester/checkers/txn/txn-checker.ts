@@ -140,7 +140,7 @@ export function checkTransactions(
   const all = [...mismatched, ...reasons, ...(violatesModels ? [{ text: hint }] : [])];
   return {
     validity,
-    assumedModels: consistencyModels === undefined ? models : undefined,
+    assumedModel: consistencyModels === undefined ? models : undefined,
     validText: `no anomalies found under ${models}`,
     unknownText: error ?? reasons[0]?.text,
     maelstromCrash: predictMaelstromCrash(write, transactions, anomalies),
