@@ -76,6 +76,11 @@ describe.if(canTrace)("a traced node", () => {
     ["exits", "init; echo oops >&2; sleep 1; exit 7", /exited with code 7[^]*oops/u],
     ["is killed by a signal", "init; sleep 1; kill -s SEGV $$", /SIGSEGV/u],
     ["omits a newline", `reply '"type":"init_ok"'; sleep 100`, /without a trailing newline/u],
+    [
+      "omits a newline and then fills its stderr pipe",
+      `reply '"type":"init_ok"'; printf '%0200000d' 0 >&2; sleep 100`,
+      /without a trailing newline/u,
+    ],
     ["closes stdout", "init; exec >&-; sleep 100", /closed stdout but is still running/u],
     ["closes stdin", "init; exec <&-; sleep 100", /closed stdin but is still running/u],
     ["prints non-JSON text", "echo hello; sleep 100", /not a valid message[^]*hello/u],

@@ -96,7 +96,7 @@ export class OutputPipe {
   hasEnded = false;
   readonly #initialCapacity: number;
   #chunks: Buffer[] = [];
-  #bufferedBytes = 0;
+  #drainedBytes = 0;
   #isEnlarged = false;
 
   constructor() {
@@ -107,18 +107,19 @@ export class OutputPipe {
     setNonBlocking(readEnd);
   }
 
-  get bufferedBytes(): number {
-    return this.#bufferedBytes;
+  /** The number of bytes drained since the last call of `resetCount`. */
+  get drainedBytes(): number {
+    return this.#drainedBytes;
   }
 
   /**
-   * True if so much output is buffered that the pipe may have been full before it was drained. The
+   * True if `drainedBytes` is so large that the pipe may have been full before it was drained. The
    * threshold is well below the pipe's capacity, because a pipe can be full while it holds less
    * than its capacity. The kernel stores the data in pages, and small writes can leave the end of
    * each page unused.
    */
   get mayHaveBeenFull(): boolean {
-    return this.#bufferedBytes >= this.#initialCapacity / 4;
+    return this.#drainedBytes >= this.#initialCapacity / 4;
   }
 
   /** Moves the pipe's contents into a buffer. Returns false if the pipe was empty. */
@@ -129,7 +130,7 @@ export class OutputPipe {
     const chunk = Buffer.allocUnsafe(byteCount);
     readBuffer.bytes.copy(chunk, 0, 0, byteCount);
     this.#chunks.push(chunk);
-    this.#bufferedBytes += byteCount;
+    this.#drainedBytes += byteCount;
     return true;
   }
 
@@ -146,8 +147,11 @@ export class OutputPipe {
   take(): readonly Buffer[] {
     const chunks = this.#chunks;
     if (chunks.length > 0) this.#chunks = [];
-    this.#bufferedBytes = 0;
     return chunks;
+  }
+
+  resetCount(): void {
+    this.#drainedBytes = 0;
   }
 
   close(): void {

@@ -148,7 +148,7 @@ export class TracedNode {
 
     this.#stderr.drain();
     this.#stdout.drain();
-    const hasOutput = this.#stdout.bufferedBytes > 0;
+    const hasOutput = this.#stdout.drainedBytes > 0;
     const mayHaveBeenFull = this.#stdout.mayHaveBeenFull || this.#stderr.mayHaveBeenFull;
     this.#deliverOutput();
     if (this.#isDead) return true;
@@ -222,6 +222,8 @@ export class TracedNode {
     if (this.#stdin.queuedBytes > MAX_QUEUED_BYTES) this.monitor.reportStdinOverflow();
     if (this.#isPaused) return;
     this.#stdin.flush();
+    this.#stdout.resetCount();
+    this.#stderr.resetCount();
     this.#tracer.startTurn(this.#context.clock.now());
     this.#context.runTurn(this);
   }
