@@ -7,6 +7,7 @@
 
 import {
   Coverage,
+  dependsOnSpeed,
   generateRun,
   minDurationMs,
   suspectsIn,
@@ -257,13 +258,25 @@ export class Search {
       await sleepUnlessAborted(delayMs, signal);
     }
     do {
-      const batch = this.#backlog.get(kind) ?? [];
-      this.#backlog.delete(kind);
+      const batch = this.#takeBatch(kind);
       this.#batches.set(kind, batch);
       await Promise.all(batch.map((next) => this.#confirm(next)));
       if (signal.aborted) return;
     } while (this.#backlog.has(kind) && this.#shouldKeepConfirming());
     this.#batches.delete(kind);
+  }
+
+  /**
+   * Removes the next batch from the backlog. If any suspect's failure depends on speed, the batch
+   * has only one suspect, because concurrent reruns could slow each other down enough to cause that
+   * failure.
+   */
+  #takeBatch(kind: FailureKind): readonly Suspect[] {
+    const waiting = this.#backlog.get(kind) ?? [];
+    const size = waiting.some(({ failure }) => dependsOnSpeed(failure)) ? 1 : waiting.length;
+    if (size < waiting.length) this.#backlog.set(kind, waiting.slice(size));
+    else this.#backlog.delete(kind);
+    return waiting.slice(0, size);
   }
 
   /**

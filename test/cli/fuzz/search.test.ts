@@ -85,6 +85,22 @@ test.each([
   expect(fuzzExitCode({ ...result, ...unused })).toBe(exitCode);
 });
 
+test("timeouts are rerun one at a time, so that the reruns cannot overload each other", async () => {
+  let rerunCount = 0;
+  let activeCount = 0;
+  let maxActiveCount = 0;
+  await fuzz("--test-count 4", async (_, { onStart }) => {
+    const isRerun = onStart === undefined;
+    if (!isRerun) return "no-answer";
+    rerunCount++;
+    maxActiveCount = Math.max(maxActiveCount, ++activeCount);
+    await Promise.resolve();
+    activeCount--;
+    return undefined;
+  });
+  expect({ rerunCount, maxActiveCount }).toEqual({ rerunCount: 4, maxActiveCount: 1 });
+});
+
 test("a failure that is still waiting for its rerun when the time budget ends is confirmed anyway", async () => {
   // Runs 1 and 2 both time out. The rerun of run 1 outlasts the budget and passes. Meanwhile, the
   // failure of run 2 waits in a queue. The rerun of run 2 starts afterwards, and fails.
