@@ -36,6 +36,7 @@ export class ProcessMonitor {
   readonly #tail: string[] = [];
   readonly #ignored: IgnoredOutput;
   #isStopped = false;
+  #hasViolatedProtocol = false;
 
   constructor(name: string, options: ProcessOptions, observer: NodeObserver) {
     this.#name = name;
@@ -53,6 +54,11 @@ export class ProcessMonitor {
 
   get isStopped(): boolean {
     return this.#isStopped;
+  }
+
+  /** True once the node has violated the protocol. The test ignores its output from then on. */
+  get hasViolatedProtocol(): boolean {
+    return this.#hasViolatedProtocol;
   }
 
   /** True if stdout currently ends in the middle of a line. */
@@ -85,7 +91,9 @@ export class ProcessMonitor {
 
   /** Reports a protocol violation. `problem` completes a sentence that starts with "Node n1". */
   reportViolation(problem: string): void {
-    if (!this.#isStopped) this.#observer.onViolation(this.#name, `Node ${this.#name} ${problem}`);
+    if (this.#isStopped) return;
+    this.#hasViolatedProtocol = true;
+    this.#observer.onViolation(this.#name, `Node ${this.#name} ${problem}`);
   }
 
   reportClosedPipe(pipe: "stdin" | "stdout"): void {
@@ -150,7 +158,9 @@ export class ProcessMonitor {
     this.#tail.push(line);
     if (this.#tail.length > TAIL_LINES) this.#tail.shift();
     const isAccepted = this.#observer.onLine(this.#name, line);
-    if (!isAccepted) this.#ignored.append(line);
+    if (isAccepted) return;
+    this.#hasViolatedProtocol = true;
+    this.#ignored.append(line);
   }
 }
 

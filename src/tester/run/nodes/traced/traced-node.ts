@@ -69,14 +69,12 @@ export class TracedNode {
   #newlineTimer: ScheduledCall | undefined;
   #hasClosedPipe = false;
   #isPaused = false;
-  /** Set once the node has violated the protocol. The test ignores its output from then on. */
-  #hasViolatedProtocol = false;
 
   constructor(name: string, random: Random, context: TracedNodeContext) {
     const { options, clock } = context;
     this.name = name;
     this.#context = context;
-    this.monitor = new ProcessMonitor(name, options, this.#detectViolations(context.observer));
+    this.monitor = new ProcessMonitor(name, options, context.observer);
 
     using resources = new DisposableStack();
     using childEnds = new DisposableStack();
@@ -169,22 +167,6 @@ export class TracedNode {
     return true;
   }
 
-  #detectViolations(observer: NodeObserver): NodeObserver {
-    return {
-      onLine: (name, line) => {
-        const isAccepted = observer.onLine(name, line);
-        if (!isAccepted) this.#hasViolatedProtocol = true;
-        return isAccepted;
-      },
-      onViolation: (...args) => {
-        this.#hasViolatedProtocol = true;
-        observer.onViolation(...args);
-      },
-      onExit: (...args) => observer.onExit(...args),
-      onLog: (...args) => observer.onLog?.(...args),
-    };
-  }
-
   /**
    * Handles an error from the tracer: delivers the node's last output, kills the node and throws.
    * However, a TracerLimit is not thrown if the node has violated the protocol, so that the test
@@ -196,7 +178,7 @@ export class TracedNode {
     this.#stdout.drain();
     this.#deliverOutput();
     this.kill();
-    if (this.#hasViolatedProtocol && error instanceof TracerLimit) return;
+    if (this.monitor.hasViolatedProtocol && error instanceof TracerLimit) return;
     const code = getErrorCode(error);
     if (code !== "EPERM" && code !== "EACCES") throw error;
     throw new TracerLimit(
@@ -237,7 +219,7 @@ export class TracedNode {
     this.#deliverOutput();
     // The test cannot report a violation until the turn ends, and a node that prints forever never
     // ends its turn. Killing the node ends the turn.
-    if (this.#hasViolatedProtocol) this.kill();
+    if (this.monitor.hasViolatedProtocol) this.kill();
     return drained.length > 0;
   }
 
