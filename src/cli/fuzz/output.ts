@@ -7,6 +7,7 @@ import { type Trial } from "../search/pool.ts";
 import { formatCommandLine } from "../self.ts";
 import { testArgs } from "../shrink/plan-command.ts";
 import { trialExitCode } from "../shrink/reproduce.ts";
+import { REPLAY_TEXTS } from "../shrink/shrink-run.ts";
 import { type Stream } from "../terminal.ts";
 import { formatTable, wrap } from "../text.ts";
 import { type FuzzCommand } from "./command.ts";
@@ -93,12 +94,6 @@ function headline({ finding, shrunk }: Conclusion): string {
   return `${verdict}: ${shrunk?.title ?? failure.title} (${details})`;
 }
 
-const REAL_TIME_TEXTS = {
-  reproduced: "Found in virtual time, and reproduced in real time.",
-  "not-reproduced":
-    "Found in virtual time. The failure did not reproduce in real time, where this order of events is rare but possible.",
-} as const;
-
 function explain(conclusion: Conclusion, { test }: FuzzCommand): readonly string[] {
   const { finding, shrunk, trial, conditions, realTime } = conclusion;
   const { failure, status, run, runNumber, curedAfterSeconds } = finding;
@@ -108,7 +103,7 @@ function explain(conclusion: Conclusion, { test }: FuzzCommand): readonly string
       "No smaller failing run was found in the time available.",
     ]),
   ];
-  if (shrunk === undefined && realTime !== undefined) paragraphs.push(REAL_TIME_TEXTS[realTime]);
+  if (shrunk === undefined && realTime !== undefined) paragraphs.push(REPLAY_TEXTS[realTime]);
   if (shrunk === undefined && status === "seen-once") {
     paragraphs.push("The failure was seen only once, so it may be a rare race.");
   }

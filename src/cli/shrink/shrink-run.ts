@@ -311,7 +311,7 @@ const FALLBACK_TEXTS = {
   "out-of-time": "No run has failed in virtual time so far",
 } as const;
 
-const REPLAY_TEXTS = {
+export const REPLAY_TEXTS = {
   reproduced: "Found in virtual time, and reproduced in real time.",
   "not-reproduced":
     "Found in virtual time. The failure did not reproduce in real time, where this order of events is rare but possible.",

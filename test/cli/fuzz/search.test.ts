@@ -14,7 +14,7 @@ import { type Pool, type TrialOptions } from "../../../src/cli/search/pool.ts";
 import { toTrial, withClock } from "../../../src/cli/search/trial.ts";
 import { type TestCommand } from "../../../src/cli/test/settings.ts";
 import { type ViolationKind } from "../../../src/tester/run/incidents.ts";
-import { runVirtual } from "../../../src/tester/tester.ts";
+import { runTrial } from "../shrink/in-process.ts";
 
 const BASE_ARGS = "-w echo --node-count 3 --time-limit 1 --seed 2";
 
@@ -35,11 +35,9 @@ function fakePool(script: Script): Pool {
 
   /** Queues a simulation, because simulations in one process must not overlap. */
   function simulate(command: TestCommand) {
-    const outcome = previous.then(() =>
-      runVirtual(command, (host) => makeNode(host, NODE_DEFAULTS)),
-    );
-    previous = outcome;
-    return outcome;
+    const trial = previous.then(() => runTrial(command, (host) => makeNode(host, NODE_DEFAULTS)));
+    previous = trial;
+    return trial;
   }
 
   return {
@@ -49,17 +47,12 @@ function fakePool(script: Script): Pool {
     async run(command, signal, options = {}) {
       if (options.onStart !== undefined) queueMicrotask(options.onStart);
       const kind = await script(++callCount, options);
-      const passed = await simulate(command);
+      const { outcome: passed, ...recording } = await simulate(command);
       if (signal.aborted) return undefined;
       const violations = kind === undefined ? [] : [{ kind, node: "n0", timeMs: 0, message: kind }];
       const outcome = { ...passed, violations, end: kind === undefined ? passed.end : "violation" };
       const clock = options.isRealTime ? "real" : "virtual";
-      return toTrial(withClock(command, clock), {
-        outcome,
-        events: [],
-        logs: [],
-        omittedEvents: 0,
-      });
+      return toTrial(withClock(command, clock), { ...recording, outcome });
     },
     close: () => Promise.resolve(),
   };
