@@ -397,7 +397,7 @@ function failedAmong<Run>(attempts: readonly Attempt<Run>[]): FailedAttempt<Run>
 }
 
 /** Consecutive seeds, wrapping around to 0 after the largest valid seed. */
-function seedsFrom(first: number, count: number): number[] {
+export function seedsFrom(first: number, count: number): number[] {
   return Array.from({ length: count }, (_, index) => (first + index) % 2 ** 53);
 }
 

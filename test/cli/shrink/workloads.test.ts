@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { Node, type Body } from "eddy";
+import { ErrorCode, Node, RpcError, type Body } from "eddy";
 import { parseRecordedArgs } from "../../../src/cli/shrink/plan-command.ts";
 import { trialExitCode, testCountFor } from "../../../src/cli/shrink/reproduce.ts";
 import { type Shrunk } from "../../../src/cli/shrink/shrink-run.ts";
@@ -138,7 +138,7 @@ test("duplicate IDs shrink to one request at each of two nodes", async () => {
   expect(plan.operations.map((operation) => operation.node)).toEqual(["n0", "n1"]);
 });
 
-test("a register that is not replicated shrinks to a write and a later read", async () => {
+test("a register that starts with a value that nobody wrote shrinks to at most two operations", async () => {
   const node = serve(() => {
     let value: unknown = 0;
     return {
@@ -151,6 +151,26 @@ test("a register that is not replicated shrinks to a write and a later read", as
     };
   });
   expect((await shrink("-w lin-kv", node)).plan.operations.length).toBeLessThanOrEqual(2);
+});
+
+test("a register that is not replicated shrinks to two writes and a stale read", async () => {
+  const node = serve(() => {
+    const values = new Map<unknown, unknown>();
+    return {
+      read: ({ key }) => ({ value: values.get(key) ?? null }),
+      write({ key, value }) {
+        values.set(key, value);
+        return {};
+      },
+      cas: () => Promise.reject(new RpcError(ErrorCode.notSupported, "unsupported")),
+    };
+  });
+  const shrunk = await shrink("-w lin-kv", node);
+  expect(requestBodies(shrunk)).toMatchObject([
+    { type: "write" },
+    { type: "write" },
+    { type: "read" },
+  ]);
 });
 
 /**
