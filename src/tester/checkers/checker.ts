@@ -86,6 +86,8 @@ export interface WorkloadVerdict {
   readonly assumedModel?: string | undefined;
   /** The headline of a valid run: "no values lost (87 broadcast)". */
   readonly validText: string;
+  /** The headline of an invalid run, if one observation sums up its reasons. */
+  readonly invalidText?: string | undefined;
   /** Why the run is invalid, root cause first. */
   readonly reasons: readonly Reason[];
   /** Observations that weaken the verdict without making the run invalid. */

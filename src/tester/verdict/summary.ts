@@ -195,14 +195,15 @@ function missingHeadline({ maelstromValidity, faults }: Verdict, values: ValuesV
 }
 
 function invalidHeadline(verdict: Verdict): Headline {
-  const { assumedModel: assumed } = verdict.workloadVerdict;
+  const { assumedModel: assumed, invalidText } = verdict.workloadVerdict;
   const title = assumed
     ? `Invalid under ${assumed} (assumed, because the run does not record a consistency model)`
     : "Invalid";
-  return { title, text: explainStricterVerdict(verdict) };
+  const text = invalidText === undefined ? explainStricterVerdict(verdict) : `${invalidText}.`;
+  return { title, text };
 }
 
-/** Explains why eddy finds the run invalid when Maelstrom would not. Empty if Maelstrom agrees. */
+/** Explains which of eddy's extra rules makes the run invalid. Empty if none is needed. */
 function explainStricterVerdict({
   maelstromValidity,
   workloadVerdict,
@@ -213,7 +214,9 @@ function explainStricterVerdict({
   if (workloadVerdict.validity !== false) {
     return `Maelstrom would report ${theirs}, but the run exceeds the limits of challenge ${challenge?.name}.`;
   }
-  return `Maelstrom would report ${theirs}, but ${workloadVerdict.maelstromCrash ?? workloadVerdict.stricterText ?? "eddy is stricter"}.`;
+  // A crash says nothing about the nodes, so it is left for the last caveat.
+  if (workloadVerdict.maelstromCrash !== undefined) return "";
+  return `Maelstrom would report ${theirs}, but ${workloadVerdict.stricterText ?? "eddy is stricter"}.`;
 }
 
 function explainUnknown(verdict: Verdict): string {
@@ -309,6 +312,10 @@ function listCaveats(verdict: Verdict): string[] {
     caveats.push(
       `no operation succeeded on ${formatNodes(unrecoveredNodes)} after a kill, so this run did not test recovery there`,
     );
+  }
+  const { validity, maelstromCrash } = workloadVerdict;
+  if (validity === false && maelstromCrash !== undefined && verdict.maelstromValidity !== false) {
+    caveats.push(`Maelstrom would report unknown: ${maelstromCrash}.`);
   }
   return caveats;
 }

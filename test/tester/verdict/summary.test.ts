@@ -192,12 +192,28 @@ describe("headline", () => {
       "Use only numbers or only strings as IDs.";
     const [valid, invalid] = ["2", "1"].map((lastId) => {
       const lines = [1, '"a"', lastId].map((id) => `0 does generate ${id}`);
-      return headline(checkHistory(parseShorthand(lines.join("\n")), { workload: "unique-ids" }));
+      return findings(checkHistory(parseShorthand(lines.join("\n")), { workload: "unique-ids" }));
     });
-    expect(valid).toBe(
-      `Valid: no duplicates among 3 IDs. Maelstrom would report unknown: ${crash}`,
-    );
-    expect(invalid).toBe(`Invalid: Maelstrom would report unknown, but ${crash}`);
+    const remark = `Maelstrom would report unknown: ${crash}`;
+    expect(valid).toEqual([`Valid: no duplicates among 3 IDs. ${remark}`]);
+    expect([invalid?.[0], invalid?.at(-1)]).toEqual(["Invalid:", remark]);
+  });
+
+  test("says first that every Kafka poll was empty, and last that Maelstrom would crash", () => {
+    const operations = parseShorthand(`
+      0 invoke send [[:send "k" 1]]
+      0 ok send [[:send "k" [0 1]]]
+      0 invoke send [[:send "k" 2]]
+      0 ok send [[:send "k" [1 2]]]
+      0 invoke poll [[:poll]]
+      0 ok poll [[:poll {"k" []}]]`);
+    expect(findings(checkHistory(operations, { workload: "kafka", nodes: ["n0"] }))).toEqual([
+      "Invalid: no poll returned any message (2 acknowledged).",
+      expect.stringContaining(
+        'every message, starting with message 1 of key "k", sent by process 0',
+      ),
+      expect.stringMatching(/^Maelstrom would report unknown: its checker crashes/u),
+    ]);
   });
 
   test("explains why a run had nothing to check", () => {
@@ -266,7 +282,7 @@ describe("reasons and caveats", () => {
     const lines = KAFKA_HISTORY.replace('{"k" [[0 1]]}', "{}");
     const verdict = checkHistory(parseShorthand(lines), { workload: "kafka", nodes: ["n0", "n1"] });
     expect(findings(verdict)).toEqual([
-      "Invalid:",
+      "Invalid: no poll returned any message (1 acknowledged).",
       'Acknowledged but never polled: message 1 of key "k".',
     ]);
   });

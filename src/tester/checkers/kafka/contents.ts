@@ -166,6 +166,14 @@ export function* findInvalidReads(operations: readonly KafkaOperation[]): Genera
   }
 }
 
+/** True if at least one poll succeeded, and no poll returned a message. */
+export function isEveryPollEmpty(operations: readonly KafkaOperation[]): boolean {
+  const polls = operations.filter(({ kind }) => kind === "poll");
+  return (
+    polls.some(({ type }) => type === "ok") && polls.every((poll) => getMessages(poll).length === 0)
+  );
+}
+
 /** results.edn lists at most this many unseen messages of each key. */
 const MAX_UNSEEN_PER_KEY = 32;
 
@@ -221,11 +229,18 @@ export function* findUnseen(
         ({ kind, type, invocation }) => kind === "poll" && type !== "ok" && invocation.isFinal,
       );
       const [first] = failedFinalPolls;
-      if (first === undefined) return `acknowledged but never polled: ${formatList(keys)}.`;
-      return (
-        `${pluralize(failedFinalPolls.length, "final poll")} did not succeed (the first by ${formatCaller(first)}), ` +
-        `so the most recent messages went unseen: ${formatList(keys)}.`
-      );
+      if (first !== undefined) {
+        return (
+          `${pluralize(failedFinalPolls.length, "final poll")} did not succeed (the first by ${formatCaller(first)}), ` +
+          `so the most recent messages went unseen: ${formatList(keys)}.`
+        );
+      }
+      const [earliest] = sent;
+      const list =
+        sent.length > 1 && earliest?.send !== undefined && isEveryPollEmpty(operations)
+          ? `every message, starting with ${formatMessage(earliest)}, sent by ${formatCaller(earliest.send)}`
+          : formatList(keys);
+      return `acknowledged but never polled: ${list}.`;
     },
   };
 }

@@ -21,6 +21,7 @@ import {
   findUnseen,
   findContentAnomalies,
   findInvalidReads,
+  isEveryPollEmpty,
   type LogAnomaly,
 } from "./contents.ts";
 import {
@@ -63,6 +64,10 @@ export function checkKafka({ calls }: WorkloadInput): WorkloadVerdict {
   return {
     validity: anomalies.length === 0,
     validText: `every acknowledged message was polled, in order (${sentCount} sent)`,
+    invalidText:
+      sentCount > 0 && isEveryPollEmpty(operations)
+        ? `no poll returned any message (${sentCount} acknowledged)`
+        : undefined,
     maelstromCrash: crashReason,
     reasons: describeAnomalies(operations, groups),
     metrics: [
