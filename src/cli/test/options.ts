@@ -86,8 +86,9 @@ export const COMMON_OPTIONS: readonly Option<Draft>[] = [
   ),
   defineOption(
     "--command LINE",
-    "shell command that starts a node, run in the current directory",
-    set("shellCommand", nonBlank("a shell command, such as 'go run .'")),
+    "shell command that starts a node, run in the current directory. If the node needs " +
+      "compiling, build it first and use --bin",
+    set("shellCommand", nonBlank("a shell command, such as 'python3 node.py'")),
   ),
   defineOption(
     "--challenge NAME",

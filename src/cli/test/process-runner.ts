@@ -18,6 +18,7 @@ import { builtInNodeArgs, parseBuiltInNodeArgs, usesBuiltInNode } from "./built-
 import { isLibraryProgram } from "./program.ts";
 import { type Runner } from "./runner-types.ts";
 import { type TestCommand } from "./settings.ts";
+import { shellArgv } from "./shell-command.ts";
 
 /** Thrown when `--virtual` needs to trace the node, but this system does not allow tracing. */
 export class TracingUnavailable extends UsageError {
@@ -80,8 +81,8 @@ function resolveNodeCommand(command: TestCommand): readonly [string, ...string[]
   const { bin, shellCommand, nodeArgs } = command;
   if (shellCommand !== undefined) {
     // Nodes start in a temporary directory. Change to the directory from which the user ran eddy,
-    // because a command such as `go run .` expects to run there.
-    return ["/bin/sh", "-c", `cd "$0" && ${shellCommand} "$@"`, process.cwd(), ...nodeArgs];
+    // because a command such as `python3 node.py` expects to run there.
+    return shellArgv(shellCommand, nodeArgs, process.cwd());
   }
   if (bin === undefined) {
     // Validate the built-in node's arguments now. Otherwise, a bad argument would make every node
