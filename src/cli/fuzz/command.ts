@@ -17,6 +17,7 @@ import {
 import { parseTestArgs } from "../test/command.ts";
 import { OPTIONS as TEST_OPTIONS } from "../test/options.ts";
 import { type TestCommand } from "../test/settings.ts";
+import { moveStrayWords } from "../test/stray-words.ts";
 
 interface FuzzSettings {
   seconds: number;
@@ -103,13 +104,17 @@ const IGNORED_OPTIONS = ["edn", "log-stderr", "log-net-send", "log-net-recv"] as
 
 /** Returns undefined for `--help`. Throws a UsageError on invalid arguments. */
 export function parseFuzzArgs(args: readonly string[]): FuzzCommand | undefined {
-  const { commandArgs, nodeArgs } = splitNodeArgs(args);
-  const tokens = tokenize(commandArgs, [...FUZZ_OPTIONS, ...TEST_OPTIONS]);
+  const options = [...FUZZ_OPTIONS, ...TEST_OPTIONS];
+  const split = splitNodeArgs(args);
+  const typed = tokenize(split.commandArgs, options);
+  const values = groupByName(typed);
+  if (values.has("help")) return undefined;
+  const { tokens, nodeArgs, notes } = moveStrayWords("fuzz", options, typed, split.nodeArgs);
   const testTokens = tokens.filter(({ name }) => !FUZZ_OPTIONS.some((own) => own.name === name));
   const test = parseTestArgs([...testTokens.flatMap((token) => token.args), "--", ...nodeArgs]);
   if (test === undefined) return undefined;
+  test.notes.push(...notes);
 
-  const values = groupByName(tokens);
   const settings = { ...DEFAULTS };
   applyOptions(FUZZ_OPTIONS, values, settings);
   if (settings.isRealTime && test.isVirtual) {

@@ -10,12 +10,10 @@ import {
   formatScenario,
   nodeNames,
   partitionsNetwork,
-  shellQuote,
 } from "../../tester/tester.ts";
 import { readText } from "../../tester/system.ts";
 import { NODE_OPTIONS } from "../node.ts";
 import {
-  POSITIONAL,
   splitNodeArgs,
   tokenize,
   applyOptions,
@@ -23,20 +21,21 @@ import {
   type OptionValues,
   type Token,
 } from "../options.ts";
-import { formatCommandLine } from "../self.ts";
 import { commaList, asUsageError, UsageError } from "../option-values.ts";
 import { type SeededCommand } from "./instance.ts";
 import { boundedCount, MAX_SEED, OPTIONS } from "./options.ts";
 import { DEFAULTS, type Draft, type TestCommand } from "./settings.ts";
+import { moveStrayWords } from "./stray-words.ts";
 
 /** Returns undefined for `--help`. Throws a UsageError on invalid arguments. */
 export function parseTestArgs(args: readonly string[]): SeededCommand | undefined {
-  const { commandArgs, nodeArgs } = splitNodeArgs(args);
-  const tokens = tokenizeTestArgs(commandArgs);
-  const values = groupByName(tokens);
+  const split = splitNodeArgs(args);
+  const typed = tokenizeTestArgs(split.commandArgs);
+  const values = groupByName(typed);
   if (values.has("help")) return undefined;
-  rejectStrayArguments(tokens, nodeArgs);
+  const { tokens, nodeArgs, notes } = moveStrayWords("test", OPTIONS, typed, split.nodeArgs);
   const draft = buildDraft(withChallenge(values));
+  draft.notes.push(...notes);
   validate(draft);
   // The command that repeats this test contains the scenario's text rather than a file name,
   // because the file may change.
@@ -71,26 +70,6 @@ function tokenizeTestArgs(args: readonly string[]): readonly Token[] {
     NODE_OPTIONS.some((option) => option.name === name)
       ? "; it is an option of eddy's built-in node, so pass it after --"
       : undefined,
-  );
-}
-
-/**
- * Rejects positional arguments, and suggests a corrected command. Maelstrom passes such arguments
- * to the node, where a mistyped option can go unnoticed. With eddy, the node's arguments must
- * therefore come after `--`.
- */
-function rejectStrayArguments(tokens: readonly Token[], nodeArgs: readonly string[]): void {
-  const stray = groupByName(tokens).get(POSITIONAL) ?? [];
-  if (stray.length === 0) return;
-  const options = tokens.filter(({ name }) => name !== POSITIONAL).flatMap(({ args }) => args);
-  const hasNode = tokens.some(({ name }) => name === "bin" || name === "command");
-  const program = stray.length === 1 ? ["--bin", ...stray] : ["--command", stray.join(" ")];
-  const passed = hasNode ? [...stray, ...nodeArgs] : nodeArgs;
-  const command = ["test", ...options, ...(hasNode ? [] : program)];
-  if (passed.length > 0) command.push("--", ...passed);
-  throw new UsageError(
-    `unexpected argument before --: ${stray.map(shellQuote).join(" ")}. ` +
-      `To ${hasNode ? "pass it to the node" : "test that program"}:\n    ${formatCommandLine(command)}`,
   );
 }
 

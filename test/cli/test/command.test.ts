@@ -276,7 +276,7 @@ describe("options", () => {
 
 describe("positional arguments", () => {
   test.each([
-    ["--bin ./node echo --node-count 1", "echo", "--bin ./node --node-count 1 -- echo"],
+    ["--command ./node echo --node-count 1", "echo", "--command ./node --node-count 1 -- echo"],
     ["a --command=x --rate=2 'b c' -- --d", "a 'b c'", "--command=x --rate=2 -- a 'b c' --d"],
   ])(
     "are rejected, with a corrected command that puts them after --: %s",
