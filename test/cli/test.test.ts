@@ -95,6 +95,7 @@ describe("a test in virtual time", () => {
       "  stable latency   p50 0 ms, p95 0 ms, p99 0 ms, max 0 ms",
       "",
       `Results: ${directory}/store/broadcast/${readlinkSync(`${directory}/store/broadcast/latest`)}`,
+      "Everything looks good!",
       expect.stringMatching(
         /^\{:valid\? true, :ok-count \d+, .*:lost-count 0, :msgs-per-op \S+, .*:ok-fraction 1\.0, .*\}$/,
       ),
@@ -104,6 +105,7 @@ describe("a test in virtual time", () => {
     expect(readdirSync(latest).toSorted()).toEqual([
       "history.edn",
       "history.txt",
+      "jepsen.log",
       "journal.jsonl",
       "latency.svg",
       "logs.jsonl",

@@ -10,6 +10,7 @@ import { operationValue } from "../../tester/tester.ts";
 import { formatResults, Store, writeText } from "../../tester/system.ts";
 import { writeReportAndPlots } from "../report.ts";
 import { type Trial } from "../search/pool.ts";
+import { writeJepsenLog } from "../test/maelstrom-output.ts";
 import { trialExitCode } from "./reproduce.ts";
 
 /**
@@ -36,8 +37,11 @@ export function storeTrial(trial: Trial): string {
     writeText(join(logDirectory, `${name}.log`), lines.join(""));
   }
 
-  if (checked.verdict !== undefined) store.writeResults(formatResults(checked.verdict));
-  store.writeRun({ ...checked.run, exitCode: trialExitCode(trial) });
+  const results = checked.verdict && formatResults(checked.verdict);
+  const exitCode = trialExitCode(trial);
+  if (results) store.writeResults(results);
+  store.writeRun({ ...checked.run, exitCode });
+  writeJepsenLog(store.path, exitCode, results);
   writeReportAndPlots(store.path, checked);
   return store.path;
 }

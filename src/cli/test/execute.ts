@@ -10,6 +10,7 @@ import { writeReportAndPlots, freeMemory } from "../report.ts";
 import { canRedraw, printErr, openInBrowser, redraw } from "../terminal.ts";
 import { NODE_EXITED } from "../text.ts";
 import { checkOutcome, type TestInstance, type TestResult } from "./instance.ts";
+import { writeJepsenLog } from "./maelstrom-output.ts";
 import { printFooter, printIncidents, printLogs, printVerdict } from "./output.ts";
 import { type Runner } from "./runner.ts";
 
@@ -150,7 +151,7 @@ function abandon({ run, out }: TestInstance, path: string | undefined, error: un
   return { run: { ...run, end: "failed", exitCode, reason, remarks: [reason] } };
 }
 
-/** Writes the final run.json, prints the footer and returns the exit code. */
+/** Writes the final run.json and jepsen.log, prints the footer and returns the exit code. */
 function finish(
   instance: TestInstance,
   result: TestResult,
@@ -159,8 +160,9 @@ function finish(
 ): number {
   try {
     store?.writeRun(result.run);
+    if (store) writeJepsenLog(store.path, result.run.exitCode, result.results);
   } catch (error) {
-    // Failing to update run.json does not change the exit code.
+    // Failing to write these files does not change the exit code.
     reportFailure("test", error);
   }
   printFooter(instance, result, store?.path, outcome);

@@ -14,6 +14,7 @@ import { formatCommandLine } from "../self.ts";
 import { printOut, type Stream } from "../terminal.ts";
 import { formatSummary, wrap } from "../text.ts";
 import { type TestInstance, type TestResult } from "./instance.ts";
+import { CLOSING_LINES } from "./maelstrom-output.ts";
 import { DEFAULTS, type TestCommand } from "./settings.ts";
 
 /** Prints protocol violations and warnings. */
@@ -93,9 +94,11 @@ export function printFooter(
     const validity = exitCode === ExitCode.invalid ? false : null;
     printOut(JSON.stringify({ "valid?": validity, run: summary, ...results?.json }));
   }
-  // When stdout is piped, its last line is the verdict as EDN.
-  const isForScripts = !command.isJson && !out.isTerminal && exitCode !== ExitCode.failed;
-  if (results && isForScripts) out.print(results.line);
+  // When stdout is piped, it ends with Maelstrom's closing line and the verdict as EDN.
+  const closingLine = CLOSING_LINES.get(exitCode);
+  if (command.isJson || out.isTerminal || closingLine === undefined) return;
+  out.print(closingLine);
+  if (results) out.print(results.line);
 }
 
 /**
