@@ -9,6 +9,10 @@
  * node and registering it here.
  */
 
+import { existsSync } from "node:fs";
+
+const SHELL = "/bin/sh";
+
 const SCRIPT = `trap "" INT TERM HUP
 while read -r line; do groups=$line; done
 for group in $groups; do kill -KILL "-$group"; done`;
@@ -20,8 +24,13 @@ export interface Watchdog {
   close(): void;
 }
 
+/**
+ * On a system without a shell, the watchdog does nothing. The only children there are the workers
+ * of a search in virtual time, which exit when their parent disconnects.
+ */
 export function startWatchdog(): Watchdog {
-  const shell = Bun.spawn(["/bin/sh", "-c", SCRIPT], {
+  if (process.platform === "win32" || !existsSync(SHELL)) return { watch() {}, close() {} };
+  const shell = Bun.spawn([SHELL, "-c", SCRIPT], {
     cwd: "/",
     stdio: ["pipe", "ignore", "ignore"],
     detached: true,
