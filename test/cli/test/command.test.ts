@@ -208,7 +208,7 @@ describe("options", () => {
     [["--nodes", "n1,n1"], "node names must be unique"],
     [["--seed", "-1"], "Option '--seed' argument is ambiguous"],
     [["--workload", "paxos"], "--workload must be one of broadcast, g-set, echo, unique-ids, g-"],
-    [["--command", " "], "--command must be a shell command, such as 'go run .'"],
+    [["--command", " "], "--command must be a shell command, such as 'python3 node.py'"],
     [["--time-limit", "1.5"], '--time-limit must be an integer >= 0, not "1.5"'],
     [["--node-count", "0"], '--node-count must be an integer from 1 to 100000, not "0"'],
     [["--concurrency", "100001"], 'up to 100000 in total, not "100001"'],
