@@ -258,6 +258,10 @@ names a file, the steps are read from that file`,
     {
       set(draft, input) {
         draft.scenario = readScenario(input, draft.nodes);
+        // The runtime has already replaced any invalid bytes in the command line.
+        if (input.includes("\uFFFD")) {
+          draft.notes.push("--scenario contains U+FFFD, so the command line may not be in UTF-8");
+        }
         if (draft.scenario.length > 0) return;
         draft.notes.push(`--scenario ${shellQuote(input)} has no steps`);
       },

@@ -12,7 +12,7 @@ import { validityFromEdn } from "../checkers/validity.ts";
 import { parseTestOptions, parseAbnormalEnd } from "./maelstrom-log.ts";
 import { type RunMetadata } from "../verdict/checked-run.ts";
 import { parseRun } from "./run-json.ts";
-import { findFile, readText, UnreadableFile } from "./text-file.ts";
+import { findFile, readLossyText, readText, UnreadableFile } from "./text-file.ts";
 
 /** Every run has at least one of these files, possibly compressed, even if the test crashed. */
 const RUN_FILES = "{history.edn,run.json,jepsen.log,journal.jsonl}*";
@@ -118,14 +118,14 @@ export function readRunSettings(directory: string): RunMetadata {
   }
   const resultsPath = findFile(directory, "results.json");
   const stored = parseRun(readText(runPath), () =>
-    resultsPath === undefined ? "{}" : readText(resultsPath),
+    resultsPath === undefined ? "{}" : readLossyText(resultsPath),
   );
   return { ...stored, reason: stored.reason && printable(stored.reason) };
 }
 
 function readLog(directory: string): string {
   const path = findFile(directory, "jepsen.log");
-  return path === undefined ? "" : readText(path);
+  return path === undefined ? "" : readLossyText(path);
 }
 
 /**
@@ -167,7 +167,7 @@ function readResults(directory: string): EdnMap | UnreadableFile | undefined {
   const path = findFile(directory, "results.edn");
   if (path === undefined) return undefined;
   try {
-    const results = readEdn(readText(path));
+    const results = readEdn(readLossyText(path));
     return results instanceof EdnMap ? results : undefined;
   } catch (error) {
     if (!(error instanceof EdnError)) throw error;

@@ -29,6 +29,7 @@ const ARCHIVE_TYPES = [
 ] as const;
 
 const UTF8_BOM_FIRST_BYTE = 0xef;
+const UTF32_BOMS: ReadonlySet<string> = new Set(["fffe0000", "0000feff"]);
 const CARRIAGE_RETURN = 13;
 
 /**
@@ -41,30 +42,61 @@ export function findFile(directory: string, name: string): string | undefined {
     .find((path) => existsSync(path));
 }
 
-/** Reads a whole file and normalises its line endings to LF. Throws UnreadableFile. */
+/**
+ * Reads a whole file and normalises its line endings to LF. Throws UnreadableFile, also for bytes
+ * that are invalid in the file's encoding: replacing them could make two different values equal.
+ */
 export function readText(path: string): string {
+  const bytes = decompress(readFileSync(path), path);
+  const decoder = new TextDecoder(detectEncoding(bytes, path), { fatal: true });
+  return normaliseLineEndings(decode(decoder, bytes, path));
+}
+
+/**
+ * Like `readText`, but replaces invalid bytes with U+FFFD. This suits logs and results, which may
+ * be truncated or written in the platform's encoding, and from which no values are taken.
+ */
+export function readLossyText(path: string): string {
   return new TextDecoder().decode(readUtf8(path));
 }
 
-/** Like `readText`, but returns UTF-8 bytes, so that most files need no decoding. */
+/** Like `readLossyText`, but returns UTF-8 bytes, so that most files need no decoding. */
 export function readUtf8(path: string): Uint8Array {
   const bytes = decompress(readFileSync(path), path);
   const encoding = detectEncoding(bytes, path);
   const isNormalised =
     encoding === "utf-8" && bytes[0] !== UTF8_BOM_FIRST_BYTE && !bytes.includes(CARRIAGE_RETURN);
   if (isNormalised) return bytes;
-  const text = new TextDecoder(encoding).decode(bytes);
-  return new TextEncoder().encode(text.replaceAll(/\r\n?/gu, "\n"));
+  return new TextEncoder().encode(normaliseLineEndings(new TextDecoder(encoding).decode(bytes)));
+}
+
+function normaliseLineEndings(text: string): string {
+  return text.replaceAll(/\r\n?/gu, "\n");
+}
+
+/** Decodes with a fatal decoder. With `stream`, the bytes may end in the middle of a character. */
+function decode(decoder: TextDecoder, bytes: Uint8Array, path: string, stream = false): string {
+  try {
+    return decoder.decode(bytes, { stream });
+  } catch (error) {
+    if (!(error instanceof TypeError)) throw error;
+    throw encodingError(path, `not valid ${decoder.encoding.toUpperCase()}`);
+  }
+}
+
+function encodingError(path: string, problem: string): UnreadableFile {
+  return new UnreadableFile(`${basename(path)} is ${problem}; save it as UTF-8`);
 }
 
 /**
- * Detects a file's encoding from its first two bytes. PowerShell and Notepad write UTF-16, usually
+ * Detects a file's encoding from its first bytes. PowerShell and Notepad write UTF-16, usually
  * with a byte order mark. If there is no such mark, a zero byte shows that the file is UTF-16,
  * because UTF-8 text contains no zero bytes.
  */
 function detectEncoding(bytes: Uint8Array, path: string): "utf-8" | "utf-16le" | "utf-16be" {
   // Throws if the decompressed data is in an unsupported archive format, as in a .tar.gz.
   detectCompression(bytes, path);
+  if (UTF32_BOMS.has(bytes.subarray(0, 4).toHex())) throw encodingError(path, "in UTF-32");
   const [first, second] = bytes;
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return "utf-16le";
   const isBigEndian = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0);
@@ -110,8 +142,8 @@ export async function* streamLines(
   let parts: string[] = [];
   try {
     for await (const chunk of await openStream(path, progress)) {
-      decoder ??= new TextDecoder(detectEncoding(chunk, path));
-      const [first = "", ...lines] = decoder.decode(chunk, { stream: true }).split("\n");
+      decoder ??= new TextDecoder(detectEncoding(chunk, path), { fatal: true });
+      const [first = "", ...lines] = decode(decoder, chunk, path, true).split("\n");
       parts.push(first);
       for (const line of lines) {
         yield parts.join("");
@@ -122,7 +154,8 @@ export async function* streamLines(
     // DecompressionStream reports corrupt input as a TypeError.
     throw error instanceof TypeError ? decompressionError(path) : error;
   }
-  yield parts.join("") + (decoder?.decode() ?? "");
+  // The decoder is not flushed, because a crash can truncate a file in the middle of a character.
+  yield parts.join("");
 }
 
 /** Opens a file as a stream of decompressed bytes. */

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import {
   findFile,
   streamLines,
+  readLossyText,
   readText,
   readUtf8,
   replaceText,
@@ -69,6 +70,18 @@ describe("the error for an unreadable file", () => {
     await expect(Array.fromAsync(streamLines(path))).rejects.toThrow(message);
   });
 
+  test.each<readonly [string, Uint8Array]>([
+    ["not valid UTF-8", Buffer.from(TEXT, "latin1")],
+    ["not valid UTF-16LE", Buffer.from("\uFEFFone \uD800\n", "utf16le")],
+    ["in UTF-32", Buffer.from("fffe000061000000", "hex")],
+  ])("says that it is %s", async (problem, bytes) => {
+    const path = join(directory, "steps");
+    writeFileSync(path, bytes);
+    const message = `steps is ${problem}; save it as UTF-8`;
+    expect(() => readText(path)).toThrow(message);
+    await expect(Array.fromAsync(streamLines(path))).rejects.toThrow(message);
+  });
+
   test("reports a truncated gzip stream", async () => {
     const path = join(directory, "truncated.gz");
     writeFileSync(path, Bun.gzipSync(Buffer.from(TEXT.repeat(1000))).subarray(0, 40));
@@ -76,6 +89,14 @@ describe("the error for an unreadable file", () => {
     expect(() => readText(path)).toThrow(message);
     await expect(Array.fromAsync(streamLines(path))).rejects.toThrow(message);
   });
+});
+
+test("only readText rejects a file that ends in the middle of a character", async () => {
+  const path = join(directory, "cut");
+  writeFileSync(path, Buffer.from("one\né").subarray(0, -1));
+  expect(() => readText(path)).toThrow("not valid UTF-8");
+  expect(readLossyText(path)).toBe("one\n\uFFFD");
+  expect(await Array.fromAsync(streamLines(path))).toEqual(["one", ""]);
 });
 
 test("replaceText writes through a symbolic link and leaves no temporary file", () => {
