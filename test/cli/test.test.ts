@@ -167,7 +167,7 @@ describe("a test in virtual time", () => {
     const seed = /^Seed (\d+)\n/.exec(output)?.[1];
     expect(output).toContain(`\n${INVALID}\n  - `);
     expect(output).toContain(
-      `eddy test --virtual --time-limit 2 --rate=20 --store ${directory}/store --seed ${seed} -- --strategy local\n{:valid? false, `,
+      `eddy test --virtual --time-limit 2 --rate=20 --store ${directory}/store --seed ${seed} -- --strategy local\nAnalysis invalid!\n{:valid? false, `,
     );
   });
 
