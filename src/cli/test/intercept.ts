@@ -34,3 +34,16 @@ export function observe(
   };
   Reflect.set(owner, name, new Proxy(original, handler));
 }
+
+/** Unlike `intercept`, this also replaces the calls that are made while no process is current. */
+export function wrap(
+  owner: object,
+  name: string,
+  replacement: (args: unknown[], original: (args: unknown[]) => unknown) => unknown,
+): void {
+  const handler: ProxyHandler<() => unknown> = {
+    apply: (target, self, args) =>
+      replacement(args, (passed) => Reflect.apply(target, self, passed)),
+  };
+  Reflect.set(owner, name, new Proxy(Reflect.get(owner, name), handler));
+}

@@ -7,10 +7,9 @@
  * In this file, a parameter or local variable named `process` is the calling node's ProgramProcess.
  */
 
-import { Console } from "node:console";
-import { Writable } from "node:stream";
 import { intercept, observe } from "./intercept.ts";
-import { currentProcess, type ProgramProcess } from "./virtual-process.ts";
+import { replaceOutput } from "./virtual-output.ts";
+import { type ProgramProcess } from "./virtual-process.ts";
 import { replaceClocks, replaceTimers } from "./virtual-timers.ts";
 
 let isReplaced = false;
@@ -22,81 +21,9 @@ export function replaceGlobals(): void {
   replaceClocks();
   // Combine two random 32-bit integers into a fraction with 53 random bits.
   intercept(Math, "random", ({ random }) => (random() * 2 ** 21 + (random() >>> 11)) / 2 ** 53);
-  replaceConsole();
-  replaceStreams();
+  replaceOutput();
   replaceLifecycle();
   warnAboutRealTime();
-}
-
-const STDOUT_METHODS = ["log", "info", "debug", "dir", "dirxml", "table", "count"] as const;
-const OTHER_METHODS = [
-  "error",
-  "warn",
-  "trace",
-  "assert",
-  "clear",
-  "countReset",
-  "group",
-  "groupCollapsed",
-  "groupEnd",
-  "time",
-  "timeLog",
-  "timeEnd",
-] as const;
-
-/** Each node has its own console, because a console holds counters, timers and indentation. */
-const consoles = new WeakMap<ProgramProcess, Console>();
-
-function replaceConsole(): void {
-  // A node's code can also run while no ProgramProcess is current, for example after a top-level
-  // await or after real IO. Whatever the node prints at such a time goes to stderr, so that it does
-  // not mix with eddy's stdout.
-  const fallback = new Console(process.stderr);
-  for (const name of [...STDOUT_METHODS, ...OTHER_METHODS]) {
-    const usesStdout = STDOUT_METHODS.some((method) => method === name);
-    console[name] = (...args: unknown[]): void => {
-      const process = currentProcess();
-      if (usesStdout && process) warnAboutStdout(process, `console.${name}`);
-      const target = process ? consoles.getOrInsertComputed(process, makeConsole) : fallback;
-      Reflect.apply(target[name], target, args);
-    };
-  }
-}
-
-function makeConsole(process: ProgramProcess): Console {
-  const stdout = new Writable();
-  stdout.write = (text: unknown) => writeToLog(process, text);
-  return new Console({ stdout, ignoreErrors: false, colorMode: false });
-}
-
-function replaceStreams(): void {
-  intercept(process.stderr, "write", writeToLog);
-  for (const [owner, label] of [
-    [process.stdout, "process.stdout.write"],
-    [console, "console.write"],
-  ] as const) {
-    intercept(owner, "write", (process, ...args) => {
-      warnAboutStdout(process, label);
-      return writeToLog(process, ...args);
-    });
-  }
-}
-
-/** A replacement for `Writable.write` that sends the text to the node's log. */
-function writeToLog(process: ProgramProcess, ...[chunk, ...rest]: unknown[]): boolean {
-  const text = chunk instanceof Uint8Array ? new TextDecoder().decode(chunk) : String(chunk);
-  process.log("info", text.replace(/\n$/u, ""));
-  const callback = rest.at(-1);
-  if (typeof callback === "function") queueMicrotask(() => callback());
-  return true;
-}
-
-function warnAboutStdout(process: ProgramProcess, call: string): void {
-  process.warn(
-    "stdout-write",
-    `called ${call}, which writes to stdout. Here the text went to the node's log, but it would ` +
-      "break a real process, whose stdout carries only messages. Use node.log or console.error.",
-  );
 }
 
 /** The signals that make a node exit with code 0 when it runs as a real process, with StdioHost. */
@@ -140,7 +67,7 @@ function warnAboutRealTime(): void {
   const calls: readonly (readonly [owner: object, prefix: string, names: readonly string[]])[] = [
     [globalThis, "", ["fetch"]],
     [Atomics, "Atomics.", ["wait", "waitAsync"]],
-    [Bun, "Bun.", ["file", "write", "spawn", "connect", "listen", "serve"]],
+    [Bun, "Bun.", ["$", "file", "write", "spawn", "connect", "listen", "serve"]],
     [require("node:fs/promises"), "fs.promises.", ["open", "readFile", "writeFile", "appendFile"]],
   ];
   for (const [owner, prefix, names] of calls) {

@@ -75,6 +75,28 @@ test("writes an unhandled rejection to the log of the node that caused it", asyn
   expect([errors, exitCode]).toEqual(["", 0]);
 });
 
+test("nothing that a program writes to stdout reaches the output of --json", async () => {
+  const path = writeEcho(`if (request.body.msg_id === 1) {
+    writeSync(1, "a");
+    void Bun.write(Bun.stdout, "b");
+    void Bun.file(1).write("c");
+    void writeFile("/dev/stdout", "d");
+    Bun.spawnSync(["echo", "e"], { stdout: "inherit" });
+    execSync("echo f", { stdio: "inherit" });
+    void Bun.$\`echo h\`.then(() => {});
+  }`);
+  const prelude = `import { execSync } from "node:child_process";
+import { writeSync } from "fs";
+import { writeFile } from "node:fs/promises";
+new Blob(["g"]).stream().pipeTo(new WritableStream({ write: (g) => void process.stdout.write(g) }));
+`;
+  writeFileSync(path, prelude + readFileSync(path, "utf8"));
+  const { output } = await startIn(directory, ["--json", "--node-count", "1", ...ECHO, path]).ended;
+  expect(JSON.parse(output)).toMatchObject({ "valid?": true });
+  const log = readFileSync(join(directory, "store/latest/node-logs/n0.log"), "utf8");
+  expect(log).toMatch(/ a\n.* b\n.* c\n.* d\n/u);
+});
+
 test("suggests eddy fuzz only once, even if a user's node passes a challenge twice", async () => {
   const path = writeEcho("");
   const args = ["--virtual", "--challenge", "1", "--test-count", "2", "--bin", path];

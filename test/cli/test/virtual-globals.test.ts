@@ -96,13 +96,28 @@ test("reports a node that exits while its module is still loading", async () => 
   expect(violations[0]?.message).toStartWith("Node n0 exited with code 2 before writing any");
 });
 
+const FS_IMPORTS = `import fs, { writeFileSync, writeSync } from "node:fs";
+import * as bare from "fs";
+if (require("node:fs") !== fs || require("fs") !== fs) throw new Error("fs has two copies");`;
+
 test.each([
   ["console.error('hello %d', 1)", undefined],
   ["process.stderr.write('hello 1\\n')", undefined],
   ["console.log('hello', 1)", "console.log"],
   ["process.stdout.write('hello 1\\n')", "process.stdout.write"],
+  ["process.stdout.end('hello 1')", "process.stdout.end"],
+  ["writeSync(2, 'hello 1\\n')", undefined],
+  ["writeSync(1, 'hello 1\\n')", "fs.writeSync"],
+  ["bare.writeSync(1, Buffer.from('-hello 1-'), 1, 7)", "fs.writeSync"],
+  ["writeSync(fs.openSync('/dev/stdout', 'w'), 'hello 1')", "fs.writeSync"],
+  ["writeFileSync('/dev/stdout', 'hello 1')", "fs.writeFileSync"],
+  ["require('fs').appendFileSync(1, 'hello 1')", "fs.appendFileSync"],
+  ["fs.writevSync(1, [Buffer.from('hello'), Buffer.from(' 1')])", "fs.writevSync"],
+  ["await new Promise((done) => fs.write(1, 'hello 1', done))", "fs.write"],
+  ["fs.createWriteStream('', { fd: 1 }).write('hello 1')", "fs.createWriteStream"],
+  ["Bun.stdout.writer().write('hello 1')", "Bun.stdout.writer"],
 ])("the output of %s goes to the node's log", async (code, call) => {
-  const { log, warnings, end } = await run(code);
+  const { log, warnings, end } = await run(code, FS_IMPORTS);
   expect(log).toContain(" hello 1\n");
   expect(warnings.map(({ message }) => message.split(",")[0])).toEqual(
     call ? [`Node n0 called ${call}`] : [],
