@@ -1,7 +1,7 @@
 /** A node's data file that tests can reopen, inspect and tamper with, in a temporary directory. */
 
 import { Database } from "bun:sqlite";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { DataFile } from "../../../src/node/stdio/data-file.ts";
 import { type FileHeader } from "../../../src/node/stdio/file-header.ts";
@@ -63,6 +63,9 @@ export class TempDataFile {
   }
 
   remove(): void {
+    // A test may have made the data directory read-only, and then only root could empty it.
+    const data = `${this.directory}/data`;
+    if (existsSync(data)) chmodSync(data, 0o755);
     rmSync(this.directory, { recursive: true });
   }
 }
