@@ -1,10 +1,9 @@
 /** Tests the starter nodes: example broadcast nodes in four languages, shipped in each release. */
 
-import { expect, test } from "bun:test";
-import { join } from "node:path";
+import { describe, expect, test } from "bun:test";
 import { emptyDirectory } from "../support/directory.ts";
 import { init, line } from "../support/messages.ts";
-import { STARTER_NODES, testHeaderCommands } from "./starter-nodes.ts";
+import { prepare, STARTER_NODES, testHeaderCommands } from "./starter-nodes.ts";
 
 const directory = emptyDirectory();
 
@@ -12,13 +11,12 @@ const directory = emptyDirectory();
 // runs them for only one language. heavy-broadcast.ts covers the other languages.
 for (const node of STARTER_NODES.slice(0, 1)) testHeaderCommands(node, directory);
 
-for (const { language, file, interpreters } of STARTER_NODES) {
-  const [interpreter = ""] = interpreters;
-  test.skipIf(Bun.which(interpreter) === null)(
-    `the ${language} starter node rejects unknown and malformed requests`,
-    async () => {
-      const path = join(import.meta.dir, "../../src/examples", file);
-      const command = interpreter === "go" ? ["go", "run", path] : [interpreter, path];
+for (const node of STARTER_NODES) {
+  const [interpreter = ""] = node.interpreters;
+  describe.skipIf(Bun.which(interpreter) === null)(`the ${node.language} starter node`, () => {
+    const command = prepare(node);
+
+    test("rejects unknown and malformed requests", async () => {
       const requests = [
         init(),
         line("c1", { type: "nonsense", msg_id: 2 }),
@@ -31,7 +29,6 @@ for (const { language, file, interpreters } of STARTER_NODES) {
         { type: "error", code: 10, in_reply_to: 2 },
         { type: "error", code: 12, in_reply_to: 3 },
       ]);
-    },
-    90_000,
-  );
+    });
+  });
 }

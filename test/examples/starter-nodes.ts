@@ -3,11 +3,13 @@
  * test that runs the commands in a starter node's header comment.
  */
 
-import { expect, test } from "bun:test";
+import { describe, expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { tarGz } from "../../src/release/archive.ts";
 import { examples } from "../../src/release/npm.ts";
+import { compileBeforeAll, runBuild } from "../support/compile.ts";
+import { sharedDirectory } from "../support/directory.ts";
 import { executable } from "../support/executable.ts";
 import { VALID } from "../support/expected-text.ts";
 
@@ -25,16 +27,29 @@ export const STARTER_NODES: readonly StarterNode[] = [
 ];
 
 /**
+ * Returns the command that starts a node. If the node needs compiling, that happens before the
+ * tests of the enclosing `describe` block.
+ */
+export function prepare({ file, interpreters: [interpreter = ""] }: StarterNode): string[] {
+  const source = join(import.meta.dir, "../../src/examples", file);
+  if (interpreter !== "go") return [interpreter, source];
+  const program = join(sharedDirectory(), "node");
+  compileBeforeAll(() => runBuild("go", "build", "-o", program, source));
+  return [program];
+}
+
+/**
  * Registers a test that unpacks the examples into `directory` and runs the commands in the node's
  * header comment. `directory` must be empty when the test starts.
  */
-export function testHeaderCommands(
-  { language, file, interpreters }: StarterNode,
-  directory: string,
-): void {
-  test.skipIf(interpreters.some((name) => Bun.which(name) === null))(
-    `the commands in the ${language} starter node's header comment succeed`,
-    async () => {
+export function testHeaderCommands(node: StarterNode, directory: string): void {
+  const { language, file, interpreters } = node;
+  const isMissing = interpreters.some((name) => Bun.which(name) === null);
+  describe.skipIf(isMissing)(`the ${language} starter node's header comment`, () => {
+    // Fill the compiler's cache, so that a build command in the comment only has to link.
+    prepare(node);
+
+    test("lists commands that succeed", async () => {
       writeFileSync(join(directory, "archive"), tarGz(examples()));
       Bun.spawnSync(["tar", "-xzf", "archive"], { cwd: directory });
       const cwd = join(directory, "examples");
@@ -52,7 +67,6 @@ export function testHeaderCommands(
       const valid = lines.filter((text) => text.startsWith(VALID));
       expect(valid.length).toBe(interpreters.length + 1);
       expect(await child.exited).toBe(0);
-    },
-    90_000,
-  );
+    });
+  });
 }

@@ -1,4 +1,4 @@
-/** The executable under test, built on demand when it is missing or older than its sources. */
+/** The executable under test, rebuilt when it is missing or older than its sources. */
 
 import { mkdirSync, mkdtempSync, renameSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -9,12 +9,11 @@ import { removeStaleSignature } from "../../src/release/mach-o.ts";
 const ROOT = join(import.meta.dir, "../..");
 const EXECUTABLE = join(ROOT, "dist/eddy");
 
-let isFresh = false;
+// Building on import keeps the compiler's time out of the first test's timeout.
+if (isStale()) build();
 
-/** Returns the path of dist/eddy. Throws with the compiler's output if the build fails. */
+/** Returns the path of dist/eddy. */
 export function executable(): string {
-  if (!isFresh && isStale()) build();
-  isFresh = true;
   return EXECUTABLE;
 }
 

@@ -4,20 +4,25 @@
  */
 
 import { checkTracing } from "../../src/tester/system.ts";
+import { runBuild } from "./compile.ts";
 
 const unavailableReason = await checkTracing();
 if (unavailableReason !== undefined) console.warn(`Tracer tests skipped: ${unavailableReason}.`);
 
 export const canTrace: boolean = unavailableReason === undefined;
 
-/** True if `command` is on PATH. `neededFor` names the tests that are skipped without it. */
+/** True if `command` can be used. `neededFor` names the tests that are skipped without it. */
 export function isInstalled(command: string, neededFor: string): boolean {
-  if (Bun.which(command) !== null) return true;
+  if (Bun.which(command) !== null && !lacksToolchain(command)) return true;
   if (canTrace) console.warn(`Skipped ${neededFor}: ${command} is not installed.`);
   return false;
 }
 
+/** rustup's `rustc` is only a proxy for a toolchain in the home directory, which may be empty. */
+function lacksToolchain(command: string): boolean {
+  return command === "rustc" && !Bun.spawnSync([command, "--version"]).success;
+}
+
 export function compileC(source: string, output: string): void {
-  const { success, stderr } = Bun.spawnSync(["cc", "-w", "-pthread", "-o", output, source, "-lrt"]);
-  if (!success) throw new Error(`Cannot compile ${source}:\n${stderr.toString()}`);
+  runBuild("cc", "-w", "-pthread", "-o", output, source, "-lrt");
 }

@@ -1,4 +1,5 @@
-import { expect, test } from "bun:test";
+import { describe, expect, test } from "bun:test";
+import { compileBeforeAll } from "../support/compile.ts";
 import { sharedDirectory } from "../support/directory.ts";
 import { canTrace, isInstalled } from "../support/tracing.ts";
 import { runTest } from "./run.ts";
@@ -17,13 +18,17 @@ const OPTIONS = [
 ];
 
 for (const { name, tool, prepare } of RUNTIMES) {
-  const canRun = canTrace && isInstalled(tool, `the traced ${name} node`);
+  describe.if(canTrace && isInstalled(tool, `the traced ${name} node`))(`a ${name} node`, () => {
+    let node: readonly string[] = [];
+    compileBeforeAll(() => {
+      node = prepare(directory);
+    });
 
-  test.if(canRun)(`a ${name} node passes in virtual time and is deterministic`, async () => {
-    const node = prepare(directory);
-    const first = await runTest(...OPTIONS, ...node);
-    expect(first.output).toContain("Valid: no values lost");
-    expect(first.journal).toContain('"type":"ack"');
-    expect((await runTest(...OPTIONS, ...node)).journal).toBe(first.journal);
+    test("passes in virtual time and is deterministic", async () => {
+      const first = await runTest(...OPTIONS, ...node);
+      expect(first.output).toContain("Valid: no values lost");
+      expect(first.journal).toContain('"type":"ack"');
+      expect((await runTest(...OPTIONS, ...node)).journal).toBe(first.journal);
+    });
   });
 }

@@ -5,6 +5,7 @@
 
 import { join } from "node:path";
 import { shellQuote } from "../../src/tester/tester.ts";
+import { runBuild } from "../support/compile.ts";
 
 export interface Runtime {
   readonly name: string;
@@ -32,7 +33,7 @@ export const RUNTIMES: readonly Runtime[] = [
     prepare() {
       // Find the real interpreter, because a version manager's shim can take longer to start than
       // the whole test takes to run.
-      const python = run(["python3", "-c", "import sys; print(sys.executable)"]).trim();
+      const python = runBuild("python3", "-c", "import sys; print(sys.executable)").trim();
       return command(python, source("retry.py"));
     },
   },
@@ -47,7 +48,7 @@ export const RUNTIMES: readonly Runtime[] = [
     name: "Java",
     tool: "javac",
     prepare(directory) {
-      run(["javac", "-J-XX:TieredStopAtLevel=1", "-d", directory, source("Retry.java")]);
+      runBuild("javac", "-J-XX:TieredStopAtLevel=1", "-d", directory, source("Retry.java"));
       return command("java", "-cp", directory, "Retry");
     },
   },
@@ -59,7 +60,7 @@ function compiled(name: string, build: (output: string) => string[], tool: strin
     tool,
     prepare(directory) {
       const output = join(directory, name);
-      run(build(output));
+      runBuild(...build(output));
       return ["--bin", output];
     },
   };
@@ -67,10 +68,4 @@ function compiled(name: string, build: (output: string) => string[], tool: strin
 
 function command(...words: readonly string[]): readonly string[] {
   return ["--command", words.map(shellQuote).join(" ")];
-}
-
-function run(words: string[]): string {
-  const { success, stdout, stderr } = Bun.spawnSync(words);
-  if (!success) throw new Error(`${words.join(" ")} failed:\n${stderr.toString()}`);
-  return stdout.toString();
 }
