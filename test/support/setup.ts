@@ -1,11 +1,19 @@
-/**
- * Raises Bun's test timeout, because a test can take longer than the default 5 s on a busy machine.
- * bunfig.toml preloads this file.
- */
+/** Checks Bun's version and raises its test timeout. bunfig.toml preloads this file. */
 
 import { setDefaultTimeout } from "bun:test";
 import { readFileSync } from "node:fs";
+import packageJson from "../../package.json";
 
+const requiredVersion = packageJson.packageManager.replace("bun@", "");
+if (Bun.semver.order(Bun.version, requiredVersion) < 0) {
+  console.error(
+    `eddy's tests need Bun ${requiredVersion} or later, but this is Bun ${Bun.version}. ` +
+      "Run `make test`, which fetches the right version.",
+  );
+  process.exit(1);
+}
+
+/** A test can take longer than the default 5 s on a busy machine. */
 const TIMEOUT_MS = 60_000;
 
 // Bun resets the timeout after each test file, so the timeout must be set again for every file. A
