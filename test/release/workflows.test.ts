@@ -5,9 +5,9 @@ import { TARGETS } from "../../src/release/build.ts";
 import { emptyDirectory } from "../support/directory.ts";
 
 const ROOT = join(import.meta.dir, "../..");
-const text = readFileSync(join(ROOT, ".github/workflows/test.yml"), "utf8");
 
 interface Workflow {
+  readonly on: { readonly schedule?: readonly unknown[] };
   readonly jobs: Readonly<Record<string, Job>>;
 }
 
@@ -21,13 +21,28 @@ interface Step {
   readonly with?: { readonly path?: string };
 }
 
-const { jobs }: Workflow = JSON.parse(JSON.stringify(Bun.YAML.parse(text)));
-const steps = Object.values(jobs).flatMap((job) => job.steps);
+function readWorkflow(name: string): Workflow {
+  const text = readFileSync(join(ROOT, ".github/workflows", name), "utf8");
+  return JSON.parse(JSON.stringify(Bun.YAML.parse(text)));
+}
 
-test("every make target that the workflow runs exists in the Makefile", () => {
+function makeTargets(workflow: Workflow): readonly string[] {
+  const steps = Object.values(workflow.jobs).flatMap((job) => job.steps);
+  return steps.flatMap((step) => /^make (\w+)$/.exec(step.run ?? "")?.[1] ?? []);
+}
+
+const main = readWorkflow("test.yml");
+const soak = readWorkflow("soak.yml");
+const { jobs } = main;
+
+test("`make soak` runs on a schedule", () => {
+  expect(soak.on.schedule).toHaveLength(1);
+  expect(makeTargets(soak)).toContain("soak");
+});
+
+test("every make target that the workflows run exists in the Makefile", () => {
   const makefile = readFileSync(join(ROOT, "Makefile"), "utf8");
-  const commands = steps.flatMap(({ run }) => run ?? []);
-  const targets = commands.flatMap((command) => /^make (\w+)$/.exec(command)?.[1] ?? []);
+  const targets = [main, soak].flatMap(makeTargets);
   expect(targets.length).toBeGreaterThan(3);
   for (const target of targets) expect(makefile).toMatch(new RegExp(`^${target}:`, "m"));
 });
