@@ -97,8 +97,8 @@ export const COMMON_OPTIONS: readonly Option<Draft>[] = [
   ),
   defineOption(
     "--nemesis LIST",
-    `faults to inject: ${FAULTS.join(", ")}. Of these, Maelstrom's releases support only ` +
-      "partition, and its development version adds kill and pause",
+    `faults to inject: ${FAULTS.join(", ")}. Of these, Maelstrom supports ` +
+      "partition, and its pull request 102 adds kill and pause",
     { ...set("faults", subsetOf(FAULTS)), isList: true },
   ),
   defineOption(

@@ -28,6 +28,7 @@ export function formatRun(run: StoredRun): string {
  */
 export function parseRun(text: string, readResults = (): string => "{}"): StoredRun {
   try {
+    rejectNewerFormat(JSON.parse(text));
     JSON.parse(text, rejectNull);
     const run: StoredRun = JSON.parse(text);
     if (run.end !== "complete" && !Object.hasOwn(NO_VERDICT_HEADLINES, run.end)) {
@@ -36,11 +37,22 @@ export function parseRun(text: string, readResults = (): string => "{}"): Stored
     // Only format version 1 has the key "exit-code".
     return "exit-code" in run ? migrateVersion1(text, readResults()) : run;
   } catch (error) {
+    if (error instanceof UnreadableFile) throw error;
     throw new UnreadableFile(
       `run.json is corrupt (${getErrorMessage(error)}), so the test may not have finished. ` +
         "To check the history anyway, copy history.edn to another directory",
     );
   }
+}
+
+/** A newer format may have fields that change the verdict, so it is not read at all. */
+function rejectNewerFormat(run: { readonly form?: unknown } | null): void {
+  const form = run?.form;
+  if (typeof form !== "number" || form <= FORMAT_VERSION) return;
+  throw new UnreadableFile(
+    `a newer eddy recorded this run (run.json has format ${form}, and this eddy reads formats ` +
+      `up to ${FORMAT_VERSION}). Upgrade eddy`,
+  );
 }
 
 /** A JSON reviver that throws on null, because no field of run.json is nullable. */

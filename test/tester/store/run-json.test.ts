@@ -26,6 +26,15 @@ describe("run.json", () => {
     }
   });
 
+  test("is rejected if a newer eddy wrote it, whatever its other fields are", () => {
+    for (const run of [
+      { form: 3, ...RUN },
+      { form: 99, end: null },
+    ]) {
+      expect(() => parseRun(JSON.stringify(run))).toThrow(/^a newer eddy recorded this run/u);
+    }
+  });
+
   test("is rejected if `end` has an unknown value or a field is null", () => {
     const unknownEnd = formatRun(RUN).replace('"violation"', '"never"');
     expect(() => parseRun(unknownEnd)).toThrow('run.json is corrupt (unknown end "never")');
