@@ -6,6 +6,7 @@ import {
   readFileSync,
   readlinkSync,
   realpathSync,
+  rmSync,
   writeFileSync,
 } from "node:fs";
 import { relative } from "node:path";
@@ -125,6 +126,21 @@ describe("a test in virtual time", () => {
     ]);
     const results: unknown = JSON.parse(readFileSync(`${latest}/results.json`, "utf8"));
     expect(results).toMatchObject({ "valid?": true });
+  });
+
+  test.each([
+    ["relay", "Everything looks good!"],
+    ["local", "Analysis invalid!"],
+  ])("with the %s strategy, writes the results and %j to jepsen.log", async (strategy, line) => {
+    await start([...VIRTUAL, "--", "--strategy", strategy]).ended;
+    const latest = `${directory}/store/latest`;
+    const results = readFileSync(`${latest}/results.edn`, "utf8");
+    expect(readFileSync(`${latest}/jepsen.log`, "utf8")).toBe(`${results}\n${line}\n`);
+    // Maelstrom's jepsen.log supplies the load and other settings. eddy's must not, even if the
+    // run has lost its run.json.
+    rmSync(`${latest}/run.json`);
+    const { run } = await checkFile(latest);
+    expect([run.end, run.load]).toEqual(["complete", undefined]);
   });
 
   test("with --edn, prints the full results before the summary", async () => {

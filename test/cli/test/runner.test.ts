@@ -97,6 +97,16 @@ new Blob(["g"]).stream().pipeTo(new WritableStream({ write: (g) => void process.
   expect(log).toMatch(/ a\n.* b\n.* c\n.* d\n/u);
 });
 
+test("a run in which a node exits has results but no closing line", async () => {
+  const path = writeEcho("if (Date.now() % 1000 > 500) process.exit(1);");
+  const { output, exitCode } = await startIn(directory, ["--faithful", ...ECHO, path]).ended;
+  const read = (name: string): string =>
+    readFileSync(join(directory, "store/latest", name), "utf8");
+  expect(exitCode).toBe(3);
+  expect(read("jepsen.log")).toBe(read("results.edn"));
+  expect(output).not.toMatch(/Everything looks good|Analysis invalid|Errors occurred/u);
+});
+
 test("suggests eddy fuzz only once, even if a user's node passes a challenge twice", async () => {
   const path = writeEcho("");
   const args = ["--virtual", "--challenge", "1", "--test-count", "2", "--bin", path];
