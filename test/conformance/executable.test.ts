@@ -51,6 +51,14 @@ test("flushes all output at end of input, even after an unterminated last line",
   ]);
 });
 
+test("logs a broadcast that is not valid UTF-8, and neither stores nor acknowledges it", async () => {
+  const latin1 = [INIT_SINGLE_NODE, broadcast("café", 1), broadcast("cafè", 2), ""].join("\n");
+  const utf8 = [broadcast("café", 3), read(4)].join("\n");
+  const result = await runEddy(Buffer.concat([Buffer.from(latin1, "latin1"), Buffer.from(utf8)]));
+  expect(parseMessages(result)).toEqual([INIT_OK, broadcastOk(3), readOk(["café"], 4)]);
+  expect(result.stderr.match(/Skipped a line that is not valid UTF-8/gu)).toHaveLength(2);
+});
+
 test("exits at end of input even with timers pending", async () => {
   const input = [init(), topology(["n2"]), broadcast(1, 1)].map((text) => `${text}\n`).join("");
   expect((await runEddy(input, ["--strategy", "retry"])).exitCode).toBe(0);
@@ -142,7 +150,7 @@ test("skips a line of more than 8 MiB, logs that it did so, and handles the next
     `${INIT_SINGLE_NODE}\n${broadcast("x".repeat(9 * 1024 * 1024), 1)}\n${read(2)}\n`,
   );
   expect(parseMessages(result)).toEqual([INIT_OK, readOk([], 2)]);
-  expect(result.stderr).toContain("Skipped a line of more than 8388608 bytes");
+  expect(result.stderr).toContain("Skipped a line that is longer than 8388608 bytes");
 });
 
 test("garbage between valid lines never stops the node or reaches stdout", async () => {

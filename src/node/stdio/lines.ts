@@ -1,5 +1,7 @@
 /** Splits a byte stream into lines. A line, or even a UTF-8 character, may span several chunks. */
 
+import { excerpt } from "../message.ts";
+
 /**
  * The maximum length of a line. Longer lines are skipped. The limit leaves room for the largest
  * gossip message, and for the `topology` message of a fully connected cluster of 1,000 nodes.
@@ -8,6 +10,9 @@
 export const MAX_LINE_BYTES: number = 8 * 1024 * 1024;
 
 const LINE_FEED = 10;
+
+/** What decoding substitutes for bytes that are not valid UTF-8. */
+const REPLACEMENT_CHARACTER = "\uFFFD";
 
 // Node.js and Bun have `utf8Slice`, but their typings omit it. It is twice as fast as `toString`.
 declare global {
@@ -18,7 +23,7 @@ declare global {
 
 export class LineSplitter {
   readonly #onLine: (line: string) => void;
-  readonly #onOverlong: () => void;
+  readonly #onSkip: (reason: string) => void;
   /** Holds the start of a line whose line feed has not arrived yet. */
   #partial = Buffer.alloc(0);
   /**
@@ -28,12 +33,12 @@ export class LineSplitter {
   #partialLength = 0;
 
   /**
-   * `onLine` receives each non-blank line, trimmed. `onOverlong` is called once for each line that
-   * exceeds MAX_LINE_BYTES.
+   * `onLine` receives each non-blank line, trimmed. A line that exceeds MAX_LINE_BYTES or is not
+   * valid UTF-8 is skipped, and `onSkip` receives the reason.
    */
-  constructor(onLine: (line: string) => void, onOverlong: () => void) {
+  constructor(onLine: (line: string) => void, onSkip: (reason: string) => void) {
     this.#onLine = onLine;
-    this.#onOverlong = onOverlong;
+    this.#onSkip = onSkip;
   }
 
   /** Emits every line that `bytes` completes, and buffers the remainder. */
@@ -62,7 +67,7 @@ export class LineSplitter {
     const offset = this.#partialLength;
     this.#partialLength += bytes.length;
     if (this.#partialLength > MAX_LINE_BYTES) {
-      this.#onOverlong();
+      this.#onSkip(`longer than ${MAX_LINE_BYTES} bytes`);
       return;
     }
     if (this.#partialLength > this.#partial.length) {
@@ -83,8 +88,18 @@ export class LineSplitter {
    * the chunk, the whole chunk would stay in memory.
    */
   #emit(bytes: Buffer, start: number, end: number): void {
+    const text = bytes.utf8Slice(start, end);
+    // Decoding invalid bytes is lossy, and would turn different values into the same one. A sender
+    // may also have written the replacement character itself, in which case nothing was lost.
+    if (
+      text.includes(REPLACEMENT_CHARACTER) &&
+      Buffer.from(text).compare(bytes, start, end) !== 0
+    ) {
+      this.#onSkip(`not valid UTF-8: ${excerpt(text)}`);
+      return;
+    }
     // Trimming also removes a carriage return and a byte order mark.
-    const line = bytes.utf8Slice(start, end).trim();
+    const line = text.trim();
     if (line !== "") this.#onLine(line);
   }
 }

@@ -5,16 +5,16 @@ import { LineSplitter, MAX_LINE_BYTES } from "../../../src/node/stdio/lines.ts";
 import { ANY_CHARACTER } from "../../support/any-character.ts";
 
 /** Feeds `chunks` to a LineSplitter and collects the results. */
-function read(chunks: Iterable<Uint8Array>): { lines: string[]; overlongCount: number } {
+function read(chunks: Iterable<Uint8Array>): { lines: string[]; skipped: string[] } {
   const lines: string[] = [];
-  let overlongCount = 0;
+  const skipped: string[] = [];
   const splitter = new LineSplitter(
     (line) => lines.push(line),
-    () => overlongCount++,
+    (reason) => skipped.push(reason),
   );
   for (const chunk of chunks) splitter.push(chunk);
   splitter.end();
-  return { lines, overlongCount };
+  return { lines, skipped };
 }
 
 /** Divides `bytes` into chunks at the given offsets. An offset past the end wraps around. */
@@ -56,18 +56,43 @@ test("accepts a byte order mark, blank lines, CRLF and a missing final line feed
   expect(lines).toEqual(['{"a":1}', '{"b":"\u00e9"}']);
 });
 
+test.each([
+  ["Latin-1", [0xe9]],
+  ["a truncated character", [0xf0, 0x9f, 0x98]],
+  ["an overlong encoding", [0xc0, 0xaf]],
+  ["an encoded surrogate", [0xed, 0xa0, 0x80]],
+  ["a code point beyond U+10FFFF", [0xf4, 0x90, 0x80, 0x80]],
+  ["a replacement character and a stray byte", [0xef, 0xbf, 0xbd, 0x80]],
+])("skips a line with %s, and keeps the lines around it", (_, invalid) => {
+  const bytes = Buffer.concat([Buffer.from("1\ncaf"), Buffer.from(invalid), Buffer.from("\n2")]);
+  expect(read([bytes])).toEqual({
+    lines: ["1", "2"],
+    skipped: [expect.stringMatching(/^not valid UTF-8: caf/u)],
+  });
+});
+
+test("accepts a replacement character that was sent as valid UTF-8", () => {
+  expect(read([Buffer.from("1\n\uFEFFcaf\uFFFD\r\n")])).toEqual({
+    lines: ["1", "caf\uFFFD"],
+    skipped: [],
+  });
+});
+
 test("accepts a line of the maximum length, and skips a longer line without losing the line after it", () => {
   const longest = Buffer.alloc(MAX_LINE_BYTES, "x");
   const lineFeed = Buffer.from("\n");
   const after = Buffer.from('{"next":true}\n');
   const atLimit = read([longest, lineFeed, after]);
   const lengths = atLimit.lines.map(({ length }) => length);
-  expect([lengths, atLimit.overlongCount]).toEqual([[MAX_LINE_BYTES, 13], 0]);
+  expect([lengths, atLimit.skipped]).toEqual([[MAX_LINE_BYTES, 13], []]);
   for (const chunks of [
     [longest, Buffer.from("x\n"), after],
     [Buffer.concat([longest, Buffer.from("x\n"), after])],
   ]) {
-    expect(read(chunks)).toEqual({ lines: ['{"next":true}'], overlongCount: 1 });
+    expect(read(chunks)).toEqual({
+      lines: ['{"next":true}'],
+      skipped: [`longer than ${MAX_LINE_BYTES} bytes`],
+    });
   }
 });
 
