@@ -105,6 +105,8 @@ export class ExploredNode implements Host {
   corrupt(peer: string, kind: CorruptionKind): void {
     if (this.isDown || this.#gossip === undefined) return;
     CORRUPTIONS[kind].corrupt(this.#gossip, peer);
+    // Make the next delta act on the false belief, even for logs that have not grown.
+    this.#gossip.peer(peer).settledTotal = 0;
   }
 
   now(): number {

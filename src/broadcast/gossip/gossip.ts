@@ -117,15 +117,12 @@ export class Gossip {
 
   /** True if a delta to the peer would contain values. */
   hasValuesFor(peer: Peer): boolean {
-    for (const log of this.logs) {
-      if (this.#hasUnsentValues(log, peer)) return true;
-    }
-    return false;
+    return this.#unsettledLogs(peer).some((log) => this.#hasUnsentValues(log, peer));
   }
 
   /** True if the peer is waiting for this node to acknowledge values. */
   hasAcksFor(peer: Peer): boolean {
-    return this.logs.some((log) => this.#needsAck(log, peer));
+    return this.#unsettledLogs(peer).some((log) => this.#needsAck(log, peer));
   }
 
   /**
@@ -141,6 +138,18 @@ export class Gossip {
     peer.syncWaitTicks ||= 1;
     peer.rewindToAcked();
     this.#push(peer, "syncRequest");
+  }
+
+  /** The logs that may have something due to the peer, however many finished logs there are. */
+  #unsettledLogs(peer: Peer): Log[] {
+    return this.#store.grownSince(peer.settledTotal);
+  }
+
+  /** The logs that a delta to the peer covers, in the same order as in a sync. */
+  #dueLogs(peer: Peer): Log[] {
+    return this.#unsettledLogs(peer)
+      .filter((log) => this.#hasUnsentValues(log, peer) || this.#needsAck(log, peer))
+      .toSorted((a, b) => a.position - b.position);
   }
 
   #hasUnsentValues(log: Log, peer: Peer): boolean {
@@ -176,10 +185,8 @@ export class Gossip {
   #takeSegments(peer: Peer, kind: PushKind): string[] {
     const segments: string[] = [];
     let budget = kind === "syncRequest" ? MAX_SYNC_REQUEST_CHARS : MAX_PUSH_CHARS;
-    for (const log of this.logs) {
+    for (const log of kind === "delta" ? this.#dueLogs(peer) : this.logs) {
       if (log.length === 0) continue;
-      if (kind === "delta" && !this.#hasUnsentValues(log, peer) && !this.#needsAck(log, peer))
-        continue;
       const first = peer.nextIndex(log);
       const segment = first < log.length ? log.encodeFrom(first) : undefined;
       const fits = segment !== undefined && segment.json.length <= budget;
@@ -192,6 +199,7 @@ export class Gossip {
       if (!fits || segment.end < log.length) segments.push(log.encodeLength());
       peer.recordSent(log, segment !== undefined);
     }
+    peer.settledTotal = this.total;
     return segments;
   }
 
@@ -234,6 +242,7 @@ export class Gossip {
     peer.clockOffsetMs = at - now;
     peer.total = total;
     peer.root = root;
+    if (ack && !peer.wantsAcks) this.#unsettleAll(peer);
     peer.wantsAcks = ack;
     if (echo !== undefined) this.#sampleRtt(now, echo);
   }
@@ -287,7 +296,12 @@ export class Gossip {
     peer.has.clear();
     const hasNewValues = this.#merge(peer, segments);
     peer.rewindToAcked(peer.sent.keys());
+    this.#unsettleAll(peer);
     return hasNewValues;
+  }
+
+  #unsettleAll(peer: Peer): void {
+    for (const log of this.logs) peer.unsettle(log);
   }
 
   // Timeouts and failure detection

@@ -25,6 +25,10 @@ export interface EncodedSegment {
 /** The values that one origin accepted from clients, in order of acceptance. */
 export class Log {
   readonly origin: Origin;
+  /** The position of this log in `LogStore.logs`. */
+  readonly position: number;
+  /** The store's total just after this log last grew, which serves as a logical timestamp. */
+  grewAtTotal = 0;
   /** Values that arrived before some of their predecessors, by index. */
   readonly outOfOrder: Map<number, Value> = new Map();
   readonly #values: Value[] = [];
@@ -34,8 +38,9 @@ export class Log {
    */
   #cachedSegment: EncodedSegment | undefined;
 
-  constructor(origin: Origin) {
+  constructor(origin: Origin, position: number) {
     this.origin = origin;
+    this.position = position;
   }
 
   get length(): number {
@@ -122,6 +127,8 @@ export class LogStore {
    * a string key.
    */
   readonly #logsByOrigin = new Map<string, Map<number, Log>>();
+  /** The non-empty logs, in order of `grewAtTotal`. Logs of finished origins sink to the front. */
+  readonly #logsByGrowth: Log[] = [];
   readonly #values: ValueSet;
   readonly #durableLog: DurableLog | undefined;
 
@@ -148,11 +155,17 @@ export class LogStore {
     }
     let log = incarnations.get(incarnation);
     if (log === undefined) {
-      log = new Log({ name, incarnation });
+      log = new Log({ name, incarnation }, this.logs.length);
       incarnations.set(incarnation, log);
       this.logs.push(log);
     }
     return log;
+  }
+
+  /** Returns the logs that have grown since the store held `total` values. Visits no other log. */
+  grownSince(total: number): Log[] {
+    const logs = this.#logsByGrowth;
+    return logs.slice(logs.findLastIndex((log) => log.grewAtTotal <= total) + 1);
   }
 
   /**
@@ -161,7 +174,7 @@ export class LogStore {
    */
   appendLocal(value: Value): void {
     this.local.append(value);
-    this.total++;
+    this.#recordGrowth(this.local, 1);
   }
 
   /**
@@ -172,7 +185,7 @@ export class LogStore {
     const oldLength = log.length;
     log.merge(first, values);
     if (log.length === oldLength) return false;
-    this.total += log.length - oldLength;
+    this.#recordGrowth(log, log.length - oldLength);
     for (let index = oldLength; index < log.length; index++) this.#values.add(log.at(index));
     this.#durableLog?.appendSegment({
       ...log.origin,
@@ -180,6 +193,17 @@ export class LogStore {
       values: log.slice(oldLength),
     });
     return true;
+  }
+
+  #recordGrowth(log: Log, count: number): void {
+    const logs = this.#logsByGrowth;
+    if (logs.at(-1) !== log) {
+      // Search from the end, where the logs that still grow are.
+      if (log.grewAtTotal > 0) logs.splice(logs.lastIndexOf(log), 1);
+      logs.push(log);
+    }
+    this.total += count;
+    log.grewAtTotal = this.total;
   }
 
   /**

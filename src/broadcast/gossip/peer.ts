@@ -1,11 +1,6 @@
 import { type Log } from "./logs.ts";
 
-/**
- * This node's view of a peer: the peer's replication progress and liveness. The replicated state is
- * a set of append-only logs of values. The two nodes exchange `push` messages, and repair losses
- * with a sync, in which each sends what the other lacks. Timeouts are counted in ticks of the
- * gossip timer (see gossip.ts).
- */
+/** This node's view of a peer: the peer's replication progress and liveness. */
 export class Peer {
   readonly name: string;
 
@@ -16,6 +11,12 @@ export class Peer {
   readonly sent: Map<Log, number> = new Map();
   /** The peer's version vector: for each log, the number of values that the peer has reported. */
   readonly has: Map<Log, number> = new Map();
+  /**
+   * Invariant: a log whose `grewAtTotal` is at most this has neither values nor an acknowledgement
+   * due to the peer, so a delta need not look at it. A push raises this to the node's total, and
+   * `unsettle` lowers it.
+   */
+  settledTotal = 0;
   /**
    * The number of values in all of the peer's logs, as reported in the peer's last push. A peer
    * that does not relay other nodes' values always reports 0.
@@ -71,6 +72,12 @@ export class Peer {
     return Math.max(this.sent.get(log) ?? 0, this.has.get(log) ?? 0);
   }
 
+  /** Makes the next delta consider `log` even if it has not grown. Call this if it may be due. */
+  unsettle(log: Log): void {
+    if ((this.sent.get(log) ?? 0) >= log.length) return;
+    this.settledTotal = Math.min(this.settledTotal, log.grewAtTotal - 1);
+  }
+
   /** True if the peer has reported values that this node lacks. */
   isAhead(localTotal: number): boolean {
     if (this.total > localTotal) return true;
@@ -96,6 +103,7 @@ export class Peer {
   recordHas(log: Log, length: number): void {
     if (length <= (this.has.get(log) ?? 0)) return;
     this.has.set(log, length);
+    this.unsettle(log);
     if (length > log.length) this.#longerLogs.add(log);
     if (!this.#unackedLogs.has(log)) return;
     if (length >= (this.sent.get(log) ?? 0)) this.#unackedLogs.delete(log);

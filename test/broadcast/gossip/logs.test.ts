@@ -13,7 +13,7 @@ test("a log holds the longest gap-free prefix, whatever order segments arrive in
   const segment = fc.tuple(fc.nat(20), fc.nat(5));
   fc.assert(
     fc.property(fc.array(segment), (segments) => {
-      const log = new Log(ORIGIN);
+      const log = new Log(ORIGIN, 0);
       const received = new Set<number>();
       for (const [first, count] of segments) {
         const values = Array.from({ length: count }, (_, offset) => first + offset);
@@ -29,7 +29,7 @@ test("a log holds the longest gap-free prefix, whatever order segments arrive in
 });
 
 test("splits a long log into segments of bounded size", () => {
-  const log = new Log(ORIGIN);
+  const log = new Log(ORIGIN, 0);
   const values = Array.from({ length: 100_000 }, (_, index) => index + 1_000_000);
   log.merge(0, values);
   const { json, end } = log.encodeFrom(0);
@@ -40,7 +40,7 @@ test("splits a long log into segments of bounded size", () => {
 });
 
 test("removes out-of-order values from the buffer when a segment repeats them and fills the gap", () => {
-  const log = new Log(ORIGIN);
+  const log = new Log(ORIGIN, 0);
   log.merge(1, [11, 12]);
   expect(log.outOfOrder.size).toBe(2);
   log.merge(0, [10, 11, 12]);
@@ -49,7 +49,7 @@ test("removes out-of-order values from the buffer when a segment repeats them an
 });
 
 test("encodes values that were appended since the last encoding", () => {
-  const log = new Log(ORIGIN);
+  const log = new Log(ORIGIN, 0);
   log.append(10);
   expect(log.encodeFrom(0).json).toBe('["n1",5,0,[10]]');
   log.append('"a"');
