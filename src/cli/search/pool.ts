@@ -7,7 +7,7 @@
  * the machine can sustain at once.
  */
 
-import { mkdtempDisposableSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { UsageError } from "../option-values.ts";
@@ -250,7 +250,7 @@ class TrialPool implements Pool {
   async #attempt({ job, clock, preemption }: Attempt): Promise<Trial | undefined> {
     const command = withClock(job.command, clock);
     using cleanup = new DisposableStack();
-    const { path } = cleanup.use(mkdtempDisposableSync(join(tmpdir(), "eddy-trial-")));
+    const path = cleanup.adopt(mkdtempSync(join(tmpdir(), "eddy-trial-")), tryRemove);
     const abort = (): void => preemption.abort();
     job.signal.addEventListener("abort", abort);
     cleanup.defer(() => job.signal.removeEventListener("abort", abort));
@@ -312,3 +312,12 @@ const TOO_SLOW = "virtual time is slower for this node";
 
 /** The longest delay that `setTimeout` accepts. */
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
+
+function tryRemove(directory: string): void {
+  try {
+    rmSync(directory, { recursive: true, force: true });
+  } catch {
+    // A leftover temporary directory is no reason to end a search. Windows cannot remove a file
+    // that another program has open, and a node may have made a directory read-only.
+  }
+}
